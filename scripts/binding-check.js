@@ -19,18 +19,18 @@ const REPORTS = path.join(ROOT, 'target', 'binding-reports');
 const TEST_LIMIT_MS = 5 * 60_000;
 
 /** Whatever calls the binding in ways of its own. */
-const FILES = /^(?:client|lanes|hostile|failover)\/.*\.test\.js$/;
+const FILES = /^(?:binding|client|commands|connection|failover|pipeline|resp|session)\/.*\.test\.js$/;
 const SKIPPED = new Set([
-  // These judge the memory of a process.
-  'client/back-pressure.test.js',
-  'client/collection.test.js',
+  // These judge the memory or the speed of a process.
+  'binding/back-pressure.test.js',
+  'binding/collection.test.js',
+  'client/costs.test.js',
   'client/outage-memory.test.js',
-  'hostile/secrets-in-memory.test.js',
+  'binding/wipe.test.js',
   // Limits the addresses of a process, of which a sanitizer needs terabytes.
-  'hostile/server-trouble.test.js',
-  // These two read files of the checkout that are not in the copy.
-  'client/options.test.js',
-  'hostile/clocks.test.js'
+  'pipeline/server-errors.test.js',
+  // Reads files of the checkout that are not in the copy.
+  'session/clocks.test.js'
 ]);
 
 /** Sanitizers are not for stable compilers, unless told so. */

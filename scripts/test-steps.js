@@ -86,7 +86,7 @@ function atOnce(file) {
 const SAME_EVERYWHERE = [
   /^__test__\/(?:consumers|swap)\//,
   /^__test__\/project\/(?!examples)/,
-  /\/(?:alerts|command|derived|docs-[\w-]+|monitoring|packages|points|statsd|together|types)\.test\.js$/
+  /\/(?:alerts|command|delivery-derived|docs-[\w-]+|monitoring|packages|points|statsd|together|types)\.test\.js$/
 ];
 
 /** More files than this do not fail because the machine was busy. */

@@ -7,7 +7,7 @@ const fs = require('node:fs');
 const { describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { nextEvent } = require('../helpers/next-event');
+const { nextEvent } = require('../support/next-event');
 
 /** A Redis, and a client of it that has chosen database 3. */
 async function chosen(t, options) {

@@ -10,8 +10,8 @@ const { promisify } = require('node:util');
 const createHelpers = require('../..');
 const { Redis } = createHelpers;
 const { freePort } = require('../../scripts/servers/free-ports');
-const { withServer } = require('../helpers/one-server');
-const { compareAll } = require('../helpers/side-by-side');
+const { withServer } = require('../support/one-server');
+const { compareAll } = require('../support/side-by-side');
 
 describe('disconnect(), as in ioredis', () => {
   compareAll({

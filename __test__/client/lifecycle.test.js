@@ -6,7 +6,7 @@ const { after, afterEach, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { nextEvent } = require('../helpers/next-event');
+const { nextEvent } = require('../support/next-event');
 
 const EVENTS = ['connecting', 'connect', 'ready', 'close', 'reconnecting', 'end', 'error'];
 

@@ -12,7 +12,7 @@ const { Redis } = require('../..');
 const { openClient } = require('../chaos/test-kit');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { nextEvent } = require('../helpers/next-event');
+const { nextEvent } = require('../support/next-event');
 
 const AS_CHILD = 'outage';
 

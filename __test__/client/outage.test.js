@@ -5,8 +5,8 @@ const { describe, it } = require('node:test');
 const { CommandError } = require('../..');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { behindProxy } = require('../helpers/behind-proxy');
-const { nextEvent } = require('../helpers/next-event');
+const { behindProxy } = require('../support/behind-proxy');
+const { nextEvent } = require('../support/next-event');
 
 const MEGABYTE = 'x'.repeat(2 ** 20);
 

@@ -5,8 +5,8 @@ const { describe, it } = require('node:test');
 const { AbortError, CommandError, MaxRetriesPerRequestError } = require('../..');
 const { clientFor, clusterFor } = require('../chaos/test-kit');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { behindProxy } = require('../helpers/behind-proxy');
-const { nextEvent } = require('../helpers/next-event');
+const { behindProxy } = require('../support/behind-proxy');
+const { nextEvent } = require('../support/next-event');
 
 describe('without a connection', () => {
   const place = behindProxy();

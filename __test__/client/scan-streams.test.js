@@ -5,8 +5,8 @@ const { once } = require('node:events');
 const { afterEach, describe, it } = require('node:test');
 const { pipeline } = require('node:stream/promises');
 const { Writable } = require('node:stream');
-const { withClient } = require('../helpers/one-server');
-const { compareAll } = require('../helpers/side-by-side');
+const { withClient } = require('../support/one-server');
+const { compareAll } = require('../support/side-by-side');
 
 async function all(stream) {
   const elements = [];

@@ -5,10 +5,10 @@ const { after, afterEach, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { clientFor, clusterFor } = require('../chaos/test-kit');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { behindProxy } = require('../helpers/behind-proxy');
-const { nextEvent } = require('../helpers/next-event');
-const { pollUntil } = require('../helpers/poll-until');
-const { compareAll } = require('../helpers/side-by-side');
+const { behindProxy } = require('../support/behind-proxy');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
+const { compareAll } = require('../support/side-by-side');
 
 const SAY = { numberOfKeys: 1, lua: 'return {KEYS[1], ARGV[1], ARGV[2]}' };
 const COUNT = { numberOfKeys: 1, lua: 'return redis.call("incrby", KEYS[1], ARGV[1])' };

@@ -6,8 +6,8 @@ const { inspect } = require('node:util');
 const { createHelpers } = require('../..');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientMaker } = require('../helpers/client-maker');
-const { nextEvent } = require('../helpers/next-event');
+const { clientMaker } = require('../support/client-maker');
+const { nextEvent } = require('../support/next-event');
 
 const CANARY = 'CANARY';
 const EVERYTHING = { depth: 20, maxStringLength: null, maxArrayLength: null };

@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { describe, it } = require('node:test');
-const { withClient } = require('../helpers/one-server');
+const { withClient } = require('../support/one-server');
 
 const TASKS = '/proc/self/task';
 const ROUNDS = 30;

@@ -3,7 +3,7 @@
 const { describe } = require('node:test');
 const Ioredis = require('ioredis');
 const { Redis } = require('../..');
-const { compareAll } = require('../helpers/side-by-side');
+const { compareAll } = require('../support/side-by-side');
 
 // They concern all clients of the process, which is why this file has nothing else.
 for (const { Command } of [Ioredis, Redis]) {

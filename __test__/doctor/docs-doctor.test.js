@@ -7,7 +7,7 @@ const { describe, it } = require('node:test');
 const { judge, verdict } = require('../../cli/doctor/judge');
 const { toText } = require('../../cli/doctor/show/text');
 const { coloursFor } = require('../../cli/terminal/colours');
-const { healthyFacts, standaloneFacts } = require('../helpers/doctor-facts');
+const { healthyFacts, standaloneFacts } = require('../support/doctor-facts');
 
 const ROOT = path.join(__dirname, '../..');
 const read = (/** @type {string[]} */ ...parts) => fs.readFileSync(path.join(ROOT, ...parts), 'utf8');
@@ -66,7 +66,7 @@ describe('docs/doctor.md', () => {
 
   it('speaks of findings that tests provoke', () => {
     const tests = ['doctor-sentinel-cases.js', 'doctor-node-cases.js'].map((name) =>
-      read('__test__/helpers', name)
+      read('__test__/support', name)
     );
     const provoked = [...tests, read('__test__', 'doctor/judge.test.js')].join('\n');
     // Of the healthy ones, what the healthy facts lead to.

@@ -6,9 +6,9 @@ const { exitCode, judge, verdict } = require('../../cli/doctor/judge');
 const { judgePlannedFailover } = require('../../cli/doctor/judge/planned-failover');
 const { toText } = require('../../cli/doctor/show/text');
 const { coloursFor } = require('../../cli/terminal/colours');
-const { healthyFacts, standaloneFacts } = require('../helpers/doctor-facts');
-const { NODE_CASES, STANDALONE_CASES } = require('../helpers/doctor-node-cases');
-const { SENTINEL_CASES } = require('../helpers/doctor-sentinel-cases');
+const { healthyFacts, standaloneFacts } = require('../support/doctor-facts');
+const { NODE_CASES, STANDALONE_CASES } = require('../support/doctor-node-cases');
+const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');
 
 /**
  * @param {() => import('../../cli/doctor/types').Facts} healthy

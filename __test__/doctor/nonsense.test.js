@@ -3,8 +3,8 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { RespParser } = require('../../scripts/servers/resp-parser');
-const { examine } = require('../helpers/examine');
-const { startServer } = require('../helpers/scripted-server');
+const { examine } = require('../support/examine');
+const { startServer } = require('../support/scripted-server');
 
 /** One of each kind of reply; the handshake is answered as a Redis would. */
 const REPLIES = [

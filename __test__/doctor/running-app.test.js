@@ -7,7 +7,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { adopt, removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
-const { BIN, inOneLine, runCommand } = require('../helpers/run-command');
+const { BIN, inOneLine, runCommand } = require('../support/run-command');
 
 const skip = process.platform !== 'linux' && 'it reads /proc';
 

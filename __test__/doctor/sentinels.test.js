@@ -6,11 +6,11 @@ const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { toObject } = require('../../scripts/servers/resp-client');
-const { complaints, examine } = require('../helpers/examine');
-const { noTerminal, runInTerminal } = require('../helpers/in-terminal');
-const { inOneLine, runCommand } = require('../helpers/run-command');
-const { pollUntil } = require('../helpers/poll-until');
-const { asSentinel, startServer } = require('../helpers/scripted-server');
+const { complaints, examine } = require('../support/examine');
+const { noTerminal, runInTerminal } = require('../support/in-terminal');
+const { inOneLine, runCommand } = require('../support/run-command');
+const { pollUntil } = require('../support/poll-until');
+const { asSentinel, startServer } = require('../support/scripted-server');
 
 /** What the Sentinel documentation recommends for clients: no subscriptions, no INFO. */
 const LEAST =

@@ -11,13 +11,13 @@ const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary')
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const createHelpers = require('../..');
-const { CALLS } = require('../helpers/cases/every-helper');
-const { complaints, examine } = require('../helpers/examine');
-const { hostileServer } = require('../helpers/hostile-server');
-const { noTerminal, runInTerminal } = require('../helpers/in-terminal');
-const { RecordingLogger } = require('../helpers/recording-logger');
-const { BIN, runCommand } = require('../helpers/run-command');
-const { signRequest } = require('../helpers/sign-request');
+const { CALLS } = require('../support/cases/every-helper');
+const { complaints, examine } = require('../support/examine');
+const { hostileServer } = require('../support/hostile-server');
+const { noTerminal, runInTerminal } = require('../support/in-terminal');
+const { RecordingLogger } = require('../support/recording-logger');
+const { BIN, runCommand } = require('../support/run-command');
+const { signRequest } = require('../support/sign-request');
 
 /** @param {import('../../scripts/servers/redis-server').RedisServer} server @param {Record<string, string>} [more] */
 const environment = ({ host, port }, more) => ({

@@ -13,9 +13,9 @@ const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { visible } = require('../../lib/visible');
 const { version } = require('../../package.json');
 const { stepLine } = require('../../demo/view/frame');
-const { inOneLine, runCommand } = require('../helpers/run-command');
-const { asSentinel, startServer } = require('../helpers/scripted-server');
-const { startCommand } = require('../helpers/start-command');
+const { inOneLine, runCommand } = require('../support/run-command');
+const { asSentinel, startServer } = require('../support/scripted-server');
+const { startCommand } = require('../support/start-command');
 
 const ROOT = path.join(__dirname, '../..');
 

@@ -3,9 +3,9 @@
 // The same packages, each with the same clients before and after their master is killed.
 
 const { after, before, it } = require('node:test');
-const { clientFactory } = require('../helpers/client-factory');
-const { packages } = require('../helpers/packages');
-const { speechUtils } = require('../helpers/packages/speech-utils');
+const { clientFactory } = require('../support/client-factory');
+const { packages } = require('../support/packages');
+const { speechUtils } = require('../support/packages/speech-utils');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 
 const timeout = 30_000;

@@ -3,9 +3,9 @@
 // Packages that are handed an ioredis client get this one, on a single Redis, near and far.
 
 const { after, before, describe, it } = require('node:test');
-const { clientFactory } = require('../helpers/client-factory');
-const { packages } = require('../helpers/packages');
-const { speechUtils } = require('../helpers/packages/speech-utils');
+const { clientFactory } = require('../support/client-factory');
+const { packages } = require('../support/packages');
+const { speechUtils } = require('../support/packages/speech-utils');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 

@@ -5,9 +5,9 @@ const { after, before, describe, it } = require('node:test');
 const { clusterFor } = require('../chaos/test-kit');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
-const { pollUntil } = require('../helpers/poll-until');
-const { inOneLine, runCommand } = require('../helpers/run-command');
-const { startCommand } = require('../helpers/start-command');
+const { pollUntil } = require('../support/poll-until');
+const { inOneLine, runCommand } = require('../support/run-command');
+const { startCommand } = require('../support/start-command');
 
 /** A pause that nobody renews ends after three; the rest is the machine's. */
 const WRITABLE_WITHIN_MS = 5000;

@@ -8,7 +8,7 @@ const { test } = require('node:test');
 const { adopt } = require('../../scripts/servers/child-registry');
 const { pollUntilNo } = require('../../scripts/servers/poll');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
-const { runCommand } = require('../helpers/run-command');
+const { runCommand } = require('../support/run-command');
 
 const ROOT = path.join(__dirname, '../..');
 

@@ -7,7 +7,7 @@ const { it } = require('node:test');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { portIn } = require('../chaos/faults/steps');
 const { clientFor, clusterFor } = require('../chaos/test-kit');
-const { pollUntil } = require('../helpers/poll-until');
+const { pollUntil } = require('../support/poll-until');
 
 it('a new client goes where the others of its process have gone already', async (t) => {
   const cluster = await clusterFor(t);

@@ -7,8 +7,8 @@ const { connectionsOf } = require('../chaos/faults/steps');
 const { runFault } = require('../chaos/run');
 const { clearStage, setStage } = require('../chaos/stage');
 const { QUICK, clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
-const { pollUntil } = require('../helpers/poll-until');
-const { asSentinel, startServer } = require('../helpers/scripted-server');
+const { pollUntil } = require('../support/poll-until');
+const { asSentinel, startServer } = require('../support/scripted-server');
 const { freePort } = require('../../scripts/servers/free-ports');
 
 /** What Redis' documentation recommends to give a client, and no more. */

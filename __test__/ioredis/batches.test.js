@@ -1,8 +1,8 @@
 'use strict';
 
 const { describe } = require('node:test');
-const { nextEvent } = require('../helpers/next-event');
-const { compareAll } = require('../helpers/side-by-side');
+const { nextEvent } = require('../support/next-event');
+const { compareAll } = require('../support/side-by-side');
 
 /** Plays what `exec` gives to a callback. */
 async function called(stage, batch) {

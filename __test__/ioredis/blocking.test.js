@@ -1,9 +1,9 @@
 'use strict';
 
 const { describe } = require('node:test');
-const { nextEvent } = require('../helpers/next-event');
-const { pollUntil } = require('../helpers/poll-until');
-const { compareAll } = require('../helpers/side-by-side');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
+const { compareAll } = require('../support/side-by-side');
 
 /** Seconds. */
 const SHORT = 0.05;

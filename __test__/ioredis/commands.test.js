@@ -1,8 +1,8 @@
 'use strict';
 
 const { describe } = require('node:test');
-const families = require('../helpers/cases/commands');
-const { compareAll } = require('../helpers/side-by-side');
+const families = require('../support/cases/commands');
+const { compareAll } = require('../support/side-by-side');
 
 /** Calls in their order, each by the name of its method; whatever fails is part of the answer. */
 const calls = (list) => async (c, stage) => {

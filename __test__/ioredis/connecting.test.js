@@ -4,9 +4,9 @@ const { once } = require('node:events');
 const { before, describe } = require('node:test');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { nextEvent } = require('../helpers/next-event');
-const { startServer } = require('../helpers/scripted-server');
-const { compareAll } = require('../helpers/side-by-side');
+const { nextEvent } = require('../support/next-event');
+const { startServer } = require('../support/scripted-server');
+const { compareAll } = require('../support/side-by-side');
 
 const LIFE = ['wait', 'connect', 'ready', 'close', 'reconnecting', 'end', 'error'];
 const noRetry = { retryStrategy: () => null };

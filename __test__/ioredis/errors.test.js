@@ -1,7 +1,7 @@
 'use strict';
 
 const { describe } = require('node:test');
-const { compareAll } = require('../helpers/side-by-side');
+const { compareAll } = require('../support/side-by-side');
 
 describe('errors', () => {
   compareAll({

@@ -20,7 +20,7 @@ const REFUSED = {
 it('an option with a value of any type starts this client if it starts ioredis 5 and 6', async (t) => {
   const server = await startRedis();
   t.after(() => server.stop());
-  const script = path.join(__dirname, '../helpers/loose-options.js');
+  const script = path.join(__dirname, '../support/loose-options.js');
   const { stdout } = await promisify(execFile)(process.execPath, [
     '--no-warnings',
     script,

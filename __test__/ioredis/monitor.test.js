@@ -1,7 +1,7 @@
 'use strict';
 
 const { describe } = require('node:test');
-const { compareAll } = require('../helpers/side-by-side');
+const { compareAll } = require('../support/side-by-side');
 
 /** What the monitor tells of a command. Others may come before it: logins, and questions for the server's role. */
 const seen = (monitor, name) =>

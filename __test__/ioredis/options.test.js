@@ -1,9 +1,9 @@
 'use strict';
 
 const { describe } = require('node:test');
-const { nextEvent } = require('../helpers/next-event');
+const { nextEvent } = require('../support/next-event');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
-const { compareAll } = require('../helpers/side-by-side');
+const { compareAll } = require('../support/side-by-side');
 
 /** A client behind a proxy that can fail in many ways. */
 async function throughProxy(stage, options, run) {

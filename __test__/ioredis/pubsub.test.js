@@ -2,9 +2,9 @@
 
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { describe } = require('node:test');
-const { nextEvent } = require('../helpers/next-event');
-const { pollUntil } = require('../helpers/poll-until');
-const { compareAll } = require('../helpers/side-by-side');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
+const { compareAll } = require('../support/side-by-side');
 
 const MESSAGES = ['message', 'messageBuffer', 'pmessage', 'pmessageBuffer', 'smessage', 'smessageBuffer'];
 

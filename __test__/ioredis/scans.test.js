@@ -1,7 +1,7 @@
 'use strict';
 
 const { describe } = require('node:test');
-const { compareAll } = require('../helpers/side-by-side');
+const { compareAll } = require('../support/side-by-side');
 
 /** What a stream brings: elements in any order, and the events in theirs. */
 function collect(stream) {

@@ -11,7 +11,7 @@ const { stageRoot } = require('../../scripts/pack');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { version } = require('../../package.json');
-const { ERROR_CLASSES } = require('../helpers/error-classes');
+const { ERROR_CLASSES } = require('../support/error-classes');
 
 const run = promisify(execFile);
 const ROOT = path.join(__dirname, '../..');

@@ -111,7 +111,7 @@ declare namespace any {
   it('know all options and no other', () => {
     const declared = propertiesOf('RedisOptions', '?');
     for (const name of Object.keys(DEFAULTS)) assert.ok(declared.includes(name), name);
-    // That the table of options and the types are the same, client/options.test.js knows.
+    // That the table of options and the types are the same, options/options.test.js knows.
     const library = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });
     const files = library.filter((file) => file !== path.join('options', 'option-names.js'));
     const code = files.filter((file) => file.endsWith('.js')).map((file) => source(`lib/${file}`));

@@ -16,9 +16,9 @@ const { RedisServer, startOnFreePort } = require('../../scripts/servers/redis-se
 const { askOnce, toObject } = require('../../scripts/servers/resp-client');
 const { TOOLS_USER } = require('../../scripts/servers/server-config');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
-const { USER, noImage, startService } = require('../helpers/in-image');
-const { FOLDER, HOST, fitted, linesOf } = require('../helpers/operations-files');
-const { checkResource, readYaml } = require('../helpers/yaml');
+const { USER, noImage, startService } = require('../support/in-image');
+const { FOLDER, HOST, fitted, linesOf } = require('../support/operations-files');
+const { checkResource, readYaml } = require('../support/yaml');
 
 const LIMIT_MS = 30_000;
 /** Of the tests, who may look at everything. */

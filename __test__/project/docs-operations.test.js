@@ -14,10 +14,10 @@ const { toObject } = require('../../scripts/servers/resp-client');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { judge } = require('../chaos/oracle');
 const { Workload } = require('../chaos/workload');
-const { complaints, examine } = require('../helpers/examine');
-const { pollUntil } = require('../helpers/poll-until');
-const { FOLDER, HOST, fitted, linesOf } = require('../helpers/operations-files');
-const { inOneLine, runCommand } = require('../helpers/run-command');
+const { complaints, examine } = require('../support/examine');
+const { pollUntil } = require('../support/poll-until');
+const { FOLDER, HOST, fitted, linesOf } = require('../support/operations-files');
+const { inOneLine, runCommand } = require('../support/run-command');
 
 const TOOLS_USER = 'user tools on >tools-only ~* &* +@all';
 const LIMIT_MS = 60_000;

@@ -8,7 +8,7 @@ const { Redis } = require('../..');
 const { clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { nextEvent } = require('../helpers/next-event');
+const { nextEvent } = require('../support/next-event');
 
 const NAME = 'mymaster';
 const UNREACHABLE = { code: 'ERR_REDIS_SENTINELS_UNREACHABLE' };

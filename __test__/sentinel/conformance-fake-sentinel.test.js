@@ -10,8 +10,8 @@ const { test } = require('node:test');
 const { clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { RespParser, encodeCommand } = require('../../scripts/servers/resp-parser');
-const { nextEvent } = require('../helpers/next-event');
-const { pollUntil } = require('../helpers/poll-until');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
 
 const NAME = 'mymaster';
 /** Data nodes that refuse to be asked for their role. */

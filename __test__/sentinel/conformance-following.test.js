@@ -6,8 +6,8 @@ const assert = require('node:assert/strict');
 const { test } = require('node:test');
 const { clientFor, clusterFor, eventually } = require('../chaos/test-kit');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
-const { nextEvent } = require('../helpers/next-event');
-const { pollUntil } = require('../helpers/poll-until');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
 
 const nodeOf = ({ host, port }) => `${host}:${port}`;
 const readyAt = (client, server) => eventually(client, 'node', (node) => node === nodeOf(server));

@@ -6,8 +6,8 @@ const assert = require('node:assert/strict');
 const { test } = require('node:test');
 const { clientFor, clusterFor, eventually } = require('../chaos/test-kit');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
-const { nextEvent } = require('../helpers/next-event');
-const { pollUntil } = require('../helpers/poll-until');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
 
 const nodeOf = ({ host, port }) => `${host}:${port}`;
 const readyAt = (client, wanted) => eventually(client, 'node', (node) => node === wanted);

@@ -64,7 +64,7 @@ test('a Sentinel that comes back under its name with another address is followed
   const [sentinel] = cluster.sentinels;
   resolveTo('127.0.0.2');
   let unpublish = await publishAt('127.0.0.2', sentinel);
-  const script = `mount --bind '${hosts}' /etc/hosts && exec '${process.execPath}' '${require.resolve('../helpers/dns-client')}' ${sentinel.port} ${cluster.name}`;
+  const script = `mount --bind '${hosts}' /etc/hosts && exec '${process.execPath}' '${require.resolve('../support/dns-client')}' ${sentinel.port} ${cluster.name}`;
   const child = spawn('unshare', ['--mount', 'sh', '-c', script], { stdio: ['ignore', 'pipe', 'inherit'] });
   t.after(async () => {
     child.kill('SIGKILL');

@@ -5,8 +5,8 @@ const assert = require('node:assert/strict');
 const Registrar = require('@jambonz/mw-registrar');
 const { Redis } = require('../..');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
-const { unrefTimers } = require('../helpers/packages/unref-timers');
-const { pollUntil } = require('../helpers/poll-until');
+const { unrefTimers } = require('../support/packages/unref-timers');
+const { pollUntil } = require('../support/poll-until');
 
 /** @type {any} */
 let cluster;

@@ -8,8 +8,8 @@ const { after, before, describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const { packRoot } = require('../../scripts/pack');
 const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
-const { CTRL_C, CTRL_D, noTerminal, runInTerminal } = require('../helpers/in-terminal');
-const { inOneLine, runCommand } = require('../helpers/run-command');
+const { CTRL_C, CTRL_D, noTerminal, runInTerminal } = require('../support/in-terminal');
+const { inOneLine, runCommand } = require('../support/run-command');
 
 const ROOT = path.join(__dirname, '../..');
 const HELPERS = '@jambonz/realtimedb-helpers';

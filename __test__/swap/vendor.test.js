@@ -10,7 +10,7 @@ const { host } = require('../../lib/connection/native/host');
 const { packRoot } = require('../../scripts/pack');
 const { packVendor } = require('../../scripts/pack-vendor');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { inOneLine, runCommand } = require('../helpers/run-command');
+const { inOneLine, runCommand } = require('../support/run-command');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
 const BINARY = path.join(__dirname, '../..', binaryName());

@@ -1,6 +1,6 @@
 'use strict';
 
-// Which commands are safe to repeat after their connection was lost. `__test__/delivery/table.test.js`
+// Which commands are safe to repeat after their connection was lost. `__test__/commands/delivery.test.js`
 // compares this with the COMMAND reply of real servers.
 
 const { FLAGS } = require('../connection/native/shared');

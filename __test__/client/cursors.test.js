@@ -1,0 +1,122 @@
+'use strict';
+
+// A cursor means something to one process only. A scan whose server is another one in the middle of it finds everything
+// all the same, and its caller sees an ordinary scan.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { Cursors } = require('../../lib/client/cursors');
+const { behindProxy } = require('../support/behind-proxy');
+
+const KEYS = 3000;
+
+describe('a scan goes on', () => {
+  const place = behindProxy();
+
+  /** @param {(server: any) => Promise<void>} between the third and the fourth page */
+  async function scanAll(client, between, command = 'scan', ...key) {
+    const found = [];
+    let cursor = '0';
+    let pages = 0;
+    do {
+      const [next, elements] = await client[command](...key, cursor, 'COUNT', 100);
+      cursor = next;
+      found.push(...elements);
+      if (++pages === 3) await between();
+    } while (cursor !== '0');
+    return found;
+  }
+
+  const fill = (...start) =>
+    place.server.cli(...start, ...Array.from({ length: KEYS }, (_, n) => [`${n}`, `${n}`]).flat());
+
+  it('where it was, on another connection to the same process', async () => {
+    await fill('MSET');
+    const client = place.viaProxy();
+    const found = await scanAll(client, () => place.proxy.dropConnections());
+    assert.equal(found.length, KEYS, 'each once');
+  });
+
+  it('in the order of the calls', async () => {
+    const client = place.viaProxy();
+    await client.set('k', 'v');
+    const [[, page]] = await client.pipeline().scan(0).del('k').exec();
+    assert.deepEqual(page, ['0', ['k']]);
+    const scanned = client.scan(0);
+    client.set('later', 'v');
+    assert.deepEqual(await scanned, ['0', []]);
+  });
+
+  for (const [command, write, each] of [
+    ['scan', ['MSET'], 1],
+    ['hscan', ['HSET', 'k'], 2],
+    ['zscan', ['ZADD', 'k'], 2],
+    ['sscan', ['SADD', 'k'], 1]
+  ]) {
+    it(`${command}, from its beginning where the server was restarted meanwhile`, async () => {
+      await fill(...write);
+      const client = place.viaProxy();
+      const restart = async () => {
+        await place.server.cli('SAVE');
+        await place.server.restart();
+      };
+      const found = await scanAll(client, restart, command, ...write.slice(1));
+      assert.equal(new Set(found.filter((_, i) => i % each === 0)).size, KEYS);
+      // What was seen before comes again, and nothing besides.
+      assert.ok(found.length < (KEYS + 1000) * each, `${found.length}`);
+    });
+  }
+
+  it('also where INFO is forbidden, and nobody can say whose the cursor is', async () => {
+    await fill('MSET');
+    await place.server.cli('ACL', 'SETUSER', 'app', 'on', 'nopass', '~*', '+@all', '-info');
+    const client = place.viaProxy({ username: 'app', password: 'x' });
+    const found = await scanAll(client, () => place.proxy.dropConnections());
+    assert.equal(new Set(found).size, KEYS);
+  });
+});
+
+// When the server changes, replies of the old one and the news of the new one can come in the same batch: which came first
+// cannot be staged with real servers.
+describe('while the connection is replaced', () => {
+  /** A client of processes that each know their own cursors. */
+  function scanner() {
+    const state = { process: 'one', sent: [] };
+    const cursors = new Cursors({ way: { request: async () => `run_id:${state.process}\r\n` } });
+    const scan = (cursor, reply, next) =>
+      cursors.page('scan', ['scan', cursor], async (args) => {
+        state.sent.push(`${state.process} ${args[1]}`);
+        const answer = typeof reply === 'function' ? reply(args[1]) : reply;
+        if (next !== undefined && state.process !== next) {
+          state.process = next;
+          cursors.connected();
+        }
+        return answer;
+      });
+    return { state, scan };
+  }
+
+  it('a page that either may have given is asked for again', async () => {
+    const { state, scan } = scanner();
+    assert.deepEqual(await scan('0', ['17', ['a']], 'two'), ['17', ['a']]);
+    assert.deepEqual(state.sent, ['one 0', 'two 0']);
+  });
+
+  it('a cursor of the old process begins at 0, however often it is used', async () => {
+    const { state, scan } = scanner();
+    await scan('0', ['17', ['a']]);
+    await scan('0', ['5', []], 'two');
+    await scan('17', ['0', []]);
+    await scan('17', ['0', []]);
+    assert.deepEqual(state.sent.slice(-2), ['two 0', 'two 0']);
+  });
+
+  it('the new process hands out no cursor that the old one did', async () => {
+    const { state, scan } = scanner();
+    await scan('0', ['17', ['a']]);
+    await scan('0', ['5', []], 'two');
+    const pages = { 0: ['17', ['b']], 17: ['9', ['c']] };
+    assert.deepEqual(await scan('0', (cursor) => pages[cursor]), ['9', ['b', 'c']]);
+    assert.deepEqual(state.sent.slice(-2), ['two 0', 'two 17']);
+  });
+});

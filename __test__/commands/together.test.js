@@ -1,0 +1,187 @@
+'use strict';
+
+// Commands that may each run twice, and what of that is left when they are sent together.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { IDEMPOTENT, deliveryFlags } = require('../../lib/commands/delivery');
+const { unsafeTogether } = require('../../lib/commands/together');
+const { pollUntil } = require('../support/poll-until');
+const { behindProxy } = require('../support/behind-proxy');
+
+/** @param {string} text commands as one would type them */
+const queueOf = (text) =>
+  text.split(', ').map((command) => {
+    const args = command.split(' ');
+    return { name: args[0], args };
+  });
+
+/** Those of a pipeline that are rejected if the connection is lost behind them. */
+function rejected(queue) {
+  const unsafe = unsafeTogether(queue);
+  const isRepeated = (sent) => deliveryFlags(sent.name, sent.args) & IDEMPOTENT && !unsafe?.has(sent);
+  return queue.filter((sent) => !isRepeated(sent)).map(({ name }) => name);
+}
+
+describe('sent again together, these do what they did', () => {
+  for (const text of [
+    // What jambonz does.
+    'hmset call a 1, expire call 60, zadd calls 1 call',
+    'hmset call a 1, expire call 60',
+    'hset gateway sid 1, expire gateway 60',
+    'del set, sadd set a b',
+    'del call, zrem calls call',
+    // A rate limiter.
+    'zremrangebyscore z 0 5, zadd z 6 m, zcard z, expire z 60',
+    'get a, mget a b, hgetall h',
+    'set a 1, get a',
+    'get session, expire session 60',
+    'hgetall session, pexpire session 60000, persist other',
+    'get a, set b 1',
+    'expire a 10, expire b 10, persist c',
+    'expire a 10, sadd b x',
+    'sadd b x, sunionstore a b',
+    'del a, sunionstore a b, expire a 60',
+    'sadd a x, expire a 10, sadd b x, expire b 10',
+    'get a, publish channel message, echo x',
+    'config get maxmemory, set a 1',
+    'zadd a 7 gt, zrem a m',
+    'set ab 1, get a, set b 1'
+  ]) {
+    it(text, () => assert.equal(unsafeTogether(queueOf(text)), undefined));
+  }
+});
+
+describe('sent again together, these would not', () => {
+  for (const [text, expected] of Object.entries({
+    'lrange q 0 -1, del q': 'del lrange',
+    'zrangebyscore z 0 5, zremrangebyscore z 0 5': 'zrangebyscore zremrangebyscore',
+    'get a, set a 1': 'get set',
+    'smembers s, hset h f v, unlink x s': 'smembers unlink',
+    'mget x y, mset y 1 z 2': 'mget mset',
+    'getex a EX 10, del a': 'del getex',
+    'ttl a, expire a 10': 'expire ttl',
+    'get a, expire a 0': 'expire get',
+    'get a, expireat a 1': 'expireat get',
+    'expire a 10, hset a f v': 'expire hset',
+    'expire a 10 XX, expire a 20 NX': 'expire expire',
+    'hmset a f v, expire a 10, hdel a f, hset a g v': 'expire hdel hmset hset',
+    'sunionstore a b, sadd b x': 'sadd sunionstore',
+    'pfmerge a b, pfadd b x': 'pfadd pfmerge',
+    'sinterstore d a b, sadd b m': 'sadd sinterstore',
+    'zadd a LT 7 m, zremrangebyscore a 0 4': 'zadd zremrangebyscore',
+    'geoadd a XX 1 1 m, zrem a m': 'geoadd zrem',
+    'xread STREAMS a 0, xtrim a MAXLEN 0': 'xread xtrim',
+    'object ENCODING a, del a': 'del object',
+    'lset l 0 x, lpush l y': 'lpush lset',
+    'get a, eval code 1 a': 'eval get',
+    'get a, eval code 0': 'eval get',
+    'get a, json.set b $ 1': 'get json.set',
+    'dbsize, set a 1': 'dbsize set',
+    'get a, flushall': 'flushall get',
+    'zunion 2 a b, zadd b 1 m': 'zadd zunion',
+    'sort_ro l BY w_*, set w_1 5': 'set sort_ro'
+  })) {
+    it(text, () => assert.deepEqual(rejected(queueOf(text)).sort(), expected.split(' ')));
+  }
+
+  it('keys as Buffers', () => {
+    const [read, write] = queueOf('lrange q 0 -1, del q');
+    write.args[1] = Buffer.from('q');
+    assert.equal(unsafeTogether([read, write])?.size, 2);
+  });
+
+  it('many reads of one key, and many writes behind them, take no time', () => {
+    const reads = Array.from({ length: 20_000 }, () => queueOf('get a')[0]);
+    const writes = Array.from({ length: 20_000 }, (_, i) => queueOf(`${i % 2 ? 'set' : 'del'} a`)[0]);
+    assert.equal(unsafeTogether([...reads, ...writes])?.size, 40_000);
+  });
+
+  it('nor do reads with a script behind each of them, which may change anything', () => {
+    const reads = Array.from({ length: 40_000 }, (_, i) => queueOf(i % 2 ? 'eval code 0' : `get ${i}`)[0]);
+    const start = performance.now();
+    assert.equal(unsafeTogether(reads)?.size, 40_000);
+    assert.ok(performance.now() - start < 5000);
+  });
+});
+
+describe('of a pipeline, a write is not sent again where a later one on its key is not', () => {
+  for (const [text, expected] of Object.entries({
+    'sadd a x, smembers a, del a': 'del sadd smembers',
+    'set a 1, incr a': 'incr set',
+    'hset a f 1, rename a b': 'hset rename',
+    'set a 1, eval code 0': 'eval set',
+    'rpush a 1, expire a 60': 'rpush',
+    'incr a, expire a 60': 'incr',
+    'set a 1, get b, incr c': 'incr'
+  })) {
+    it(text, () => assert.deepEqual(rejected(queueOf(text)).sort(), expected.split(' ')));
+  }
+});
+
+describe('the reply is lost after they were executed', () => {
+  const place = behindProxy();
+  const MAYBE = 'ERR_REDIS_MAYBE_EXECUTED';
+
+  async function connected() {
+    const client = place.viaProxy();
+    client.on('error', () => undefined);
+    await client.ping();
+    return client;
+  }
+
+  it('a transaction that reads and takes out is not repeated', async () => {
+    await place.server.cli('RPUSH', 'q', 'a', 'b', 'c');
+    const client = await connected();
+    // MULTI, LRANGE and DEL are answered; the reply to EXEC is not.
+    place.proxy.cutAfterRequests(3);
+    await assert.rejects(client.multi().lrange('q', 0, -1).del('q').exec(), { code: MAYBE });
+    assert.equal(await place.server.cli('EXISTS', 'q'), 0);
+  });
+
+  it('one that changes nothing when it is repeated is', async () => {
+    const client = await connected();
+    place.proxy.cutAfterRequests(4);
+    const results = await client.multi().hmset('h', { a: 1 }).expire('h', 60).zadd('z', 1, 'h').exec();
+    assert.deepEqual(results.slice(0, 2), [
+      [null, 'OK'],
+      [null, 1]
+    ]);
+  });
+
+  for (const [title, build] of Object.entries({
+    'a pipeline': (client) => client.pipeline().lrange('q', 0, -1).lrange('q', 0, 1).del('q').get('other'),
+    'a transaction within a pipeline': (client) =>
+      client.pipeline().lrange('q', 0, -1).lrange('q', 0, 1).multi().del('q').exec().get('other')
+  })) {
+    it(`${title}: neither what reads nor what takes out is repeated, all else is`, async () => {
+      await place.server.cli('RPUSH', 'q', 'a', 'b', 'c');
+      const client = await connected();
+      place.proxy.cutAfterRequests(0);
+      const outcomes = (await build(client).exec()).map(([error, value]) => error?.code ?? value);
+      assert.deepEqual(outcomes, [...Array(outcomes.length - 1).fill(MAYBE), null]);
+    });
+  }
+
+  it('a write is not repeated behind a transaction on its key that is not', async () => {
+    const client = await connected();
+    place.proxy.cutAfterRequests(0);
+    const pipeline = client.pipeline().set('a', 1).multi().set('a', 2).incr('n').exec().set('b', 3);
+    const codes = (await pipeline.exec()).map(([error]) => error?.code);
+    assert.deepEqual(codes, [...Array(5).fill(MAYBE), undefined]);
+    assert.equal(await place.server.cli('GET', 'a'), '2');
+  });
+
+  it('and what was not executed is still there', async () => {
+    await place.server.cli('RPUSH', 'q', 'a', 'b', 'c');
+    const client = await connected();
+    await place.proxy.setMode('swallow');
+    const outcome = client.pipeline().lrange('q', 0, -1).del('q').exec();
+    await pollUntil(async () => client.health().inFlight > 0);
+    place.proxy.dropConnections();
+    await place.proxy.setMode('pass');
+    const codes = (await outcome).map(([error]) => error?.code);
+    assert.deepEqual(codes, [MAYBE, MAYBE]);
+    assert.equal(await client.llen('q'), 3);
+  });
+});

@@ -1,0 +1,60 @@
+'use strict';
+
+// What CLIENT ID says is how other commands name a client, whatever connection it blocks or listens on.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { after, before, describe, it } = require('node:test');
+const { Redis } = require('../..');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { pollUntil } = require('../support/poll-until');
+const { replaceConnections } = require('../support/replace-connections');
+const { compareAll } = require('../support/side-by-side');
+
+describe('the number of a client, as in ioredis', () => {
+  compareAll({
+    'CLIENT UNBLOCK': async (c, stage) => {
+      const worker = stage.create();
+      const number = await worker.client('ID');
+      const blocked = worker.blpop('none', 0);
+      await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
+      return [await c.client('UNBLOCK', number), await blocked, await c.client('UNBLOCK', number)];
+    },
+    'CLIENT TRACKING with REDIRECT': async (c, stage) => {
+      const listener = stage.create();
+      const number = await listener.client('ID');
+      await listener.subscribe('__redis__:invalidate');
+      const reader = stage.create();
+      await reader.client('TRACKING', 'ON', 'REDIRECT', number);
+      await reader.get('k');
+      const told = once(listener, 'message');
+      await c.set('k', 'v');
+      return told;
+    }
+  });
+});
+
+describe('CLIENT TRACKING', () => {
+  let server;
+  before(async () => {
+    server = await startRedis();
+  });
+  after(() => server.stop());
+
+  it('goes on after either connection was lost', async () => {
+    const create = (connectionName) => new Redis({ host: server.host, port: server.port, connectionName });
+    const [listener, reader] = [create('listener'), create('reader')];
+    const number = await listener.client('ID');
+    await listener.subscribe('__redis__:invalidate');
+    await reader.client('TRACKING', 'ON', 'REDIRECT', number);
+    for (const lost of ['reader', 'listener']) {
+      await replaceConnections(server, lost);
+      const told = once(listener, 'message');
+      // Until it is tracked again, a read is not.
+      const again = setInterval(() => reader.get('k').then(() => server.cli('INCR', 'k')), 50);
+      assert.deepEqual(await told, ['__redis__:invalidate', 'k'], lost);
+      clearInterval(again);
+    }
+    for (const client of [listener, reader]) client.disconnect();
+  });
+});

@@ -1,0 +1,342 @@
+'use strict';
+
+// TLS as Node.js has it: its options, its variables and flags, and files as people save them.
+
+const assert = require('node:assert/strict');
+const { execFileSync } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
+const { after, afterEach, before, describe, it } = require('node:test');
+const { Redis } = require('../..');
+const { TLS_OPTIONS } = require('../../scripts/option-table');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
+const { clientMaker } = require('../support/client-maker');
+const { nextEvent } = require('../support/next-event');
+const { signRequest } = require('../support/sign-request');
+const { listenTls } = require('../support/tls-server');
+
+const folder = temporaryFolder('tls-node-');
+const pem = (/** @type {string} */ file) => fs.readFileSync(file, 'utf8');
+const pairOf = ({ cert, key }) => ({ cert: pem(cert), key: pem(key) });
+const { create, disconnectAll } = clientMaker();
+
+/** @type {import('../scripts/servers/tls-certificates').Certificates} */
+let certificates;
+let server;
+const servers = [];
+before(async () => {
+  certificates = await makeCertificates(folder);
+  server = await listen(pairOf(certificates.server));
+});
+afterEach(disconnectAll);
+after(() => {
+  for (const one of servers) one.close();
+});
+
+async function listen(/** @type {any} */ options) {
+  const one = await listenTls(options);
+  servers.push(one);
+  return one;
+}
+
+const open = (/** @type {any} */ tls, { port } = server, more = {}) =>
+  create({ host: '127.0.0.1', port, tls, commandDeadline: 3000, ...more });
+
+/** @param {string[]} args */
+const openssl = (...args) => execFileSync('openssl', args, { stdio: ['ignore', 'pipe', 'ignore'] });
+
+describe('certificates as people save them', () => {
+  /** @type {Record<string, (pem: string) => string | Buffer>} */
+  const FORMS = {
+    'with a byte-order mark': (text) => `\uFEFF${text}`,
+    'in UTF-16, as Windows saves "Unicode"': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
+    'with the line ends of Windows': (text) => text.replaceAll('\n', '\r\n'),
+    'with those of an old Macintosh': (text) => text.replaceAll('\n', '\r'),
+    'on one line, as JSON has them': (text) => text.replaceAll('\n', '\\n'),
+    'indented, as YAML has them': (text) => text.replace(/^/gm, '    '),
+    'as X509 CERTIFICATE': (text) => text.replaceAll(' CERTIFICATE-', ' X509 CERTIFICATE-'),
+    'as TRUSTED CERTIFICATE': () =>
+      openssl('x509', '-in', certificates.ca, '-trustout', '-addtrust', 'serverAuth'),
+    'first in a bundle with a byte-order mark': (text) => `\uFEFF${text}${pem(certificates.wrongCa)}`,
+    'behind the key, in one file': (text) => pem(certificates.client.key) + text
+  };
+  for (const [form, change] of Object.entries(FORMS)) {
+    it(form, async () => {
+      const ca = change(pem(certificates.ca));
+      assert.equal(await open({ ca }).echo('hello'), 'hello');
+      const file = path.join(folder, 'saved.pem');
+      fs.writeFileSync(file, ca);
+      assert.equal(await open({ files: { ca: file } }).echo('hello'), 'hello');
+    });
+  }
+
+  it('so is the certificate of a client, and its key', async () => {
+    const { cert, key } = certificates.client;
+    const ca = pem(certificates.ca);
+    const mutual = await listen({
+      ...pairOf(certificates.server),
+      ...{ ca, requestCert: true, rejectUnauthorized: true }
+    });
+    const alike = Object.entries(FORMS).filter(([form]) => !/TRUSTED|X509|bundle|one file/.test(form));
+    assert.ok(alike.length > 5);
+    for (const [form, change] of alike) {
+      const files = { cert: path.join(folder, 'form.crt'), key: path.join(folder, 'form.key') };
+      fs.writeFileSync(files.cert, change(pem(cert)));
+      fs.writeFileSync(files.key, change(pem(key)));
+      assert.equal(await open({ ca, files }, mutual).echo('hello'), 'hello', form);
+    }
+  });
+
+  it('a chain in the wrong order is told as that, and a certificate of version 1 is used', async () => {
+    const { cert, key } = pairOf(certificates.client);
+    const ca = pem(certificates.ca);
+    const openWith = (/** @type {string} */ chain) => () =>
+      new Redis({ lazyConnect: true, tls: { cert: chain, key } });
+    assert.throws(openWith(ca + cert), /wrong order: the certificate that belongs to tls\.key comes first/);
+    assert.throws(openWith(ca), /no pair/);
+    const [csr, first] = ['v1.csr', 'v1.crt'].map((name) => path.join(folder, name));
+    openssl('req', '-new', '-key', certificates.client.key, '-subj', '/CN=old', '-out', csr);
+    signRequest(certificates.ca, csr, first);
+    const mutual = await listen({
+      ...pairOf(certificates.server),
+      ...{ ca, requestCert: true, rejectUnauthorized: true }
+    });
+    assert.equal(await open({ ca, cert: pem(first), key }, mutual).echo('hello'), 'hello');
+  });
+
+  it('a key with broken line ends is not shown, in no encoding', () => {
+    const { cert, key } = pairOf(certificates.client);
+    for (const broken of [key.replace('-----\n', '--\r'), key.slice(0, -30)]) {
+      for (const tls of [{ cert, key: broken }, { cert: broken, key }, { ca: broken + cert.slice(0, 300) }]) {
+        assert.throws(
+          () => new Redis({ lazyConnect: true, tls }),
+          (/** @type {any} */ error) => {
+            const all = `${error.stack}${error.cause?.stack}${JSON.stringify(error)}`;
+            const line = key.split('\n')[1];
+            assert.ok(!all.includes(line.slice(0, 20)), all);
+            assert.doesNotMatch(all, /\d+, \d+, \d+/, 'bytes');
+            return error.name === 'ConfigurationError';
+          }
+        );
+      }
+    }
+  });
+});
+
+describe("options of Node's tls.connect", () => {
+  /** What @types/node declares. */
+  function declared() {
+    const types = path.join(__dirname, '../../node_modules/@types/node');
+    const bodies = [
+      ['tls.d.ts', 'ConnectionOptions CommonConnectionOptions SecureContextOptions TLSSocketOptions'],
+      ['net.d.ts', 'SocketConstructorOpts ConnectOpts TcpSocketConnectOpts IpcSocketConnectOpts']
+    ].flatMap(([file, interfaces]) => {
+      const text = fs.readFileSync(path.join(types, file), 'utf8');
+      return interfaces
+        .split(' ')
+        .map(
+          (name) =>
+            /** @type {any} */ (new RegExp(`interface ${name} [^{]*\\{([\\s\\S]*?)\\n    \\}`).exec(text))[1]
+        );
+    });
+    return bodies.flatMap((body) => [...body.matchAll(/^ {8}(\w+)\??:/gm)].map(([, name]) => name));
+  }
+  const rows = new Map(TLS_OPTIONS.map((row) => [row.name, row]));
+
+  it('are all known', () => {
+    const names = declared();
+    assert.ok(names.length > 50);
+    assert.deepEqual(
+      names.filter((name) => !rows.has(name)),
+      []
+    );
+  });
+
+  it('that are not honoured are refused by name, for Sentinels, too', () => {
+    for (const { name } of TLS_OPTIONS.filter(({ fate }) => fate === 'refused')) {
+      const sentinels = { sentinels: [{ host: 'a' }], name: 'm' };
+      for (const [option, more] of /** @type {any[]} */ ([
+        ['tls', {}],
+        ['sentinelTLS', sentinels]
+      ])) {
+        assert.throws(
+          () => new Redis({ lazyConnect: true, ...more, [option]: { [name]: () => undefined } }),
+          {
+            code: 'ERR_REDIS_CONFIGURATION',
+            message: new RegExp(`^option ${option}\\.${name} cannot be honoured`)
+          }
+        );
+      }
+    }
+    assert.throws(() => new Redis({ lazyConnect: true, tls: { serverName: 'a' } }), /is servername meant/);
+  });
+
+  it('are taken where they ask for nothing, or for what holds anyway', async () => {
+    const { DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, checkServerIdentity } = require('node:tls');
+    const nothing = { pfx: null, cert: '', key: '', passphrase: '', ALPNProtocols: [], requestOCSP: false };
+    const defaults = { ciphers: DEFAULT_CIPHERS, ecdhCurve: DEFAULT_ECDH_CURVE, checkServerIdentity };
+    assert.equal(await open({ ca: [pem(certificates.ca), ''], ...nothing, ...defaults }).echo('a'), 'a');
+  });
+
+  it('minVersion and maxVersion', async () => {
+    const ca = pem(certificates.ca);
+    const old = await listen({ ...pairOf(certificates.server), maxVersion: 'TLSv1.2' });
+    const fresh = await listen({ ...pairOf(certificates.server), minVersion: 'TLSv1.3' });
+    for (const tls of [{ minVersion: 'TLSv1.3' }, {}])
+      assert.equal(await open({ ca, ...tls }, fresh).echo('a'), 'a');
+    for (const tls of [
+      { maxVersion: 'TLSv1.2' },
+      { minVersion: 'TLSv1' },
+      { secureProtocol: 'TLSv1_2_method' }
+    ])
+      assert.equal(await open({ ca, ...tls }, old).echo('a'), 'a');
+    const refused = [
+      open({ ca, minVersion: 'TLSv1.3' }, old),
+      open({ ca, maxVersion: 'TLSv1.2' }, fresh),
+      open({ ca, secureProtocol: 'TLSv1_2_method' }, fresh)
+    ];
+    for (const client of refused) assert.equal((await nextEvent(client, 'error')).code, 'ERR_REDIS_TLS');
+    assert.throws(() => open({ maxVersion: 'TLSv1.1' }), /tls\.maxVersion allows no TLS 1\.2/);
+  });
+
+  it('passphrase', async () => {
+    const mutual = await listen({
+      ...pairOf(certificates.server),
+      ...{ ca: pem(certificates.ca), requestCert: true, rejectUnauthorized: true }
+    });
+    const { cert } = certificates.client;
+    const key = String(openssl('pkey', '-in', certificates.client.key, '-aes256', '-passout', 'pass:hush'));
+    const tls = { ca: pem(certificates.ca), cert: pem(cert), key };
+    assert.equal(await open({ ...tls, passphrase: 'hush' }, mutual).echo('a'), 'a');
+    assert.throws(
+      () => open({ ...tls, passphrase: 'hushhush' }, mutual),
+      /tls\.key cannot be opened with this passphrase/
+    );
+    assert.throws(() => open(tls, mutual), /tls\.key: .*passphrase is needed/);
+  });
+
+  it('host and port, which win as in ioredis', async () => {
+    const tls = { ca: pem(certificates.ca), host: '127.0.0.1', port: server.port };
+    assert.equal(await create({ host: 'nowhere.invalid', port: 1, tls }).echo('a'), 'a');
+  });
+});
+
+describe('whom Node.js trusts', () => {
+  const SCRIPT = `
+    const { Redis } = require(${JSON.stringify(path.join(__dirname, '../..'))});
+    const client = new Redis({ port: +process.argv[1], host: '127.0.0.1', tls: {}, commandDeadline: 3000 });
+    client.once('error', (error) => { console.log(error.message); process.exit(); });
+    client.echo('hello').then((text) => { console.log(text); process.exit(); });`;
+  /** @param {Record<string, string>} env @param {string[]} [flags] */
+  const answer = (env, flags = []) =>
+    new Promise((resolve) => {
+      const { PATH } = process.env;
+      const args = [...flags, '-e', SCRIPT, String(server.port)];
+      require('node:child_process').execFile(
+        process.execPath,
+        args,
+        { env: { PATH, ...env } },
+        (_, stdout, stderr) => resolve({ said: stdout.trim(), stderr })
+      );
+    });
+
+  it('is not everybody', async () => {
+    assert.match((await answer({})).said, /UnknownIssuer/);
+  });
+  it('NODE_EXTRA_CA_CERTS', async () => {
+    assert.equal((await answer({ NODE_EXTRA_CA_CERTS: certificates.ca })).said, 'hello');
+  });
+  it('--use-openssl-ca with SSL_CERT_FILE, or a folder', async () => {
+    assert.equal((await answer({ SSL_CERT_FILE: certificates.ca }, ['--use-openssl-ca'])).said, 'hello');
+    const hashed = temporaryFolder('tls-hashed-');
+    const hash = String(openssl('x509', '-hash', '-noout', '-in', certificates.ca)).trim();
+    fs.copyFileSync(certificates.ca, path.join(hashed, `${hash}.0`));
+    const options = { SSL_CERT_DIR: hashed, NODE_OPTIONS: '--use-openssl-ca' };
+    assert.equal((await answer(options)).said, 'hello');
+    assert.match((await answer({ SSL_CERT_FILE: certificates.ca })).said, /UnknownIssuer/);
+  });
+  it('NODE_TLS_REJECT_UNAUTHORIZED=0, with a warning', async () => {
+    const { said, stderr } = await answer({ NODE_TLS_REJECT_UNAUTHORIZED: '0' });
+    assert.equal(said, 'hello');
+    assert.match(stderr, /REDIS_TLS_UNVERIFIED.*NODE_TLS_REJECT_UNAUTHORIZED=0/);
+  });
+});
+
+describe('a server that', () => {
+  it('speaks plain text is told as one that does not speak TLS', async () => {
+    const plain = await startRedis();
+    const [hasty, patient] = [open({}, plain, { connectTimeout: 300 }), open({}, plain)];
+    const errors = await Promise.all([hasty, patient].map((client) => nextEvent(client, 'error')));
+    await plain.stop();
+    assert.match(errors[0].message, /does the server speak TLS on this port\?|speaks plain text/);
+    assert.match(errors[1].message, /TLS.* speaks plain text on this port/);
+  });
+
+  it('speaks plain text, as its Sentinels do, is told at once as one that does not speak TLS', async (t) => {
+    const cluster = await startCluster({ replicas: 0 });
+    t.after(() => cluster.stop());
+    const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
+    const client = create({ sentinels, name: 'mymaster', tls: {} });
+    assert.match((await nextEvent(client, 'error')).message, /TLS/);
+    const both = create({ sentinels, name: 'mymaster', tls: {}, sentinelTLS: {} });
+    assert.match((await nextEvent(both, 'error')).message, /TLS/);
+  });
+
+  it('speaks TLS is told to a client in plain text', async () => {
+    const error = await nextEvent(create({ host: '127.0.0.1', port: server.port }), 'error');
+    assert.match(error.message, /TLS/);
+  });
+
+  /** @param {string} name @param {string[]} how */
+  function selfSigned(name, ...how) {
+    const pair = { cert: path.join(folder, `${name}.crt`), key: path.join(folder, `${name}.key`) };
+    const names = ['-subj', '/CN=test', '-addext', 'subjectAltName=IP:127.0.0.1'];
+    openssl('req', '-x509', '-nodes', '-days', '9', ...names, ...how, '-keyout', pair.key, '-out', pair.cert);
+    return pairOf(pair);
+  }
+
+  it('shows its own authority, as `openssl req -x509` makes one, is believed where that is trusted', async () => {
+    const own = selfSigned('own', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256');
+    const one = await listen(own);
+    assert.equal(await open({ ca: own.cert }, one).echo('a'), 'a');
+    const elsewhere = open({ ca: own.cert, servername: 'redis.example' }, one);
+    assert.match((await nextEvent(elsewhere, 'error')).message, /not valid for name/);
+    const other = selfSigned('other', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256');
+    assert.match((await nextEvent(open({ ca: other.cert }, one), 'error')).message, /authority \(CA:TRUE\)/);
+  });
+
+  /** A certificate for `CN=localhost` with these names beside it. @param {string} [names] */
+  async function listenAsLocalhost(names) {
+    const [csr, cert, extensions] = ['cn.csr', 'cn.crt', 'cn.cnf'].map((name) => path.join(folder, name));
+    const key = path.join(folder, 'cn.key');
+    fs.writeFileSync(extensions, `basicConstraints=CA:FALSE\n${names ? `subjectAltName=${names}\n` : ''}`);
+    openssl('req', '-new', '-nodes', '-subj', '/O=us/CN=localhost', '-keyout', key, '-out', csr);
+    signRequest(certificates.ca, csr, cert, extensions);
+    return listen(pairOf({ cert, key }));
+  }
+
+  it('has its name as the CN of its subject is believed if it has no DNS name, as in Node.js', async () => {
+    const ca = pem(certificates.ca);
+    for (const names of [undefined, 'IP:10.0.0.11']) {
+      const one = await listenAsLocalhost(names);
+      assert.equal(await open({ ca, servername: 'localhost' }, one).echo('a'), 'a', names);
+      for (const tls of [{ ca, servername: 'redis.example' }, { ca }, { servername: 'localhost' }])
+        assert.equal((await nextEvent(open(tls, one), 'error')).code, 'ERR_REDIS_TLS', names);
+    }
+    const named = await listenAsLocalhost('DNS:redis.example');
+    const { message } = await nextEvent(open({ ca, servername: 'localhost' }, named), 'error');
+    assert.match(message, /not valid for name "localhost"/);
+  });
+
+  it('has a P-521 key is told so in words', async () => {
+    const own = selfSigned('p521', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-521');
+    const one = await listen(own);
+    const { message } = await nextEvent(open({ ca: own.cert }, one), 'error');
+    assert.match(message, /P-521/);
+    assert.doesNotMatch(message, /\d+, \d+, \d+/);
+    assert.throws(() => open({ ca: own.cert, ...own }, one), /tls\.key: .*P-521 is not/);
+  });
+});

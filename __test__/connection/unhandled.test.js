@@ -1,0 +1,55 @@
+'use strict';
+
+// Errors that nobody handles. `__test__/client/endings.test.js` has those of all kinds of commands.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { runChild } = require('../support/child');
+const { withServer } = require('../support/one-server');
+
+describe('a command that fails', () => {
+  let options;
+  withServer((own) => {
+    options = own.options;
+  });
+
+  const fail = (how, before = '') =>
+    runChild(
+      `
+      ${before}
+      const known = Reflect.ownKeys(process).length;
+      const client = new Redis(options);
+      client.on('error', ({ code }) => {
+        console.log(code, Reflect.ownKeys(process).length - known);
+        client.disconnect();
+      });
+      client.set('text', 'v').then(() => { ${how} });`,
+      options
+    );
+
+  it('is an error event if nobody handles its promise, and leaves nothing behind in `process`', async () => {
+    const { code, stdout } = await fail("client.lpush('text', 'x');");
+    assert.deepEqual([code, stdout], [0, 'WRONGTYPE 0\n']);
+  });
+
+  it("ends the process by Node's own rule if the application makes another promise of its own", async () => {
+    for (const how of [
+      "(async () => { await client.lpush('text', 'x'); })();",
+      "client.lpush('text', 'x').then(() => {});",
+      "Promise.all([client.lpush('text', 'x')]);"
+    ]) {
+      const { code, stdout, stderr } = await fail(how);
+      assert.deepEqual([code, stdout], [1, ''], how);
+      assert.match(stderr, /ReplyError: WRONGTYPE/);
+    }
+  });
+
+  it('does so, too, where `process.domain` has no effect', async () => {
+    const { code, stderr } = await fail(
+      "client.lpush('text', 'x');",
+      "Object.defineProperty(process, 'domain', { value: undefined, writable: false, configurable: false });"
+    );
+    assert.equal(code, 1);
+    assert.match(stderr, /ReplyError: WRONGTYPE/);
+  });
+});

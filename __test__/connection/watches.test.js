@@ -1,0 +1,272 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const { after, before, beforeEach, describe, it } = require('node:test');
+const { setTimeout } = require('node:timers/promises');
+const { Redis } = require('../..');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { pollUntil } = require('../support/poll-until');
+const { compareAll } = require('../support/side-by-side');
+const { replaceConnections } = require('../support/replace-connections');
+
+describe('multi({pipeline: false}) as in ioredis', () => {
+  compareAll({
+    'queues what is called until exec': async (c) => {
+      // Behind what ioredis says on a new connection, which would be queued, too.
+      await c.ping();
+      const replies = [await c.multi({ pipeline: false }), await c.set('k', 1), await c.incr('k')];
+      return [replies, await c.exec(), await c.get('k')];
+    },
+    'without waiting for anything': async (c) => {
+      c.multi({ pipeline: false });
+      c.set('k', 'v');
+      c.get('k');
+      return c.exec();
+    },
+    'answers a callback': (c) =>
+      new Promise((resolve, reject) => {
+        c.multi({ pipeline: false });
+        c.set('k', 'v');
+        c.exec((error, replies) => (error ? reject(error) : resolve(replies)));
+      }),
+    'takes the commands of everybody': async (c) => {
+      await c.ping();
+      const write = async () => {
+        await c.multi({ pipeline: false });
+        await c.set('k', 1);
+        return c.exec();
+      };
+      const bystand = async () => {
+        await null;
+        return c.set('other', 1);
+      };
+      return Promise.all([write(), bystand()]);
+    },
+    'EXEC without MULTI': (c) => c.exec(),
+    'DISCARD without MULTI': (c) => c.discard(),
+    'DISCARD executes nothing': async (c) => {
+      await c.multi({ pipeline: false });
+      await c.set('k', 'v');
+      return [await c.discard(), await c.get('k')];
+    },
+    'under a WATCH': async (c) => {
+      await c.watch('k');
+      await c.multi({ pipeline: false });
+      await c.set('k', 'v');
+      return c.exec();
+    }
+  });
+});
+
+describe('WATCH as in ioredis', () => {
+  const LARGE = 'x'.repeat(5e6);
+  compareAll({
+    'is no conflict with what was written before, without waiting': async (c) => {
+      await c.ping();
+      c.set('large', LARGE);
+      c.set('k', 1);
+      await c.watch('k');
+      return c.multi().incr('k').exec();
+    },
+    'and its transaction may be called before the client has connected': async (_, stage) => {
+      const client = stage.create();
+      client.watch('k');
+      const value = client.get('k');
+      return [await client.multi().set('k', 'v').exec(), await value];
+    },
+    'and its transaction come after what was called before': async (c) => {
+      await c.rpush('l', 'old');
+      await c.watch('k');
+      c.set('large', LARGE);
+      c.del('l');
+      await c.multi().rpush('l', 'new').exec();
+      return c.lrange('l', 0, -1);
+    },
+    'changes no order of other transactions and commands': async (_, stage) => {
+      const client = stage.create();
+      await client.watch('k');
+      await Promise.all([
+        client.multi().rpush('l', 1).exec(),
+        client.multi().rpush('l', 2).exec(),
+        client.rpush('l', 3)
+      ]);
+      return client.lrange('l', 0, -1);
+    },
+    'ends with a transaction that has other keys': async (_, stage) => {
+      const client = stage.create();
+      await client.watch('version');
+      await client.multi().set('k', 'v').exec();
+      await setTimeout(3000);
+      await stage.server.cli('SET', 'version', 2);
+      return client.multi().incr('version').exec();
+    },
+    'protects a transaction after a blocking command, during which it was called': async (_, stage) => {
+      const client = stage.create();
+      const blocked = client.blpop('l', 0);
+      await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
+      const watched = client.watch('k');
+      await stage.server.cli('RPUSH', 'l', 'v');
+      await Promise.all([blocked, watched]);
+      await stage.server.cli('SET', 'k', 'theirs');
+      return client.multi().set('k', 'mine').exec();
+    }
+  });
+});
+
+describe('WATCH', () => {
+  let server;
+  let client;
+  let other;
+
+  before(async () => {
+    server = await startRedis();
+    client = new Redis({ host: server.host, port: server.port });
+    other = client.duplicate();
+  });
+  after(async () => {
+    client.disconnect();
+    other.disconnect();
+    await server.stop();
+  });
+  beforeEach(() => server.cli('FLUSHALL'));
+
+  /** Adds one, the way one does with WATCH; null if somebody else came between. */
+  async function addOne(key, between = async () => undefined) {
+    await client.watch(key);
+    const value = Number(await client.get(key));
+    await between();
+    return client
+      .multi()
+      .set(key, value + 1)
+      .exec();
+  }
+
+  it('protects against others of the same client', async () => {
+    const result = await addOne('k', () => client.incrby('k', 10));
+    assert.equal(result, null);
+    assert.equal(await client.get('k'), '10');
+  });
+
+  it('is not ended by the transaction of another user of the client', async () => {
+    const result = await addOne('k', async () => {
+      await other.incrby('k', 10);
+      // Somebody else, in a context of their own.
+      await new Promise((resolve) => setImmediate(resolve));
+    });
+    assert.equal(result, null);
+  });
+
+  it('is not ended by transactions of others, of which one has to be repeated', async () => {
+    await client.watch('a');
+    await client.multi().rpush('l', 0).exec();
+    await other.set('a', 'theirs');
+    const replies = await Promise.all([
+      client.multi().rpush('l', 1).exec(),
+      client.watch('b'),
+      client.multi().rpush('l', 2).exec(),
+      other.set('b', 'theirs')
+    ]);
+    assert.equal(replies.includes(null), false);
+    assert.equal(await client.multi().set('b', 'mine').exec(), null);
+  });
+
+  it('of many users at once loses no update', async () => {
+    const users = Array.from({ length: 20 }, async () => {
+      while ((await addOne('counter')) === null);
+    });
+    await Promise.all(users);
+    assert.equal(await client.get('counter'), '20');
+  });
+
+  it('of one user does not keep the others from their own transactions', async () => {
+    const meddled = addOne('a', () => other.incr('a'));
+    const free = (async () => {
+      while ((await addOne('b')) === null);
+    })();
+    assert.equal(await meddled, null);
+    await free;
+    assert.equal(await client.get('b'), '1');
+  });
+
+  it('of keys that were watched one by one, without waiting, protects all of them', async () => {
+    for (const meddled of ['a', 'b']) {
+      await Promise.all([client.watch('a'), client.watch('b')]);
+      await other.incr(meddled);
+      assert.equal(await client.multi().set('c', 1).exec(), null, meddled);
+    }
+  });
+
+  it('that was not waited for comes before the read behind it', async () => {
+    client.watch('k');
+    const value = await client.get('k');
+    await other.set('k', 'theirs');
+    assert.equal(value, null);
+    assert.equal(await client.multi().set('k', 'mine').exec(), null);
+  });
+
+  it('answers callbacks, and they are protected', async () => {
+    const result = await new Promise((resolve) => {
+      client.watch('k', () => {
+        other.incr('k', () =>
+          client
+            .multi()
+            .set('k', 'mine')
+            .exec((_, replies) => resolve(replies))
+        );
+      });
+    });
+    assert.equal(result, null);
+  });
+
+  it('ends with the transaction', async () => {
+    await client.watch('k');
+    await client.multi().set('k', 1).exec();
+    await other.incr('k');
+    assert.deepEqual(await client.multi().incr('k').exec(), [[null, 3]]);
+  });
+
+  it('ends with UNWATCH', async () => {
+    await client.watch('k');
+    assert.equal(await client.unwatch(), 'OK');
+    await other.incr('k');
+    assert.deepEqual(await client.multi().incr('k').exec(), [[null, 2]]);
+  });
+
+  it('that nobody uses delays the others for a second at most', async () => {
+    await client.watch('k');
+    const start = performance.now();
+    for (let n = 0; n < 3; n++) while ((await addOne('k')) === null);
+    assert.ok(performance.now() - start < 2500);
+    assert.equal(await client.get('k'), '3');
+  });
+
+  it('fails its transaction if its connection was lost', async () => {
+    const watcher = client.duplicate({ connectionName: 'watcher' });
+    await watcher.watch('k');
+    await replaceConnections(server, 'watcher');
+    assert.equal(await watcher.multi().set('k', 1).exec(), null);
+    assert.equal(await client.get('k'), null);
+    watcher.disconnect();
+  });
+
+  it('on a replica lets reads through and says why it refuses writes', async (t) => {
+    const replica = await startRedis({ args: [`replicaof ${server.host} ${server.port}`] });
+    const reader = new Redis({ host: replica.host, port: replica.port, role: 'slave' });
+    t.after(() => {
+      reader.disconnect();
+      return replica.stop();
+    });
+    // The first synchronisation replaces all keys, the watched ones too.
+    await pollUntil(async () => (await reader.role())[3] === 'connected');
+    await reader.watch('k');
+    assert.deepEqual(await reader.multi().get('k').exec(), [[null, null]]);
+    await reader.watch('k');
+    await assert.rejects(reader.multi().set('k', 1).exec(), { code: 'EXECABORT' });
+  });
+
+  it('and Buffers', async () => {
+    await client.watch('k');
+    const [[, value]] = await client.multi().setBuffer('k', 'v').exec();
+    assert.deepEqual(value, Buffer.from('OK'));
+  });
+});

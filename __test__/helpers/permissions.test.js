@@ -1,0 +1,84 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
+const { after, before, describe, it } = require('node:test');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { toObject } = require('../../scripts/servers/resp-client');
+const { CALLS } = require('../support/cases/every-helper');
+const { RecordingLogger } = require('../support/recording-logger');
+
+const LOGIN = { username: 'app', password: 'app' };
+
+/** @param {string} helper @returns {string} a key for what the helper works on */
+const keyOf = (helper) => /sorted ?set|set|hash|list|push|pop/i.exec(helper)?.[0].toLowerCase() ?? 'text';
+
+/** Permissions that MIGRATION.md names, and the helpers that fail without. @returns {Map<string, string[]>} */
+function documented() {
+  const text = fs.readFileSync(path.join(__dirname, '../..', 'MIGRATION.md'), 'utf8');
+  const rows = text.matchAll(/^\| `\+([a-z]+)` \| (.*) \|$/gm);
+  const names = (/** @type {string} */ cell) => [...cell.matchAll(/`(\w+)`/g)].map(([, name]) => name);
+  return new Map([...rows].map(([, command, cell]) => [command, names(cell).sort()]));
+}
+
+describe('a user who may what the original needs', () => {
+  /** @type {import('../../scripts/servers/redis-server').RedisServer} */
+  let server;
+  before(async () => {
+    server = await startRedis();
+  });
+  after(() => server.stop());
+
+  /**
+   * @param {any} createHelpers
+   * @param {object} [login]
+   * @returns {Promise<string[]>} helpers that complained
+   */
+  async function complaintsOf(createHelpers, login) {
+    const logger = new RecordingLogger();
+    const { client, ...helpers } = createHelpers({ host: server.host, port: server.port, ...login }, logger);
+    const failed = new Set();
+    // Twice, the other way round: what one of them takes the next does not find.
+    for (const [, name, ...args] of [...CALLS, ...CALLS.toReversed()]) {
+      if (!(name in helpers)) continue;
+      const before = logger.lines.error.length;
+      const key = args[0] === 'k' ? keyOf(name) : args[0];
+      await helpers[name](key, ...args.slice(1)).catch(() => failed.add(name));
+      if (logger.lines.error.length > before) failed.add(name);
+    }
+    client.disconnect();
+    return [...failed].sort();
+  }
+
+  /** @param {string[]} commands */
+  const allow = (commands) =>
+    server.cli(
+      'ACL',
+      'SETUSER',
+      'app',
+      'reset',
+      'on',
+      '>app',
+      '~*',
+      '&*',
+      ...commands.map((name) => `+${name}`)
+    );
+
+  it('lacks what MIGRATION.md names, and nothing else that a helper needs', async () => {
+    await complaintsOf(require('@jambonz/realtimedb-helpers'));
+    const stats = await server.cli('INFO', 'commandstats');
+    const needed = [...stats.matchAll(/^cmdstat_([a-z]+)[|:]/gm)].map(([, name]) => name);
+    const more = documented();
+    assert.ok(more.size > 0);
+    await allow([...needed, ...more.keys()]);
+    assert.deepEqual(await complaintsOf(require('../..'), LOGIN), []);
+    for (const [command, helpers] of more) {
+      await allow([...needed, ...[...more.keys()].filter((name) => name !== command)]);
+      assert.deepEqual(await complaintsOf(require('../..'), LOGIN), helpers, `without +${command}`);
+    }
+    const log = (await server.cli('ACL', 'LOG', 128)).map(toObject);
+    const courtesies = log.map(({ object }) => object).filter((object) => !more.has(object));
+    assert.deepEqual([...new Set(courtesies)].sort(), ['client|id', 'ping', 'role'], 'denied, and no harm');
+  });
+});

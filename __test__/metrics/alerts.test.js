@@ -1,0 +1,163 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const { execFile } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
+const { afterEach, before, beforeEach, describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { promisify } = require('node:util');
+const { Redis } = require('../..');
+const { measureLatency } = require('../../lib/metrics');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { assertAlerts, watch } = require('../support/alert-rules');
+const { findPrograms } = require('../support/monitored-failover');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
+
+const FOLDER = path.join(__dirname, '../../docs/monitoring');
+
+describe('the alerts', () => {
+  let programs;
+  let unavailable;
+  let redis;
+  let client;
+  let clients;
+  /** Some work in which nothing goes wrong. */
+  let calm;
+  before(async () => {
+    programs = await findPrograms().catch((error) => {
+      unavailable = `promtool cannot be had here: ${error.message}`;
+    });
+  });
+  beforeEach(async () => {
+    redis = await startRedis();
+    clients = [];
+    client = create();
+    measureLatency(client);
+    await client.ping();
+    calm = await watch([client], async () => {
+      for (let i = 0; i < 50; i++) await client.incr('alerts:count');
+    });
+  });
+  afterEach(async () => {
+    for (const each of clients) each.disconnect();
+    await redis.stop();
+  });
+
+  const create = (options = {}) => {
+    const made = new Redis({ host: redis.host, port: redis.port, reconnectDelayMax: 50, ...options });
+    made.on('error', () => undefined);
+    clients.push(made);
+    return made;
+  };
+
+  it('each fire with the data beside them, and with no others', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    const [rules, data] = ['alerts.yml', 'alerts_test.yml'].map((name) =>
+      fs.readFileSync(path.join(FOLDER, name), 'utf8')
+    );
+    const alerts = [...rules.matchAll(/- alert: (\w+)/g)].map(([, name]) => name);
+    const tested = [...data.matchAll(/- name: (\w+)/g)].map(([, name]) => name);
+    assert.deepEqual(tested, alerts);
+    await promisify(execFile)(path.join(programs, 'promtool'), ['test', 'rules', 'alerts_test.yml'], {
+      cwd: FOLDER
+    });
+  });
+
+  it('are silent on an ordinary day', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    const [waiting, listening, closed] = [create(), create(), create()];
+    const unused = create({ lazyConnect: true });
+    const monitor = await client.monitor();
+    clients.push(monitor);
+    await listening.subscribe('alerts');
+    waiting.blpop('alerts:none', 0).catch(() => undefined);
+    await closed.quit();
+    const all = [client, waiting, listening, unused, monitor];
+    const seen = await watch(all, async () => {
+      await client.set('alerts:text', 'x');
+      for (let i = 0; i < 100; i++) {
+        await client.get('alerts:text');
+        if (i % 10 === 0) await assert.rejects(client.lpush('alerts:text', 'y'), { code: 'WRONGTYPE' });
+      }
+    });
+    await assertAlerts(programs, [{ seen, minutes: 120 }], { 1: [], 30: [], 110: [] });
+  });
+
+  it('RedisCommandsFail: every transaction is refused, because the memory is full', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    await redis.cli('CONFIG', 'SET', 'maxmemory', '1');
+    const refused = await watch([client], async () => {
+      for (let i = 0; i < 200; i++) await client.get('alerts:count');
+      await assert.rejects(client.multi().incr('alerts:count').exec(), { code: 'EXECABORT' });
+    });
+    const phases = [
+      { seen: calm, minutes: 10 },
+      { seen: refused, minutes: 25 }
+    ];
+    await assertAlerts(programs, phases, { 9: [], 12: ['RedisCommandsFail'], 34: ['RedisCommandsFail'] });
+  });
+
+  it('RedisUnreachable: the server is gone', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    const closed = nextEvent(client, 'close');
+    redis.kill();
+    await closed;
+    const away = await watch([client], () => sleep(100));
+    const phases = [
+      { seen: calm, minutes: 10 },
+      { seen: away, minutes: 10 },
+      { seen: calm, minutes: 10 }
+    ];
+    await assertAlerts(programs, phases, { 9: [], 12: ['RedisUnreachable'], 22: [] });
+  });
+
+  it('RedisOutcomeUnknown: a server went with a command that is not to be repeated', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    redis.pause();
+    const outcome = assert.rejects(client.incr('alerts:count'), { code: 'ERR_REDIS_MAYBE_EXECUTED' });
+    await pollUntil(async () => client.stats().inFlight === 1);
+    const ready = nextEvent(client, 'ready');
+    await redis.restart();
+    await Promise.all([outcome, ready]);
+    const afterwards = await watch([client], () => client.ping());
+    const phases = [
+      { seen: calm, minutes: 10 },
+      { seen: afterwards, minutes: 20 }
+    ];
+    await assertAlerts(programs, phases, { 9: [], 12: ['RedisOutcomeUnknown'], 20: [] });
+  });
+
+  it('RedisCommandsFail: Redis was away for longer than commandDeadline', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    const impatient = create({ commandDeadline: 50 });
+    await impatient.ping();
+    const before = await watch([impatient], () => impatient.ping());
+    redis.pause();
+    await assert.rejects(impatient.get('alerts:count'), { code: 'ERR_REDIS_DEADLINE' });
+    redis.resume();
+    await impatient.ping();
+    const afterwards = await watch([impatient], () => impatient.ping());
+    const phases = [
+      { seen: before, minutes: 10 },
+      { seen: afterwards, minutes: 20 }
+    ];
+    await assertAlerts(programs, phases, { 9: [], 12: ['RedisCommandsFail'], 20: [] });
+  });
+
+  it('RedisCommandsWait: the server does not answer', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    redis.pause();
+    const answer = client.get('alerts:count');
+    const stuck = await watch([client], () => sleep(200));
+    redis.resume();
+    await answer;
+    const phases = [
+      { seen: calm, minutes: 10 },
+      { seen: stuck, minutes: 2 },
+      { seen: calm, minutes: 10 }
+    ];
+    await assertAlerts(programs, phases, { 9: [], 11: ['RedisCommandsWait'], 13: [] });
+  });
+});

@@ -1,0 +1,161 @@
+'use strict';
+
+// The log of an app, as it is printed: each everyday mistake is clear from its lines alone.
+
+const assert = require('node:assert/strict');
+const { after, before, describe, it } = require('node:test');
+const { freePort } = require('../../scripts/servers/free-ports');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { hostileServer } = require('../support/hostile-server');
+const { startApp } = require('../support/logging-app');
+
+const ERROR = '@jambonz/realtimedb-helpers - redis error';
+
+/** @param {{host: string, port: number}} server @param {Record<string, string>} [more] */
+const variables = ({ host, port }, more) => ({
+  JAMBONES_REDIS_HOST: host,
+  JAMBONES_REDIS_PORT: String(port),
+  ...more
+});
+
+describe('one Redis', () => {
+  let server;
+  before(async () => {
+    server = await startRedis({ password: 'right' });
+  });
+  after(() => server.stop());
+
+  it('that is found is named', async (t) => {
+    const app = startApp(t, variables(server, { JAMBONES_REDIS_PASSWORD: 'right' }));
+    await app.line(new RegExp(`connected to ${server.host}:${server.port}"`), 'info');
+    assert.deepEqual(app.lines('error'), []);
+  });
+
+  it('at a wrong host', async (t) => {
+    const app = startApp(t, { JAMBONES_REDIS_HOST: 'no-such-host.invalid' });
+    const line = await app.line(/no-such-host\.invalid/, 'error');
+    assert.match(line, /ENOTFOUND|EAI_AGAIN/);
+    assert.ok(line.includes(ERROR));
+  });
+
+  it('at a wrong port', async (t) => {
+    const port = await freePort();
+    const app = startApp(t, variables({ host: '127.0.0.1', port }));
+    const line = await app.line(new RegExp(`connect ECONNREFUSED 127\\.0\\.0\\.1:${port}"`), 'error');
+    assert.ok(line.includes(`"msg":"${ERROR}"`));
+  });
+
+  it('with a wrong password, or one that ends in a line break', async (t) => {
+    const wrong = startApp(t, variables(server, { JAMBONES_REDIS_PASSWORD: 'wrong' }));
+    await wrong.line(/WRONGPASS .*password \(see JAMBONES_REDIS_PASSWORD\)/, 'error');
+    const broken = startApp(t, variables(server, { JAMBONES_REDIS_PASSWORD: 'right\n' }));
+    await broken.line(/JAMBONES_REDIS_PASSWORD ends in a line break/, 'error');
+    assert.doesNotMatch(wrong.output + broken.output, /"right|right\\n/);
+  });
+
+  it('without TLS, for a client with TLS', async (t) => {
+    const app = startApp(t, variables(server, { ENABLE_JAMBONES_REDIS_TLS: '1' }));
+    await app.line(/TLS.* the server speaks plain text on this port/, 'error');
+  });
+
+  it('in protected mode', async (t) => {
+    const reason = 'DENIED Running in protected mode because no password is set for the default user.';
+    const closed = await hostileServer(t, {
+      onConnect: (socket) => socket.end(`-${reason} In this mode ...\r\n`)
+    });
+    const app = startApp(t, variables(closed));
+    await app.line(/protected mode because no password is set/, 'error');
+  });
+
+  it('without any variable', async (t) => {
+    const app = startApp(t, {});
+    await app.line(/no JAMBONES_REDIS_\* variable is set, so Redis is expected at localhost:6379/, 'info');
+  });
+});
+
+it('an outage is one error, one more every ten seconds, and its end', async (t) => {
+  const server = await startRedis();
+  t.after(() => server.stop());
+  const app = startApp(t, variables(server));
+  await app.line(/connected to/);
+  // It takes no more connections before it ends. Killed at once, it might reset the next one: another cause, and another line.
+  server.kill('SIGTERM');
+  const more = await app.line(new RegExp(`${ERROR}, \\d+ times in 1\\d s"`), 'error');
+  assert.match(more, /"message":"connect ECONNREFUSED .*"count":\d+/);
+  assert.equal(app.lines('error').length, 2, app.output);
+  await server.restart();
+  await app.line(/connected again after 1\d s, to /, 'info');
+  assert.equal(app.lines().length, 5, app.output);
+});
+
+it('a Redis that is paused is told, and that it answers again', async (t) => {
+  const server = await startRedis();
+  t.after(() => server.stop());
+  const app = startApp(t, variables(server));
+  await app.line(/connected to/);
+  server.pause();
+  await app.line(new RegExp(`${server.port} has answered nothing for 5 s: is it paused`), 'info');
+  server.resume();
+  await app.line(new RegExp(`${server.port} answers again, after \\d s`), 'info');
+  assert.equal(app.lines().length, 4, app.output);
+});
+
+describe('Sentinels', () => {
+  /** @type {import('../../scripts/servers/sentinel-cluster').SentinelCluster} */
+  let cluster;
+  before(async () => {
+    cluster = await startCluster({ replicas: 1 });
+  });
+  after(() => cluster.stop());
+  const group = (/** @type {Record<string, string>} */ more) => ({
+    JAMBONES_REDIS_SENTINELS: cluster.sentinels.map(({ host, port }) => `${host}:${port}`).join(','),
+    JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster',
+    ...more
+  });
+
+  it('of which one is in the variables for one Redis', async (t) => {
+    const [sentinel] = cluster.sentinels;
+    const app = startApp(t, variables(sentinel));
+    await app.line(new RegExp(`${sentinel.port} is a Sentinel.*JAMBONES_REDIS_SENTINELS`), 'error');
+  });
+
+  it('that know the master by another name', async (t) => {
+    const app = startApp(t, group({ JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymastr' }));
+    await app.line(/no Sentinel knows a master named 'mymastr'; they know 'mymaster'/, 'error');
+  });
+
+  it('beside the variables for one Redis', async (t) => {
+    const app = startApp(t, group({ JAMBONES_REDIS_HOST: '10.0.0.11' }));
+    await app.line(/JAMBONES_REDIS_SENTINELS is set, so JAMBONES_REDIS_HOST has no effect/, 'info');
+    await app.line(/connected to 127\.0\.0\.1/, 'info');
+  });
+
+  it('that change the master: from, to, and how long writes waited', async (t) => {
+    const app = startApp(t, group());
+    await app.line(/connected to/);
+    const before = await cluster.masterPort();
+    await cluster.failover();
+    const line = await app.line(/redis failover/, 'info');
+    assert.match(
+      line,
+      new RegExp(
+        `from 127\\.0\\.0\\.1:${before} to 127\\.0\\.0\\.1:(?!${before})\\d+, (?:writes waited [\\d.]+ m?s|no write waited)"`
+      )
+    );
+    assert.match(line, /"failover":\{.*"moments":\[/);
+  });
+
+  it('that are away: one, and then too many', async (t) => {
+    const app = startApp(t, group());
+    await app.line(/connected to/);
+    const [, second, third] = cluster.sentinels;
+    third.kill();
+    await app.line(new RegExp(`Sentinel 127\\.0\\.0\\.1:${third.port}.*2 of 3 Sentinels answer"`), 'info');
+    assert.deepEqual(app.lines('error'), []);
+    second.kill();
+    await app.line(/1 of 3 Sentinels answer: too few to replace a master that fails"/, 'error');
+    await Promise.all([second.restart(), third.restart()]);
+    await app.line(/answers again; 3 of 3 Sentinels answer"/, 'info');
+  });
+});

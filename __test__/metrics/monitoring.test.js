@@ -1,0 +1,114 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const { execFile } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
+const { after, before, describe, it } = require('node:test');
+const { promisify } = require('node:util');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { dashboard, fileOf } = require('../../scripts/generate-dashboards');
+const { ask, findPrograms, monitoredFailover } = require('../support/monitored-failover');
+
+const PAGE = path.join(__dirname, '../../docs/monitoring/README.md');
+
+/** @param {string} source @returns {string[]} the queries of its dashboard */
+const queriesOf = (source) =>
+  JSON.parse(dashboard(source)).panels.flatMap(({ targets = [] }) =>
+    targets.map(({ expr, query }) => expr ?? query)
+  );
+
+describe('docs/monitoring', () => {
+  it('has the dashboards that the generator makes', () => {
+    for (const source of ['influxdb', 'prometheus'])
+      assert.equal(fs.readFileSync(fileOf(source), 'utf8'), dashboard(source));
+  });
+});
+
+describe('after a failover under an app that only calls the factory', () => {
+  let unavailable;
+  let stage;
+  before(async () => {
+    const programs = await findPrograms().catch((error) => {
+      unavailable = `Prometheus and InfluxDB cannot be had here: ${error.message}`;
+    });
+    if (programs) stage = await monitoredFailover(programs, (cluster) => cluster.failover());
+  });
+  after(() => stage?.stop());
+
+  /** @param {string} query @returns {Promise<any[]>} series */
+  async function influx(query) {
+    const { results } = await ask(`${stage.influx}/query?db=telegraf&q=${encodeURIComponent(query)}`);
+    assert.ok(results[0].series?.length > 0, `${query}: ${JSON.stringify(results)}`);
+    return results[0].series;
+  }
+
+  it('the collector has understood every line', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    assert.deepEqual(
+      stage.lines.filter((line) => !/^redis\.[a-z.\d_]+:[\d.]+\|(?:c|g|ms)\|#app:teller,/.test(line)),
+      []
+    );
+  });
+
+  it('InfluxDB has it: how long it took, what it did to commands, and both masters', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    const [{ tags, values }] = await influx('SELECT upper, count FROM redis_failover_duration GROUP BY app');
+    const [[, milliseconds, count]] = values;
+    assert.deepEqual([tags, values.length, count], [{ app: 'teller' }, 1, 1]);
+    assert.ok(milliseconds > 0 && milliseconds < 30_000);
+    const outcomes = await influx('SELECT sum(value) FROM redis_failover_commands GROUP BY outcome');
+    assert.deepEqual(
+      outcomes.map((series) => series.tags.outcome),
+      ['abandoned', 'expired', 'held', 'maybeExecuted', 'refused', 'retried']
+    );
+    assert.equal((await influx('SELECT * FROM redis_master GROUP BY node')).length, 2);
+    const [reached] = await influx('SELECT max(value) FROM redis_sentinels_reached');
+    assert.ok(reached.values[0][1] >= 1);
+  });
+
+  it('every query for InfluxDB has an answer', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    for (const query of queriesOf('influxdb')) {
+      const text = query
+        .replaceAll('$timeFilter', 'time > now() - 1h')
+        .replaceAll('$__interval_ms', '10000')
+        .replaceAll('$__interval', '10s');
+      await influx(text);
+    }
+  });
+
+  it('every query for Prometheus has an answer', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    const now = Date.now() / 1000;
+    for (const query of queriesOf('prometheus')) {
+      const text = encodeURIComponent(query.replaceAll('$__rate_interval', '2s'));
+      const range = `start=${now - 300}&end=${now}&step=1`;
+      const { data } = await ask(`${stage.prometheus}/query_range?query=${text}&${range}`);
+      assert.ok(data.result.length > 0, query);
+    }
+  });
+
+  it('Prometheus takes the configuration of the page', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    const [, yaml] = /^```yaml\n(.*?)^```/ms.exec(fs.readFileSync(PAGE, 'utf8'));
+    const folder = temporaryFolder('prometheus-');
+    fs.copyFileSync(path.join(path.dirname(PAGE), 'alerts.yml'), path.join(folder, 'alerts.yml'));
+    fs.writeFileSync(path.join(folder, 'prometheus.yml'), yaml);
+    const promtool = path.join(await findPrograms(), 'promtool');
+    await promisify(execFile)(promtool, ['check', 'config', path.join(folder, 'prometheus.yml')]);
+  });
+
+  it('the alert rules are sound, and each has its paragraph', async (t) => {
+    if (unavailable) return t.skip(unavailable);
+    const { data } = await ask(`${stage.prometheus}/rules`);
+    const rules = data.groups.flatMap((group) => group.rules);
+    const page = fs.readFileSync(PAGE, 'utf8');
+    assert.ok(rules.length >= 5);
+    for (const { name, health, lastError, annotations } of rules) {
+      assert.deepEqual([health, lastError], ['ok', undefined], name);
+      assert.match(page, new RegExp(`^### ${name}$`, 'm'));
+      assert.ok(annotations.runbook_url.endsWith(`/docs/monitoring/README.md#${name.toLowerCase()}`));
+    }
+  });
+});

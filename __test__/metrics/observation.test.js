@@ -1,0 +1,53 @@
+'use strict';
+
+// Metrics and traces change nothing for the application.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const { Redis } = require('../..');
+const { measureLatency } = require('../../lib/metrics');
+const { instrument } = require('../../lib/telemetry');
+const { withServer } = require('../support/one-server');
+
+/** Each returns a function that switches it off. */
+const OBSERVERS = {
+  'latency is measured': (client) => {
+    measureLatency(client);
+    return () => measureLatency(client, false);
+  },
+  'OpenTelemetry is on': () => instrument()
+};
+
+describe('an error that nobody waits for is told', () => {
+  let options;
+  withServer((own) => {
+    options = own.options;
+  });
+
+  const isTold = async (client) => {
+    const told = once(client, 'error');
+    // An unhandled rejection would fail the test.
+    client.lpush('text', 'x');
+    assert.match((await told)[0].message, /^WRONGTYPE/);
+  };
+
+  for (const [name, observe] of Object.entries(OBSERVERS)) {
+    it(`while ${name}, and afterwards`, async () => {
+      const client = new Redis(options);
+      await client.set('text', 'v');
+      const stop = observe(client);
+      await isTold(client);
+      stop();
+      await isTold(client);
+      client.disconnect();
+    });
+  }
+
+  it('with slowCommand', async () => {
+    const client = new Redis({ ...options, slowCommand: 1 });
+    await client.set('text', 'v');
+    await isTold(client);
+    client.disconnect();
+  });
+});

@@ -1,0 +1,75 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
+const { Redis } = require('../..');
+const { metricsText } = require('../../lib/metrics');
+const { SlowCommands } = require('../../lib/metrics/slow');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { nextEvent } = require('../support/next-event');
+
+describe('commands above slowCommand', () => {
+  let redis;
+  let client;
+  before(async () => {
+    redis = await startRedis();
+  });
+  after(() => redis.stop());
+  beforeEach(async () => {
+    client = new Redis({ host: redis.host, port: redis.port, slowCommand: 100 });
+    await client.ping();
+  });
+  afterEach(() => client.quit());
+
+  /** Holds all commands on the server. @param {() => Promise<unknown>} send */
+  async function slowly(send) {
+    await redis.cli('CLIENT', 'PAUSE', '250', 'ALL');
+    await send();
+  }
+
+  it('are counted by name and kind of key, never with the key or a value', async () => {
+    const warned = nextEvent(client, 'warning');
+    await slowly(() => client.set('call:4711-token', 'hunter2'));
+    await slowly(() => client.get('justakey'));
+    const { slow } = client.stats();
+    assert.deepEqual(
+      slow.map(({ command, keys, count }) => [command, keys, count]),
+      [
+        ['SET', 'call', 1],
+        ['GET', '', 1]
+      ]
+    );
+    assert.ok(slow[0].longest >= 0.1);
+    const { code, message } = await warned;
+    assert.equal(code, 'REDIS_SLOW_COMMAND');
+    assert.match(message, /^SET call took \d+ ms; /);
+    assert.match(
+      metricsText([client]),
+      /^redis_native_slow_commands_total\{client="\d+",command="SET",keys="call"\} 1$/m
+    );
+  });
+
+  it('are in the log by name, those that come soon after another too', () => {
+    const warnings = [];
+    const slow = new SlowCommands({ warn: (_code, message) => warnings.push(message) }, 100);
+    for (const [name, key] of [
+      ['set', 'call:1'],
+      ['get', 'account:1'],
+      ['get', 'account:2']
+    ])
+      slow.note(name, [name, key], 250);
+    assert.equal(warnings.length, 1);
+    assert.match(warnings[0], /^SET call took 250 ms; /);
+    // Its timer calls this every ten seconds, as long as there is something to tell.
+    slow.warn();
+    assert.match(warnings[1], /^GET account took 250 ms; /);
+    slow.warn();
+    assert.equal(warnings.length, 2);
+  });
+
+  it('do not include those that wait on purpose, nor quick ones', async () => {
+    await client.set('call:1', 'x');
+    await client.blpop('call:none', 0.3);
+    assert.deepEqual(client.stats().slow, []);
+  });
+});

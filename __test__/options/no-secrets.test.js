@@ -1,0 +1,92 @@
+'use strict';
+
+// A key or a password in the wrong variable is in no error, however it was encoded.
+
+const assert = require('node:assert/strict');
+const { generateKeyPairSync } = require('node:crypto');
+const { describe, it } = require('node:test');
+const { inspect } = require('node:util');
+const { Redis } = require('../..');
+const { VARIABLES } = require('../../cli/doctor/variables');
+const { blamingVariables, callLifetimes, optionsFromEnvironment } = require('../../lib/options/environment');
+const { runCommand } = require('../support/run-command');
+
+const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+const pem = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+const der = privateKey.export({ type: 'pkcs8', format: 'der' });
+
+/** @type {Record<string, string>} */
+const KEYS = {
+  PEM: pem,
+  'PEM on one line': pem.replaceAll('\n', '\\n'),
+  'PEM with blanks': pem.replaceAll('\n', ' '),
+  'PEM without its first line': pem.slice(pem.indexOf('\n') + 1),
+  'a line of PEM': pem.split('\n')[7],
+  'PEM in base64': Buffer.from(pem).toString('base64'),
+  DER: der.toString('base64'),
+  hexadecimal: der.toString('hex'),
+  'hexadecimal with colons': der.toString('hex').replace(/..(?=.)/g, '$&:'),
+  decimal: [...der].join(', ')
+};
+const PASSWORD = 'hunter2-of-the-app';
+const GROUP = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
+
+/** @param {string} variable @param {string} value @returns {Record<string, string>} */
+const environment = (variable, value) => ({
+  ...(variable.includes('SENTINEL') ? GROUP : {}),
+  ...(variable.includes('TLS') ? { ENABLE_JAMBONES_REDIS_TLS: '1' } : {}),
+  [variable]: value
+});
+
+/** @param {string} text */
+const letters = (text) => text.replace(/\\n|\s|-----[A-Z ]*-----/g, '');
+
+/** No dozen letters of the secret in a row. @param {string} text @param {string} secret @param {string} where */
+function isClean(text, secret, where) {
+  const [said, hidden] = [letters(text), letters(secret)];
+  for (let at = 0; at + 14 <= hidden.length; at++)
+    assert.ok(!said.includes(hidden.slice(at, at + 14)), `${where}: ${text}`);
+}
+
+/** @param {Record<string, string>} env @returns {string} all that an error shows, if there is one */
+function complaint(env) {
+  try {
+    blamingVariables(() => new Redis(optionsFromEnvironment(env), { lazyConnect: true })).disconnect();
+    callLifetimes(env);
+    return '';
+  } catch (error) {
+    return `${error.stack}${inspect(error)}${JSON.stringify(error)}`;
+  }
+}
+
+describe('no error shows', () => {
+  for (const [form, key] of Object.entries(KEYS)) {
+    it(`a key as ${form}`, () => {
+      for (const variable of Object.keys(VARIABLES))
+        isClean(complaint(environment(variable, key)), key, variable);
+    });
+  }
+
+  it('a password in the variable of a file', () => {
+    for (const variable of Object.keys(VARIABLES).filter((name) => name.endsWith('_FILE'))) {
+      const said = complaint(environment(variable, PASSWORD));
+      assert.match(said, new RegExp(variable));
+      isClean(said, PASSWORD, variable);
+    }
+  });
+});
+
+it('nor does the doctor, in text or in JSON', async () => {
+  for (const [variable, secret] of [
+    ['JAMBONES_REDIS_TLS_KEY_FILE', pem],
+    ['JAMBONES_REDIS_PASSWORD_FILE', PASSWORD]
+  ]) {
+    for (const flags of [[], ['--json']]) {
+      const { stdout, stderr } = await runCommand(['doctor', ...flags], {
+        env: environment(variable, secret)
+      });
+      assert.match(stdout, new RegExp(variable));
+      isClean(stdout + stderr, secret, variable);
+    }
+  }
+});

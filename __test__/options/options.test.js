@@ -1,0 +1,248 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const { on } = require('node:events');
+const fs = require('node:fs');
+const path = require('node:path');
+const { after, before, describe, it } = require('node:test');
+const { Redis } = require('../..');
+const { DEFAULTS, RANGES } = require('../../lib/options');
+const { OPTIONS } = require('../../scripts/option-table');
+const { GENERATED } = require('../../scripts/generate-options');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { nextEvent } = require('../support/next-event');
+const { compareAll } = require('../support/side-by-side');
+
+const ROOT = path.join(__dirname, '../..');
+
+/** What one version of ioredis declares and what it has defaults for. */
+function optionsOf(name) {
+  const built = path.join(ROOT, 'node_modules', name, 'built');
+  const declared = [
+    ['redis/RedisOptions.d.ts', /interface CommonRedisOptions [^{]*\{([\s\S]*?)\n\}/],
+    ['connectors/SentinelConnector/index.d.ts', /interface SentinelConnectionOptions \{([\s\S]*?)\n\}/],
+    ['connectors/StandaloneConnector.d.ts', /StandaloneConnectionOptions = [^{]*\{([\s\S]*?)\n\}/],
+    ['utils/Commander.d.ts', /interface CommanderOptions \{([\s\S]*?)\n\}/]
+  ].flatMap(([file, pattern]) => {
+    const [, body] = pattern.exec(fs.readFileSync(path.join(built, file), 'utf8'));
+    return [...body.matchAll(/^ {4}(\w+)\??:/gm)].map(([, option]) => option);
+  });
+  // eslint-disable-next-line -- the path is a version of the same package
+  const { DEFAULT_REDIS_OPTIONS } = require(path.join(built, 'redis/RedisOptions.js'));
+  return [...new Set([...declared, ...Object.keys(DEFAULT_REDIS_OPTIONS), 'host', 'port', 'family', 'path'])];
+}
+
+describe('the table of options', () => {
+  const named = new Map(OPTIONS.map((row) => [row.name, row]));
+
+  for (const name of ['ioredis', 'ioredis-6']) {
+    it(`has every option of ${name}`, () => {
+      const theirs = optionsOf(name);
+      assert.ok(theirs.length > 40);
+      assert.deepEqual(
+        theirs.filter((option) => !named.has(option)),
+        []
+      );
+    });
+  }
+
+  it('has each option once, and every one with a default', () => {
+    assert.equal(named.size, OPTIONS.length);
+    for (const option of Object.keys(DEFAULTS)) assert.ok(named.has(option), option);
+  });
+
+  it('says why an option is without effect or refused', () => {
+    for (const { fate, why, name } of OPTIONS) {
+      assert.ok(['own', 'honoured', 'meaningless', 'refused'].includes(fate), name);
+      if (fate === 'meaningless' || fate === 'refused') assert.notEqual(why, '', name);
+    }
+  });
+
+  for (const [file, make] of Object.entries(GENERATED)) {
+    it(`is ${file}: run scripts/generate-options.js after a change`, () => {
+      assert.equal(fs.readFileSync(path.join(ROOT, file), 'utf8'), make());
+    });
+  }
+
+  it('is what the types know', () => {
+    const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
+    const [, body] = /interface RedisOptions \{\n([\s\S]*?)\n {2}\}/.exec(types);
+    const declared = [...body.matchAll(/^ {4}(\w+)\?:/gm)].map(([, option]) => option);
+    const taken = OPTIONS.filter(({ fate }) => fate !== 'refused').map(({ name }) => name);
+    assert.deepEqual(declared.sort(), taken.sort());
+  });
+
+  it('has the defaults and ranges that the types document', () => {
+    const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
+    const [, body] = /interface RedisOptions \{\n([\s\S]*?)\n {2}\}/.exec(types);
+    const documented = [...body.matchAll(/\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\n {4}(\w+)\?:/g)];
+    const meaningOf = (text) => {
+      const [, number, unit] = /^`?([\d,]+|2\^31)( MiB)?`?$/.exec(text) ?? [];
+      if (number === '2^31') return 2 ** 31;
+      if (number) return Number(number.replaceAll(',', '')) * (unit ? 2 ** 20 : 1);
+      return { true: true, false: false }[text] ?? text.replaceAll('`', '');
+    };
+    let compared = 0;
+    for (const [, comment, option] of documented) {
+      const text = comment.replace(/\s*\n\s*\*\s*/g, ' ');
+      const [, value] = /Default: ([^.]*)\.\s/.exec(text) ?? [];
+      const [, least, most] = /([\d,]+) to ([\d,]+|2\^31)[.\s]/.exec(text) ?? [];
+      if (value && Object.hasOwn(DEFAULTS, option)) {
+        compared++;
+        assert.equal(meaningOf(value), DEFAULTS[option], option);
+      }
+      const range = RANGES.find(([name]) => name === option);
+      if (least && range) assert.deepEqual([meaningOf(least), meaningOf(most)], range.slice(1), option);
+    }
+    assert.ok(compared > 20);
+  });
+});
+
+describe('options that cannot be taken', () => {
+  const throws = (options, message) =>
+    assert.throws(() => new Redis({ lazyConnect: true, ...options }), {
+      code: 'ERR_REDIS_CONFIGURATION',
+      message
+    });
+
+  it('are refused with the reason', () => {
+    throws({ Connector: class {} }, /option Connector cannot be honoured: sockets/);
+    throws({ preferredSlaves: () => null }, /option preferredSlaves cannot be honoured/);
+    throws({ himportFieldsets: [{}] }, /himportFieldsets/);
+  });
+
+  it('are taken where they ask for nothing', () => {
+    new Redis({ lazyConnect: true, monitor: false, replyMapping: 'legacy', Connector: null });
+  });
+
+  it('are warned of when they do not exist, once, with what was meant', async () => {
+    const unknown = () => new Redis({ lazyConnect: true, favouriteColour: 'blue', retryStategy: () => 1 });
+    const warnings = warningsOf(unknown);
+    unknown();
+    const [first, second] = await warnings;
+    assert.deepEqual([first.name, first.code], ['RedisOptionWarning', 'REDIS_UNKNOWN_OPTION']);
+    assert.match(first.message, /favouriteColour is no option/);
+    assert.match(second.message, /retryStategy is no option .* is retryStrategy meant\?/);
+  });
+
+  it('are warned of where ioredis takes no notice of them', async () => {
+    const [first, second] = await warningsOf(
+      () => new Redis({ lazyConnect: true, retryStrategy: 5, commandTimeout: -1 })
+    );
+    assert.equal(first.code, 'REDIS_OPTION_IGNORED');
+    const messages = [first, second].map(({ message }) => message).sort();
+    assert.match(messages[0], /option commandTimeout is -1, .*; it has no effect/);
+    assert.match(messages[1], /option retryStrategy is 'number', but a function/);
+  });
+});
+
+/** The next two warnings of the process. @param {() => void} run */
+async function warningsOf(run) {
+  const warnings = on(process, 'warning');
+  run();
+  const [[first], [second]] = [(await warnings.next()).value, (await warnings.next()).value];
+  await warnings.return?.();
+  return [first, second];
+}
+
+const THEIR_DEFAULTS = require('ioredis/built/redis/RedisOptions').DEFAULT_REDIS_OPTIONS;
+
+it("all of ioredis' defaults are taken", () => {
+  new Redis({ ...THEIR_DEFAULTS, lazyConnect: true }).disconnect();
+});
+
+const BEYOND = [Number.MAX_SAFE_INTEGER, '9007199254740993', '9223372036854775807', '-9223372036854775808'];
+
+describe('stringNumbers', () => {
+  compareAll(
+    {
+      'gives integers as strings, exactly': async (c) => {
+        const replies = [];
+        for (const n of BEYOND) {
+          await c.set('n', n);
+          replies.push(await c.incrby('n', 0));
+        }
+        return replies;
+      },
+      'in arrays, pipelines and transactions': async (c) => [
+        await c.eval('return {1, {2, "x"}}', 0),
+        await c.pipeline().incr('a').exec(),
+        await c.multi().incr('a').exec(),
+        await c.del('a'),
+        await c.hgetall('h')
+      ]
+    },
+    { stringNumbers: true }
+  );
+});
+
+describe('options of the connection', () => {
+  let server;
+  before(async () => {
+    server = await startRedis();
+  });
+  after(() => server.stop());
+
+  const connected = async (t, options) => {
+    const client = new Redis({ host: server.host, port: server.port, ...options });
+    t.after(() => client.disconnect());
+    await client.ping();
+    return client;
+  };
+
+  it('without stringNumbers integers are exact, too', async (t) => {
+    const client = await connected(t);
+    await client.set('n', '9007199254740992');
+    assert.equal(await client.incr('n'), 9007199254740993n);
+    assert.equal(await client.incrby('n', -2), Number.MAX_SAFE_INTEGER);
+  });
+
+  it('take a host name in any script, as Node.js does', async (t) => {
+    assert.equal((await connected(t, { host: 'ⓛocalhost' })).status, 'ready');
+    const client = new Redis({ host: 'redis.münchen.example', lazyConnect: true });
+    assert.equal(client.options.host, 'redis.xn--mnchen-3ya.example');
+  });
+
+  it('are words in a URL', async (t) => {
+    const client = new Redis(
+      `redis://${server.host}:${server.port}/1?enableOfflineQueue=false&readOnly=true`
+    );
+    t.after(() => client.disconnect());
+    assert.deepEqual([client.options.enableOfflineQueue, client.options.readOnly], [false, true]);
+    await nextEvent(client, 'ready');
+    assert.match(await client.client('info'), / db=1 /);
+  });
+
+  it('say who is connected', async (t) => {
+    const named = await connected(t, { connectionName: 'me', clientInfoTag: 'billing' });
+    const list = await named.client('info');
+    assert.match(list, / name=me /);
+    if (!list.includes('lib-name=')) return t.skip('CLIENT SETINFO is Redis 7.2');
+    assert.match(list, / lib-name=jambonz-redis-native\(billing\) /);
+    const silent = await connected(t, { disableClientInfo: true });
+    assert.match(await silent.client('info'), / lib-name= /);
+  });
+
+  it('readOnly, on a server that is no part of a Cluster, is no obstacle', async (t) => {
+    const client = await connected(t, { readOnly: true });
+    assert.equal(await client.set('k', 'v'), 'OK');
+  });
+
+  it('can be overridden in a duplicate under both names', async (t) => {
+    const client = await connected(t, { commandTimeout: 500, socketTimeout: 700 });
+    const twin = client.duplicate({ commandDeadline: 900, lazyConnect: true });
+    assert.deepEqual([twin.options.commandDeadline, twin.options.suspectAfter], [900, 700]);
+    const other = client.duplicate({ commandTimeout: 800, lazyConnect: true });
+    assert.equal(other.options.commandDeadline, 800);
+  });
+
+  it('autoResendUnfulfilledCommands: false sends nothing twice', async (t) => {
+    const client = await connected(t, { autoResendUnfulfilledCommands: false });
+    client.on('error', () => undefined);
+    await server.cli('CLIENT', 'PAUSE', '200', 'ALL');
+    const answer = client.get('k');
+    await new Promise((resolve) => setImmediate(resolve));
+    client.disconnect(true);
+    await assert.rejects(answer, { code: 'ERR_REDIS_MAYBE_EXECUTED' });
+  });
+});

@@ -1,0 +1,103 @@
+'use strict';
+
+// "No" of a server means that nothing was executed, and then the command is sent again. What a script says is the
+// script's: it may have written before.
+
+const assert = require('node:assert/strict');
+const { after, afterEach, before, describe, it } = require('node:test');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { clientMaker } = require('../support/client-maker');
+const { pollUntil } = require('../support/poll-until');
+
+describe('a refusal', () => {
+  const { create, disconnectAll } = clientMaker();
+  let server;
+  let replica;
+  before(async () => {
+    server = await startRedis();
+    replica = await startRedis();
+  });
+  afterEach(async () => {
+    disconnectAll();
+    for (const one of [replica, server]) {
+      await one.cli('REPLICAOF', 'NO', 'ONE');
+      await one.cli('CONFIG', 'SET', 'min-replicas-to-write', '0');
+      await one.cli('FLUSHALL');
+    }
+  });
+  after(() => Promise.all([server.stop(), replica.stop()]));
+
+  const connect = (options) => create({ host: server.host, port: server.port, ...options });
+  const follow = async () => {
+    await replica.cli('REPLICAOF', server.host, `${server.port}`);
+    await pollUntil(async () => /state=online/.test(await server.cli('INFO', 'replication')));
+  };
+
+  for (const code of ['TRYAGAIN', 'READONLY', 'LOADING', 'NOREPLICAS', 'MASTERDOWN']) {
+    it(`of a script, ${code}, is its answer, and it runs once`, async () => {
+      const client = connect();
+      const lua = `redis.call('INCR', KEYS[1]) return redis.error_reply('${code} in my own words')`;
+      client.defineCommand('own', { numberOfKeys: 1, lua });
+      const calls = [
+        client.eval(lua, 1, 'n'),
+        client.own('n'),
+        client.eval(lua.replace('return redis.error_reply(', 'return error('), 1, 'n')
+      ];
+      for (const { reason } of await Promise.allSettled(calls)) {
+        assert.equal(reason.name, 'ReplyError');
+        assert.match(reason.message, /in my own words/);
+      }
+      const [[refusal]] = await client.pipeline().eval(lua, 1, 'n').exec();
+      assert.match(refusal.message, /in my own words/);
+      const [[within]] = await client.multi().eval(lua, 1, 'n').exec();
+      assert.match(within.message, /in my own words/);
+      assert.equal(await client.get('n'), '5');
+    });
+  }
+
+  it('that the server gave to a script is none of the script: it is sent again, and told at the deadline', async () => {
+    await follow();
+    const client = create({ host: replica.host, port: replica.port, commandDeadline: 500 });
+    const refused = client.eval("return redis.call('INCR', KEYS[1])", 1, 'n');
+    await assert.rejects(refused, ({ code, message }) => {
+      assert.match(message, /READONLY You can't write against a read only replica/);
+      assert.equal(code, 'READONLY');
+      // Applications show messages to their own users.
+      return !message.includes(replica.host);
+    });
+    const [, calls] = /cmdstat_eval:calls=(\d+)/.exec(await replica.cli('INFO', 'commandstats'));
+    assert.ok(calls > 1, `${calls} times`);
+  });
+
+  it('for want of replicas holds writes, in their order, and nothing else', async () => {
+    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '1');
+    const client = connect();
+    const writes = [
+      client.rpush('l', 1),
+      client.multi().rpush('l', 2).rpush('l', 3).exec(),
+      client.pipeline().rpush('l', 4).rpush('l', 5).exec(),
+      client.rpush('l', 6)
+    ];
+    const settled = [];
+    for (const write of writes) write.then(() => settled.push(write));
+    // Each would have to wait for a pause, and fifty of them for seconds.
+    const start = performance.now();
+    for (let n = 0; n < 50; n++) assert.equal(await client.llen('l'), 0);
+    assert.ok(performance.now() - start < 2000);
+    assert.deepEqual(settled, []);
+    await follow();
+    await Promise.all(writes);
+    assert.deepEqual(await client.lrange('l', 0, -1), ['1', '2', '3', '4', '5', '6']);
+  });
+
+  it('for want of replicas is told at the deadline', async () => {
+    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '1');
+    const client = connect({ commandDeadline: 300 });
+    const writes = [client.incr('n'), client.incr('n'), client.set('k', 'v')];
+    for (const { reason } of await Promise.allSettled(writes)) {
+      assert.deepEqual([reason.name, reason.code], ['ReplyError', 'NOREPLICAS']);
+    }
+    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '0');
+    assert.equal(await client.incr('n'), 1);
+  });
+});

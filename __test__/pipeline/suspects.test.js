@@ -1,0 +1,104 @@
+'use strict';
+
+// `client-output-buffer-limit normal` below the size of a reply: Redis closes the connection and sends nothing of it, nor
+// of what it had answered just before.
+
+const assert = require('node:assert/strict');
+const { after, before, beforeEach, describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { clientMaker } = require('../support/client-maker');
+
+const { create, disconnectAll } = clientMaker();
+let server;
+
+before(async () => {
+  server = await startRedis({
+    args: ['client-output-buffer-limit normal 1mb 0 0'],
+    users: ['modest on >secret ~* &* +@all -config']
+  });
+  await server.cli('RPUSH', 'big', ...Array.from({ length: 3 }, () => 'x'.repeat(1_000_000)));
+  await server.cli('SET', 'small', 'value');
+});
+beforeEach(() => server.cli('CONFIG', 'RESETSTAT'));
+after(async () => {
+  disconnectAll();
+  await server.stop();
+});
+
+const connect = (options) => create({ host: server.host, port: server.port, ...options });
+const timesAsked = async () => {
+  const [, calls] = /cmdstat_lrange:calls=(\d+)/.exec(String(await server.cli('INFO', 'commandstats'))) ?? [];
+  return Number(calls ?? 0);
+};
+const refused = (promise) =>
+  assert.rejects(promise, ({ code, message, executed }) => {
+    assert.equal(code, 'ERR_REDIS_NO_REPLY');
+    assert.match(message, /^LRANGE .*client-output-buffer-limit normal/);
+    return executed === 'maybe';
+  });
+
+describe('a reply that the server does not send, because it is beyond its limit', () => {
+  for (const protocol of [2, 3])
+    it(`is asked for twice at most, and fails alone (RESP${protocol})`, async () => {
+      const client = connect({ protocol });
+      await client.del('n');
+      await client.ping();
+      const reads = (count) => Array.from({ length: count }, () => client.get('small'));
+      const neighbours = reads(5);
+      const big = refused(client.lrange('big', 0, -1));
+      neighbours.push(...reads(5));
+      const written = new Promise((resolve, reject) => {
+        client.once('close', () => Promise.all([client.incr('n'), client.incr('n')]).then(resolve, reject));
+      });
+      await big;
+      assert.deepEqual(new Set(await Promise.all(neighbours)), new Set(['value']));
+      assert.deepEqual(await written, [1, 2], 'what comes meanwhile is not drawn into it');
+      assert.ok((await timesAsked()) <= 2);
+    });
+
+  it('is found among a thousand others', async () => {
+    const client = connect();
+    await client.ping();
+    const reads = (count) => Array.from({ length: count }, () => client.get('small'));
+    const before = reads(500);
+    const big = refused(client.lrange('big', 0, -1));
+    const all = await Promise.all([...before, ...reads(500)]);
+    assert.deepEqual(new Set(all), new Set(['value']));
+    await big;
+    assert.ok((await timesAsked()) <= 3);
+  });
+
+  it('fails alone, too, where the client may not ask for the limit', async () => {
+    const client = connect({ username: 'modest', password: 'secret' });
+    await client.ping();
+    const neighbours = [client.get('small'), client.get('small')];
+    await refused(client.lrange('big', 0, -1));
+    assert.deepEqual(await Promise.all(neighbours), ['value', 'value']);
+  });
+});
+
+describe('a server without a limit, whose connections are closed again and again', () => {
+  it('no read is rejected', async (t) => {
+    const place = await startRedis();
+    t.after(() => place.stop());
+    const proxy = await startProxy({ target: place });
+    t.after(() => proxy.stop());
+    await place.cli('SET', 'small', 'value');
+    await proxy.setMode('delay');
+    proxy.delay = 10;
+    const client = create({ host: proxy.host, port: proxy.port });
+    let closed = 0;
+    client.on('close', () => closed++);
+    const lane = async () => {
+      while (closed < 20) assert.equal(await client.get('small'), 'value');
+    };
+    const lanes = Promise.all([lane(), lane(), lane()]);
+    while (closed < 20) {
+      await place.cli('CLIENT', 'KILL', 'TYPE', 'normal');
+      await Promise.race([lanes, sleep(5 * (closed % 12))]);
+    }
+    await lanes;
+  });
+});

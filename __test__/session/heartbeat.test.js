@@ -1,0 +1,136 @@
+'use strict';
+
+// What clients cost that do nothing, and that they notice all the same what happens to their node.
+
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const { once } = require('node:events');
+const { after, before, describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Redis: IoRedis } = require('ioredis');
+const { Redis } = require('../..');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { pollUntil } = require('../support/poll-until');
+
+const MANY = 60;
+
+const descriptors = () => fs.readdirSync('/proc/self/fd').length;
+
+/** @param {() => any} create */
+async function connected(create) {
+  const clients = Array.from({ length: MANY }, create);
+  await Promise.all(clients.map((client) => client.ping()));
+  return clients;
+}
+
+/** @param {import('../../scripts/servers/redis-server').RedisServer} server @param {string} command */
+async function callsOf(server, command) {
+  const stats = String(await server.cli('INFO', 'commandstats'));
+  return Number(new RegExp(`cmdstat_${command}:calls=(\\d+)`).exec(stats)?.[1] ?? 0);
+}
+
+describe(`${MANY} clients of one server`, () => {
+  /** @type {import('../../scripts/servers/redis-server').RedisServer} */
+  let server;
+  /** @type {any[]} */
+  let clients = [];
+  before(async () => {
+    server = await startRedis();
+  });
+  after(async () => {
+    for (const client of clients) client.disconnect();
+    await server.stop();
+  });
+
+  it('hold a descriptor each, as with ioredis', { skip: process.platform !== 'linux' }, async () => {
+    const target = { host: server.host, port: server.port, heartbeatInterval: 500 };
+    // What the first client of a process opens is there once.
+    const first = new Redis(target);
+    await first.ping();
+    const before = descriptors();
+    const others = await connected(() => new IoRedis(target));
+    const theirs = descriptors() - before;
+    for (const client of others) client.disconnect();
+    await pollUntil(async () => descriptors() === before);
+    clients = [first, ...(await connected(() => new Redis(target)))];
+    assert.equal(descriptors() - before, theirs);
+  });
+
+  it('ask it no more often than a few would', async () => {
+    await sleep(500);
+    const before = await callsOf(server, 'role');
+    await sleep(2000);
+    const asked = (await callsOf(server, 'role')) - before;
+    assert.ok(asked > 0 && asked < MANY / 4, `asked ${asked} times`);
+  });
+
+  it('each answer as before once they are used again', async () => {
+    const values = await Promise.all(
+      clients.map((client, i) => client.set(`k${i}`, i).then(() => client.get(`k${i}`)))
+    );
+    assert.deepEqual(
+      values,
+      clients.map((_, i) => String(i))
+    );
+  });
+
+  it('all notice a server that hangs, and one that goes on', async () => {
+    const noticed = clients.map((client) => once(client, 'warning'));
+    server.pause();
+    try {
+      const warnings = await Promise.all(noticed);
+      assert.deepEqual([...new Set(warnings.map(([{ code }]) => code))], ['REDIS_NODE_SILENT']);
+    } finally {
+      server.resume();
+    }
+    await Promise.all(clients.map((client) => client.ping()));
+  });
+
+  it('leave asking to another when the one that did it ends', async () => {
+    clients.shift().disconnect();
+    const before = await callsOf(server, 'role');
+    await pollUntil(async () => (await callsOf(server, 'role')) > before + 2);
+  });
+});
+
+describe('clients of the same Sentinels', () => {
+  /** @type {import('../../scripts/servers/sentinel-cluster').SentinelCluster} */
+  let cluster;
+  /** @type {any[]} */
+  let clients;
+  before(async () => {
+    cluster = await startCluster({ downAfter: 500, failoverTimeout: 3_000 });
+    const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
+    clients = await connected(() => new Redis({ sentinels, name: cluster.name }));
+  });
+  after(async () => {
+    for (const client of clients) client.disconnect();
+    await cluster.stop();
+  });
+
+  const connectionsTo = async (/** @type {any} */ sentinel) =>
+    String(await sentinel.cli('CLIENT', 'LIST'))
+      .split('\n')
+      .filter((line) => /cmd=(psubscribe|sentinel)/.test(line) && !/name=sentinel/.test(line)).length;
+
+  it('share what is heard from them, and so do lanes', async () => {
+    const [client] = clients;
+    const waiting = Array.from({ length: 50 }, (_, i) => client.blpop(`list${i}`, 0));
+    await pollUntil(async () =>
+      /blocked_clients:50/.test(String(await cluster.master.cli('INFO', 'clients')))
+    );
+    for (const sentinel of cluster.sentinels) assert.ok((await connectionsTo(sentinel)) <= 4);
+    for (let i = 0; i < 50; i++) await clients[1].rpush(`list${i}`, 'x');
+    await Promise.all(waiting);
+  });
+
+  it('all follow a failover', async () => {
+    const followed = clients.map((client) => once(client, 'failover'));
+    const old = await cluster.masterPort();
+    await cluster.sentinels[0].cli('SENTINEL', 'FAILOVER', cluster.name);
+    await cluster.waitForMasterChange(old);
+    await Promise.all(followed);
+    await Promise.all(clients.map((client) => client.set('written', 'there')));
+  });
+});

@@ -1,0 +1,80 @@
+'use strict';
+
+// One address without Sentinels, as a Service, a load balancer or a name gives it: it leads to another master after a
+// while, and nobody closes the connections to the old one, which is a replica by then.
+
+const assert = require('node:assert/strict');
+const { after, before, beforeEach, describe, it } = require('node:test');
+const { Redis: IoRedis } = require('ioredis');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { clientMaker } = require('../support/client-maker');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
+
+const { create, disconnectAll } = clientMaker();
+let old;
+let next;
+let address;
+
+before(async () => {
+  [old, next] = await Promise.all([startRedis(), startRedis()]);
+  address = await startProxy({ target: old });
+});
+beforeEach(async () => {
+  address.target = old;
+  for (const server of [old, next]) {
+    await server.cli('REPLICAOF', 'NO', 'ONE');
+    await server.cli('FLUSHALL');
+  }
+});
+after(async () => {
+  disconnectAll();
+  await address.stop();
+  await Promise.all([old.stop(), next.stop()]);
+});
+
+const connect = () => create({ host: address.host, port: address.port });
+/** What it has stays as it is: its new master is nowhere. */
+const demote = () => old.cli('REPLICAOF', '127.0.0.1', '1');
+
+describe('when the master behind one address became a replica', () => {
+  // Subscribers stay: a replica hears what is published on its master.
+  it('readers and blocked clients go on at the next master, as soon as the address leads there', async () => {
+    const [reader, worker] = [connect(), connect()];
+    await reader.set('k', 'old');
+    const item = worker.blpop('queue', 0);
+    await next.cli('SET', 'k', 'new');
+    const before = address.accepted;
+    await demote();
+    await pollUntil(async () => address.accepted > before);
+    assert.equal(await reader.get('k'), 'old', 'a replica is better than nothing');
+    const moved = nextEvent(reader, 'warning');
+    address.target = next;
+    assert.equal((await moved).code, 'REDIS_MASTER_MOVED');
+    assert.equal(await reader.get('k'), 'new');
+    await next.cli('RPUSH', 'queue', 'item');
+    assert.deepEqual(await item, ['queue', 'item']);
+  });
+
+  for (const [name, make] of [
+    ['ioredis', () => new IoRedis({ host: address.host, port: address.port })],
+    ['this client', connect]
+  ]) {
+    it(`reads are answered beside a write that is refused, with ${name}`, async (t) => {
+      const client = make();
+      t.after(() => client.disconnect());
+      await client.set('k', 'v');
+      await demote();
+      const connections = address.accepted;
+      const write = client.set('k', 'w').then(String, ({ message }) => message);
+      const started = performance.now();
+      for (let read = 0; read < 50; read++) assert.equal(await client.get('k'), 'v');
+      const took = performance.now() - started;
+      assert.ok(took < 1_000, `50 reads took ${took} ms`);
+      assert.ok(address.accepted - connections <= 5, `${address.accepted - connections} new connections`);
+      address.target = next;
+      assert.match(await write, /^OK|^READONLY/);
+    });
+  }
+});

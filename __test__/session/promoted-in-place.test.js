@@ -1,0 +1,82 @@
+'use strict';
+
+// One address without Sentinels, whose server is a replica at first and is promoted where it is: the connection in use
+// is as good as any other one to it.
+
+const assert = require('node:assert/strict');
+const { after, before, describe, it } = require('node:test');
+const { Redis: IoRedis } = require('ioredis');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { clientMaker } = require('../support/client-maker');
+const { pollUntil } = require('../support/poll-until');
+
+const { create, disconnectAll } = clientMaker();
+const INCREMENT = "return redis.call('INCR', KEYS[1])";
+let server;
+let address;
+
+before(async () => {
+  server = await startRedis({ users: ['modest on >secret ~* &* +@all -info -client'] });
+  address = await startProxy({ target: server });
+});
+after(async () => {
+  disconnectAll();
+  await address.stop();
+  await server.stop();
+});
+
+/** Calls it again and again until `isOver`, and says how often it succeeded. */
+async function increments(client, isOver) {
+  let made = 0;
+  while (!isOver()) {
+    try {
+      await client.eval(INCREMENT, 1, 'n');
+      made++;
+    } catch (error) {
+      assert.match(error.message, /READONLY|read only replica/, 'only a replica refuses it');
+    }
+  }
+  return made;
+}
+
+/** Replica and master by turns, while ten commands are in flight at any time. */
+async function promoteAgainAndAgain(client) {
+  for (let round = 0; round < 8; round++) {
+    await server.cli('SET', 'n', 0);
+    await server.cli('REPLICAOF', '127.0.0.1', 1);
+    let isOver = false;
+    const lanes = Array.from({ length: 10 }, () => increments(client, () => isOver));
+    const dials = address.accepted;
+    const late = performance.now() + 100 + 40 * round;
+    await pollUntil(async () => address.accepted > dials + 1 || performance.now() > late);
+    await server.cli('REPLICAOF', 'NO', 'ONE');
+    await pollUntil(async () => Number(await server.cli('GET', 'n')) > 2_000);
+    isOver = true;
+    const made = (await Promise.all(lanes)).reduce((sum, lane) => sum + lane);
+    assert.equal(Number(await server.cli('GET', 'n')), made, 'each of them was made once');
+  }
+}
+
+describe('when the replica behind one address is promoted in place', () => {
+  for (const [name, make] of [
+    ['ioredis', () => new IoRedis({ host: address.host, port: address.port })],
+    ['this client', () => create({ host: address.host, port: address.port })]
+  ]) {
+    it(`nothing that is in flight is lost, and the connection stays, with ${name}`, async (t) => {
+      const client = make();
+      t.after(() => client.disconnect());
+      const warnings = [];
+      client.on('warning', ({ code }) => warnings.push(code));
+      const id = await client.client('ID');
+      await promoteAgainAndAgain(client);
+      assert.equal(await client.client('ID'), id);
+      assert.deepEqual(warnings, []);
+    });
+  }
+
+  it('nothing is lost either where the client may not ask which server it is', async () => {
+    const user = { username: 'modest', password: 'secret' };
+    await promoteAgainAndAgain(create({ host: address.host, port: address.port, ...user }));
+  });
+});

@@ -1,0 +1,158 @@
+'use strict';
+
+const { table } = require('./differences-table');
+
+/**
+ * What this package does otherwise than the one it replaces, on purpose. Run this file to print the table of
+ * MIGRATION.md. Each id is shown by a test: by the case of the differential test that names it, or by the file
+ * under `test`.
+ */
+const DIFFERENCES = [
+  {
+    id: 'addKeyNx-atomic',
+    theirs: '`SET NX`, then an `EXPIRE` that is not awaited',
+    ours: 'one `SET NX EX`; a malformed or negative expiry is logged, nothing is stored, and the result is `undefined`',
+    why: 'a crash in between left the key for ever (`regbot-token`: no trunk registered again)'
+  },
+  {
+    id: 'decrKeyIfExists-atomic',
+    theirs: '`EXISTS`, then `DECR`',
+    ours: 'one script',
+    why: 'a counter that expired in between came back as -1 without an expiry',
+    test: 'helpers/atomic.test.js'
+  },
+  {
+    id: 'transaction-errors-logged',
+    theirs:
+      '`incrKey`, `deleteCall`, `createEphemeralGateway`: an error of one command in the transaction is ignored',
+    ours: 'same result, but the error is logged',
+    why: 'a key of the wrong type went unnoticed'
+  },
+  {
+    id: 'createHash-claim',
+    theirs:
+      'sets only fields that do not exist yet; with an expiry, renews it and resolves `true` even if nothing was set',
+    ours: '`true` only for the caller that created the hash; an existing hash keeps its fields and gets the new expiry',
+    why: 'two writers could both get `true` and mix their fields'
+  },
+  {
+    id: 'createHash-expiry',
+    theirs: 'with a malformed expiry, resolves `false` and leaves the hash for ever',
+    ours: 'rejects with the error of Redis, and stores nothing',
+    why: 'a claim that seemed to fail stayed without an expiry'
+  },
+  {
+    id: 'retrieveFromSortedSet-atomic',
+    theirs: '`ZRANGE`, then `ZREM`',
+    ours: '`ZPOPMIN`',
+    why: 'two processes that dequeued at the same time got the same caller'
+  },
+  {
+    id: 'retrieveByPatternSortedSet-own',
+    theirs: 'returns the items that it found',
+    ours: 'returns the items that it removed itself',
+    why: 'two processes that dequeued at the same time got the same caller',
+    test: 'helpers/atomic.test.js'
+  },
+  {
+    id: 'listCalls-expired',
+    theirs: 'an expired call is listed as `{}`, and its entry stays',
+    ours: 'an expired call is left out, and its entry is removed',
+    why: "the original's code for this is never reached"
+  },
+  {
+    id: 'scan-no-duplicates',
+    theirs: 'lists an element twice if Redis returns it twice, as it may while a table is resized',
+    ours: 'lists it once',
+    why: 'there is one such call or queue',
+    test: 'helpers/pages.test.js'
+  },
+  {
+    id: 'scan-errors-once',
+    theirs:
+      '`listQueues`, `listConferences`, `listSortedSets`: a failed scan is logged twice, once as a TypeError',
+    ours: 'logged once',
+    why: 'same result, fewer log lines'
+  },
+  {
+    id: 'purgeCalls-lock',
+    theirs: 'deletes the lock even if another process holds it; after an error keeps it for up to 60 s',
+    ours: 'always releases its own lock, and no other',
+    why: "a purge that took longer than its lock released the next one's"
+  },
+  {
+    id: 'monitorSet-survives',
+    theirs: 'a failed first read ends the monitoring; a later failure is an unhandled rejection',
+    ours: 'both are logged, and monitoring continues',
+    why: 'a feature-server that started during an outage had no SBCs until its restart',
+    test: 'helpers/monitor-set.test.js'
+  },
+  {
+    id: 'monitorSet-stop',
+    theirs: 'resolves to `undefined` and cannot be stopped',
+    ours: 'resolves to a function that stops it, which also works with `using`',
+    why: 'the process could not exit by itself',
+    test: 'helpers/monitor-set.test.js'
+  },
+  {
+    id: 'no-values-in-logs',
+    theirs: 'logs hashes, sets, call info and list items, and errors with the arguments of their command',
+    ours: 'logs keys, never values',
+    why: 'tokens, SDP and credentials are stored in Redis'
+  },
+  {
+    id: 'log-texts',
+    theirs: "some helpers log errors under another helper's name (`decrKey` as `addKey`)",
+    ours: 'each uses its own name; `@jambonz/realtimedb-helpers - redis error` is unchanged',
+    why: 'the line should say what failed'
+  },
+  {
+    id: 'log-repeats',
+    theirs:
+      'an error line for each attempt to connect: 11 in the first 3 s of an outage, and none when it is over',
+    ours: 'the first error in full, then one line every ten seconds with their number, and `connected again after 4 s`',
+    why: 'the cause should not be lost among its repetitions',
+    test: 'metrics/log-lines.test.js'
+  },
+  {
+    id: 'environment-read-late',
+    theirs: 'reads the environment when it is loaded',
+    ours: 'reads it whenever a client is created',
+    why: 'a test may set variables after `require`',
+    test: 'helpers/factory.test.js'
+  },
+  {
+    id: 'environment-checked',
+    theirs: 'connects to `NaN` or `" host"`, or fails later',
+    ours: 'throws a `ConfigurationError` that names the variable and what to do',
+    why: 'a typing error is found at startup',
+    test: 'options/environment.test.js'
+  },
+  {
+    id: 'environment-sentinel-list',
+    theirs: 'a blank after a comma, or `[::1]:26379`, makes an entry unusable',
+    ours: 'both work',
+    why: 'charts and people write them',
+    test: 'options/environment-sentinels.test.js'
+  },
+  {
+    id: 'environment-tls-words',
+    theirs: '`ENABLE_JAMBONES_REDIS_TLS=0` (or `false`) enables TLS',
+    ours: '0, false, no, off, none, disabled and similar words disable it',
+    why: 'that is what they mean',
+    test: 'options/environment-tls.test.js'
+  },
+  {
+    id: 'environment-sentinel-tls',
+    theirs: 'with Sentinels, uses plain text although TLS is enabled',
+    ours: 'TLS to the data nodes and to the Sentinels (`JAMBONES_REDIS_SENTINEL_TLS=0`: only to the data nodes)',
+    why: 'passwords went over the network in plain text',
+    test: 'options/environment-tls.test.js'
+  }
+];
+
+const toMarkdown = () => table('`@jambonz/realtimedb-helpers`', DIFFERENCES);
+
+module.exports = { DIFFERENCES, toMarkdown };
+
+if (require.main === module) console.log(toMarkdown());
