@@ -9,7 +9,6 @@ const { once } = require('node:events');
 const { test } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../..');
-const { openClient } = require('../chaos/test-kit');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
@@ -138,28 +137,6 @@ function tests() {
       const grown = growth(samples, what);
       assert.ok(grown < bound, `${what} grew by ${Math.round(grown / 1024)} kB`);
     }
-  });
-
-  test('a server that takes less than it is sent is no outage, and the queue has no bound', async (t) => {
-    const server = await startRedis();
-    t.after(() => server.stop());
-    const { client } = openClient(t, { host: server.host, port: server.port, queueMaxCommands: 10 });
-    await client.ping();
-    const value = 'x'.repeat(100_000);
-    await Promise.all(Array.from({ length: 1000 }, (_, i) => client.set(`key${i % 10}`, value)));
-  });
-
-  test('beyond the bound of the queue a command is refused at once, with the cause of the outage', async (t) => {
-    const options = { host: '127.0.0.1', port: await freePort(), commandDeadline: 500, queueMaxCommands: 10 };
-    const { client } = openClient(t, options);
-    await nextEvent(client, 'error');
-    const results = await Promise.allSettled(Array.from({ length: 25 }, () => client.get('key')));
-    const refused = results.slice(10).map(({ reason }) => reason);
-    for (const { code, executed, message } of refused) {
-      assert.deepEqual([code, executed], ['ERR_REDIS_QUEUE_FULL', 'no']);
-      assert.match(message, /10 commands wait already.*refused/);
-    }
-    for (const { reason } of results.slice(0, 10)) assert.equal(reason.code, 'ERR_REDIS_DEADLINE');
   });
 }
 

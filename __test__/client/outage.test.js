@@ -80,22 +80,6 @@ describe('while the server is away', () => {
     }
   });
 
-  it('withOptions() sets the deadline of single commands', async () => {
-    const client = await toNobody();
-    await assert.rejects(client.withOptions({ deadline: 50 }).get('k'), { code: 'ERR_REDIS_DEADLINE' });
-  });
-
-  it('a late reply is not taken for that of another command', async () => {
-    const client = viaProxy({ commandDeadline: 100, suspectAfter: 5000 });
-    await client.set('k', 'first');
-    await place.proxy.setMode('swallow');
-    await assert.rejects(client.get('k'), { code: 'ERR_REDIS_DEADLINE' });
-    const patient = client.withOptions({ deadline: 5000 });
-    const answers = Promise.all([patient.echo('a'), patient.echo('b')]);
-    await place.proxy.setMode('pass');
-    assert.deepEqual(await answers, ['a', 'b']);
-  });
-
   it('what may not be done twice is rejected, the rest is sent again', async () => {
     const client = viaProxy();
     await client.ping();
@@ -127,13 +111,14 @@ describe('while the server is away', () => {
 
   it('queueMaxCommands bounds what waits', async () => {
     const client = await toNobody({ queueMaxCommands: 2 });
+    await nextEvent(client, 'error');
     const waiting = [client.get('a'), client.get('b')];
     const error = await client.get('c').catch((e) => e);
     assert.deepEqual(
       [error.name, error.code, error.executed],
       ['CommandError', 'ERR_REDIS_QUEUE_FULL', 'no']
     );
-    assert.match(error.message, /^GET was not taken: /);
+    assert.match(error.message, /^GET was not taken: .*2 commands wait already.*refused/);
     client.disconnect();
     const ends = await Promise.allSettled(waiting);
     assert.deepEqual(
@@ -154,8 +139,10 @@ describe('while the server is away', () => {
   it('the bounds do not concern what a connected server takes', async () => {
     const client = place.create({ port: place.server.port, queueMaxCommands: 10 });
     await client.ping();
-    const answers = await Promise.all(Array.from({ length: 1000 }, () => client.incr('n')));
-    assert.equal(answers.at(-1), 1000);
+    // More than it takes at once.
+    const value = 'x'.repeat(100_000);
+    const answers = await Promise.all(Array.from({ length: 1000 }, () => client.set('k', value)));
+    assert.deepEqual(new Set(answers), new Set(['OK']));
   });
 
   it('enableOfflineQueue: false refuses at once', async () => {

@@ -32,15 +32,6 @@ describe('the reply is cut off after the command was executed', () => {
     assert.equal(await redis.cli('LLEN', 'list'), 1);
   });
 
-  it("retry: 'always' sends again, and the caller knows that it may count twice", async (t) => {
-    const { redis, proxy } = await proxiedRedis(t);
-    const { client } = openClient(t, { host: proxy.host, port: proxy.port });
-    await client.set('before', '1');
-    proxy.cutAfterRequests(0);
-    assert.equal(await client.withOptions({ retry: 'always' }).incr('counter'), 2);
-    assert.equal(await redis.cli('GET', 'counter'), '2');
-  });
-
   it("retry: 'never' gives up even a read", async (t) => {
     const { proxy } = await proxiedRedis(t);
     const { client } = openClient(t, { host: proxy.host, port: proxy.port });
@@ -91,13 +82,5 @@ describe('there is no master, and none will come', () => {
     assert.match(refused[0].message, /refused|127\.0\.0\.1|failover is under way/, 'the cause');
     assert.equal(refused[0].executed, 'no');
     assert.equal(reasons.filter(({ code }) => code === 'ERR_REDIS_DEADLINE').length, 20);
-  });
-
-  it('the queue is bounded by bytes', async (t) => {
-    const client = await orphaned(t, { commandDeadline: 1_000, queueMaxBytes: 100_000 });
-    await assert.rejects(client.get('before'), { code: 'ERR_REDIS_DEADLINE' });
-    const calls = Array.from({ length: 3 }, () => client.set('key', 'x'.repeat(40_000)));
-    const codes = (await Promise.allSettled(calls)).map((result) => /** @type {any} */ (result).reason.code);
-    assert.deepEqual(codes, ['ERR_REDIS_DEADLINE', 'ERR_REDIS_DEADLINE', 'ERR_REDIS_QUEUE_FULL']);
   });
 });

@@ -37,7 +37,7 @@ const lying = (about, answer) => (socket, command) =>
   command.join(' ').toLowerCase().includes(about) ? answer(socket, command) : honest(socket, command);
 
 const manySentinels = Array.from({ length: 5_000 }, (_, i) =>
-  encodeCommand(['ip', `198.51.100.${i % 250}`, 'port', 1 + i, 'flags', 'sentinel'])
+  encodeCommand(['ip', `127.1.${Math.floor(i / 250)}.${1 + (i % 250)}`, 'port', 1, 'flags', 'sentinel'])
 );
 
 /** @type {Record<string, ConstructorParameters<typeof import('../support/hostile-server').HostileServer>[0]>} */

@@ -144,8 +144,9 @@ test('S15: no Sentinel answers: an error with a code of its own', async (t) => {
 test('S16: Sentinels answer and none knows the name: another error', async (t) => {
   const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
   const sentinels = [await nobody(), cluster.sentinels[0]];
-  const { client, errors } = clientFor(t, cluster, { sentinels, name: 'nobody' });
+  const { client, errors } = clientFor(t, cluster, { sentinels, name: 'nobody', commandDeadline: 800 });
   const { message } = await eventually(client, 'error', coded('ERR_REDIS_MASTER_UNKNOWN'));
   assert.match(message, /'nobody'/);
+  await assert.rejects(client.get('key'), { code: 'ERR_REDIS_DEADLINE', message: /nobody/ });
   assert.deepEqual(errors.filter(coded(UNREACHABLE.code)), []);
 });

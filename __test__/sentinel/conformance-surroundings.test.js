@@ -4,10 +4,12 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
-const { clientFor, clusterFor, eventually } = require('../chaos/test-kit');
+const { clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
+const { asSentinel, startServer } = require('../support/scripted-server');
+const { freePort } = require('../../scripts/servers/free-ports');
 
 const nodeOf = ({ host, port }) => `${host}:${port}`;
 const readyAt = (client, wanted) => eventually(client, 'node', (node) => node === wanted);
@@ -55,6 +57,19 @@ async function applications(server) {
   const list = await server.cli('CLIENT', 'LIST');
   return list.split('\n').filter((line) => / user=default /.test(line));
 }
+
+test('natMap leads nowhere: the error names the address that was tried, as with ioredis', async (t) => {
+  const sentinel = await startServer(asSentinel({ master: ['127.0.0.2', 6379] }));
+  t.after(() => sentinel.stop());
+  const port = await freePort('127.0.0.1');
+  const { client } = openClient(t, {
+    sentinels: [{ host: '127.0.0.1', port: sentinel.port }],
+    name: 'mymaster',
+    natMap: { '127.0.0.2:6379': { host: '127.0.0.1', port } }
+  });
+  const error = await eventually(client, 'error', () => true);
+  assert.equal(error.message, `connect ECONNREFUSED 127.0.0.1:${port}`);
+});
 
 test('S21: Sentinels have credentials of their own', async (t) => {
   const sentinelUsers = ['someone on >theirs +@all &*'];
