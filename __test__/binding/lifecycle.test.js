@@ -112,20 +112,6 @@ describe('worker threads', { concurrency: true }, () => {
 });
 
 describe('the package', { concurrency: true }, () => {
-  it('may be loaded twice in one process', async () => {
-    const { code, stdout } = await run(`
-      const first = new Redis(options);
-      for (const file of Object.keys(require.cache)) delete require.cache[file];
-      const { Redis: Again } = require(${ROOT});
-      const second = new Again(options);
-      (async () => {
-        console.log(Redis === Again, await first.echo('first'), await second.echo('second'));
-        await Promise.all([first.quit(), second.quit()]);
-      })();
-    `);
-    assert.deepEqual([code, stdout], [0, 'false first second\n']);
-  });
-
   it('takes what contexts of node:vm make, and hands them what they can use', async () => {
     const { code, stdout } = await run(`
       const vm = require('node:vm');

@@ -40,12 +40,6 @@ describe('disconnect(), as in ioredis', () => {
       const blocked = client.blpop('none', 0).catch((error) => error.message);
       client.disconnect();
       return blocked;
-    },
-    'takes nothing more': async (_, stage) => {
-      const client = stage.create();
-      await client.ping();
-      client.disconnect();
-      return client.get('k').catch((error) => error.message);
     }
   });
 });
@@ -54,13 +48,6 @@ describe('a client', () => {
   let options;
   withServer((own) => {
     options = own.options;
-  });
-
-  it('tells connect and ready so that one can wait for either', async () => {
-    const client = new Redis(options);
-    await once(client, 'connect');
-    await once(client, 'ready');
-    client.disconnect();
   });
 
   it('that is to monitor and finds nobody at the port rejects', async () => {

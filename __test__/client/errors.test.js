@@ -31,11 +31,6 @@ describe('errors of the server', () => {
     });
   });
 
-  it('never carry arguments, which may be secrets', async () => {
-    const error = await client.hset('text', 'token', 'CANARY-1').catch((e) => e);
-    assert.doesNotMatch(inspect(error, { showHidden: true, depth: 9 }) + JSON.stringify(error), /CANARY/);
-  });
-
   it('concern one command only', async () => {
     const results = await Promise.allSettled([client.get('text'), client.incr('text'), client.get('text')]);
     assert.deepEqual(

@@ -57,24 +57,6 @@ describe('the life of a client', () => {
     assert.equal(client.status, 'ready');
   });
 
-  it('ends with close and end after quit()', async () => {
-    const client = connected();
-    await client.ping();
-    const seen = record(client);
-    const ended = nextEvent(client, 'end');
-    assert.equal(await client.quit(), 'OK');
-    await ended;
-    assert.deepEqual(seen, ['close', 'end']);
-    assert.equal(client.status, 'end');
-  });
-
-  it('quit() lets what was submitted finish', async () => {
-    const client = connected();
-    const writes = Array.from({ length: 100 }, (_, i) => client.set(`k${i}`, i));
-    assert.equal(await client.quit(), 'OK');
-    assert.ok((await Promise.all(writes)).every((reply) => reply === 'OK'));
-  });
-
   it('quit() lets a watched transaction finish that the server delays', async () => {
     const client = connected();
     const other = connected();
@@ -135,6 +117,7 @@ describe('the life of a client', () => {
   });
 
   for (const [title, leave] of Object.entries({
+    'its method': (client) => client.quit(),
     "call('quit')": (client) => client.call('quit'),
     "call('QUIT')": (client) => client.call('QUIT'),
     'sendCommand()': async (client) => String(await client.sendCommand(new Redis.Command('quit', []))),
@@ -145,7 +128,7 @@ describe('the life of a client', () => {
       return quit;
     }
   })) {
-    it(`QUIT by ${title} is as quit()`, async () => {
+    it(`QUIT by ${title} ends with close and end`, async () => {
       const client = connected();
       await client.ping();
       const seen = record(client);
@@ -190,25 +173,7 @@ describe('the life of a client', () => {
     });
   }
 
-  it('disconnect(true) looks for a new connection', async () => {
-    const client = connected();
-    const id = await client.client('ID');
-    const ready = nextEvent(client, 'ready');
-    client.disconnect(true);
-    await ready;
-    assert.notEqual(await client.client('ID'), id);
-  });
-
   describe('lazyConnect', () => {
-    it('waits for connect(), which resolves when the client is ready', async () => {
-      const client = connected({ lazyConnect: true });
-      const seen = record(client);
-      assert.equal(client.status, 'wait');
-      assert.equal(await client.connect(), undefined);
-      assert.equal(client.status, 'ready');
-      assert.deepEqual(seen, ['connecting', 'connect', 'ready']);
-    });
-
     it('waits for the first command otherwise', async () => {
       assert.equal(await connected({ lazyConnect: true }).ping(), 'PONG');
       assert.deepEqual(await connected({ lazyConnect: true }).multi().ping().exec(), [[null, 'PONG']]);
@@ -236,14 +201,6 @@ describe('the life of a client', () => {
       const connecting = client.connect();
       client.disconnect();
       await assert.rejects(connecting, { code: 'ERR_REDIS_CLOSED' });
-    });
-
-    it('connect() revives a client that was closed', async () => {
-      const client = connected();
-      await client.quit();
-      if (client.status !== 'end') await nextEvent(client, 'end');
-      await client.connect();
-      assert.equal(await client.ping(), 'PONG');
     });
   });
 
@@ -277,14 +234,6 @@ describe('the life of a client', () => {
     assert.ok(delays[3] > delays[0], delays.join());
   });
 
-  it('error has a code, and is printed instead of thrown where nobody listens', async (t) => {
-    const print = t.mock.method(console, 'error', () => {});
-    const client = create({ host: '127.0.0.1', port: await freePort() });
-    await nextEvent(client, 'reconnecting');
-    client.disconnect();
-    assert.match(print.mock.calls[0].arguments[0], /ConnectionError: connect ECONNREFUSED 127\.0\.0\.1:\d+/);
-  });
-
   it('a listener that throws does not take replies with it', async () => {
     const client = connected();
     const listeners = process.listeners('uncaughtException');
@@ -296,19 +245,6 @@ describe('the life of a client', () => {
     assert.equal(await client.ping(), 'PONG');
     assert.equal((await caught).message, 'of a listener');
     for (const listener of listeners) process.on('uncaughtException', listener);
-  });
-
-  it('duplicate() is a second connection with the same options and others', async () => {
-    const client = connected({ db: 3, connectionName: 'first' });
-    const second = client.duplicate({ connectionName: 'second' });
-    clients.push(second);
-    assert.ok(second instanceof Redis);
-    assert.deepEqual(await Promise.all([client.client('GETNAME'), second.client('GETNAME')]), [
-      'first',
-      'second'
-    ]);
-    await second.set('k', 'v');
-    assert.equal(await client.get('k'), 'v');
   });
 
   it('withOptions() is the same connection under another contract', async () => {

@@ -3,7 +3,6 @@
 const assert = require('node:assert/strict');
 const { afterEach, describe, it } = require('node:test');
 const { withClient } = require('../support/one-server');
-const { compareAll } = require('../support/side-by-side');
 
 /** What callbacks were given, in order, once `exec` and its callback have spoken. */
 async function recorded(build) {
@@ -17,124 +16,6 @@ async function recorded(build) {
   });
   return calls;
 }
-
-for (const kind of ['multi', 'pipeline']) {
-  describe(`${kind}() as in ioredis`, () => {
-    compareAll({
-      'answers pairs of error and value': (c) => c[kind]().set('k', 1).get('k').incr('k').get('no').exec(),
-      'of nothing is empty': (c) => c[kind]().exec(),
-      'can be given a list': (c) =>
-        c[kind]([
-          ['set', 'k', '1'],
-          ['get', 'k'],
-          ['mget', ['k', 'l']]
-        ]).exec(),
-      'knows hashes': async (c) => {
-        const [, [, hash], [, none]] = await c[kind]().hmset('h', { a: 1 }).hgetall('h').hgetall('no').exec();
-        return [hash, none];
-      },
-      'takes arguments in all their shapes': (c) =>
-        c[kind]()
-          .hsetnx('h', ['f', 'v'])
-          .sadd('s', ['a', 'b'])
-          .zadd(['z', 1, 'm'])
-          .set('k', undefined)
-          .exec(),
-      'answers in a callback': (c) => recorded(() => c[kind]().set('k', 'v').get('k')),
-      'takes any command by name': (c) => c[kind]().call('SET', 'k', 'v').call('get', ['k']).exec()
-    });
-  });
-}
-
-const failsHalfway = (batch) => batch.set('k', 'x').incr('k').get('k').exec();
-const notANumber = { name: 'ReplyError', message: 'ERR value is not an integer or out of range' };
-
-describe('the error of one command does not stop the others', () => {
-  compareAll({
-    'in a pipeline': (c) => failsHalfway(c.pipeline()),
-    'in a transaction': {
-      run: (c) => failsHalfway(c.multi()),
-      differs: 'errors-say-more',
-      ours: [['end', [[null, 'OK'], [{ error: { ...notANumber, command: 'incr' } }], [null, 'x']]]]
-    }
-  });
-});
-
-describe('callbacks of the commands in a pipeline', () => {
-  compareAll({
-    'come before that of exec': (c) =>
-      recorded((note) => c.pipeline().set('k', 'v', note).incr('k', note).get('k', note))
-  });
-});
-
-describe('transactions', () => {
-  compareAll({
-    'a command that cannot be queued aborts all': async (c) => {
-      const error = await c
-        .multi()
-        .set('k', 'v')
-        .set('l')
-        .get('k', 'm')
-        .exec()
-        .catch((e) => e);
-      return [error, error.previousErrors, await c.get('k')];
-    },
-    'an abort reaches the callback': (c) => recorded(() => c.multi().set('k')),
-    'a watched key that changed makes it null': async (c) => {
-      await c.watch('k');
-      await c.set('k', 'other');
-      return [await c.multi().set('k', 'own').exec(), await c.get('k')];
-    },
-    'a watched key that did not change lets it through': async (c) => {
-      await c.watch('k');
-      return c.multi().set('k', 'own').exec();
-    },
-    'within a pipeline': (c) =>
-      c.pipeline().set('a', 1).multi().incr('a').hset('h', 'f', 'v').hgetall('h').exec().get('a').exec(),
-    'two within a pipeline': (c) =>
-      c.pipeline().multi().set('a', 1).exec().multi().incr('a').exec().get('a').exec(),
-    'within a pipeline, with an error in it': (c) =>
-      c.pipeline().multi().set('k', 'x').incr('k').get('k').exec().exec(),
-    'within a pipeline, aborted': (c) => c.pipeline().multi().set('k').get('k').exec().get('k').exec(),
-    'within a pipeline, written as a list': (c) =>
-      c.pipeline([['multi'], ['set', 'k', 'v'], ['get', 'k'], ['exec'], ['get', 'k']]).exec(),
-    'that is given up': async (c) => {
-      const error = await c
-        .multi()
-        .set('k', 'v')
-        .discard()
-        .exec()
-        .catch((e) => e);
-      return [error, error.previousErrors, await c.exists('k')];
-    },
-    'strings and Buffers in one': (c) =>
-      c
-        .multi()
-        .set('k', 'ä')
-        .get('k')
-        .getBuffer('k')
-        .hset('h', 'f', 'v')
-        .hgetall('h')
-        .lpush('l', 1)
-        .lrangeBuffer('l', 0, -1)
-        .lrange('l', 0, -1)
-        .incr('k')
-        .exec(),
-    'of strings by execBuffer': (c) => c.multi().set('k', 'v').get('k').getBuffer('k').execBuffer(),
-    'tell how many commands they have': (c) => {
-      const { length } = c.multi();
-      return [length, c.multi().set('k', 1).length, c.pipeline().multi().get('k').exec().length];
-    },
-    'in a list with callbacks': (c) =>
-      recorded((note) =>
-        c.pipeline([
-          ['set', 'k', 'v', note],
-          ['incr', 'k', note]
-        ])
-      ),
-    'all replies as Buffers': (c) => c.multi().setBuffer('k', 'v').getBuffer('k').exec()
-  });
-});
 
 describe('a batch', () => {
   let client;
@@ -176,16 +57,6 @@ describe('a batch', () => {
     assert.equal(await client.dbsize(), 10_000);
   });
 
-  it('may be larger than 64 KB and hold large values', async () => {
-    const value = 'x'.repeat(200_000);
-    const results = await client.multi().set('a', value).get('a').set('b', 1).exec();
-    assert.deepEqual(results, [
-      [null, 'OK'],
-      [null, value],
-      [null, 'OK']
-    ]);
-  });
-
   it('of a transaction answers each command in its own callback', async () => {
     // ioredis answers "QUEUED" there, which nobody can use.
     const calls = await recorded((note) => client.multi().set('k', 'v', note).incr('k', note).get('k', note));
@@ -208,25 +79,5 @@ describe('a batch', () => {
       results.map(([error]) => error.code),
       Array(4).fill('ERR_REDIS_CLOSED')
     );
-  });
-
-  it('tells how many commands it has', () => {
-    assert.equal(client.pipeline().set('k', 1).get('k').length, 2);
-  });
-
-  it('mixes strings and Buffers in a pipeline', async () => {
-    const results = await client.pipeline().set('k', 'v').getBuffer('k').get('k').exec();
-    assert.deepEqual(results, [
-      [null, 'OK'],
-      [null, Buffer.from('v')],
-      [null, 'v']
-    ]);
-  });
-
-  it('that is sent twice sends its commands once', async () => {
-    const batch = client.pipeline().incr('n');
-    await batch.exec();
-    assert.deepEqual(await batch.exec(), [[null, 1]]);
-    assert.equal(await client.get('n'), '1');
   });
 });

@@ -8,74 +8,12 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { behindProxy } = require('../support/behind-proxy');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
-const { compareAll } = require('../support/side-by-side');
 
-const SAY = { numberOfKeys: 1, lua: 'return {KEYS[1], ARGV[1], ARGV[2]}' };
 const COUNT = { numberOfKeys: 1, lua: 'return redis.call("incrby", KEYS[1], ARGV[1])' };
 const scripts = {
-  say: SAY,
   count: COUNT,
-  spread: { lua: 'return {KEYS, ARGV}' },
-  read: { numberOfKeys: 1, readOnly: true, lua: 'return redis.call("get", KEYS[1])' },
-  fail: { numberOfKeys: 0, lua: 'return redis.error_reply("MINE went wrong")' },
-  nothing: { numberOfKeys: 0, lua: 'return false' }
+  read: { numberOfKeys: 1, readOnly: true, lua: 'return redis.call("get", KEYS[1])' }
 };
-
-const COMPARED = {
-  'is a method': (c) => c.say('k', 'a', 'b'),
-  'flattens arrays': (c) => c.say(['k', 'a'], 'b'),
-  'takes the number of keys first where none was said': (c) => c.spread(2, 'a', 'b', 'c'),
-  'takes any number of arguments': (c) => c.spread(0),
-  'answers with Buffers': (c) => c.sayBuffer('k', 'a', Buffer.from([255])),
-  'answers a callback': (c) =>
-    new Promise((resolve) => c.say('k', 'a', 'b', (error, reply) => resolve([error, reply]))),
-  'rejects with what the script says': (c) => c.fail(),
-  'answers null': (c) => c.nothing(),
-  'keeps its place among other commands': (c) =>
-    Promise.all([c.set('n', 1), c.count('n', 2), c.get('n'), c.count('n', 4), c.get('n')]),
-  'in a pipeline': (c) =>
-    c.pipeline().count('n', 1).say('k', 'a', 'b').get('n').fail().sayBuffer('k', 'a', 'b').exec(),
-  'in a transaction': (c) => c.multi().count('n', 1).say('k', 'a', 'b').count('n', 2).get('n').fail().exec(),
-  'in a transaction within a pipeline': (c) => c.pipeline().multi().count('n', 3).exec().get('n').exec(),
-  'in a list of commands': (c) =>
-    c
-      .pipeline([
-        ['count', 'n', 1],
-        ['get', 'n']
-      ])
-      .exec(),
-  'can be defined again': async (c) => {
-    c.defineCommand('again', { numberOfKeys: 0, lua: 'return 1' });
-    const before = await c.again();
-    c.defineCommand('again', { numberOfKeys: 0, lua: 'return 2' });
-    return [before, await c.again(), await c.pipeline().again().exec()];
-  },
-  'is known again after the server has forgotten it': async (c) => {
-    await c.count('n', 1);
-    await c.script('flush');
-    const single = await c.count('n', 1);
-    await c.script('flush');
-    const [first] = await c.pipeline().count('n', 1).get('n').exec();
-    return [single, first];
-  }
-};
-
-describe('a script as a command', () => {
-  compareAll(COMPARED, { scripts });
-});
-
-describe('a script as a command, with a prefix of keys', () => {
-  compareAll(
-    {
-      'prefixes keys and nothing else': (c) => c.spread(2, 'a', 'b', 'c'),
-      'in a pipeline and a transaction': async (c) => [
-        await c.pipeline().count('n', 1).exec(),
-        await c.multi().count('n', 1).say('k', 'a', 'b').exec()
-      ]
-    },
-    { scripts, keyPrefix: 'p:' }
-  );
-});
 
 describe('scripts', () => {
   let server;
@@ -103,15 +41,6 @@ describe('scripts', () => {
     assert.equal(await calls('evalsha'), 50);
     assert.equal(await calls('eval'), 0);
     fresh.disconnect();
-  });
-
-  it('that the server has forgotten do not fail a transaction, as they do in ioredis', async () => {
-    await client.count('n', 1);
-    await client.script('flush');
-    assert.deepEqual(await client.multi().count('n', 1).count('n', 1).exec(), [
-      [null, 2],
-      [null, 3]
-    ]);
   });
 
   it('are inherited by duplicates, defined late or not', async () => {

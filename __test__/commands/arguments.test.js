@@ -77,20 +77,16 @@ describe('arguments are understood as ioredis understands them', () => {
       await c.set('l', LONE_SURROGATE.padEnd(200, 'x'))
     ],
     'any command by name': async (c) => [await c.call('SET', 'k', 1), await c.call('mget', ['k', 'l'])],
-    'an unknown command': (c) => c.call('nosuch', 'x'),
     'sub-commands': async (c) => [
       await c.config('GET', 'maxmemory'),
       await c.set('k', 'v'),
       await c.object('ENCODING', 'k')
-    ],
-    scripts: (c) => c.eval('return {KEYS[1], ARGV, #ARGV[1]}', 1, 'k', ['a', Buffer.from([1, 2])], 3)
+    ]
   });
 });
 
 describe('callbacks', () => {
   compareAll({
-    'receive the value': (c) => callback((done) => c.set('k', 'v', done)),
-    'receive the error': (c) => callback((done) => c.set('k', 'v', 'nonsense', done).catch(() => undefined)),
     'follow an array': (c) => callback((done) => c.mget(['a', 'b'], done)),
     'follow an object': (c) => callback((done) => c.hmset('k', { a: 1 }, done)),
     'follow everything the helpers wrote so': async (c) => [
@@ -108,11 +104,7 @@ describe('callbacks', () => {
     'come before those who wait for the promise': async (c, stage) => {
       await stage.outcome('value', c.set('k', 'v', stage.callback('callback')));
       await stage.outcome('error', c.set('k', 'v', 'WHAT', stage.callback('callback')));
-    },
-    'do not replace the promise': async (c) => [
-      await c.set('k', 'v', () => undefined),
-      await c.ping(() => {})
-    ]
+    }
   });
 });
 

@@ -1,100 +1,11 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { once } = require('node:events');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { compareAll } = require('../support/side-by-side');
-const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
-
-describe('blocking commands as in ioredis', () => {
-  compareAll({
-    'BLPOP takes what is there': async (c) => {
-      await c.rpush('l', 'a', 'b');
-      return [await c.blpop('l', 0), await c.blpop(['none', 'l'], 0)];
-    },
-    'BLPOP of nothing is null in the end': (c) => c.blpop('none', 0.01),
-    'blockingTimeout limits a command that finds no connection': async (_, stage) => {
-      const begin = performance.now();
-      const reply = await stage.create({ blockingTimeout: 50 }).blpop('none', 3);
-      return [reply, performance.now() - begin < 2000];
-    },
-    'a callback is answered': (c) =>
-      new Promise((resolve, reject) => {
-        c.brpop('none', 0.01, (error, reply) => (error ? reject(error) : resolve(reply)));
-      }),
-    'Buffers where they are asked for': async (c) => {
-      await c.rpush('l', 'a');
-      return c.blpopBuffer('l', 0);
-    },
-    'BLMOVE and BRPOPLPUSH': async (c) => {
-      await c.rpush('l', 'a', 'b');
-      return [await c.blmove('l', 'm', 'LEFT', 'RIGHT', 0), await c.brpoplpush('l', 'm', 0)];
-    },
-    'BZPOPMIN and BZPOPMAX': async (c) => {
-      await c.zadd('z', 1, 'one', 2, 'two');
-      return [await c.bzpopmin('z', 0), await c.bzpopmax('z', 0), await c.bzpopmin('z', 0.01)];
-    },
-    'XREAD BLOCK': async (c) => {
-      await c.xadd('x', '1-1', 'f', 'v');
-      return [
-        await c.xread('BLOCK', 10, 'STREAMS', 'x', '0'),
-        await c.xread('BLOCK', 10, 'STREAMS', 'x', '$')
-      ];
-    },
-    'behind commands that nobody awaits': async (c) => {
-      c.set('large', 'x'.repeat(5e6));
-      c.xgroup('CREATE', 's', 'g', '$', 'MKSTREAM');
-      c.xadd('s', '1-1', 'f', 'v');
-      return c.xreadgroup('GROUP', 'g', 'c', 'BLOCK', 1000, 'STREAMS', 's', '>');
-    },
-    'a timeout that is none': (c) => c.blpop('l', 'soon'),
-    'a key of the wrong type': async (c) => {
-      await c.set('s', 'text');
-      return c.blpop('s', 0);
-    },
-    'in a transaction they do not block': (c) => c.multi().blpop('none', 0).ping().exec(),
-    'in a pipeline': (c) => c.pipeline().rpush('l', 'a').blpop('l', 0).exec(),
-    'WAIT without replicas': async (c) => {
-      await c.set('k', 'v');
-      return [await c.wait(0, 10), await c.wait(1, 10)];
-    },
-    'a client that only blocks has one connection, and so has one that only subscribes': async (_, stage) => {
-      const create = () => stage.create({ connectionName: 'counted' });
-      const [worker, subscriber] = [create(), create()];
-      worker.blpop('none', 0).catch(() => {});
-      await subscriber.subscribe('news');
-      await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
-      const list = (await stage.server.cli('CLIENT', 'LIST')).trim().split('\n');
-      return list.filter((line) => line.includes('counted ')).length;
-    },
-    'XREAD BLOCK with $ gets what is added right behind it': async (c, stage) => {
-      const reader = stage.create();
-      await once(reader, 'ready');
-      const entry = reader.xread('BLOCK', 2000, 'STREAMS', 's', '$');
-      await c.xadd('s', '1-1', 'f', 'v');
-      return entry;
-    },
-    'SELECT is for all that comes after it': async (c) => {
-      await c.set('k', 'in 0');
-      const replies = await Promise.all([
-        c.select(1),
-        c.get('k'),
-        c.set('k', 'in 1'),
-        c.select(0),
-        c.get('k')
-      ]);
-      return [replies, await c.select(99).catch((error) => error.message)];
-    }
-  });
-  compareAll(
-    { 'keyPrefix counts': async (c) => [await c.rpush('l', 'a'), await c.blpop('l', 0)] },
-    { keyPrefix: 'p:' }
-  );
-});
 
 describe('a blocking command', () => {
   let server;
@@ -209,18 +120,6 @@ describe('a blocking command', () => {
     assert.deepEqual(await other.blpop('queue', 0), ['queue', 'in 3']);
     other.disconnect();
   });
-
-  it('leaves SELECT in force after a lost connection', async () => {
-    const other = client.duplicate();
-    await other.select(4);
-    const ready = nextEvent(other, 'ready');
-    other.disconnect(true);
-    await other.set('where', 'in 4');
-    await ready;
-    assert.equal(await client.get('where'), null);
-    assert.equal(await other.get('where'), 'in 4');
-    other.disconnect();
-  });
 });
 
 describe('WAIT', () => {
@@ -264,5 +163,8 @@ describe('WAIT', () => {
     // A third one, of a time beyond the deadline of other commands, is answered while they still wait.
     assert.equal(await client.wait(1, 600), 0);
     assert.deepEqual(settled, []);
+    client.disconnect();
+    await pollUntil(() => settled.length === 2);
+    assert.deepEqual(settled, ['ERR_REDIS_CLOSED', 'ERR_REDIS_CLOSED']);
   });
 });

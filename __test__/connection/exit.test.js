@@ -29,16 +29,17 @@ function defineExitTests(connect) {
     return result.stdout;
   };
 
-  it('a write that nobody awaited reaches the server before process.exit() in the same tick', async () => {
+  it('1,000 writes that nobody awaited, and a large one, arrive before process.exit() in the same tick', async () => {
     await end(`
       const client = new Redis(options);
       client.once('ready', () => {
-        client.srem('set', 'a');
-        client.set('last', 'words');
+        for (let i = 0; i < 1000; i++) client.set('key:' + i, 'v');
+        client.set('large', 'x'.repeat(500000));
         process.exit(0);
       });
     `);
-    assert.equal(await server.cli('GET', 'last'), 'words');
+    assert.equal(await server.cli('DBSIZE'), 1001);
+    assert.equal(await server.cli('STRLEN', 'large'), 500_000);
   });
 
   it('so do those of a listener of `exit` that was added after the client', async () => {
@@ -119,19 +120,6 @@ function defineExitTests(connect) {
       });
     `);
     assert.equal(await server.cli('GET', 'last'), 'words');
-  });
-
-  it('and so do 1,000 of them, and large ones', async () => {
-    await end(`
-      const client = new Redis(options);
-      client.once('ready', () => {
-        for (let i = 0; i < 1000; i++) client.set('key:' + i, 'v');
-        client.set('large', 'x'.repeat(500000));
-        process.exit(0);
-      });
-    `);
-    assert.equal(await server.cli('DBSIZE'), 1001);
-    assert.equal(await server.cli('STRLEN', 'large'), 500_000);
   });
 
   it('and those of a transaction, and of a helper', async () => {
@@ -312,28 +300,5 @@ describe('a process', () => {
     );
     assert.equal(code, 3);
     assert.ok(performance.now() - start < 5000);
-  });
-
-  it('may end with clients open in several worker threads', async () => {
-    const { code, stdout } = await runChild(
-      `
-      const { Worker } = require('node:worker_threads');
-      const source = \`
-        const { workerData, parentPort } = require('node:worker_threads');
-        const { Redis } = require(workerData.root);
-        const client = new Redis(workerData.options);
-        client.incr('workers').then((n) => parentPort.postMessage(n));
-      \`;
-      const root = require.resolve(${JSON.stringify(`${__dirname}/../..`)});
-      const workers = [1, 2, 3].map(() => new Worker(source, { eval: true, workerData: { options, root } }));
-      const answers = workers.map((worker) => new Promise((resolve) => worker.once('message', resolve)));
-      Promise.all(answers).then(async (all) => {
-        console.log(all.sort().join());
-        await Promise.all(workers.map((worker) => worker.terminate()));
-      });
-    `,
-      options
-    );
-    assert.deepEqual([code, stdout], [0, '1,2,3\n']);
   });
 });

@@ -29,9 +29,6 @@ describe('a client finds and enters its server', () => {
 
   const encoded = encodeURIComponent(PASSWORD);
   const ADDRESSES = {
-    'port, host and options': () => [server.port, server.host, { password: PASSWORD }],
-    'port and options': () => [server.port, { password: PASSWORD, host: '127.0.0.1' }],
-    'a port that is a string': () => [String(server.port), '127.0.0.1', { password: PASSWORD }],
     'options with such a port': () => [{ host: '127.0.0.1', port: String(server.port), password: PASSWORD }],
     'a socket path': () => [unixSocket, { password: PASSWORD }],
     'options with a path': () => [{ path: unixSocket, password: PASSWORD }],
@@ -49,30 +46,6 @@ describe('a client finds and enters its server', () => {
   for (const [title, args] of Object.entries(ADDRESSES)) {
     it(`by ${title}`, async () => assert.equal(await create(...args()).ping(), 'PONG'));
   }
-
-  it('a URL names the database and the connection', async () => {
-    const client = create(`redis://:${encoded}@127.0.0.1:${server.port}/7?connectionName=from-url`);
-    assert.match(await client.client('LIST'), /name=from-url .*db=7/);
-  });
-
-  it('db selects a database, also after a reconnect', async () => {
-    const client = access({ password: PASSWORD, db: 5 });
-    await client.set('only', 'here');
-    client.disconnect(true);
-    await nextEvent(client, 'ready');
-    assert.equal(await client.get('only'), 'here');
-    assert.equal(await access({ password: PASSWORD }).get('only'), null);
-  });
-
-  it('connectionName is seen in CLIENT LIST', async () => {
-    const client = access({ password: PASSWORD, connectionName: 'sbc-inbound' });
-    assert.match(await client.client('LIST'), /name=sbc-inbound/);
-  });
-
-  it('the server is told which library connects, if it wants to know', async () => {
-    const list = await access({ password: PASSWORD }).client('LIST');
-    if (/lib-name=/.test(list)) assert.match(list, /lib-name=jambonz-redis-native lib-ver=\d/);
-  });
 
   it('an ACL user enters with name and password', async () => {
     const client = access({ username: 'app', password: PASSWORD });
@@ -126,24 +99,5 @@ describe('a client finds and enters its server', () => {
     const told = nextEvent(client, 'error');
     await assert.rejects(client.ping(), { code: 'ERR_REDIS_DEADLINE' });
     assert.match((await told).message, /redis\.sock\.missing/);
-  });
-
-  it('a name that does not exist is told', async () => {
-    const client = create({ host: 'no-such-host.invalid', commandTimeout: 200 });
-    const told = nextEvent(client, 'error');
-    await assert.rejects(client.ping(), { code: 'ERR_REDIS_DEADLINE' });
-    const error = await told;
-    assert.equal(error.code, 'ENOTFOUND');
-    assert.match(error.message, /no-such-host\.invalid/);
-  });
-
-  it('something that is no Redis is told', async () => {
-    const http = require('node:http').createServer().listen(0, '127.0.0.1');
-    await nextEvent(http, 'listening');
-    const client = create({ port: http.address().port, host: '127.0.0.1', commandTimeout: 200 });
-    const told = nextEvent(client, 'error');
-    await assert.rejects(client.ping(), { code: 'ERR_REDIS_DEADLINE' });
-    assert.equal((await told).code, 'ERR_REDIS_PROTOCOL');
-    http.close();
   });
 });

@@ -26,10 +26,13 @@ const { create, disconnectAll } = clientMaker();
 /** @type {import('../scripts/servers/tls-certificates').Certificates} */
 let certificates;
 let server;
+/** Wants a certificate of its clients. */
+let mutual;
 const servers = [];
 before(async () => {
   certificates = await makeCertificates(folder);
   server = await listen(pairOf(certificates.server));
+  mutual = await listen({ ...pairOf(certificates.server), ca: pem(certificates.ca), requestCert: true });
 });
 afterEach(disconnectAll);
 after(() => {
@@ -76,10 +79,6 @@ describe('certificates as people save them', () => {
   it('so is the certificate of a client, and its key', async () => {
     const { cert, key } = certificates.client;
     const ca = pem(certificates.ca);
-    const mutual = await listen({
-      ...pairOf(certificates.server),
-      ...{ ca, requestCert: true, rejectUnauthorized: true }
-    });
     const alike = Object.entries(FORMS).filter(([form]) => !/TRUSTED|X509|bundle|one file/.test(form));
     assert.ok(alike.length > 5);
     for (const [form, change] of alike) {
@@ -96,14 +95,10 @@ describe('certificates as people save them', () => {
     const openWith = (/** @type {string} */ chain) => () =>
       new Redis({ lazyConnect: true, tls: { cert: chain, key } });
     assert.throws(openWith(ca + cert), /wrong order: the certificate that belongs to tls\.key comes first/);
-    assert.throws(openWith(ca), /no pair/);
+    assert.throws(openWith(ca), /tls\.cert with tls\.key.*no pair/);
     const [csr, first] = ['v1.csr', 'v1.crt'].map((name) => path.join(folder, name));
     openssl('req', '-new', '-key', certificates.client.key, '-subj', '/CN=old', '-out', csr);
     signRequest(certificates.ca, csr, first);
-    const mutual = await listen({
-      ...pairOf(certificates.server),
-      ...{ ca, requestCert: true, rejectUnauthorized: true }
-    });
     assert.equal(await open({ ca, cert: pem(first), key }, mutual).echo('hello'), 'hello');
   });
 
@@ -203,10 +198,6 @@ describe("options of Node's tls.connect", () => {
   });
 
   it('passphrase', async () => {
-    const mutual = await listen({
-      ...pairOf(certificates.server),
-      ...{ ca: pem(certificates.ca), requestCert: true, rejectUnauthorized: true }
-    });
     const { cert } = certificates.client;
     const key = String(openssl('pkey', '-in', certificates.client.key, '-aes256', '-passout', 'pass:hush'));
     const tls = { ca: pem(certificates.ca), cert: pem(cert), key };
@@ -243,9 +234,6 @@ describe('whom Node.js trusts', () => {
       );
     });
 
-  it('is not everybody', async () => {
-    assert.match((await answer({})).said, /UnknownIssuer/);
-  });
   it('NODE_EXTRA_CA_CERTS', async () => {
     assert.equal((await answer({ NODE_EXTRA_CA_CERTS: certificates.ca })).said, 'hello');
   });

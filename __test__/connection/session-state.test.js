@@ -9,7 +9,6 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
-const { compareAll } = require('../support/side-by-side');
 
 let server;
 let client;
@@ -74,22 +73,7 @@ describe('the database of a blocking command', () => {
   });
 });
 
-describe('a client that is opened again, as in ioredis', () => {
-  compareAll({
-    'has the database of before': async (c) => {
-      await c.select(3);
-      await c.set('k', 'v');
-      const end = nextEvent(c, 'end');
-      c.disconnect();
-      await end;
-      await c.connect();
-      const found = await c.get('k');
-      await c.flushdb();
-      await c.select(0);
-      return found;
-    }
-  });
-
+describe('a client that is opened again', () => {
   it('has the subscriptions of before', async () => {
     await client.subscribe('news');
     await client.psubscribe('n*');
@@ -207,47 +191,6 @@ describe('waitReplicas', () => {
   });
 });
 
-describe('QUIT by its name, as in ioredis', () => {
-  const ended = async (c, reply) => {
-    const end = nextEvent(c, 'end');
-    const said = await reply(c);
-    await end;
-    return [said, c.status];
-  };
-  compareAll({
-    'by call()': (_, stage) => ended(stage.create(), (c) => c.call('quit')),
-    'in a pipeline': (_, stage) => ended(stage.create(), (c) => c.pipeline().set('k', 'v').quit().exec())
-  });
-});
-
-describe('how long is waited', () => {
-  const options = { commandDeadline: 300 };
-
-  it('WAIT without a time waits for as long as it takes', async () => {
-    const patient = create(options);
-    const waiting = patient.wait(1, 0);
-    await pollUntil(async () => (await server.cli('INFO', 'clients')).includes('blocked_clients:1'));
-    const long = new Promise((resolve) => setTimeout(resolve, 2 * options.commandDeadline, 'waits'));
-    assert.equal(await Promise.race([waiting, long]), 'waits');
-    patient.disconnect();
-    await assert.rejects(waiting, { code: 'ERR_REDIS_CLOSED' });
-  });
-
-  it('a group named block is no option of XREADGROUP', async () => {
-    const patient = create(options);
-    await server.cli('XGROUP', 'CREATE', 'stream', 'block', '$', 'MKSTREAM');
-    const read = patient.xreadgroup('GROUP', 'block', 'c', 'BLOCK', 700, 'STREAMS', 'stream', '>');
-    assert.equal(await read, null);
-    patient.disconnect();
-  });
-
-  it('a stream named block is no option of XREAD', async () => {
-    const patient = create(options);
-    assert.equal(await patient.xread('STREAMS', 'block', '0'), null);
-    patient.disconnect();
-  });
-});
-
 describe('MONITOR', () => {
   it('is refused where others share the connection', async () => {
     for (const sent of [client.call('monitor'), client.call('MONITOR')])
@@ -255,14 +198,5 @@ describe('MONITOR', () => {
     const [[error]] = await client.pipeline([['monitor']]).exec();
     assert.equal(error.code, 'ERR_REDIS_NOT_SUPPORTED');
     assert.equal(await client.ping(), 'PONG');
-  });
-
-  it('that the server refuses is an error, and leaves no client behind', async () => {
-    await server.cli('ACL', 'SETUSER', 'app', 'on', '>secret', '~*', '+@all', '-monitor');
-    const limited = create({ username: 'app', password: 'secret' });
-    await assert.rejects(limited.monitor(), /NOPERM/);
-    const count = async () => (await server.cli('CLIENT', 'LIST')).match(/user=app/g)?.length ?? 0;
-    await pollUntil(async () => (await count()) === 1);
-    limited.disconnect();
   });
 });

@@ -3,7 +3,6 @@
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
 const { after, before, describe, it } = require('node:test');
-const Ioredis = require('ioredis');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
@@ -66,28 +65,6 @@ function record(client) {
   return heard;
 }
 
-/** What a subscriber hears and is answered, up to a last message. */
-async function session(Client, server) {
-  const client = new Client({ host: server.host, port: server.port });
-  const answers = [];
-  const note = async (promise) => answers.push(await promise.catch(({ message }) => message));
-  const heard = record(client);
-  await note(client.subscribe('news', 'sport'));
-  await note(client.psubscribe(['n*', '?port']));
-  await note(client.subscribe('news'));
-  await note(client.get('key'));
-  await server.cli('PUBLISH', 'news', 'größer 🙂');
-  await server.cli('PUBLISH', 'sport', '');
-  await note(client.unsubscribe('sport'));
-  await server.cli('PUBLISH', 'sport', 'by pattern only');
-  // By name: without one ioredis 5 waits for ever while there are patterns.
-  await note(client.unsubscribe('news'));
-  await note(client.punsubscribe());
-  await note(client.get('key'));
-  client.disconnect();
-  return { heard, answers };
-}
-
 describe('subscriptions', () => {
   let server;
   let client;
@@ -100,44 +77,6 @@ describe('subscriptions', () => {
   after(async () => {
     client.disconnect();
     await server.stop();
-  });
-
-  it('are as in ioredis', async () => {
-    const [theirs, own] = [await session(Ioredis, server), await session(Redis, server)];
-    assert.deepEqual(own.answers, theirs.answers);
-    assert.deepEqual(own.heard, theirs.heard);
-    assert.equal(own.heard.length, 10);
-  });
-
-  it('of shards', async (t) => {
-    if (!(await client.command('INFO', 'ssubscribe'))[0]) return t.skip('this server has no shard channels');
-    const subscriber = new Redis(options());
-    assert.equal(await subscriber.ssubscribe('shard'), 1);
-    const message = nextCall(subscriber, 'smessage');
-    await client.spublish('shard', 'm');
-    assert.deepEqual(await message, ['shard', 'm']);
-    assert.equal(await subscriber.sunsubscribe(), 0);
-    subscriber.disconnect();
-  });
-
-  it('take any bytes', async () => {
-    const subscriber = new Redis(options());
-    const channel = Buffer.from([0xff, 0x00, 0x0d, 0x0a]);
-    await subscriber.subscribe(channel);
-    const message = nextCall(subscriber, 'messageBuffer');
-    await client.publish(channel, Buffer.from([0xfe]));
-    assert.deepEqual(await message, [channel, Buffer.from([0xfe])]);
-    assert.equal(await subscriber.unsubscribe(channel), 0);
-    subscriber.disconnect();
-  });
-
-  it('answer callbacks', async () => {
-    const subscriber = new Redis(options());
-    const count = await new Promise((resolve, reject) => {
-      subscriber.subscribe('a', 'b', (error, reply) => (error ? reject(error) : resolve(reply)));
-    });
-    assert.equal(count, 2);
-    subscriber.disconnect();
   });
 
   it('to no channel is an error, to a forbidden one that of the server', async () => {
@@ -172,20 +111,6 @@ describe('subscriptions', () => {
         ['pmessage', 'p*', 'p', '3']
       ]
     );
-    subscriber.disconnect();
-  });
-
-  it('are forgotten instead with autoResubscribe: false', async () => {
-    const subscriber = new Redis({ ...options(), autoResubscribe: false });
-    await subscriber.subscribe('a');
-    await server.cli('CLIENT', 'KILL', 'TYPE', 'pubsub');
-    await pollUntil(() =>
-      subscriber.get('k').then(
-        () => true,
-        () => false
-      )
-    );
-    assert.deepEqual(await client.pubsub('CHANNELS'), []);
     subscriber.disconnect();
   });
 
@@ -359,28 +284,6 @@ describe('a subscriber behind Sentinels', () => {
 });
 
 describe('monitor()', () => {
-  it('is as in ioredis', async (t) => {
-    const server = await startRedis();
-    t.after(() => server.stop());
-    const watch = async (Client) => {
-      const client = new Client({ host: server.host, port: server.port, db: 2 });
-      const monitor = await client.monitor();
-      const lines = [];
-      monitor.on('monitor', (...line) => lines.push(line));
-      await client.set('key', 'a "quoted" one');
-      await client.get('key');
-      await pollUntil(async () => lines.some(([, [name]]) => name === 'get'));
-      const refusal = await monitor.get('key').catch((error) => error.message);
-      monitor.disconnect();
-      client.disconnect();
-      const commands = lines.filter(([, [name]]) => name === 'set' || name === 'get');
-      return { refusal, commands: commands.map(([time, args, , database]) => [typeof time, args, database]) };
-    };
-    const [theirs, own] = [await watch(Ioredis), await watch(Redis)];
-    assert.deepEqual(own.commands, theirs.commands);
-    assert.match(own.refusal, /monitoring mode/);
-  });
-
   it('goes on after a lost connection', async (t) => {
     const server = await startRedis();
     const client = new Redis({ host: server.host, port: server.port });

@@ -81,17 +81,6 @@ describe('a server is refused', () => {
     assert.equal(error.code, 'ERR_REDIS_TLS');
     assert.match(error.message, /127\.0\.0\.1.*certificate/i);
   });
-
-  it('and one that is in order is not', async (t) => {
-    const { port } = await listen({ ...pairOf(certificates.server), ca, requestCert: true });
-    const client = open(t, port, { ca, ...pairOf(certificates.client) });
-    assert.equal(await client.echo('hello'), 'hello');
-  });
-
-  it('TLS 1.2 is spoken where 1.3 is not', async (t) => {
-    const { port } = await listen({ ...pairOf(certificates.server), maxVersion: 'TLSv1.2' });
-    assert.equal(await open(t, port, { ca }).echo('hello'), 'hello');
-  });
 });
 
 describe('a certificate or key that cannot be used', () => {
@@ -114,39 +103,24 @@ describe('a certificate or key that cannot be used', () => {
       );
     });
   }
-
-  it('a key of another certificate is refused at once', () => {
-    const { cert } = pairOf(certificates.client);
-    const { key } = pairOf(certificates.server);
-    assert.throws(() => new Redis({ lazyConnect: true, tls: { ca, cert, key } }), /tls\.cert with tls\.key/);
-  });
 });
 
 describe('the end of a TLS connection', () => {
-  it('in the middle of a reply, without close_notify, is an error and no reply', async (t) => {
-    const cut = (_, __, socket) => {
-      // Unlike `end`, this says nothing to the other side.
-      socket.write('*2\r\n+first\r\n', () => socket.destroy());
-      return '';
-    };
-    const { port } = await listen(pairOf(certificates.server), cut);
-    const client = open(t, port, { ca });
-    await assert.rejects(client.withOptions({ retry: 'never' }).mget('a', 'b'), {
-      code: 'ERR_REDIS_MAYBE_EXECUTED'
+  const HALF = '*2\r\n+first\r\n';
+  const ENDS = {
+    'with close_notify': (socket) => socket.end(HALF),
+    'without close_notify': (socket) => socket.write(HALF, () => socket.destroy())
+  };
+  for (const [how, end] of Object.entries(ENDS)) {
+    it(`in the middle of a reply, ${how}, is an error and no reply`, async (t) => {
+      const { port } = await listen(pairOf(certificates.server), (_, __, socket) => {
+        end(socket);
+        return '';
+      });
+      const client = open(t, port, { ca }, { retry: 'never' });
+      await assert.rejects(client.mget('a', 'b'), { code: 'ERR_REDIS_MAYBE_EXECUTED' });
     });
-  });
-
-  it('in the middle of a reply, with close_notify, is no reply either', async (t) => {
-    const half = (_, __, socket) => {
-      socket.end('*2\r\n+first\r\n');
-      return '';
-    };
-    const { port } = await listen(pairOf(certificates.server), half);
-    const client = open(t, port, { ca });
-    await assert.rejects(client.withOptions({ retry: 'never' }).mget('a', 'b'), {
-      code: 'ERR_REDIS_MAYBE_EXECUTED'
-    });
-  });
+  }
 });
 
 describe('certificates that change while a client runs', () => {

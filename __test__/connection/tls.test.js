@@ -72,26 +72,6 @@ describe('TLS', async () => {
     assert.equal(await client.ping(), 'PONG');
   });
 
-  /** The server's certificate is not one that this client may trust. */
-  async function assertDistrusts(client) {
-    const error = await nextEvent(client, 'error');
-    assert.deepEqual([error.name, error.code], ['ConnectionError', 'ERR_REDIS_TLS']);
-    assert.notEqual(client.status, 'ready');
-    return error;
-  }
-
-  it('refuses a server of another CA', () =>
-    assertDistrusts(create(open, { ca: pem(certificates.wrongCa) })));
-
-  it('refuses a server that no public authority knows', () => assertDistrusts(create(open, {})));
-
-  it('refuses a name that the certificate does not have', async () => {
-    const error = await assertDistrusts(
-      create(open, { ca: pem(certificates.ca), servername: 'redis.example' })
-    );
-    assert.match(error.message, /redis\.example|name/i);
-  });
-
   it('rejectUnauthorized: false accepts it all the same', async () => {
     assert.equal(await create(open, { rejectUnauthorized: false }).ping(), 'PONG');
     const client = create(open, {
@@ -108,13 +88,6 @@ describe('TLS', async () => {
     assert.equal(await create(mutual, tls, { password: 'secret' }).ping(), 'PONG');
   });
 
-  it('is told when the server wants one and there is none', async () => {
-    const client = create(mutual, { ca: pem(certificates.ca) }, { password: 'secret' });
-    const told = nextEvent(client, 'error');
-    await assert.rejects(client.withOptions({ deadline: 300 }).ping(), { name: 'CommandError' });
-    assert.match((await told).message, /certificate/i);
-  });
-
   it('is told when the server does not know who signed the one it shows', async () => {
     const tls = {
       ca: pem(certificates.ca),
@@ -123,12 +96,5 @@ describe('TLS', async () => {
     };
     const error = await nextEvent(create(mutual, tls, { password: 'secret' }), 'error');
     assert.match(error.message, /127\.0\.0\.1.*(?:UnknownCA|unknown ?ca|certificate)/i);
-  });
-
-  it('is told when the server does not speak TLS', async () => {
-    const plain = await startRedis();
-    const client = create(plain, { ca: pem(certificates.ca) }, { connectTimeout: 300 });
-    assert.match((await nextEvent(client, 'error')).code, /^(?:ERR_REDIS_TLS|ECONNRESET|ETIMEDOUT)$/);
-    await plain.stop();
   });
 });

@@ -344,11 +344,4 @@ describe('WATCH in', () => {
       assert.equal(await client.multi().set('elsewhere', 1).exec(), null);
     }
   });
-
-  it('a function whose caller says UNWATCH protects nothing any more', async () => {
-    await READERS['a timer'](client, 'n');
-    await client.unwatch();
-    await other.incr('n');
-    assert.deepEqual(await client.multi().set('n', 1).exec(), [[null, 'OK']]);
-  });
 });

@@ -9,55 +9,6 @@ const { pollUntil } = require('../support/poll-until');
 const { compareAll } = require('../support/side-by-side');
 const { replaceConnections } = require('../support/replace-connections');
 
-describe('multi({pipeline: false}) as in ioredis', () => {
-  compareAll({
-    'queues what is called until exec': async (c) => {
-      // Behind what ioredis says on a new connection, which would be queued, too.
-      await c.ping();
-      const replies = [await c.multi({ pipeline: false }), await c.set('k', 1), await c.incr('k')];
-      return [replies, await c.exec(), await c.get('k')];
-    },
-    'without waiting for anything': async (c) => {
-      c.multi({ pipeline: false });
-      c.set('k', 'v');
-      c.get('k');
-      return c.exec();
-    },
-    'answers a callback': (c) =>
-      new Promise((resolve, reject) => {
-        c.multi({ pipeline: false });
-        c.set('k', 'v');
-        c.exec((error, replies) => (error ? reject(error) : resolve(replies)));
-      }),
-    'takes the commands of everybody': async (c) => {
-      await c.ping();
-      const write = async () => {
-        await c.multi({ pipeline: false });
-        await c.set('k', 1);
-        return c.exec();
-      };
-      const bystand = async () => {
-        await null;
-        return c.set('other', 1);
-      };
-      return Promise.all([write(), bystand()]);
-    },
-    'EXEC without MULTI': (c) => c.exec(),
-    'DISCARD without MULTI': (c) => c.discard(),
-    'DISCARD executes nothing': async (c) => {
-      await c.multi({ pipeline: false });
-      await c.set('k', 'v');
-      return [await c.discard(), await c.get('k')];
-    },
-    'under a WATCH': async (c) => {
-      await c.watch('k');
-      await c.multi({ pipeline: false });
-      await c.set('k', 'v');
-      return c.exec();
-    }
-  });
-});
-
 describe('WATCH as in ioredis', () => {
   const LARGE = 'x'.repeat(5e6);
   compareAll({
@@ -147,15 +98,6 @@ describe('WATCH', () => {
     assert.equal(await client.get('k'), '10');
   });
 
-  it('is not ended by the transaction of another user of the client', async () => {
-    const result = await addOne('k', async () => {
-      await other.incrby('k', 10);
-      // Somebody else, in a context of their own.
-      await new Promise((resolve) => setImmediate(resolve));
-    });
-    assert.equal(result, null);
-  });
-
   it('is not ended by transactions of others, of which one has to be repeated', async () => {
     await client.watch('a');
     await client.multi().rpush('l', 0).exec();
@@ -168,14 +110,6 @@ describe('WATCH', () => {
     ]);
     assert.equal(replies.includes(null), false);
     assert.equal(await client.multi().set('b', 'mine').exec(), null);
-  });
-
-  it('of many users at once loses no update', async () => {
-    const users = Array.from({ length: 20 }, async () => {
-      while ((await addOne('counter')) === null);
-    });
-    await Promise.all(users);
-    assert.equal(await client.get('counter'), '20');
   });
 
   it('of one user does not keep the others from their own transactions', async () => {
@@ -194,28 +128,6 @@ describe('WATCH', () => {
       await other.incr(meddled);
       assert.equal(await client.multi().set('c', 1).exec(), null, meddled);
     }
-  });
-
-  it('that was not waited for comes before the read behind it', async () => {
-    client.watch('k');
-    const value = await client.get('k');
-    await other.set('k', 'theirs');
-    assert.equal(value, null);
-    assert.equal(await client.multi().set('k', 'mine').exec(), null);
-  });
-
-  it('answers callbacks, and they are protected', async () => {
-    const result = await new Promise((resolve) => {
-      client.watch('k', () => {
-        other.incr('k', () =>
-          client
-            .multi()
-            .set('k', 'mine')
-            .exec((_, replies) => resolve(replies))
-        );
-      });
-    });
-    assert.equal(result, null);
   });
 
   it('ends with the transaction', async () => {

@@ -41,13 +41,12 @@ describe('pipeline()', () => {
       await done.called;
       return results;
     },
-    'exec with a callback': (c, stage) => called(stage, c.pipeline().set('k', 'v').get('k')),
     'exec of nothing with a callback': (c, stage) => called(stage, c.pipeline()),
     'callbacks of commands and of exec': async (c, stage) => {
       const batch = c.pipeline().set('k', 'x', stage.callback('set')).incr('k', stage.callback('incr'));
       await called(stage, batch);
     },
-    'Buffers by name': (c) => c.pipeline().set('k', 'v').getBuffer('k').hgetallBuffer('no').exec(),
+    'Buffers by name': (c) => c.pipeline().set('k', 'v').getBuffer('k').get('k').hgetallBuffer('no').exec(),
     'call and callBuffer': (c) => c.pipeline().call('SET', 'k', 'v').callBuffer('GET', 'k').exec(),
     'every shape of reply': (c) =>
       c.pipeline().hset('h', { a: 1 }).hgetall('h').hgetall('no').mget('a', 'b').get('no').echo('x').exec(),
@@ -66,12 +65,32 @@ describe('pipeline()', () => {
   });
 });
 
+const failsHalfway = (batch) => batch.set('k', 'x').incr('k').get('k').exec();
+
+const notANumber = { name: 'ReplyError', message: 'ERR value is not an integer or out of range' };
+
+describe('the error of one command does not stop the others', () => {
+  compareAll({
+    'in a pipeline': (c) => failsHalfway(c.pipeline()),
+    'in a transaction': {
+      run: (c) => failsHalfway(c.multi()),
+      differs: 'errors-say-more',
+      ours: [['end', [[null, 'OK'], [{ error: { ...notANumber, command: 'incr' } }], [null, 'x']]]]
+    }
+  });
+});
+
 describe('transactions within pipelines', () => {
   compareAll({
-    'pipeline().multi()...exec().exec()': (c) =>
-      c.pipeline().get('a').multi().set('k', 1).incr('k').exec().get('k').exec(),
     'pipeline().multi()...exec() needs a second exec': (c) =>
       c.pipeline().multi().set('k', 1).get('k').exec().exec(),
+    'within a pipeline': (c) =>
+      c.pipeline().set('a', 1).multi().incr('a').hset('h', 'f', 'v').hgetall('h').exec().get('a').exec(),
+    'within a pipeline, with an error in it': (c) =>
+      c.pipeline().multi().set('k', 'x').incr('k').get('k').exec().exec(),
+    'within a pipeline, aborted': (c) => c.pipeline().multi().set('k').get('k').exec().get('k').exec(),
+    'within a pipeline, written as a list': (c) =>
+      c.pipeline([['multi'], ['set', 'k', 'v'], ['get', 'k'], ['exec'], ['get', 'k']]).exec(),
     'two of them': (c) => c.pipeline().multi().set('a', 1).exec().multi().set('b', 2).get('a').exec().exec()
   });
 });
@@ -121,17 +140,55 @@ describe('multi()', () => {
       const batch = c.multi().set('k', 'v', stage.callback('set')).discard(stage.callback('discard'));
       await called(stage, batch);
     },
-    'Buffers from execBuffer': (c) => c.multi().set('k', 'v').get('k').execBuffer(),
+    'Buffers from execBuffer': (c) => c.multi().set('k', 'v').get('k').getBuffer('k').execBuffer(),
     'replies of every shape': (c) =>
       c.multi().hset('h', { a: 1 }).hgetall('h').smembers('no').zadd('z', 1, 'm').get('no').exec(),
-    'discard instead of exec': async (c) => {
-      const batch = c.multi().set('k', 'v');
-      const result = await batch
+    'a command that cannot be queued aborts all': async (c) => {
+      const error = await c
+        .multi()
+        .set('k', 'v')
+        .set('l')
+        .get('k', 'm')
+        .exec()
+        .catch((e) => e);
+      return [error, error.previousErrors, await c.get('k')];
+    },
+    'that is given up': async (c) => {
+      const error = await c
+        .multi()
+        .set('k', 'v')
         .discard()
         .exec()
-        .catch((error) => error.message);
-      return [result, await c.get('k')];
+        .catch((e) => e);
+      return [error, error.previousErrors, await c.exists('k')];
     },
+    'strings and Buffers in one': (c) =>
+      c
+        .multi()
+        .set('k', 'ä')
+        .get('k')
+        .getBuffer('k')
+        .hset('h', 'f', 'v')
+        .hgetall('h')
+        .lpush('l', 1)
+        .lrangeBuffer('l', 0, -1)
+        .lrange('l', 0, -1)
+        .incr('k')
+        .exec(),
+    'tell how many commands they have': (c) => {
+      const { length } = c.multi();
+      return [length, c.multi().set('k', 1).length, c.pipeline().multi().get('k').exec().length];
+    },
+    'all replies as Buffers': (c) => c.multi().setBuffer('k', 'v').getBuffer('k').exec(),
+    'of nothing': (c) => c.multi().exec(),
+    'any command by name, and arguments in any shape': (c) =>
+      c
+        .multi()
+        .call('SET', 'k', undefined)
+        .call('get', ['k'])
+        .hsetnx('h', ['f', 'v'])
+        .zadd(['z', 1, 'm'])
+        .exec(),
     'without a pipeline: each answer is QUEUED': async (_, stage) => {
       const client = stage.create();
       stage.note('multi', await client.multi({ pipeline: false }));
@@ -179,6 +236,37 @@ describe('multi()', () => {
       differs: 'transaction-used-again',
       ours: [['end', [[[null, 1]], ['1', '1']]]]
     },
+    'without a pipeline: without waiting for anything': async (c) => {
+      c.multi({ pipeline: false });
+      c.set('k', 'v');
+      c.get('k');
+      return c.exec();
+    },
+    'without a pipeline: answers a callback': (c) =>
+      new Promise((resolve, reject) => {
+        c.multi({ pipeline: false });
+        c.set('k', 'v');
+        c.exec((error, replies) => (error ? reject(error) : resolve(replies)));
+      }),
+    'without a pipeline: takes the commands of everybody': async (c) => {
+      await c.ping();
+      const write = async () => {
+        await c.multi({ pipeline: false });
+        await c.set('k', 1);
+        return c.exec();
+      };
+      const bystand = async () => {
+        await null;
+        return c.set('other', 1);
+      };
+      return Promise.all([write(), bystand()]);
+    },
+    'without a pipeline: under a WATCH': async (c) => {
+      await c.watch('k');
+      await c.multi({ pipeline: false });
+      await c.set('k', 'v');
+      return c.exec();
+    },
     'without a pipeline: discard': async (_, stage) => {
       const client = stage.create();
       await client.multi({ pipeline: false });
@@ -224,19 +312,6 @@ describe('WATCH', () => {
       await client.watch('k');
       await stage.server.cli('SET', 'k', 2);
       return [await client.multi().set('k', 3).exec(), await client.get('k')];
-    },
-    'and null in the callback': async (_, stage) => {
-      const client = stage.create();
-      await client.watch('k');
-      await stage.server.cli('SET', 'k', 2);
-      await called(stage, client.multi().set('k', 3));
-    },
-    'unwatch forgets': async (_, stage) => {
-      const client = stage.create();
-      await client.watch('k', 'l');
-      await client.unwatch();
-      await stage.server.cli('SET', 'k', 2);
-      return client.multi().set('k', 3).exec();
     },
     'compare and set': async (_, stage) => {
       const client = stage.create();

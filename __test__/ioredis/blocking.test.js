@@ -64,10 +64,53 @@ describe('blocking commands', () => {
       );
     },
     'xread finds nothing in time': (c) => c.xread('BLOCK', 20, 'STREAMS', 'x', '$'),
-    'wait for replicas that do not exist': async (c) => [await c.set('k', 1), await c.wait(0, 10)],
+    'wait for replicas that do not exist': async (c) => [
+      await c.set('k', 1),
+      await c.wait(0, 10),
+      await c.wait(1, 10)
+    ],
     'a wrong type': async (c, stage) => {
       await c.set('k', 'text');
       await stage.outcome('blpop', c.blpop('k', 1));
+    },
+    'blockingTimeout limits a command that finds no connection': async (_, stage) => {
+      const begin = performance.now();
+      const reply = await stage.create({ blockingTimeout: 50 }).blpop('none', 3);
+      return [reply, performance.now() - begin < 2000];
+    },
+    'behind commands that nobody awaits': async (c) => {
+      c.set('large', 'x'.repeat(5e6));
+      c.xgroup('CREATE', 's', 'g', '$', 'MKSTREAM');
+      c.xadd('s', '1-1', 'f', 'v');
+      return c.xreadgroup('GROUP', 'g', 'c', 'BLOCK', 1000, 'STREAMS', 's', '>');
+    },
+    'in a pipeline': (c) => c.pipeline().rpush('l', 'a').blpop('l', 0).exec(),
+    'a client that only blocks has one connection, and so has one that only subscribes': async (_, stage) => {
+      const create = () => stage.create({ connectionName: 'counted' });
+      const [worker, subscriber] = [create(), create()];
+      worker.blpop('none', 0).catch(() => {});
+      await subscriber.subscribe('news');
+      await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
+      const list = (await stage.server.cli('CLIENT', 'LIST')).trim().split('\n');
+      return list.filter((line) => line.includes('counted ')).length;
+    },
+    'XREAD BLOCK with $ gets what is added right behind it': async (c, stage) => {
+      const reader = stage.create();
+      await nextEvent(reader, 'ready');
+      const entry = reader.xread('BLOCK', 2000, 'STREAMS', 's', '$');
+      await c.xadd('s', '1-1', 'f', 'v');
+      return entry;
+    },
+    'SELECT is for all that comes after it': async (c) => {
+      await c.set('k', 'in 0');
+      const replies = await Promise.all([
+        c.select(1),
+        c.get('k'),
+        c.set('k', 'in 1'),
+        c.select(0),
+        c.get('k')
+      ]);
+      return [replies, await c.select(99).catch((error) => error.message)];
     },
     'a bad timeout': (c) => c.blpop('l', 'soon'),
     'CLIENT UNBLOCK ... ERROR': (c, stage) =>

@@ -92,21 +92,6 @@ describe('a client lives as in ioredis', () => {
       client.on('connect', () => client.disconnect());
       await nextEvent(client, 'end');
     },
-    'connect() answers a callback': async (_, stage) => {
-      const client = stage.create({ lazyConnect: true });
-      const done = stage.callback('callback');
-      client.connect(done);
-      await done.called;
-    },
-    'connect() revives a client that has ended': async (_, stage) => {
-      const client = stage.create();
-      await nextEvent(client, 'ready');
-      const ended = nextEvent(client, 'end');
-      client.disconnect();
-      await ended;
-      await stage.outcome('connect', client.connect());
-      await stage.outcome('ping', client.ping());
-    },
     // Suites of other packages end a client so, and use it again.
     'connect() after a command that was refused': async (_, stage) => {
       const client = stage.create();
@@ -196,12 +181,6 @@ describe('a client lives as in ioredis', () => {
       await stage.outcome('connect', client.connect());
       await stage.outcome('ping', client.ping());
     },
-    'quit() answers a callback': async (_, stage) => {
-      const client = stage.create();
-      const done = stage.callback('callback');
-      client.quit(done);
-      await done.called;
-    },
     'quit() twice': async (_, stage) => {
       const client = stage.create();
       await nextEvent(client, 'ready');
@@ -263,21 +242,10 @@ describe('the connection is what was asked for', () => {
   ]);
   compareAll({
     ...Object.fromEntries(scenarios),
-    'a name': async (_, stage) => described(stage.create({ connectionName: 'a-name' })),
     'options that are assigned before connect()': async (_, stage) => {
       const client = stage.create({ lazyConnect: true });
       Object.assign(client.options, { connectionName: 'late', db: 3 });
       await client.connect();
-      return described(client);
-    },
-    'a name that is assigned later': async (_, stage) => {
-      const client = stage.create({ connectionName: 'early' });
-      await nextEvent(client, 'ready');
-      client.options.connectionName = 'late';
-      stage.note('now', await described(client));
-      const back = nextEvent(client, 'ready');
-      client.disconnect(true);
-      await back;
       return described(client);
     },
     'named in lower case, as servers that are made for tests expect': async (_, stage) => {
@@ -389,18 +357,16 @@ describe('a server that is not there', () => {
       const [[inBatch]] = await client.pipeline().get('k').exec();
       return [error.name, inBatch.name];
     },
-    'maxRetriesPerRequest 0 gives up at once': async (_, stage) => {
-      const client = nowhere(stage, { maxRetriesPerRequest: 0, retryStrategy: () => 5 });
-      const error = await client.get('k').catch((caught) => caught);
-      return error.name;
-    },
     'maxRetriesPerRequest, in words': {
       run: async (_, stage) => {
         const client = nowhere(stage, { maxRetriesPerRequest: 0, retryStrategy: () => 5 });
-        await client.get('k').catch(({ message }) => stage.note(message.split(':')[0]));
+        await client.get('k').catch(({ name, message }) => stage.note(name, message.split(':')[0]));
       },
       differs: 'errors-own-words',
-      ours: [['GET was not sent'], ['end', undefined]]
+      ours: [
+        ['MaxRetriesPerRequestError', 'GET was not sent'],
+        ['end', undefined]
+      ]
     },
     'no offline queue, in words': {
       run: async (_, stage) => {
@@ -452,6 +418,7 @@ describe('a server that is not there', () => {
       client.options.connectionName = 'early';
       await nextEvent(client, 'ready');
       client.options.connectionName = 'late';
+      stage.note('now', await described(client));
       const back = nextEvent(client, 'ready');
       client.disconnect(true);
       await back;
@@ -471,12 +438,6 @@ describe('credentials', () => {
       const client = recordLife(stage.create({ password: 'for nothing' }), stage);
       await nextEvent(client, 'ready');
       return client.ping();
-    },
-    'a user that nobody knows': async (_, stage) => {
-      const { host, port } = stage.server;
-      const client = stage.keep(new stage.Redis(`redis://nobody:secret@${host}:${port}`, noRetry));
-      const error = await nextEvent(client, 'error');
-      return error.message.includes('WRONGPASS');
     }
   });
 });

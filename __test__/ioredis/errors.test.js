@@ -26,16 +26,6 @@ describe('errors', () => {
     'name the command of a transaction as it was called': (c) => c.multi().call('LPUSH', 'k').exec(),
     'of an unknown sub-command': (c) => c.client('NOSUCH'),
     'with no word in capitals in front': (c) => c.eval('return redis.error_reply("no code")', 0),
-    'reach callback and promise alike': async (c, stage) => {
-      const done = stage.callback('callback');
-      await stage.outcome('promise', c.set('k', 'v', 'WHAT', done));
-      await done.called;
-    },
-    'show the line of the application': async (_, stage) => {
-      const client = stage.create({ showFriendlyErrorStack: true });
-      const error = await client.set('k').catch((caught) => caught);
-      return [error.message, error.stack.includes('errors.test.js')];
-    },
     'a command that takes too long': {
       run: async (_, stage) => {
         const client = stage.create({ commandTimeout: 50 });
@@ -74,16 +64,8 @@ describe('what packages ask a client for', () => {
       differs: 'internals-hidden',
       ours: [[Array(4).fill('undefined')], ['end', undefined]]
     },
-    'isCluster and mode': (c) => [c.isCluster, c.mode],
     createClient: (_, stage) =>
       stage.keep(stage.Redis.createClient(stage.server.port, stage.server.host)).ping(),
-    'getBuiltinCommands()': (c) =>
-      ['get', 'hgetall', 'zadd'].map((name) => c.getBuiltinCommands().includes(name)),
-    'addBuiltinCommand()': async (_, stage) => {
-      const client = stage.create();
-      client.addBuiltinCommand('my.command');
-      await stage.outcome('call', client['my.command']('x'));
-    },
     'every command that ioredis has': (c, stage) => {
       const known = stage.Redis.prototype.getBuiltinCommands.call(c).includes('hset');
       const theirs = require('ioredis').prototype.getBuiltinCommands();

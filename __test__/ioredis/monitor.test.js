@@ -15,8 +15,8 @@ describe('monitor()', () => {
   compareAll({
     'resolves to a client that tells what the server does': async (c, stage) => {
       const monitor = stage.keep(await c.monitor());
-      const told = seen(monitor, 'SET');
-      await stage.server.cli('SET', 'key', 'value');
+      const told = seen(monitor, 'set');
+      await stage.create({ db: 2 }).set('key', 'value');
       return told;
     },
     'answers a callback': async (c, stage) => {

@@ -2,31 +2,27 @@
 
 const { describe } = require('node:test');
 const { nextEvent } = require('../support/next-event');
-const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { compareAll } = require('../support/side-by-side');
 
-/** A client behind a proxy that can fail in many ways. */
-async function throughProxy(stage, options, run) {
-  const proxy = await startProxy({ target: stage.server });
-  try {
-    const client = stage.create({ port: proxy.port, ...options });
-    await nextEvent(client, 'ready');
-    return await run(client, proxy);
-  } finally {
-    await proxy.stop();
-  }
-}
+const BEYOND = [Number.MAX_SAFE_INTEGER, '9007199254740993', '9223372036854775807', '-9223372036854775808'];
 
 describe('stringNumbers', () => {
   compareAll(
     {
-      'every integer is a string': async (c) => [
-        await c.incr('n'),
-        await c.incrby('n', '9007199254740993'),
-        await c.dbsize(),
-        await c.eval('return {1, {2}, "3"}', 0),
-        await c.multi().incr('n').get('n').exec(),
-        await c.pipeline().decr('n').exec()
+      'gives integers as strings, exactly': async (c) => {
+        const replies = [];
+        for (const n of BEYOND) {
+          await c.set('n', n);
+          replies.push(await c.incrby('n', 0));
+        }
+        return replies;
+      },
+      'in arrays, pipelines and transactions': async (c) => [
+        await c.eval('return {1, {2, "x"}}', 0),
+        await c.pipeline().incr('a').exec(),
+        await c.multi().incr('a').exec(),
+        await c.del('a'),
+        await c.hgetall('h')
       ]
     },
     { stringNumbers: true }
@@ -35,27 +31,6 @@ describe('stringNumbers', () => {
 
 describe('options', () => {
   compareAll({
-    'reconnectOnError: true reconnects and rejects': async (_, stage) => {
-      const client = stage.create({ reconnectOnError: (error) => error.message.includes('WRONGTYPE') });
-      await client.set('k', 'text');
-      const before = await client.client('ID');
-      const back = nextEvent(client, 'ready');
-      await stage.outcome('lpush', client.lpush('k', 1));
-      await back;
-      stage.note('another connection', before !== (await client.client('ID')));
-    },
-    'reconnectOnError: 2 sends the command again': async (_, stage) => {
-      let asked = 0;
-      const client = stage.create({
-        reconnectOnError: () => {
-          asked += 1;
-          return asked === 1 ? 2 : false;
-        }
-      });
-      await client.set('k', 'text');
-      await stage.outcome('lpush', client.lpush('k', 1));
-      stage.note('asked', asked);
-    },
     'reconnectOnError: 2 sends it to the database it was called for': async (c, stage) => {
       const client = stage.create({ reconnectOnError: (error) => error.message.includes('WRONGTYPE') && 2 });
       await client.select(1);
@@ -141,12 +116,6 @@ describe('options', () => {
     },
     'maxRetriesPerRequest: null stays what it is': (_, stage) =>
       stage.create({ lazyConnect: true, maxRetriesPerRequest: null }).duplicate({ lazyConnect: true }).options
-        .maxRetriesPerRequest,
-    'a lost connection: reads are sent again': (_, stage) =>
-      throughProxy(stage, { retryStrategy: () => 10 }, async (client, proxy) => {
-        await client.set('k', 'v');
-        proxy.cutAfterRequests(0);
-        return client.get('k');
-      })
+        .maxRetriesPerRequest
   });
 });

@@ -21,8 +21,6 @@ function subscriber(stage, options) {
 
 const publish = (stage, ...args) => stage.server.cli('PUBLISH', ...args);
 
-const onlySubscriber = 'Connection in subscriber mode, only subscriber commands may be used';
-
 describe('subscribe', () => {
   compareAll({
     'answers the number of subscriptions': async (_, stage) => {
@@ -35,7 +33,8 @@ describe('subscribe', () => {
         await client.subscribe('a'),
         await client.unsubscribe('a', 'b'),
         await client.punsubscribe('p*'),
-        await client.unsubscribe('c', 'd')
+        await client.unsubscribe('c', 'd'),
+        await client.psubscribe(['n*', '?port'])
       ];
     },
     'of no channel at all': (_, stage) => stage.create().subscribe(),
@@ -44,7 +43,7 @@ describe('subscribe', () => {
       const got = client.messages('message', 2);
       await client.subscribe('a', 'b');
       const receivers = [await publish(stage, 'a', 'one'), await publish(stage, 'c', 'lost')];
-      await publish(stage, 'b', 'two');
+      await publish(stage, 'b', '');
       await got;
       return receivers;
     },
@@ -58,20 +57,12 @@ describe('subscribe', () => {
       await publish(stage, 'a', 'one');
       return heard;
     },
-    'brings messages of patterns': async (_, stage) => {
-      const client = subscriber(stage);
-      const got = client.messages('pmessage', 2);
-      await client.psubscribe('a*', 'b?');
-      await publish(stage, 'abc', 'one');
-      await publish(stage, 'b1', 'two');
-      await got;
-    },
     'a channel and a pattern that match': async (_, stage) => {
       const client = subscriber(stage);
       const got = Promise.all([client.messages('message', 1), client.messages('pmessage', 1)]);
-      await client.subscribe('abc');
-      await client.psubscribe('a*');
-      await publish(stage, 'abc', 'x');
+      await client.subscribe('kanäle');
+      await client.psubscribe('k*', 'b?');
+      await publish(stage, 'kanäle', '\u{1F600} 中文');
       await got;
     },
     'bytes that are no text': async (_, stage) => {
@@ -81,13 +72,7 @@ describe('subscribe', () => {
       await client.subscribe(Buffer.from([1, 255]));
       await publish(stage, Buffer.from([1, 255]), Buffer.from([255, 0, 10]));
       await got;
-    },
-    'text of every kind': async (_, stage) => {
-      const client = subscriber(stage);
-      const got = client.messages('message', 1);
-      await client.subscribe('kanäle');
-      await publish(stage, 'kanäle', '\u{1F600} 中文'.repeat(3));
-      await got;
+      return client.unsubscribe(Buffer.from([1, 255]));
     },
     'a callback': async (_, stage) => {
       const client = subscriber(stage);
@@ -108,16 +93,7 @@ describe('subscribe', () => {
       stage.note('subscribed', await client.ssubscribe('a'));
       await stage.server.cli('SPUBLISH', 'a', 'x');
       await got;
-      stage.note('unsubscribed', await client.sunsubscribe('a'));
-    },
-    'publish on another client counts receivers': async (c, stage) => {
-      const client = subscriber(stage);
-      const got = client.messages('message', 1);
-      await client.subscribe('a');
-      // The message and the reply come on two connections, in either order.
-      const receivers = [await c.publish('a', 'x'), await c.publish('no', 'x')];
-      await got;
-      return receivers;
+      stage.note('unsubscribed', await client.sunsubscribe());
     },
     'PUBSUB sees it': async (c, stage) => {
       const client = subscriber(stage);
@@ -163,14 +139,8 @@ describe('subscriber mode', () => {
       await client.psubscribe('b');
       await client.unsubscribe('a');
       await stage.outcome('between', client.get('k'));
-      await client.punsubscribe('b');
+      await client.punsubscribe();
       await stage.outcome('afterwards', client.get('k'));
-    },
-    'says so in its own words': async (_, stage) => {
-      const client = subscriber(stage);
-      await client.subscribe('a');
-      const error = await client.get('k').catch((caught) => caught);
-      return error.message === onlySubscriber;
     },
     'quit() leaves it': async (_, stage) => {
       const client = subscriber(stage);

@@ -53,11 +53,13 @@ describe('scan streams', () => {
     Buffers: async (c) => {
       await c.set('k', 1);
       await c.hset('h', 'f', Buffer.from([255]));
+      await c.sadd('s', 'a');
+      await c.zadd('z', 1, 'a');
       return [
         await collect(c.scanBufferStream({ match: 'k' })),
         await collect(c.hscanBufferStream('h')),
-        await collect(c.sscanBufferStream('no')),
-        await collect(c.zscanBufferStream('no'))
+        await collect(c.sscanBufferStream('s')),
+        await collect(c.zscanBufferStream('z'))
       ];
     },
     'of nothing': async (c) => [await collect(c.scanStream()), await collect(c.sscanStream('no'))],

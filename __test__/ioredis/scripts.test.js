@@ -76,11 +76,6 @@ describe('defineCommand', () => {
       const stats = await stage.server.cli('INFO', 'commandstats');
       return ['eval', 'evalsha'].map((name) => stats.includes(`cmdstat_${name}:`));
     }),
-    'after SCRIPT FLUSH': withScripts(async (c) => {
-      await c.echoes('k', 1);
-      await c.script('FLUSH');
-      return [await c.echoes('k', 2), await c.echoes('k', 3)];
-    }),
     'after SCRIPT FLUSH, several at once': withScripts(async (c) => {
       await c.echoes('k', 1);
       await c.script('FLUSH');
@@ -103,7 +98,7 @@ describe('defineCommand', () => {
         ])
         .exec()
     ),
-    'in a transaction': withScripts((c) => c.multi().set('k', 1).echoes('k', 'a').breaks('k').exec()),
+    'in a transaction': withScripts((c) => c.multi().set('k', 1).echoes('k', 'a').breaks('k').fails().exec()),
     'in a transaction after SCRIPT FLUSH': {
       run: withScripts(async (c) => {
         await c.multi().echoes('k', 1).exec();
@@ -121,18 +116,29 @@ describe('defineCommand', () => {
         ]
       ]
     },
+    'in a transaction within a pipeline': withScripts((c) =>
+      c.pipeline().multi().breaks('n').exec().get('n').exec()
+    ),
+    'keeps its place among other commands': withScripts((c) =>
+      Promise.all([c.reads('n'), c.set('n', 1), c.breaks('n'), c.get('n'), c.breaks('n')])
+    ),
+    'defined again: the last one counts': withScripts(async (c) => {
+      const before = await c.echoes('k');
+      c.defineCommand('echoes', { lua: 'return 2', numberOfKeys: 0 });
+      return [before, await c.echoes(), await c.pipeline().echoes().exec()];
+    }),
+    'with a prefix, in a pipeline and a transaction': withScripts(
+      (c) => Promise.all([c.pipeline().echoesBuffer('k', 'a').exec(), c.multi().echoes('k', 'a').exec()]),
+      { keyPrefix: 'p:' }
+    ),
     'with a prefix': withScripts((c) => Promise.all([c.echoes('k', 'a'), c.spreads(2, 'k', 'l', 'a')]), {
       keyPrefix: 'p:'
     }),
     'one that only reads': withScripts(async (c) => [await c.set('k', 'v'), await c.reads('k')]),
     'with no keys, none given': withScripts((c) => c.spreads(0)),
-    'from the options': async (_, stage) => {
+    'from the options, also in a duplicate': async (_, stage) => {
       const client = stage.create({ scripts: { echoes: { lua: ECHO, numberOfKeys: 1 } } });
-      return client.echoes('k', 'a');
-    },
-    'a duplicate knows them when they came from the options': async (_, stage) => {
-      const client = stage.create({ scripts: { echoes: { lua: ECHO, numberOfKeys: 1 } } });
-      return stage.keep(client.duplicate()).echoes('k', 'a');
+      return [await client.echoes('k', 'a'), await stage.keep(client.duplicate()).echoes('k', 'a')];
     },
     'in multi({ pipeline: false })': withScripts(async (c, stage) => {
       await c.multi({ pipeline: false });
@@ -145,14 +151,6 @@ describe('defineCommand', () => {
       await c.multi({ pipeline: false });
       await c.echoes('k', 'a');
       return c.exec();
-    }),
-    'hides no other client': withScripts((c, stage) => {
-      const other = stage.create();
-      return [typeof c.echoes, typeof other.echoes];
-    }),
-    'twice with the same name: the last one counts': withScripts((c) => {
-      c.defineCommand('echoes', { lua: 'return 2', numberOfKeys: 0 });
-      return c.echoes();
     }),
     'with a name like that of a list, as a method of pipelines': async (_, stage) => {
       const client = stage.create();

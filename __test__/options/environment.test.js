@@ -114,25 +114,6 @@ describe('lifetimes of calls', () => {
   }
 });
 
-it('errors never show a secret', () => {
-  const secrets = {
-    JAMBONES_REDIS_PASSWORD: 'hush',
-    JAMBONES_REDIS_SENTINEL_PASSWORD: 'hush',
-    JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: 'hush'
-  };
-  const broken = [
-    { JAMBONES_REDIS_PORT: 'x' },
-    { JAMBONES_REDIS_SENTINELS: '::1' },
-    { JAMBONES_REDIS_SENTINELS: 's1' }
-  ];
-  for (const env of broken) {
-    assert.throws(
-      () => options({ ...secrets, ...env }),
-      (err) => !`${err.stack}${JSON.stringify(err)}`.includes('hush')
-    );
-  }
-});
-
 it('every variable that is read has a test', () => {
   const read = fs.readdirSync(FOLDER);
   const source = read.map((name) => fs.readFileSync(path.join(FOLDER, name), 'utf8')).join('\n');

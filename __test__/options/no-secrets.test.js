@@ -67,6 +67,16 @@ describe('no error shows', () => {
     });
   }
 
+  it('a password beside a variable that is refused', () => {
+    const names = Object.keys(VARIABLES).filter((name) => name.endsWith('PASSWORD'));
+    const secrets = Object.fromEntries(names.map((name) => [name, PASSWORD]));
+    for (const variable of ['JAMBONES_REDIS_PORT', 'JAMBONES_REDIS_SENTINELS']) {
+      const said = complaint({ ...secrets, [variable]: 's1' });
+      assert.match(said, new RegExp(variable));
+      isClean(said, PASSWORD, variable);
+    }
+  });
+
   it('a password in the variable of a file', () => {
     for (const variable of Object.keys(VARIABLES).filter((name) => name.endsWith('_FILE'))) {
       const said = complaint(environment(variable, PASSWORD));

@@ -11,7 +11,6 @@ const { OPTIONS } = require('../../scripts/option-table');
 const { GENERATED } = require('../../scripts/generate-options');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
-const { compareAll } = require('../support/side-by-side');
 
 const ROOT = path.join(__dirname, '../..');
 
@@ -151,31 +150,6 @@ it("all of ioredis' defaults are taken", () => {
   new Redis({ ...THEIR_DEFAULTS, lazyConnect: true }).disconnect();
 });
 
-const BEYOND = [Number.MAX_SAFE_INTEGER, '9007199254740993', '9223372036854775807', '-9223372036854775808'];
-
-describe('stringNumbers', () => {
-  compareAll(
-    {
-      'gives integers as strings, exactly': async (c) => {
-        const replies = [];
-        for (const n of BEYOND) {
-          await c.set('n', n);
-          replies.push(await c.incrby('n', 0));
-        }
-        return replies;
-      },
-      'in arrays, pipelines and transactions': async (c) => [
-        await c.eval('return {1, {2, "x"}}', 0),
-        await c.pipeline().incr('a').exec(),
-        await c.multi().incr('a').exec(),
-        await c.del('a'),
-        await c.hgetall('h')
-      ]
-    },
-    { stringNumbers: true }
-  );
-});
-
 describe('options of the connection', () => {
   let server;
   before(async () => {
@@ -189,13 +163,6 @@ describe('options of the connection', () => {
     await client.ping();
     return client;
   };
-
-  it('without stringNumbers integers are exact, too', async (t) => {
-    const client = await connected(t);
-    await client.set('n', '9007199254740992');
-    assert.equal(await client.incr('n'), 9007199254740993n);
-    assert.equal(await client.incrby('n', -2), Number.MAX_SAFE_INTEGER);
-  });
 
   it('take a host name in any script, as Node.js does', async (t) => {
     assert.equal((await connected(t, { host: 'ⓛocalhost' })).status, 'ready');
@@ -218,14 +185,9 @@ describe('options of the connection', () => {
     const list = await named.client('info');
     assert.match(list, / name=me /);
     if (!list.includes('lib-name=')) return t.skip('CLIENT SETINFO is Redis 7.2');
-    assert.match(list, / lib-name=jambonz-redis-native\(billing\) /);
+    assert.match(list, / lib-name=jambonz-redis-native\(billing\) lib-ver=\d/);
     const silent = await connected(t, { disableClientInfo: true });
     assert.match(await silent.client('info'), / lib-name= /);
-  });
-
-  it('readOnly, on a server that is no part of a Cluster, is no obstacle', async (t) => {
-    const client = await connected(t, { readOnly: true });
-    assert.equal(await client.set('k', 'v'), 'OK');
   });
 
   it('can be overridden in a duplicate under both names', async (t) => {

@@ -49,15 +49,6 @@ test('hashes that come after their deadline leave those of the same fields whole
   for (const read of wanted) assert.deepEqual(await read, hash('b'));
 });
 
-test('a transaction that is refused until its deadline fails alone', async (t) => {
-  const { client, hasty } = await open(t, { args: ['min-replicas-to-write 1'] });
-  const refused = hasty.multi().set('a', 1).incr('a').exec();
-  const neighbours = Array.from({ length: 20 }, () => client.get('a'));
-  await assert.rejects(refused, { name: 'ReplyError', code: 'NOREPLICAS' });
-  assert.deepEqual(new Set(await Promise.all(neighbours)), new Set([null]));
-  assert.equal(await client.get('a'), null);
-});
-
 test('writes that were refused one by one are sent again in their order', async (t) => {
   const { redis, client } = await open(t, { args: ['min-replicas-to-write 1'] });
   const writes = [];

@@ -93,7 +93,8 @@ describe('a refusal', () => {
   it('for want of replicas is told at the deadline', async () => {
     await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '1');
     const client = connect({ commandDeadline: 300 });
-    const writes = [client.incr('n'), client.incr('n'), client.set('k', 'v')];
+    const writes = [client.incr('n'), client.multi().incr('n').exec(), client.set('k', 'v')];
+    assert.equal(await client.get('n'), null);
     for (const { reason } of await Promise.allSettled(writes)) {
       assert.deepEqual([reason.name, reason.code], ['ReplyError', 'NOREPLICAS']);
     }

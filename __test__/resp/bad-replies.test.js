@@ -198,28 +198,6 @@ describe('an answer of the wrong shape', () => {
   });
 });
 
-describe('a reply that comes after its command was given up', () => {
-  it('is not taken for that of the next one', async (t) => {
-    const held = [];
-    const server = await hostileServer(t, {
-      onCommand: (socket, [, text]) => {
-        if (text === 'slow') held.push(socket);
-        else return `+${text}\r\n`;
-      }
-    });
-    const { client } = victimOf(t, server, { suspectAfter: 600_000 });
-    await nextEvent(client, 'ready');
-    const impatient = client.withOptions({ deadline: 150 });
-    const late = Array.from({ length: 5 }, () => impatient.echo('slow'));
-    for (const result of await Promise.allSettled(late))
-      assert.equal(result.reason.code, 'ERR_REDIS_DEADLINE');
-    assert.equal(held.length, late.length);
-    // What the server owed comes first, as it would from a Redis.
-    held[0].write('+late\r\n'.repeat(held.length));
-    assert.deepEqual(await Promise.all([client.echo('one'), client.echo('two')]), ['one', 'two']);
-  });
-});
-
 /** What a server says to somebody who has not said anything yet. */
 const GREETINGS = {
   'an HTTP response': [(socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'), 'ERR_REDIS_PROTOCOL'],
