@@ -39,21 +39,6 @@ describe('errors of the server', () => {
     );
   });
 
-  it('are thrown in callbacks as uncaught exceptions, not into the promise', async () => {
-    const thrown = new Error('of the callback');
-    const listeners = process.listeners('uncaughtException');
-    process.removeAllListeners('uncaughtException');
-    const caught = new Promise((resolve) => process.once('uncaughtException', resolve));
-    assert.equal(
-      await client.get('text', () => {
-        throw thrown;
-      }),
-      'x'
-    );
-    assert.equal(await caught, thrown);
-    for (const listener of listeners) process.on('uncaughtException', listener);
-  });
-
   it('point at the caller with showFriendlyErrorStack', async () => {
     const friendly = client.duplicate({ showFriendlyErrorStack: true });
     const error = await friendly.incr('text').catch((e) => e);
@@ -74,6 +59,8 @@ describe('errors of the server', () => {
       }
     });
   }
+
+  it('monitor says what to use instead', () => assert.rejects(client.call('monitor'), /use monitor\(\)/));
 
   it('client reply is refused, whatever it is written as', async () => {
     const refused = { code: 'ERR_REDIS_NOT_SUPPORTED' };

@@ -7,6 +7,7 @@ const { Redis } = require('../..');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
+const { clientMaker } = require('../support/client-maker');
 
 const EVENTS = ['connecting', 'connect', 'ready', 'close', 'reconnecting', 'end', 'error'];
 
@@ -32,19 +33,13 @@ function inOrder(seen, expected) {
 
 describe('the life of a client', () => {
   let server;
-  const clients = [];
-  const create = (...args) => {
-    const client = new Redis(...args);
-    clients.push(client);
-    return client;
-  };
+  const { create, disconnectAll } = clientMaker();
+  afterEach(disconnectAll);
+
   const connected = (options) => create({ host: server.host, port: server.port, ...options });
 
   before(async () => {
     server = await startRedis();
-  });
-  afterEach(() => {
-    for (const client of clients.splice(0)) client.disconnect();
   });
   after(() => server.stop());
 
@@ -92,7 +87,6 @@ describe('the life of a client', () => {
       return 20;
     };
     const client = create({ host: own.host, port: own.port, retryStrategy });
-    client.on('error', () => {});
     await client.ping();
     own.kill();
     await nextEvent(client, 'close');
@@ -152,7 +146,6 @@ describe('the life of a client', () => {
   })) {
     it(`${title} rejects what is unsettled, and everything after it`, async () => {
       const client = create({ port: await freePort(), lazyConnect: true });
-      client.on('error', () => {});
       const waiting = client.get('k');
       const ended = nextEvent(client, 'end');
       close(client);
@@ -191,7 +184,6 @@ describe('the life of a client', () => {
     it('connect() rejects with the reason when the first attempt fails, and the client goes on', async () => {
       const port = await freePort();
       const client = create({ host: '127.0.0.1', port, lazyConnect: true });
-      client.on('error', () => {});
       await assert.rejects(client.connect(), { name: 'ConnectionError', code: 'ECONNREFUSED' });
       assert.equal(client.status, 'reconnecting');
     });
@@ -224,7 +216,6 @@ describe('the life of a client', () => {
 
   it('reconnecting tells the delay, which grows', async () => {
     const client = create({ port: await freePort(), reconnectDelay: 5, reconnectDelayMax: 15 });
-    client.on('error', () => {});
     const delays = [];
     while (delays.length < 4) delays.push(await nextEvent(client, 'reconnecting'));
     assert.ok(
@@ -232,19 +223,6 @@ describe('the life of a client', () => {
       delays.join()
     );
     assert.ok(delays[3] > delays[0], delays.join());
-  });
-
-  it('a listener that throws does not take replies with it', async () => {
-    const client = connected();
-    const listeners = process.listeners('uncaughtException');
-    process.removeAllListeners('uncaughtException');
-    const caught = nextEvent(process, 'uncaughtException');
-    client.once('ready', () => {
-      throw new Error('of a listener');
-    });
-    assert.equal(await client.ping(), 'PONG');
-    assert.equal((await caught).message, 'of a listener');
-    for (const listener of listeners) process.on('uncaughtException', listener);
   });
 
   it('withOptions() is the same connection under another contract', async () => {
@@ -257,7 +235,7 @@ describe('the life of a client', () => {
   });
 
   it('what listens to a view listens to the client', async () => {
-    const client = connected({ lazyConnect: true });
+    const client = connected({ lazyConnect: true }).removeAllListeners();
     const view = client.withOptions({ deadline: 500 });
     const listener = () => {};
     assert.equal(view.on('error', listener), view);
@@ -297,7 +275,6 @@ describe('the life of a client', () => {
 
   it('health() counts what waits while the server is away', async () => {
     const client = create({ port: await freePort() });
-    client.on('error', () => {});
     const waiting = client.set('k', 'v');
     waiting.catch(() => {});
     await nextEvent(client, 'reconnecting');

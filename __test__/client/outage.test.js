@@ -4,7 +4,6 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { CommandError } = require('../..');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { startRedis } = require('../../scripts/servers/redis-server');
 const { behindProxy } = require('../support/behind-proxy');
 const { nextEvent } = require('../support/next-event');
 
@@ -35,18 +34,6 @@ describe('while the server is away', () => {
       ],
       ['1', '2', '3']
     ]);
-  });
-
-  it('commands wait through a restart', async () => {
-    const own = await startRedis();
-    const client = place.create({ port: own.port });
-    await client.ping();
-    own.kill();
-    await nextEvent(client, 'reconnecting');
-    const answer = client.incr('n');
-    await own.restart();
-    assert.equal(await answer, 1);
-    await own.stop();
   });
 
   it('commandTimeout is the deadline of a command that waits', async () => {

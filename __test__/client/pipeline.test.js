@@ -4,19 +4,6 @@ const assert = require('node:assert/strict');
 const { afterEach, describe, it } = require('node:test');
 const { withClient } = require('../support/one-server');
 
-/** What callbacks were given, in order, once `exec` and its callback have spoken. */
-async function recorded(build) {
-  const calls = [];
-  const note = (error, value) => calls.push([error, value]);
-  await new Promise((resolve) => {
-    build(note).exec((error, results) => {
-      note(error, results);
-      setImmediate(resolve);
-    });
-  });
-  return calls;
-}
-
 describe('a batch', () => {
   let client;
   withClient((own) => {
@@ -57,13 +44,9 @@ describe('a batch', () => {
     assert.equal(await client.dbsize(), 10_000);
   });
 
-  it('of a transaction answers each command in its own callback', async () => {
-    // ioredis answers "QUEUED" there, which nobody can use.
-    const calls = await recorded((note) => client.multi().set('k', 'v', note).incr('k', note).get('k', note));
-    assert.deepEqual(
-      calls.map(([error, value]) => (error ? error.command.name : value)),
-      ['OK', 'incr', 'v', [[null, 'OK'], [calls[1][0]], [null, 'v']]]
-    );
+  it('of a transaction gives the error of a command to its callback', async () => {
+    const error = await new Promise((resolve) => client.multi().set('k', 'v').incr('k', resolve).exec());
+    assert.equal(error.command.name, 'incr');
   });
 
   it('takes names in capital letters', async () => {

@@ -3,25 +3,19 @@
 // Equal reads in a row share a request in a pipeline, which nobody may notice.
 
 const assert = require('node:assert/strict');
-const { createServer } = require('node:net');
-const { once } = require('node:events');
-const { after, beforeEach, before, describe, it } = require('node:test');
+const { beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { RespParser } = require('../../scripts/servers/resp-parser');
-const { startRedis } = require('../../scripts/servers/redis-server');
+const { withClient } = require('../support/one-server');
+const { hostileServer } = require('../support/hostile-server');
+const { openClient } = require('../chaos/test-kit');
 
 describe('reads in a pipeline', () => {
   let server;
   let client;
-  before(async () => {
-    server = await startRedis();
-    client = new Redis(server.port);
+  withClient((own) => {
+    ({ server, client } = own);
   });
   beforeEach(() => client.flushall());
-  after(async () => {
-    await client.quit();
-    await server.stop();
-  });
 
   it('see the writes between them, in order', async () => {
     const batch = client.pipeline().get('n').get('n').incr('n').get('n').get('n').incr('n').get('n');
@@ -82,25 +76,10 @@ describe('reads in a pipeline, on a server that refuses', () => {
   it('are sent again when a later one was refused, too', async (t) => {
     // The second GET is refused, as by a server that is loading.
     let gets = 0;
-    const answers = {
-      role: () => '*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n',
-      get: () => (++gets === 2 ? '-LOADING Redis is loading the dataset in memory\r\n' : `:${gets}\r\n`)
-    };
-    const server = createServer((socket) => {
-      const parser = new RespParser();
-      socket.on('data', (data) => {
-        for (const { value } of parser.push(data))
-          socket.write(answers[value[0].toLowerCase()]?.() ?? '+OK\r\n');
-      });
+    const { host, port } = await hostileServer(t, {
+      onCommand: () => (++gets === 2 ? '-LOADING Redis is loading the dataset in memory\r\n' : `:${gets}\r\n`)
     });
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const client = new Redis(server.address().port, '127.0.0.1');
-    client.on('error', () => undefined);
-    t.after(() => {
-      client.disconnect();
-      server.close();
-    });
+    const { client } = openClient(t, { host, port });
     assert.deepEqual(await client.pipeline().get('K1').get('K2').get('K3').exec(), [
       [null, 4],
       [null, 5],

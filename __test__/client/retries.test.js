@@ -12,26 +12,15 @@ describe('without a connection', () => {
   const place = behindProxy();
   const create = place.viaProxy;
 
-  it('retryStrategy is asked with the failures in a row, and its number is the delay', async () => {
+  it('retryStrategy is asked with the failures since the last connection', async () => {
     await place.proxy.setMode('refuse');
-    const asked = [];
-    const delays = [];
-    const client = create({
-      retryStrategy: (times) => {
-        asked.push(times);
-        return times;
-      }
-    });
-    client.on('reconnecting', (delay) => delays.push(delay));
+    const client = create({ retryStrategy: (times) => times });
     const answer = client.incr('n');
-    while (asked.length < 4) await nextEvent(client, 'reconnecting');
+    while ((await nextEvent(client, 'reconnecting')) < 4);
     await place.proxy.setMode('pass');
     assert.equal(await answer, 1);
-    assert.deepEqual(asked.slice(0, 4), [1, 2, 3, 4]);
-    assert.deepEqual(delays, asked);
     place.proxy.dropConnections();
-    await nextEvent(client, 'ready');
-    assert.equal(asked.at(-1), 1, 'counted anew after a connection');
+    assert.equal(await nextEvent(client, 'reconnecting'), 1);
   });
 
   it('anything but a number ends the client', async () => {

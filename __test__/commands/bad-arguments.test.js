@@ -12,6 +12,8 @@ const { BAD_VALUES, detached } = require('../support/bad-values');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { RecordingLogger } = require('../support/recording-logger');
+const { uncaughtDuring } = require('../support/uncaught');
+const { OPTIONS } = require('../../scripts/option-table');
 
 /**
  * They end the client or the server, stop it, or say what a connection is. (For POST and Host: a Redis closes the
@@ -223,21 +225,6 @@ describe('a Map of another context', () => {
 });
 
 describe('what throws in a callback or a listener', () => {
-  /** Exceptions that nobody caught while `work` was done. */
-  async function uncaughtDuring(work) {
-    const messages = [];
-    const others = process.listeners('uncaughtException');
-    process.removeAllListeners('uncaughtException');
-    process.on('uncaughtException', ({ message }) => messages.push(message));
-    try {
-      await work();
-      await new Promise((resolve) => setImmediate(resolve));
-    } finally {
-      process.removeAllListeners('uncaughtException');
-      for (const listener of others) process.on('uncaughtException', listener);
-    }
-    return messages;
-  }
   const thrower = (text) => () => {
     throw new Error(text);
   };
@@ -276,13 +263,14 @@ describe('what throws in a callback or a listener', () => {
       for (const event of ['connecting', 'connect', 'close', 'end']) own.on(event, thrower(event));
       own.once('ready', () => own.echo('first', thrower('callback of a listener')));
       const ready = nextEvent(own, 'ready');
+      own.on('ready', thrower('ready'));
       const answer = own.echo('x');
       await ready;
       assert.equal(await answer, 'x');
       assert.equal(await own.quit(), 'OK');
       await pollUntil(async () => own.status === 'end');
     });
-    assert.ok(messages.includes('connect') && messages.includes('close'), `${messages}`);
+    for (const event of ['connect', 'ready', 'close']) assert.ok(messages.includes(event), `${messages}`);
   });
 
   it('that is a natMap leaves the address as it was', async () => {
@@ -298,30 +286,7 @@ describe('what throws in a callback or a listener', () => {
 });
 
 describe('every option', () => {
-  const OPTIONS = [
-    ...['host', 'port', 'path', 'db', 'family', 'keepAlive', 'noDelay', 'keyPrefix', 'username', 'password'],
-    ...[
-      'sentinels',
-      'name',
-      'role',
-      'sentinelUsername',
-      'sentinelPassword',
-      'tls',
-      'sentinelTLS',
-      'natMap',
-      'url'
-    ],
-    ...['connectTimeout', 'commandTimeout', 'commandDeadline', 'queueMaxCommands', 'queueMaxBytes', 'retry'],
-    ...[
-      'connectionName',
-      'waitReplicas',
-      'waitTimeout',
-      'lazyConnect',
-      'followPromotion',
-      'enableOfflineQueue'
-    ]
-  ];
-  for (const option of OPTIONS) {
+  for (const { name: option } of OPTIONS) {
     it(`${option} of the wrong type is refused with an error that names it, or works`, () => {
       for (const [what, make] of Object.entries(BAD_VALUES)) {
         try {

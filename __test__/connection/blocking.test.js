@@ -1,24 +1,20 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { after, before, beforeEach, describe, it } = require('node:test');
+const { beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
+const { withClient } = require('../support/one-server');
 
 describe('a blocking command', () => {
   let server;
   let client;
   const blocked = async (n) => (await server.cli('INFO', 'clients')).includes(`blocked_clients:${n}`);
 
-  before(async () => {
-    server = await startRedis();
-    client = new Redis({ host: server.host, port: server.port });
-  });
-  after(async () => {
-    client.disconnect();
-    await server.stop();
+  withClient((own) => {
+    ({ server, client } = own);
   });
   beforeEach(() => server.cli('FLUSHALL'));
 
@@ -110,15 +106,6 @@ describe('a blocking command', () => {
     const after = (await server.cli('INFO', 'stats')).match(/total_connections_received:(\d+)/)[1];
     // The two questions themselves come on connections of their own.
     assert.ok(after - before <= 1, `${after - before} connections`);
-  });
-
-  it('is on the database that SELECT chose', async () => {
-    const other = client.duplicate();
-    await other.blpop('queue', 0.01);
-    await other.select(3);
-    await other.rpush('queue', 'in 3');
-    assert.deepEqual(await other.blpop('queue', 0), ['queue', 'in 3']);
-    other.disconnect();
   });
 });
 

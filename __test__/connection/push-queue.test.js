@@ -1,9 +1,9 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { PushQueue } = require('../../lib/connection/replies/push-queue');
+const { uncaughtDuring } = require('../support/uncaught');
 
 /** So long that it is the only one of its slice. */
 function slow() {
@@ -65,14 +65,9 @@ describe('what a server said unasked', () => {
       if (frame === 'bad') throw new Error('unreadable');
       order.push(frame);
     };
-    const before = process.listeners('uncaughtException');
-    process.removeAllListeners('uncaughtException');
-    const thrown = once(process, 'uncaughtException');
     told.push('bad');
     told.push('good');
-    told.deliver();
-    assert.equal((await thrown)[0].message, 'unreadable');
-    for (const listener of before) process.on('uncaughtException', listener);
+    assert.deepEqual(await uncaughtDuring(() => told.deliver()), ['unreadable']);
     assert.deepEqual(order, ['good']);
   });
 });

@@ -4,15 +4,16 @@
 
 const assert = require('node:assert/strict');
 const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
-const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
+const { clientMaker } = require('../support/client-maker');
 
 let server;
 let client;
-const create = (options) => new Redis({ host: server.host, port: server.port, ...options });
+const clients = clientMaker();
+const create = (options) => clients.create({ host: server.host, port: server.port, ...options });
 
 before(async () => {
   server = await startRedis();
@@ -22,7 +23,7 @@ beforeEach(async () => {
   await server.cli('FLUSHALL');
   client = create();
 });
-afterEach(() => client.disconnect());
+afterEach(clients.disconnectAll);
 
 /** Ends the client and opens it again. */
 async function reopen() {
@@ -37,13 +38,13 @@ async function fill() {
   for (const db of [0, 5]) {
     const writer = create({ db });
     await writer.rpush('list', `in ${db}`);
-    writer.disconnect();
   }
 }
 
 describe('the database of a blocking command', () => {
   it('is the one that was chosen just before, without waiting', async () => {
     await fill();
+    await client.blpop('other', 0.01);
     client.select(5);
     assert.deepEqual(await client.blpop('list', 1), ['list', 'in 5']);
   });
@@ -132,13 +133,11 @@ describe('enableOfflineQueue: false', () => {
       const strict = create({ enableOfflineQueue: false, lazyConnect: true });
       await strict.connect();
       assert.deepEqual(await run(strict), EXPECTED[kind]);
-      strict.disconnect();
     });
 
     it(`refuses ${kind} without a connection`, async () => {
       const strict = create({ enableOfflineQueue: false });
       await assert.rejects(run(strict), { code: 'ERR_REDIS_OFFLINE', executed: 'no' });
-      strict.disconnect();
     });
   }
 });
@@ -148,7 +147,6 @@ describe('waitReplicas', () => {
     const careful = create({ waitReplicas: 1, waitTimeout: 20 });
     await careful.watch('k');
     await assert.rejects(careful.multi().set('k', 'v').exec(), { code: 'ERR_REDIS_NOT_REPLICATED' });
-    careful.disconnect();
   });
 
   it('is not asked of a transaction that only reads', async () => {
@@ -157,7 +155,6 @@ describe('waitReplicas', () => {
     assert.deepEqual(await careful.multi().get('k').exec(), [[null, 'old']]);
     await careful.watch('k');
     assert.deepEqual(await careful.multi().get('k').exec(), [[null, 'old']]);
-    careful.disconnect();
   });
 
   it('a key that was watched and has changed is a conflict, and nothing was executed', async () => {
@@ -166,7 +163,6 @@ describe('waitReplicas', () => {
     await server.cli('SET', 'k', 'of another');
     assert.equal(await careful.multi().set('k', 'v').exec(), null);
     assert.equal(await server.cli('GET', 'k'), 'of another');
-    careful.disconnect();
   });
 
   it('a WATCH whose connection was lost fails its transaction', async () => {
@@ -175,7 +171,6 @@ describe('waitReplicas', () => {
     await replaceConnections(server, 'careful');
     assert.equal(await careful.multi().set('k', 'unwatched').exec(), null);
     assert.notEqual(await server.cli('GET', 'k'), 'unwatched');
-    careful.disconnect();
   });
 
   it('a transaction that was refused is sent again', async () => {
@@ -187,16 +182,5 @@ describe('waitReplicas', () => {
     await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '0');
     await assert.rejects(written, { code: 'ERR_REDIS_NOT_REPLICATED', executed: 'yes' });
     assert.equal(await server.cli('GET', 'refused'), 'v');
-    careful.disconnect();
-  });
-});
-
-describe('MONITOR', () => {
-  it('is refused where others share the connection', async () => {
-    for (const sent of [client.call('monitor'), client.call('MONITOR')])
-      await assert.rejects(sent, { code: 'ERR_REDIS_NOT_SUPPORTED', message: /use monitor\(\)/ });
-    const [[error]] = await client.pipeline([['monitor']]).exec();
-    assert.equal(error.code, 'ERR_REDIS_NOT_SUPPORTED');
-    assert.equal(await client.ping(), 'PONG');
   });
 });

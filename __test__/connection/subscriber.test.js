@@ -2,12 +2,15 @@
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
-const { after, before, describe, it } = require('node:test');
+const { afterEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
+const { uncaughtDuring } = require('../support/uncaught');
+const { clientMaker } = require('../support/client-maker');
+const { withClient } = require('../support/one-server');
 
 /** All arguments of the next event. */
 const nextCall = (emitter, event) =>
@@ -68,28 +71,23 @@ function record(client) {
 describe('subscriptions', () => {
   let server;
   let client;
-  const options = () => ({ host: server.host, port: server.port });
-
-  before(async () => {
-    server = await startRedis();
-    client = new Redis(options());
+  const { create, disconnectAll } = clientMaker();
+  const connect = (options) => create({ host: server.host, port: server.port, ...options });
+  withClient((own) => {
+    ({ server, client } = own);
   });
-  after(async () => {
-    client.disconnect();
-    await server.stop();
-  });
+  afterEach(disconnectAll);
 
   it('to no channel is an error, to a forbidden one that of the server', async () => {
     await server.cli('ACL', 'SETUSER', 'reader', 'on', '>pw', '+@all', '~*', 'resetchannels', '&open*');
-    const subscriber = new Redis({ ...options(), username: 'reader', password: 'pw' });
+    const subscriber = connect({ username: 'reader', password: 'pw' });
     await assert.rejects(subscriber.subscribe(), /wrong number of arguments/);
     await assert.rejects(subscriber.subscribe('closed'), { name: 'ReplyError', code: 'NOPERM' });
     assert.equal(await subscriber.subscribe('open'), 1);
-    subscriber.disconnect();
   });
 
   it('are made again after the connection was lost, and the gap is told', async () => {
-    const subscriber = new Redis(options());
+    const subscriber = connect();
     await subscriber.subscribe('a', 'b');
     await subscriber.psubscribe('p*');
     await subscriber.unsubscribe('b');
@@ -111,13 +109,11 @@ describe('subscriptions', () => {
         ['pmessage', 'p*', 'p', '3']
       ]
     );
-    subscriber.disconnect();
   });
 
   it('keep their promises while the server is away', async () => {
     const own = await startRedis();
-    const subscriber = new Redis({ host: own.host, port: own.port });
-    subscriber.on('error', () => undefined);
+    const subscriber = connect({ port: own.port });
     await subscriber.subscribe('a');
     own.kill();
     await own.exited;
@@ -127,12 +123,11 @@ describe('subscriptions', () => {
     assert.equal(typeof (await late), 'number');
     await back;
     await pollUntil(async () => (await own.cli('PUBSUB', 'CHANNELS')).length === 2);
-    subscriber.disconnect();
     await own.stop();
   });
 
   it('are made again when the connection was lost before the application heard of the first one', async () => {
-    const subscriber = new Redis(options());
+    const subscriber = connect();
     await subscriber.subscribe('early');
     const subscribed = subscriber.subscribe('busy');
     await new Promise((resolve) => setImmediate(resolve));
@@ -141,13 +136,11 @@ describe('subscriptions', () => {
     await subscribed;
     await warned;
     assert.deepEqual(await client.pubsub('NUMSUB', 'early', 'busy'), ['early', 1, 'busy', 1]);
-    subscriber.disconnect();
   });
 
   it('are made again when the second connection was lost before the application heard of them', async () => {
     const own = await startRedis();
-    const subscriber = new Redis({ host: own.host, port: own.port });
-    subscriber.on('error', () => undefined);
+    const subscriber = connect({ port: own.port });
     await subscriber.subscribe('early');
     // Behind what sends them: their answers and the next loss are heard together, the next connection later.
     subscriber.once('ready', () => setImmediate(() => killSubscribed(own, 'early')));
@@ -157,12 +150,11 @@ describe('subscriptions', () => {
     await own.restart();
     assert.match((await warned).message, /1 of 1 subscriptions are back/);
     assert.deepEqual(await own.cli('PUBSUB', 'NUMSUB', 'early'), ['early', 1]);
-    subscriber.disconnect();
     await own.stop();
   });
 
   it('are forgotten then with autoResubscribe: false', async () => {
-    const subscriber = new Redis({ ...options(), autoResubscribe: false });
+    const subscriber = connect({ autoResubscribe: false });
     await subscriber.subscribe('early');
     const subscribed = subscriber.subscribe('busy');
     await new Promise((resolve) => setImmediate(resolve));
@@ -171,12 +163,11 @@ describe('subscriptions', () => {
     await pollUntil(async () => subscriber.mode === 'normal');
     assert.deepEqual(await client.pubsub('NUMSUB', 'early', 'busy'), ['early', 0, 'busy', 0]);
     assert.equal(await subscriber.unsubscribe(), 0);
-    subscriber.disconnect();
   });
 
   for (const names of [['once'], []]) {
     it(`end by unsubscribe(${names}) that does not wait for their confirmation`, async () => {
-      const subscriber = new Redis(options());
+      const subscriber = connect();
       const subscribed = subscriber.subscribe('once');
       assert.equal(await subscriber.unsubscribe(...names), 0);
       assert.equal(await subscribed, 1);
@@ -188,12 +179,11 @@ describe('subscriptions', () => {
       assert.deepEqual(await Promise.all(answers), [1, 0, 1]);
       assert.equal(subscriber.mode, 'subscriber');
       assert.deepEqual(await client.pubsub('NUMSUB', 'once'), ['once', 1]);
-      subscriber.disconnect();
     });
   }
 
   it('that were never made need no connection to end', async () => {
-    const subscriber = new Redis(options());
+    const subscriber = connect();
     await subscriber.ping();
     const received = async () => (await server.cli('INFO', 'stats')).match(/connections_received:(\d+)/)[1];
     const before = await received();
@@ -201,11 +191,10 @@ describe('subscriptions', () => {
     for (let i = 0; i < 20; i++) await subscriber.ping();
     // The second question comes on a connection of its own.
     assert.equal((await received()) - before, 1);
-    subscriber.disconnect();
   });
 
   it('a gap without subscriptions is not counted', async () => {
-    const subscriber = new Redis(options());
+    const subscriber = connect();
     await subscriber.subscribe('a');
     await subscriber.unsubscribe('a');
     const connections = async () => (await server.cli('CLIENT', 'LIST')).split('\n').length;
@@ -218,30 +207,26 @@ describe('subscriptions', () => {
     await server.cli('CLIENT', 'KILL', 'TYPE', 'pubsub');
     const told = Number(/in (\d+) ms/.exec((await warned).message)[1]);
     assert.ok(told <= performance.now() - start + 1, `${told} ms`);
-    subscriber.disconnect();
   });
 
   it('a listener that throws keeps no message from the others', async () => {
-    const subscriber = new Redis(options());
-    const listeners = process.listeners('uncaughtException');
-    process.removeAllListeners('uncaughtException');
-    const thrown = new Promise((resolve) => process.once('uncaughtException', resolve));
+    const subscriber = connect();
     const seen = [];
     subscriber.on('message', (_, message) => {
       seen.push(message);
       if (message === '1') throw new Error('in a listener');
     });
     await subscriber.subscribe('a');
-    await client.pipeline().publish('a', '1').publish('a', '2').exec();
-    assert.match((await thrown).message, /in a listener/);
-    for (const listener of listeners) process.on('uncaughtException', listener);
-    await pollUntil(async () => seen.length === 2);
+    const thrown = await uncaughtDuring(async () => {
+      await client.pipeline().publish('a', '1').publish('a', '2').exec();
+      await pollUntil(async () => seen.length === 2);
+    });
+    assert.deepEqual(thrown, ['in a listener']);
     assert.deepEqual(seen, ['1', '2']);
-    subscriber.disconnect();
   });
 
   it('come through in order and whole, small and large', async () => {
-    const subscriber = new Redis(options());
+    const subscriber = connect();
     await subscriber.subscribe('bulk');
     const sizes = Array.from({ length: 300 }, (_, i) => (i % 50 === 49 ? 300_000 : i));
     const seen = [];
@@ -251,11 +236,10 @@ describe('subscriptions', () => {
     await Promise.all(sizes.map((size) => client.publish('bulk', 'x'.repeat(size))));
     await all;
     assert.deepEqual(seen, sizes);
-    subscriber.disconnect();
   });
 
   it('end with the client', async () => {
-    const subscriber = new Redis(options());
+    const subscriber = connect();
     await subscriber.subscribe('last');
     await subscriber.quit();
     await pollUntil(async () => (await client.pubsub('CHANNELS', 'last')).length === 0);

@@ -3,12 +3,12 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { after, afterEach, before, describe, it } = require('node:test');
-const { Redis } = require('../..');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { nextEvent } = require('../support/next-event');
+const { clientMaker } = require('../support/client-maker');
 
 /** A client that does not get in says why long before this. */
 const PATIENCE = 2000;
@@ -22,30 +22,18 @@ describe('TLS', async () => {
   let certificates;
   let open;
   let mutual;
-  const clients = [];
   const pem = (file) => fs.readFileSync(file, 'utf8');
 
-  const create = (server, tls, options) => {
-    const client = new Redis({
-      host: server.host,
-      port: server.port,
-      commandTimeout: PATIENCE,
-      tls,
-      ...options
-    });
-    client.on('error', () => {});
-    clients.push(client);
-    return client;
-  };
+  const clients = clientMaker();
+  const create = ({ host, port }, tls, options) =>
+    clients.create({ host, port, commandTimeout: PATIENCE, tls, ...options });
+  afterEach(clients.disconnectAll);
 
   before(async () => {
     certificates = await makeCertificates(temporaryFolder('client-tls-'));
     const { ca, server } = certificates;
     open = await startRedis({ tls: { ca, ...server, clientAuth: false } });
     mutual = await startRedis({ tls: { ca, ...server, clientAuth: true }, password: 'secret' });
-  });
-  afterEach(() => {
-    for (const client of clients.splice(0)) client.disconnect();
   });
   after(() => Promise.all([open.stop(), mutual.stop()]));
 
@@ -67,8 +55,7 @@ describe('TLS', async () => {
 
   it('a URL with rediss: means TLS', async () => {
     const url = `rediss://${open.host}:${open.port}`;
-    const client = new Redis(url, { tls: { ca: pem(certificates.ca) } });
-    clients.push(client);
+    const client = clients.create(url, { tls: { ca: pem(certificates.ca) } });
     assert.equal(await client.ping(), 'PONG');
   });
 

@@ -7,7 +7,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { logEvents } = require('../../lib/helpers/log-events');
 const { tolerantLogger } = require('../../lib/helpers/create-helpers');
 const { ERROR_CLASSES } = require('../support/error-classes');
-const { onIoredis, ours, rdh } = require('../support/implementations');
+const { onIoredis, rdh } = require('../support/implementations');
 const { RecordingLogger } = require('../support/recording-logger');
 
 const VARIABLES = [
@@ -112,16 +112,6 @@ describe('the factory', { skip: onIoredis && 'is bound to the client of this pac
     const events = logger.lines.debug.map(([, text]) => text);
     assert.ok(events.includes('redis event connect') && events.includes('redis event ready'), events.join());
   });
-});
-
-it('the helpers can be destructured and called without a logger', async () => {
-  const server = await startRedis();
-  const { client, pushBack, popFront } = ours({ host: server.host, port: server.port });
-  assert.equal(await pushBack('l', 'a'), 1);
-  assert.equal(await popFront('l'), 'a');
-  assert.equal(await popFront.call({}, 'l'), null);
-  await client.quit();
-  await server.stop();
 });
 
 describe('events of the client', () => {

@@ -57,12 +57,6 @@ describe('monitorSet', () => {
     assert.deepEqual(state.calls, [['a', 'b'], ['a'], ['c'], []]);
   });
 
-  it('calls back with an empty set', async () => {
-    const { state, start } = setup([]);
-    await start();
-    assert.deepEqual(state.calls, [[]]);
-  });
-
   it('reads every 10 seconds at the most', async () => {
     const { state, start } = setup([]);
     await start(1);

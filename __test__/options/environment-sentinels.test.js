@@ -8,62 +8,6 @@ const { refuses } = require('../support/refuses');
 const SENTINEL_MODE = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'jambonz' };
 
 describe('Sentinels', () => {
-  const lists = [
-    ['one', 's1', [['s1', 26379]]],
-    ['with port', 's1:5000', [['s1', 5000]]],
-    [
-      'several',
-      's1:5000,s2,10.0.0.3:26380',
-      [
-        ['s1', 5000],
-        ['s2', 26379],
-        ['10.0.0.3', 26380]
-      ]
-    ],
-    [
-      'blanks',
-      ' s1 , s2:5000 ,\ts3\n',
-      [
-        ['s1', 26379],
-        ['s2', 5000],
-        ['s3', 26379]
-      ]
-    ],
-    [
-      'a comma at the end',
-      's1,s2,',
-      [
-        ['s1', 26379],
-        ['s2', 26379]
-      ]
-    ],
-    [
-      'an entry that a template left empty',
-      's1,,s3',
-      [
-        ['s1', 26379],
-        ['s3', 26379]
-      ]
-    ],
-    [
-      'IPv6 in brackets',
-      '[::1]:5000,[fd00::2]',
-      [
-        ['::1', 5000],
-        ['fd00::2', 26379]
-      ]
-    ]
-  ];
-  for (const [name, list, expected] of lists) {
-    it(`list: ${name}`, () => {
-      const { sentinels } = options({ ...SENTINEL_MODE, JAMBONES_REDIS_SENTINELS: list });
-      assert.deepEqual(
-        sentinels,
-        expected.map(([host, port]) => ({ host, port }))
-      );
-    });
-  }
-
   it('all credentials, those of the data nodes and those of the Sentinels', () => {
     const read = options({
       ...SENTINEL_MODE,

@@ -64,12 +64,6 @@ describe('TLS', () => {
       message: /^JAMBONES_REDIS_TLS_CA_FILE names a file with a content that cannot be used: .*openssl x509/
     });
   });
-  it('a blank after a path', () => {
-    assert.deepEqual(options({ ...ON, JAMBONES_REDIS_TLS_CA_FILE: `${ca}\n` }).tls, {
-      ca: contents.ca,
-      files: { ca }
-    });
-  });
   it('Sentinels and data nodes', () => {
     const read = options({ ...SENTINEL_MODE, ...ON, ...FILES });
     assert.deepEqual(read, {

@@ -13,10 +13,7 @@ const { VARIABLES } = require('../../cli/doctor/variables');
 const { callLifetimes, optionsFromEnvironment } = require('../../lib/options/environment');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { originalOptions } = require('../support/original-options');
-
-const ONE = {};
-const GROUP = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
-const TLS = { ENABLE_JAMBONES_REDIS_TLS: '1' };
+const { environment } = require('../support/refuses');
 
 const folder = temporaryFolder('forms-');
 /** @param {string} name @param {string | Buffer} content */
@@ -29,250 +26,149 @@ const KEY = '-----BEGIN PRIVATE KEY-----\nHUSH\n-----END PRIVATE KEY-----\n';
 const both = file('both.pem', KEY + CERTIFICATE);
 const utf16 = file('utf16.pem', Buffer.from(`\uFEFF${CERTIFICATE}`, 'utf16le'));
 const certificate = file('#1.pem', CERTIFICATE);
-const secret = (/** @type {string} */ name, /** @type {string | Buffer} */ content) => file(name, content);
 
 /** One Sentinel at this address. */
 const at = (/** @type {string} */ host, port = 26379) => ({ host, port });
 const three = { sentinels: [at('a'), at('b', 1), at('c')] };
 
-/**
- * The variable, what it stands beside, the value as typed, the options that come of it (or the error), and those of the
- * original (or its error). Of the options only the named ones are compared; `undefined`: it is not there.
- * @type {Array<[string, Record<string, string>, string, any, any]>}
- */
-const FORMS = [
-  ['JAMBONES_REDIS_HOST', ONE, '"redis"', { host: 'redis' }, { host: '"redis"' }],
-  ['JAMBONES_REDIS_HOST', ONE, "'redis'", { host: 'redis' }, { host: "'redis'" }],
-  ['JAMBONES_REDIS_HOST', ONE, '“redis”', { host: 'redis' }, { host: '“redis”' }],
-  ['JAMBONES_REDIS_HOST', ONE, '"redis', /quotation marks out/, { host: '"redis' }],
-  ['JAMBONES_REDIS_HOST', ONE, '""', { host: 'localhost' }, { host: '""' }],
-  ['JAMBONES_REDIS_HOST', ONE, 'redis\r', { host: 'redis' }, { host: 'redis\r' }],
-  ['JAMBONES_REDIS_HOST', ONE, '\u200Bredis\u00A0', { host: 'redis' }, { host: '\u200Bredis\u00A0' }],
-  ['JAMBONES_REDIS_HOST', ONE, 'redis # main', { host: 'redis' }, { host: 'redis # main' }],
-  [
-    'JAMBONES_REDIS_HOST',
-    ONE,
-    'redis:6380',
-    { host: 'redis', port: 6380 },
-    { host: 'redis:6380', port: 6379 }
-  ],
-  ['JAMBONES_REDIS_HOST', ONE, '[::1]:6380', { host: '::1', port: 6380 }, { host: '[::1]:6380' }],
-  [
-    'JAMBONES_REDIS_HOST',
-    ONE,
-    'redis://redis:6380/',
-    { host: 'redis', port: 6380 },
-    { host: 'redis://redis:6380/' }
-  ],
-  ['JAMBONES_REDIS_HOST', ONE, 'redis://redis:6380/0', { host: 'redis', port: 6380 }, undefined],
-  ['JAMBONES_REDIS_HOST', ONE, 'redis://redis/1', /each in its own variable/, undefined],
-  ['JAMBONES_REDIS_HOST', ONE, '::1:26380', /in brackets/, undefined],
-  ['JAMBONES_REDIS_HOST', ONE, '/run/redis.sock', /only in code/, undefined],
-  ['JAMBONES_REDIS_HOST', ONE, 'unix:///run/redis.sock', /only in code/, undefined],
-  ['JAMBONES_REDIS_HOST', ONE, 'rediss://redis', /ENABLE_JAMBONES_REDIS_TLS=1/, { host: 'rediss://redis' }],
-  ...[`\${REDIS_HOST}`, '$(REDIS_HOST)', '<host>:6380', '{{.Values.host}}'].map((typed) => [
-    ...['JAMBONES_REDIS_HOST', ONE, typed, /a placeholder that nothing has filled in/, { host: typed }]
-  ]),
-  ['JAMBONES_REDIS_HOST', ONE, '6379', /belongs in JAMBONES_REDIS_PORT/, { host: '6379' }],
-  ['JAMBONES_REDIS_HOST', ONE, 'a, b', /JAMBONES_REDIS_SENTINELS/, { host: 'a, b' }],
-  ['JAMBONES_REDIS_PORT', ONE, '"6380"', { port: 6380 }, { port: '"6380"' }],
-  ['JAMBONES_REDIS_PORT', ONE, '6380 # TLS', { port: 6380 }, { port: '6380 # TLS' }],
-  ['JAMBONES_REDIS_PORT', ONE, '6380/tcp', { port: 6380 }, { port: '6380/tcp' }],
-  ['JAMBONES_REDIS_PORT', ONE, '6380:6379', { port: 6380 }, { port: '6380:6379' }],
-  ['JAMBONES_REDIS_PORT', ONE, '6380.0', { port: 6380 }, { port: '6380.0' }],
-  ['JAMBONES_REDIS_PORT', ONE, '6.380', /a port from 1 to 65535/, { port: '6.380' }],
-  ['JAMBONES_REDIS_PORT', ONE, '638O', /a port from 1 to 65535/, { port: '638O' }],
-  ['JAMBONES_REDIS_PORT', ONE, 'six', /a port from 1 to 65535/, { port: 'six' }],
-  [
-    'JAMBONES_REDIS_PORT',
-    { JAMBONES_REDIS_HOST: 'r:1' },
-    '2',
-    /Expected one port/,
-    { host: 'r:1', port: '2' }
-  ],
-  ['JAMBONES_REDIS_USERNAME', ONE, '"app"', { username: 'app' }, { username: '"app"' }],
-  ['JAMBONES_REDIS_PASSWORD', ONE, '"hush"\r\n', { password: '"hush"\r\n' }, { password: '"hush"\r\n' }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, '"a,b:1,c"', three, { sentinels: [at('"a'), at('b', 1), at('c"')] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a; b:1; c', three, { sentinels: [at('a; b', 1)] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a|b:1|c', three, { sentinels: [at('a|b', 1)] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a b:1\nc', three, { sentinels: [at('a b', 1)] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a # one\nb:1 # two\nc', three, { sentinels: [at('a # one\nb', 1)] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, '- a\n- b:1\n- c', three, { sentinels: [at('- a\n- b', 1)] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, '["a", "b:1", "c"]', three, undefined],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'redis://a,b : 1,c', three, undefined],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, '{a,b:1,c}', three, { sentinels: [at('{a'), at('b', 1), at('c}')] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a\\,b:1\\,c', three, { sentinels: [at('a\\'), at('b', 1), at('c')] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a\\nb:1\\nc', three, undefined],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a,b:1/m,c', three, { sentinels: three.sentinels }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, `a,b:1,\${S3},$(S4):1,c`, three, undefined],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, `\${S1}`, /names no Sentinel/, { sentinels: [at(`\${S1}`)] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, '""', { sentinels: undefined }, { sentinels: [at('""')] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a 26380', /a colon between/, { sentinels: [at('a 26380')] }],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'a, ::1:26379', /in brackets/, undefined],
-  ['JAMBONES_REDIS_SENTINELS', GROUP, 'hush@a', /leave out schemes/, { sentinels: [at('hush@a')] }],
-  ['JAMBONES_REDIS_SENTINEL_MASTER_NAME', GROUP, '"m" # live', { name: 'm' }, { name: '"m" # live' }],
-  ['JAMBONES_REDIS_SENTINEL_USERNAME', GROUP, "'app'", { username: 'app' }, { username: "'app'" }],
-  ['JAMBONES_REDIS_SENTINEL_PASSWORD', GROUP, 'hush\n', { password: 'hush\n' }, { password: 'hush\n' }],
-  [
-    'JAMBONES_REDIS_SENTINEL_SERVER_USERNAME',
-    GROUP,
-    '"w"',
-    { sentinelUsername: 'w' },
-    { sentinelUsername: undefined }
-  ],
-  [
-    'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD',
-    GROUP,
-    ' hush',
-    { sentinelPassword: ' hush' },
-    { sentinelPassword: ' hush' }
-  ],
-  ...['"false"', "'0'", 'n', 'none', 'null', 'disabled', 'Off # later'].map((typed) => [
-    ...['ENABLE_JAMBONES_REDIS_TLS', ONE, typed, { tls: undefined }, { tls: {} }]
-  ]),
-  ['ENABLE_JAMBONES_REDIS_TLS', ONE, '"true"', { tls: {} }, { tls: {} }],
-  [
-    'JAMBONES_REDIS_SENTINEL_TLS',
-    { ...GROUP, ...TLS },
-    '"no"',
-    { tls: {}, sentinelTLS: undefined },
-    { sentinelTLS: undefined }
-  ],
-  [
-    'JAMBONES_REDIS_TLS_SERVERNAME',
-    TLS,
-    '"redis.example"',
-    { tls: { servername: 'redis.example' } },
-    { tls: {} }
-  ],
-  [
-    'JAMBONES_REDIS_TLS_CA_FILE',
-    TLS,
-    `"${both}"`,
-    (/** @type {any} */ { tls }) => tls.files.ca === both,
-    /ENOENT/
-  ],
-  [
-    'JAMBONES_REDIS_TLS_CA_FILE',
-    TLS,
-    `file://${both}`,
-    (/** @type {any} */ { tls }) => tls.files.ca === both,
-    /ENOENT/
-  ],
-  [
-    'JAMBONES_REDIS_TLS_CA_FILE',
-    TLS,
-    `${both} # ours`,
-    (/** @type {any} */ { tls }) => tls.files.ca === both,
-    /ENOENT/
-  ],
-  [
-    'JAMBONES_REDIS_TLS_CA_FILE',
-    TLS,
-    certificate,
-    (/** @type {any} */ { tls }) => tls.files.ca === certificate,
-    { port: 6379 }
-  ],
-  [
-    'JAMBONES_REDIS_TLS_CA_FILE',
-    TLS,
-    utf16,
-    (/** @type {any} */ { tls }) => tls.files.ca === utf16,
-    { port: 6379 }
-  ],
-  [
-    'JAMBONES_REDIS_TLS_CA_FILE',
-    TLS,
-    file('base64', Buffer.from(CERTIFICATE).toString('base64')),
-    /decode it/,
-    { port: 6379 }
-  ],
-  [
-    'JAMBONES_REDIS_TLS_CERT_FILE',
-    TLS,
-    both,
-    (/** @type {any} */ { tls }) => tls.files.key === both,
-    { port: 6379 }
-  ],
-  [
-    'JAMBONES_REDIS_TLS_KEY_FILE',
-    TLS,
-    both,
-    (/** @type {any} */ { tls }) => tls.files.cert === both,
-    { port: 6379 }
-  ],
-  ['JAMBONES_REDIS_TLS_KEY_FILE', TLS, KEY, /holds a certificate or a key itself/, /HUSH/],
-  [
-    'JAMBONES_REDIS_PASSWORD_FILE',
-    ONE,
-    secret('echo', 'hush\n'),
-    passwordIs('hush'),
-    { password: undefined }
-  ],
-  [
-    'JAMBONES_REDIS_PASSWORD_FILE',
-    ONE,
-    secret('notepad', '\uFEFFhu sh \r\n'),
-    passwordIs('hu sh '),
-    { password: undefined }
-  ],
-  [
-    'JAMBONES_REDIS_PASSWORD_FILE',
-    ONE,
-    secret('shell', Buffer.from('\uFEFFhush\r\n', 'utf16le')),
-    passwordIs('hush'),
-    { password: undefined }
-  ],
-  ['JAMBONES_REDIS_PASSWORD_FILE', ONE, secret('empty', '\n'), /which is empty/, { password: undefined }],
-  ['JAMBONES_REDIS_PASSWORD_FILE', ONE, path.join(folder, 'gone'), /ENOENT/, { password: undefined }],
-  [
-    'JAMBONES_REDIS_PASSWORD_FILE',
-    { JAMBONES_REDIS_PASSWORD: 'x' },
-    both,
-    /Expected one of them/,
-    { password: 'x' }
-  ],
-  [
-    'JAMBONES_REDIS_SENTINEL_PASSWORD_FILE',
-    GROUP,
-    secret('data', 'hush\n'),
-    passwordIs('hush'),
-    { password: undefined }
-  ],
-  [
-    'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD_FILE',
-    GROUP,
-    secret('server', 'hush\n'),
-    (/** @type {any} */ { sentinelPassword }) => sentinelPassword() === 'hush',
-    { sentinelPassword: undefined }
-  ],
-  [
-    'JAMBONES_REDIS_NAT_MAP',
-    ONE,
-    '"172.17.0.2:6379 = 10.0.0.5:1; [::1]:2=b:3"',
-    { natMap: { '172.17.0.2:6379': { host: '10.0.0.5', port: 1 }, '::1:2': { host: 'b', port: 3 } } },
-    { natMap: undefined }
-  ],
-  [
-    'JAMBONES_REDIS_NAT_MAP',
-    ONE,
-    '172.17.0.2=10.0.0.5',
-    /ANNOUNCED:PORT=REACHABLE:PORT/,
-    { natMap: undefined }
-  ],
-  [
-    'JAMBONES_REDIS_CONNECTION_NAME',
-    ONE,
-    '"sbc-1"',
-    { connectionName: 'sbc-1' },
-    { connectionName: undefined }
-  ]
-];
+const passwordIs = (expected) => (options) => options.password() === expected;
+const fileIs = (name, expected) => (options) => options.tls.files[name] === expected;
 
-/** @param {string} expected */
-function passwordIs(expected) {
-  return (/** @type {any} */ { password }) => password() === expected;
-}
+/**
+ * By variable: the value as typed, the options that come of it (or the error), those of the original (or its error), and
+ * further variables. Of the options only the named ones are compared; `undefined`: it is not there.
+ */
+const FORMS = {
+  JAMBONES_REDIS_HOST: [
+    ['"redis"', { host: 'redis' }, { host: '"redis"' }],
+    ["'redis'", { host: 'redis' }, { host: "'redis'" }],
+    ['“redis”', { host: 'redis' }, { host: '“redis”' }],
+    ['"redis', /quotation marks out/, { host: '"redis' }],
+    ['""', { host: 'localhost' }, { host: '""' }],
+    ['redis\r', { host: 'redis' }, { host: 'redis\r' }],
+    ['\u200Bredis\u00A0', { host: 'redis' }, { host: '\u200Bredis\u00A0' }],
+    ['redis # main', { host: 'redis' }, { host: 'redis # main' }],
+    ['redis:6380', { host: 'redis', port: 6380 }, { host: 'redis:6380', port: 6379 }],
+    ['[::1]:6380', { host: '::1', port: 6380 }, { host: '[::1]:6380' }],
+    ['redis://redis:6380/', { host: 'redis', port: 6380 }, { host: 'redis://redis:6380/' }],
+    ['redis://redis:6380/0', { host: 'redis', port: 6380 }],
+    ['redis://redis/1', /each in its own variable/],
+    ['::1:26380', /in brackets/],
+    ['/run/redis.sock', /only in code/],
+    ['unix:///run/redis.sock', /only in code/],
+    ['rediss://redis', /ENABLE_JAMBONES_REDIS_TLS=1/, { host: 'rediss://redis' }],
+    ...[`\${REDIS_HOST}`, '$(REDIS_HOST)', '<host>:6380', '{{.Values.host}}'].map((typed) => [
+      typed,
+      /a placeholder that nothing has filled in/,
+      { host: typed }
+    ]),
+    ['6379', /belongs in JAMBONES_REDIS_PORT/, { host: '6379' }],
+    ['a, b', /JAMBONES_REDIS_SENTINELS/, { host: 'a, b' }],
+    ['10.0.0.1', { host: '10.0.0.1' }],
+    ['::1', { host: '::1', port: 6379 }],
+    ['[fe80::1%eth0]', { host: 'fe80::1%eth0', port: 6379 }]
+  ],
+  JAMBONES_REDIS_PORT: [
+    ['"6380"', { port: 6380 }, { port: '"6380"' }],
+    ['6380 # TLS', { port: 6380 }, { port: '6380 # TLS' }],
+    ['6380/tcp', { port: 6380 }, { port: '6380/tcp' }],
+    ['6380:6379', { port: 6380 }, { port: '6380:6379' }],
+    ['6380.0', { port: 6380 }, { port: '6380.0' }],
+    ['6.380', /a port from 1 to 65535/, { port: '6.380' }],
+    ['638O', /a port from 1 to 65535/, { port: '638O' }],
+    ['six', /a port from 1 to 65535/, { port: 'six' }],
+    ['2', /Expected one port/, { host: 'r:1', port: '2' }, { JAMBONES_REDIS_HOST: 'r:1' }],
+    [' 1 ', { port: 1 }],
+    ['65535', { port: 65535 }]
+  ],
+  JAMBONES_REDIS_USERNAME: [['"app"', { username: 'app' }, { username: '"app"' }]],
+  JAMBONES_REDIS_PASSWORD: [
+    ['"hush"\r\n', { password: '"hush"\r\n' }, { password: '"hush"\r\n' }],
+    [' p w ', { password: ' p w ' }]
+  ],
+  JAMBONES_REDIS_SENTINELS: [
+    ['"a,b:1,c"', three, { sentinels: [at('"a'), at('b', 1), at('c"')] }],
+    ['a; b:1; c', three, { sentinels: [at('a; b', 1)] }],
+    ['a|b:1|c', three, { sentinels: [at('a|b', 1)] }],
+    ['a b:1\nc', three, { sentinels: [at('a b', 1)] }],
+    ['a # one\nb:1 # two\nc', three, { sentinels: [at('a # one\nb', 1)] }],
+    ['- a\n- b:1\n- c', three, { sentinels: [at('- a\n- b', 1)] }],
+    ['["a", "b:1", "c"]', three],
+    ['redis://a,b : 1,c', three],
+    ['{a,b:1,c}', three, { sentinels: [at('{a'), at('b', 1), at('c}')] }],
+    ['a\\,b:1\\,c', three, { sentinels: [at('a\\'), at('b', 1), at('c')] }],
+    ['a\\nb:1\\nc', three],
+    ['a,b:1/m,c', three, { sentinels: three.sentinels }],
+    [`a,b:1,\${S3},$(S4):1,c`, three],
+    [`\${S1}`, /names no Sentinel/, { sentinels: [at(`\${S1}`)] }],
+    ['""', { sentinels: undefined }, { sentinels: [at('""')] }],
+    ['a 26380', /a colon between/, { sentinels: [at('a 26380')] }],
+    ['a, ::1:26379', /in brackets/],
+    ['hush@a', /leave out schemes/, { sentinels: [at('hush@a')] }],
+    [' a , b:1 ,\tc\n', three],
+    ['a,,b:1,c,', three],
+    ['[::1]:5000,[fd00::2],10.0.0.3', { sentinels: [at('::1', 5000), at('fd00::2'), at('10.0.0.3')] }]
+  ],
+  JAMBONES_REDIS_SENTINEL_MASTER_NAME: [['"m" # live', { name: 'm' }, { name: '"m" # live' }]],
+  JAMBONES_REDIS_SENTINEL_USERNAME: [["'app'", { username: 'app' }, { username: "'app'" }]],
+  JAMBONES_REDIS_SENTINEL_PASSWORD: [['hush\n', { password: 'hush\n' }, { password: 'hush\n' }]],
+  JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: [
+    ['"w"', { sentinelUsername: 'w' }, { sentinelUsername: undefined }]
+  ],
+  JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: [
+    [' hush', { sentinelPassword: ' hush' }, { sentinelPassword: ' hush' }]
+  ],
+  ENABLE_JAMBONES_REDIS_TLS: [
+    ...['"false"', "'0'", 'n', 'none', 'null', 'disabled', 'Off # later'].map((typed) => [
+      typed,
+      { tls: undefined },
+      { tls: {} }
+    ]),
+    ['"true"', { tls: {} }, { tls: {} }]
+  ],
+  JAMBONES_REDIS_SENTINEL_TLS: [['"no"', { tls: {}, sentinelTLS: undefined }, { sentinelTLS: undefined }]],
+  JAMBONES_REDIS_TLS_SERVERNAME: [['"redis.example"', { tls: { servername: 'redis.example' } }, { tls: {} }]],
+  JAMBONES_REDIS_TLS_CA_FILE: [
+    [`"${both}"`, fileIs('ca', both), /ENOENT/],
+    [`file://${both}`, fileIs('ca', both), /ENOENT/],
+    [`${both} # ours`, fileIs('ca', both), /ENOENT/],
+    [certificate, fileIs('ca', certificate), { port: 6379 }],
+    [utf16, fileIs('ca', utf16), { port: 6379 }],
+    [file('base64', Buffer.from(CERTIFICATE).toString('base64')), /decode it/, { port: 6379 }]
+  ],
+  JAMBONES_REDIS_TLS_CERT_FILE: [[both, fileIs('key', both), { port: 6379 }]],
+  JAMBONES_REDIS_TLS_KEY_FILE: [
+    [both, fileIs('cert', both), { port: 6379 }],
+    [KEY, /holds a certificate or a key itself/, /HUSH/]
+  ],
+  JAMBONES_REDIS_PASSWORD_FILE: [
+    [file('echo', 'hush\n'), passwordIs('hush'), { password: undefined }],
+    [file('notepad', '\uFEFFhu sh \r\n'), passwordIs('hu sh '), { password: undefined }],
+    [file('shell', Buffer.from('\uFEFFhush\r\n', 'utf16le')), passwordIs('hush'), { password: undefined }],
+    [file('empty', '\n'), /which is empty/, { password: undefined }],
+    [path.join(folder, 'gone'), /ENOENT/, { password: undefined }],
+    [both, /Expected one of them/, { password: 'x' }, { JAMBONES_REDIS_PASSWORD: 'x' }]
+  ],
+  JAMBONES_REDIS_SENTINEL_PASSWORD_FILE: [
+    [file('data', 'hush\n'), passwordIs('hush'), { password: undefined }]
+  ],
+  JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD_FILE: [
+    [
+      file('server', 'hush\n'),
+      ({ sentinelPassword }) => sentinelPassword() === 'hush',
+      { sentinelPassword: undefined }
+    ]
+  ],
+  JAMBONES_REDIS_NAT_MAP: [
+    [
+      '"172.17.0.2:6379 = 10.0.0.5:1; [::1]:2=b:3"',
+      { natMap: { '172.17.0.2:6379': { host: '10.0.0.5', port: 1 }, '::1:2': { host: 'b', port: 3 } } },
+      { natMap: undefined }
+    ],
+    ['172.17.0.2=10.0.0.5', /ANNOUNCED:PORT=REACHABLE:PORT/, { natMap: undefined }]
+  ],
+  JAMBONES_REDIS_CONNECTION_NAME: [['"sbc-1"', { connectionName: 'sbc-1' }, { connectionName: undefined }]]
+};
 
 /** @param {any} outcome options or an error @param {any} expected */
 function compare(outcome, expected) {
@@ -297,10 +193,11 @@ function ownOptions(env) {
 }
 
 describe('what people type and save', () => {
-  for (const [variable, others, typed, expected, original] of /** @type {any[]} */ (FORMS)) {
+  const rows = Object.entries(FORMS).flatMap(([variable, forms]) => forms.map((form) => [variable, ...form]));
+  for (const [variable, typed, expected, original, others] of rows) {
     const shown = JSON.stringify(typed.replace(folder, '')).slice(0, 60);
     it(`${variable}=${shown}`, () => {
-      const env = { ...others, [variable]: typed };
+      const env = { ...others, ...environment(variable, typed) };
       const own = ownOptions(env);
       compare(own, expected);
       if (own instanceof Error) {
@@ -334,15 +231,14 @@ describe('what people type and save', () => {
     });
 
   it('what pm2 writes for a value that is missing is refused as that', () => {
-    const group = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
-    for (const [variable, value, others] of [
-      ['JAMBONES_REDIS_HOST', 'null', {}],
-      ['JAMBONES_REDIS_HOST', 'undefined', {}],
-      ['JAMBONES_REDIS_PASSWORD_FILE', 'null', {}],
-      ['JAMBONES_REDIS_SENTINEL_MASTER_NAME', 'null', group],
-      ['JAMBONES_REDIS_SENTINELS', 'null', group]
+    for (const [variable, value] of [
+      ['JAMBONES_REDIS_HOST', 'null'],
+      ['JAMBONES_REDIS_HOST', 'undefined'],
+      ['JAMBONES_REDIS_PASSWORD_FILE', 'null'],
+      ['JAMBONES_REDIS_SENTINEL_MASTER_NAME', 'null'],
+      ['JAMBONES_REDIS_SENTINELS', 'null']
     ]) {
-      const { message } = ownOptions({ ...others, [variable]: value });
+      const { message } = ownOptions(environment(variable, value));
       assert.match(message, new RegExp(`^${variable} is .*"${value}"`));
     }
   });
@@ -370,16 +266,8 @@ describe('what people type and save', () => {
     }
   });
 
-  it('numbers of seconds', () => {
-    const env = {
-      JAMBONES_MAX_CALL_LIFETIME: '"60"',
-      JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED: '30 # short'
-    };
-    assert.deepEqual(callLifetimes(env), { ringing: 60, final: 30 });
-  });
-
   it('is known for every variable', () => {
-    const tried = new Set([...FORMS.map(([variable]) => variable), ...Object.keys(TUNING)]);
+    const tried = new Set([...Object.keys(FORMS), ...Object.keys(TUNING)]);
     const missing = Object.keys(VARIABLES).filter((name) => !tried.has(name) && !/LIFETIME/.test(name));
     assert.deepEqual(missing, []);
   });
@@ -434,35 +322,32 @@ const AROUND = {
 
 describe('what is put around a value changes nothing, whatever the variable is', () => {
   const path = `${both}`;
-  /** @type {Array<[string, Record<string, string>, string]>} */
   const CLEAN = [
-    ['JAMBONES_REDIS_HOST', ONE, 'redis.example'],
-    ['JAMBONES_REDIS_HOST', ONE, 'redis:6380'],
-    ['JAMBONES_REDIS_HOST', ONE, '::1'],
-    ['JAMBONES_REDIS_PORT', ONE, '6380'],
-    ['JAMBONES_REDIS_USERNAME', ONE, 'app'],
-    ['JAMBONES_REDIS_PASSWORD_FILE', ONE, path],
-    ['JAMBONES_REDIS_SENTINELS', GROUP, 'a,b:1,[::1]:2'],
-    ['JAMBONES_REDIS_SENTINEL_MASTER_NAME', GROUP, 'mymaster'],
-    ['JAMBONES_REDIS_SENTINEL_USERNAME', GROUP, 'app'],
-    ['JAMBONES_REDIS_SENTINEL_PASSWORD_FILE', GROUP, path],
-    ['JAMBONES_REDIS_SENTINEL_SERVER_USERNAME', GROUP, 'app'],
-    ['JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD_FILE', GROUP, path],
-    ['ENABLE_JAMBONES_REDIS_TLS', ONE, 'true'],
-    ['ENABLE_JAMBONES_REDIS_TLS', ONE, 'false'],
-    ['ENABLE_JAMBONES_REDIS_TLS', ONE, '0'],
-    ['JAMBONES_REDIS_SENTINEL_TLS', { ...GROUP, ...TLS }, 'off'],
-    ['JAMBONES_REDIS_TLS_CA_FILE', TLS, path],
-    ['JAMBONES_REDIS_TLS_CERT_FILE', TLS, path],
-    ['JAMBONES_REDIS_TLS_KEY_FILE', TLS, path],
-    ['JAMBONES_REDIS_TLS_SERVERNAME', TLS, 'redis.example'],
-    ['JAMBONES_REDIS_NAT_MAP', ONE, 'a:1=b:2,c:1=d:2'],
-    ['JAMBONES_REDIS_CONNECTION_NAME', ONE, 'sbc-1'],
-    ['JAMBONES_MAX_CALL_LIFETIME', ONE, '60'],
-    ['JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED', ONE, '60'],
-    .../** @type {any} */ (
-      Object.entries(TUNING).map(([variable, [, value]]) => [variable, ONE, String(value)])
-    )
+    ['JAMBONES_REDIS_HOST', 'redis.example'],
+    ['JAMBONES_REDIS_HOST', 'redis:6380'],
+    ['JAMBONES_REDIS_HOST', '::1'],
+    ['JAMBONES_REDIS_PORT', '6380'],
+    ['JAMBONES_REDIS_USERNAME', 'app'],
+    ['JAMBONES_REDIS_PASSWORD_FILE', path],
+    ['JAMBONES_REDIS_SENTINELS', 'a,b:1,[::1]:2'],
+    ['JAMBONES_REDIS_SENTINEL_MASTER_NAME', 'mymaster'],
+    ['JAMBONES_REDIS_SENTINEL_USERNAME', 'app'],
+    ['JAMBONES_REDIS_SENTINEL_PASSWORD_FILE', path],
+    ['JAMBONES_REDIS_SENTINEL_SERVER_USERNAME', 'app'],
+    ['JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD_FILE', path],
+    ['ENABLE_JAMBONES_REDIS_TLS', 'true'],
+    ['ENABLE_JAMBONES_REDIS_TLS', 'false'],
+    ['ENABLE_JAMBONES_REDIS_TLS', '0'],
+    ['JAMBONES_REDIS_SENTINEL_TLS', 'off'],
+    ['JAMBONES_REDIS_TLS_CA_FILE', path],
+    ['JAMBONES_REDIS_TLS_CERT_FILE', path],
+    ['JAMBONES_REDIS_TLS_KEY_FILE', path],
+    ['JAMBONES_REDIS_TLS_SERVERNAME', 'redis.example'],
+    ['JAMBONES_REDIS_NAT_MAP', 'a:1=b:2,c:1=d:2'],
+    ['JAMBONES_REDIS_CONNECTION_NAME', 'sbc-1'],
+    ['JAMBONES_MAX_CALL_LIFETIME', '60'],
+    ['JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED', '60'],
+    .../** @type {any} */ (Object.entries(TUNING).map(([variable, [, value]]) => [variable, String(value)]))
   ];
   /** Functions that read a file are what they read. @param {Record<string, string>} env */
   const made = (env) =>
@@ -479,9 +364,9 @@ describe('what is put around a value changes nothing, whatever the variable is',
 
   for (const [title, change] of Object.entries(AROUND)) {
     it(title, () => {
-      for (const [variable, others, value] of CLEAN) {
-        const expected = made({ ...others, [variable]: value });
-        assert.deepEqual(made({ ...others, [variable]: change(value, variable) }), expected, variable);
+      for (const [variable, value] of CLEAN) {
+        const expected = made(environment(variable, value));
+        assert.deepEqual(made(environment(variable, change(value, variable))), expected, variable);
       }
     });
   }

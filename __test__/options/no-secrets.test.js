@@ -10,6 +10,7 @@ const { Redis } = require('../..');
 const { VARIABLES } = require('../../cli/doctor/variables');
 const { blamingVariables, callLifetimes, optionsFromEnvironment } = require('../../lib/options/environment');
 const { runCommand } = require('../support/run-command');
+const { environment } = require('../support/refuses');
 
 const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const pem = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
@@ -29,14 +30,6 @@ const KEYS = {
   decimal: [...der].join(', ')
 };
 const PASSWORD = 'hunter2-of-the-app';
-const GROUP = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
-
-/** @param {string} variable @param {string} value @returns {Record<string, string>} */
-const environment = (variable, value) => ({
-  ...(variable.includes('SENTINEL') ? GROUP : {}),
-  ...(variable.includes('TLS') ? { ENABLE_JAMBONES_REDIS_TLS: '1' } : {}),
-  [variable]: value
-});
 
 /** @param {string} text */
 const letters = (text) => text.replace(/\\n|\s|-----[A-Z ]*-----/g, '');

@@ -65,7 +65,8 @@ describe('the packages', () => {
     for (const name of ['preinstall', 'install', 'postinstall']) assert.ok(!(name in manifest.scripts));
   });
 
-  it('are not named in the repository, where `npm ci` could not find them', () => {
+  it('need no others, and are not named in the repository, where `npm ci` could not find them', () => {
+    assert.equal(manifest.dependencies, undefined);
     assert.equal(manifest.optionalDependencies, undefined);
   });
 });
@@ -186,13 +187,6 @@ describe('the tarball for the folder vendor/ of an app', () => {
 });
 
 describe('the gates', { skip: process.platform !== 'linux' && 'they read ELF files' }, () => {
-  const local = path.join(ROOT, binaryName());
-
-  it('let the binary of this machine pass, whatever its glibc', async () => {
-    const others = failures(await check(local)).filter(({ gate }) => gate !== 'newest GLIBC symbol');
-    assert.deepEqual(others, []);
-  });
-
   it('stop a binary that is too large, asks for strange libraries or for a new glibc', async () => {
     // Node is all of it: it needs libstdc++ and, for years now, a glibc of 2018.
     const stopped = failures(await check(fs.realpathSync(process.execPath))).map(({ gate }) => gate);

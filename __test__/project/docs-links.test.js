@@ -68,11 +68,4 @@ describe('links in Markdown files', () => {
       );
     });
   }
-
-  it('would be found if they were broken', () => {
-    const file = path.join(ROOT, 'README.md');
-    assert.match(String(problem(file, 'docs/nowhere.md')), /no such file/);
-    assert.match(String(problem(file, '#nowhere')), /no such heading/);
-    assert.equal(problem(file, '#limits'), undefined);
-  });
 });

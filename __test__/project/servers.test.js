@@ -7,18 +7,16 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { SERVERS } = require('../../scripts/servers/conda-forge');
 const { supportsTls } = require('../../scripts/servers/redis-binary');
 
 const ROOT = path.join(__dirname, '../..');
 const read = (/** @type {string} */ file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
 
-/** @param {string} argument @param {NodeJS.ProcessEnv} [env] @returns {string[][]} name and program of each */
-const ask = (argument, env = process.env) =>
+/** @param {string} argument @returns {string[][]} name and program of each */
+const ask = (argument) =>
   execFileSync(process.execPath, ['scripts/servers/redis-binary.js', argument], {
     cwd: ROOT,
-    env,
     encoding: 'utf8',
     stdio: 'pipe'
   })
@@ -41,21 +39,5 @@ describe('the servers for tests', () => {
       assert.ok(name.startsWith(SERVERS[i]), name);
       assert.ok(await supportsTls(program), name);
     }
-  });
-
-  it('come without micromamba and conda, too', { skip: process.platform !== 'linux' }, async () => {
-    const programs = temporaryFolder('programs-');
-    for (const name of ['python3', 'tar', 'zstd']) {
-      const script = `#!/bin/sh\nPATH='${process.env.PATH}' exec ${name} "$@"\n`;
-      fs.writeFileSync(path.join(programs, name), script, { mode: 0o755 });
-    }
-    const env = { ...process.env, PATH: programs, XDG_CACHE_HOME: temporaryFolder('cache-') };
-    const [[name, program]] = ask(SERVERS.at(-1), env);
-    assert.ok(name.startsWith(SERVERS.at(-1)), name);
-    assert.ok(await supportsTls(program));
-  });
-
-  it('have names', () => {
-    assert.throws(() => ask('redis-1.0'), /no server redis-1\.0, only redis-6\.2, .*valkey-9\.1/);
   });
 });

@@ -7,24 +7,11 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const manifest = require('../../package.json');
 
 const ROOT = path.join(__dirname, '../..');
 const read = (/** @type {string} */ file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
 
 describe('the supply chain', () => {
-  it('has no npm package in production, and runs no script where it is installed', () => {
-    assert.equal(manifest.dependencies, undefined);
-    assert.equal(
-      manifest.optionalDependencies,
-      undefined,
-      'the platform packages are written when it is packed'
-    );
-    for (const hook of ['preinstall', 'install', 'postinstall']) {
-      assert.equal(manifest.scripts[hook], undefined);
-    }
-  });
-
   it('takes crates from crates.io only, each with its checksum', () => {
     for (const file of ['Cargo.lock', '__test__/fuzz/Cargo.lock']) {
       const crates = read(file).split('[[package]]').slice(1);

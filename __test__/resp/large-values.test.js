@@ -4,12 +4,12 @@
 // strings and as Buffers, alone and among others, whole and in parts.
 
 const assert = require('node:assert/strict');
-const { after, before, describe, it } = require('node:test');
+const { describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { startRedis } = require('../../scripts/servers/redis-server');
+const { withClient } = require('../support/one-server');
 
 const LIMIT = 128 * 1024;
-const LENGTHS = [65_535, 65_536, LIMIT - 1, LIMIT, LIMIT + 1, 200_000, 3_000_000];
+const LENGTHS = [65_535, 65_536, LIMIT - 1, LIMIT, LIMIT + 1, 200_000, 3_000_000, 20 * 2 ** 20];
 
 /** Different at each place, so that a shifted or mixed-up value is seen. */
 const ascii = (length) =>
@@ -20,13 +20,8 @@ const ascii = (length) =>
 describe('large values', () => {
   let server;
   let client;
-  before(async () => {
-    server = await startRedis();
-    client = new Redis(server.port);
-  });
-  after(async () => {
-    await client.quit();
-    await server.stop();
+  withClient((own) => {
+    ({ server, client } = own);
   });
 
   it('come back as they were, as a string and as a Buffer', async () => {

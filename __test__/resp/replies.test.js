@@ -160,30 +160,6 @@ describe('replies that no other test has', () => {
     assert.equal(await client.incrby('max', '9223372036854775807'), 9223372036854775807n);
   });
 
-  for (const megabytes of [1, 20]) {
-    it(`a value of ${megabytes} MB goes there and back`, async () => {
-      const text = 'abcdefgé'.repeat((megabytes * 2 ** 20) / 8);
-      const bytes = Buffer.alloc(megabytes * 2 ** 20, 'abc\xff', 'latin1');
-      const around = Promise.all([
-        client.set('before', 'b'),
-        client.set('text', text),
-        client.set('after', 'a')
-      ]);
-      assert.deepEqual(await around, ['OK', 'OK', 'OK']);
-      await client.set('bytes', bytes);
-      const [first, second, third, fourth] = await Promise.all([
-        client.get('before'),
-        client.get('text'),
-        client.getBuffer('bytes'),
-        client.get('after')
-      ]);
-      assert.deepEqual([first, fourth], ['b', 'a']);
-      assert.ok(second === text, 'text');
-      assert.ok(third.equals(bytes), 'bytes');
-      await client.del('text', 'bytes');
-    });
-  }
-
   it('a list of 100,000 elements', async () => {
     const items = Array.from({ length: 100_000 }, (_, i) => `item ${i}`);
     assert.equal(await client.rpush('list', items), items.length);

@@ -5,6 +5,15 @@ const { it } = require('node:test');
 const { ConfigurationError } = require('../../lib/options/configuration-error');
 const { optionsFromEnvironment } = require('../../lib/options/environment');
 
+const GROUP = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
+
+/** A variable, and those without which it is not read. @param {string} variable @param {string} value */
+const environment = (variable, value) => ({
+  ...(variable.includes('SENTINEL') ? GROUP : {}),
+  ...(variable.includes('TLS') ? { ENABLE_JAMBONES_REDIS_TLS: '1' } : {}),
+  [variable]: value
+});
+
 /** What must hold for every environment that is refused; its message is compared to the letter. */
 function refuses(name, env, variable, message, read = optionsFromEnvironment) {
   it(name, () => {
@@ -22,4 +31,4 @@ function refuses(name, env, variable, message, read = optionsFromEnvironment) {
   });
 }
 
-module.exports = { refuses };
+module.exports = { environment, refuses };
