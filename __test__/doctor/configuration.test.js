@@ -6,7 +6,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { readConfiguration } = require('../../cli/doctor/collect/configuration');
 const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
-const { VARIABLES } = require('../../cli/doctor/variables');
+const { VARIABLES } = require('../../lib/helpers/variables');
 
 const SECRET = 'hunter2';
 

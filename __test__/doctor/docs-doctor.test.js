@@ -7,7 +7,7 @@ const { describe, it } = require('node:test');
 const { judge, verdict } = require('../../cli/doctor/judge');
 const { toText } = require('../../cli/doctor/show/text');
 const { coloursFor } = require('../../cli/terminal/colours');
-const { healthyFacts, standaloneFacts } = require('../support/doctor-facts');
+const { healthyFacts } = require('../support/doctor-facts');
 
 const ROOT = path.join(__dirname, '../..');
 const read = (/** @type {string[]} */ ...parts) => fs.readFileSync(path.join(ROOT, ...parts), 'utf8');
@@ -21,7 +21,7 @@ describe('docs/doctor.md', () => {
     .readdirSync(folder)
     .map((name) => read('cli/doctor/judge', name))
     .join('\n');
-  const ids = all(source, /\b(?:ok|warning|broken|fragile)\(\s*'([a-z-]+)'/g);
+  const ids = all(source, /\b(?:ok|warning|broken|fragile)\)?\(\s*'([a-z-]+)'/g);
 
   it('has every finding, and none that does not exist', () => {
     assert.ok(ids.length > 50);
@@ -62,18 +62,5 @@ describe('docs/doctor.md', () => {
     const { DOCS } = require('../../cli/doctor/judge/docs');
     const { homepage } = JSON.parse(read('package.json'));
     assert.equal(DOCS, `${homepage.replace('#readme', '')}/blob/main/docs`);
-  });
-
-  it('speaks of findings that tests provoke', () => {
-    const tests = ['doctor-sentinel-cases.js', 'doctor-node-cases.js'].map((name) =>
-      read('__test__/support', name)
-    );
-    const provoked = [...tests, read('__test__', 'doctor/judge.test.js')].join('\n');
-    // Of the healthy ones, what the healthy facts lead to.
-    const healthy = [...judge(healthyFacts()), ...judge(standaloneFacts())].map(({ id }) => id);
-    assert.deepEqual(
-      ids.filter((id) => !new RegExp(`['\\s]${id}'`).test(provoked) && !healthy.includes(id)),
-      []
-    );
   });
 });

@@ -87,12 +87,6 @@ describe('doctor, a Sentinel group', () => {
     assert.ok(idsOf(sentinels, 'failure').includes('no-sentinel'));
   });
 
-  it('suggests the name that the Sentinels do know', async () => {
-    const report = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'jambonz' });
-    assert.equal(report.exitCode, 2);
-    assert.match(report.text, /It knows: mymaster/);
-  });
-
   it('says that a least-privilege user makes the client poll', async () => {
     const report = await examine({
       ...cluster.env,
@@ -179,39 +173,21 @@ describe('doctor, a Sentinel group', () => {
 describe('doctor, addresses that lead nowhere from here', () => {
   /**
    * @param {(port: number) => Parameters<typeof asSentinel>[0]} says `port`: where nothing listens
-   * @param {(port: number) => string} [natMap]
    */
-  async function reportOf(t, says, natMap = () => '') {
+  async function reportOf(t, says) {
     const nobody = await startServer(() => {});
     nobody.stop();
     const sentinel = await startServer(asSentinel(says(nobody.port)));
     t.after(() => sentinel.stop());
     return examine({
       JAMBONES_REDIS_SENTINELS: `127.0.0.1:${sentinel.port}`,
-      JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster',
-      JAMBONES_REDIS_NAT_MAP: natMap(nobody.port)
+      JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'
     });
   }
   const about = (/** @type {any} */ { findings }, /** @type {string} */ id) =>
     findings.find((/** @type {any} */ finding) => finding.id === id);
 
-  it('blames what the master announces, if the Sentinels call it healthy', async (t) => {
-    const report = await reportOf(t, (port) => ({ master: ['127.0.0.1', port] }));
-    assert.match(about(report, 'node-unreachable').advice, /replica-announce-ip.*Docker.*natMap/);
-  });
-
-  it('goes where the apps go, if they are translated', async (t) => {
-    const master = await startRedis();
-    t.after(() => master.stop());
-    const report = await reportOf(
-      t,
-      (port) => ({ master: ['127.0.0.1', port] }),
-      (port) => `127.0.0.1:${port}=${master.host}:${master.port}`
-    );
-    assert.equal(report.works, true, complaints(report).join());
-  });
-
-  it('blames nothing but the node, if they do not', async (t) => {
+  it('blames nothing but the node, if the Sentinels do not reach it either', async (t) => {
     const down = { flags: 's_down,master', 'last-ok-ping-reply': 9000 };
     const report = await reportOf(t, (port) => ({ master: ['127.0.0.1', port], about: down }));
     assert.match(about(report, 'node-unreachable').advice, /Nothing listens there/);

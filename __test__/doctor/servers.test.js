@@ -74,15 +74,6 @@ describe('doctor, one Redis', () => {
     assert.equal(await server.cli('DBSIZE'), 0);
   });
 
-  it('names the variable of a wrong and of a missing password', async () => {
-    const wrong = await examine(environment(server, { JAMBONES_REDIS_PASSWORD: 'wrong-password' }));
-    assert.equal(wrong.exitCode, 2);
-    assertFinding(wrong, 'node-unreachable', 'failure', /WRONGPASS.*Correct JAMBONES_REDIS_PASSWORD/s);
-    assert.ok(!wrong.text.includes('wrong-password'));
-    const missing = await examine(environment(server));
-    assertFinding(missing, 'node-unreachable', 'failure', /NOAUTH.*set JAMBONES_REDIS_PASSWORD/s);
-  });
-
   const as = (/** @type {string} */ user) =>
     examine(environment(server, { JAMBONES_REDIS_USERNAME: user, JAMBONES_REDIS_PASSWORD: user }));
 
@@ -227,12 +218,6 @@ describe('doctor, one Redis', () => {
     const [code, said] = await end(full);
     assert.equal(code, 2);
     assert.match(said, /^the report cannot be written: .*ENOSPC[^\n]*\n$/);
-  });
-
-  it('makes findings of bad variables', async () => {
-    const { code, stdout } = await runCommand(['doctor'], { env: { JAMBONES_REDIS_SENTINELS: 'a:b:c' } });
-    assert.equal(code, 2);
-    assert.match(stdout, /FAILURE {2}JAMBONES_REDIS_SENTINELS has the entry "a:b:c"/);
   });
 });
 

@@ -1,10 +1,9 @@
 'use strict';
 
-// The log of an app, as it is printed: each everyday mistake is clear from its lines alone.
+// The log of an app, as it is printed. ../doctor/faults.test.js has more faults.
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
-const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { hostileServer } = require('../support/hostile-server');
@@ -37,21 +36,6 @@ describe('one Redis', () => {
     const line = await app.line(/no-such-host\.invalid/, 'error');
     assert.match(line, /ENOTFOUND|EAI_AGAIN/);
     assert.ok(line.includes(ERROR));
-  });
-
-  it('at a wrong port', async (t) => {
-    const port = await freePort();
-    const app = startApp(t, variables({ host: '127.0.0.1', port }));
-    const line = await app.line(new RegExp(`connect ECONNREFUSED 127\\.0\\.0\\.1:${port}"`), 'error');
-    assert.ok(line.includes(`"msg":"${ERROR}"`));
-  });
-
-  it('with a wrong password, or one that ends in a line break', async (t) => {
-    const wrong = startApp(t, variables(server, { JAMBONES_REDIS_PASSWORD: 'wrong' }));
-    await wrong.line(/WRONGPASS .*password \(see JAMBONES_REDIS_PASSWORD\)/, 'error');
-    const broken = startApp(t, variables(server, { JAMBONES_REDIS_PASSWORD: 'right\n' }));
-    await broken.line(/JAMBONES_REDIS_PASSWORD ends in a line break/, 'error');
-    assert.doesNotMatch(wrong.output + broken.output, /"right|right\\n/);
   });
 
   it('without TLS, for a client with TLS', async (t) => {
@@ -112,17 +96,6 @@ describe('Sentinels', () => {
     JAMBONES_REDIS_SENTINELS: cluster.sentinels.map(({ host, port }) => `${host}:${port}`).join(','),
     JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster',
     ...more
-  });
-
-  it('of which one is in the variables for one Redis', async (t) => {
-    const [sentinel] = cluster.sentinels;
-    const app = startApp(t, variables(sentinel));
-    await app.line(new RegExp(`${sentinel.port} is a Sentinel.*JAMBONES_REDIS_SENTINELS`), 'error');
-  });
-
-  it('that know the master by another name', async (t) => {
-    const app = startApp(t, group({ JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymastr' }));
-    await app.line(/no Sentinel knows a master named 'mymastr'; they know 'mymaster'/, 'error');
   });
 
   it('beside the variables for one Redis', async (t) => {

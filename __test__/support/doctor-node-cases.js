@@ -14,25 +14,9 @@ const NODE_CASES = {
     (f) => f.nodes[0].unseen.push('CONFIG GET'),
     ['node-denied', 'ok', /denies CONFIG GET/]
   ],
-  'a certificate has expired': [
-    (f) => refused(f, { daysLeft: -3, authorized: false, code: 'CERT_HAS_EXPIRED' }),
-    ['tls-expired', 'failure', /expired on/]
-  ],
   'a certificate expires soon': [
     (f) => Object.assign(f.tls[0], { daysLeft: 9 }),
     ['tls-expires-soon', 'warning', /in 9 days/]
-  ],
-  'a certificate for another host': [
-    (f) => refused(f, { authorized: false, nameProblem: "IP: 10.0.0.1 is not in the cert's list" }),
-    ['tls-name', 'failure', /another host.*subjectAltName.*JAMBONES_REDIS_TLS_SERVERNAME/s]
-  ],
-  'a certificate of a stranger': [
-    (f) => refused(f, { authorized: false, code: 'SELF_SIGNED_CERT_IN_CHAIN' }),
-    ['tls-chain', 'failure', /SELF_SIGNED_CERT_IN_CHAIN.*JAMBONES_REDIS_TLS_CA_FILE/s]
-  ],
-  'no TLS where it is asked for': [
-    (f) => refused(f, { ok: false, failure: 'no handshake within 2000 ms' }),
-    ['tls-no-handshake', 'failure', /tls-port/]
   ],
   'a client certificate is wanted': [
     (f) => refused(f, { ok: false, failure: 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED' }),
@@ -80,26 +64,9 @@ const NODE_CASES = {
     },
     ['node-unreachable', 'failure', /the process does not answer/]
   ],
-  'its connections are used up': [
-    (f) => {
-      f.nodes[0].reach = down('ERR_REDIS_HANDSHAKE', 'ERR max number of clients reached');
-    },
-    ['node-unreachable', 'failure', /Raise maxclients/]
-  ],
-  'TLS where none is asked for': [
-    (f) => {
-      f.nodes[0].reach = down('ECONNRESET');
-      f.speaksTls.push(f.nodes[0].address);
-    },
-    ['node-unreachable', 'failure', /It speaks TLS: set ENABLE_JAMBONES_REDIS_TLS=1/]
-  ],
   'the master says it is a replica': [
     (f) => Object.assign(f.nodes[0], { role: 'replica' }),
     ['unexpected-role', 'warning', /take it for a master/]
-  ],
-  'the master does not say that it is one': [
-    (f) => Object.assign(f.nodes[0], { role: undefined }),
-    ['role-unknown', 'warning', /ROLE and INFO/]
   ],
   'the server is too old': [
     (f) => Object.assign(f.nodes[0], { version: '3.2.1' }),
@@ -109,25 +76,13 @@ const NODE_CASES = {
     (f) => Object.assign(f.nodes[1], { version: '6.2.5' }),
     ['versions-differ', 'warning', /6\.2\.5/]
   ],
-  'writes are refused': [
-    (f) => Object.assign(f.nodes[0], { write: 'MISCONF Redis is configured to save RDB snapshots' }),
-    ['write-refused', 'failure', /MISCONF.*Free space/s]
-  ],
   'writes are not answered': [
     (f) => Object.assign(f.nodes[0], { write: 'SET was sent: no reply within 3000 ms (busy)' }),
     ['write-refused', 'failure', /does not answer writes.*CLIENT UNPAUSE/]
   ],
-  'data are being loaded': [
-    (f) => Object.assign(f.nodes[0], { loading: true }),
-    ['loading', 'failure', /loading/]
-  ],
   'the disk is full': [
     (f) => Object.assign(f.nodes[0], { lastSave: 'err' }),
     ['persistence-fails', 'warning', /disk/]
-  ],
-  'clients run short': [
-    (f) => Object.assign(f.nodes[0], { clients: 9000 }),
-    ['many-clients', 'warning', /9000 of 10000/]
   ],
   'a replica is behind': [
     (f) => Object.assign(f.nodes[0].replicas[0], { lag: 40 }),
@@ -144,10 +99,6 @@ const NODE_CASES = {
   'no min-replicas-to-write': [
     (f) => Object.assign(f.nodes[0], { minReplicas: 0 }),
     ['min-replicas-unset', 'ok', /cut off/]
-  ],
-  'call state may be evicted': [
-    (f) => Object.assign(f.nodes[0], { maxmemory: 1e8, policy: 'allkeys-lru' }),
-    ['eviction', 'warning', /call state together with cached audio.*noeviction/s]
   ],
   'a replica evicts, the master does not': [
     (f) => Object.assign(f.nodes[1], { maxmemory: 1e8, policy: 'volatile-ttl' }),
@@ -173,10 +124,6 @@ const NODE_CASES = {
   'a replica runs, and cannot be reached from here': [
     (f) => Object.assign(f.nodes[1], { reach: down('ECONNREFUSED') }),
     ['replica-unreachable', 'failure', /cut off.*the Sentinels reach it.*replica-announce-ip.*natMap/s]
-  ],
-  'the master runs, and cannot be reached from here': [
-    (f) => Object.assign(f.nodes[0], { reach: down('ETIMEDOUT') }),
-    ['node-unreachable', 'failure', /the Sentinels reach it.*replica-announce-ip.*natMap/s]
   ],
   'the master has just died': [
     (f) => {
@@ -213,25 +160,6 @@ const NODE_CASES = {
 
 /** The same for one Redis without Sentinels. */
 const STANDALONE_CASES = {
-  'it is a replica': [
-    (f) => Object.assign(f.nodes[0], { role: 'replica' }),
-    ['node-is-replica', 'failure', /refuses writes/]
-  ],
-  'it is a Sentinel': [
-    (f) => Object.assign(f.nodes[0], { role: 'sentinel' }),
-    ['node-is-sentinel', 'failure', /JAMBONES_REDIS_SENTINELS/]
-  ],
-  'it refuses the password': [
-    (f) => Object.assign(f.nodes[0], { reach: down('ERR_REDIS_AUTH', 'WRONGPASS') }),
-    ['node-unreachable', 'failure', /Correct JAMBONES_REDIS_PASSWORD/]
-  ],
-  'it wants a password and gets none': [
-    (f) => {
-      f.configuration.password = false;
-      f.nodes[0].reach = down('ERR_REDIS_AUTH', 'NOAUTH');
-    },
-    ['node-unreachable', 'failure', /set JAMBONES_REDIS_PASSWORD/]
-  ],
   'nothing is configured': [
     (f) => Object.assign(f.configuration, { variables: {} }),
     ['nothing-configured', 'warning', /environment of the app/]

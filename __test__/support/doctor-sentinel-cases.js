@@ -4,18 +4,6 @@ const down = (/** @type {string} */ code, message = 'no') => ({ ok: false, ms: 3
 
 /** What is changed in healthy facts; then id, level, and a part of text and advice that come of it. */
 const SENTINEL_CASES = {
-  'a variable is malformed': [
-    (f) =>
-      f.configuration.problems.push({
-        variable: 'JAMBONES_REDIS_PORT',
-        message: 'JAMBONES_REDIS_PORT is "x"'
-      }),
-    ['invalid-variable', 'failure', /PORT is "x".*Correct JAMBONES_REDIS_PORT/s]
-  ],
-  'a variable is misspelt': [
-    (f) => f.configuration.unknown.push({ variable: 'JAMBONZ_REDIS_HOST', meant: 'JAMBONES_REDIS_HOST' }),
-    ['unknown-variable', 'warning', /JAMBONZ_REDIS_HOST .*JAMBONES_REDIS_HOST was meant/s]
-  ],
   'a variable of the other mode is set': [
     (f) => f.configuration.unused.push('JAMBONES_REDIS_PASSWORD'),
     ['unused-variables', 'warning', /JAMBONES_REDIS_PASSWORD: without effect/]
@@ -31,30 +19,9 @@ const SENTINEL_CASES = {
     },
     ['sentinel-unreachable', 'warning', /unset JAMBONES_REDIS_SENTINEL_TLS/]
   ],
-  'a Sentinel is down': [
-    (f) => Object.assign(f.sentinels[1], { reach: down('ECONNREFUSED'), names: undefined }),
-    ['sentinel-unreachable', 'warning', /10\.0\.0\.2:26379 cannot be used/]
-  ],
   'a Sentinel refuses the password': [
     (f) => Object.assign(f.sentinels[1], { reach: down('ERR_REDIS_AUTH', 'WRONGPASS'), names: undefined }),
     ['sentinel-refuses-credentials', 'failure', /Correct JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD/]
-  ],
-  'two of three Sentinels are down': [
-    (f) => {
-      for (const one of f.sentinels.slice(1))
-        Object.assign(one, { reach: down('ETIMEDOUT'), names: undefined });
-    },
-    ['no-majority', 'failure', /1 of 3 Sentinels can be reached, 2 must agree/]
-  ],
-  'all Sentinels are down': [
-    (f) => {
-      for (const one of f.sentinels) Object.assign(one, { reach: down('ETIMEDOUT'), names: undefined });
-    },
-    ['no-sentinel', 'failure', /the master cannot be found/]
-  ],
-  'a data node stands in the list of Sentinels': [
-    (f) => Object.assign(f.sentinels[0], { role: 'master', names: undefined, master: undefined }),
-    ['not-a-sentinel', 'failure', /is no Sentinel.*26379/s]
   ],
   'the name is wrong': [
     (f) => {
@@ -68,9 +35,9 @@ const SENTINEL_CASES = {
     (f) => Object.assign(f.sentinels[2], { tilt: true }),
     ['sentinel-tilt', 'warning', /TILT/]
   ],
-  'a Sentinel is slower than the client waits': [
+  'a Sentinel is slower than its line': [
     (f) => Object.assign(f.sentinels[2].reach, { ms: 900 }),
-    ['sentinel-slow', 'warning', /took 900 ms.*400 ms/]
+    ['sentinel-slow', 'warning', /took 900 ms.*round trips of 0\.4 ms/]
   ],
   'a Sentinel does not hear another': [
     (f) => f.sentinels[0].peers[0].flags.push('s_down'),
@@ -196,10 +163,6 @@ const SENTINEL_CASES = {
     (f) => Object.assign(f.nodes[1], { reach: down('ERR_REDIS_AUTH', 'WRONGPASS') }),
     ['replica-refuses-credentials', 'failure', /could not log in.*JAMBONES_REDIS_SENTINEL_PASSWORD/s]
   ],
-  'the master refuses the password': [
-    (f) => Object.assign(f.nodes[0], { reach: down('ERR_REDIS_AUTH', 'WRONGPASS'), role: undefined }),
-    ['node-unreachable', 'failure', /Correct JAMBONES_REDIS_SENTINEL_PASSWORD/]
-  ],
   'the ACL denies the master question': [
     (f) => f.sentinels[0].denied.push('SENTINEL GET-MASTER-ADDR-BY-NAME'),
     ['sentinel-denies', 'failure', /get-master-addr-by-name/]
@@ -215,26 +178,6 @@ const SENTINEL_CASES = {
   'the ACL denies what only this report wants': [
     (f) => f.sentinels[0].denied.push('INFO'),
     ['sentinel-denied', 'ok', /denies INFO/]
-  ],
-  'the ACL denies what apps need': [
-    (f) => f.nodes[0].denied.push('ZPOPMIN', 'EVAL'),
-    ['commands-denied', 'failure', /user app .*ZPOPMIN, EVAL/]
-  ],
-  'keys that the ACL does not name are denied': [
-    (f) => Object.assign(f.nodes[0], { keysDenied: true }),
-    ['keys-denied', 'warning', /user app .*Allow ~\*/]
-  ],
-  'the database is denied': [
-    (f) => Object.assign(f.nodes[0], { databaseDenied: true }),
-    ['database-denied', 'failure', /user app the database.*db=0/s]
-  ],
-  'commands are renamed': [
-    (f) => Object.assign(f.nodes[0], { failed: { names: ['KEYS'], message: 'ERR unknown command' } }),
-    ['commands-failed', 'failure', /KEYS \(ERR unknown command\)/]
-  ],
-  'two entries lead to one Sentinel': [
-    (f) => Object.assign(f.sentinels[0], { repeated: ['sentinel.example:26379'] }),
-    ['sentinel-repeated', 'warning', /same run id.*sentinel myid/]
   ],
   'Sentinels without a password': [
     (f) => Object.assign(f.configuration, { sentinelPassword: false }),

@@ -5,6 +5,7 @@ const { coloursFor } = require('../terminal/colours');
 const { startProgress } = require('../terminal/progress');
 const { sayJson, write } = require('../terminal/say');
 const { collect } = require('./collect');
+const { collectForApps } = require('./collect/apps-user');
 const { exitCode, judge, verdict } = require('./judge');
 const { takeItsPlace } = require('./running-app');
 const { toText } = require('./show/text');
@@ -40,9 +41,9 @@ const OPTIONS = /** @type {const} */ ({
 
 /** @typedef {{pid?: string, verbose?: boolean, json?: boolean, watch?: boolean, failover?: boolean, yes?: boolean}} Flags */
 
-/** @param {(step: string) => void} [tell] */
-async function examine(tell) {
-  const { facts, options } = await collect(process.env, tell);
+/** @param {Flags} flags @param {(step: string) => void} [tell] */
+async function examine({ failover, pid }, tell) {
+  const { facts, options } = await (failover ? collect : collectForApps)(process.env, tell, pid);
   const findings = judge(facts);
   return { facts, options, findings, verdict: verdict(facts, findings), exitCode: exitCode(findings) };
 }
@@ -69,10 +70,10 @@ async function run(flags, positionals) {
   }
   if (pid !== undefined) takeItsPlace(pid);
   const { tell, end } = startProgress();
-  const report = await examine(tell).finally(end);
+  const report = await examine(flags, tell).finally(end);
   if (failover) return require('./failover').run(report, flags);
   show(report, flags);
-  return watch && report.options ? require('./watch').run(report, examine) : report.exitCode;
+  return watch && report.options ? require('./watch').run(report, () => examine(flags)) : report.exitCode;
 }
 
 module.exports = { OPTIONS, USAGE, run };

@@ -60,4 +60,4 @@ function takeItsPlace(pid) {
   process.env = { ...withEnvFiles(read(pid, 'cmdline'), env), NO_COLOR, TERM };
 }
 
-module.exports = { takeItsPlace };
+module.exports = { takeItsPlace, withEnvFiles };

@@ -12,7 +12,20 @@ export interface Reach {
   ms: number;
   code?: string;
   message?: string;
+  /** Packets got neither an answer nor a refusal. */
+  dropped?: { from: string; to: string };
+  /** `maxclients` is reached: the connections that this machine sees. */
+  holders?: Holder[];
 }
+
+/** A process or a machine, and how many connections it has to a server. */
+export interface Holder {
+  name: string;
+  count: number;
+}
+
+/** In the operator's shell, what is known of the apps' user: its login was tried, its rights were asked for, or neither. */
+export type AppsUser = 'login' | 'rights' | 'disabled' | 'untested';
 
 export interface ConfigurationFacts {
   mode: 'sentinel' | 'standalone';
@@ -32,6 +45,7 @@ export interface ConfigurationFacts {
   tlsFiles: boolean;
   password: boolean;
   sentinelPassword: boolean;
+  appsUser?: AppsUser;
 }
 
 /** What one Sentinel says about the group; undefined where it did not say. */
@@ -41,6 +55,8 @@ export interface SentinelFacts {
   configured: boolean;
   /** Further entries of the configuration that lead to it. */
   repeated?: string[];
+  /** It cannot be reached, and the other Sentinels have never heard of it. */
+  unknownToOthers?: boolean;
   reach: Reach;
   rtt?: number;
   /** As ROLE has it: anything but `sentinel` is the wrong port. */
@@ -106,6 +122,12 @@ export interface NodeFacts {
   /** Of a master: its replicas as it sees them; lag in seconds. */
   replicas?: { address: string; state: string; offset: number; lag: number }[];
   loading?: boolean;
+  /** Seconds, as the server estimates. */
+  loadingLeft?: number;
+  loadedPercent?: number;
+  /** It receives all data from its master. */
+  syncing?: boolean;
+  cluster?: boolean;
   minReplicas?: number;
   maxmemory?: number;
   usedMemory?: number;
@@ -119,6 +141,8 @@ export interface NodeFacts {
   lastAppend?: string;
   clients?: number;
   maxClients?: number;
+  /** Only near `maxClients`. */
+  holders?: Holder[];
   clockOffset?: number;
   /** Half of the round trip in which the clock was read. */
   clockError?: number;
@@ -151,7 +175,12 @@ export interface TlsFacts {
   issuer?: string;
   /** The authorities that vouch for it, the root last, as far as the server and the app's CA file have them. */
   chain?: string[];
+  validFrom?: string;
   validTo?: string;
+  /** The date of this machine. */
+  checkedAt?: string;
+  /** It had not expired when this package was installed, so the clock may have jumped since. */
+  validAtInstallation?: boolean;
   daysLeft?: number;
   nameProblem?: string;
 }
@@ -169,6 +198,8 @@ export interface Facts {
   configuration: ConfigurationFacts;
   client?: ClientFacts;
   sentinels: SentinelFacts[];
+  /** Configured Sentinels of another deployment. */
+  strangers?: SentinelFacts[];
   nodes: NodeFacts[];
   tls: TlsFacts[];
   /** A server that was dialled without TLS and turned out to speak it. */

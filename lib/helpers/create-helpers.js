@@ -9,7 +9,8 @@ const {
   optionsFromEnvironment
 } = require('../options/environment');
 const { deleteCall, retrieveCall, updateCallStatus } = require('./calls');
-const { logEvents } = require('./log-events');
+const { explaining, logEvents } = require('./log-events');
+const { unknownText, unknownVariables } = require('./variables');
 
 const HELPERS = {
   deleteCall,
@@ -85,7 +86,8 @@ function createHelpers(opts, logger, ...rest) {
   if (new.target) return Reflect.construct(Redis, [opts, logger, ...rest], new.target);
   // First, so that a malformed variable does not leave an open client.
   const lifetimes = callLifetimes();
-  const log = tolerantLogger(logger);
+  const log = explaining(tolerantLogger(logger));
+  if (!isGiven(opts)) for (const one of unknownVariables(process.env)) log.info(`redis: ${unknownText(one)}`);
   const client = isGiven(opts)
     ? new Redis(typeof opts === 'string' ? opts : { ...opts })
     : blamingVariables(() => new Redis(optionsFromEnvironment()));

@@ -38,6 +38,29 @@ function summaryOf({ from, to, aborted, commands }) {
   ].join(', ');
 }
 
+/** Errors whose own words do not name the cause. @type {Array<[RegExp, string]>} */
+const CAUSES = [
+  [/^(?:MOVED|CLUSTERDOWN|CROSSSLOT) /, 'the server runs in cluster mode, which jambonz does not use'],
+  [/certificate expired/, "either the certificate has expired, or this machine's clock is fast"],
+  [/UnknownIssuer/, "the authority of the server's certificate is unknown: see JAMBONES_REDIS_TLS_CA_FILE"],
+  [/TLS handshake.*(?:closed|reset)/i, 'a server with TLS closes new connections when maxclients is reached'],
+  [/connect(?:ing|ion attempt).* timed out/, 'no answer and no refusal: a firewall, or a server that is down']
+];
+
+/**
+ * @param {import('./types').Logger} logger
+ * @returns {import('./types').Logger} one that adds the cause to the first of such errors
+ */
+function explaining(logger) {
+  const untold = new Map(CAUSES);
+  const error = (/** @type {any[]} */ ...args) => {
+    logger.error(...args);
+    for (const [words, cause] of untold)
+      if (words.test(args[0]?.message) && untold.delete(words)) logger.error(`redis: ${cause}`);
+  };
+  return { ...logger, error };
+}
+
 /** Operators search their logs for this text, so it is that of `@jambonz/realtimedb-helpers`. */
 const ERROR_LINE = '@jambonz/realtimedb-helpers - redis error';
 
@@ -46,8 +69,9 @@ const PAUSE = 10_000;
 
 /** Lines about errors that repeat with each attempt to connect: the first in full, then one every ten seconds. */
 class ErrorLines {
-  /** @param {import('./types').Logger} logger */
-  constructor(logger) {
+  /** @param {import('./types').Logger} logger @param {boolean} hasSentinels */
+  constructor(logger, hasSentinels) {
+    this.hasSentinels = hasSentinels;
     this.logger = logger;
     /** By code. @type {Map<string, {at: number, more: number}>} */
     this.told = new Map();
@@ -81,8 +105,10 @@ class ErrorLines {
    * @param {number} [seconds]
    */
   write(err, count, seconds) {
+    // Its address is in no variable, so say where it comes from.
+    const origin = this.hasSentinels && err?.port ? { server: 'the master that the Sentinels name' } : {};
     // Only message and code: an error may contain its command, such as AUTH with a password.
-    const line = { message: err?.message, code: err?.code };
+    const line = { message: err?.message, code: err?.code, ...origin };
     if (count === undefined) this.logger.error(line, ERROR_LINE);
     else this.logger.error({ ...line, count }, `${ERROR_LINE}, ${count} times in ${seconds} s`);
   }
@@ -96,7 +122,7 @@ class ErrorLines {
  * @param {import('./types').Logger} logger
  */
 function logEvents(client, logger) {
-  const errors = new ErrorLines(logger);
+  const errors = new ErrorLines(logger, Boolean(client.options?.sentinels));
   let isFirst = true;
   /** When the connection was lost. @type {number | undefined} */
   let lostAt;
@@ -132,4 +158,4 @@ function logEvents(client, logger) {
   });
 }
 
-module.exports = { logEvents };
+module.exports = { explaining, logEvents };

@@ -63,6 +63,7 @@ export interface Client {
 }
 
 export interface EventSource {
+  options?: { sentinels?: unknown };
   // biome-ignore lint/suspicious/noExplicitAny: each event has arguments of its own
   on(event: string, listener: (...args: any[]) => void): unknown;
 }

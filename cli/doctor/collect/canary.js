@@ -113,7 +113,26 @@ async function tryCommands(client) {
       )
     )
   );
-  outcomes.push(await tryTransaction(client));
+  return factsOf([...outcomes, await tryTransaction(client)]);
+}
+
+/**
+ * Asks what the ACL would say to another user. Needs Redis 7.0, and the right to ACL DRYRUN.
+ * @param {any} client
+ * @param {string} user
+ */
+async function tryCommandsOf(client, user) {
+  const commands = [...everyCommand('jambonz:doctor:dry'), ['multi'], ['exec']];
+  const ask = async (/** @type {string[]} */ [name, ...args]) => {
+    const reply = await client.call('acl', 'dryrun', user, name, ...args);
+    return reply === 'OK' ? { name } : { name, error: { message: `NOPERM ${reply}` } };
+  };
+  const { denied, keysDenied, databaseDenied } = factsOf(await Promise.all(commands.map(ask)));
+  return { user, denied, keysDenied, databaseDenied };
+}
+
+/** @param {Outcome[]} outcomes */
+function factsOf(outcomes) {
   const refused = outcomes.filter(({ error }) => isDenied(error));
   const mentions = (/** @type {RegExp} */ what) => refused.some(({ error }) => what.test(error.message));
   const denied = refused.filter(({ error }) => !KEY.test(error.message) && !DATABASE.test(error.message));
@@ -127,4 +146,4 @@ async function tryCommands(client) {
   };
 }
 
-module.exports = { tryCommands };
+module.exports = { tryCommands, tryCommandsOf };

@@ -2,15 +2,15 @@
 
 const { once } = require('node:events');
 const { Redis } = require('../../../lib/client/redis');
-const { LIMIT } = require('./dial');
 
 /**
  * Connects as an app would with these options, and reports the result.
  * @param {any} options of the app
+ * @param {number} limit ms
  * @returns {Promise<import('../types').ClientFacts>}
  */
-async function collectClient(options) {
-  const client = new Redis({ ...options, lazyConnect: true, connectTimeout: LIMIT });
+async function collectClient(options, limit) {
+  const client = new Redis({ ...options, lazyConnect: true });
   client.on('error', () => {});
   /** @type {string[]} */
   const needless = [];
@@ -23,9 +23,12 @@ async function collectClient(options) {
     node = address;
   });
   const start = performance.now();
-  const tooLate = AbortSignal.timeout(LIMIT);
+  const tooLate = AbortSignal.timeout(limit);
   try {
-    await Promise.race([client.connect(), once(tooLate, 'abort').then(() => Promise.reject(lateness()))]);
+    await Promise.race([
+      client.connect(),
+      once(tooLate, 'abort').then(() => Promise.reject(lateness(limit)))
+    ]);
     return { readyAfter: performance.now() - start, node, needless };
   } catch (error) {
     const { code, message } = /** @type {any} */ (error);
@@ -35,7 +38,7 @@ async function collectClient(options) {
   }
 }
 
-const lateness = () =>
-  Object.assign(new Error(`the client was not ready within ${LIMIT} ms`), { code: 'ETIMEDOUT' });
+const lateness = (/** @type {number} */ limit) =>
+  Object.assign(new Error(`the client was not ready within ${limit} ms`), { code: 'ETIMEDOUT' });
 
 module.exports = { collectClient };

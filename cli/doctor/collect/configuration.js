@@ -1,6 +1,5 @@
 'use strict';
 
-const { distance } = require('../../../lib/options/check-options');
 const { ConfigurationError, maskedPath } = require('../../../lib/options/configuration-error');
 const { Redis } = require('../../../lib/client/redis');
 const {
@@ -10,7 +9,7 @@ const {
 } = require('../../../lib/options/environment');
 const { clean, flag, shown, withPlainNames } = require('../../../lib/options/environment/read');
 const { CERT_FILE, KEY_FILE } = require('../../../lib/options/environment/tls');
-const { VARIABLES } = require('../variables');
+const { VARIABLES, unknownVariables } = require('../../../lib/helpers/variables');
 
 /** @typedef {Record<string, string | undefined>} Environment */
 
@@ -45,38 +44,6 @@ function readAll(env, read) {
       if (variable in PAIRS) delete rest[PAIRS[variable]];
     }
   }
-}
-
-/** Typing errors that are recognised, for example JAMBONZ for JAMBONES. */
-const TYPING_ERRORS = 2;
-
-/** Names that older versions and other programs of jambonz use. */
-const FORMER = /** @type {Record<string, string>} */ ({
-  JAMBONES_REDIS_SENTINEL_SENTINAL_PASSWORD: 'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD',
-  JAMBONES_REDIS_USE_TLS: 'ENABLE_JAMBONES_REDIS_TLS',
-  JAMBONES_REDIS_TLS: 'ENABLE_JAMBONES_REDIS_TLS'
-});
-
-/** @param {string} variable */
-function resembled(variable) {
-  if (variable in FORMER) return FORMER[variable];
-  const known = Object.keys(VARIABLES).map((name) => ({ name, edits: distance(variable, name) }));
-  const [best] = known.sort((a, b) => a.edits - b.edits);
-  return best.edits <= TYPING_ERRORS ? best.name : undefined;
-}
-
-/**
- * Kubernetes sets variables for each service, for example JAMBONES_REDIS_SERVICE_HOST.
- * @param {string} variable
- */
-const isFromKubernetes = (variable) => /_SERVICE_(?:HOST|PORT)|_PORT_\d+_/.test(variable);
-
-/** @param {Environment} env */
-function unknownVariables(env) {
-  return Object.keys(env)
-    .filter((name) => /JAMBON[A-Z]*_REDIS|JAMBON[A-Z]*_MAX_CALL_LIFETIME/.test(name))
-    .filter((name) => !(name in VARIABLES) && !isFromKubernetes(name))
-    .map((variable) => ({ variable, meant: resembled(variable) }));
 }
 
 /** @param {string} variable @param {string} value */

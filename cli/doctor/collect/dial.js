@@ -1,17 +1,27 @@
 'use strict';
 
 const { Redis } = require('../../../lib/client/redis');
+const { toText } = require('../address');
+const { holdersOf, sourceFor } = require('./machine');
 
-/** Several times the client's own limit for Sentinels, to distinguish a slow answer from none. */
+/** Enough for the name, TCP, TLS and a login over a line of 300 ms. */
 const LIMIT = 3000;
 const PINGS = 10;
+/** A long line needs fewer. */
+const PINGING_MS = 300;
 
 /** How an app is let in by nodes. @param {any} options of the app */
-const nodeAccess = ({ username, password, tls, natMap }) => ({ username, password, tls, natMap });
+const nodeAccess = ({ username, password, tls, natMap, family }) => ({
+  username,
+  password,
+  tls,
+  natMap,
+  family
+});
 
 /** How it is let in by Sentinels. @param {any} options of the app */
-const sentinelAccess = ({ sentinelUsername, sentinelPassword, sentinelTLS, natMap }) =>
-  nodeAccess({ username: sentinelUsername, password: sentinelPassword, tls: sentinelTLS, natMap });
+const sentinelAccess = ({ sentinelUsername, sentinelPassword, sentinelTLS, natMap, family }) =>
+  nodeAccess({ username: sentinelUsername, password: sentinelPassword, tls: sentinelTLS, natMap, family });
 
 /**
  * Connects to a node or a Sentinel, without following a failover.
@@ -41,8 +51,31 @@ async function dial(options) {
   } catch (error) {
     client?.disconnect();
     const { code, message } = /** @type {any} */ (error);
-    return { reach: { ok: false, ms: performance.now() - start, code, message } };
+    const reach = { ok: false, ms: performance.now() - start, code, message };
+    const server = options.natMap?.[`${options.host}:${options.port}`] ?? options;
+    return { reach: { ...reach, ...(await circumstances(server, reach)) } };
   }
+}
+
+/** @param {string[]} names one for each connection @returns {import('../types').Holder[]} the largest first */
+function tally(names) {
+  const counts = new Map();
+  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return [...counts].map(([name, count]) => ({ name, count })).sort((a, b) => b.count - a.count);
+}
+
+/**
+ * @param {import('../types').Address} server
+ * @param {import('../types').Reach} reach that failed
+ * @returns {Promise<Partial<import('../types').Reach>>}
+ */
+async function circumstances(server, { code, message = '' }) {
+  if (code === 'ETIMEDOUT' && /\bconnecting\b/.test(message))
+    return { dropped: { from: await sourceFor(server), to: toText(server) } };
+  // With TLS, a full server closes the connection before it could say why.
+  if (/max number of clients|TLS handshake.*(?:closed|reset)/i.test(message))
+    return { holders: tally(await holdersOf(server)) };
+  return {};
 }
 
 /**
@@ -51,10 +84,14 @@ async function dial(options) {
  * @returns {Promise<number>}
  */
 async function roundTrip(client) {
+  const end = performance.now() + PINGING_MS;
   let fastest = Infinity;
-  for (let i = 0; i < PINGS; i++) {
+  for (let i = 0; i < PINGS && performance.now() < end; i++) {
     const start = performance.now();
-    await client.ping();
+    // A refusal takes a round trip, too.
+    await client.ping().catch((/** @type {Error} */ error) => {
+      if (error.name !== 'ReplyError') throw error;
+    });
     fastest = Math.min(fastest, performance.now() - start);
   }
   return fastest;
@@ -101,4 +138,15 @@ function parseInfo(text) {
 const roleIn = (reply) =>
   Array.isArray(reply) ? ['master', 'slave', 'sentinel'].find((role) => role === reply[0]) : undefined;
 
-module.exports = { LIMIT, ask, dial, nodeAccess, parseInfo, roleIn, roundTrip, sentinelAccess, toObject };
+module.exports = {
+  LIMIT,
+  ask,
+  dial,
+  nodeAccess,
+  parseInfo,
+  roleIn,
+  roundTrip,
+  sentinelAccess,
+  tally,
+  toObject
+};

@@ -1,62 +1,37 @@
 'use strict';
 
-const dns = require('node:dns/promises');
-const { fromText, toText } = require('../address');
+const { toText } = require('../address');
 const { counted } = require('../judge/finding');
+const { areGone } = require('../judge/reach');
 const { collectClient } = require('./client');
 const { readConfiguration } = require('./configuration');
+const { LIMIT } = require('./dial');
+const { collectGroup } = require('./group');
+const { nodesInUse } = require('./machine');
 const { collectNode } = require('./node');
-const { collectSentinel } = require('./sentinel');
 const { collectTls } = require('./tls');
 
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 /** @typedef {{address: string, expected: 'master' | 'replica' | 'any'}} NodeNamed */
 
-/** @param {import('../types').Address} address @returns {Promise<string>} with the IP address in place of the name */
-async function resolved({ host, port }) {
-  const found = await dns.lookup(host).catch(() => undefined);
-  return toText({ host: found?.address ?? host, port });
-}
+/** Twice the round trips in which a client logs in to Sentinels and master with TLS. */
+const TRIPS_OF_A_START = 30;
 
 /**
- * Sentinels know each other by IP address, but configurations may use host names.
- * @param {SentinelFacts[]} sentinels
- * @returns {Promise<import('../types').Address[]>} peers that the configuration does not name
+ * Without Sentinels, the master is where running apps are connected, or else on the usual port beside a Sentinel.
+ * @param {import('../types').Address[]} inUse
+ * @param {any} options of the app
+ * @returns {Promise<import('../types').NodeFacts[]>} the master, if exactly one is found
  */
-async function unnamedPeers(sentinels) {
-  const addresses = sentinels.map(({ address }) => address);
-  const known = new Set([...addresses, ...(await Promise.all(addresses.map(fromText).map(resolved)))]);
-  const ids = new Set(sentinels.map(({ id }) => id));
-  const peers = sentinels
-    .flatMap(({ peers = [] }) => peers)
-    .filter(({ id, address }) => !ids.has(id) && !known.has(address));
-  return [...new Set(peers.map(({ address }) => address))].map(fromText);
-}
-
-/**
- * Several addresses may lead to one Sentinel, which has one vote. Its run id shows that.
- * @param {SentinelFacts[]} sentinels
- * @returns {SentinelFacts[]}
- */
-function distinct(sentinels) {
-  /** @type {SentinelFacts[]} */
-  const found = [];
-  for (const sentinel of sentinels) {
-    const { id, address } = sentinel;
-    const same = found.find((other) => other.address === address || (id !== undefined && other.id === id));
-    if (same) same.repeated = [...(same.repeated ?? []), address];
-    else found.push(sentinel);
-  }
-  return found;
-}
-
-/** @param {any} options of the app @returns {Promise<SentinelFacts[]>} */
-async function collectSentinels(options) {
-  const ask = (/** @type {boolean} */ configured) => (/** @type {import('../types').Address} */ address) =>
-    collectSentinel(address, options, configured);
-  const named = distinct(await Promise.all(options.sentinels.map(ask(true))));
-  const others = await Promise.all((await unnamedPeers(named)).map(ask(false)));
-  return [...named, ...others];
+async function masterWithoutSentinels(inUse, options) {
+  const beside = options.sentinels.flatMap((/** @type {import('../types').Address} */ { host, port }) =>
+    port === 26379 ? [{ host, port: 6379 }] : []
+  );
+  /** @type {Set<string>} */
+  const addresses = new Set((inUse.length > 0 ? inUse : beside).map(toText));
+  const nodes = await Promise.all([...addresses].map((address) => collectNode(address, options, 'master')));
+  const masters = nodes.filter(({ role, write }) => role === 'master' || write === 'OK');
+  return masters.length === 1 ? masters : [];
 }
 
 /**
@@ -94,7 +69,7 @@ function collectAllTls({ sentinels }, nodes, options) {
 function renewLinks({ sentinels, nodes }) {
   for (const replica of sentinels.flatMap(({ replicas = [] }) => replicas)) {
     const node = nodes.find(({ address }) => address === replica.address);
-    if (node?.link) replica.link = node.link === 'up' ? 'ok' : 'err';
+    if (node?.link || node?.loading) replica.link = node.link === 'up' ? 'ok' : 'err';
   }
 }
 
@@ -121,16 +96,17 @@ async function findSpeakersOfTls({ sentinels, nodes }, options) {
  * Collects all facts about a deployment.
  * @param {Record<string, string | undefined>} env
  * @param {(step: string) => void} [tell] what takes its time, for people who wait
+ * @param {string} [pid] of the app whose environment this is
  * @returns {Promise<{facts: import('../types').Facts, options: any}>} the options hold secrets, the facts none
  */
-async function collect(env, tell = () => {}) {
+async function collect(env, tell = () => {}, pid = undefined) {
   const { facts: configuration, options } = readConfiguration(env);
   /** @type {import('../types').Facts} */
   const facts = { configuration, sentinels: [], nodes: [], tls: [], speaksTls: [] };
   if (!options) return { facts, options };
   if (configuration.mode === 'sentinel') {
     tell(`asking ${counted(options.sentinels.length, 'Sentinel')}`);
-    facts.sentinels = await collectSentinels(options);
+    Object.assign(facts, await collectGroup(options));
   }
   const { node } = configuration;
   /** @type {NodeNamed[]} */
@@ -140,10 +116,16 @@ async function collect(env, tell = () => {}) {
     Promise.all(nodes.map(({ address, expected }) => collectNode(address, options, expected))),
     collectAllTls(facts, nodes, options)
   ]);
+  if (areGone(facts.sentinels))
+    facts.nodes = await masterWithoutSentinels(
+      nodesInUse(String(env.JAMBONES_REDIS_SENTINELS), pid),
+      options
+    );
   renewLinks(facts);
   facts.speaksTls = await findSpeakersOfTls(facts, options);
   tell('connecting as an app does');
-  facts.client = await collectClient(options);
+  const longest = Math.max(...[...facts.sentinels, ...facts.nodes].map(({ rtt = 0 }) => rtt));
+  facts.client = await collectClient(options, LIMIT + TRIPS_OF_A_START * Math.round(longest));
   return { facts, options };
 }
 

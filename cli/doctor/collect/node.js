@@ -1,8 +1,10 @@
 'use strict';
 
 const { fromText, toText } = require('../address');
+const { isCrowded } = require('../judge/observed');
 const { tryCommands } = require('./canary');
-const { ask, dial, nodeAccess, parseInfo, roleIn, roundTrip, toObject } = require('./dial');
+const { ask, dial, nodeAccess, parseInfo, roleIn, roundTrip, tally, toObject } = require('./dial');
+const { infoWhileLoading } = require('./loading');
 
 /** @typedef {import('../types').NodeFacts} NodeFacts */
 
@@ -36,6 +38,10 @@ function factsOfInfo(info) {
     offset: number(info.slave_repl_offset ?? info.master_repl_offset),
     replicas: info.role === 'master' ? replicasIn(info) : undefined,
     loading: yes(info.loading),
+    loadingLeft: number(info.loading_eta_seconds),
+    loadedPercent: number(info.loading_loaded_perc),
+    syncing: yes(info.master_sync_in_progress),
+    cluster: yes(info.cluster_enabled),
     maxmemory: number(info.maxmemory),
     usedMemory: number(info.used_memory),
     policy: info.maxmemory_policy,
@@ -84,6 +90,13 @@ async function readClock(client, unseen) {
   return { clockOffset: clock - (before + after) / 2, clockError: (after - before) / 2 };
 }
 
+/** @param {any} client @param {string[]} unseen */
+async function readHolders(client, unseen) {
+  const list = String(await ask(client, unseen, 'client', 'list'));
+  const clients = [...list.matchAll(/ addr=(\S+):\d+ .*? name=(\S*)/g)];
+  return tally(clients.map(([, host, name]) => (name ? `${host} (${name})` : host)));
+}
+
 /** The id of no connection. */
 const NOBODY = String(Number.MAX_SAFE_INTEGER);
 
@@ -108,11 +121,15 @@ async function examine(client, canWrite) {
   /** @type {string[]} */
   const unseen = [];
   const rtt = await roundTrip(client).catch(() => undefined);
-  const clock = await readClock(client, unseen);
-  const info = parseInfo(await ask(client, unseen, 'info'));
-  const config = await readConfig(client, unseen);
-  const role = roleIn(await ask(client, unseen, 'role')) ?? info.role;
-  const user = await ask(client, unseen, 'acl', 'whoami');
+  const [clock, config, said, user, text] = await Promise.all([
+    readClock(client, unseen),
+    readConfig(client, unseen),
+    ask(client, unseen, 'role'),
+    ask(client, unseen, 'acl', 'whoami'),
+    ask(client, unseen, 'info')
+  ]);
+  const info = parseInfo(text);
+  const role = roleIn(said) ?? info.role;
   // If the ACL denies both ROLE and INFO, a write shows whether the node is a master.
   const isTried = canWrite && (role === 'master' || role === undefined);
   const tried = isTried ? await tryCommands(client) : { denied: [] };
@@ -126,6 +143,7 @@ async function examine(client, canWrite) {
     snapshots: config.save === undefined ? undefined : config.save !== '',
     ...tried,
     deniedAtParting: isTried ? await deniedAtParting(client) : undefined,
+    holders: isCrowded(factsOfInfo(info)) ? await readHolders(client, unseen) : undefined,
     unseen: [...new Set(unseen)]
   };
 }
@@ -139,6 +157,10 @@ async function examine(client, canWrite) {
 async function collectNode(address, options, expected) {
   const { client, reach } = await dial({ ...fromText(address), ...nodeAccess(options) });
   const known = { address, expected, reach };
+  if (/\bLOADING\b/.test(reach.message ?? '')) {
+    const { loadingLeft, loadedPercent } = factsOfInfo(await infoWhileLoading(address, options));
+    return { ...known, loading: true, loadingLeft, loadedPercent, denied: [], unseen: [] };
+  }
   if (!client) return { ...known, denied: [], unseen: [] };
   try {
     return { ...known, ...(await examine(client, expected !== 'replica')) };

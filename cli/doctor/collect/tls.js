@@ -1,5 +1,6 @@
 'use strict';
 
+const fs = require('node:fs');
 const net = require('node:net');
 const tls = require('node:tls');
 const { fromText } = require('../address');
@@ -45,6 +46,9 @@ function inspect(socket, host) {
     chain: chainOf(certificate),
     validTo: certificate.valid_to,
     daysLeft: Math.floor((Date.parse(certificate.valid_to) - Date.now()) / DAY_MS),
+    validFrom: certificate.valid_from,
+    checkedAt: new Date().toISOString().slice(0, 'YYYY-MM-DD'.length),
+    validAtInstallation: fs.statSync(__filename).ctimeMs < Date.parse(certificate.valid_to),
     nameProblem: problem?.message
   };
 }
@@ -55,10 +59,10 @@ function inspect(socket, host) {
  * @param {any} options of the app
  * @returns {Promise<import('../types').TlsFacts>}
  */
-function collectTls(address, { tls: { ca, cert, key } = {}, natMap = {} }) {
+function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, natMap = {} }) {
   const announced = fromText(address);
   const { host, port } = natMap[`${announced.host}:${announced.port}`] ?? announced;
-  const servername = net.isIP(host) ? undefined : host;
+  const servername = net.isIP(name ?? host) ? undefined : (name ?? host);
   const options = { host, port, ca, cert, key, servername, rejectUnauthorized: false };
   return new Promise((resolve) => {
     /** @type {tls.TLSSocket | undefined} */
@@ -79,7 +83,7 @@ function collectTls(address, { tls: { ca, cert, key } = {}, natMap = {} }) {
     socket.once('error', (/** @type {any} */ error) => settle({ failure: error.code ?? error.message }));
     socket.once('secureConnect', () => {
       try {
-        settle(inspect(/** @type {tls.TLSSocket} */ (socket), host));
+        settle(inspect(/** @type {tls.TLSSocket} */ (socket), name ?? host));
       } catch (error) {
         // The certificate may have no subject.
         settle({ failure: /** @type {Error} */ (error).message });

@@ -3,6 +3,7 @@
 const { fromText, isLoopback } = require('../address');
 const { DOCS } = require('./docs');
 const { findingsAbout } = require('./finding');
+const { isCluster } = require('./observed');
 
 const { ok, warning, broken } = findingsAbout('access');
 
@@ -97,7 +98,7 @@ function judgeParting({ address, user, deniedAtParting = [] }) {
   return [
     warning(
       'parting-denied',
-      `${address} denies ${userText(user)} ${deniedAtParting.join(' and ')}: commands that are blocked or held when the master changes may fail with ERR_REDIS_MAYBE_EXECUTED`,
+      `${address} denies ${userText(user)} ${deniedAtParting.join(' and ')}: commands that wait at the server when the master changes may fail with ERR_REDIS_MAYBE_EXECUTED`,
       'Allow its ACL user +client|list +client|kill, by which the client finds out that they have not run.'
     )
   ];
@@ -106,7 +107,7 @@ function judgeParting({ address, user, deniedAtParting = [] }) {
 /** @param {Facts} facts @returns {Finding[]} */
 function judgeNodeAccess({ nodes, configuration }) {
   return nodes.flatMap((node) => {
-    if (node.write === undefined) return [];
+    if (node.write === undefined || isCluster(node)) return [];
     const findings = judgeCommands(node);
     if (findings.length > 0 || node.write !== 'OK') return findings;
     if (configuration.mode === 'sentinel') findings.push(...judgeParting(node));
@@ -170,7 +171,7 @@ function judgeAccess(facts) {
       ? [
           ok(
             'subscribed',
-            'subscriptions to all Sentinels are allowed: failovers are followed as they happen'
+            'subscriptions to all Sentinels are allowed: the client hears of a failover as it happens'
           )
         ]
       : []),

@@ -1,5 +1,6 @@
 'use strict';
 
+const { unknownText } = require('../../../lib/helpers/variables');
 const { toText } = require('../address');
 const { counted, findingsAbout } = require('./finding');
 
@@ -8,8 +9,14 @@ const { ok, warning, broken } = findingsAbout('configuration');
 /** @typedef {import('../types').ConfigurationFacts} ConfigurationFacts */
 /** @typedef {import('../types').Finding} Finding */
 
+/** @type {Record<string, string>} */
+const LOGINS = {
+  login: ", with the apps' login of ./app.env",
+  rights: ', with the rights of the user app (its password is only tried in the folder of app.env)'
+};
+
 /** @param {ConfigurationFacts} facts */
-function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variables }) {
+function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variables, appsUser }) {
   const encrypted = tls
     ? sentinelTls || mode === 'standalone'
       ? 'TLS on'
@@ -18,7 +25,7 @@ function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variable
   if (mode === 'sentinel') {
     return ok(
       'configuration',
-      `${counted(sentinels.length, 'Sentinel')}, master "${masterName}", ${encrypted}`
+      `${counted(sentinels.length, 'Sentinel')}, master "${masterName}", ${encrypted}${LOGINS[appsUser ?? ''] ?? ''}`
     );
   }
   const where = `one Redis at ${toText(/** @type {import('../types').Address} */ (node))}, ${encrypted}`;
@@ -31,14 +38,42 @@ function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variable
 }
 
 /** @param {ConfigurationFacts} facts @returns {Finding[]} */
-function strangers({ unknown }) {
-  return unknown.map(({ variable, meant }) =>
+function judgeAppsUser({ appsUser }) {
+  if (appsUser === 'disabled')
+    return [
+      broken(
+        'apps-user',
+        "the apps' user app is disabled",
+        'ACL SETUSER app on, on each node and in its redis.conf.'
+      )
+    ];
+  if (appsUser !== 'untested') return [];
+  return [
     warning(
-      'unknown-variable',
-      `${variable} is set, and the apps do not read it`,
-      meant ? `${meant} was meant, perhaps.` : 'Remove it, or correct its name.'
+      'apps-user',
+      "this is the operator's login: whether the apps' user works was not tested",
+      'Run this in the folder of app.env, in a shell without operator.env, or with --pid of an app.'
     )
-  );
+  ];
+}
+
+/** Variables that decide where and how an app logs in. */
+const FOR_CONNECTING = /HOST|PORT|SENTINELS|MASTER_NAME|USERNAME|PASSWORD|TLS|NAT_MAP/;
+
+/**
+ * @param {ConfigurationFacts} facts
+ * @param {boolean} isLockedOut no app gets a connection
+ * @returns {Finding[]} a failure for a misspelling that explains this
+ */
+function judgeNames({ unknown, variables }, isLockedOut) {
+  return unknown.map(({ variable, meant }) => {
+    const isMissing = meant !== undefined && !(meant in variables);
+    const isCause = isLockedOut && isMissing && FOR_CONNECTING.test(meant);
+    const advice = isMissing
+      ? `Rename it to ${meant}, and restart the app.`
+      : 'Remove it, or correct its name.';
+    return (isCause ? broken : warning)('unknown-variable', unknownText({ variable, meant }), advice);
+  });
 }
 
 /** @param {ConfigurationFacts} facts @returns {Finding[]} */
@@ -65,13 +100,21 @@ function tlsOff({ tls, tlsFiles }) {
   ];
 }
 
-/** @param {ConfigurationFacts} facts @returns {Finding[]} */
-function judgeConfiguration(facts) {
+/** @param {import('../types').Facts} facts @returns {Finding[]} */
+function judgeConfiguration({ configuration: facts, client }) {
   const problems = facts.problems.map(({ variable, message }) =>
     broken('invalid-variable', message, `Correct ${variable}: an app with this environment does not start.`)
   );
   const understood = facts.node || facts.masterName ? [summary(facts)] : [];
-  return [...problems, ...understood, ...strangers(facts), ...withoutEffect(facts), ...tlsOff(facts)];
+  const names = judgeNames(facts, client?.readyAfter === undefined);
+  return [
+    ...names,
+    ...problems,
+    ...understood,
+    ...judgeAppsUser(facts),
+    ...withoutEffect(facts),
+    ...tlsOff(facts)
+  ];
 }
 
 module.exports = { judgeConfiguration };

@@ -19,7 +19,7 @@ const { judgeTls } = require('./tls');
  */
 function judge(facts) {
   const findings = [
-    ...judgeConfiguration(facts.configuration),
+    ...judgeConfiguration(facts),
     ...judgeSentinels(facts),
     ...judgeAgreement(facts),
     ...judgeSurvival(facts),

@@ -13,7 +13,8 @@ const isSentinel = ({ reach, role }) => reach.ok && (role === undefined || role 
 function majorityOf(sentinels) {
   const informed = sentinels.filter(({ names }) => names);
   const voters = informed.map(({ master, peers }) => (master?.otherSentinels ?? peers?.length ?? 0) + 1);
-  const all = Math.max(sentinels.length, ...voters);
+  // The Sentinels' own count holds: an entry of the list that leads nowhere may be a typing error.
+  const all = voters.some((count) => count > 1) ? Math.max(informed.length, ...voters) : sentinels.length;
   const quorum = Math.max(0, ...informed.map(({ master }) => master?.quorum ?? 0));
   const majority = Math.floor(all / 2) + 1;
   const reachable = sentinels.filter(isSentinel).length;

@@ -1,9 +1,17 @@
 'use strict';
 
+const { fromText } = require('../address');
 const { DOCS } = require('./docs');
 const { consequenceIf, counted, findingsAbout } = require('./finding');
-const { candidateFor, isFailoverNear, isLost, isReachedBySentinels } = require('./observed');
-const { FAILOVER_NEAR, NOWHERE, reachAdvice, reachText, rounded } = require('./reach');
+const {
+  candidateFor,
+  isCluster,
+  isCrowded,
+  isFailoverNear,
+  isLost,
+  isReachedBySentinels
+} = require('./observed');
+const { FAILOVER_NEAR, NOWHERE, holdersText, reachAdvice, reachText, rounded } = require('./reach');
 const { blamesTls } = require('./tls');
 
 const { ok, warning, broken, fragile } = findingsAbout('nodes');
@@ -25,14 +33,25 @@ function unreachable(node, facts) {
   const { address, expected, reach } = node;
   const { configuration, sentinels, speaksTls } = facts;
   const isBlamed = blamesTls(facts, address);
+  const isUp = isReachedBySentinels(sentinels, address);
+  const { host, port } = fromText(reach.dropped?.to ?? address);
   const advice = reachAdvice(reach, {
+    address,
+    isHostReached: isUp && sentinels.some((one) => one.reach.ok && fromText(one.address).host === host),
     credentials: configuration.mode,
     given: configuration.password,
     speaksTls: speaksTls.includes(address),
     isBlamed,
-    announcedBy: isReachedBySentinels(sentinels, address) ? 'replica-announce-ip' : undefined
+    announcedBy: isUp ? 'replica-announce-ip' : undefined
   });
-  const text = `${expected === 'any' ? '' : `${expected} `}${address} cannot be used: ${reachText(address, reach, speaksTls)}`;
+  let cause = reachText(address, reach, speaksTls);
+  if (isUp && reach.dropped)
+    cause = `a firewall seems to drop packets from ${reach.dropped.from} to its port ${port}. The Sentinels answer, and reach it; the port neither answers nor refuses`;
+  else if (isUp && NOWHERE.test(reach.code ?? ''))
+    cause += '; the Sentinels announce this address, and reach it';
+  else if (expected === 'master' && sentinels.some(({ master }) => master && isLost(master)))
+    cause += '; Sentinels do not reach it either';
+  const text = `${expected === 'any' ? '' : `${expected} `}${address} cannot be used: ${cause}`;
   if (expected === 'replica') return consequenceIf(isBlamed, unreachableReplica(node, facts, text, advice));
   const isReplaced = NOWHERE.test(reach.code ?? '') && isFailoverNear(sentinels);
   return consequenceIf(
@@ -67,7 +86,26 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advi
 }
 
 /** @param {NodeFacts} node @returns {Finding[]} */
-function judgeRole({ address, expected, role, rtt, version = 'of unknown version', flavour }) {
+function judgeRole({
+  address,
+  expected,
+  role,
+  rtt,
+  version = 'of unknown version',
+  flavour,
+  follows,
+  write
+}) {
+  // A refused write tells what a user without ROLE and INFO is not told.
+  if (expected === 'any' && (role === 'replica' || write?.startsWith('READONLY'))) {
+    return [
+      broken(
+        'node-is-replica',
+        `${address} is a replica${follows ? ` of ${follows}` : ''}: it refuses writes`,
+        'Set JAMBONES_REDIS_HOST and JAMBONES_REDIS_PORT to the master, or use Sentinels.'
+      )
+    ];
+  }
   if (role === undefined) {
     return [
       warning(
@@ -84,15 +122,6 @@ function judgeRole({ address, expected, role, rtt, version = 'of unknown version
         'node-is-sentinel',
         `${address} is a Sentinel, not a Redis`,
         'Name it in JAMBONES_REDIS_SENTINELS, or correct JAMBONES_REDIS_PORT (6379 by default).'
-      )
-    ];
-  }
-  if (expected === 'any' && role === 'replica') {
-    return [
-      broken(
-        'node-is-replica',
-        `${described}: it refuses writes`,
-        'Set JAMBONES_REDIS_HOST to the master, or use Sentinels.'
       )
     ];
   }
@@ -127,13 +156,30 @@ const REMEDIES = {
   NOREPLICAS: 'Bring the replicas back, or lower min-replicas-to-write.'
 };
 
+/** @param {NodeFacts} node that loads its data, or receives them from its master @returns {Finding} */
+function judgeLoading({ address, expected, loading, loadingLeft, loadedPercent }) {
+  // At 0 %, as for data that come straight from the master, Redis' estimate means nothing.
+  const progress = loadedPercent
+    ? `${Math.round(loadedPercent)} % done, about ${loadingLeft} s left`
+    : 'it cannot say yet for how long';
+  const text = `${address} is ${loading ? 'loading its data' : "receiving the master's data"}: ${progress}`;
+  if (expected !== 'replica') return broken('loading', text, 'Wait: the apps connect when it has finished.');
+  return warning('loading', `replica ${text}`, 'Wait, and restart no other server until it has finished.');
+}
+
+/** @param {NodeFacts} node @returns {Finding} */
+const inClusterMode = ({ address }) =>
+  broken(
+    'cluster-mode',
+    `${address} runs in cluster mode, which neither jambonz nor this package uses`,
+    'Use a Redis with cluster-enabled no; managed services call that "cluster mode disabled". For high availability, add Sentinels.'
+  );
+
 /** @param {NodeFacts} node @returns {Finding[]} */
-function judgeWrites({ address, write, loading, lastSave, lastAppend, clients = 0, maxClients = 0 }) {
+function judgeWrites(node) {
+  const { address, write, lastSave, lastAppend, clients, maxClients, holders = [] } = node;
   const findings = [];
-  if (loading)
-    findings.push(
-      broken('loading', `${address} is still loading its data`, 'Wait; INFO persistence says how far it is.')
-    );
+  if (node.loading || node.syncing) findings.push(judgeLoading(node));
   else if (write !== undefined && write !== 'OK' && !write.startsWith('NOPERM')) {
     const code = /no (?:reply|connection) within/.test(write) ? 'SILENT' : write.split(' ')[0];
     findings.push(
@@ -156,11 +202,11 @@ function judgeWrites({ address, write, loading, lastSave, lastAppend, clients = 
       )
     );
   }
-  if (maxClients > 0 && clients > maxClients * 0.8) {
+  if (isCrowded(node)) {
     findings.push(
       warning(
         'many-clients',
-        `${address} has ${clients} of ${maxClients} clients`,
+        `${address} has ${clients} of ${maxClients} clients (maxclients)${holders.length > 0 ? `: ${holdersText(holders)}` : ''}`,
         'Raise maxclients, and the limit of open files with it.'
       )
     );
@@ -235,12 +281,14 @@ function judgeVersions(nodes) {
 /** @param {Facts} facts @returns {Finding[]} */
 function judgeNodes(facts) {
   const master = facts.nodes.find(({ role }) => role === 'master');
-  const each = facts.nodes.flatMap((node) =>
-    node.reach.ok
-      ? [...judgeRole(node), ...judgeVersion(node), ...judgeWrites(node)]
-      : [unreachable(node, facts)]
-  );
-  const replication = master && facts.configuration.mode === 'sentinel' ? judgeReplication(master) : [];
+  const each = facts.nodes.flatMap((node) => {
+    if (!node.reach.ok) return [node.loading ? judgeLoading(node) : unreachable(node, facts)];
+    if (isCluster(node)) return [inClusterMode(node)];
+    return [...judgeRole(node), ...judgeVersion(node), ...judgeWrites(node)];
+  });
+  // Without the right to INFO, its replicas are unknown.
+  const replication =
+    master?.replicas && facts.configuration.mode === 'sentinel' ? judgeReplication(master) : [];
   return [...each, ...replication, ...judgeVersions(facts.nodes)];
 }
 

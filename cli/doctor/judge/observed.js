@@ -46,4 +46,19 @@ function isReachedBySentinels(sentinels, address) {
   return seen.length > 0 && seen.every(isHeard);
 }
 
-module.exports = { candidateFor, isFailoverNear, isLost, isReachedBySentinels, signsOfFailover };
+/** @param {Partial<import('../types').NodeFacts>} node */
+const isCrowded = ({ clients = 0, maxClients = 0 }) => maxClients > 0 && clients > maxClients * 0.8;
+
+/** Without the right to INFO, the errors tell. @param {import('../types').NodeFacts} node */
+const isCluster = ({ cluster, failed }) =>
+  cluster || /^(?:MOVED|CLUSTERDOWN|CROSSSLOT) /.test(failed?.message ?? '');
+
+module.exports = {
+  candidateFor,
+  isCluster,
+  isCrowded,
+  isFailoverNear,
+  isLost,
+  isReachedBySentinels,
+  signsOfFailover
+};

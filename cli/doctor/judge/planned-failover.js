@@ -68,7 +68,7 @@ function judgeWay({ way, waited }) {
 /** @param {FailoverFacts} facts */
 function outageAdvice({ early, minReplicas }) {
   if (!early)
-    return 'It was followed when it was announced, not before: let the client subscribe to all Sentinels.';
+    return 'The client went to the new master only when it was announced: let the client subscribe to all Sentinels.';
   if (minReplicas)
     return `min-replicas-to-write ${minReplicas}: the new master refuses writes until a replica follows it.`;
   return 'Look at the load of the machines.';

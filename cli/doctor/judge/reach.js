@@ -1,10 +1,20 @@
 'use strict';
 
-const { CREDENTIALS } = require('../variables');
+const { fromText } = require('../address');
 const { DOCS, placeOf } = require('./docs');
 const { withCode } = require('../../../lib/errors');
 
 /** @typedef {import('../types').Reach} Reach */
+
+/** The variables for the credentials of nodes and of Sentinels. */
+const CREDENTIALS = {
+  standalone: { username: 'JAMBONES_REDIS_USERNAME', password: 'JAMBONES_REDIS_PASSWORD' },
+  sentinel: { username: 'JAMBONES_REDIS_SENTINEL_USERNAME', password: 'JAMBONES_REDIS_SENTINEL_PASSWORD' },
+  server: {
+    username: 'JAMBONES_REDIS_SENTINEL_SERVER_USERNAME',
+    password: 'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD'
+  }
+};
 
 /** Advice by error code. */
 const ADVICE = /** @type {Record<string, string>} */ ({
@@ -66,6 +76,24 @@ const WHOSE =
 /** Errors without an answer from the address, which may be wrong. */
 const NOWHERE = /^(?:ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)$/;
 
+/** @param {import('../types').SentinelFacts[]} sentinels @returns {boolean} none answers, not even with a refusal */
+const areGone = (sentinels) =>
+  sentinels.length > 0 && sentinels.every(({ reach }) => NOWHERE.test(reach.code ?? ''));
+
+/** @param {import('../types').Holder[]} holders */
+const holdersText = (holders) =>
+  holders
+    .slice(0, 5)
+    .map(({ name, count }) => `${count} of ${name}`)
+    .join(', ');
+
+/** @param {string} directive with which a server announces its address */
+const announcing = (directive) =>
+  `Announce one that apps can reach (${directive}; behind Docker's bridge network the host's, and its port), or translate it (JAMBONES_REDIS_NAT_MAP, or option natMap).`;
+
+const END_SCRIPT =
+  'SCRIPT KILL ends the script. If it has written already, only SHUTDOWN NOSAVE and a new start do.';
+
 const FAILOVER_NEAR = 'A failover is under way, or near. Run this again in half a minute.';
 
 /**
@@ -86,13 +114,24 @@ const forgetting = (whom, isFailoverNear) =>
  * @param {boolean} about.speaksTls
  * @param {boolean} about.isBlamed a finding about TLS says more
  * @param {string} [about.announcedBy] the directive with the address, if Sentinels reach the server all the same
+ * @param {string} about.address
+ * @param {boolean} [about.isHostReached] a Sentinel on the same host answers, so the address is right
  */
-function reachAdvice({ code = '', message = '' }, { credentials, given, speaksTls, isBlamed, announcedBy }) {
+function reachAdvice({ code = '', message = '', dropped, holders }, about) {
+  const { address, credentials, given, speaksTls, isBlamed, announcedBy, isHostReached } = about;
+  if (holders) {
+    return `Stop one app first, the one with the most connections: until then no command gets in. On the server, "ss -tn src :${fromText(address).port}" lists all of them. Then raise maxclients, and the limit of open files with it.`;
+  }
+  if (dropped && (announcedBy || isHostReached)) {
+    const open = `Open TCP port ${fromText(dropped.to).port} for ${dropped.from}: in the server's firewall, its security group or network policy.`;
+    if (isHostReached || !announcedBy) return open;
+    return `${open} Or is the address one of the servers' private network? ${announcing(announcedBy)}`;
+  }
   if (/does the server hang/.test(message)) {
     return 'Its machine accepts connections, but the process does not answer: see its load, its log and its disk. If it stays so, restart it.';
   }
   if (announcedBy && NOWHERE.test(code) && !/TLS handshake/.test(message)) {
-    return `It runs, and the Sentinels reach it: the address that it announces leads nowhere from here. Announce one that apps can reach (${announcedBy}; behind Docker's bridge network the host's, and its port), or translate it (JAMBONES_REDIS_NAT_MAP, or option natMap). If it has stopped at this very moment, run this again.`;
+    return `It runs, and the Sentinels reach it: the address that it announces leads nowhere from here. ${announcing(announcedBy)} If it has stopped at this very moment, run this again.`;
   }
   if (speaksTls) {
     const exception = credentials === 'server' ? ', and unset JAMBONES_REDIS_SENTINEL_TLS' : '';
@@ -103,11 +142,9 @@ function reachAdvice({ code = '', message = '' }, { credentials, given, speaksTl
     return credentials === 'standalone' || /NOPERM/.test(message) ? advice : `${advice} ${WHOSE}`;
   }
   if (code === 'ERR_REDIS_TLS' || /TLS handshake/.test(message)) return tlsAdvice(message, isBlamed);
+  if (/\bBUSY\b/.test(message)) return END_SCRIPT;
   if (/protected mode/.test(message)) {
     return 'It lets other machines in only with a password: set requirepass on it, and the same for the apps.';
-  }
-  if (/max number of clients/.test(message)) {
-    return 'Raise maxclients (CONFIG SET, and the limit of open files), or stop what leaves connections open: CLIENT LIST.';
   }
   return ADVICE[code] ?? `What the code means: ${placeOf(code)}`;
 }
@@ -117,16 +154,33 @@ function reachAdvice({ code = '', message = '' }, { credentials, given, speaksTl
  * @param {Reach} reach that failed
  * @param {string[]} speaksTls addresses of servers that were dialled without TLS
  */
-function reachText(address, { message = '', code }, speaksTls) {
+function reachText(address, { message = '', code, dropped, holders }, speaksTls) {
+  if (holders) {
+    const cause = /TLS/.test(message)
+      ? 'it closes new connections at once, as a server with TLS does when maxclients is reached'
+      : 'maxclients is reached';
+    const seen = holders.length > 0 ? holdersText(holders) : 'none';
+    return `${cause}. Connections that this machine sees: ${seen}`;
+  }
+  if (dropped) return `packets from ${dropped.from} get no answer, and no refusal (${code})`;
   if (speaksTls.includes(address)) return 'it expects TLS';
   const reason = message
     .replace(`${address}: `, '')
     .replace(` ${address}`, '')
-    .replace(/^AUTH: /, '');
+    .replace(/^(?:AUTH|PING): /, '');
   return withCode({ message: reason, code });
 }
 
 /** @param {number} ms */
 const rounded = (ms) => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
 
-module.exports = { FAILOVER_NEAR, NOWHERE, forgetting, reachAdvice, reachText, rounded };
+module.exports = {
+  FAILOVER_NEAR,
+  NOWHERE,
+  areGone,
+  forgetting,
+  holdersText,
+  reachAdvice,
+  reachText,
+  rounded
+};

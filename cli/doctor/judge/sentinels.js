@@ -3,7 +3,7 @@
 const { consequenceIf, counted, findingsAbout } = require('./finding');
 const { isSentinel, majorityOf } = require('./majority');
 const { isFailoverNear, isLost, isReachedBySentinels, signsOfFailover } = require('./observed');
-const { FAILOVER_NEAR, forgetting, reachAdvice, reachText, rounded } = require('./reach');
+const { FAILOVER_NEAR, areGone, forgetting, reachAdvice, reachText, rounded } = require('./reach');
 const { blamesTls } = require('./tls');
 
 const { ok, warning, broken, fragile } = findingsAbout('sentinels');
@@ -12,8 +12,9 @@ const { ok, warning, broken, fragile } = findingsAbout('sentinels');
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 
-/** The client's `sentinelTimeout`: it ignores slower Sentinels. */
-const CLIENT_PATIENCE_MS = 400;
+/** A login is slow if it takes this much longer than its round trips. */
+const SLOW_MS = 400;
+const TRIPS_OF_A_LOGIN = 8;
 
 /**
  * What the loss of a Sentinel means, as the others are.
@@ -22,6 +23,7 @@ const CLIENT_PATIENCE_MS = 400;
  */
 function lossOfOne(sentinels) {
   const { reachable, all, needed } = majorityOf(sentinels);
+  if (areGone(sentinels)) return { outcome: '', weight: { level: 'failure', concerns: 'failover' } };
   if (reachable === 0) {
     const outcome = '; without a Sentinel the master cannot be found';
     return { outcome, weight: { level: 'failure', concerns: 'work' } };
@@ -36,11 +38,23 @@ function lossOfOne(sentinels) {
  * @param {Facts} facts
  * @returns {Finding}
  */
-function unreachable({ address, configured, reach }, facts) {
+function unreachable({ address, configured, reach, unknownToOthers }, facts) {
   const { configuration, sentinels, speaksTls } = facts;
+  if (unknownToOthers) {
+    const missing = sentinels.filter((one) => !one.configured).map((one) => one.address);
+    return warning(
+      'sentinel-unreachable',
+      `${address} in JAMBONES_REDIS_SENTINELS is misspelt or out of date: ${reachText(address, reach, speaksTls)}, and no other Sentinel knows it`,
+      missing.length > 0
+        ? `Correct it. The list lacks ${missing.join(', ')}.`
+        : 'Remove it from the list, or start it if it is a new one.'
+    );
+  }
   const by = configured ? '' : ' (known to other Sentinels, not configured)';
   const isBlamed = blamesTls(facts, address);
   const advice = reachAdvice(reach, {
+    address,
+    isHostReached: configured && isReachedBySentinels(sentinels, address),
     credentials: 'server',
     given: configuration.sentinelPassword,
     speaksTls: speaksTls.includes(address),
@@ -91,7 +105,10 @@ function unknownName({ address, otherNames = [] }, masterName) {
 }
 
 /** @param {SentinelFacts} sentinel @param {Facts} facts @returns {Finding[]} */
-function condition({ address, repeated, tilt, reach, names, peers = [], master }, { sentinels, nodes }) {
+function condition(
+  { address, repeated, tilt, reach, rtt = 0, names, peers = [], master },
+  { sentinels, nodes }
+) {
   const findings = [];
   if (repeated) {
     findings.push(
@@ -111,11 +128,11 @@ function condition({ address, repeated, tilt, reach, names, peers = [], master }
       )
     );
   }
-  if (reach.ms > CLIENT_PATIENCE_MS) {
+  if (reach.ms > SLOW_MS + TRIPS_OF_A_LOGIN * rtt) {
     findings.push(
       warning(
         'sentinel-slow',
-        `Sentinel ${address} took ${rounded(reach.ms)} ms; the client gives a Sentinel ${CLIENT_PATIENCE_MS} ms for each step`,
+        `Sentinel ${address} took ${rounded(reach.ms)} ms to connect and log in, with round trips of ${rounded(rtt)} ms`,
         'Check the network, the DNS and the load of that machine.'
       )
     );
@@ -172,7 +189,20 @@ function judgeSentinel(sentinel, facts) {
 }
 
 /** @param {Facts} facts @returns {Finding[]} what no Sentinel alone is responsible for */
-function together({ sentinels, configuration }) {
+function together({ sentinels, configuration, nodes: [master] }) {
+  if (areGone(sentinels)) {
+    const text = 'no Sentinel answers: no failover is possible, and no app can start';
+    const advice = 'Bring the Sentinels back, and restart no app until then.';
+    return [
+      master
+        ? fragile('no-sentinel', `${text}. Running apps go on with the master ${master.address}`, advice)
+        : broken(
+            'no-sentinel',
+            `${text}. Running apps go on while their master does, but the master cannot be found from here`,
+            advice
+          )
+    ];
+  }
   if (sentinels.length === 0 || sentinels.some(({ names }) => names)) return [];
   const answering = sentinels.filter(isSentinel);
   if (answering.length === 0) {
@@ -187,6 +217,8 @@ function together({ sentinels, configuration }) {
       )
     ];
   }
+  // They may know it, and deny the question.
+  if (answering.every(({ denied }) => denied.includes('SENTINEL GET-MASTER-ADDR-BY-NAME'))) return [];
   return [
     broken(
       'master-unknown',
@@ -196,9 +228,22 @@ function together({ sentinels, configuration }) {
   ];
 }
 
+/** @param {SentinelFacts} sentinel @param {Facts} facts @returns {Finding} */
+const stranger = ({ address, names }, { nodes }) =>
+  fragile(
+    'sentinel-stranger',
+    `Sentinel ${address} belongs to another deployment: it watches ${names}, the others ${nodes[0]?.address}, and they do not know each other`,
+    'Take it out of JAMBONES_REDIS_SENTINELS, or correct its "sentinel monitor" line. This package ignores it while the others answer; other clients may write to its master when they connect again.'
+  );
+
 /** @param {Facts} facts @returns {Finding[]} */
 function judgeSentinels(facts) {
-  return [...facts.sentinels.flatMap((sentinel) => judgeSentinel(sentinel, facts)), ...together(facts)];
+  const { sentinels, strangers = [] } = facts;
+  return [
+    ...strangers.map((sentinel) => stranger(sentinel, facts)),
+    ...together(facts),
+    ...sentinels.flatMap((sentinel) => judgeSentinel(sentinel, facts))
+  ];
 }
 
 module.exports = { judgeSentinels };

@@ -82,7 +82,7 @@ function judgeNumbers(informed, all) {
 
 /** @param {SentinelFacts[]} sentinels @returns {Finding[]} */
 function judgePlaces(sentinels) {
-  const hosts = sentinels.map(({ address }) => fromText(address).host);
+  const hosts = sentinels.filter(isSentinel).map(({ address }) => fromText(address).host);
   const shared = hosts.filter((host, i) => !isLoopback(host) && hosts.indexOf(host) !== i);
   if (shared.length === 0) return [];
   return [
@@ -119,19 +119,28 @@ function judgePatience(informed) {
   return [];
 }
 
-/** @param {SentinelFacts[]} informed @returns {Finding[]} */
-function judgeCandidates(informed) {
+/** @param {SentinelFacts[]} informed @param {Facts} facts @returns {Finding[]} */
+function judgeCandidates(informed, { nodes }) {
   const [best] = informed.toSorted((a, b) => (b.replicas?.length ?? -1) - (a.replicas?.length ?? -1));
   if (!best.replicas) return [];
   const isCandidate = candidateFor(best);
-  const usable = best.replicas.filter(isCandidate);
-  const lost = best.replicas.filter((replica) => !isCandidate(replica));
+  const loading = nodes.filter((node) => node.loading || node.syncing).map(({ address }) => address);
+  const ready = best.replicas.filter(({ address }) => !loading.includes(address));
+  const usable = ready.filter(isCandidate);
+  const lost = ready.filter((replica) => !isCandidate(replica));
+  if (ready.length === 0 && best.replicas.length > 0) {
+    const text = 'no replica can be promoted until one has loaded its data';
+    return [consequenceIf(true, fragile('no-candidate', text, 'Wait.'))];
+  }
+  const remedies = [...new Set(lost.map((replica) => remedyFor(replica, isFailoverNear(informed))))].join(
+    ' '
+  );
   if (usable.length === 0) {
     return [
       fragile(
         'no-candidate',
-        `no replica can be promoted: ${best.replicas.length === 0 ? 'there is none' : best.replicas.map(describe).join('; ')}`,
-        'Add a replica (replicaof), or repair those that are there; replica-priority 0 excludes one for ever.'
+        `no replica can be promoted: ${best.replicas.length === 0 ? 'there is none' : lost.map(describe).join('; ')}`,
+        remedies || 'Add a replica (replicaof).'
       )
     ];
   }
@@ -141,7 +150,7 @@ function judgeCandidates(informed) {
       warning(
         'replica-lost',
         `${counted(lost.length, 'replica')} cannot be promoted: ${lost.map(describe).join('; ')}`,
-        [...new Set(lost.map((replica) => remedyFor(replica, isFailoverNear(informed))))].join(' ')
+        remedies
       )
     );
   }
@@ -177,7 +186,7 @@ function judgeSurvival(facts) {
     ...judgeNumbers(informed, majorityOf(sentinels).all),
     ...judgePlaces(sentinels),
     ...judgePatience(informed),
-    ...judgeCandidates(informed)
+    ...judgeCandidates(informed, facts)
   ];
 }
 

@@ -3,9 +3,9 @@
 const { placeOf } = require('./docs');
 const { consequenceIf, findingsAbout } = require('./finding');
 const { withCode } = require('../../../lib/errors');
-const { rounded } = require('./reach');
+const { areGone, rounded } = require('./reach');
 
-const { ok, warning, broken } = findingsAbout('time');
+const { ok, warning, broken, fragile } = findingsAbout('time');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -20,14 +20,16 @@ const CLOCK_MS = 2000;
  * @param {Finding[]} others about servers and configuration
  * @returns {Finding[]}
  */
-function judgeClient({ client }, others) {
+function judgeClient({ client, sentinels }, others) {
   if (!client) return [];
   const { error } = client;
   if (error) {
+    // Whether running apps work is said by `no-sentinel`.
+    const isAlone = areGone(sentinels);
     return [
       consequenceIf(
-        others.some(({ concerns }) => concerns === 'work'),
-        broken(
+        isAlone || others.some(({ concerns }) => concerns === 'work'),
+        (isAlone ? fragile : broken)(
           'client',
           `a client with these settings does not become ready: ${withCode(error)}`,
           `What ${error.code} means: ${placeOf(error.code)}`
@@ -60,6 +62,13 @@ function judgeRoundTrips({ nodes }) {
   ];
 }
 
+/** @param {number} ms */
+function span(ms) {
+  const seconds = Math.abs(ms) / 1000;
+  const days = Math.round(seconds / 86_400);
+  return days > 1 ? `${days} days` : `${seconds.toFixed(1)} s`;
+}
+
 /** @param {Facts} facts @returns {Finding[]} */
 function judgeClocks({ nodes, sentinels }) {
   const clocks = [...nodes, ...sentinels].flatMap(({ address, clockOffset }) =>
@@ -72,12 +81,16 @@ function judgeClocks({ nodes, sentinels }) {
     return [ok('clock', `clocks differ from this machine's by ${rounded(worst)} ms at the most`)];
   }
   const list = wrong
-    .map(({ address, clockOffset }) => `${address} by ${(clockOffset / 1000).toFixed(1)} s`)
+    .map(({ address, clockOffset }) => `${address} by ${clockOffset < 0 ? '-' : ''}${span(clockOffset)}`)
     .join(', ');
+  const offsets = clocks.map(({ clockOffset }) => clockOffset);
+  const isOwn = clocks.length > 1 && Math.max(...offsets) - Math.min(...offsets) < CLOCK_MS;
   return [
     warning(
       'clock',
-      `clocks differ from this machine's: ${list}`,
+      isOwn
+        ? `this machine's clock is ${span(offsets[0])} ${offsets[0] < 0 ? 'ahead of' : 'behind'} that of all servers`
+        : `clocks differ from this machine's: ${list}`,
       'Run NTP on all. After a failover keys would expire that much too early or too late.'
     )
   ];

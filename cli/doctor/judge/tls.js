@@ -12,6 +12,9 @@ const { ok, warning, broken } = findingsAbout('tls');
 /** Certificates are usually renewed earlier than this. */
 const SOON_DAYS = 21;
 
+/** An expired certificate keeps every new connection out: nobody overlooks that for so many days. */
+const OVERLOOKED_DAYS = 30;
+
 const CHAIN_ADVICE =
   'Set JAMBONES_REDIS_TLS_CA_FILE to the PEM file of the authority that signed it, with intermediate ones if there are any.';
 
@@ -52,8 +55,19 @@ function namesIn({ names, subject }) {
  */
 function refusal(facts) {
   const { address, daysLeft = 0, validTo, code, issuer, nameProblem, authorized } = facts;
-  if (daysLeft < 0)
-    return broken('tls-expired', `${address}: the certificate expired on ${validTo}`, RENEWAL);
+  const { checkedAt, validFrom, validAtInstallation } = facts;
+  // The server's clock cannot be asked: that would send the password to a server that is not trusted.
+  if (code === 'CERT_NOT_YET_VALID' || (daysLeft < -OVERLOOKED_DAYS && validAtInstallation)) {
+    return broken(
+      'clock',
+      `this machine's clock seems wrong: it says ${checkedAt}, and the certificate of ${address} is valid from ${validFrom} to ${validTo}`,
+      'Set the clock, and run NTP (timedatectl set-ntp true). Only if that date is right does the server need a new certificate.'
+    );
+  }
+  if (daysLeft < 0) {
+    const text = `${address}: the certificate expired on ${validTo}; this machine's clock says ${checkedAt}`;
+    return broken('tls-expired', text, RENEWAL);
+  }
   if (nameProblem) {
     return broken(
       'tls-name',
@@ -65,9 +79,7 @@ function refusal(facts) {
   return broken(
     'tls-chain',
     `${address}: the certificate, issued by "${issuer}", is not trusted (${code})`,
-    code === 'CERT_NOT_YET_VALID'
-      ? 'It is not valid yet: compare the clocks, or issue it anew.'
-      : CHAIN_ADVICE
+    CHAIN_ADVICE
   );
 }
 
@@ -82,6 +94,8 @@ function refusal(facts) {
 function judgeOne(facts, reach, isSentinel) {
   // If the password was refused, the certificate was accepted before.
   if (!reach?.ok && reach?.code !== 'ERR_REDIS_AUTH') {
+    // It has come to no handshake for a reason that has nothing to do with TLS.
+    if (reach?.dropped || reach?.holders) return [];
     if (!facts.ok) return withoutHandshake(facts, reach?.message ?? '', isSentinel);
     const problem = reach?.code === 'ERR_REDIS_TLS' ? refusal(facts) : undefined;
     return problem ? [problem] : [];

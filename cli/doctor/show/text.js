@@ -65,6 +65,22 @@ function linesOf(findings, colours) {
 /** @param {Finding} finding @returns {boolean} to be solved by itself */
 const isProblem = ({ level, consequence }) => level !== 'ok' && !consequence;
 
+/** Warnings about how a deployment was built. They were as true yesterday, so they are not why somebody asks today. */
+const STANDING = new Set(
+  (
+    'down-after-long down-after-short even-sentinels eviction min-replicas-tight no-password no-persistence ' +
+    'parting-denied password-not-needed quorum-of-one role-unknown round-trip sentinel-no-password sentinel-polled ' +
+    'sentinel-settings-differ sentinel-slow sentinels-share-a-host tls-expires-soon too-few-sentinels ' +
+    'unused-variables versions-differ'
+  ).split(' ')
+);
+
+/** @param {Finding} problem @returns {number} the lower, the likelier it is the cause of the trouble */
+function rank({ id, level, concerns }) {
+  if (level === 'failure') return concerns === 'work' ? 0 : 1;
+  return STANDING.has(id) ? 3 : 2;
+}
+
 /** @param {Verdict} verdict */
 function answer({ works, survives }) {
   if (!works) return 'jambonz does not work with this Redis.';
@@ -98,9 +114,7 @@ function details(findings, variables, colours) {
  * @param {{verbose?: boolean}} [options]
  */
 function toText({ findings, variables, verdict }, colours, { verbose } = {}) {
-  const problems = ['failure', 'warning'].flatMap((level) =>
-    findings.filter((finding) => finding.level === level && isProblem(finding))
-  );
+  const problems = findings.filter(isProblem).sort((a, b) => rank(a) - rank(b));
   const colour = verdict.works && verdict.survives !== false ? colours.bold : colours.red;
   const lines = paragraph(answer(verdict)).split('\n').map(colour);
   const examined = findings.find(({ id }) => id === 'configuration');

@@ -19,9 +19,9 @@ const EXAMINE_MS = 10_000;
 function failoverLines({ from, to, early, aborted, moments, commands }) {
   const outcome = aborted
     ? `given up, ${from} stays`
-    : `${from} -> ${to}${early ? ', followed before it was announced' : ''}`;
+    : `${from} -> ${to}${early ? ', used before it was announced' : ''}`;
   const steps = moments.map((/** @type {any} */ { step, at, by }) => `${step} +${Math.round(at)} ms (${by})`);
-  const toll = `${commands.held} held, ${commands.retried} retried, ${commands.maybeExecuted} maybe executed, ${commands.expired} expired`;
+  const toll = `${commands.held} waited, ${commands.retried} retried, ${commands.maybeExecuted} maybe executed, ${commands.expired} expired`;
   return [`failover: ${outcome}`, `  ${steps.join(', ')}`, `  commands of this client: ${toll}`];
 }
 

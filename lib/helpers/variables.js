@@ -1,0 +1,69 @@
+'use strict';
+
+const { distance } = require('../options/check-options');
+const { withPlainNames } = require('../options/environment/read');
+const { TUNING } = require('../options/environment/tuning');
+
+/**
+ * All variables that an app reads, and in which mode. `__test__/doctor/configuration.test.js` compares this
+ * list with the variables that are read.
+ * @type {Record<string, {mode: 'both' | 'sentinel' | 'standalone', secret?: boolean}>}
+ */
+const VARIABLES = {
+  JAMBONES_REDIS_HOST: { mode: 'standalone' },
+  JAMBONES_REDIS_PORT: { mode: 'standalone' },
+  JAMBONES_REDIS_USERNAME: { mode: 'standalone' },
+  JAMBONES_REDIS_PASSWORD: { mode: 'standalone', secret: true },
+  JAMBONES_REDIS_PASSWORD_FILE: { mode: 'standalone' },
+  JAMBONES_REDIS_SENTINELS: { mode: 'sentinel' },
+  JAMBONES_REDIS_SENTINEL_MASTER_NAME: { mode: 'sentinel' },
+  JAMBONES_REDIS_SENTINEL_USERNAME: { mode: 'sentinel' },
+  JAMBONES_REDIS_SENTINEL_PASSWORD: { mode: 'sentinel', secret: true },
+  JAMBONES_REDIS_SENTINEL_PASSWORD_FILE: { mode: 'sentinel' },
+  JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: { mode: 'sentinel' },
+  JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: { mode: 'sentinel', secret: true },
+  JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD_FILE: { mode: 'sentinel' },
+  ENABLE_JAMBONES_REDIS_TLS: { mode: 'both' },
+  JAMBONES_REDIS_TLS_CA_FILE: { mode: 'both' },
+  JAMBONES_REDIS_TLS_KEY_FILE: { mode: 'both' },
+  JAMBONES_REDIS_TLS_CERT_FILE: { mode: 'both' },
+  JAMBONES_REDIS_TLS_SERVERNAME: { mode: 'both' },
+  JAMBONES_REDIS_SENTINEL_TLS: { mode: 'sentinel' },
+  JAMBONES_REDIS_NAT_MAP: { mode: 'both' },
+  .../** @type {Record<string, {mode: 'both'}>} */ (
+    Object.fromEntries(Object.keys(TUNING).map((name) => [name, { mode: 'both' }]))
+  ),
+  JAMBONES_MAX_CALL_LIFETIME: { mode: 'both' },
+  JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED: { mode: 'both' }
+};
+
+/** Names that older versions and other programs of jambonz use. @type {Record<string, string>} */
+const FORMER = {
+  JAMBONES_REDIS_SENTINEL_SENTINAL_PASSWORD: 'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD',
+  JAMBONES_REDIS_USE_TLS: 'ENABLE_JAMBONES_REDIS_TLS',
+  JAMBONES_REDIS_TLS: 'ENABLE_JAMBONES_REDIS_TLS'
+};
+
+/** @param {string} variable @returns {string | undefined} the nearest name, up to two typing errors away */
+function resembled(variable) {
+  const known = Object.keys(VARIABLES).map((name) => ({ name, edits: distance(variable, name) }));
+  const [best] = known.sort((a, b) => a.edits - b.edits);
+  return FORMER[variable] ?? (best.edits <= 2 ? best.name : undefined);
+}
+
+/** Kubernetes sets variables for each service, for example JAMBONES_REDIS_SERVICE_HOST. */
+const OF_KUBERNETES = /_SERVICE_(?:HOST|PORT)|_PORT_\d+_/;
+
+/** Variables that look like those of the apps, and that nobody reads. @param {NodeJS.ProcessEnv} env */
+const unknownVariables = (env) =>
+  Object.keys(withPlainNames(env))
+    .filter((name) => /^\w*(?:REDIS|JAMBON\w*_(?:R|ER|MAX_CALL))\w*$/i.test(name))
+    .filter((name) => !(name in VARIABLES) && !OF_KUBERNETES.test(name))
+    .map((variable) => ({ variable, meant: resembled(variable.toUpperCase()) }))
+    .filter(({ variable, meant }) => meant || /JAMBON[A-Z]*_(?:REDIS|MAX_CALL_LIFETIME)/.test(variable));
+
+/** @param {{variable: string, meant?: string}} unknown */
+const unknownText = ({ variable, meant }) =>
+  `${variable} is set, and the apps do not read it${meant ? `: a misspelling of ${meant}?` : ''}`;
+
+module.exports = { VARIABLES, unknownText, unknownVariables };
