@@ -46,7 +46,7 @@ test('doctor shows a failover as it happens, and measures one', async (t) => {
   assert.ok(failover.waited > 0);
   assert.notEqual(failover.from, failover.to);
 
-  await seen(/failover: 127\.0\.0\.1:\d+ -> 127\.0\.0\.1:\d+, followed before it was announced/);
+  await seen(/failover: 127\.0\.0\.1:\d+ -> 127\.0\.0\.1:\d+, used before it was announced/);
   assert.match(shown, /Z Sentinel \S+ names \S+ flags \S*failover_in_progress\S* epoch \d+, failover: \w+/);
   await seen(/Z Sentinel \S+ names \S+, flags master, epoch [1-9]/);
   watch.kill('SIGINT');

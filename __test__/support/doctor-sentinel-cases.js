@@ -126,6 +126,10 @@ const SENTINEL_CASES = {
     ['replica-lost', 'warning', /10\.0\.0\.3:6379.*Start it/s],
     ['replica-unreachable', 'warning', /replica 10\.0\.0\.3:6379 cannot be used/]
   ],
+  'the Sentinels may not log in to a replica': [
+    (f) => f.sentinels[0].replicas[1].flags.push('s_down'),
+    ['replica-lost', 'warning', /runs, but the Sentinels.*sentinel auth-pass/]
+  ],
   'a replica may not log in to its master': [
     (f) => {
       for (const one of f.sentinels) one.replicas[1].link = 'err';

@@ -131,7 +131,8 @@ function reachAdvice({ code = '', message = '', dropped, holders }, about) {
     return 'Its machine accepts connections, but the process does not answer: see its load, its log and its disk. If it stays so, restart it.';
   }
   if (announcedBy && NOWHERE.test(code) && !/TLS handshake/.test(message)) {
-    return `It runs, and the Sentinels reach it: the address that it announces leads nowhere from here. ${announcing(announcedBy)} If it has stopped at this very moment, run this again.`;
+    const wall = isHostReached ? 'a firewall rejects this machine, or ' : '';
+    return `It runs, and the Sentinels reach it: ${wall}the address that it announces leads nowhere from here. ${announcing(announcedBy)} If it has stopped at this very moment, run this again.`;
   }
   if (speaksTls) {
     const exception = credentials === 'server' ? ', and unset JAMBONES_REDIS_SENTINEL_TLS' : '';

@@ -191,8 +191,10 @@ function judgeSentinel(sentinel, facts) {
 /** @param {Facts} facts @returns {Finding[]} what no Sentinel alone is responsible for */
 function together({ sentinels, configuration, nodes: [master] }) {
   if (areGone(sentinels)) {
-    const text = 'no Sentinel answers: no failover is possible, and no app can start';
-    const advice = 'Bring the Sentinels back, and restart no app until then.';
+    const [{ address, reach }] = sentinels;
+    const text = `no Sentinel answers, so no failover is possible and no app can start (${address}: ${reachText(address, reach, [])})`;
+    const advice =
+      'Start the Sentinels, or correct their addresses or the firewall. Restart no app until then.';
     return [
       master
         ? fragile('no-sentinel', `${text}. Running apps go on with the master ${master.address}`, advice)

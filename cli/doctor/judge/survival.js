@@ -4,7 +4,7 @@ const { fromText, isLoopback } = require('../address');
 const { consequenceIf, counted, findingsAbout } = require('./finding');
 const { isSentinel, majorityOf } = require('./majority');
 const { candidateFor, isFailoverNear, isLost } = require('./observed');
-const { forgetting } = require('./reach');
+const { FAILOVER_NEAR, forgetting } = require('./reach');
 
 const { ok, warning, fragile } = findingsAbout('failover');
 
@@ -120,11 +120,11 @@ function judgePatience(informed) {
 }
 
 /** @param {SentinelFacts[]} informed @param {Facts} facts @returns {Finding[]} */
-function judgeCandidates(informed, { nodes }) {
+function judgeCandidates(informed, facts) {
   const [best] = informed.toSorted((a, b) => (b.replicas?.length ?? -1) - (a.replicas?.length ?? -1));
   if (!best.replicas) return [];
   const isCandidate = candidateFor(best);
-  const loading = nodes.filter((node) => node.loading || node.syncing).map(({ address }) => address);
+  const loading = facts.nodes.filter((node) => node.loading || node.syncing).map(({ address }) => address);
   const ready = best.replicas.filter(({ address }) => !loading.includes(address));
   const usable = ready.filter(isCandidate);
   const lost = ready.filter((replica) => !isCandidate(replica));
@@ -132,14 +132,13 @@ function judgeCandidates(informed, { nodes }) {
     const text = 'no replica can be promoted until one has loaded its data';
     return [consequenceIf(true, fragile('no-candidate', text, 'Wait.'))];
   }
-  const remedies = [...new Set(lost.map((replica) => remedyFor(replica, isFailoverNear(informed))))].join(
-    ' '
-  );
+  const reasons = lost.map((replica) => `${replica.address} ${obstacle(replica, facts)[0]}`).join('; ');
+  const remedies = [...new Set(lost.map((replica) => obstacle(replica, facts)[1]))].join(' ');
   if (usable.length === 0) {
     return [
       fragile(
         'no-candidate',
-        `no replica can be promoted: ${best.replicas.length === 0 ? 'there is none' : lost.map(describe).join('; ')}`,
+        `no replica can be promoted: ${best.replicas.length === 0 ? 'there is none' : reasons}`,
         remedies || 'Add a replica (replicaof).'
       )
     ];
@@ -147,29 +146,33 @@ function judgeCandidates(informed, { nodes }) {
   const findings = [ok('candidates', `${counted(usable.length, 'replica')} can be promoted`)];
   if (lost.length > 0) {
     findings.push(
-      warning(
-        'replica-lost',
-        `${counted(lost.length, 'replica')} cannot be promoted: ${lost.map(describe).join('; ')}`,
-        remedies
-      )
+      warning('replica-lost', `${counted(lost.length, 'replica')} cannot be promoted: ${reasons}`, remedies)
     );
   }
   return findings;
 }
 
-/** @param {import('../types').ReplicaFacts} replica that cannot be promoted @param {boolean} isNear a failover */
-function remedyFor(replica, isNear) {
-  if (isLost(replica)) return `Start it. ${forgetting('it', isNear)}`;
-  if (replica.priority === 0) return 'If it may become the master, CONFIG SET replica-priority 100.';
-  return 'It runs, but does not follow the master: its log says why (masteruser, masterauth, TLS).';
-}
-
-/** @param {import('../types').ReplicaFacts} replica that cannot be promoted @returns {string} */
-function describe(replica) {
-  const { address, priority } = replica;
-  if (isLost(replica)) return `${address} is down`;
-  if (priority === 0) return `${address} has replica-priority 0`;
-  return `${address} has no link to its master`;
+/**
+ * @param {import('../types').ReplicaFacts} replica that cannot be promoted
+ * @param {Facts} facts
+ * @returns {[reason: string, remedy: string]}
+ */
+function obstacle(replica, { nodes, sentinels }) {
+  const node = nodes.find(({ address }) => address === replica.address);
+  if (isLost(replica) && node?.reach.ok) {
+    return [
+      'runs, but the Sentinels cannot reach it or log in to it',
+      'If this lasts, correct "sentinel auth-pass" and "sentinel auth-user" in each sentinel.conf, TLS, or the firewall between the servers.'
+    ];
+  }
+  if (isLost(replica)) return ['is down', `Start it. ${forgetting('it', isFailoverNear(sentinels))}`];
+  if (replica.priority === 0)
+    return ['has replica-priority 0', 'If it may become the master, CONFIG SET replica-priority 100.'];
+  if (node?.role === 'master') return ['still takes itself for a master', FAILOVER_NEAR];
+  return [
+    'has no link to its master',
+    'It runs, but does not follow the master: its log says why (masteruser, masterauth, TLS).'
+  ];
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
