@@ -1,6 +1,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const { once } = require('node:events');
 const { after, before, describe, it } = require('node:test');
 const Ioredis6 = require('ioredis-6');
 const { Redis } = require('../..');
@@ -26,7 +27,9 @@ describe('protocol: 3', () => {
     doubles: async (c) => [
       await c.zadd('z', 1.5, 'm', '-inf', 'n'),
       await c.zscore('z', 'm'),
-      await c.zscore('z', 'n')
+      await c.zscore('z', 'n'),
+      await c.zscoreBuffer('z', 'm'),
+      await c.multi().zscore('z', 'm').zrangeBuffer('z', 0, -1, 'WITHSCORES').exec()
     ],
     'scores within a reply': async (c) => [
       await c.zadd('y', 1, 'a', 2, 'b'),
@@ -37,6 +40,17 @@ describe('protocol: 3', () => {
     'hashes in a transaction': async (c) => {
       await c.hset('h', 'f', 'v');
       return c.multi().hgetall('h').zadd('w', 2.5, 'm').zscore('w', 'm').exec();
+    },
+    'commands of a subscriber': async (c) => {
+      const message = once(c, 'message');
+      const replies = [
+        await c.subscribe('c'),
+        c.mode,
+        await c.rpush('l', 'message', 'c', 'no'),
+        await c.ping()
+      ];
+      replies.push(await Promise.all([c.publish('c', 'm'), c.lrange('l', 0, -1), c.hgetall('none')]));
+      return [replies, await message, await c.blpop('l', 0), await c.unsubscribe()];
     },
     nothing: (c) => c.get('none'),
     'verbatim text': async (c) => typeof (await c.info('server')),
@@ -51,16 +65,17 @@ describe('protocol: 3', () => {
     },
     'big numbers, true and null': async (c) => [
       String(await c.debug('PROTOCOL', 'bignum')),
-      Number(await c.debug('PROTOCOL', 'true')),
+      await c.debug('PROTOCOL', 'true'),
+      await c.debug('PROTOCOL', 'false'),
       await c.debug('PROTOCOL', 'null')
     ]
   };
 
-  for (const replyMapping of ['legacy', 'resp3']) {
+  for (const mapping of [{}, { replyMapping: 'resp3' }, { replyMapping: 'resp3', stringNumbers: true }]) {
     for (const [title, snippet] of Object.entries(SNIPPETS)) {
-      it(`${title}: as in ioredis 6 (${replyMapping})`, async () => {
-        const theirs = new Ioredis6({ ...options, replyMapping });
-        const own = new Redis({ ...options, replyMapping });
+      it(`${title}: as in ioredis 6 with ${JSON.stringify(mapping)}`, async () => {
+        const theirs = new Ioredis6({ ...options, ...mapping });
+        const own = new Redis({ ...options, ...mapping });
         await server.cli('FLUSHALL');
         const expected = await snippet(theirs);
         await server.cli('FLUSHALL');
@@ -91,18 +106,6 @@ describe('protocol: 3', () => {
     other.disconnect();
   });
 
-  it('subscriptions and blocking commands work as with RESP2', async () => {
-    const client = new Redis(options);
-    const message = new Promise((resolve) => client.on('message', (...all) => resolve(all)));
-    await client.subscribe('c');
-    await server.cli('PUBLISH', 'c', 'm');
-    assert.deepEqual(await message, ['c', 'm']);
-    await client.unsubscribe('c');
-    await client.rpush('l', 'i');
-    assert.deepEqual(await client.blpop('l', 0), ['l', 'i']);
-    client.disconnect();
-  });
-
   it('a server that refuses HELLO is talked to in RESP2', async (t) => {
     const old = await startRedis({ args: ['rename-command HELLO ""'] });
     const client = new Redis({ ...options, port: old.port });
@@ -113,6 +116,10 @@ describe('protocol: 3', () => {
     await client.hset('h', 'f', 'v');
     assert.deepEqual(await client.hgetall('h'), { f: 'v' });
     assert.deepEqual(await client.config('GET', 'maxmemory'), ['maxmemory', '0']);
+    await client.subscribe('c');
+    const [message] = await Promise.all([once(client, 'message'), old.cli('PUBLISH', 'c', 'm')]);
+    assert.deepEqual(message, ['c', 'm']);
+    await assert.rejects(client.get('k'), { name: 'ReplyError' });
   });
 
   it('replyMapping means nothing without it', () => {

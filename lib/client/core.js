@@ -114,7 +114,7 @@ class Core {
     else if (this.isClosing) this.way = refusing(this, 'closed', this.connection.ended);
     else if (options.monitor) this.way = refusing(this, 'monitoring');
     else if (!options.enableOfflineQueue && !CONNECTED.has(this.status)) this.way = refusing(this, 'offline');
-    else if (this.subscriber.size > 0) this.way = subscribed(this);
+    else if (this.subscriber.isExclusive) this.way = subscribed(this);
     else this.way = guarded(this, this.transaction ?? this.detour ?? this.connection);
   }
 

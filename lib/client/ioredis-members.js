@@ -29,7 +29,7 @@ const MEMBERS = {
   mode: {
     get() {
       if (this.options.monitor) return 'monitor';
-      return this.core.subscriber.size > 0 ? 'subscriber' : 'normal';
+      return this.core.subscriber.isExclusive ? 'subscriber' : 'normal';
     }
   },
   /** Commands are always sent together; ioredis counts them only with this option. */

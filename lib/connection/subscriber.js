@@ -34,7 +34,11 @@ class Subscriber {
     this.loss = undefined;
   }
 
-  /** While it is more than 0, the client is in subscriber mode, as ioredis calls it. */
+  /** Subscriber mode, as ioredis calls it: in RESP2, a connection with subscriptions takes no other commands. */
+  get isExclusive() {
+    return this.size > 0 && this.core.options.protocol === 2;
+  }
+
   get size() {
     return this.counts.shared + this.counts.sharded;
   }

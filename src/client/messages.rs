@@ -19,6 +19,8 @@ pub struct Messages {
     frame: Option<Mark>,
     /// Subscriptions on this connection: to channels and patterns, and to channels of shards.
     subscriptions: [i64; 2],
+    /// The server marks messages: it has accepted RESP3.
+    are_marked: bool,
 }
 
 impl Messages {
@@ -47,9 +49,15 @@ impl Inbox {
         if self.messages.frame.is_some() || client.listens() {
             return true;
         }
-        let is_push = client.dialect == Dialect::Resp3 && next == b'>';
-        !self.decoder.is_mid_reply()
-            && (is_push || self.messages.are_subscribed() || self.awaits_confirmation(client))
+        if self.decoder.is_mid_reply() {
+            return false;
+        }
+        if client.dialect == Dialect::Resp3 && next == b'>' {
+            self.messages.are_marked = true;
+            return true;
+        }
+        self.messages.are_subscribed() && !self.messages.are_marked
+            || self.awaits_confirmation(client)
     }
 
     /// True if the next reply is that to `SUBSCRIBE` or the like.
@@ -76,7 +84,7 @@ impl Inbox {
         };
         self.messages.frame = None;
         let told = &self.messages.told;
-        let answers = if client.dialect == Dialect::Resp3 {
+        let answers = if self.messages.are_marked {
             (is_error || is_confirmation(told, start)) && self.awaits_confirmation(client)
         } else {
             !is_unasked(told, start)

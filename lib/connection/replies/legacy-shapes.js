@@ -5,7 +5,7 @@
 
 /** Commands that return pairs in RESP3, and a flat list in RESP2. */
 const PAIRED = new Set(
-  `hrandfield zdiff zinter zpopmax zpopmin zrandmember zrange zrangebyscore zrevrange
+  `hrandfield vsim zdiff zinter zpopmax zpopmin zrandmember zrange zrangebyscore zrevrange
   zrevrangebyscore zunion`.split(/\s+/)
 );
 

@@ -4,9 +4,10 @@
 
 const { toObject } = require('./hash-object');
 const { TOKENS } = require('../native/shared');
-const { TapeReader } = require('./tape');
+const { KIND_MASK, TapeReader } = require('./tape');
 
-const { BIG_NUMBER, DOUBLE } = TOKENS;
+const { BIG_NUMBER, BOOLEAN, DOUBLE, INTEGER, INTEGER64 } = TOKENS;
+const NUMBERS = [INTEGER, INTEGER64, DOUBLE, BIG_NUMBER];
 
 /** Returns RESP3 types as values of their own (`replyMapping: 'resp3'`) instead of those of RESP2. */
 class TypedTapeReader extends TapeReader {
@@ -21,7 +22,8 @@ class TypedTapeReader extends TapeReader {
    * @param {number} payload
    */
   otherValue(kind, payload) {
-    if (kind === DOUBLE) return toDouble(this.value());
+    if (kind === BOOLEAN) return payload === 1;
+    if (kind === DOUBLE) return toDouble(String(this.value()));
     return kind === BIG_NUMBER ? BigInt(this.value()) : super.otherValue(kind, payload);
   }
 }
@@ -30,15 +32,17 @@ class TypedTapeReader extends TapeReader {
 const toDouble = (text) => Number(text.replace(/^(-?)inf.*$/i, '$1Infinity'));
 
 /**
- * Returns integers as strings (`stringNumbers`).
+ * Returns numbers as strings (`stringNumbers`).
  * @param {typeof TapeReader} Base
  */
 const textual = (Base) =>
   class extends Base {
     /** @override */
     value() {
-      const value = super.value();
-      return typeof value === 'number' || typeof value === 'bigint' ? String(value) : value;
+      const kind = this.words[this.at] & KIND_MASK;
+      // Its text follows.
+      if (kind === DOUBLE) this.at++;
+      return NUMBERS.includes(kind) ? String(super.value()) : super.value();
     }
   };
 

@@ -186,7 +186,7 @@ class TapeReader {
     }
   }
 
-  /** A hash with the same fields as an earlier one: the native half leaves out their names. */
+  /** A hash with the same fields as an earlier one: the native half omits their names. */
   shaped() {
     const number = this.words[this.at++];
     this.shapes[number] ??= shapeOf(this.fieldsOfShape(number));
@@ -329,5 +329,6 @@ function readDeepArray(reader, length) {
   }
 }
 
+exports.KIND_MASK = KIND_MASK;
 exports.TapeReader = TapeReader;
 exports.Undelivered = Undelivered;

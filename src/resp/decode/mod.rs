@@ -7,7 +7,7 @@ mod scalar;
 use super::tape::{Mark, Tape, token};
 use limits::{MAX_DEPTH, MAX_ITEMS, MAX_LINE, MAX_REPLY, MOST_BYTES, MOST_ITEMS};
 use parts::{Kind, Open};
-use scalar::{big_number, boolean, integer, nil, simple, text_after};
+use scalar::{big_number, boolean, double, integer, nil, simple, text_after};
 
 pub use limits::DecodeError;
 
@@ -142,7 +142,7 @@ impl Decoder {
             b'+' => simple(line, as_bytes, tape),
             b'-' => text_after(token::ERROR, line, tape),
             b':' => integer(line, tape)?,
-            b',' => text_after(token::DOUBLE, line, tape),
+            b',' => double(line, as_bytes, tape),
             b'(' => big_number(line, tape)?,
             b'#' => boolean(line, tape)?,
             b'_' => nil(tape),

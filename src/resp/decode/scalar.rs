@@ -29,6 +29,13 @@ pub(super) fn text_after(kind: u32, text: &[u8], tape: &mut Tape) -> bool {
     true
 }
 
+/// In RESP2 it is a bulk string, so it is kept as bytes where those are.
+pub(super) fn double(line: &[u8], as_bytes: bool, tape: &mut Tape) -> bool {
+    tape.push_token(token::DOUBLE, 0);
+    tape.push_string(line, as_bytes);
+    true
+}
+
 pub(super) fn integer(line: &[u8], tape: &mut Tape) -> Result<bool, DecodeError> {
     tape.push_integer(number(line)?);
     Ok(true)

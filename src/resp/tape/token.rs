@@ -27,7 +27,7 @@ pub const MAP: u32 = 8;
 pub const ERROR: u32 = 9;
 /// RESP3 boolean; the payload is 0 or 1.
 pub const BOOLEAN: u32 = 10;
-/// RESP3 double; a text token with its decimal form follows.
+/// RESP3 double; its decimal form follows, as text or bytes.
 pub const DOUBLE: u32 = 11;
 /// RESP3 big number; a text token follows.
 pub const BIG_NUMBER: u32 = 12;
