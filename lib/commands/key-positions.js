@@ -61,17 +61,35 @@ function behind(args, start, words) {
   return found;
 }
 
+/**
+ * @param {Arguments} args of XREAD or XREADGROUP, whose keys, groups and consumers may be called like options
+ * @param {string} option lower case
+ * @returns {number | undefined} the position behind it
+ */
+function streamOption(args, option) {
+  for (let at = 1; at < args.length; at++) {
+    const word = String(args[at]).toLowerCase();
+    if (word === option) return at + 1;
+    if (word === 'streams') break;
+    if (word === 'group') at += 2;
+  }
+  return undefined;
+}
+
 /** @param {Arguments} args STREAMS is followed by the keys, then by as many ids */
 function keysOfStreams(args) {
-  const [first] = behind(args, 1, /^streams$/i);
+  const first = streamOption(args, 'streams');
   return first === undefined ? [] : range(first, first + Math.floor((args.length - first) / 2));
 }
 
 /** @param {Arguments} args either one key, or an empty string and several keys after KEYS */
 function keysOfMigrate(args) {
   if (args[3] !== '') return [3];
-  const [first] = behind(args, 6, /^keys$/i);
-  return first === undefined ? [] : range(first, args.length);
+  let at = 6;
+  // A user or a password may be called `keys`.
+  for (; at < args.length && !/^keys$/i.test(String(args[at])); at++)
+    at += ['auth', 'auth2'].indexOf(String(args[at]).toLowerCase()) + 1;
+  return range(at + 1, args.length);
 }
 
 /**
@@ -122,4 +140,4 @@ function keysOfTable(name, args) {
   return positions;
 }
 
-module.exports = { keyPositions };
+module.exports = { keyPositions, streamOption };
