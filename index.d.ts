@@ -544,6 +544,7 @@ declare namespace createHelpers {
     | 'REDIS_IS_SENTINEL'
     /** Subscriptions were interrupted; messages published meanwhile are lost. */
     | 'REDIS_MESSAGES_MISSED'
+    | 'REDIS_NO_SECOND_CONNECTION'
     /**
      * Reading from a server paused for a second or more, because this process did not handle replies or
      * messages.

@@ -8,7 +8,7 @@ const { RedisError } = require('./errors');
 const { errorCode } = require('./metrics/bounded');
 const { openClients } = require('./metrics/registry');
 const { connected } = require('./metrics/stats');
-const { commands } = require('./metrics/watch');
+const { commands } = require('./metrics/trace');
 const { version } = require('../package.json');
 
 const NAME = '@jambonz/redis-native';
@@ -193,10 +193,10 @@ function instrument({
     stops.push(poolMetrics(meter), failoverMetrics(meter));
   }
   stops.push(subscribe(observers));
-  for (const { core } of openClients()) core.connection.lookForWatchers();
+  for (const { core } of openClients()) core.connection.lookForObservers();
   return () => {
     for (const stop of stops) stop();
-    for (const { core } of openClients()) core.connection.lookForWatchers();
+    for (const { core } of openClients()) core.connection.lookForObservers();
   };
 }
 

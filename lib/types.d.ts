@@ -94,14 +94,6 @@ export interface Native {
   health(): import('../index.js').CoreHealth;
 }
 
-/** An error of a connection, as the native half reports it. */
-export interface ErrorNotice {
-  kind: 'error';
-  code: string;
-  message: string;
-  node?: Address;
-}
-
 /** What the native half reports about a connection. Created in `src/binding/notices.rs`. */
 export type Notice =
   | { kind: 'connecting' }
@@ -113,7 +105,7 @@ export type Notice =
   | { kind: 'reconnecting'; delay: number }
   /** Asks for the delay before the next attempt; answered by `retryIn`. */
   | { kind: 'retry'; failures: number; sentinels?: boolean }
-  | ErrorNotice
+  | { kind: 'error'; code: string; message: string; node?: Address }
   | { kind: 'warning'; code: WarningCode; message: string }
   | { kind: 'failover'; failover: FailoverReport }
   /** Asks where an announced address leads; answered by `translate`. */

@@ -189,11 +189,11 @@ describe('the numbers of a client', () => {
 
   it('cost nothing while nobody measures', () => {
     const { connection } = client.core;
-    assert.equal(connection.isWatched, false);
+    assert.equal(connection.isObserved, false);
     measureLatency(client);
-    assert.equal(connection.isWatched, true);
+    assert.equal(connection.isObserved, true);
     measureLatency(client, false);
-    assert.equal(connection.isWatched, false);
+    assert.equal(connection.isObserved, false);
     assert.ok(hasFastProperties(connection), 'as quick as before');
   });
 });

@@ -5,25 +5,24 @@ const { nextTick } = require('../clock');
 const { Connection } = require('../connection/connection');
 const { flushAtExit, forgetAtExit } = require('../connection/exit');
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
-const { startMonitoring } = require('../connection/monitor');
-const { followOptions } = require('../connection/native/follow-options');
-const { LanePool } = require('../connection/lanes');
-const { Subscriber } = require('../connection/subscriber');
+const { startMonitoring } = require('./monitor');
+const { followOptions } = require('./follow-options');
+const { LanePool } = require('./lanes');
+const { Subscriber } = require('./subscriber');
 const { reportUnhandled } = require('../connection/unhandled');
-const { Watches } = require('../connection/watches');
+const { Watches } = require('./watches');
 const { REFUSED_FOR } = require('../options');
 const { Observation } = require('../metrics/observation');
 const { register } = require('../metrics/registry');
+const { ConnectionError, withCode } = require('../errors');
+const { visible } = require('../visible');
 const { Cursors } = require('./cursors');
 const { guarded } = require('./guards');
 const { Scripts } = require('./scripts');
-const { connectionError, emitError, emitPush, endUnused, handleNotice } = require('./status');
+const { emitPush, endUnused, handleNotice } = require('./status');
 const { refusing, subscribed, unopened } = require('./ways');
 
 /** @typedef {import('./ways').Way} Way */
-
-/** At the event `connect`, too, the server is ready. */
-const CONNECTED = new Set(['connect', 'ready']);
 
 /** Before Node.js 24, a store that a listener enters (`AsyncLocalStorage.enterWith`) stays with the resource. */
 const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
@@ -48,7 +47,7 @@ class Core {
     /** `disconnect()` or `quit()` was called, or the connection has ended for good. */
     this.isClosing = false;
     /** `quit()` was called. */
-    this.leaving = false;
+    this.quitting = false;
     /** Called with errors of promises that nobody handles. @type {(error: any) => void} */
     this.onUnhandled = (error) => this.tellError(error);
     /** Listeners are called in the async context in which the client was opened. @type {AsyncResource | undefined} */
@@ -74,13 +73,13 @@ class Core {
     this.watches = new Watches(this);
     this.cursors = new Cursors(this);
     this.scripts = new Scripts();
-    /** Takes commands while the own connection waits for a blocking one. @type {import('../connection/blocking').Detour | undefined} */
+    /** Takes commands while the own connection waits for a blocking one. @type {import('./blocking').Detour | undefined} */
     this.detour = undefined;
     /** The own connection may not have carried the last write. */
     this.hasMoved = false;
     /** Collects commands since `multi({ pipeline: false })`. @type {ReturnType<typeof import('./ways').collecting> | undefined} */
     this.transaction = undefined;
-    /** Its CLIENT TRACKING. @type {import('../connection/session-state').Tracking | undefined} */
+    /** Its CLIENT TRACKING. @type {import('./session-state').Tracking | undefined} */
     this.tracking = undefined;
     /** Where commands go. @type {Way} */
     this.way = this.connection;
@@ -113,7 +112,7 @@ class Core {
     // As in ioredis, not before the end: who has awaited a command that fails can connect again.
     else if (this.isClosing) this.way = refusing(this, 'closed', this.connection.ended);
     else if (options.monitor) this.way = refusing(this, 'monitoring');
-    else if (!options.enableOfflineQueue && !CONNECTED.has(this.status)) this.way = refusing(this, 'offline');
+    else if (!options.enableOfflineQueue && !this.isConnected) this.way = refusing(this, 'offline');
     else if (this.subscriber.isExclusive) this.way = subscribed(this);
     else this.way = guarded(this, this.transaction ?? this.detour ?? this.connection);
   }
@@ -139,11 +138,7 @@ class Core {
   createConnection() {
     const { observation, options, database } = this;
     const onNotice = (/** @type {import('../types').Notice} */ notice) => {
-      if (notice.kind === 'ended') {
-        // Not earlier: the process had to stay alive until all promises were settled.
-        connection.release();
-        forgetAtExit(connection);
-      }
+      if (notice.kind === 'ended') forgetAtExit(connection);
       // `connect()` was called while it was being closed.
       if (connection !== this.connection) return;
       observation.notice(notice);
@@ -171,13 +166,22 @@ class Core {
     this.subscriber.loss = null;
     this.detour = undefined;
     this.transaction = undefined;
-    this.leaving = false;
+    this.quitting = false;
     this.closing = false;
   }
 
   /** The connection that takes ordinary commands; undefined if that would have to be opened. */
   get ordinary() {
-    return this.detour === undefined ? this.connection : this.detour.lane?.connection;
+    return this.detour === undefined ? this.connection : this.detour.lane;
+  }
+
+  get connections() {
+    return [this.connection, ...this.lanes.all];
+  }
+
+  /** At the event `connect`, too, the server is ready. */
+  get isConnected() {
+    return this.status === 'ready' || this.status === 'connect';
   }
 
   /** Closes when everything is answered. */
@@ -185,7 +189,7 @@ class Core {
     this.closing = true;
     if (this.status === 'wait') return endUnused(this);
     this.lanes.finish();
-    if (CONNECTED.has(this.status) && this.detour === undefined) this.connection.finish();
+    if (this.isConnected && this.detour === undefined) this.connection.finish();
     else this.connection.close();
   }
 
@@ -199,9 +203,11 @@ class Core {
     return reportUnhandled(promise, this.onUnhandled);
   }
 
-  /** @param {any} error an `Error`, or a notice of the native half */
-  tellError(error) {
-    emitError(this, error instanceof Error ? error : connectionError(error));
+  /** Prints the error if nobody listens, where an `error` event would end the process. @param {any} thrown */
+  tellError(thrown) {
+    const error = thrown instanceof Error ? thrown : new ConnectionError(thrown.message, thrown.code);
+    if (this.listenerCount('error') > 0) this.emit('error', error);
+    else console.error(visible(`[redis-native] ${error.name}: ${withCode(error)}`));
   }
 
   /**

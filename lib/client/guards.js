@@ -4,12 +4,11 @@
 
 const { performance } = require('../clock');
 const { NO_RETRY, TRANSACTION, WAITED, WRITE } = require('../commands/delivery');
-const { TAKE_OFFSET } = require('../connection/wait');
+const { TAKE_OFFSET } = require('./wait');
 const { CommandError, ReplyError, named } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('./ways').Way} Way */
-/** @typedef {import('../connection/encode').Argument} Argument */
 
 /** `reconnectOnError` returns this to reconnect and send the command again. */
 const AGAIN = 2;
@@ -32,7 +31,7 @@ function guarded(core, way) {
 function readOnly(way) {
   const final = (/** @type {number} */ flags) => (flags & WRITE ? flags | NO_RETRY : flags);
   return {
-    ...passesOf(way),
+    passes: way.passes,
     request: (name, args, flags, timeout) => way.request(name, args, final(flags), timeout),
     requestGroup: (name, commands, flags, timeout) => way.requestGroup(name, commands, final(flags), timeout)
   };
@@ -69,7 +68,7 @@ function durable(core, way) {
     );
   };
   return {
-    ...passesOf(way),
+    passes: way.passes,
     requestGroup: (...commands) => core.reportUnhandled(requestGroup(...commands)),
     request(name, args, flags, timeout) {
       if (!(flags & WRITE)) return way.request(name, args, flags, timeout);
@@ -114,20 +113,16 @@ function reconnecting(core, way) {
         const left = Math.ceil(end - performance.now());
         if (!reconnectFor(core, error) || left < 1) throw error;
         // On another connection, because the database of this one may have changed meanwhile.
-        const again = (/** @type {import('../connection/connection').Connection} */ connection) =>
-          connection.request(name, args, flags, left);
-        send = () => core.lanes.run(again, { limit: left, database });
+        send = () =>
+          core.lanes.run((lane) => lane.request(name, args, flags, left), { limit: left, database });
       }
     }
   };
   return {
-    ...passesOf(way),
+    passes: way.passes,
     requestGroup: (...commands) => way.requestGroup(...commands),
     request: (...command) => core.reportUnhandled(request(...command))
   };
 }
-
-/** @param {Way} way */
-const passesOf = ({ passes }) => ({ passes });
 
 module.exports = { guarded, reconnectFor };

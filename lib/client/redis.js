@@ -1,11 +1,12 @@
 'use strict';
 
-const { nextTick, performance, setTimeout } = require('../clock');
+const { nextTick, setTimeout } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const { WRITE, withRetry } = require('../commands/delivery');
+const { CLOSE_LIMIT } = require('../connection/times');
 const { RedisError, calledAs, closed } = require('../errors');
 const { SECRETS, hideSecrets } = require('../hidden');
-const { monitor } = require('../connection/monitor');
+const { monitor } = require('./monitor');
 const { statsOf } = require('../metrics/stats');
 const { readOptions } = require('../options');
 const { parseArguments } = require('../options/connection-string');
@@ -19,11 +20,6 @@ const { send } = require('./routes');
 const { addScanStreams } = require('./scan-streams');
 const { defineScript } = require('./scripts');
 const { collecting } = require('./ways');
-
-/** Milliseconds that `quit()` waits for unanswered commands while no reply arrives. */
-const QUIT_LIMIT = 2000;
-/** Milliseconds between two checks whether further connections have answered. */
-const POLL_INTERVAL = 5;
 
 /**
  * The client, with the methods of ioredis. Each command is a method that returns a promise and accepts a
@@ -141,8 +137,8 @@ class Redis extends Face {
    */
   quit(callback) {
     const { core } = this;
-    const isOver = core.leaving || core.status === 'end';
-    core.leaving = true;
+    const isOver = core.quitting || core.status === 'end';
+    core.quitting = true;
     const goodbye = isOver ? core.connection.ended.then(() => Promise.reject(closed())) : sayGoodbye(core);
     return nodeify(core.reportUnhandled(goodbye), callback);
   }
@@ -190,41 +186,38 @@ function nextAttempt(client) {
 
 /** @param {Core} core @returns {Promise<'OK'>} */
 async function sayGoodbye(core) {
-  const { connection } = core;
-  // Not after `disconnect()` and `connect()`, which Bull calls when this takes long.
-  const isSame = () => core.connection === connection;
-  const end = performance.now() + QUIT_LIMIT;
-  // QUIT is sent after commands that still wait for a connection.
-  if (core.status === 'ready' || connection.pending.size > 0) {
-    const quit = connection.request('quit', ['quit'], withRetry(WRITE, 'never'), core.deadline);
+  const { connection, deadline, lanes } = core;
+  const others = lanes.unanswered();
+  // QUIT is sent after commands that still wait for a connection, and those of other connections may need this one.
+  if (core.status === 'ready' || connection.isAnswering || others.length > 0) {
+    const quit = () => connection.request('quit', ['quit'], withRetry(WRITE, 'never'), deadline);
+    const last = others.length > 0 ? Promise.allSettled(others).then(quit) : quit();
     core.closing = true;
-    await whileAnswered(connection, quit);
+    await whileAnswered(core, last);
   }
-  while (isSame() && core.lanes.isAnswering && performance.now() < end) await sleep(POLL_INTERVAL);
-  if (isSame()) core.disconnect();
+  // Not after `disconnect()` and `connect()`, which Bull calls when this takes long.
+  if (core.connection === connection) core.disconnect();
   return 'OK';
 }
 
 /**
- * Waits for the last of many commands, whatever its reply is, as long as others are answered meanwhile.
- * @param {import('../connection/connection').Connection} connection
+ * Waits for the last of many commands, whatever its reply is, as long as others are answered meanwhile, or the first
+ * attempt to connect is under way.
+ * @param {Core} core
  * @param {Promise<unknown>} last
  */
-async function whileAnswered({ native }, last) {
+async function whileAnswered(core, last) {
   const isOver = () => true;
   const over = last.then(isOver, isOver);
-  for (let before = -1; before !== native.health().receivedBytes; ) {
-    before = native.health().receivedBytes;
-    const limit = new Promise((resolve) => {
-      // The connection keeps the process alive, and this must not do so after its end.
-      setTimeout(resolve, QUIT_LIMIT).unref();
-    });
+  const progress = () =>
+    [core.node, ...core.connections.map(({ native }) => native.health().receivedBytes)].join();
+  for (let before = ''; before !== progress() || !(core.node || core.lastError); ) {
+    before = progress();
+    // The connection keeps the process alive, and this must not do so after its end.
+    const limit = new Promise((resolve) => setTimeout(resolve, CLOSE_LIMIT).unref());
     if (await Promise.race([over, limit])) return;
   }
 }
-
-/** @param {number} time milliseconds */
-const sleep = (time) => new Promise((resolve) => setTimeout(resolve, time));
 
 /**
  * @param {Redis} client

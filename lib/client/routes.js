@@ -4,15 +4,9 @@
 
 const { commandArguments } = require('../commands/arguments');
 const { BYTES, contractOf, flagsUnder, wantedAs, withRetry } = require('../commands/delivery');
-const { blockingTime, runBlocking } = require('../connection/blocking');
-const {
-  ANSWERED,
-  authenticate,
-  notHere,
-  runClientCommand,
-  selectDatabase
-} = require('../connection/session-state');
-const { waitForReplicas } = require('../connection/wait');
+const { blockingTime, runBlocking } = require('./blocking');
+const { ANSWERED, authenticate, notHere, runClientCommand, selectDatabase } = require('./session-state');
+const { waitForReplicas } = require('./wait');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { RedisError } = require('../errors');
 const { Command } = require('./command');

@@ -2,13 +2,12 @@
 
 const { channel } = require('node:diagnostics_channel');
 const { nextTick } = require('../clock');
-const { ConnectionError, withCode } = require('../errors');
-const { answer } = require('../connection/native/login');
+const { ConnectionError } = require('../errors');
+const { answer } = require('./questions');
 const { IDEMPOTENT } = require('../commands/delivery');
-const { trackAgain } = require('../connection/session-state');
+const { trackAgain } = require('./session-state');
 const { ownDelay, retryDelay } = require('../options/retry-strategy');
 const { toText } = require('../connection/replies/to-text');
-const { visible } = require('../visible');
 
 /** @typedef {import('../types').Client} Client */
 /** @typedef {import('../types').Notice} Notice */
@@ -22,10 +21,12 @@ const failovers = channel('jambonz:redis-native:failover');
  * @param {Notice} notice
  */
 function handleNotice(client, notice) {
+  if (notice.kind === 'error')
+    client.lastError = new ConnectionError(notice.message, notice.code, notice.node);
   // After `disconnect()` only the end is reported. But `quit()` may wait for a connection.
   const isAwaited =
     notice.kind === 'ready' ? client.status.endsWith('connecting') : QUESTIONS.has(notice.kind);
-  if (client.closing && notice.kind !== 'ended' && !(client.leaving && isAwaited)) return;
+  if (client.closing && notice.kind !== 'ended' && !(client.quitting && isAwaited)) return;
   const handle = /** @type {(client: Client, notice: Notice) => void} */ (HANDLERS[notice.kind]);
   handle(client, notice);
 }
@@ -80,9 +81,8 @@ const HANDLERS = {
     // Without setting the status again: a listener of `close` may have called `connect()`.
     client.emit('end');
   },
-  error(client, notice) {
-    client.lastError = connectionError(notice);
-    emitError(client, client.lastError);
+  error(client) {
+    client.tellError(client.lastError);
   },
   warning(client, { code, message }) {
     client.warn(code, message);
@@ -115,7 +115,7 @@ function approachReady(client, roundTrips) {
   }
   // In a turn of its own, so that code that awaits `connect` can listen for it, and code that awaits `ready` goes on first.
   connection.pushes.first(() => {
-    if (client.status === 'connect' && (client.leaving || !client.closing)) become(client, 'ready');
+    if (client.status === 'connect' && (client.quitting || !client.closing)) become(client, 'ready');
     connection.pushes.rest();
   });
 }
@@ -125,9 +125,6 @@ function tellName({ connection, deadline, options }) {
   const args = ['client', 'setname', String(options.connectionName ?? '')];
   connection.ask('client', args, 0, deadline).catch(() => undefined);
 }
-
-/** @param {import('../types').ErrorNotice} notice */
-const connectionError = ({ code, message, node }) => new ConnectionError(message, code, node);
 
 /**
  * @param {Client} client
@@ -148,7 +145,7 @@ function delayFor(client, failures, bySentinels) {
   try {
     return retryDelay(client.options, failures, bySentinels);
   } catch (error) {
-    emitError(client, /** @type {Error} */ (error));
+    client.tellError(error);
     return ownDelay(client.options, failures);
   }
 }
@@ -169,6 +166,7 @@ function endUnused(client) {
 /** As in ioredis, the status already has its next value at the event `close`. @param {Client} client */
 function becomeClosed(client) {
   client.status = 'reconnecting';
+  client.lanes.awaitServer();
   client.emit('close');
 }
 
@@ -183,14 +181,4 @@ function become(client, status, detail) {
   else client.emit(status, detail);
 }
 
-/**
- * Prints the error if nobody listens, where an 'error' event would end the process.
- * @param {Client} client
- * @param {Error & {code?: string}} error
- */
-function emitError(client, error) {
-  if (client.listenerCount('error') > 0) client.emit('error', error);
-  else console.error(visible(`[redis-native] ${error.name}: ${withCode(error)}`));
-}
-
-module.exports = { connectionError, emitError, emitPush, endUnused, handleNotice };
+module.exports = { emitPush, endUnused, handleNotice };

@@ -2,14 +2,16 @@
 
 const { Batch, CLOSED } = require('./batch');
 const { clearTimeout, nextTick, performance, setTimeout } = require('../clock');
+const { IDEMPOTENT } = require('../commands/delivery');
 const { RedisError, ReplyError, closed, named } = require('../errors');
-const { isWatched } = require('../metrics/watch');
+const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
 const { PendingTable, capture, newPending, withOrigin } = require('./pending');
 const { sweepRegularly } = require('./sweeper');
 const { Undelivered } = require('./replies/tape');
 const { createReader } = require('./replies/tape-variants');
 const { PushQueue } = require('./replies/push-queue');
+const { CLOSE_LIMIT } = require('./times');
 const { rejectOrReport } = require('./unhandled');
 
 /**
@@ -17,8 +19,6 @@ const { rejectOrReport } = require('./unhandled');
  * replies arrive in an array of their own.
  */
 const tape = new Uint32Array(16 * 1024);
-/** Milliseconds that a closed client waits for replies, and then for the native half to reject the rest. */
-const GRACE = 2000;
 /** The id of messages that answer no request; `src/client/messages.rs` writes it. */
 const UNASKED = 2 ** 32 - 1;
 
@@ -43,7 +43,7 @@ class Connection {
     /** What the native half has reported and `onNotice` was not told yet. @type {import('../types').Notice[]} */
     this.notices = [];
     /** Each command is measured or traced. */
-    this.isWatched = false;
+    this.isObserved = false;
     /** The client asks for itself. */
     this.isAsking = false;
     /** What the native half calls every new connection. */
@@ -66,14 +66,14 @@ class Connection {
   /** Starts to connect. */
   open() {
     this.allowExit ??= sweepRegularly(this);
-    this.lookForWatchers();
+    this.lookForObservers();
     this.listen();
     this.native.connect();
   }
 
   /** Begins or ends to measure and trace commands, as needed. */
-  lookForWatchers() {
-    this.isWatched = isWatched(this.observation);
+  lookForObservers() {
+    this.isObserved = isObserved(this.observation);
   }
 
   /**
@@ -109,7 +109,7 @@ class Connection {
   /** Keeps the process alive for a limited time. @param {() => void} then */
   wait(then) {
     this.release();
-    const timer = setTimeout(then, GRACE);
+    const timer = setTimeout(then, CLOSE_LIMIT);
     this.allowExit = () => clearTimeout(timer);
   }
 
@@ -131,7 +131,7 @@ class Connection {
    */
   request(name, args, flags, timeout, replies = 1, read = undefined) {
     const promise = new Promise(capture);
-    const pending = newPending(this, name, 1, flags, this.isWatched ? [args] : undefined);
+    const pending = newPending(this, name, 1, flags, this.isObserved ? [args] : undefined);
     if (read !== undefined) {
       const { resolve } = pending;
       pending.resolve = (reply) => {
@@ -171,14 +171,32 @@ class Connection {
    */
   requestGroup(name, commands, flags, timeout) {
     const promise = new Promise(capture);
-    const pending = newPending(this, name, commands.length, flags, this.isWatched ? commands : undefined);
+    const pending = newPending(this, name, commands.length, flags, this.isObserved ? commands : undefined);
+    this.submit(pending, commands, flags, timeout);
+    return promise;
+  }
+
+  /** @type {(pending: Pending, commands: import('./encode').Argument[][], flags: number, timeout: number) => void} */
+  submit(pending, commands, flags, timeout) {
     const id = this.pending.add(pending);
     try {
       this.batch.add(id, commands, flags, timeout);
     } catch (error) {
       this.reject(this.pending.take(id), error);
     }
-    return promise;
+  }
+
+  /** Whether it has unanswered requests. */
+  get isAnswering() {
+    return this.pending.size > 0;
+  }
+
+  /** Resolves when all earlier requests are answered. @param {number} timeout */
+  answered(timeout, flags = 0) {
+    return this.ask('ping', ['ping'], IDEMPOTENT | flags, timeout).catch((error) => {
+      // Replies come in order, and an error is a reply, too.
+      if (!(error instanceof ReplyError)) throw error;
+    });
   }
 
   /**
@@ -231,6 +249,7 @@ class Connection {
   refuse() {
     this.batch.end();
     this.batch = CLOSED;
+    this.release();
     this.end();
     for (const id of this.pending.ids()) this.reject(this.pending.retire(id), closed());
   }
@@ -332,7 +351,7 @@ class Connection {
    * JavaScript.
    */
   sweep() {
-    this.lookForWatchers();
+    this.lookForObservers();
     if (this.pending.size === 0) return;
     // If a callback runs the event loop while it waits for a reply, nothing else would send the command.
     this.batch.flush();

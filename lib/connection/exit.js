@@ -5,11 +5,9 @@
 // the exit waits for them.
 
 const { performance } = require('../clock');
+const { EXIT_LIMIT } = require('./times');
 
 /** @typedef {import('./connection').Connection} Connection */
-
-/** How long an exiting process waits for replies, in milliseconds. */
-const EXIT_LIMIT = 1000;
 
 /**
  * The connections of a listener. Tests load an app again and again (clear-module), each time with a copy of this

@@ -2,7 +2,7 @@
 
 const path = require('node:path');
 const { BLOCKING } = require('../commands/delivery');
-const { watch } = require('../metrics/watch');
+const { observe } = require('../metrics/trace');
 const { ROOT } = require('../root');
 
 /** Of the package, in a checkout and when published. */
@@ -16,7 +16,7 @@ const OWN_FILES = path.join(ROOT, 'lib') + path.sep;
  * @property {number} replies
  * @property {Error | undefined} origin its stack shows the application's call, with `showFriendlyErrorStack`
  * @property {boolean} isOwn what the client asks for itself: neither counted nor measured nor traced
- * @property {import('../metrics/watch').Conclude | undefined} onConcluded called before the promise is settled
+ * @property {import('../metrics/trace').Conclude | undefined} onConcluded called before the promise is settled
  */
 
 const ignore = () => undefined;
@@ -97,10 +97,10 @@ function capture(resolve, reject) {
  * @param {string} name
  * @param {number} replies
  * @param {number} flags
- * @param {import('./encode').Argument[][]} [watched] the commands, if they are measured or traced
+ * @param {import('./encode').Argument[][]} [observed] the commands, if they are measured or traced
  * @returns {Pending}
  */
-function newPending({ isAsking, observation, showFriendlyErrorStack }, name, replies, flags, watched) {
+function newPending({ isAsking, observation, showFriendlyErrorStack }, name, replies, flags, observed) {
   return {
     resolve: captured.resolve,
     reject: captured.reject,
@@ -110,7 +110,7 @@ function newPending({ isAsking, observation, showFriendlyErrorStack }, name, rep
     isOwn: isAsking,
     // Last: subscribers may send commands, and `captured` is theirs then.
     onConcluded:
-      watched && !isAsking ? watch(observation, name, watched, (flags & BLOCKING) !== 0) : undefined
+      observed && !isAsking ? observe(observation, name, observed, (flags & BLOCKING) !== 0) : undefined
   };
 }
 

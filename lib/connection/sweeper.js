@@ -1,10 +1,9 @@
 'use strict';
 
 const { clearInterval, setInterval } = require('../clock');
+const { SWEEP_INTERVAL } = require('./times');
 
 /** @typedef {{sweep(): void}} Swept */
-
-const INTERVAL_MS = 2000;
 
 /** @type {Set<Swept>} */
 const connections = new Set();
@@ -16,14 +15,9 @@ function sweepAll() {
   for (const connection of connections) connection.sweep();
 }
 
-/**
- * Sweeps a connection every two seconds.
- *
- * @param {Swept} connection
- * @returns {() => void} stops it
- */
+/** @param {Swept} connection @returns {() => void} stops it */
 function sweepRegularly(connection) {
-  timer ??= setInterval(sweepAll, INTERVAL_MS);
+  timer ??= setInterval(sweepAll, SWEEP_INTERVAL);
   connections.add(connection);
   return () => {
     connections.delete(connection);

@@ -97,7 +97,7 @@ class Observation {
   /** @param {boolean} on @param {import('../connection/connection').Connection} connection */
   measureLatency(on, connection) {
     this.latency = on ? (this.latency ?? new Histogram()) : undefined;
-    connection.lookForWatchers();
+    connection.lookForObservers();
   }
 
   /**

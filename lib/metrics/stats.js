@@ -4,7 +4,7 @@
  * The counters of a client. Durations are in seconds.
  * @param {import('../types').Client} client
  */
-function statsOf({ connection, lanes, observation, number, options, status }) {
+function statsOf({ connection, connections: all, observation, number, options, status }) {
   const health = connection.native.health();
   const { errors, connections, failovers, latency } = observation;
   const { submitted, answered, retried, refused, maybeExecuted, expired, overflowed } = health;
@@ -23,7 +23,7 @@ function statsOf({ connection, lanes, observation, number, options, status }) {
     inFlight: health.inFlight,
     queue: { commands: health.waiting, bytes: health.waitingBytes, oldest: health.oldest / 1000 },
     bytes: { sent: health.submittedBytes, received: health.receivedBytes },
-    pauses: pausesOf([health, ...lanesHealth(lanes)]),
+    pauses: pausesOf(all.map(({ native }) => native.health())),
     connections: { made: connections, again: Math.max(0, connections - 1) },
     failovers: { ...failovers },
     latency: latency?.snapshot() ?? null,
@@ -33,9 +33,6 @@ function statsOf({ connection, lanes, observation, number, options, status }) {
 
 /** @param {{status: string}} stats @returns {0 | 1} whether a client has a connection, as a gauge */
 const connected = ({ status }) => (status === 'ready' || status === 'monitoring' ? 1 : 0);
-
-/** @param {import('../connection/lanes').LanePool} pool */
-const lanesHealth = (pool) => [...pool.lanes].map(({ connection }) => connection.native.health());
 
 /**
  * Times in which nothing was read, because JavaScript had not taken the earlier replies.

@@ -33,7 +33,7 @@ impl Flags {
     pub const OBJECT: u32 = 1024;
     /// `WAIT` follows the `EXEC` of a transaction: the last replies say nothing of the execution.
     pub const WAITED: u32 = 2048;
-    /// How many they are: `WAIT` needs another command in front (`lib/connection/wait.js`).
+    /// How many they are: `WAIT` needs another command in front (`lib/client/wait.js`).
     pub const BEHIND_EXEC: u32 = 2;
     /// The application has set this deadline, so it also limits the wait for a connected server.
     pub const STRICT: u32 = 4096;

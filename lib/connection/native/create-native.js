@@ -1,6 +1,7 @@
 'use strict';
 
 const { arena, entries } = require('../batch');
+const { KEEP_ALIVE } = require('../times');
 const { REFUSED_FOR } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
@@ -24,12 +25,6 @@ function nativeNat(natMap) {
     .filter(([, to]) => to?.host)
     .map(([from, to]) => ({ from: parseAddress(from), to: { host: to.host, port: Number(to.port) } }));
 }
-
-/**
- * Milliseconds. A connection that waits for a job or a message may be silent for hours. Without probes, nobody would
- * notice that a firewall has dropped it.
- */
-const KEEP_ALIVE = 5000;
 
 /**
  * Whether the application has a strategy of its own. Lanes inherit their options, and do not ask it.

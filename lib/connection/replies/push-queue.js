@@ -1,16 +1,7 @@
 'use strict';
 
 const { nextTick, performance, setImmediate } = require('../../clock');
-
-/**
- * Milliseconds for listeners in one turn of the event loop. Listeners may be slower than the server for a
- * long time; timers and other sockets must still get their turns.
- */
-const SLICE = 10;
-/**
- * After a batch that took longer, the event loop gets a turn, because the next batch may already be there.
- */
-const SHORT = 1;
+const { SLICE } = require('../times');
 
 /** Messages of a server, and the replies that arrived after them, in their order. */
 class PushQueue {
@@ -66,7 +57,8 @@ class PushQueue {
     } while (!this.isEmpty && elapsed < SLICE && !this.resting);
     this.waiting.splice(0, this.delivered);
     this.delivered = 0;
-    if (this.isEmpty && elapsed < SHORT) return true;
+    // After a longer batch the event loop gets a turn, because the next batch may already be there.
+    if (this.isEmpty && elapsed < SLICE / 10) return true;
     this.rest();
     return false;
   }

@@ -2,11 +2,12 @@
 
 // As in ioredis, new values that are assigned to `client.options` are used by the next connection of any kind.
 
-const { readHost, readRange } = require('../../options/values');
-const { NODE, SENTINEL, changeLogin, connectionsOf } = require('./login');
-const { addressOf } = require('./native-tls');
+const { readHost, readRange } = require('../options/values');
+const { NODE, SENTINEL } = require('../connection/native/login');
+const { addressOf } = require('../connection/native/native-tls');
+const { changeLogin } = require('./questions');
 
-/** @typedef {import('../../types').Client} Client */
+/** @typedef {import('../types').Client} Client */
 
 /**
  * @param {any} options
@@ -44,15 +45,14 @@ function followOptions(client) {
   if (options.sentinels || options.path) return;
   // A connection keeps the address with which it was created, and is told where that leads now.
   const used = new Map();
-  const use = (/** @type {import('../../..').Address} */ address) =>
+  const use = (/** @type {import('../..').Address} */ address) =>
     used.set(`${address.host}:${address.port}`, address);
   use(addressOf(options));
   const move = () => {
     const host = readHost('host', options.host);
     const next = addressOf({ ...options, host, port: readRange('port', options.port, 1, 65_535) });
     use(next);
-    for (const { native } of connectionsOf(client))
-      for (const one of used.values()) native.translate(one, next);
+    for (const { native } of client.connections) for (const one of used.values()) native.translate(one, next);
   };
   for (const name of ['host', 'port']) follow(options, name, move);
 }

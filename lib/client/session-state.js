@@ -6,9 +6,9 @@ const { BYTES, FOR_EVER, IDEMPOTENT, SELECT } = require('../commands/delivery');
 const { RedisError } = require('../errors');
 const { openClients } = require('../metrics/registry');
 
-/** @typedef {import('../client/core').Core} Core */
-/** @typedef {import('../client/face').Face} Face */
-/** @typedef {import('./encode').Argument} Argument */
+/** @typedef {import('./core').Core} Core */
+/** @typedef {import('./face').Face} Face */
+/** @typedef {import('../connection/encode').Argument} Argument */
 
 /** Why CLIENT REPLY is refused. */
 const ANSWERED = 'every command here is answered';

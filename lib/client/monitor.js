@@ -4,10 +4,7 @@ const { constants } = require('node:buffer');
 const { IDEMPOTENT } = require('../commands/delivery');
 const { closed } = require('../errors');
 
-/** @typedef {import('../client/core').Core} Core */
-
-/** Rejects the promise of `monitor()`, by its second client. @type {WeakMap<Core, (error: unknown) => void>} */
-const refusals = new WeakMap();
+/** @typedef {import('./core').Core} Core */
 
 /** @param {Core} core whose connection has just become ready */
 async function startMonitoring(core) {
@@ -21,9 +18,7 @@ async function startMonitoring(core) {
     core.status = 'monitoring';
     core.emit('monitoring');
   } catch (error) {
-    const refused = refusals.get(core);
-    if (refused === undefined) core.tellError(error);
-    else refused(error);
+    core.tellError(error);
   }
 }
 
@@ -34,10 +29,7 @@ async function startMonitoring(core) {
 function monitor(client) {
   const second = client.duplicate({ monitor: true, lazyConnect: false });
   return new Promise((resolve, reject) => {
-    const forget = () => {
-      second.off('monitoring', begun).off('end', ended).off('error', refused);
-      refusals.delete(second.core);
-    };
+    const forget = () => second.off('monitoring', begun).off('end', ended).off('error', refused);
     const begun = () => {
       forget();
       resolve(second);
@@ -49,7 +41,6 @@ function monitor(client) {
       reject(error);
     };
     second.on('monitoring', begun).on('end', ended).on('error', refused);
-    refusals.set(second.core, refused);
   });
 }
 

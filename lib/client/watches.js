@@ -3,21 +3,15 @@
 const { clearTimeout, performance, setTimeout } = require('../clock');
 const { WATCH, IDEMPOTENT, UNWATCH } = require('../commands/delivery');
 const { keyPositions } = require('../commands/key-positions');
-const { bytesOf } = require('./encode');
+const { bytesOf } = require('../connection/encode');
+const { WATCH_LIMIT } = require('../connection/times');
 
-/** @typedef {import('../client/core').Core} Core */
-/** @typedef {import('./encode').Argument} Argument */
+/** @typedef {import('./core').Core} Core */
+/** @typedef {import('../connection/encode').Argument} Argument */
 /** @typedef {() => Promise<any[]>} Send */
 
-/** Milliseconds that others wait for a function that has watched the same key and never sends a transaction. */
-const LONGEST = 1000;
-/**
- * Milliseconds after its WATCH in which a function sends its transaction, or never. Below `LONGEST`, so that nobody who had
- * watched before the change still counts at the end of that.
- */
-const NEEDED = 900;
-/** Milliseconds after which a WATCH is forgotten if a transaction came behind it, which would have ended it in ioredis. */
-const KEPT = 3000;
+/** Round trips that a function may need between WATCH and EXEC. */
+const ROUND_TRIPS = 10;
 
 /**
  * A key, and the functions that have watched it and have not sent their transaction yet. Nobody knows which function a
@@ -55,6 +49,15 @@ class Watches {
     this.isFresh = false;
     /** The last transaction, until its result is known. @type {Promise<unknown> | undefined} */
     this.running = undefined;
+    /** Milliseconds that others wait for a function that has watched the same key and never sends a transaction. */
+    this.limit = WATCH_LIMIT;
+    /** The connection that watched was given up. */
+    this.isLost = false;
+  }
+
+  /** The next transaction conflicts, because it is sent on another connection than its WATCH. */
+  lose() {
+    this.isLost = this.isActive;
   }
 
   /** While it is true, transactions depend on their connection. */
@@ -68,20 +71,24 @@ class Watches {
    * @returns {Promise<'OK'>}
    */
   async watch(keys, deadline) {
+    const start = performance.now();
     const names = keys.map(bytesOf);
     const watched = names.map((name, i) => {
       const one = this.keys.get(name) ?? new Watched(keys[i]);
       this.keys.set(name, one);
-      one.users.push(performance.now());
+      one.users.push(start);
       one.together = names.join();
       one.mayBeOver = false;
       return one;
     });
     this.isFresh = true;
     try {
-      return await this.core.way.request('watch', ['watch', ...keys], WATCH, deadline);
+      const reply = await this.core.way.request('watch', ['watch', ...keys], WATCH, deadline);
+      // What takes longer than a second is an outage, and no round trip.
+      this.limit = Math.max(WATCH_LIMIT, ROUND_TRIPS * Math.min(performance.now() - start, WATCH_LIMIT));
+      return reply;
     } catch (error) {
-      for (const one of watched) this.leave(one);
+      for (const one of watched) this.dropUser(one);
       throw error;
     }
   }
@@ -91,8 +98,10 @@ class Watches {
     const reply = this.core.way.request('unwatch', ['unwatch'], IDEMPOTENT | UNWATCH, deadline);
     const open = [...this.keys.values()].filter(({ mayBeOver }) => !mayBeOver);
     // Whose it is can only be told if all have watched the same.
-    if (open.every(({ together }) => together === open[0].together)) for (const one of open) this.leave(one);
+    if (open.every(({ together }) => together === open[0].together))
+      for (const one of open) this.dropUser(one);
     this.isFresh = false;
+    this.isLost &&= this.isActive;
     this.watchAgain();
     return reply;
   }
@@ -109,7 +118,8 @@ class Watches {
 
   /** @type {Watches['execute']} */
   async executeInTurn(commands, send, isOwn) {
-    const recently = performance.now() - KEPT;
+    // A WATCH is forgotten some time after a transaction, which would have ended it in ioredis.
+    const recently = performance.now() - 3 * this.limit;
     for (const [name, { mayBeOver, spoilt, users }] of this.keys)
       if (mayBeOver && !spoilt && users[users.length - 1] < recently) this.keys.delete(name);
     const used = () => (isOwn ? [] : this.usedBy(commands));
@@ -125,11 +135,12 @@ class Watches {
    * @returns {Promise<any[]>}
    */
   async executeWith(used, send, isOwn) {
-    const isLost = used.some(({ spoilt }) => spoilt !== undefined);
+    const isSpoilt = used.some(({ spoilt }) => spoilt !== undefined);
     const isProtected = used.length > 0 || (this.isFresh && !isOwn);
     // First, because commands may change to another connection as soon as nothing is watched.
-    const answered = isLost ? undefined : send();
-    for (const one of used) this.leave(one);
+    const answered = isSpoilt ? undefined : this.isLost ? Promise.resolve([null]) : send();
+    this.isLost &&= isSpoilt;
+    for (const one of used) this.dropUser(one);
     if (!isOwn) {
       this.isFresh = false;
       for (const one of this.keys.values()) one.mayBeOver = true;
@@ -189,7 +200,7 @@ class Watches {
   }
 
   /** One of its users has sent a transaction with the key, or does not need it any more. @param {Watched} one */
-  leave(one) {
+  dropUser(one) {
     one.users.shift();
     this.review(one);
   }
@@ -199,7 +210,8 @@ class Watches {
     const name = bytesOf(one.key);
     // Forgotten; another one may be in its place.
     if (this.keys.get(name) !== one) return;
-    const recently = performance.now() - NEEDED;
+    // Below the limit, so that nobody who had watched before the change still counts at its end.
+    const recently = performance.now() - 0.9 * this.limit;
     one.users = one.users.filter((since) => since > recently);
     if (one.users.length === 0) {
       this.keys.delete(name);
@@ -209,7 +221,7 @@ class Watches {
         const timer = setTimeout(() => {
           one.end();
           this.review(one);
-        }, LONGEST).unref();
+        }, this.limit).unref();
         one.end = () => {
           clearTimeout(timer);
           one.spoilt = undefined;

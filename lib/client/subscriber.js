@@ -3,9 +3,9 @@
 const { IDEMPOTENT, SUBSCRIPTION } = require('../commands/delivery');
 const { performance } = require('../clock');
 const { RedisError, ReplyError } = require('../errors');
-const { bytesOf } = require('./encode');
+const { bytesOf } = require('../connection/encode');
 
-/** @typedef {import('./encode').Argument} Argument */
+/** @typedef {import('../connection/encode').Argument} Argument */
 
 /** Each kind of subscription, and the command that ends it. */
 const ENDS = { subscribe: 'unsubscribe', psubscribe: 'punsubscribe', ssubscribe: 'sunsubscribe' };
@@ -20,7 +20,7 @@ const MESSAGE = /^[ps]?message$/;
  * old one ends.
  */
 class Subscriber {
-  /** @param {import('../client/core').Core} core */
+  /** @param {import('./core').Core} core */
   constructor(core) {
     this.core = core;
     /** What the application wants, by the bytes of the name. @type {Record<Kind, Map<string, Argument>>} */

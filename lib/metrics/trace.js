@@ -18,7 +18,7 @@ const hasSubscribers = ({ start, end, asyncStart, asyncEnd, error }) =>
   [start, end, asyncStart, asyncEnd, error].some((channel) => channel.hasSubscribers);
 
 /** @param {Observation} observation @returns {boolean} whether anybody wants to know of each command */
-const isWatched = ({ latency, slow }) =>
+const isObserved = ({ latency, slow }) =>
   latency !== undefined || slow !== undefined || hasSubscribers(commands) || hasSubscribers(ioredisCommands);
 
 /**
@@ -29,7 +29,7 @@ const isWatched = ({ latency, slow }) =>
  * @param {boolean} waits on purpose: how long it takes says nothing
  * @returns {Conclude}
  */
-function watch(observation, name, group, waits) {
+function observe(observation, name, group, waits) {
   const { latency, slow } = waits ? { latency: undefined, slow: undefined } : observation;
   const endTraces = trace(observation, name, group);
   const start = performance.now();
@@ -72,4 +72,4 @@ function trace(observation, name, group) {
   };
 }
 
-module.exports = { commands, isWatched, watch };
+module.exports = { commands, isObserved, observe };

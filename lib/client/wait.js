@@ -4,7 +4,7 @@ const { BLOCKING } = require('../commands/delivery');
 const { CommandError, ReplyError, named } = require('../errors');
 const { deadlineFor, isFree, occupy } = require('./blocking');
 
-/** @typedef {import('./connection').Connection} Connection */
+/** @typedef {import('../connection/connection').Connection} Connection */
 
 /**
  * WAIT waits for the replication offset of the last command on its connection; from Redis 7.2 on, and on
@@ -17,10 +17,10 @@ const TAKE_OFFSET = ['spublish', 'redis-native:offset', ''];
 /**
  * WAIT and WAITAOF apply to the writes of their own connection, and block it. So they are sent where the writes were.
  * If that is blocked already, they are sent on another connection, which first takes an offset behind all writes.
- * @param {import('../client/core').Core} core
- * @param {import('../client/face').Face} face
+ * @param {import('./core').Core} core
+ * @param {import('./face').Face} face
  * @param {string} name
- * @param {import('./encode').Argument[]} args
+ * @param {import('../connection/encode').Argument[]} args
  * @param {number} flags
  */
 async function waitForReplicas(core, face, name, args, flags) {
@@ -33,8 +33,8 @@ async function waitForReplicas(core, face, name, args, flags) {
       : connection.requestGroup(name, [TAKE_OFFSET, args], flags | BLOCKING, deadline);
   let replies = await (isFree(core)
     ? occupy(core, () => ask(core.connection, !core.hasMoved))
-    : core.lanes.run(async (connection, lane) => {
-        const answered = await ask(connection, false);
+    : core.lanes.run(async (lane) => {
+        const answered = await ask(lane, false);
         return lane.node === node || node === '' ? answered : [undefined];
       }));
   // The ACL denies TAKE_OFFSET: only the connection with the writes can tell, and others wait behind it.

@@ -1,36 +1,17 @@
 'use strict';
 
-const { BLOCKING, FOR_EVER, IDEMPOTENT, STRICT, TAKING } = require('../commands/delivery');
+const { BLOCKING, FOR_EVER, STRICT, TAKING } = require('../commands/delivery');
+const { streamOption } = require('../commands/key-positions');
 const { CommandError } = require('../errors');
-const { flushAtExit, forgetAtExit } = require('./exit');
+const { flushAtExit, forgetAtExit } = require('../connection/exit');
 
-/** @typedef {import('./encode').Argument} Argument */
-/** @typedef {import('../client/core').Core} Core */
-/** @typedef {import('../client/face').Face} Face */
-/** @typedef {import('./connection').Connection} Connection */
+/** @typedef {import('../connection/encode').Argument} Argument */
+/** @typedef {import('./core').Core} Core */
+/** @typedef {import('./face').Face} Face */
+/** @typedef {import('../connection/connection').Connection} Connection */
 
-/** Where a command has its timeout. */
-const SECONDS_AT = {
-  last: (/** @type {Argument[]} */ args) => args[args.length - 1],
-  first: (/** @type {Argument[]} */ args) => args[1]
-};
-
-/** The timeout of a command, in seconds. @type {Record<string, (args: Argument[]) => Argument>} */
-const SECONDS = {
-  blpop: SECONDS_AT.last,
-  brpop: SECONDS_AT.last,
-  brpoplpush: SECONDS_AT.last,
-  blmove: SECONDS_AT.last,
-  bzpopmin: SECONDS_AT.last,
-  bzpopmax: SECONDS_AT.last,
-  blmpop: SECONDS_AT.first,
-  bzmpop: SECONDS_AT.first,
-  blmovem: (args) => args[5],
-  bzmove: (args) => args[4]
-};
-
-/** Commands that block only with the option BLOCK, whose value is in milliseconds. */
-const WITH_BLOCK = new Set(['xread', 'xreadgroup']);
+/** Where commands have their timeout in seconds, unless it is the last argument. @type {Record<string, number>} */
+const SECONDS_AT = { blmpop: 1, bzmpop: 1, blmovem: 5, bzmove: 4 };
 
 /**
  * @param {string} name
@@ -38,16 +19,9 @@ const WITH_BLOCK = new Set(['xread', 'xreadgroup']);
  * @returns {number | undefined} milliseconds, 0 without a limit; undefined if it does not block
  */
 function blockingTime(name, args) {
-  if (name in SECONDS) return Number(String(SECONDS[name](args))) * 1000;
-  if (!WITH_BLOCK.has(name)) return undefined;
-  for (let at = 1; at < args.length; at++) {
-    const word = String(args[at]).toLowerCase();
-    if (word === 'block') return Number(String(args[at + 1]));
-    // Keys, groups and consumers may be called `block`.
-    if (word === 'streams') return undefined;
-    if (word === 'group') at += 2;
-  }
-  return undefined;
+  if (!name.startsWith('xread')) return Number(String(args.at(SECONDS_AT[name] ?? -1))) * 1000;
+  const at = streamOption(args, 'block');
+  return at === undefined ? undefined : Number(String(args[at]));
 }
 
 /**
@@ -71,7 +45,8 @@ function deadlineFor(core, face, time, bounds = core.options) {
 
 /**
  * Takes ordinary commands while the client's own connection waits in a blocking one. The first of them opens another
- * connection. They return when both have answered everything, so that the order of the calls is kept.
+ * connection. They return when both have answered everything, so that the order of the calls is kept; or when the own
+ * one is free before the other has connected.
  */
 class Detour {
   /**
@@ -82,7 +57,7 @@ class Detour {
     this.core = core;
     this.earlier = earlier;
     this.isBlocked = true;
-    /** @type {import('./lanes').Lane | undefined} */
+    /** @type {import('./lane').Lane | undefined} */
     this.lane = undefined;
   }
 
@@ -100,10 +75,10 @@ class Detour {
   connection() {
     if (this.end()) return this.core.connection;
     if (this.lane === undefined) {
-      this.lane = this.core.lanes.acquire(this.earlier);
-      flushAtExit(this.lane.connection);
+      this.lane = this.core.lanes.acquire(this.core.database, this.earlier);
+      flushAtExit(this.lane);
     }
-    return this.lane.connection;
+    return this.lane;
   }
 
   /** The blocking command is answered. */
@@ -115,12 +90,13 @@ class Detour {
   /** @returns {boolean} whether ordinary commands use the client's own connection again */
   end() {
     const { core, lane } = this;
-    if (this.isBlocked || (lane !== undefined && !this.canLeave(lane))) return false;
+    if (this.isBlocked || (lane !== undefined && !this.canReturn(lane))) return false;
     if (core.detour === this) {
       core.detour = undefined;
       if (lane !== undefined) {
-        core.hasMoved = true;
-        forgetAtExit(lane.connection);
+        if (lane.state === 'new') lane.handOver();
+        else core.hasMoved = true;
+        forgetAtExit(lane);
         core.lanes.release(lane);
       }
       core.steer();
@@ -131,14 +107,13 @@ class Detour {
   /**
    * During a failover, both connections may have to repeat writes at the next master. If commands had changed from
    * one to the other meanwhile, older values could come last.
-   * @param {import('./lanes').Lane} lane
+   * @param {import('./lane').Lane} lane
    */
-  canLeave({ connection, node }) {
-    const { core } = this;
-    if (connection.pending.size + core.connection.pending.size > 0 || core.watches.isActive) return false;
-    return (
-      node === core.node && !connection.native.remembersWrites() && !core.connection.native.remembersWrites()
-    );
+  canReturn(lane) {
+    const { connection, node, watches } = this.core;
+    if (lane.state === 'new' || lane.state === 'failed') return true;
+    if (lane.isAnswering || connection.isAnswering || watches.isActive) return false;
+    return lane.node === node && !lane.native.remembersWrites() && !connection.native.remembersWrites();
   }
 }
 
@@ -151,15 +126,11 @@ class Detour {
  */
 function occupy(core, send) {
   const { connection } = core;
-  const earlier =
-    connection.pending.size === 0 ? undefined : connection.ask('ping', ['ping'], IDEMPOTENT, FOR_EVER);
+  const earlier = connection.isAnswering ? connection.answered(FOR_EVER).catch(() => undefined) : undefined;
   const reply = send();
   // Not at the end of this turn: what others add to a stream meanwhile would be missed.
   connection.batch.flush();
-  const detour = new Detour(
-    core,
-    earlier?.catch(() => undefined)
-  );
+  const detour = new Detour(core, earlier);
   core.detour = detour;
   core.steer();
   reply.then(
@@ -199,7 +170,7 @@ async function runBlocking(core, face, name, args, flags, time) {
   const send = (/** @type {Connection} */ connection) => connection.request(name, args, own, deadline);
   // With a limit of the application, the connection is closed at its end. If there is another one already, each keeps
   // its part.
-  if (!isBounded && isFree(core) && core.lanes.idle.length === 0)
+  if (!isBounded && isFree(core) && !core.lanes.idle.at(-1)?.node)
     return occupy(core, () => send(core.connection));
   try {
     return await core.lanes.run(send, { limit: isBounded ? deadline : undefined });

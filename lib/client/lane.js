@@ -1,0 +1,187 @@
+'use strict';
+
+const { clearTimeout, performance, setTimeout } = require('../clock');
+const { BLOCKING, FOR_EVER, IDEMPOTENT, SELECT, STRICT, TAKING } = require('../commands/delivery');
+const { Connection } = require('../connection/connection');
+const { FAILURES } = require('../connection/native/shared');
+const { commandError } = require('../connection/replies/failures');
+const { answer } = require('./questions');
+
+/**
+ * A request with all that is needed to send it later, or elsewhere.
+ * @typedef {import('../connection/pending').Pending & {commands: import('../connection/encode').Argument[][],
+ *   flags: number, timeout: number, since: number, database: number, timer?: NodeJS.Timeout}} Request
+ */
+
+/** Errors of requests that have waited for a connection in vain. */
+const UNCONNECTED = new Set(['ERR_REDIS_AUTH', 'ERR_REDIS_MAX_RETRIES']);
+
+/**
+ * A connection beside the client's own one. It finds its node and follows a failover by itself. It is a convenience:
+ * if it cannot connect while the own connection works, that one gets its requests.
+ */
+class Lane extends Connection {
+  /** @param {import('./core').Core} core @param {number} database */
+  constructor(core, database) {
+    // Inherited, because secret options are not enumerable. `Core.steer` has applied `enableOfflineQueue`.
+    const options = Object.assign(Object.create(core.options), { enableOfflineQueue: true, db: database });
+    // Only the own connection has the client's own name: Bull and BullMQ count workers by it in CLIENT LIST.
+    if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
+    super(options, (notice) => this.hear(notice), core.onUnhandled, core.observation);
+    this.core = core;
+    this.database = database;
+    /** It was given a SELECT, and has had the client's database since. */
+    this.hasSelected = false;
+    /**
+     * Where requests go. `new`: they are kept until it has connected; `open`, `closed`: to the native half; `failing`:
+     * they are kept until the native half has returned earlier ones; `failed`: to the own connection.
+     * @type {'new' | 'open' | 'closed' | 'failing' | 'failed'}
+     */
+    this.state = 'new';
+    /** @type {Set<Request>} */
+    this.kept = new Set();
+    /** @type {Request[]} */
+    this.returned = [];
+    /** Failed attempts in a row while the own connection worked. */
+    this.failures = 0;
+    /** The node it was last connected to. */
+    this.node = '';
+    /** The blocking command that has it for itself. @type {Promise<any> | undefined} */
+    this.blocking = undefined;
+    /** Closes it when it has been idle for long. @type {NodeJS.Timeout | undefined} */
+    this.timer = undefined;
+  }
+
+  /** @override */
+  get isAnswering() {
+    if (this.state === 'failed') return this.core.connection.isAnswering;
+    return this.pending.size + this.kept.size + this.returned.length > 0;
+  }
+
+  /** @override @type {Connection['request']} */
+  request(name, args, flags, timeout) {
+    return this.requestGroup(name, [args], flags, timeout);
+  }
+
+  /** @override @type {Connection['submit']} */
+  submit(pending, commands, flags, timeout) {
+    const { core, state } = this;
+    const { database } = this.hasSelected ? core : this;
+    if (flags & SELECT) this.hasSelected = true;
+    /** @type {Request} */
+    const request = Object.assign(pending, { commands, flags, timeout, database, since: performance.now() });
+    if (state === 'open' || state === 'closed') return super.submit(request, commands, flags, timeout);
+    this.kept.add(request);
+    if (state === 'failed') return this.handOver();
+    const limit = flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline);
+    request.timer = setTimeout(() => this.expire(request), Math.min(limit, 2 ** 31 - 1)).unref();
+  }
+
+  /** @param {Request} request was kept until its deadline */
+  expire(request) {
+    if (this.blocking && this.core.isConnected) return this.giveUp();
+    this.kept.delete(request);
+    const cause = 'the client waits in a blocking command, and has no second connection';
+    this.fail(request, commandError(FAILURES.DEADLINE, cause, request.name));
+  }
+
+  /** @returns {Request[]} those that are with no native half, in order, with the time that remains */
+  take() {
+    const requests = [...this.returned.splice(0), ...this.kept];
+    const now = performance.now();
+    this.kept.clear();
+    for (const request of requests) {
+      clearTimeout(request.timer);
+      // The server counts the time of a blocking command from its arrival.
+      if (request.flags & BLOCKING && this.core.isConnected) continue;
+      request.timeout = Math.max(1, Math.ceil(request.timeout - (now - request.since)));
+      request.since = now;
+    }
+    return requests;
+  }
+
+  /** From now on the native half gets the requests. @param {'open' | 'closed'} state */
+  become(state) {
+    this.state = state;
+    for (const one of this.take()) super.submit(one, one.commands, one.flags, one.timeout);
+  }
+
+  /** Passes the kept requests to the own connection, each in the database that it was called for. */
+  handOver() {
+    const { connection, database: present } = this.core;
+    let selected = present;
+    const select = (/** @type {number} */ database) => {
+      if (database === selected) return;
+      selected = database;
+      connection
+        .ask('select', ['select', `${database}`], IDEMPOTENT | SELECT, FOR_EVER)
+        .catch(() => undefined);
+    };
+    for (const one of this.take()) {
+      select(one.database);
+      connection.submit(one, one.commands, one.flags, one.timeout);
+    }
+    select(present);
+  }
+
+  /** Ends the native half, unless that has connected meanwhile or must repeat writes at the next master. */
+  giveUp() {
+    const isStuck = this.state === 'open' && !this.native.health().node && !this.native.remembersWrites();
+    if (this.state !== 'new' && !isStuck) return;
+    this.state = 'failing';
+    if (!this.blocking && this.node !== '') this.core.watches.lose();
+    super.close();
+  }
+
+  /** @override @param {any} request @param {any} error */
+  fail(request, error) {
+    const isUnconnected = UNCONNECTED.has(error.code);
+    if (isUnconnected && this.core.connection.native.health().node) this.giveUp();
+    const isReturned = this.state === 'failing' && (isUnconnected || error.code === 'ERR_REDIS_CLOSED');
+    if (isReturned && (error.executed === 'no' || request.flags & (IDEMPOTENT | TAKING)))
+      this.returned.push(request);
+    else super.fail(request, error);
+  }
+
+  /** @override */
+  close() {
+    if (this.state === 'closed' || this.state === 'failed') return;
+    this.become('closed');
+    super.close();
+  }
+
+  /** @param {import('../types').Notice} notice */
+  hear(notice) {
+    const { core, state } = this;
+    const { kind } = notice;
+    if (kind === 'login' || kind === 'translate') answer(core, notice, this);
+    else if (kind === 'ready') {
+      this.node = notice.message;
+      this.failures = 0;
+      core.lanes.hasWarned = false;
+      if (state === 'new') this.become('open');
+    } else if (kind === 'ended' && state === 'failing') {
+      this.state = 'failed';
+      this.node = core.node;
+      this.handOver();
+    } else if (kind === 'error') this.attemptFailed(notice);
+    // The own connection reports all other warnings.
+    else if (kind === 'warning' && notice.code === 'REDIS_READING_PAUSED')
+      core.warn(notice.code, notice.message);
+    if ((kind === 'error' || kind === 'disconnected') && core.lanes.idle.includes(this))
+      core.lanes.discard(this);
+  }
+
+  /** @param {{code: string, message: string}} error */
+  attemptFailed({ code, message }) {
+    const { core, state } = this;
+    this.failures = core.isConnected ? this.failures + 1 : 0;
+    // When a server stops or starts, one connection notices it before the other.
+    if (this.failures < (state === 'new' || code === 'ETIMEDOUT' ? 1 : 2) || state === 'closed') return;
+    core.lanes.warn(message);
+    // Ordinary commands that are kept take whichever connection is first to be free.
+    if (state !== 'new' || this.blocking) this.giveUp();
+  }
+}
+
+exports.Lane = Lane;

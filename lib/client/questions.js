@@ -1,0 +1,113 @@
+'use strict';
+
+// What the native half asks the application for: passwords, and where an announced address leads.
+
+const { clearTimeout, setTimeout } = require('../clock');
+const { NODE, SENTINEL, loginAs, loginOf, text } = require('../connection/native/login');
+const { RedisError } = require('../errors');
+const { DEFAULTS } = require('../options');
+const { ConfigurationError } = require('../options/configuration-error');
+
+/** @typedef {import('../types').Client} Client */
+/** @typedef {import('../types').Options} Options */
+/** @typedef {import('../connection/native/login').Names} Names */
+/**
+ * @typedef {{last?: string, next?: Promise<string | undefined>}} Answer last result of a password function,
+ * and a call in progress
+ */
+
+/** For each client. @type {WeakMap<Client, Map<Names, Answer>>} */
+const answers = new WeakMap();
+
+/**
+ * Calls a password function, once for connections that ask at the same time. If it fails, the last password
+ * stays in use, because it may still be valid.
+ * @param {Client} client
+ * @param {Names} names
+ */
+function currentPassword(client, names) {
+  const known = answers.get(client) ?? new Map();
+  answers.set(client, known);
+  const answer = /** @type {Answer} */ (known.get(names) ?? {});
+  known.set(names, answer);
+  if (answer.next) return answer.next;
+  const next = callFunction(client.options, names)
+    .then((password) => {
+      answer.last = password;
+    })
+    .catch((error) => client.tellError(error))
+    .then(() => {
+      forget();
+      return answer.last;
+    });
+  const forget = () => {
+    clearTimeout(timer);
+    if (answer.next === next) answer.next = undefined;
+  };
+  // By then the connection that asked has given up, and the next one calls again.
+  const timer = setTimeout(forget, client.options.connectTimeout || DEFAULTS.connectTimeout);
+  timer.unref();
+  answer.next = next;
+  return next;
+}
+
+/** @param {Options} options @param {Names} names */
+async function callFunction(options, names) {
+  const { [names.password]: password } = options;
+  try {
+    // A plain password may have been assigned meanwhile.
+    return text(names.password, (typeof password === 'function' ? await password() : password) ?? undefined);
+  } catch (error) {
+    if (error instanceof ConfigurationError) throw error;
+    const { message } = /** @type {Error} */ (error);
+    const told = new RedisError(
+      `option ${names.password}: its function failed: ${message}`,
+      'ERR_REDIS_AUTH'
+    );
+    throw Object.assign(told, { cause: error });
+  }
+}
+
+/**
+ * @param {Client} client
+ * @param {import('../types').NoticeOf<'login' | 'translate'>} question
+ * @param {import('../connection/connection').Connection} [connection] that asks
+ */
+async function answer(client, question, { native } = client.connection) {
+  if (question.kind === 'translate')
+    return native.translate(question.node, translated(client, question.node));
+  const names = question.sentinels ? SENTINEL : NODE;
+  const password = await currentPassword(client, names);
+  native.setLogin(names === SENTINEL, loginAs(client.options, names, password));
+}
+
+/**
+ * The result of the application's `natMap` function, or the announced address if that is no address.
+ * @param {Client} client
+ * @param {import('../..').Address} announced
+ */
+function translated(client, announced) {
+  const { options } = client;
+  // The native half looks up addresses in an object by itself.
+  if (typeof options.natMap !== 'function') return announced;
+  try {
+    const found = options.natMap(`${announced.host}:${announced.port}`);
+    return found?.host ? { host: String(found.host), port: Number(found.port) } : announced;
+  } catch (error) {
+    client.tellError(error);
+    return announced;
+  }
+}
+
+/**
+ * The options have a new login.
+ * @param {Client} client
+ * @param {Names} names
+ */
+function changeLogin(client, names) {
+  answers.get(client)?.delete(names);
+  const login = loginOf(client.options, names);
+  for (const { native } of client.connections) native.setLogin(names === SENTINEL, login);
+}
+
+module.exports = { answer, changeLogin };
