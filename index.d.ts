@@ -517,6 +517,9 @@ declare namespace createHelpers {
     monitor: [time: string, args: string[], source: string, database: string];
   }
 
+  // biome-ignore lint/suspicious/noExplicitAny: as in ioredis, a listener may declare any parameters
+  type Listener = (...args: any[]) => void;
+
   export interface Warning {
     code: WarningCode;
     message: string;
@@ -775,8 +778,11 @@ declare namespace createHelpers {
     readonly options: RedisOptions & { keyPrefix?: string };
 
     on<E extends keyof RedisEvents>(event: E, listener: (...args: RedisEvents[E]) => void): this;
+    on(event: string | symbol, listener: Listener): this;
     once<E extends keyof RedisEvents>(event: E, listener: (...args: RedisEvents[E]) => void): this;
+    once(event: string | symbol, listener: Listener): this;
     off<E extends keyof RedisEvents>(event: E, listener: (...args: RedisEvents[E]) => void): this;
+    off(event: string | symbol, listener: Listener): this;
 
     /** Resolves when the client is ready. Rejects if the first attempt fails; the client keeps trying. */
     connect(callback?: Callback<undefined>): Promise<void>;
@@ -886,7 +892,7 @@ declare namespace createHelpers {
    * `Redis | Cluster`.
    */
   export class Cluster {
-    constructor(...args: never[]);
+    constructor(nodes?: ClusterNode[], options?: ClusterOptions);
     readonly isCluster: true;
     readonly options: ClusterOptions;
     nodes(role?: NodeRole): Redis[];

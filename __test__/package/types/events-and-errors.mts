@@ -46,10 +46,10 @@ client
   .on('warning', ({ code, message }) => (code === 'REDIS_NODE_SILENT' ? message : ''))
   .on('failover', (report: FailoverReport) => report.moments.map(({ step, at, by }) => [step, at + 1, by]))
   .off('end', () => {});
-// @ts-expect-error no such event
-client.on('redy', () => {});
+client.on('own', (a, b) => a + b).once(Symbol('own'), () => {});
+client.on('connect', (error: Error) => error).off(String('end'), () => {});
 // @ts-expect-error a number, not a text
-client.on('reconnecting', (delay: string) => delay);
+client.on('reconnecting', (delay) => delay.length);
 
 // errors
 function describe(error: unknown): string | undefined {

@@ -1,12 +1,6 @@
 // Functions of packages that take whatever client there is. Compiled only.
 
-import {
-  type Cluster,
-  type ClusterNode,
-  type ClusterOptions,
-  type NodeRole,
-  Redis
-} from '@jambonz/redis-native';
+import { Cluster, type ClusterNode, type ClusterOptions, type NodeRole, Redis } from '@jambonz/redis-native';
 import { resolvesTo } from './assert-type.mjs';
 
 async function use(client: Redis | Cluster) {
@@ -27,5 +21,6 @@ use(new Redis());
 const nodes: ClusterNode[] = [7000, 'localhost:7001', { host: 'localhost', port: 7002 }];
 const role: NodeRole = 'all';
 const options: ClusterOptions = { scaleReads: role, redisOptions: { password: 'secret' } };
+use(new Cluster(nodes, options));
 
 export { nodes, options, use };
