@@ -13,7 +13,7 @@ for (const { Command } of [Ioredis, Redis]) {
     'there',
     ...Object.entries(fields).flat()
   ]);
-  Command.setReplyTransformer('hgetall', (flat) => flat.map(String).join('-'));
+  Command.setReplyTransformer('hgetall', (flat) => ({ flat }));
   Command.setReplyTransformer('strlen', () => {
     throw new Error('of the transformer');
   });
@@ -25,8 +25,9 @@ describe('transformers as in ioredis', () => {
     'of arguments': async (c) => [await c.hmset('h', { f: 'v' }), await c.hkeys('h'), await c.hvals('h')],
     'of replies': async (c) => [await c.set('k', 'value'), await c.get('k'), await c.get('none')],
     'of hashes, which are lists before': async (c) => [
-      await c.hset('h', 'f', 'v', 'g', 'w'),
-      await c.hgetall('h')
+      await c.hset('h', 'f', 'v', '1', 'w'),
+      await c.hgetall('h'),
+      await c.hgetallBuffer('h')
     ],
     'with a callback': (c) =>
       new Promise((resolve) => c.set('k', 'v', () => c.get('k', (_, reply) => resolve(reply)))),

@@ -197,6 +197,25 @@ describe('multi()', () => {
       stage.note('hset', await client.hset('h', { a: 1 }));
       return client.exec();
     },
+    'without a pipeline: takes what the callback of an earlier command calls': async (c, stage) => {
+      c.set('k', 'v', () => c.incr('n'));
+      await c.multi({ pipeline: false });
+      await stage.outcome('nested', c.multi({ pipeline: false }));
+      return c.exec();
+    },
+    'without a pipeline: is refused by a closed client': (_, stage) => {
+      const client = stage.create({ lazyConnect: true });
+      client.disconnect();
+      return client.multi({ pipeline: false });
+    },
+    'Buffers from the commands around it': async (c) => {
+      const replies = [
+        await c.watchBuffer('k'),
+        await c.callBuffer('unwatch'),
+        await c.multi({ pipeline: false })
+      ];
+      return [replies, await c.getBuffer('k'), await c.discardBuffer()];
+    },
     'without a pipeline: hashes': {
       run: async (_, stage) => {
         const client = stage.create();

@@ -155,7 +155,12 @@ describe('blocking commands', () => {
         await c.blpop('l', 1),
         await c.xadd('x', '1-1', 'f', 'v'),
         await c.xread('BLOCK', 10, 'STREAMS', 'x', '0')
-      ]
+      ],
+      'also with a group and a consumer called streams': async (c, { server }) => {
+        await server.cli('XGROUP', 'CREATE', 'p:x', 'streams', '0', 'MKSTREAM');
+        await c.xadd('x', '1-1', 'f', 'v');
+        return c.xreadgroup('GROUP', 'streams', 'streams', 'BLOCK', 10, 'STREAMS', 'x', '>');
+      }
     },
     { keyPrefix: 'p:' }
   );

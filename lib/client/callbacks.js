@@ -78,52 +78,22 @@ function transformArguments(name, given) {
 }
 
 /** @param {string} name @returns {((reply: any) => any) | undefined} */
-function replyTransformer(name) {
-  const transform = ofReplies.size > 0 ? ofReplies.get(name) : undefined;
-  if (transform === undefined || name !== 'hgetall') return transform;
-  // Transformers of ioredis receive HGETALL as a flat list.
-  return (reply) => transform(Array.isArray(reply) ? reply : Object.entries(reply).flat());
-}
-
-/** @typedef {import('./pipeline').Queued} Queued */
-/** @typedef {import('./pipeline').Outcome} Outcome */
-
-/** Whether there is a callback or a transformer. @param {Queued} queued */
-const isAnswered = ({ name, callback }) => callback !== undefined || replyTransformer(name) !== undefined;
+const replyTransformer = (name) => (ofReplies.size > 0 ? ofReplies.get(name) : undefined);
 
 /**
- * Applies transformers and calls callbacks.
- * @param {Queued[]} queue
- * @param {Outcome[]} outcomes changed in place
+ * @param {import('./pipeline').Queued[]} queue
+ * @param {import('./pipeline').Outcome[]} outcomes
  * @param {number} first position of the command that the first outcome belongs to
  */
 function answerCallbacks(queue, outcomes, first) {
-  if (!queue.some(isAnswered)) return outcomes;
   for (let i = 0; i < outcomes.length; i++) {
-    const { name, callback } = queue[first + i];
-    outcomes[i] = transformed(name, outcomes[i]);
+    const { callback } = queue[first + i];
     if (callback) answer(callback, outcomes[i][0], outcomes[i][1]);
   }
   return outcomes;
 }
 
-/**
- * @param {string} name
- * @param {Outcome} outcome
- * @returns {Outcome} an exception of the transformer is the error of this command
- */
-function transformed(name, outcome) {
-  const transform = replyTransformer(name);
-  if (transform === undefined || outcome[0]) return outcome;
-  try {
-    return [null, transform(outcome[1])];
-  } catch (error) {
-    return [error];
-  }
-}
-
 module.exports = {
-  answer,
   answerCallbacks,
   nodeify,
   replyTransformer,

@@ -3,6 +3,7 @@
 const table = require('../commands/command-table');
 const { CURSOR_AT, IDEMPOTENT, wantedAs, withRetry } = require('../commands/delivery');
 const { ReplyError, named } = require('../errors');
+const { replyTransformer } = require('./callbacks');
 const { sendCommand } = require('./routes');
 
 /** All replies of a run are decoded without a turn of the event loop, so it must not be too long. */
@@ -39,7 +40,7 @@ const mayShare = ({ core, sendCommand: own }) =>
 function endOfRun(client, queue, start, unsafe) {
   const { name, asBytes } = queue[start];
   let end = start + 1;
-  if (!isPlainRead(name) || !mayShare(client)) return end;
+  if (!isPlainRead(name) || !mayShare(client) || replyTransformer(name)) return end;
   const limit = Math.min(queue.length, start + LONGEST_RUN);
   const isUnsafe = unsafe?.has(queue[start]);
   while (

@@ -14,12 +14,12 @@ const { addIoredisMembers } = require('./ioredis-members');
 const { addCommandMethods } = require('./command-methods');
 const { Core } = require('./core');
 const { Face } = require('./face');
-const { nodeify, replyTransformer, takeCallback, transformArguments } = require('./callbacks');
+const { nodeify, takeCallback, transformArguments } = require('./callbacks');
 const { Pipeline } = require('./pipeline');
 const { send } = require('./routes');
 const { addScanStreams } = require('./scan-streams');
 const { defineScript } = require('./scripts');
-const { collecting } = require('./ways');
+const { beginTransaction } = require('./ways');
 
 /**
  * The client, with the methods of ioredis. Each command is a method that returns a promise and accepts a
@@ -93,14 +93,11 @@ class Redis extends Face {
     return new Pipeline(this, false).addBatch(commands ?? []);
   }
 
-  /** @param {any} [commands] a list of commands, or options */
-  multi(commands) {
-    const { core } = this;
+  /** @param {any} [commands] a list of commands, or options @param {{pipeline?: boolean}} [options] */
+  multi(commands, options = commands) {
     const multi = new Pipeline(this, true);
-    if (commands?.pipeline !== false) return multi.addBatch(Array.isArray(commands) ? commands : []);
-    core.transaction = collecting(core, multi);
-    core.steer();
-    return Promise.resolve('OK');
+    if (options?.pipeline === false) return this.core.reportUnhandled(beginTransaction(this.core, multi));
+    return multi.addBatch(Array.isArray(commands) ? commands : []);
   }
 
   /** @param {Record<string, any>} [overrides] a second client with the same options and these */
@@ -230,12 +227,10 @@ function command(client, name, given, asBytes, written = name) {
   const callback = takeCallback(given);
   const args = commandArguments(name, transformArguments(name, given), client.options.keyPrefix);
   args[0] = written;
-  const transform = replyTransformer(name);
   let promise = send(client, name, args, asBytes);
   if (written !== name) {
     promise = client.core.reportUnhandled(promise.catch((error) => Promise.reject(calledAs(error, written))));
   }
-  if (transform !== undefined) promise = client.core.reportUnhandled(promise.then(transform));
   return callback === undefined ? promise : nodeify(promise, callback);
 }
 

@@ -3,12 +3,13 @@
 // Where a command goes is decided once for each name. Most have no route of their own: they take the client's `way`.
 
 const { commandArguments } = require('../commands/arguments');
-const { BYTES, contractOf, flagsUnder, wantedAs, withRetry } = require('../commands/delivery');
+const { BYTES, OBJECT, contractOf, flagsUnder, wantedAs, withRetry } = require('../commands/delivery');
 const { blockingTime, runBlocking } = require('./blocking');
 const { ANSWERED, authenticate, notHere, runClientCommand, selectDatabase } = require('./session-state');
 const { waitForReplicas } = require('./wait');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { RedisError } = require('../errors');
+const { replyTransformer } = require('./callbacks');
 const { Command } = require('./command');
 
 /** @typedef {import('./core').Core} Core */
@@ -46,7 +47,9 @@ const end = (core, face, name, args, flags) => {
   if (transaction === undefined) return plain(core, face, name, args, flags);
   core.transaction = undefined;
   core.steer();
-  return name === 'exec' ? transaction.pipeline.exec() : core.watches.unwatch(face.deadline);
+  if (name === 'discard') return core.watches.unwatch(flags & BYTES, face.deadline);
+  if (flags & BYTES) for (const queued of transaction.pipeline._queue.slice(1)) queued.asBytes = true;
+  return transaction.pipeline.exec();
 };
 
 /** Commands that would break the connection, and what to do instead. @type {Record<string, string>} */
@@ -73,8 +76,8 @@ const ROUTES = {
   ...ofAll(scan, 'scan hscan sscan zscan'),
   ...ofAll(waitForReplicas, 'wait waitaof'),
   ...ofAll(end, 'exec discard'),
-  watch: (core, { deadline }, _, args) => core.watches.watch(args.slice(1), deadline),
-  unwatch: (core, { deadline }) => core.watches.unwatch(deadline),
+  watch: (core, { deadline }, _, args, flags) => core.watches.watch(args.slice(1), flags & BYTES, deadline),
+  unwatch: (core, { deadline }, _, __, flags) => core.watches.unwatch(flags & BYTES, deadline),
   select: (core, face, _, args, flags) => selectDatabase(core, face, args, flags),
   auth: (core, face, _, args, flags) => authenticate(core, face, args, flags),
   client: (core, face, _, args, flags) => runClientCommand(core, face, args, flags),
@@ -154,12 +157,16 @@ function sendOn(face, name, args, asBytes, given) {
   let flags = given ?? flagsUnder(route, args);
   if (face.retry !== 'idempotent') flags = withRetry(flags, face.retry);
   flags |= wantedAs(name, asBytes) | face.strict;
+  const transform = replyTransformer(name);
+  // As in ioredis, it gets a hash as a list.
+  if (transform !== undefined) flags &= ~OBJECT;
   const reply =
     route.run === undefined
       ? core.way.request(name, args, flags, face.deadline)
       : core.reportUnhandled(runOn(core, face, route.run, name, args, flags));
-  if (!core.hasLegacyShapes) return reply;
-  return core.reportUnhandled(reply.then((value) => legacyShape(name, value)));
+  if (!core.hasLegacyShapes && transform === undefined) return reply;
+  const shaped = core.hasLegacyShapes ? reply.then((value) => legacyShape(name, value)) : reply;
+  return core.reportUnhandled(transform === undefined ? shaped : shaped.then(transform));
 }
 
 /**

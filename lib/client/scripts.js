@@ -87,10 +87,7 @@ class Scripts {
    */
   async run(client, script, evalsha, asBytes, flags = script.flags) {
     const { transaction } = client.core;
-    if (transaction !== undefined) {
-      transaction.pipeline._enqueue({ name: 'evalsha', args: evalsha, asBytes, callback: undefined, script });
-      return 'QUEUED';
-    }
+    if (transaction !== undefined) return transaction.add('evalsha', evalsha, asBytes, script);
     const start = performance.now();
     this.load(client, script);
     try {

@@ -16,7 +16,7 @@ const { changesOfRead, unsafeTogether } = require('../commands/together');
 const { ReplyError, calledAs, named } = require('../errors');
 const { reconnectFor } = require('./guards');
 const { refusalWithin, send } = require('./routes');
-const { answer, answerCallbacks } = require('./callbacks');
+const { answerCallbacks, replyTransformer } = require('./callbacks');
 const { toObject } = require('../connection/replies/hash-object');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
@@ -37,8 +37,7 @@ async function sendQueue(client, queue) {
   /** @type {Array<Promise<Outcome[]>>} */
   const sent = [];
   const unsafe = unsafeTogether(queue);
-  let lastExec = queue.length - 1;
-  while (lastExec >= 0 && queue[lastExec].name !== 'exec') lastExec--;
+  const lastExec = queue.findLastIndex(({ name }) => name === 'exec');
   for (let at = 0; at < queue.length; ) {
     const exec = queue[at].name === 'multi' && at < lastExec ? endOfTransaction(queue, at) : -1;
     const end = exec === -1 ? endOfRun(client, queue, at, unsafe) : exec + 1;
@@ -64,7 +63,6 @@ function endOfTransaction(queue, start) {
 }
 
 /**
- * Not `async`: after an `await` here, the commands behind a WATCH would not be those of the function that watches.
  * @param {Redis} client
  * @param {Queued} queued
  * @param {Set<Queued> | undefined} unsafe
@@ -120,7 +118,7 @@ function sendTransaction(client, queue) {
   return request(client, queue, changesOfRead(queue)).then(
     (replies) => conclude(client, queue, signed(client, queue, replies)),
     (error) => {
-      answerAll(queue, () => [error]);
+      answerCallbacks(queue, Array(queue.length).fill([error]), 0);
       throw error;
     }
   );
@@ -140,20 +138,13 @@ function conclude(client, queue, replies) {
     return answerCallbacks(queue, outcomes, 1);
   }
   // Not executed: each command has only the reply that it got when it was queued.
-  answerAll(queue, (i) => outcome(replies[i] instanceof Error ? replies[i] : String(replies[i] ?? 'QUEUED')));
+  const queued = queue.map((_, i) =>
+    replies[i] instanceof Error ? replies[i] : String(replies[i] ?? 'QUEUED')
+  );
+  answerCallbacks(queue, queued.map(outcome), 0);
   if (executed === null) return null;
   const previousErrors = replies.filter((reply) => reply instanceof ReplyError);
   throw Object.assign(executed, { previousErrors });
-}
-
-/**
- * @param {Queued[]} queue with MULTI in front and EXEC at its end
- * @param {(at: number) => Outcome} outcomeOf
- */
-function answerAll(queue, outcomeOf) {
-  queue.forEach(({ callback }, at) => {
-    if (callback) answer(callback, ...outcomeOf(at));
-  });
 }
 
 /** @param {unknown} reply @returns {Outcome} */
@@ -184,18 +175,8 @@ function request(client, queue, unsafe) {
  */
 function signed(client, queue, replies) {
   for (let i = 0; i < replies.length; i++) sign(replies[i], queue[i]);
-  if (client.options.reconnectOnError) lookAtErrors(client, replies);
+  if (client.options.reconnectOnError) replies.flat().some((reply) => reconnectFor(client.core, reply));
   return replies;
-}
-
-/**
- * @param {Redis} client
- * @param {any[]} replies
- */
-function lookAtErrors(client, replies) {
-  const executed = replies[replies.length - 1];
-  const errors = [...replies, ...(Array.isArray(executed) ? executed : [])];
-  errors.some((reply) => reply instanceof ReplyError && reconnectFor(client.core, reply));
 }
 
 /** @param {Queued[]} queue */
@@ -276,16 +257,17 @@ function values(client, queue, executed) {
       return reply;
     }
     // If one command wants Buffers, the whole reply to EXEC has Buffers.
-    const value = asBytes && !queued.asBytes ? toText(reply) : reply;
-    if (legacy) return legacyShape(queued.name, asObject(queued.name, value));
-    return asObject(queued.name, value);
+    const text = asBytes && !queued.asBytes ? toText(reply) : reply;
+    const value = legacy ? legacyShape(queued.name, text) : text;
+    const transform = replyTransformer(queued.name);
+    if (transform === undefined)
+      return queued.name === 'hgetall' && Array.isArray(value) ? toObject(value) : value;
+    try {
+      return transform(value);
+    } catch (error) {
+      return error instanceof Error ? error : new Error(String(error));
+    }
   });
 }
-
-/**
- * @param {string} name
- * @param {unknown} value
- */
-const asObject = (name, value) => (name === 'hgetall' && Array.isArray(value) ? toObject(value) : value);
 
 module.exports = { sendQueue, sendTransaction };

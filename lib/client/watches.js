@@ -67,10 +67,10 @@ class Watches {
 
   /**
    * @param {Argument[]} keys
+   * @param {number} flags of the reply
    * @param {number} deadline
-   * @returns {Promise<'OK'>}
    */
-  async watch(keys, deadline) {
+  async watch(keys, flags, deadline) {
     const start = performance.now();
     const names = keys.map(bytesOf);
     const watched = names.map((name, i) => {
@@ -83,7 +83,7 @@ class Watches {
     });
     this.isFresh = true;
     try {
-      const reply = await this.core.way.request('watch', ['watch', ...keys], WATCH, deadline);
+      const reply = await this.core.way.request('watch', ['watch', ...keys], WATCH | flags, deadline);
       // What takes longer than a second is an outage, and no round trip.
       this.limit = Math.max(WATCH_LIMIT, ROUND_TRIPS * Math.min(performance.now() - start, WATCH_LIMIT));
       return reply;
@@ -93,9 +93,9 @@ class Watches {
     }
   }
 
-  /** @param {number} deadline @returns {Promise<'OK'>} */
-  unwatch(deadline) {
-    const reply = this.core.way.request('unwatch', ['unwatch'], IDEMPOTENT | UNWATCH, deadline);
+  /** @param {number} flags of the reply @param {number} deadline */
+  unwatch(flags, deadline) {
+    const reply = this.core.way.request('unwatch', ['unwatch'], IDEMPOTENT | UNWATCH | flags, deadline);
     const open = [...this.keys.values()].filter(({ mayBeOver }) => !mayBeOver);
     // Whose it is can only be told if all have watched the same.
     if (open.every(({ together }) => together === open[0].together))

@@ -3,8 +3,7 @@
 // What stands in the place of a connection while commands cannot simply be sent.
 
 const { BYTES, IDEMPOTENT } = require('../commands/delivery');
-const { toText } = require('../connection/replies/to-text');
-const { CommandError, RedisError, closed } = require('../errors');
+const { CommandError, RedisError, ReplyError, closed, named } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 /**
@@ -80,9 +79,10 @@ function subscribed(core) {
       if (name !== 'ping') return refused.request(name, args, flags, timeout);
       const reply = core.connection.request(name, args, flags | IDEMPOTENT, timeout);
       // In RESP2, a subscriber gets an array: `pong`, and the argument.
-      return core.reportUnhandled(
-        reply.then((pong) => (Array.isArray(pong) ? String(pong[1]) || 'PONG' : toText(pong)))
-      );
+      const pong = reply
+        .then((said) => (Array.isArray(said) ? said[1] : said))
+        .then((text) => (text.length > 0 ? text : 'PONG'));
+      return core.reportUnhandled(pong.then((text) => (flags & BYTES ? Buffer.from(text) : String(text))));
     }
   };
 }
@@ -91,17 +91,41 @@ function subscribed(core) {
  * Collects commands since `multi({ pipeline: false })`, whoever calls them, as in ioredis.
  * @param {Core} core
  * @param {import('./pipeline').Pipeline} pipeline an empty `multi()`
+ * @param {Promise<unknown>} begun
  */
-const collecting = (core, pipeline) => ({
+const collecting = (core, pipeline, begun) => ({
   pipeline,
   passes: BESIDE,
+  /** @type {(name: string, args: Argument[], asBytes: boolean, script?: import('./scripts').AddedScript) => Promise<any>} */
+  add(name, args, asBytes, script) {
+    pipeline._enqueue({ name, args, asBytes, callback: undefined, script });
+    return begun.then(() => (asBytes ? Buffer.from('QUEUED') : 'QUEUED'));
+  },
   /** @type {Way['request']} */
   request(name, args, flags) {
-    pipeline._enqueue({ name, args, asBytes: (flags & BYTES) !== 0, callback: undefined });
-    return Promise.resolve('QUEUED');
+    return this.add(name, args, (flags & BYTES) !== 0);
   },
   /** @type {Way['requestGroup']} */
   requestGroup: (...commands) => (core.detour ?? core.connection).requestGroup(...commands)
 });
 
-module.exports = { collecting, refusing, subscribed, unopened };
+/**
+ * Is refused where MULTI would be, and answered when that would be: after earlier commands, so that what their callbacks
+ * call is a part of the transaction.
+ * @param {Core} core
+ * @param {import('./pipeline').Pipeline} pipeline an empty `multi()`
+ */
+function beginTransaction(core, pipeline) {
+  if (core.status === 'wait') core.open();
+  const { deadline, way } = core;
+  if (way.passes === BESIDE)
+    return Promise.reject(named(new ReplyError('ERR MULTI calls can not be nested'), 'multi'));
+  if (way.passes !== undefined) return way.request('multi', ['multi'], 0, deadline);
+  // If there is no answer, `exec()` tells.
+  const begun = (core.detour?.connection() ?? core.connection).answered(deadline).catch(() => undefined);
+  core.transaction = collecting(core, pipeline, begun);
+  core.steer();
+  return begun.then(() => 'OK');
+}
+
+module.exports = { beginTransaction, collecting, refusing, subscribed, unopened };
