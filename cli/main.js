@@ -11,6 +11,8 @@ const USAGE = `usage: redis-native <command> [options]
   swap [dir]   puts this package in place of @jambonz/realtimedb-helpers
   doctor       would jambonz work with this Redis, and survive a failover?
   failover     makes a replica the master, without a lost write for any client
+  setup        writes a deployment of three servers with Sentinels
+  move         takes the Redis in use there, step by step, while calls go on
 
 redis-native <command> --help shows the options of a command,
 redis-native --version the version of this package.`;
@@ -26,7 +28,9 @@ redis-native --version the version of this package.`;
 const COMMANDS = {
   swap: () => require('./swap'),
   doctor: () => require('./doctor'),
-  failover: () => require('./failover')
+  failover: () => require('./failover'),
+  setup: () => require('./setup'),
+  move: () => require('./move')
 };
 
 /** @param {string} text @returns {0} */

@@ -15,8 +15,8 @@ const USAGE =
   'usage: node scripts/gates.js FILE.node|PACKAGE.tgz ...    what every published file must keep to';
 
 const BINARY_LIMIT = 3.4e6;
-/** Of the package itself: `lib/` (78 kB) and `cli/` (39 kB) are two files in it (scripts/bundle.js), the types 25 kB. */
-const TARBALL_LIMIT = 150e3;
+/** Of the package itself: `lib/` and `cli/` as two files (scripts/bundle.js), the types, and the templates of `setup`. */
+const TARBALL_LIMIT = 180e3;
 
 /** Parts of every C library; no libssl, no libstdc++: those differ from system to system. */
 const NEEDED = {

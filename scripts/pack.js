@@ -67,6 +67,8 @@ async function stageRoot(folder, published = publishedManifest) {
   const manifest = JSON.parse(fs.readFileSync(path.join(ROOT, 'package.json'), 'utf8'));
   await bundle(folder);
   for (const file of [...ALWAYS, ...declarationsOf(manifest)]) copyInto(file, folder);
+  // The templates of `redis-native setup`.
+  fs.cpSync(path.join(ROOT, 'docs/operations'), path.join(folder, 'docs/operations'), { recursive: true });
   const types = path.join(folder, manifest.types);
   fs.writeFileSync(types, withoutDirectives(fs.readFileSync(types, 'utf8')));
   const text = JSON.stringify(published(manifest), null, 2);

@@ -173,9 +173,7 @@ jobs:
           docker run --rm --network host --read-only --user 1000 app
       - name: compose.yaml
         run: |
-          sudo apt-get update
-          sudo apt-get install --yes --no-install-recommends redis-server
-          sudo REAL_IMAGES=1 "$(command -v node)" --test __test__/project/deployments.test.js
+          sudo REAL_IMAGES=1 "$(command -v node)" --test --test-name-pattern 'real image' __test__/setup/command.test.js
 
   macos:
     needs: pack

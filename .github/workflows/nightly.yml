@@ -69,6 +69,22 @@ jobs:
           found=$(node scripts/servers/redis-binary.js "$SERVER")
           REDIS_SERVER_BIN="${found#* }" npm test -- --only js
 
+  deployments:
+    name: from one Redis to three and back, on all servers
+    permissions:
+      contents: read
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - run: npm test -- __test__/setup/command.test.js
+      - run: sudo LONG_TESTS=1 "$(command -v node)" --test __test__/setup/docs-*.test.js
+
   deep:
     name: ${{ matrix.check }}
     permissions:

@@ -92,7 +92,11 @@ describe('the tarball of the package itself', () => {
       'index.js',
       ...['metrics', 'redis-native', 'telemetry', 'utils'].map((name) => `lib/${name}.js`)
     ];
-    const command = ['cli/main.js', 'cli/redis-native.js'];
+    const command = [
+      'cli/main.js',
+      'cli/redis-native.js',
+      ...fs.readdirSync(path.join(ROOT, 'docs/operations')).map((name) => `docs/operations/${name}`)
+    ];
     const always = ['LICENSE', 'README.md', 'package.json'];
     assert.deepEqual(filesIn(unpacked), [...declarations, ...scripts, ...command, ...always].sort());
   });

@@ -183,6 +183,10 @@ const SENTINEL_CASES = {
     (f) => f.sentinels[0].denied.push('INFO'),
     ['sentinel-denied', 'ok', /denies INFO/]
   ],
+  'the old Redis has gone, and the Sentinels still know it': [
+    (f) => Object.assign(f.nodes[0], { move: { from: '10.0.0.9:6379', left: [] } }),
+    ['move-unfinished', 'warning', /is gone.*move forget/s]
+  ],
   'Sentinels without a password': [
     (f) => Object.assign(f.configuration, { sentinelPassword: false }),
     ['sentinel-no-password', 'warning', /26379 asks for no password/]

@@ -158,6 +158,7 @@ export interface NodeFacts {
   failed?: { names: string[]; message: string };
   /** What came of a write that was tried; `OK`, or the refusal. */
   write?: string;
+  move?: import('./collect/move').MoveFacts;
   /** What could not be looked at. */
   unseen: string[];
 }

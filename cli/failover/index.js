@@ -2,7 +2,7 @@
 
 const { CommandLineError } = require('../command-line-error');
 const { splitAddress } = require('../../lib/options/environment/address');
-const { toText } = require('../doctor/address');
+const { fromText, toText } = require('../doctor/address');
 const { collect } = require('../doctor/collect');
 const { judge } = require('../doctor/judge');
 const { confirmed } = require('../terminal/ask');
@@ -23,7 +23,7 @@ Reads the environment of the apps (JAMBONES_REDIS_*, ENABLE_JAMBONES_REDIS_TLS).
 If their user may not change the master, set the same variables to the
 credentials of one who may.
 
-  --to HOST:PORT   to this replica; takes up to ten seconds more
+  --to HOST[:PORT] to this replica; takes up to ten seconds more
   --dry-run        only say what would happen, or what stands in the way
   --json           what happened, as JSON
   --yes            do not ask
@@ -73,10 +73,12 @@ function refuse(problems, { json }) {
   return 2;
 }
 
-/** @param {Flags} flags @returns {Promise<number>} the exit code */
-async function failover(flags) {
+/** @param {Flags} typed @returns {Promise<number>} the exit code */
+async function failover(typed) {
+  const wanted = addressOf(typed.to);
   const progress = startProgress();
   const { facts, options } = await collect(process.env, progress.tell).finally(progress.end);
+  const flags = { ...typed, to: wanted && nodeAt(wanted, facts.nodes) };
   const { problems, prepared } = await prepare({ facts, findings: judge(facts), options }, flags);
   if (!prepared) return refuse(problems, flags);
   try {
@@ -94,12 +96,21 @@ async function failover(flags) {
   }
 }
 
-/** @param {string | undefined} to as typed @returns {string | undefined} */
+/** @param {string | undefined} to as typed */
 function addressOf(to) {
   if (to === undefined) return undefined;
-  const { host, port = 6379 } = splitAddress(to.trim()) ?? {};
+  const { host, port } = splitAddress(to.trim()) ?? {};
   if (host === undefined) throw new CommandLineError(`--to must be HOST:PORT, not "${to}"`, USAGE);
-  return toText({ host, port });
+  return { host, port };
+}
+
+/**
+ * @param {{host: string, port?: string}} wanted without a port: the only node of that host, or else the one at 6379
+ * @param {{address: string}[]} nodes
+ */
+function nodeAt({ host, port }, nodes) {
+  const there = nodes.filter(({ address }) => fromText(address).host === host);
+  return port === undefined && there.length === 1 ? there[0].address : toText({ host, port: port ?? 6379 });
 }
 
 /**
@@ -110,7 +121,7 @@ function addressOf(to) {
 async function run(values, positionals) {
   if (values['put-back']) return putBack();
   if (positionals.length > 0) throw new CommandLineError(`failover takes no ${positionals[0]}`, USAGE);
-  return failover({ ...values, to: addressOf(values.to) });
+  return failover(values);
 }
 
 module.exports = { OPTIONS, USAGE, run };

@@ -67,7 +67,10 @@ function obstacles({ configuration, sentinels }, findings) {
     ];
   }
   const failures = findings.filter(({ level, topic }) => level === 'failure' && TOPICS.includes(topic));
-  if (failures.length > 0) return failures.map(({ text, advice }) => `${text.replace(/\.$/, '')}. ${advice}`);
+  const causes = failures.some(({ consequence }) => !consequence)
+    ? failures.filter(({ consequence }) => !consequence)
+    : failures;
+  if (causes.length > 0) return causes.map(({ text, advice }) => `${text.replace(/\.$/, '')}. ${advice}`);
   const busy = sentinels.filter(({ master }) => master && master.flags.join() !== 'master');
   return busy.map(
     ({ address, master }) => `${FAILOVER_NEAR} ${address} reports: ${master?.flags.join(', ')}`

@@ -5,7 +5,11 @@
 name: redis
 
 x-common: &common
-  image: redis:8.2
+  image: redis:8.8
+  # Not the script of the image. That of Redis 8 adds --loadmodule at each start, a failover writes the modules into
+  # redis.conf, and a server that loads one twice does not start.
+  entrypoint: redis-server
+  user: '999:999'
   # Sentinels announce the addresses that they see. Those of a bridge network cannot be reached from other machines.
   network_mode: host
   ulimits:
@@ -18,7 +22,7 @@ services:
   redis:
     <<: *common
     # In the image, /data belongs to its user. A volume in another place would belong to root, and no replica could store a copy.
-    command: redis-server /etc/redis/redis.conf --dir /data
+    command: /etc/redis/redis.conf --dir /data
     volumes:
       - ./redis:/etc/redis
       - redis-data:/data
@@ -30,7 +34,7 @@ services:
 
   sentinel:
     <<: *common
-    command: redis-sentinel /etc/redis/sentinel.conf
+    command: /etc/redis/sentinel.conf --sentinel
     volumes:
       - ./sentinel:/etc/redis
     tmpfs: /var/lib/redis-sentinel

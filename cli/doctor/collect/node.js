@@ -5,6 +5,7 @@ const { isCrowded } = require('../judge/observed');
 const { tryCommands } = require('./canary');
 const { ask, dial, nodeAccess, parseInfo, roleIn, roundTrip, tally, toObject } = require('./dial');
 const { infoWhileLoading } = require('./loading');
+const { collectMove } = require('./move');
 
 /** @typedef {import('../types').NodeFacts} NodeFacts */
 
@@ -163,7 +164,9 @@ async function collectNode(address, options, expected) {
   }
   if (!client) return { ...known, denied: [], unseen: [] };
   try {
-    return { ...known, ...(await examine(client, expected !== 'replica')) };
+    const facts = await examine(client, expected !== 'replica');
+    const move = facts.write === 'OK' ? await collectMove(client, address, options) : undefined;
+    return { ...known, ...facts, move };
   } finally {
     client.disconnect();
   }

@@ -4,6 +4,7 @@ const { judgeAccess } = require('./access');
 const { judgeAgreement } = require('./agreement');
 const { judgeConfiguration } = require('./configuration');
 const { judgeMemory } = require('./memory');
+const { withMove } = require('./move');
 const { judgeNodes } = require('./nodes');
 const { judgeSentinels } = require('./sentinels');
 const { judgeSurvival } = require('./survival');
@@ -28,7 +29,7 @@ function judge(facts) {
     ...judgeNodes(facts),
     ...judgeMemory(facts)
   ];
-  return [...findings, ...judgeClient(facts, findings), ...judgeTime(facts)];
+  return withMove(facts, [...findings, ...judgeClient(facts, findings), ...judgeTime(facts)]);
 }
 
 /** @param {Finding[]} findings @returns {0 | 1 | 2} the worst of them */

@@ -3,6 +3,7 @@
 const { visible } = require('../../../lib/visible');
 const { paragraph } = require('../../terminal/text');
 const { counted } = require('../judge/finding');
+const { wayToThree } = require('../judge/move');
 const { statementsOf } = require('./statements');
 
 /** @typedef {import('../types').Finding} Finding */
@@ -120,6 +121,7 @@ function toText({ findings, variables, verdict }, colours, { verbose } = {}) {
   const examined = findings.find(({ id }) => id === 'configuration');
   if (examined) lines.push(paragraph(`Examined: ${examined.text}.`));
   if (problems.length > 0) lines.push('', ...linesOf(problems, colours));
+  lines.push(...wayToThree(verdict, findings).map((text) => paragraph(text)));
   const rest = findings.filter((finding) => !isProblem(finding));
   if (verbose) return [...lines, ...details(rest, variables, colours)].join('\n');
   const well = rest.filter(({ level }) => level === 'ok').length;

@@ -1,0 +1,40 @@
+'use strict';
+
+// An app that writes and counts until its input ends, and then says what was acknowledged.
+
+const { setTimeout: sleep } = require('node:timers/promises');
+
+const [library, key] = process.argv.slice(2);
+const failed = [];
+const logger = {
+  debug() {},
+  info() {},
+  error: (error) => void (error instanceof Error && failed.push(error.message))
+};
+// The original needs options for what its variables cannot say: TLS with Sentinels, and their user.
+const needsOptions = library.includes('realtimedb-helpers') && process.env.ENABLE_JAMBONES_REDIS_TLS;
+const options = needsOptions && {
+  ...require(`${process.env.ROOT}/lib/options/environment`).optionsFromEnvironment(process.env),
+  enableTLSForSentinelMode: true
+};
+const { client, incrKey } = require(library)(options || {}, logger);
+
+async function main() {
+  process.stdin.resume();
+  const acknowledged = { written: 0, counted: 0 };
+  const repeat = async (what, command) => {
+    while (!process.stdin.readableEnded) {
+      if (await command().catch(logger.error)) acknowledged[what]++;
+      await sleep(20);
+    }
+  };
+  await client.get(key);
+  process.stdout.write('ready\n');
+  await Promise.all([
+    repeat('written', () => client.rpush(`${key}:list`, 'x')),
+    repeat('counted', () => incrKey(key, 3600))
+  ]);
+  process.stdout.write(JSON.stringify({ ...acknowledged, failed }));
+  client.disconnect();
+}
+main();

@@ -1,0 +1,156 @@
+'use strict';
+
+// Plays the commands of a page as they stand there, with the packed package, on the machines of machines.sh.
+
+const assert = require('node:assert/strict');
+const { spawn, spawnSync } = require('node:child_process');
+const { once } = require('node:events');
+const fs = require('node:fs');
+const path = require('node:path');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { host } = require('../../lib/connection/native/host');
+const { ROOT } = require('../../scripts/lib');
+const { packWithBinary } = require('../../scripts/pack');
+const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
+const { condaServer } = require('../../scripts/servers/conda-forge');
+
+const OURS = '@jambonz/redis-native';
+const ORIGINAL = require.resolve('@jambonz/realtimedb-helpers');
+const SERVERS = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
+const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env;';
+
+const noSite =
+  spawnSync('unshare', ['--net', '--mount', 'ip', 'link', 'add', 'type', 'veth']).status !== 0 &&
+  'it needs root, Linux namespaces and iproute2';
+const notNightly = noSite || (!process.env.LONG_TESTS && 'it takes minutes: set LONG_TESTS=1');
+
+/** @returns {string[]} the code between a heading, named by its beginning, and the next one */
+function blocksOf(page, heading) {
+  const sections = fs.readFileSync(path.join(ROOT, 'docs', page), 'utf8').split(/^##+ /m);
+  const section = sections.find((text) => text.startsWith(heading)) ?? assert.fail(heading);
+  return [...section.matchAll(/^```\n(.*?)\n```$/gms)].map(([, code]) => code);
+}
+
+class Site {
+  folder = temporaryFolder('site-');
+  /** What the operator's shell remembers. */
+  memory = `cd ${this.folder}`;
+  apps = [];
+
+  /** @param {string} older the server that is installed @param {string} [newer] what an upgrade brings */
+  static async start(t, older, newer = older) {
+    const site = new Site();
+    const { folder } = site;
+    const prefix = async (name) => path.join(await condaServer(name), '../..');
+    const node = path.dirname(process.execPath);
+    site.env = { ROOT, SITE: folder, HOME: '/home/operator', PATH: `/usr/bin:/usr/sbin:${folder}` };
+    fs.symlinkSync(process.execPath, path.join(folder, 'node'));
+    const env = { ...site.env, OLDER: await prefix(older), NEWER: await prefix(newer) };
+    const flags = ['--net', '--pid', '--mount-proc', '--kill-child'];
+    site.holder = spawn('unshare', [...flags, path.join(__dirname, 'machines.sh'), ROOT, node], { env });
+    t.after(() => site.holder.kill('SIGKILL'));
+    await follow(site.holder).ready();
+    await site.sh(`mkdir -p node_modules/.bin node_modules/${OURS}; cp ${__dirname}/app.js .
+      tar -xzf ${await packWithBinary(host().abi, folder)} --strip-components 1 -C node_modules/${OURS}
+      ln -s ../${OURS}/cli/redis-native.js node_modules/.bin/redis-native; chmod +x node_modules/.bin/*`);
+    return site;
+  }
+
+  /** On the machine of the apps. */
+  spawn(script) {
+    const ns = `/proc/${this.holder.pid}/ns`;
+    const pid = fs.readFileSync(path.join(this.folder, '10.0.0.20.pid'), 'utf8').trim();
+    const enter = [`--pid=${ns}/pid_for_children`, `--mount=${ns}/mnt`, 'nsenter', '-t', pid, '-n', '-m'];
+    return follow(spawn('nsenter', [...enter, 'sh', '-ec', `${this.memory}\n${script}`], { env: this.env }));
+  }
+
+  /** @returns {Promise<string>} what it prints, in one line */
+  async sh(script, expected = 0) {
+    const { code, text } = await this.spawn(script).end();
+    if (process.env.DEBUG) process.stderr.write(`${process.uptime().toFixed(0)} s $ ${script}\n${text}\n`);
+    assert.equal(code, expected, `${script}\n${text}`);
+    this.memory = [this.memory, ...(script.match(/^(?:PATH=|cd |\w+\(\) ).*/gm) ?? [])].join('\n');
+    return text.replace(/\s+/g, ' ').trim();
+  }
+
+  /** Repeats a command until it prints this. */
+  async until(script, pattern) {
+    for (const end = Date.now() + 60_000; ; await sleep(1000)) {
+      const text = await this.sh(`(${script}) || true`);
+      if (pattern.test(text) || Date.now() > end) return assert.match(text, pattern) ?? text;
+    }
+  }
+
+  /** Until doctor has nothing to say, but for what a busy machine causes. */
+  healthy() {
+    const complaints = /^(?!.*(?:FAILURE|WARNING (?!\S* ?\S* ?round trip))).*would survive/;
+    return this.until('set -a; . ./app.env; redis-native doctor', complaints);
+  }
+
+  /** @returns {Promise<string>} its host */
+  async master() {
+    const plan = await this.until(`${AS_OPERATOR} redis-native failover --dry-run`, /will be \S+ or /);
+    return /instead of (\S+):/.exec(plan)[1];
+  }
+
+  /** @param {string} variables commands that set them @returns {Promise<{end: Function}>} */
+  async app(library, variables) {
+    const key = `app${this.apps.length}`;
+    const app = this.spawn(`set -a; ${variables}; node ${this.folder}/app.js ${library} ${key}`);
+    this.apps.push({ ...app, key, library });
+    await app.ready();
+    return app;
+  }
+
+  /** @returns {Promise<unknown[]>} the replies of the master */
+  async ask(variables, ...commands) {
+    const code = `const { client } = require("${this.folder}/node_modules/${OURS}")({});
+      client.pipeline(${JSON.stringify(commands)}).exec().then((all) => client.quit(() => console.log(JSON.stringify(all))))`;
+    return JSON.parse(await this.sh(`set -a; ${variables}; node -e '${code}'`)).map(([, reply]) => reply);
+  }
+
+  /** Ends all apps: Redis has exactly what it acknowledged, and nothing failed. */
+  async audit(variables, failovers = 0) {
+    for (const { end, key, library } of this.apps) {
+      const { text } = await end();
+      const { written, counted, failed } = JSON.parse(text.slice(text.lastIndexOf('{"written"')));
+      assert.ok(written > 0 && counted > 0);
+      const found = await this.ask(variables, ['llen', `${key}:list`], ['get', key]);
+      assert.deepEqual(found.map(Number), [written, counted], `${library} ${failed}`);
+      // As the pages say, ioredis does not repeat the transaction that a failover interrupts.
+      const excused = library === ORIGINAL ? failovers : 0;
+      assert.deepEqual(
+        failed.filter((message, i) => i >= excused || !/aborted due to connection close/.test(message)),
+        []
+      );
+    }
+  }
+
+  /** The patch procedure of operations.md, whose master is 10.0.0.11; `back`: its way back in the place of the last server. */
+  async patch({ back } = {}) {
+    const master = await this.master();
+    const hosts = [master, ...SERVERS.filter((server) => server !== master)];
+    const blocks = blocksOf('operations.md', 'Patch all');
+    if (back) blocks.splice(-1, 1, ...blocksOf('operations.md', 'Back to the older'));
+    // Warnings are for `healthy` to judge.
+    for (const block of blocks)
+      await this.sh(
+        block.replace(/10\.0\.0\.1(\d)/g, (_, n) => hosts[n - 1]).replace(/doctor\)$/, '$& || [ $? = 1 ]')
+      );
+    await this.healthy();
+    assert.equal((await this.master()) === master, Boolean(back));
+  }
+}
+
+function follow(child) {
+  adopt(child);
+  let text = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (text += chunk));
+  const closed = once(child, 'close').then(([code]) => ({ code, text }));
+  return {
+    ready: () => Promise.race([once(child.stdout, 'data'), closed.then(() => assert.fail(text))]),
+    end: () => child.stdin.end() && closed
+  };
+}
+
+module.exports = { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noSite, notNightly };
