@@ -3,6 +3,8 @@
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { clusterFor } = require('../chaos/test-kit');
+const { Redis } = require('../..');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { pollUntil } = require('../support/poll-until');
@@ -235,6 +237,32 @@ describe('redis-native failover, when something goes wrong on the way', { concur
     assert.equal(code, 1, text);
     assert.match(inOneLine(text), /does not follow \S+ yet/);
     assert.notEqual(await writes(cluster), cluster.master);
+  });
+
+  it('the operator is 300 ms away: nothing is lost, nothing fails', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 3000 });
+    const map = [];
+    for (const target of [...cluster.nodes, ...cluster.sentinels]) {
+      const proxy = await startProxy({ target });
+      t.after(() => proxy.stop());
+      await proxy.setMode('delay', 150);
+      map.push(`${at(target)}=${at(proxy)}`);
+    }
+    const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
+    const { name, password, sentinelPassword } = cluster;
+    let outcome;
+    const counting = [Redis, require('ioredis')].map(async (Client, key) => {
+      const client = new Client({ sentinels, name, password, sentinelPassword });
+      t.after(() => client.disconnect());
+      let count = 0;
+      await pollUntil(async () => assert.equal(await client.incr(key), ++count) ?? outcome);
+    });
+    const env = { ...cluster.env, JAMBONES_REDIS_NAT_MAP: map.join() };
+    await Promise.all([
+      ...counting,
+      runCommand(['failover', '--yes'], { env }).then((ended) => (outcome = ended))
+    ]);
+    assert.equal(outcome.code, 0, outcome.stdout + outcome.stderr);
   });
 
   it('no replica may be promoted: nothing happens', async (t) => {

@@ -2,6 +2,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { follow } = require('./follow');
+const { lags } = require('./look');
 const { replicationOf, roleOf } = require('./member');
 const { Pause } = require('./pause');
 const { standBy } = require('./stand-by');
@@ -26,6 +27,11 @@ const AGREEMENT_LIMIT_MS = 5000;
 const RETIREMENT_LIMIT_MS = 3000;
 /** Usually a second. The Sentinel waits for the other replicas, which may have to copy all data. */
 const COMPLETION_LIMIT_MS = 2500;
+/** What distant servers get on top of a limit: enough for a connection with TLS, a login and a question. */
+const ROUND_TRIPS = 8;
+
+/** The promoted node lacks writes that the old master has acknowledged. */
+class MissingWrites extends Error {}
 
 /**
  * @param {Party} party
@@ -42,8 +48,9 @@ async function choice(party) {
 /**
  * @param {Member} chosen
  * @param {number} offset of the old master since its writes wait
+ * @param {number} slack ms
  */
-async function promotion(chosen, offset) {
+async function promotion(chosen, offset, slack) {
   const { address } = chosen;
   let seen = await roleOf(chosen);
   let level = false;
@@ -51,13 +58,15 @@ async function promotion(chosen, offset) {
     level ||= seen.offset >= offset;
     if (seen.role !== 'master') seen = await roleOf(chosen);
     return seen.role === 'master';
-  }, PROMOTION_LIMIT_MS);
+  }, PROMOTION_LIMIT_MS + slack);
   if (seen.role !== 'master') throw new Error(`${address} was chosen, but has not become the master`);
   if (level) return;
   const { second_repl_offset: next } = await replicationOf(chosen);
   const missing = offset - (Number(next) - 1);
-  if (missing !== 0)
-    throw new Error(`${address} was promoted without the last ${missing} bytes of the master`);
+  if (Number.isNaN(missing)) throw new MissingWrites(`it is not known whether ${address} has all writes`);
+  // Less than nothing is missing if the paused master has sent its replicas a PING.
+  if (missing > 0)
+    throw new MissingWrites(`${address} was promoted without the last ${missing} bytes of the master`);
 }
 
 /**
@@ -65,16 +74,17 @@ async function promotion(chosen, offset) {
  * @param {Party} party
  * @param {Member} chosen
  * @param {number} minReplicas without which it refuses writes
+ * @param {number} slack ms
  */
-async function agreement(party, chosen, minReplicas) {
+async function agreement(party, chosen, minReplicas, slack) {
   const isOnly = (/** @type {string[]} */ masters) =>
     masters.length > 0 && masters.every((address) => address === chosen.address);
-  const agreed = await until(async () => isOnly(await party.named()), AGREEMENT_LIMIT_MS);
+  const agreed = await until(async () => isOnly(await party.named()), AGREEMENT_LIMIT_MS + slack);
   if (!agreed) throw new Error(`the Sentinels do not confirm that ${chosen.address} is the master`);
   await until(async () => {
     const { min_slaves_good_slaves: good = 0 } = await replicationOf(chosen);
     return Number(good) >= minReplicas && isOnly(await party.listed());
-  }, COMPLETION_LIMIT_MS);
+  }, COMPLETION_LIMIT_MS + slack);
 }
 
 /**
@@ -90,6 +100,7 @@ async function retire(master, successor) {
 /**
  * @typedef {object} How
  * @property {Member} leader the Sentinel that is asked
+ * @property {string} [to] address of the replica that is wanted
  * @property {(step: string) => void} tell
  * @property {AbortSignal} signal ends what may be ended: not the failover itself
  */
@@ -99,25 +110,38 @@ async function retire(master, successor) {
  * @param {Party} party
  * @param {import('./look').Plan} plan
  * @param {How} how
- * @returns {Promise<{to: string, waited: number}>} rejects if the master has remained the same
+ * @returns {Promise<{to: string, waited: number, loss?: string}>} rejects if the master has remained the same
  */
-async function handOver(party, { minReplicas, failoverTimeout }, { leader, tell, signal }) {
+async function handOver(party, plan, { leader, to, tell, signal }) {
+  const { minReplicas, failoverTimeout, distance } = plan;
+  const slack = ROUND_TRIPS * distance;
   const { master, news } = party;
   const pause = new Pause(master);
   /** @type {Member | undefined} */
   let chosen;
+  let loss;
+  let offset = Number.NaN;
   try {
+    if (distance > 0) {
+      if (!(await pause.begin())) throw new Error(`${master.address} does not confirm that its writes wait`);
+      tell(`writes wait at ${master.address}`);
+      ({ offset } = await roleOf(master));
+      const [lag] = await lags(party, plan, to);
+      if (lag) throw new Error(lag);
+    }
     await leader.client.call('sentinel', 'failover', party.name);
     tell(`${leader.address} was asked for a failover`);
-    await until(() => news.choosing || news.aborted, CHOICE_LIMIT_MS);
-    await sleep(HEAD_START_MS);
-    await pause.begin();
-    tell(`writes wait at ${master.address}`);
-    const { offset } = await roleOf(master);
+    if (distance === 0) {
+      await until(() => news.choosing || news.aborted, CHOICE_LIMIT_MS);
+      await sleep(HEAD_START_MS);
+      await pause.begin();
+      tell(`writes wait at ${master.address}`);
+      ({ offset } = await roleOf(master));
+    }
     chosen = await choice(party);
-    await promotion(chosen, offset);
+    await promotion(chosen, offset, slack);
     tell(`${chosen.address} is master, and has all writes`);
-    await agreement(party, chosen, minReplicas);
+    await agreement(party, chosen, minReplicas, slack);
     tell(`all Sentinels name ${chosen.address}`);
   } catch (error) {
     if (!chosen) {
@@ -126,11 +150,12 @@ async function handOver(party, { minReplicas, failoverTimeout }, { leader, tell,
     }
     tell(/** @type {Error} */ (error).message);
     if (!(await standBy(party, { chosen, pause, limit: failoverTimeout, tell, signal }))) throw error;
+    if (error instanceof MissingWrites) loss = `Acknowledged writes may be lost: ${error.message}.`;
   }
   await retire(master, chosen);
   await pause.end();
   tell(`${master.address} is its replica; all clients go to ${chosen.address}`);
-  return { to: chosen.address, waited: pause.lasted };
+  return { to: chosen.address, waited: pause.lasted, loss };
 }
 
 module.exports = { handOver };

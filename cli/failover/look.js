@@ -27,10 +27,13 @@ const TOPICS = ['configuration', 'sentinels', 'failover', 'tls', 'nodes'];
  * @property {string[]} sentinels that can be asked
  * @property {number} minReplicas without which a master refuses writes
  * @property {number} failoverTimeout ms, after which a Sentinel gives up
+ * @property {number} distance the longest round trip to a server, ms; 0 if all are near
  * @property {boolean} coordinated the servers can do it by themselves
  * @property {string[]} tooOld why they cannot have writes wait
  */
 
+/** With longer round trips, a pause that follows the Sentinel's first event might come after the promotion. */
+const NEAR_MS = 20;
 /** CLIENT PAUSE can hold only writes from this version on. */
 const PAUSES_WRITES = 6.2;
 
@@ -41,7 +44,9 @@ function planOf({ configuration, sentinels, nodes }) {
   const { names, master, replicas = [] } = best;
   const versions = [...informed, ...nodes].map(({ version }) => Number.parseFloat(version ?? ''));
   const isValkey = nodes.every(({ flavour }) => flavour === 'Valkey');
+  const roundTrip = Math.max(...[...informed, ...nodes].map(({ rtt = 0 }) => rtt));
   return {
+    distance: roundTrip > NEAR_MS ? roundTrip : 0,
     name: String(configuration.masterName),
     master: String(names),
     replicas: replicas.filter(candidateFor(best)).map(({ address }) => address),
@@ -113,19 +118,28 @@ async function deniedBySentinel({ address, client }) {
   return /NOPERM/.test(message) ? [`${address}: ${message}`] : [];
 }
 
-/** @param {Party} party @param {Member} replica @returns {Promise<string[]>} */
-async function lagOf({ master }, replica) {
+/** @param {Party} party @param {Member} replica @param {number} distance @returns {Promise<string[]>} */
+async function lagOf({ master }, replica, distance) {
   let behind = 0;
   for (let i = 0; i < TRIES; i++) {
     const { offset } = await roleOf(master);
     const level = await until(async () => {
       behind = offset - (await roleOf(replica)).offset;
       return behind <= 0;
-    }, LEVEL_MS);
+    }, LEVEL_MS + distance);
     if (level) return [];
   }
   if (Number.isNaN(behind)) return [`${replica.address} or ${master.address} does not answer ROLE`];
   return [`replica ${replica.address} is ${behind} bytes behind ${master.address}, and does not catch up`];
+}
+
+/**
+ * Only replicas that may be promoted need all data.
+ * @param {Party} party @param {Plan} plan @param {string} [to] @returns {Promise<string[]>}
+ */
+async function lags(party, { distance }, to) {
+  const possible = party.replicas.filter(({ address }) => to === undefined || address === to);
+  return (await Promise.all(possible.map((replica) => lagOf(party, replica, distance)))).flat();
 }
 
 /** @param {Plan} plan @returns {string[]} */
@@ -159,10 +173,7 @@ async function denials({ master, replicas }) {
 async function obstaclesOf(party, plan, to) {
   const denied = await Promise.all(party.sentinels.map(deniedBySentinel));
   if (denied.flat().length > 0) return denied.flat();
-  // Only replicas that may be promoted need all data.
-  const possible = party.replicas.filter(({ address }) => to === undefined || address === to);
-  const lags = await Promise.all(possible.map((replica) => lagOf(party, replica)));
-  return [...lackOfReplicas(plan), ...lags.flat()];
+  return [...lackOfReplicas(plan), ...(await lags(party, plan, to))];
 }
 
-module.exports = { denials, obstacles, obstaclesOf, planOf };
+module.exports = { denials, lags, obstacles, obstaclesOf, planOf };

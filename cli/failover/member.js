@@ -8,15 +8,15 @@ const ANSWER_MS = 500;
 
 /**
  * A server that takes part in the failover, connected before it begins.
- * @typedef {{address: string, client: any}} Member
+ * @typedef {{address: string, client: any, connectMs?: number}} Member `connectMs`: a measure of its distance
  */
 
 /** @typedef {{role?: 'master' | 'slave', offset: number, linked: boolean}} Role `role` undefined without an answer */
 
 /** @param {Member} member @param {...string} command @returns {Promise<any>} undefined without an answer */
-const ask = ({ client }, ...command) =>
+const ask = ({ client, connectMs = 0 }, ...command) =>
   client
-    .withOptions({ deadline: ANSWER_MS, retry: 'never' })
+    .withOptions({ deadline: ANSWER_MS + Math.round(connectMs), retry: 'never' })
     .call(...command)
     .catch(() => undefined);
 
@@ -40,7 +40,7 @@ const replicationOf = async (node) => parseInfo(await ask(node, 'info', 'replica
 async function connect(address, access) {
   const { client, reach } = await dial({ ...fromText(address), ...access });
   if (!client) throw new Error(`${address} cannot be used: ${reach.message}`);
-  return { address, client };
+  return { address, client, connectMs: reach.ms };
 }
 
 module.exports = { ask, connect, replicationOf, roleOf };

@@ -25,10 +25,11 @@ class Pause {
     this.began = 0;
   }
 
+  /** @returns {Promise<boolean>} whether the node has confirmed it */
   async begin() {
     this.began = performance.now();
     this.renewal = setInterval(() => void this.#renew().then(() => this.#freeSentinels()), RENEWAL_MS);
-    await this.#renew();
+    return (await this.#renew()) === 'OK';
   }
 
   async end() {

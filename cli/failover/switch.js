@@ -35,7 +35,7 @@ const { until } = require('./until');
  * @property {string[]} notes what is left to do
  */
 
-/** @typedef {Omit<import('./hand-over').How, 'leader'> & {to?: string}} How `to`: address of the replica */
+/** @typedef {Omit<import('./hand-over').How, 'leader'>} How */
 
 /**
  * The Sentinel reconfigures the other replicas, and the old master after eight seconds, which then copies
@@ -81,17 +81,20 @@ function wayFor({ coordinated }, denied, to) {
 /**
  * @param {Prepared} prepared
  * @param {How} how
- * @returns {Promise<{outcome: {to: string, waited?: number}, notes: string[]}>}
+ * @returns {Promise<{outcome: {to: string, waited?: number, loss?: string}, notes: string[]}>}
  */
 async function change({ plan, party, way }, { to, ...how }) {
-  const { name } = plan;
+  const { name, distance } = plan;
+  // The best moment lasts a tenth of a second, which nobody hits from a distance.
+  const leaderOf = (/** @type {import('./member').Member[]} */ sentinels) =>
+    distance > 0 ? sentinels[0] : bestMoment({ name, sentinels }, how);
   if (to !== undefined) {
     return preferring(party, { ...how, to }, async (leader) => {
-      await bestMoment({ name, sentinels: [leader] }, how);
-      return handOver(party, plan, { ...how, leader });
+      await leaderOf([leader]);
+      return handOver(party, plan, { ...how, to, leader });
     });
   }
-  const leader = await bestMoment(party, how);
+  const leader = await leaderOf(party.sentinels);
   const outcome =
     way === 'held'
       ? await handOver(party, plan, { ...how, leader })
@@ -106,7 +109,11 @@ async function change({ plan, party, way }, { to, ...how }) {
  */
 async function carryOut(prepared, how) {
   const { party } = prepared;
-  const { outcome, notes } = await change(prepared, how);
+  const {
+    outcome: { loss, ...outcome },
+    notes
+  } = await change(prepared, how);
+  if (loss) notes.push(loss);
   const { address: from, client } = party.master;
   const isSettled = async () => (await roleOf(party.master)).linked && (await party.isOver());
   const seen = await until(

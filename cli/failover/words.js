@@ -16,7 +16,11 @@ const CONSEQUENCES = {
 /** @param {import('./switch').Prepared} prepared @param {string} [to] */
 function intention({ plan, way }, to) {
   const { name, master, replicas } = plan;
-  return `The master of "${name}" will be ${to ?? replicas.join(' or ')} instead of ${master}. ${CONSEQUENCES[way]}`;
+  const far =
+    plan.distance > 0 && way === 'held'
+      ? ` With round trips of ${Math.round(plan.distance)} ms, they wait some seconds longer.`
+      : '';
+  return `The master of "${name}" will be ${to ?? replicas.join(' or ')} instead of ${master}. ${CONSEQUENCES[way]}${far}`;
 }
 
 /** @param {string[]} problems @returns {string[]} lines */
