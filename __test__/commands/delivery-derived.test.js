@@ -82,6 +82,7 @@ describe('a command whose reply was lost', () => {
     let judged = 0;
     for (const [group, states] of Object.entries(STATES)) {
       const [own, generic] = [namesOf(group), namesOf('generic')];
+      if (own.length === 0) continue;
       const any = () => commandOf(generator.make(pick(random(4) > 0 ? own : generic)));
       const repeatable = () => {
         for (;;) {

@@ -1,10 +1,11 @@
 'use strict';
 
-const { after, before, test } = require('node:test');
+const { before, test } = require('node:test');
 const assert = require('node:assert/strict');
 const delivery = require('../../lib/commands/delivery');
 const table = require('../../lib/commands/command-table');
 const { readerOf } = require('../../lib/commands/reads');
+const { condaServer } = require('../../scripts/servers/conda-forge');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 /**
@@ -16,20 +17,20 @@ const NOT_REPEATABLE = new Set(
   getset hgetdel hincrby hincrbyfloat hpersist hsetnx incr incrby incrbyfloat linsert lmove lmpop lpop lpush lpushx lrem ltrim migrate move
   msetex msetnx persist pfdebug rename renamenx restore restore-asking rpop rpoplpush rpush rpushx sdiffstore setbit setnx smove spop
   swapdb vadd vrem vsetattr xackdel xadd xautoclaim xclaim xdelex xgroup xtrim zdiffstore zincrby zinterstore zmpop zpopmax zpopmin zrangestore zremrangebyrank zunionstore
+  arinsert arring arseek delex increx trimslots xcfgset xidmprecord xnack
   blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin xreadgroup`.split(/\s+/)
 );
 
-/** @type {any} */
-let redis;
-/** @type {Array<[string, number, string[]]>} */
-let commands;
+/** Of the server in use, and of the newest ones. @type {Array<[string, number, string[]]>} */
+const commands = [];
 
 before(async () => {
-  redis = await startRedis({});
-  commands = await redis.cli('COMMAND');
+  for (const binary of [undefined, await condaServer('redis-8.8'), await condaServer('valkey-9.1')]) {
+    const redis = await startRedis({ binary });
+    commands.push(...(await redis.cli('COMMAND')));
+    await redis.stop();
+  }
 });
-
-after(() => redis.stop());
 
 const flagged = (flag) =>
   commands.filter(([, , flags]) => flags.includes(flag)).map(([name]) => name.toLowerCase());

@@ -20,6 +20,9 @@ const VALUES = {
   seconds: ['0', '-1', '1000', '2000'],
   milliseconds: ['0', '-1', '1000000', '2000000'],
   'unix-time-milliseconds': ['1', '4102444800000', '4202444800000'],
+  // Redis 8.8.0 answers SET with GET twice if a digest has another length.
+  'ifdeq-digest': ['0123456789abcdef'],
+  'ifdne-digest': ['0123456789abcdef'],
   group: ['x'],
   consumer: ['y'],
   id: ['1-1', '2-1', '3-1', '4-1'],

@@ -16,6 +16,7 @@ const STATES = {
     ['HSET a x 1 y 2', 'HEXPIRE a 1500 FIELDS 1 x'],
     ['HSET a x 1', 'EXPIRE a 500', 'HSET b f 1 g 2']
   ],
+  array: [[], ['ARSET a 0 x y', 'ARINSERT b f g'], ['ARMSET a 1 x 100 y', 'EXPIRE a 500']],
   list: [[], ['RPUSH a x y x', 'RPUSH b y'], ['RPUSH b x', 'EXPIRE b 500']],
   set: [[], ['SADD a x 1', 'SADD b x y'], ['SADD a y', 'EXPIRE a 500'], ['SADD b x', 'EXPIRE b 1500']],
   'sorted-set': [[], ['ZADD a 2 x 5 y'], ['ZADD a 1 f', 'EXPIRE a 500', 'ZADD b 1 x 4 y']],
@@ -34,6 +35,8 @@ const LOOK = ['a', 'b'].flatMap((key) => [
   ['ttl', key],
   ['get', key],
   ['lrange', key, '0', '-1'],
+  ['argetrange', key, '0', '6'],
+  ['arlen', key],
   ['smembers', key],
   ['zrange', key, '0', '-1', 'WITHSCORES'],
   ['hgetall', key],
@@ -45,9 +48,8 @@ const LOOK = ['a', 'b'].flatMap((key) => [
 
 /** These say how much they changed: what is repeated may have less to do. */
 const COUNTS = new Set(
-  `del hdel hset pfadd sadd srem unlink xack xdel zadd zrem zremrangebylex zremrangebyscore geoadd`.split(
-    /\s+/
-  )
+  `ardel ardelrange armset arset del hdel hset pfadd sadd srem unlink xack xdel zadd zrem zremrangebylex
+  zremrangebyscore geoadd`.split(/\s+/)
 );
 
 /**

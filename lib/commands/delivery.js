@@ -23,12 +23,14 @@ const { BYTES, CODE, IDEMPOTENT, LOCAL, NO_RETRY, OBJECT, UNWATCH, WATCH, WRITE 
  * remove and return something (LPOP, SPOP, GETDEL), count (INCR), append (RPUSH, APPEND, XADD), move (RENAME,
  * SMOVE), store into a key that may be one of their sources (ZUNIONSTORE, SDIFFSTORE, BITOP), run code (EVAL,
  * FCALL), set only what does not exist (SETNX, HSETNX, MSETNX), or return the previous state (SETBIT,
- * PERSIST). Also FLUSHALL, which would delete what others have stored meanwhile.
+ * PERSIST). Also FLUSHALL, ARSEEK and XNACK, which would undo what others have done meanwhile.
  */
 const IDEMPOTENT_WRITES = new Set(
-  `bitfield del expire expireat geoadd georadius georadiusbymember getex hdel hexpire hexpireat hgetex hmset hpexpire hpexpireat hset hsetex lset mset
-  pexpire pexpireat pfadd pfmerge psetex sadd set setex setrange sinterstore sort srem sunionstore unlink xack xdel xsetid
-  zadd zrem zremrangebylex zremrangebyscore`.split(/\s+/)
+  `ardel ardelrange armset arset bitfield del expire expireat geoadd georadius georadiusbymember getex hdel hexpire hexpireat
+  hgetex hmset hpexpire hpexpireat hset hsetex lset mset pexpire pexpireat pfadd pfmerge psetex sadd set setex setrange
+  sinterstore sort srem sunionstore unlink xack xdel xsetid zadd zrem zremrangebylex zremrangebyscore`.split(
+    /\s+/
+  )
 );
 
 /** The server calls them neither reads nor writes; safe to repeat. */
@@ -39,8 +41,10 @@ const RUNS_CODE = /^(?:eval|evalsha|fcall)(?:_ro)?$/;
 
 /** About one server or its clients, not about data: never sent to another master. */
 const ABOUT_SERVER = new Set(
-  `acl asking auth bgrewriteaof bgsave client cluster commandlog config debug failover latency memory module monitor psync
-  quit readonly readwrite replconf replicaof reset save sentinel shutdown slaveof slowlog sync`.split(/\s+/)
+  `acl asking auth bgrewriteaof bgsave client cluster commandlog config debug failover hotkeys latency memory module monitor
+  psync quit readonly readwrite replconf replicaof reset save sentinel shutdown slaveof slowlog sync`.split(
+    /\s+/
+  )
 );
 
 /** Position of a scan's cursor. @type {Record<string, number>} */

@@ -18,6 +18,7 @@ const SUBCOMMANDS = Object.fromEntries(
     commandlog: 'get len',
     config: 'get',
     function: 'dump list stats',
+    hotkeys: 'get',
     latency: 'doctor graph histogram history latest',
     memory: 'doctor malloc-stats stats usage',
     module: 'list',
