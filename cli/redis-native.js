@@ -1,6 +1,15 @@
 #!/usr/bin/env node
 'use strict';
 
+// biome-ignore lint/style/useNodejsImportProtocol: a Node.js that cannot even read the flags has to understand this file
+if (!require('util').parseArgs) {
+  const { name, engines } = require('../package.json');
+  process.stderr.write(
+    `${name} cannot be loaded: it needs Node.js ${engines.node}, and this is ${process.version}\n`
+  );
+  process.exit(2);
+}
+
 const { main, textOf } = require('./main');
 
 process.stdout.on('error', ({ code, message }) => {

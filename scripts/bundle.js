@@ -7,6 +7,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
+const { engines } = require('../package.json');
 const { ROOT } = require('./lib');
 
 /** @typedef {import('esbuild').Plugin} Plugin */
@@ -59,7 +60,6 @@ const takeParts = (code) => code.replace(/require\("([^"#]+)#([^"]+)"\)/g, 'requ
  */
 async function bundled(contents, plugins, style) {
   const { build, transform } = require('esbuild');
-  const { engines } = require('../package.json');
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: ROOT },
     bundle: true,
@@ -91,13 +91,18 @@ const compileAtOnce = (code) =>
     '__commonJS({ "$1": (function$2) })'
   );
 
+/** Before version 16, Node.js cannot read the library, which would throw this error itself. */
+const TOO_OLD = `if (parseInt(process.versions.node, 10) < 16) throw Object.assign(
+  new Error('@jambonz/redis-native cannot be loaded: it needs Node.js ${engines.node}, and this is ' + process.version),
+  { name: 'LoadError', code: 'ERR_REDIS_NATIVE_LOAD', reason: 'node' });`;
+
 /** @param {string} name @returns {string} a file that hands on the part of the library that has its name */
 function publicFile(name) {
   const library = path.posix.relative(path.posix.dirname(name), LIBRARY);
   // The names that ESM may import are found by Node in the text of a file, without running it.
   const exported = Object.keys(require(path.join(ROOT, name))).filter((key) => key !== 'default');
   const names = exported.length > 0 ? `0 && (module.exports = { ${exported.join(', ')} });\n` : '';
-  return `'use strict';\nmodule.exports = require("./${library}")["${name}"]();\n${names}`;
+  return `'use strict';\n${TOO_OLD}\nmodule.exports = require("./${library}")["${name}"]();\n${names}`;
 }
 
 /**

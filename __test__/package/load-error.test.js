@@ -9,6 +9,7 @@ const { promisify } = require('node:util');
 const { host } = require('../../lib/connection/native/host');
 const { binaryName } = require('../../lib/connection/native/find-native');
 const { vendoredManifest } = require('../../scripts/manifest');
+const { nodeProgram } = require('../../scripts/other-node');
 const { stageRoot } = require('../../scripts/pack');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { version } = require('../../package.json');
@@ -280,14 +281,20 @@ describe('a package whose native half cannot be had says so when', () => {
     assert.match(error.message, /ulimit -u/);
   });
 
-  it('Node.js is too old', async () => {
-    const folder = project();
-    addPlatform(folder, abi, { binary: bytes });
-    const pretend = `
-      Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '18.20.8' } });
-      Object.defineProperty(process, 'version', { value: 'v18.20.8' });`;
-    assertError(await errorOf(folder, pretend), 'node', /it needs Node\.js >=20, and this is v18\.20\.8$/);
-  });
+  for (const old of ['14.21.3', '16.0.0', '18.0.0']) {
+    it(`Node.js is ${old}`, { skip: !abi.endsWith('-gnu') && 'npm has these for glibc' }, async () => {
+      const [cwd, node] = [project(), await nodeProgram(old)];
+      const headline = new RegExp(`it needs Node\\.js >=20, and this is v${old}$`, 'm');
+      const { stderr } = spawnSync(node, ['-e', "require('@jambonz/redis-native')({}, console)"], { cwd });
+      for (const part of [headline, /LoadError\]?: /, /^ +reason: 'node'$/m])
+        assert.match(String(stderr), part);
+      if (old >= '16') assertError(await errorOf(cwd, '', [node]), 'node', headline);
+      await assert.rejects(
+        run(node, [path.join(published, 'cli/redis-native.js'), 'swap'], { cwd }),
+        headline
+      );
+    });
+  }
 
   it('and loads where nothing is wrong', async () => {
     const folder = project();

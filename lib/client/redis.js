@@ -3,6 +3,7 @@
 const { nextTick, setTimeout } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const { WRITE, withRetry } = require('../commands/delivery');
+const { checkNode } = require('../connection/native/find-native');
 const { CLOSE_LIMIT } = require('../connection/times');
 const { RedisError, calledAs, closed } = require('../errors');
 const { SECRETS, hideSecrets } = require('../hidden');
@@ -29,6 +30,7 @@ class Redis extends Face {
   /** @param {...any} args as ioredis: port, host and options, a URL, a socket path, or options */
   constructor(...args) {
     super();
+    checkNode();
     this.options = hideSecrets(readOptions(args));
     this.status = 'wait';
     this.core = new Core(this, this.options);

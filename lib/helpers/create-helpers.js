@@ -2,6 +2,7 @@
 
 const { faceOf } = require('../client/face');
 const { Redis } = require('../client/redis');
+const { checkNode } = require('../connection/native/find-native');
 const {
   blamingVariables,
   callLifetimes,
@@ -83,6 +84,7 @@ const isGiven = (opts) => Boolean(opts) && Object.keys(opts).length > 0;
  * @param {...any} rest
  */
 function createHelpers(opts, logger, ...rest) {
+  checkNode();
   if (new.target) return Reflect.construct(Redis, [opts, logger, ...rest], new.target);
   // First, so that a malformed variable does not leave an open client.
   const lifetimes = callLifetimes();

@@ -1,6 +1,7 @@
 'use strict';
 
-const { tracingChannel } = require('node:diagnostics_channel');
+// A Node.js without it is too old, and has to get as far as the LoadError that says so.
+const { tracingChannel = () => /** @type {never} */ ({}) } = require('node:diagnostics_channel');
 const { performance } = require('../clock');
 
 /** @typedef {import('./observation').Observation} Observation */

@@ -1,6 +1,5 @@
 'use strict';
 
-const assert = require('node:assert/strict');
 const { addTrial, createProject, npmTool, run } = require('../project');
 const { VERSIONS, nodeProgram } = require('../../../scripts/other-node');
 const { judge } = require('../../../scripts/trial/result');
@@ -9,7 +8,6 @@ const { judge } = require('../../../scripts/trial/result');
 
 const NAME = '@jambonz/redis-native';
 
-const TOO_OLD = '18.20.8';
 const BUN = '1.4.5';
 
 /** @param {Context} context */
@@ -28,14 +26,6 @@ async function runOn(context, version) {
 }
 
 /** @param {Context} context */
-async function tooOld(context) {
-  const program = await nodeProgram(TOO_OLD);
-  const folder = await project(context);
-  const outcome = run(folder, [program, 'trial.js', JSON.stringify(context.servers)]);
-  await assert.rejects(outcome, /cannot be loaded: it needs Node\.js >=20, and this is v18\.20\.8/);
-}
-
-/** @param {Context} context */
 async function bun(context) {
   const cpu = process.arch === 'arm64' ? 'aarch64' : process.arch;
   const program = await npmTool(`@oven/bun-${process.platform}-${cpu}@${BUN}`, 'bin/bun');
@@ -48,7 +38,6 @@ module.exports = [
     name: `Node.js ${version}`,
     try: (/** @type {Context} */ context) => runOn(context, version)
   })),
-  { name: `Node.js ${TOO_OLD} is refused`, try: tooOld },
   // Tried, not supported: see docs/installation.md.
   { name: `Bun ${BUN}`, try: bun }
 ];

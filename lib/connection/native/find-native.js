@@ -56,11 +56,13 @@ function find(abi) {
   return { file: path.join(path.dirname(manifest), fileName(abi)), version: versionIn(manifest) };
 }
 
-/** @returns {Problem | undefined} */
-function unsuitableNode() {
-  const [oldest] = /\d+/.exec(engines.node) ?? [];
-  if (Number.parseInt(process.versions.node, 10) >= Number(oldest)) return undefined;
-  return { reason: 'node', what: `it needs Node.js ${engines.node}, and this is ${process.version}` };
+/** The first thing that a client does: whatever follows may use what an older Node.js lacks. */
+function checkNode() {
+  if (Number.parseInt(process.versions.node, 10) >= Number(/\d+/.exec(engines.node))) return;
+  throw loadError({
+    reason: 'node',
+    what: `it needs Node.js ${engines.node}, and this is ${process.version}`
+  });
 }
 
 /** @returns {boolean} whether this code was taken out of its package */
@@ -155,8 +157,6 @@ function places() {
 const loadError = (problem) => new LoadError(problem, places());
 
 function findAndLoad() {
-  const unsuitable = unsuitableNode();
-  if (unsuitable) throw loadError(unsuitable);
   const found = find(host().abi);
   if (!found) throw loadError(absent());
   const damaged = damage(found);
@@ -177,4 +177,4 @@ function loadNative() {
   return loaded;
 }
 
-module.exports = { binaryName, loadError, loadNative };
+module.exports = { binaryName, checkNode, loadError, loadNative };
