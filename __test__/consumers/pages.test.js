@@ -42,6 +42,7 @@ describe('as the pages say', { skip: noTerminal }, () => {
   const ran = new Set();
   const home = temporaryFolder('pages-');
   let redis;
+  let tarball;
   /** @type {Awaited<ReturnType<typeof startRegistry>>} */
   let empty;
   /** @type {{url: string, stop: () => void}} */
@@ -51,7 +52,7 @@ describe('as the pages say', { skip: noTerminal }, () => {
     // For the user of an image.
     fs.chmodSync(home, 0o755);
     redis = await startRedis();
-    await packVendor({ [host().abi]: path.join(ROOT, binaryName()) }, home);
+    tarball = await packVendor({ [host().abi]: path.join(ROOT, binaryName()) }, home);
     const lastMonth = path.join(home, 'jambonz-redis-native-0.8.99-fffffff-fffffff.tgz');
     fs.writeFileSync(lastMonth, 'not to be taken');
     fs.utimesSync(lastMonth, 0, 0);
@@ -95,12 +96,10 @@ describe('as the pages say', { skip: noTerminal }, () => {
    * @param {string} app
    * @param {string} page
    * @param {string} part of the commands
-   * @param {string} [folder] that the file is in
    */
-  async function follow(app, page, part, folder = '..') {
-    const found = commandsWith(page, part);
-    ran.add(found);
-    const commands = found.replaceAll('../', `${folder}/`);
+  async function follow(app, page, part) {
+    const commands = commandsWith(page, part);
+    ran.add(commands);
     const { host: address, port } = redis;
     const env = {
       npm_config_cache: path.join(home, '.npm'),
@@ -121,7 +120,7 @@ describe('as the pages say', { skip: noTerminal }, () => {
 
   it('a jambonz app takes the file, examines its Redis, and goes back', async () => {
     const app = makeApp('jambonz', empty);
-    const swapped = await follow(app, 'MIGRATION.md', 'node_modules/.bin/redis-native swap\n');
+    const swapped = await follow(app, 'MIGRATION.md', '\nnode_modules/.bin/redis-native swap\n');
     assert.equal(swapped.code, 0, swapped.text);
     assert.match(swapped.text.replaceAll(/\s+/g, ' '), /Every require of \S+ gets this package/);
     await works(app, HELPERS);
@@ -159,11 +158,14 @@ describe('as the pages say', { skip: noTerminal }, () => {
     await works(image, HELPERS, isRoot ? AS_USER : []);
   });
 
-  it('the README takes a jambonz app the same way, wherever the file lies', async () => {
-    const app = makeApp('readme', empty);
-    const { code, text } = await follow(app, 'README.md', 'swap --vendor', home);
-    assert.equal(code, 0, text);
-    await works(app, HELPERS);
+  it('all apps of a server are swapped in one go, and others are left alone', async () => {
+    const apps = ['inbound', 'outbound'].map((name) => makeApp(`apps/${name}`, empty));
+    const other = makeApp('apps/webapp', empty, {});
+    fs.copyFileSync(tarball, path.join(home, 'apps', path.basename(tarball)));
+    const { text } = await follow(path.join(home, 'apps'), 'MIGRATION.md', 'for app in');
+    assert.equal(text.match(/Every require of/g)?.length, 2, text);
+    for (const app of apps) await works(app, HELPERS);
+    assert.ok(!fs.existsSync(path.join(other, 'node_modules')));
   });
 
   for (const page of ['README.md', 'docs/installation.md']) {

@@ -35,7 +35,7 @@ describe('the supply chain', () => {
       .trim()
       .split('\n')
       .filter((file) => fs.existsSync(path.join(ROOT, file)))
-      .flatMap((file) => [...read(file).matchAll(/\bnpx "?([^\s`:]+)/g)].map(([, name]) => name));
+      .flatMap((file) => [...read(file).matchAll(/\bnpx (?:--yes )?"?([^\s`:]+)/g)].map(([, name]) => name));
     const known = /^(?:file|@jambonz\/redis-native|@vercel\/ncc|esbuild)$/;
     assert.deepEqual(
       named.filter((name) => !known.test(name)),

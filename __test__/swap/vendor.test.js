@@ -163,13 +163,34 @@ describe('redis-native swap --vendor', () => {
       assert.ok(!text.includes(`vendor/${path.basename(tarball)}`));
   });
 
-  it('says what the image and .gitignore of the app prevent', async () => {
-    const dir = makeApp('image', { Dockerfile: DOCKERFILE.join('\n'), '.gitignore': '*.tgz\n' });
+  it('says that .gitignore leaves the file out', async () => {
+    const dir = makeApp('ignored', { '.gitignore': '*.tgz\n' });
     execFileSync('git', ['init', '-q'], { cwd: dir });
-    const told = await swap(dir, '--vendor', tarball);
-    assert.match(told, /git add --force vendor/);
-    if (!host().abi.endsWith('musl'))
-      assert.match(told, /the image is Alpine, .* take one for linux-x64-musl/);
+    assert.match(await swap(dir, '--vendor', tarball), /git add --force vendor/);
+  });
+
+  it('names the Node.js and the system of the image before it writes, and what would fail there', async () => {
+    const [OLD, MUSL] = ['needs Node.js 20', 'take one for linux-x64-musl'];
+    const images = [
+      [DOCKERFILE.join('\n'), '24 on Alpine', MUSL],
+      ['FROM node:18.14.1-alpine3.16 as Base\r\nFROM base\r\n', '18.14.1 on Alpine', OLD, MUSL],
+      ['from node:hydrogen-slim@sha256:24', '18 on Debian', OLD],
+      [`ARG V="16"\nFROM localhost:5000/node:$V-\${OS:-bookworm}`, '16 on Debian', OLD],
+      ['FROM node:16-alpine AS build\n# FROM node:12\nFROM distroless/nodejs22-debian12', '22 on Debian'],
+      ['FROM --platform=linux/arm64 \\\n node:20', '20 on Debian', 'take one for linux-arm64-gnu'],
+      ['FROM node:lts', 'of an unknown version (needed: 20 or newer) on Debian'],
+      ['FROM own/base:18', 'of an unknown version (needed: 20 or newer) on an unknown Linux']
+    ];
+    const dir = makeApp('image', Object.fromEntries(images.map(([text], i) => [`Dockerfile.${i}`, text])));
+    const file = await packVendor({ 'linux-x64-gnu': BINARY }, home);
+    const told = (await swap(dir, '--vendor', file, '--dry-run')).split('Dockerfile.');
+    for (const [i, [, ...expected]] of images.entries()) {
+      const lines = told.filter((line) => line.startsWith(`${i}: `));
+      assert.equal(lines.length, expected.length, String(lines));
+      for (const [at, line] of lines.entries()) assert.ok(line.includes(expected[at]), line);
+    }
+    const fromRegistry = await swap(dir, '--dry-run');
+    assert.deepEqual([fromRegistry.includes(OLD), fromRegistry.includes(MUSL)], [true, false]);
   });
 
   const COPY = 'COPY vendor ./vendor';
@@ -224,10 +245,11 @@ describe('redis-native swap --vendor', () => {
       [path.join(home, 'nowhere.tgz'), /nowhere\.tgz cannot be used: there is no such file/],
       [path.join(dir, 'package.json'), /cannot be used: it is not a package/],
       [other, /other\.tgz is other, and not @jambonz\/redis-native/],
+      [[other, tarball], /--vendor takes one file, and got \S+other\.tgz, /],
       [plain, /has no binary in it. `npm run pack:vendor`/]
     ];
     for (const [file, message] of cases) {
-      const { code, stderr } = await runCommand(['swap', dir, '--vendor', String(file), '--yes']);
+      const { code, stderr } = await runCommand(['swap', dir, '--vendor', file, '--yes'].flat());
       assert.equal(code, 2);
       assert.match(inOneLine(stderr), /** @type {RegExp} */ (message));
       assert.deepEqual(filesOf(dir), original);

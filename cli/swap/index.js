@@ -5,13 +5,14 @@ const path = require('node:path');
 const { CommandLineError } = require('../command-line-error');
 const { confirmed } = require('../terminal/ask');
 const { say, sayAsIs, write } = require('../terminal/say');
+const { whereItRuns } = require('./image');
 const { findCopies } = require('./installed');
 const { ALIAS, HELPERS, LAST_RANGE } = require('./names');
 const { ENCODING, changedLines, helperDependencies, readManifest } = require('./package-json');
 const { packageManager } = require('./package-manager');
 const { carryOut, planChange } = require('./plan');
 const { isSwapped } = require('./range-before');
-const { specOf, stepsFor } = require('./vendor');
+const { isIgnored, specOf } = require('./vendor');
 const { ADVICE, verify } = require('./verify');
 
 const USAGE = `usage: redis-native swap [dir] [options]
@@ -20,7 +21,8 @@ Changes one line of dir/package.json (default: this folder), so that
 ${HELPERS} is this package; then verifies that every
 require of it in node_modules gets this package. Run it again after the install:
 where nothing is to change, it only verifies. An app with pnpm or yarn also gets
-the override that makes other packages use the same copy.
+the override that makes other packages use the same copy. Before it asks, it
+names the Node.js and the system of the app's image, and what would fail there.
 
   --vendor FILE  put FILE into dir/vendor, and depend on it: needs no registry.
                  A Dockerfile gets the line that copies the folder
@@ -118,18 +120,26 @@ function sayPlan(dir, { edits, removed, added, systems }) {
  * @returns {Promise<number>} the exit code
  */
 async function run(values, positionals) {
+  // What the shell makes of a pattern that an older file fits, too.
+  const more = positionals.filter((word) => word.endsWith('.tgz'));
+  if (values.vendor && more.length > 0)
+    throw new CommandLineError(
+      `--vendor takes one file, and got ${[values.vendor, ...more].join(', ')}. Name one of them.`
+    );
   if (positionals.length > 1) throw new CommandLineError('one folder is expected', USAGE);
   if (values.vendor !== undefined && (values.undo || values.spec !== undefined))
     throw new CommandLineError('--vendor goes neither with --undo nor with --spec', USAGE);
   const dir = path.resolve(positionals[0] ?? '.');
   const plan = planChange(dir, values);
   sayPins(plan.pins, values);
-  if (plan.edits.length === 0 && !plan.added) return sayUnchanged(dir, readManifest(dir).file, values.undo);
   sayPlan(dir, plan);
+  if (!values.undo) for (const line of whereItRuns(dir, plan.systems)) say(line);
+  if (plan.edits.length === 0 && !plan.added) return sayUnchanged(dir, readManifest(dir).file, values.undo);
   if (values['dry-run']) return 0;
   if (!(await confirmed('Write this?', values))) return 1;
   carryOut(dir, plan);
-  if (values.vendor) for (const step of stepsFor(dir, values.vendor, plan.systems)) say(step);
+  if (values.vendor && isIgnored(dir, values.vendor))
+    say('.gitignore leaves the file out: git add --force vendor');
   sayNextSteps(dir, values.undo);
   return 0;
 }

@@ -6,7 +6,6 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../command-line-error');
-const { dockerfilesIn, isAlpine } = require('./dockerfile');
 const { OURS } = require('./names');
 
 const FOLDER = 'vendor';
@@ -84,20 +83,6 @@ function isIgnored(dir, file) {
   }
 }
 
-/**
- * @param {string} dir of the app
- * @param {string} file
- * @param {string[]} systems that it is for
- * @returns {string[]} what else has to be done
- */
-function stepsFor(dir, file, systems) {
-  const steps = isIgnored(dir, file) ? [`.gitignore leaves the file out: git add --force ${FOLDER}`] : [];
-  if (systems.some((system) => system.endsWith('-musl'))) return steps;
-  const images = dockerfilesIn(dir).filter((name) => isAlpine(fs.readFileSync(path.join(dir, name), 'utf8')));
-  const wrong = `the image is Alpine, and the file is only for ${systems.join(', ')}: take one for linux-x64-musl.`;
-  return [...steps, ...images.map((name) => `${name}: ${wrong}`)];
-}
-
 /** @param {string} dir of the app @param {string[]} removed files @returns {boolean} whether others are in vendor/ */
 function holdsOthers(dir, removed) {
   const folder = path.join(dir, FOLDER);
@@ -106,4 +91,4 @@ function holdsOthers(dir, removed) {
   );
 }
 
-module.exports = { addFile, holdsOthers, isNew, removeFile, specOf, stepsFor, systemsIn, vendored };
+module.exports = { addFile, holdsOthers, isIgnored, isNew, removeFile, specOf, systemsIn, vendored };

@@ -128,6 +128,7 @@ async function yarnBerry(context, linker) {
     write(folder, '.yarnrc.yml', `${settings.join('\n')}\n`);
     write(folder, 'yarn.lock', '');
     await run(folder, [NODE, tool, 'install']);
+    assert.equal(await run(folder, [NODE, tool, 'run', 'redis-native', '--version']), `${context.version}\n`);
   };
   return installAndTry(context, install, { runner: [NODE, tool, 'node'] });
 }

@@ -82,7 +82,8 @@ async function thereAndBack({ root, servers }, name) {
     fs.renameSync(tarball, newer);
     await swap('--vendor', newer);
     await install('install');
-    assert.match((await swap()).replaceAll(/\s+/g, ' '), /Every require of \S+ gets this package/);
+    const verdict = await run(app, ['node_modules/.bin/redis-native', 'swap'], env);
+    assert.match(verdict.replaceAll(/\s+/g, ' '), /Every require of \S+ gets this package/);
     write(app, 'everyday.js', fs.readFileSync(require.resolve('../everyday'), 'utf8'));
     const { host: address, port } = /** @type {{host: string, port: number}} */ (servers.plain);
     const use = [command[0], 'everyday.js', HELPERS, address, String(port)];

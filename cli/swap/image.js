@@ -1,0 +1,76 @@
+'use strict';
+
+// Whether the package would load in the image of an app, as far as the name of its base image tells.
+
+const fs = require('node:fs');
+const path = require('node:path');
+const { PLATFORMS } = require('../../lib/connection/native/platforms');
+const { engines } = require('../../package.json');
+const { baseImage, dockerfilesIn } = require('./dockerfile');
+
+const OLDEST = Number(/\d+/.exec(engines.node));
+
+/** What tags call the versions 4, 6, 8 and so on. */
+const CODE_NAMES = 'argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton'.split(' ');
+
+/** @param {string} name of an image, without its registry @returns {string | undefined} such as 18.14.1 or 24 */
+function nodeIn(name) {
+  const [, tag = ''] = /\bnode(?:js)?[:-]?(\d[\d.]*|(?:lts-)?[a-z]+)/.exec(name) ?? [];
+  if (/^\d/.test(tag)) return tag;
+  const line = CODE_NAMES.indexOf(tag.replace('lts-', ''));
+  return line < 0 ? undefined : String(4 + 2 * line);
+}
+
+/** @param {string} name of an image, without its registry @returns {{system: string, libc?: string}} */
+function systemIn(name) {
+  if (name.includes('alpine')) return { system: 'Alpine', libc: 'musl' };
+  if (/^node(?::[^$]*)?$|debian/.test(name)) return { system: 'Debian', libc: 'glibc' };
+  return name.includes('ubuntu') ? { system: 'Ubuntu', libc: 'glibc' } : { system: 'an unknown Linux' };
+}
+
+/**
+ * @param {{image: string, platform: string}} base
+ * @param {string[]} systems that the file for vendor/ is for; none without such a file
+ * @returns {string[]}
+ */
+function describe({ image, platform }, systems) {
+  const name = path.posix.basename(image.split('@')[0]);
+  const node = nodeIn(name);
+  const { system, libc } = systemIn(name);
+  const lines = [
+    `${image} has Node.js ${node ?? `of an unknown version (needed: ${OLDEST} or newer)`} on ${system}.`
+  ];
+  const fails = 'the app would not start there:';
+  if (node && Number.parseInt(node, 10) < OLDEST)
+    lines.push(`${fails} this package needs Node.js ${OLDEST} or newer. Change the line FROM.`);
+  const cpu = /amd64|arm64/.exec(platform)?.[0].replace('amd', 'x');
+  const fitting = PLATFORMS.filter(
+    (one) => one.os === 'linux' && one.libc === (libc ?? one.libc) && one.cpu === (cpu ?? one.cpu)
+  ).map(({ abi }) => abi);
+  if (systems.length > 0 && !fitting.some((abi) => systems.includes(abi)))
+    lines.push(
+      `${fails} the image is ${system}, and the file is only for ${systems.join(', ')}: take one for ` +
+        `${fitting.join(' or ')}, from a release or from npm run pack:vendor -- --linux.`
+    );
+  return lines;
+}
+
+/**
+ * Warnings only: jambonz' apps have a Dockerfile also where they run without it.
+ * @param {string} dir of the app
+ * @param {string[]} systems that the file for vendor/ is for; none without such a file
+ * @returns {string[]} the Node.js and the system of each image, and what would keep the app from starting
+ */
+function whereItRuns(dir, systems) {
+  const lines = dockerfilesIn(dir).flatMap((file) => {
+    const base = baseImage(fs.readFileSync(path.join(dir, file), 'utf8'));
+    return base ? describe(base, systems).map((line) => `${file}: ${line}`) : [];
+  });
+  if (Number.parseInt(process.versions.node, 10) < OLDEST)
+    lines.push(
+      `The app would not start with the Node.js of this shell, ${process.version}: this package needs ${OLDEST} or newer.`
+    );
+  return lines;
+}
+
+module.exports = { whereItRuns };
