@@ -11,7 +11,7 @@ const { WITH_SYMBOLS, splitSymbols } = require('./cross/debug-symbols');
 const { toolchain } = require('./cross/toolchain');
 const { projectWith, tryBinary } = require('./cross/try-binary');
 const { report } = require('./gates');
-const { ensureDependencies, readArguments, refuse, ROOT, say, since } = require('./lib');
+const { ensureDependencies, fail, readArguments, refuse, ROOT, say, since } = require('./lib');
 
 const USAGE =
   'usage: npm run build:all -- [--only PLATFORM ...] [--rust debian|installed] [--no-compile] [--no-trial] [--debug-symbols]';
@@ -83,7 +83,4 @@ async function main() {
   if (choice.tries) await tryAll(choice.platforms);
 }
 
-main().catch((error) => {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-});
+main().catch(fail);

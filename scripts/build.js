@@ -6,7 +6,7 @@ const path = require('node:path');
 const { binaryName } = require('../lib/connection/native/find-native');
 const { host } = require('../lib/connection/native/host');
 const { buildLibrary } = require('./cargo');
-const { ROOT, readArguments, since } = require('./lib');
+const { fail, readArguments, ROOT, since } = require('./lib');
 const { checkRequirements } = require('./requirements');
 
 const USAGE = `usage: npm run build [-- options]
@@ -121,10 +121,7 @@ function runAsProgram(args) {
     args,
     options: { debug: { type: 'boolean' }, quick: { type: 'boolean' }, force: { type: 'boolean' } }
   });
-  ensureBuilt(values).catch((error) => {
-    process.stderr.write(`${error.message}\n`);
-    process.exitCode = 1;
-  });
+  ensureBuilt(values).catch(fail);
 }
 
 if (require.main === module) runAsProgram(process.argv.slice(2));

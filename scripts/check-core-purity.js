@@ -2,28 +2,15 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
+const { ROOT, say } = require('./lib');
 
-const ROOT = path.resolve(__dirname, '..');
-const BINDING = path.join('src', 'binding');
 const NAPI = /\bnapi(_derive|_sys)?\b/;
 
-/** @returns {string[]} Rust files that must know nothing of Node.js, relative to the root */
-function coreFiles() {
-  return fs
-    .readdirSync(path.join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.rs'))
-    .map((name) => path.join('src', name))
-    .filter((file) => !file.startsWith(BINDING + path.sep) && file !== `${BINDING}.rs`);
-}
-
-/**
- * @param {string} file
- * @returns {string[]} the lines that name napi outside comments
- */
+/** @param {string} file in src @returns {string[]} the lines that name napi outside comments */
 function offences(file) {
-  const lines = fs.readFileSync(path.join(ROOT, file), 'utf8').split('\n');
+  const lines = fs.readFileSync(path.join(ROOT, 'src', file), 'utf8').split('\n');
   return lines.flatMap((line, i) =>
-    NAPI.test(line.replace(/\/\/.*$/, '')) ? [`${file}:${i + 1}: ${line.trim()}`] : []
+    NAPI.test(line.replace(/\/\/.*$/, '')) ? [`src/${file}:${i + 1}: ${line.trim()}`] : []
   );
 }
 
@@ -32,8 +19,9 @@ function offences(file) {
  * @returns {boolean} whether that holds; offending lines are printed
  */
 function isCorePure() {
-  const found = coreFiles().flatMap(offences);
-  for (const line of found) process.stdout.write(`${line}\n`);
+  const files = fs.readdirSync(path.join(ROOT, 'src'), { recursive: true, encoding: 'utf8' });
+  const found = files.filter((file) => file.endsWith('.rs') && !/^binding\b/.test(file)).flatMap(offences);
+  for (const line of found) say(line);
   return found.length === 0;
 }
 

@@ -1,7 +1,7 @@
 'use strict';
 
 const { BUILD_ENV, TARGET, checkBinding } = require('./binding-check');
-const { readArguments, refuse, run, say, since } = require('./lib');
+const { fail, readArguments, refuse, run, say, since } = require('./lib');
 
 /**
  * Each builds into a folder of its own, because its flags are others.
@@ -67,7 +67,4 @@ async function main() {
   }
 }
 
-main().catch((error) => {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-});
+main().catch(fail);

@@ -6,7 +6,7 @@ const path = require('node:path');
 const { promisify } = require('node:util');
 const { GLIBC_FLOOR } = require('./cross/compile');
 const { PLATFORMS } = require('../lib/connection/native/platforms');
-const { readArguments, refuse, say } = require('./lib');
+const { fail, readArguments, refuse, say } = require('./lib');
 const { version } = require('../package.json');
 
 const run = promisify(execFile);
@@ -115,11 +115,6 @@ async function main() {
   for (const file of files) if (!(await report(file))) process.exitCode = 1;
 }
 
-if (require.main === module) {
-  main().catch((error) => {
-    process.stderr.write(`${error.message}\n`);
-    process.exitCode = 1;
-  });
-}
+if (require.main === module) main().catch(fail);
 
 module.exports = { check, report };

@@ -4,7 +4,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { readArguments, refuse } = require('./lib');
+const { fail, readArguments, refuse } = require('./lib');
 const { startRedis } = require('./servers/redis-server');
 
 const USAGE = 'usage: node scripts/generate-commands.js /path/to/redis-server [/path/to/valkey-server ...]';
@@ -73,7 +73,4 @@ async function main() {
   fs.writeFileSync(TARGET, text.join('\n'));
 }
 
-main().catch((error) => {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-});
+main().catch(fail);

@@ -39,6 +39,12 @@ function run(command, args, { capture = false, aside = false, env = process.env 
 /** @param {string} line */
 const say = (line) => process.stdout.write(`${line}\n`);
 
+/** How a script ends that has failed. @param {Error} error */
+function fail(error) {
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 1;
+}
+
 /** @param {number} start from performance.now() */
 const since = (start) => `${((performance.now() - start) / 1000).toFixed(1)} s`;
 
@@ -121,4 +127,4 @@ function toolScript(packageName, binary) {
   return path.join(folder, typeof bin === 'string' ? bin : bin[binary]);
 }
 
-module.exports = { ROOT, ensureDependencies, npm, readArguments, refuse, run, say, since, toolScript };
+module.exports = { ROOT, ensureDependencies, fail, npm, readArguments, refuse, run, say, since, toolScript };

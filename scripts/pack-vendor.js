@@ -12,7 +12,7 @@ const { host } = require('../lib/connection/native/host');
 const { ensureBuilt } = require('./build');
 const { vendoredManifest } = require('./manifest');
 const { packTogether } = require('./pack');
-const { ensureDependencies, readArguments, refuse, ROOT, run, say } = require('./lib');
+const { ensureDependencies, fail, readArguments, refuse, ROOT, run, say } = require('./lib');
 
 const USAGE = `usage: npm run pack:vendor [-- options] [DESTINATION]
   Makes one tarball for an app's folder vendor/. It works on systems like this one, or:
@@ -92,11 +92,6 @@ async function main() {
     say('It does not run in an Alpine image, as jambonz has them: for these, add --linux.');
 }
 
-if (require.main === module) {
-  main().catch((error) => {
-    process.stderr.write(`${error.message}\n`);
-    process.exitCode = 1;
-  });
-}
+if (require.main === module) main().catch(fail);
 
 module.exports = { packVendor };

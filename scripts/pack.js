@@ -9,7 +9,7 @@ const { host } = require('../lib/connection/native/host');
 const { bundle } = require('./bundle');
 const { ensureBuilt } = require('./build');
 const { publishedManifest } = require('./manifest');
-const { ensureDependencies, readArguments, ROOT, say } = require('./lib');
+const { ensureDependencies, fail, readArguments, ROOT, say } = require('./lib');
 
 const run = promisify(execFile);
 
@@ -179,11 +179,6 @@ async function main() {
   if (!inOne) say(await packRoot(destination));
 }
 
-if (require.main === module) {
-  main().catch((error) => {
-    process.stderr.write(`${error.message}\n`);
-    process.exitCode = 1;
-  });
-}
+if (require.main === module) main().catch(fail);
 
 module.exports = { npmPack, packPlatform, packRoot, packTogether, packWithBinary, stageRoot, unpack };

@@ -1,63 +1,41 @@
 'use strict';
 
-// Publishes packed tarballs. It can be run again after a failure.
-
-const { execFile } = require('node:child_process');
+const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { promisify } = require('node:util');
-const { readArguments, refuse, run, say } = require('./lib');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { fail, readArguments, refuse, say } = require('./lib');
 const { name, version } = require('../package.json');
 const { PLATFORMS } = require('../lib/connection/native/platforms');
 
-const USAGE = 'usage: node scripts/publish.js FOLDER [--dry-run | --by-hand]';
+const USAGE = `usage: node scripts/publish.js FOLDER [--dry-run | --by-hand]
+  Publishes those tarballs of scripts/pack.js that the registry does not have yet.
+  --by-hand  in a terminal, where npm asks for the second factor`;
 
-const execute = promisify(execFile);
-
-/** A version that was accepted is not everywhere to be seen at once. */
-const VISIBLE_WITHIN_MS = 10 * 60_000;
+/** The registry scans a version before it shows it: usually for five minutes, at times for more than 15. */
+const VISIBLE_WITHIN_MS = 30 * 60_000;
 const ASK_AGAIN_MS = 10_000;
 
-/**
- * The package itself comes last: who installs it while a platform package is missing gets a lock file
- * without that package, and no warning.
- * @returns {Array<{spec: string, file: string}>}
- */
-function publishOrder() {
-  const names = [...PLATFORMS.map(({ abi }) => `${name}-${abi}`), name];
-  return names.map((one) => ({
-    spec: `${one}@${version}`,
-    file: `${one.replace('@', '').replace('/', '-')}-${version}.tgz`
-  }));
+/** Who installs the package while a platform package is missing gets a lock file without that one, and no warning. */
+const STAGES = [PLATFORMS.map(({ abi }) => `${name}-${abi}`), [name]];
+
+/** @param {string} one of the packages */
+function isPublished(one) {
+  const { status, stdout } = spawnSync('npm', ['view', `${one}@${version}`, 'version', '--prefer-online']);
+  return status === 0 && String(stdout).trim() !== '';
 }
 
-/** @param {string} spec */
-const isPublished = (spec) =>
-  execute('npm', ['view', spec, 'version', '--prefer-online']).then(
-    ({ stdout }) => stdout.trim() !== '',
-    () => false
-  );
-
-/** @param {string} spec */
-async function untilVisible(spec) {
+/** @param {string[]} packages */
+async function untilVisible(packages) {
   const end = Date.now() + VISIBLE_WITHIN_MS;
-  while (!(await isPublished(spec))) {
-    if (Date.now() > end) throw new Error(`${spec} was published, but the registry does not show it`);
-    await new Promise((resolve) => setTimeout(resolve, ASK_AGAIN_MS));
+  for (const one of packages) {
+    say(`waiting until the registry shows ${one}@${version}`);
+    while (!isPublished(one)) {
+      if (Date.now() > end)
+        throw new Error(`The registry took ${one}@${version}. Run this again when it shows it.`);
+      await sleep(ASK_AGAIN_MS);
+    }
   }
-}
-
-/** Only a workflow has an identity that can vouch for where a package was built. */
-const FLAGS = { workflow: ['--provenance'], 'by-hand': [], 'dry-run': ['--dry-run'] };
-
-/** @param {{spec: string, file: string}} what @param {string} folder @param {keyof typeof FLAGS} how */
-async function publish({ spec, file }, folder, how) {
-  const real = how !== 'dry-run';
-  if (real && (await isPublished(spec))) return say(`${spec} is published already`);
-  const args = ['publish', path.join(folder, file), '--access', 'public', ...FLAGS[how]];
-  const { code } = await run('npm', args);
-  if (code !== 0) throw new Error(`${spec} could not be published`);
-  if (real) await untilVisible(spec);
 }
 
 async function main() {
@@ -67,17 +45,24 @@ async function main() {
   });
   const [folder] = positionals;
   if (!folder) return refuse(USAGE, 'Name the folder with the tarballs.');
-  const missing = publishOrder().filter(({ file }) => !fs.existsSync(path.join(folder, file)));
-  if (missing.length > 0) throw new Error(`${folder} lacks ${missing.map(({ file }) => file).join(', ')}`);
-  const how = values['dry-run'] ? 'dry-run' : values['by-hand'] ? 'by-hand' : 'workflow';
-  for (const what of publishOrder()) await publish(what, path.resolve(folder), how);
+  const fileOf = (/** @type {string} */ one) => `${one.slice(1).replace('/', '-')}-${version}.tgz`;
+  const missing = STAGES.flat().filter((one) => !fs.existsSync(path.join(folder, fileOf(one))));
+  if (missing.length > 0) throw new Error(`${folder} lacks ${missing.map(fileOf).join(', ')}`);
+  // npm adds provenance by itself for a trusted publisher.
+  const flags = ['--access', 'public', ...(values['dry-run'] ? ['--dry-run'] : [])];
+  for (const stage of STAGES) {
+    const done = stage.filter(isPublished);
+    for (const one of done) say(`${one}@${version} is published already`);
+    const rest = stage.filter((one) => !done.includes(one));
+    for (const one of rest) {
+      const { status } = spawnSync('npm', ['publish', path.resolve(folder, fileOf(one)), ...flags], {
+        stdio: [values['by-hand'] ? 'inherit' : 'ignore', 'inherit', 'inherit']
+      });
+      if (status !== 0)
+        throw new Error(`${one}@${version} could not be published: docs/building.md#if-the-registry-refuses`);
+    }
+    if (!values['dry-run']) await untilVisible(rest);
+  }
 }
 
-if (require.main === module) {
-  main().catch((error) => {
-    process.stderr.write(`${error.message}\n`);
-    process.exitCode = 1;
-  });
-}
-
-module.exports = { publishOrder };
+main().catch(fail);

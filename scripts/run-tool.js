@@ -2,7 +2,7 @@
 
 // Runs a development tool, and installs it before if need be: `node scripts/run-tool.js PACKAGE COMMAND [argument ...]`.
 
-const { ensureDependencies, run, toolScript } = require('./lib');
+const { ensureDependencies, fail, run, toolScript } = require('./lib');
 
 async function main() {
   const [packageName, binary, ...args] = process.argv.slice(2);
@@ -11,7 +11,4 @@ async function main() {
   process.exitCode = code;
 }
 
-main().catch((error) => {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-});
+main().catch(fail);

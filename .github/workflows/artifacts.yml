@@ -75,19 +75,12 @@ jobs:
           merge-multiple: true
           path: binaries
       - run: node scripts/pack.js --all --binaries binaries packages
-      - run: node scripts/pack.js --with-binary --all --binaries binaries packages-with-binary
       - run: node scripts/pack-vendor.js --binaries binaries vendor
-      - run: node scripts/gates.js packages/*.tgz packages-with-binary/*.tgz vendor/*.tgz
-      - run: node scripts/publish.js packages --dry-run
+      - run: node scripts/gates.js packages/*.tgz vendor/*.tgz
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: packages
           path: packages/*.tgz
-          if-no-files-found: error
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with:
-          name: packages-with-binary
-          path: packages-with-binary/*.tgz
           if-no-files-found: error
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
@@ -131,7 +124,7 @@ jobs:
         # Images without a Node.js of their own get the runner's, which asks for glibc 2.28: no image is older.
         run: |
           node_home=$(dirname "$(dirname "$(readlink -f "$(command -v node)")")")
-          docker run --rm --network host --volume "$PWD:/checkout:ro" --volume "$node_home:/opt/node:ro" "$IMAGE" sh -c '
+          docker run --rm --network host --volume "$PWD:/checkout:ro" --volume "$node_home:/opt/node:ro" "$IMAGE" sh -ec '
             command -v node >/dev/null || export PATH="/opt/node/bin:$PATH"
             node /checkout/__test__/consumers/smoke.js --vendor /checkout/vendor --redis 127.0.0.1:6379
             node /checkout/__test__/consumers/smoke.js --packages /checkout/packages --redis 127.0.0.1:6379'

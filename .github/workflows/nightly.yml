@@ -14,6 +14,27 @@ jobs:
       contents: read
     uses: ./.github/workflows/artifacts.yml
 
+  rehearsal:
+    name: two releases to a registry of its own
+    needs: artifacts
+    permissions:
+      contents: read
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: binary-*
+          merge-multiple: true
+          path: binaries
+      - run: npm run rehearse -- --binaries binaries
+
   consumers:
     name: package managers, bundlers and Node.js versions
     permissions:

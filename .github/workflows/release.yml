@@ -30,6 +30,47 @@ jobs:
       contents: read
     uses: ./.github/workflows/artifacts.yml
 
+  github:
+    name: GitHub release with the file for vendor/, SBOMs and debug symbols
+    needs: artifacts
+    permissions:
+      contents: write
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: packages
+          path: packages
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: vendor
+          path: release
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: debug-*
+          merge-multiple: true
+          path: release
+      # In an archive, so that the file for vendor/ is the only .tgz to choose from.
+      - run: tar -cf release/npm-packages.tar packages
+      - run: npm sbom --sbom-format cyclonedx --package-lock-only --omit dev > release/sbom-npm.cdx.json
+      - run: |
+          cargo install cargo-cyclonedx --version 0.5.9 --locked
+          cargo cyclonedx --format json --override-filename sbom-cargo.cdx
+          mv sbom-cargo.cdx.json release/
+      - env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          node scripts/check-release.js "$GITHUB_REF_NAME" --notes > notes.md
+          gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md release/*
+
+  # The registry's part. The release above does not wait for it, and "Re-run failed jobs" repeats it alone.
   publish:
     needs: artifacts
     permissions:
@@ -38,7 +79,8 @@ jobs:
       id-token: write
     environment: npm
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    # It waits twice for the registry's scan, up to half an hour each time.
+    timeout-minutes: 75
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -75,43 +117,3 @@ jobs:
       - if: runner.os == 'Linux'
         run: docker run --detach --rm --network host redis:7
       - run: node __test__/consumers/smoke.js --published "${GITHUB_REF_NAME#v}" --redis 127.0.0.1:6379
-
-  github:
-    name: GitHub release with tarballs, SBOM and debug symbols
-    needs: published
-    permissions:
-      contents: write
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with:
-          node-version: 24
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-        with:
-          pattern: packages*
-          merge-multiple: true
-          path: release
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-        with:
-          name: vendor
-          path: release
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-        with:
-          pattern: debug-*
-          merge-multiple: true
-          path: release
-      - name: SBOM of both halves, CycloneDX
-        run: |
-          npm sbom --sbom-format cyclonedx --package-lock-only --omit dev > release/sbom-npm.cdx.json
-          cargo install cargo-cyclonedx --version 0.5.9 --locked
-          cargo cyclonedx --format json --override-filename sbom-cargo.cdx
-          mv sbom-cargo.cdx.json release/
-      - env:
-          GH_TOKEN: ${{ github.token }}
-        run: |
-          node scripts/check-release.js "$GITHUB_REF_NAME" --notes > notes.md
-          gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md release/*

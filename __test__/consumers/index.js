@@ -109,4 +109,4 @@ if (require.main === module) {
   });
 }
 
-module.exports = { CASES, prepare };
+module.exports = { CASES, packAll, prepare };

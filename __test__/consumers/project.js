@@ -12,12 +12,11 @@ const execute = promisify(execFile);
 /** Some of them compile the package. */
 const LIMIT_MS = 10 * 60_000;
 
-/** @returns {NodeJS.ProcessEnv} without what `npm run` tells its children of this repository */
-function cleanEnvironment() {
-  return Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^npm_|^NODE_OPTIONS$/i.test(name))
-  );
-}
+/** What `npm run` tells its children of this repository. The settings of `onlyRegistry` are handed on. */
+const OF_REPOSITORY = /^npm_(?!config_(?:registry|userconfig|globalconfig|cache)$)|^NODE_OPTIONS$/i;
+
+const cleanEnvironment = () =>
+  Object.fromEntries(Object.entries(process.env).filter(([name]) => !OF_REPOSITORY.test(name)));
 
 /**
  * @param {string} folder
@@ -36,8 +35,8 @@ async function run(folder, [program, ...args], env = {}) {
   try {
     return (await execute(program, args, options)).stdout;
   } catch (error) {
-    const { message, stdout = '', stderr = '' } = /** @type {any} */ (error);
-    throw new Error([message, stdout, stderr].join('\n').trim());
+    const { message, stdout = '' } = /** @type {any} */ (error);
+    throw new Error([message, stdout].join('\n').trim());
   }
 }
 
@@ -59,6 +58,23 @@ function createProject(registry, manifest = {}) {
   if (registry) settings.push(`@jambonz:registry=${registry}`);
   write(folder, '.npmrc', `${settings.join('\n')}\n`);
   return folder;
+}
+
+/**
+ * @param {string} url of a registry, with a slash at its end
+ * @param {string} [token]
+ * @returns {NodeJS.ProcessEnv} with which npm knows neither the user's registries nor the user's logins
+ */
+function onlyRegistry(url, token) {
+  const home = temporaryFolder('npm-');
+  const login = token ? `${url.replace('http:', '')}:_authToken=${token}` : '';
+  write(home, 'npmrc', `@jambonz:registry=${url}\nupdate-notifier=false\nprefer-online=true\n${login}`);
+  return {
+    npm_config_registry: url,
+    npm_config_userconfig: path.join(home, 'npmrc'),
+    npm_config_globalconfig: path.join(home, 'none'),
+    npm_config_cache: home
+  };
 }
 
 /** @param {string} folder @param {string} file @param {string} content */
@@ -86,4 +102,4 @@ async function npmTool(spec, file) {
   return path.join(home, 'node_modules', spec.replace(/(?<=.)@[^@]*$/, ''), file);
 }
 
-module.exports = { addTrial, createProject, npmTool, run, write };
+module.exports = { addTrial, createProject, npmTool, onlyRegistry, run, write };

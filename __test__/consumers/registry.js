@@ -6,6 +6,7 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const http = require('node:http');
 const path = require('node:path');
+const { json } = require('node:stream/consumers');
 const { promisify } = require('node:util');
 
 const run = promisify(execFile);
@@ -35,16 +36,24 @@ function packument({ manifest, bytes, file }, url) {
  * A package registry on this machine that knows the given tarballs: with it everything that installs can be
  * tried as after the publication.
  * @param {string[]} tarballs
+ * @param {{otp?: string}} [options] the second factor, with which one may publish
  * @returns {Promise<{url: string, asked: string[], stop: () => void}>} `asked`: what somebody wanted to know
  */
-async function startRegistry(tarballs) {
+async function startRegistry(tarballs, { otp } = {}) {
   const packages = await Promise.all(tarballs.map(read));
   /** @type {string[]} */
   const asked = [];
   let url = '';
-  const server = http.createServer((request, response) => {
+  const server = http.createServer(async (request, response) => {
     const wanted = decodeURIComponent(String(request.url)).slice(1);
     asked.push(wanted);
+    if (request.method === 'PUT') {
+      const { versions, _attachments } = /** @type {any} */ (await json(request));
+      if (request.headers['npm-otp'] !== otp)
+        return response.writeHead(401, { 'www-authenticate': 'OTP' }).end('{}');
+      const [[file, { data }]] = Object.entries(_attachments);
+      packages.push({ manifest: Object.values(versions)[0], bytes: Buffer.from(data, 'base64'), file });
+    }
     const tarball = packages.find(({ file }) => wanted === `tarballs/${file}`);
     const named = packages.find(({ manifest }) => wanted === manifest.name);
     if (tarball) return response.end(tarball.bytes);

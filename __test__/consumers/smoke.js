@@ -11,7 +11,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { addTrial, createProject, run } = require('./project');
 const { startRegistry } = require('./registry');
-const { readArguments, refuse } = require('../../scripts/lib');
+const { fail, readArguments, refuse } = require('../../scripts/lib');
 const { judge } = require('../../scripts/trial/result');
 
 const NAME = '@jambonz/redis-native';
@@ -83,7 +83,4 @@ async function main() {
   }
 }
 
-main().catch((error) => {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-});
+main().catch(fail);

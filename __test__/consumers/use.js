@@ -21,7 +21,7 @@ const compiling = (root) => ({
 /**
  * An app's helpers and client, and the operator's command.
  * @param {string} folder of a project in which the package is installed
- * @param {Context} context
+ * @param {Pick<Context, 'servers' | 'version'>} context
  * @param {{name?: string, runner?: string[]}} [how] `runner`: what runs a script of the project
  */
 async function use(folder, { servers, version }, { name = NAME, runner = [NODE] } = {}) {

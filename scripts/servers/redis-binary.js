@@ -4,6 +4,7 @@ const { execFile } = require('node:child_process');
 const fs = require('node:fs/promises');
 const path = require('node:path');
 const { promisify } = require('node:util');
+const { fail } = require('../lib');
 const { SERVERS, condaServer } = require('./conda-forge');
 
 const run = promisify(execFile);
@@ -31,17 +32,11 @@ async function describe(server) {
 }
 
 /** @param {string} file */
-async function isExecutable(file) {
-  const isFile = await fs.stat(file).then(
-    (stat) => stat.isFile(),
+const isExecutable = (file) =>
+  fs.access(file, fs.constants.X_OK).then(
+    async () => (await fs.stat(file)).isFile(),
     () => false
   );
-  if (!isFile) return false;
-  return fs.access(file, fs.constants.X_OK).then(
-    () => true,
-    () => false
-  );
-}
 
 /** @returns {Promise<string | undefined>} */
 async function serverOnPath() {
@@ -91,9 +86,10 @@ let found;
  * @returns {Promise<RedisBinary>}
  */
 function findRedis({ log = logToStderr } = {}) {
-  found ??= search(log);
-  found.catch(() => {
-    found = undefined;
+  found ??= search(log).then((binary) => {
+    // For redis-cli, which lies beside it.
+    process.env.PATH += path.delimiter + path.dirname(binary.server);
+    return binary;
   });
   return found;
 }
@@ -123,11 +119,6 @@ async function main() {
   for (const name of names) await print(await condaServer(name, logToStderr));
 }
 
-if (require.main === module) {
-  main().catch((error) => {
-    process.stderr.write(`${error.message}\n`);
-    process.exitCode = 1;
-  });
-}
+if (require.main === module) main().catch(fail);
 
 module.exports = { findRedis, supportsTls };

@@ -1,0 +1,44 @@
+'use strict';
+
+// What `npm run rehearse` cannot show on Verdaccio, or shows only at night.
+
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
+const { it } = require('node:test');
+const { createLinter } = require('actionlint');
+const { ROOT } = require('../../scripts/lib');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { packAll } = require('../consumers');
+const { textOf } = require('../consumers/pages');
+const { onlyRegistry, run } = require('../consumers/project');
+const { startRegistry } = require('../consumers/registry');
+const { noTerminal, shellInTerminal } = require('../support/in-terminal');
+
+it('publishing goes on where it stopped, and asks for the second factor', { skip: noTerminal }, async (t) => {
+  const cwd = temporaryFolder('publish-');
+  const [, ...platforms] = await packAll(cwd);
+  const registry = await startRegistry(platforms, { otp: '123456' });
+  t.after(registry.stop);
+  const env = onlyRegistry(`${registry.url}/`, 'token');
+  const publish = [process.execPath, path.join(ROOT, 'scripts/publish.js'), '.'];
+  const dry = await run(cwd, [...publish, '--dry-run'], env);
+  assert.equal(dry.match(/is published already/g).length, platforms.length);
+  const dialogue = { cwd, env, type: '123456\r', after: /Enter OTP/ };
+  const { code, text } = await shellInTerminal(`"${publish.join('" "')}" --by-hand`, dialogue);
+  assert.equal(code, 0, text);
+  assert.match(text, /Enter OTP.*\+ @jambonz\/redis-native@/s);
+});
+
+it('the workflows are sound, and the GitHub release does not wait for the registry', async () => {
+  for (const name of fs.readdirSync(path.join(ROOT, '.github/workflows'))) {
+    const text = textOf(`.github/workflows/${name}`);
+    // A linter that is used again runs out of memory; its list of runners is older than ours.
+    const faults = (await createLinter())(text, name).filter(({ kind }) => kind !== 'runner-label');
+    assert.deepEqual(faults, []);
+    for (const [file] of text.matchAll(/(?:scripts|__test__)\/[\w/.-]+\.js/g))
+      assert.ok(fs.existsSync(path.join(ROOT, file)), `${name}: ${file}`);
+  }
+  assert.match(textOf('.github/workflows/release.yml'), /^ {2}github:\n.*\n {4}needs: artifacts$/m);
+  assert.doesNotMatch(textOf('.github/workflows/artifacts.yml'), /publish\.js/);
+});

@@ -1,0 +1,25 @@
+'use strict';
+
+const { execFileSync } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
+const { readArguments, refuse, ROOT } = require('./lib');
+
+const USAGE = `usage: node scripts/set-version.js VERSION
+  Writes it into all manifests and lock files, and with today's date over the unreleased section of CHANGELOG.md.`;
+
+/** In JSON and TOML: what stands before a version of ours, and the version. */
+const OWN_VERSION = /("(?:@jambonz\/redis-native[\w-]*|redis-native)",?\s+"?version"? ?[:=] ")[^"]+/g;
+const FILES = ['package.json', 'package-lock.json', 'npm/*/package.json', 'Cargo.toml', '*Cargo.lock'];
+
+/** @param {string} name @param {RegExp} old @param {string} text */
+function replaceIn(name, old, text) {
+  const file = path.join(ROOT, name);
+  fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(old, text));
+}
+
+const [version = ''] = readArguments(USAGE, { allowPositionals: true }).positionals;
+if (!/^\d+\.\d+\.\d+$/.test(version)) refuse(USAGE, `A version is three numbers, and not "${version}".`);
+const names = execFileSync('git', ['ls-files', ...FILES], { cwd: ROOT, encoding: 'utf8' });
+for (const name of names.trim().split('\n')) replaceIn(name, OWN_VERSION, `$01${version}`);
+replaceIn('CHANGELOG.md', /^## .*unreleased$/im, `## ${version} - ${new Date().toISOString().slice(0, 10)}`);
