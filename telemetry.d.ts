@@ -10,8 +10,8 @@ export interface TelemetryOptions {
   /** `db.client.operation.duration` and others; `true` by default. */
   metrics?: boolean;
   /**
-   * For dashboards that expect the node in use in `server.address` and `server.port`, and Valkey as `redis`. The next
-   * version drops this option.
+   * The node in use as `server.address` and `server.port`, and Valkey as `redis`: by default in metrics, with `true` in
+   * spans too, with `false` nowhere. From the next version on, it is always `false`.
    */
   formerAttributes?: boolean;
 }

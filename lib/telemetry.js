@@ -51,11 +51,13 @@ function spanName(attributes) {
  * @param {Attributes} attributes
  * @returns {Attributes}
  */
-const former = ({ 'network.peer.address': address, 'network.peer.port': port, ...others }) => ({
-  ...others,
+const former = (attributes) => ({
+  ...attributes,
   'db.system.name': 'redis',
-  'server.address': address,
-  'server.port': port
+  ...(attributes['network.peer.address'] && {
+    'server.address': attributes['network.peer.address'],
+    'server.port': attributes['network.peer.port']
+  })
 });
 
 /** @typedef {(command: any) => () => void} Observer called when a command begins; returns what is called at its end */
@@ -128,8 +130,8 @@ function poolMetrics(meter) {
   return () => meter.removeBatchObservableCallback(observe, [connections, pending]);
 }
 
-/** @param {import('@opentelemetry/api').Meter} meter @returns {() => void} to stop it */
-function failoverMetrics(meter) {
+/** @param {import('@opentelemetry/api').Meter} meter @param {boolean} isCurrent @returns {() => void} to stop it */
+function failoverMetrics(meter, isCurrent) {
   const histogram = meter.createHistogram('jambonz.redis_native.failover.duration', {
     unit: 's',
     description: 'From the first sign of a failover until commands were sent again.',
@@ -137,7 +139,7 @@ function failoverMetrics(meter) {
   });
   const record = (/** @type {any} */ { client, report }) => {
     const { failovers, target } = client.core.observation;
-    const system = target['db.system.name'];
+    const system = isCurrent ? target['db.system.name'] : 'redis';
     if (!report.aborted)
       histogram.record(failovers.last, {
         'db.system.name': system,
@@ -179,18 +181,20 @@ function instrument({
   meterProvider,
   spans: wantsSpans = true,
   metrics: wantsMetrics = true,
-  formerAttributes = false
+  formerAttributes
 } = {}) {
   const api = loadApi();
-  const named = formerAttributes ? former : (/** @type {Attributes} */ attributes) => attributes;
+  const current = (/** @type {Attributes} */ attributes) => attributes;
+  const named = formerAttributes ? former : current;
   const observers = [];
   /** @type {Array<() => void>} */
   const stops = [];
   if (wantsSpans) observers.push(spans(api, (tracerProvider ?? api.trace).getTracer(NAME, version), named));
   if (wantsMetrics) {
     const meter = (meterProvider ?? api.metrics).getMeter(NAME, version);
-    observers.push(durations(meter, named));
-    stops.push(poolMetrics(meter), failoverMetrics(meter));
+    // Dashboards select their series by these values, so they change only on request.
+    observers.push(durations(meter, formerAttributes === false ? current : former));
+    stops.push(poolMetrics(meter), failoverMetrics(meter, formerAttributes === false));
   }
   stops.push(subscribe(observers));
   for (const { core } of openClients()) core.connection.lookForObservers();

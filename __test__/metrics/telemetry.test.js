@@ -138,10 +138,13 @@ describe('OpenTelemetry gets', () => {
     assert.deepEqual(attributes, { ...target(), 'db.operation.name': 'GET' });
   });
 
-  it('of a Sentinel group the Sentinels and its name, and the node', async (t) => {
+  it('of a Sentinel group the Sentinels and its name, and the node, also where dashboards expect it', async (t) => {
     const cluster = await startCluster({ replicas: 0, sentinels: 2, quorum: 1 });
     t.after(() => cluster.stop());
     const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
+    const [former, current] = [recordingTracer(), recordingMeter()];
+    t.after(instrument({ tracerProvider: former, metrics: false, formerAttributes: true }));
+    t.after(instrument({ meterProvider: current, spans: false, formerAttributes: false }));
     const other = new Redis({ sentinels, name: cluster.name });
     await other.get('telemetry:none');
     other.disconnect();
@@ -150,16 +153,14 @@ describe('OpenTelemetry gets', () => {
     assert.deepEqual([attributes['server.address'], port], [`${list}/${cluster.name}`, undefined]);
     const node = `${attributes['network.peer.address']}:${attributes['network.peer.port']}`;
     assert.equal(node, `127.0.0.1:${await cluster.masterPort()}`);
-  });
-
-  it('the node as server, where dashboards of the version before expect it', async () => {
-    stop();
-    stop = instrument({ tracerProvider: tracer, meterProvider: meter, formerAttributes: true });
-    await client.get('telemetry:none');
-    const { 'network.peer.address': _, 'network.peer.port': __, ...former } = target();
-    const expected = { ...former, 'db.system.name': 'redis', 'db.operation.name': 'GET' };
-    assert.deepEqual(tracer.spans[0].attributes, expected);
-    assert.deepEqual(meter.recorded[0].attributes, tracer.spans[0].attributes);
+    assert.deepEqual(current.recorded[0].attributes, attributes);
+    const asBefore = {
+      'db.system.name': 'redis',
+      'server.address': '127.0.0.1',
+      'server.port': cluster.master.port
+    };
+    for (const one of [meter.recorded[0], former.spans[0]])
+      assert.deepEqual(one.attributes, { ...attributes, ...asBefore });
   });
 
   it('errors under the names of the conventions', async () => {
@@ -194,7 +195,7 @@ describe('OpenTelemetry gets', () => {
     assert.deepEqual([name, options.unit], ['db.client.operation.duration', 's']);
     assert.deepEqual(options.advice.explicitBucketBoundaries, [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10]);
     assert.ok(value > 0 && value < 60);
-    assert.deepEqual(attributes, { ...target(), 'db.operation.name': 'GET' });
+    assert.deepEqual(attributes, { ...target(), 'db.system.name': 'redis', 'db.operation.name': 'GET' });
   });
 
   it('the state of the connection when it asks', () => {
