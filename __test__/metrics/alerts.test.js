@@ -59,7 +59,7 @@ describe('the alerts', () => {
     );
     const alerts = [...rules.matchAll(/- alert: (\w+)/g)].map(([, name]) => name);
     const tested = [...data.matchAll(/- name: (\w+)/g)].map(([, name]) => name);
-    assert.deepEqual(tested, alerts);
+    assert.deepEqual([...new Set(tested)], alerts);
     await promisify(execFile)(path.join(programs, 'promtool'), ['test', 'rules', 'alerts_test.yml'], {
       cwd: FOLDER
     });

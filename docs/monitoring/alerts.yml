@@ -5,8 +5,11 @@ groups:
     rules:
       - alert: RedisCommandsFail
         # Without the codes of commands that are wrong themselves, and of outcomes that are unknown (below).
+        # The second half is for a code that an app has for the first time, in which increase() sees no rise.
         expr: >-
           sum by (instance, code) (increase(redis_native_errors_total{code!~"ERR|_OTHER|WRONGTYPE|NOSCRIPT|BUSYGROUP|EXECABORT|ERR_REDIS_MAYBE_EXECUTED|ERR_REDIS_CLOSED"}[5m])) > 0
+          or sum by (instance, code) (redis_native_errors_total{code!~"ERR|_OTHER|WRONGTYPE|NOSCRIPT|BUSYGROUP|EXECABORT|ERR_REDIS_MAYBE_EXECUTED|ERR_REDIS_CLOSED"}
+          unless redis_native_errors_total offset 5m and ignoring (code) redis_native_commands_total offset 5m) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }}: commands fail with {{ $labels.code }}"

@@ -10,6 +10,14 @@ tests:
     promql_expr_test:
       - { expr: &firing 'group by (alertname) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [] }
       - { expr: *firing, eval_time: 12m, exp_samples: [{ labels: '{alertname="RedisCommandsFail"}', value: 1 }] }
+  - name: RedisCommandsFail, for a moment and with a new code
+    interval: 15s
+    input_series:
+      - { series: 'redis_native_errors_total{instance="app",client="1",code="BUSY"}', values: '_x40 200x80' }
+      - { series: 'redis_native_commands_total{instance="app",client="1"}', values: '0+1500x120' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 11m, exp_samples: [{ labels: '{alertname="RedisCommandsFail"}', value: 1 }] }
+      - { expr: *firing, eval_time: 20m, exp_samples: [] }
   - name: RedisManyCommandsFail, each fifth command is unknown to the server
     interval: 15s
     input_series:
