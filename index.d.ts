@@ -602,7 +602,7 @@ declare namespace createHelpers {
     expired: number;
     /** Refused by a server without being executed, and sent again. */
     refused: number;
-    /** Writes acknowledged by a node whose promotion was abandoned, and repeated on the next master. */
+    /** Writes acknowledged by a node that did not become the master after all, and repeated on the next master. */
     madeAgain: number;
     /** Repeated writes with another reply than the first time, such as an INCR after somebody else's. */
     differing: number;
@@ -802,7 +802,7 @@ declare namespace createHelpers {
     duplicate(overrides?: RedisOptions): Redis;
     /** Another client that reads from a replica of the same master; its data may be older. */
     replica(overrides?: RedisOptions): Redis;
-    /** The same client with other retry rules or another deadline, for example for single calls. */
+    /** The same client with other retry rules or another deadline, for example for single commands. */
     withOptions(contract: { retry?: Retry; deadline?: number }): this;
     /** The present state of the connection, the Sentinels and the queue, for probes. */
     health(): Health;
