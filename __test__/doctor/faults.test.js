@@ -14,6 +14,7 @@ const { unpacked } = require('../../scripts/cross/debian');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
+const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { connectResp } = require('../../scripts/servers/resp-client');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
@@ -65,7 +66,10 @@ async function reload(server, master = server) {
   await server.restart();
 }
 
-describe('log and doctor name the cause', { concurrency: 4 }, () => {
+describe('log and doctor name the cause', { concurrency: 4 }, async () => {
+  const isRedis6 = (await findRedis()).version.startsWith('6');
+  const slowly = { skip: isRedis6 && 'Redis 6 cannot be made to answer while it loads slowly' };
+
   it('a firewall drops packets to the master', onLinux, async (t) => {
     // The kernel does the same for a stopped server whose backlog is full, and that needs no root.
     const [{ env, master }, wall] = await Promise.all([group(t), one(t, { args: ['tcp-backlog 0'] })]);
@@ -87,7 +91,7 @@ describe('log and doctor name the cause', { concurrency: 4 }, () => {
     );
   });
 
-  it('the only Redis loads its data', async (t) => {
+  it('the only Redis loads its data', slowly, async (t) => {
     const server = await one(t, { tls: await tlsWith('server'), password: 'secret' });
     await reload(server);
     await bothSay(
@@ -98,7 +102,7 @@ describe('log and doctor name the cause', { concurrency: 4 }, () => {
     );
   });
 
-  it('a replica loads its data, which no app notices', async (t) => {
+  it('a replica loads its data, which no app notices', slowly, async (t) => {
     const { env, master, replicas } = await group(t);
     await reload(replicas[0], master);
     const report = await bothSay(
@@ -246,8 +250,7 @@ describe('log and doctor name the cause', { concurrency: 4 }, () => {
     });
     await startApp(t, as('app')).line(/NOPERM.*'set'/);
     const denied = /denies the user app what the apps need: SET/;
-    const hasDryRun = !/redis_version:6/.test(await master.cli('INFO'));
-    await doctorSays(as('operator'), hasDryRun ? denied : /operator's login.* not tested/);
+    await doctorSays(as('operator'), isRedis6 ? /operator's login.* not tested/ : denied);
     const lines = Object.entries(as('app')).map((entry) => entry.join('='));
     fs.writeFileSync(path.join(master.dir, 'app.env'), lines.join('\n'));
     await doctorSays(as('operator'), denied, master.dir);
