@@ -23,16 +23,20 @@ const failovers = channel('jambonz:redis-native:failover');
 function handleNotice(client, notice) {
   if (notice.kind === 'error')
     client.lastError = new ConnectionError(notice.message, notice.code, notice.node);
-  // After `disconnect()` only the end is reported. But `quit()` may wait for a connection.
-  const isAwaited =
-    notice.kind === 'ready' ? client.status.endsWith('connecting') : QUESTIONS.has(notice.kind);
-  if (client.closing && notice.kind !== 'ended' && !(client.quitting && isAwaited)) return;
+  if (client.closing && !countsWhileClosing(client, notice)) return;
   const handle = /** @type {(client: Client, notice: Notice) => void} */ (HANDLERS[notice.kind]);
   handle(client, notice);
 }
 
-/** Notices that the native half wants an answer to. @type {Set<string>} */
-const QUESTIONS = new Set(['retry', 'translate', 'login']);
+/** After `disconnect()` only the end is reported. But `quit()` may wait for a connection. @param {Client} client @param {Notice} notice */
+function countsWhileClosing({ lastError, quitting, status }, { kind }) {
+  // The status is set by the call that opens the client, and the event follows.
+  if (kind === 'ended' || (kind === 'connecting' && status === 'connecting' && !lastError)) return true;
+  return (
+    quitting &&
+    (kind === 'ready' ? status.endsWith('connecting') : ['retry', 'translate', 'login'].includes(kind))
+  );
+}
 
 /** @type {{[K in Notice['kind']]: (client: Client, notice: import('../types').NoticeOf<K>) => void}} */
 const HANDLERS = {

@@ -132,7 +132,7 @@ class Batch {
     entries[OWNER] = this.number;
   }
 
-  /** Its client has ended, and may be collected. What it has not sent must not go out with the commands of another one. */
+  /** Drops what its client has not sent, which must not go out with the commands of another one. */
   end() {
     if (latest !== this) return;
     entries[COUNT] = 0;
