@@ -1,12 +1,6 @@
 // Types that the modules of lib/ share.
 
-import type { Address, FailoverReport, RedisOptions, WarningCode } from '../index.js';
-
-/** What is behind a client. */
-export type Client = import('./client/core').Core;
-
-/** A client as applications see it. */
-export type Redis = import('./client/redis').Redis;
+import type { Address, FailoverReport, RedisOptions, ScriptDefinition, WarningCode } from '../index.js';
 
 type Defaults = typeof import('./options').DEFAULTS;
 
@@ -46,7 +40,7 @@ export interface Options
   waitTimeout: number;
   slowCommand: number;
   showFriendlyErrorStack: boolean;
-  scripts: Record<string, import('./client/scripts').Definition>;
+  scripts: Record<string, ScriptDefinition>;
   autoResubscribe: boolean;
   /** `null` without Sentinels. */
   sentinels: Address[] | null;

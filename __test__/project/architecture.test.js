@@ -17,7 +17,7 @@ const COMMANDS = {
   blpop: "client.blpop('queue', 0.01)"
 };
 /** Files that only say how a client is at the moment, or what time it is. */
-const STATE = /^lib\/(?:clock|client\/guards|connection\/(?:lanes|subscriber|watches|native\/.*))\.js$/;
+const STATE = /^lib\/(?:clock|client\/(?:guards|lanes|subscriber|watches)|connection\/native\/.*)\.js$/;
 
 /** @param {number} port @returns {Promise<Record<string, string[]>>} the files of lib/ in which functions have run */
 async function filesOf(port) {
@@ -70,6 +70,12 @@ describe('ARCHITECTURE.md', () => {
         [],
         name
       );
+  });
+
+  it('says that lib/connection knows nothing of lib/client', () => {
+    const folder = path.join(ROOT, 'lib/connection');
+    for (const file of fs.readdirSync(folder, { recursive: true }).filter((name) => name.endsWith('.js')))
+      assert.doesNotMatch(fs.readFileSync(path.join(folder, file), 'utf8'), /\.\.\/client\//, file);
   });
 
   it('keeps them few and short', () => {

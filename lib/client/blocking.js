@@ -154,16 +154,10 @@ function isFree(core) {
   return core.detour === undefined && !isBound && !core.connection.native.remembersWrites();
 }
 
-/**
- * Runs a blocking command so that no other command waits behind it.
- * @param {Core} core
- * @param {Face} face
- * @param {string} name
- * @param {Argument[]} args
- * @param {number} flags
- * @param {number} time see `blockingTime`
- */
-async function runBlocking(core, face, name, args, flags, time) {
+/** Runs a blocking command so that no other command waits behind it. @type {import('./routes').Run} */
+async function runBlocking(core, face, name, args, flags) {
+  const time = blockingTime(name, args);
+  if (time === undefined) return core.way.request(name, args, flags, face.deadline);
   const deadline = deadlineFor(core, face, time);
   const isBounded = (core.options.blockingTimeout ?? 0) > 0;
   const own = flags | BLOCKING | TAKING | (isBounded ? STRICT : 0);
@@ -182,7 +176,6 @@ async function runBlocking(core, face, name, args, flags, time) {
 
 // One by one, because TypeScript 7 exports types of classes only in this form.
 exports.Detour = Detour;
-exports.blockingTime = blockingTime;
 exports.deadlineFor = deadlineFor;
 exports.isFree = isFree;
 exports.occupy = occupy;

@@ -5,6 +5,7 @@ const { nextTick } = require('../clock');
 const { Connection } = require('../connection/connection');
 const { flushAtExit, forgetAtExit } = require('../connection/exit');
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
+const { toText } = require('../connection/replies/to-text');
 const { startMonitoring } = require('./monitor');
 const { followOptions } = require('./follow-options');
 const { LanePool } = require('./lanes');
@@ -19,7 +20,7 @@ const { visible } = require('../visible');
 const { Cursors } = require('./cursors');
 const { guarded } = require('./guards');
 const { Scripts } = require('./scripts');
-const { emitPush, endUnused, handleNotice } = require('./status');
+const { endUnused, handleNotice } = require('./status');
 const { refusing, subscribed, unopened } = require('./ways');
 
 /** @typedef {import('./ways').Way} Way */
@@ -33,7 +34,7 @@ const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
  */
 class Core {
   /**
-   * @param {import('../types').Redis} client
+   * @param {import('./redis').Redis} client
    * @param {import('../types').Options} options
    */
   constructor(client, options) {
@@ -45,7 +46,7 @@ class Core {
     /** RESP3, with replies as in RESP2. */
     this.hasLegacyShapes = needsLegacyShapes(options);
     /** `disconnect()` or `quit()` was called, or the connection has ended for good. */
-    this.isClosing = false;
+    this.closing = false;
     /** `quit()` was called. */
     this.quitting = false;
     /** Called with errors of promises that nobody handles. @type {(error: any) => void} */
@@ -96,12 +97,9 @@ class Core {
     this.steer();
   }
 
-  get closing() {
-    return this.isClosing;
-  }
-
-  set closing(closing) {
-    this.isClosing = closing;
+  /** Takes no more commands. */
+  beginClosing() {
+    this.closing = true;
     this.steer();
   }
 
@@ -110,7 +108,7 @@ class Core {
     const { options } = this;
     if (this.status === 'wait') this.way = unopened(this);
     // As in ioredis, not before the end: who has awaited a command that fails can connect again.
-    else if (this.isClosing) this.way = refusing(this, 'closed', this.connection.ended);
+    else if (this.closing) this.way = refusing(this, 'closed', this.connection.ended);
     else if (options.monitor) this.way = refusing(this, 'monitoring');
     else if (!options.enableOfflineQueue && !this.isConnected) this.way = refusing(this, 'offline');
     else if (this.subscriber.isExclusive) this.way = subscribed(this);
@@ -149,7 +147,7 @@ class Core {
     const own = database === options.db ? options : Object.assign(Object.create(options), { db: database });
     const connection = new Connection(own, onNotice, this.onUnhandled, observation);
     connection.pushes.onFrame = (frame) => {
-      if (!this.subscriber.deliver(frame)) emitPush(this, frame);
+      if (!this.subscriber.deliver(frame)) this.emit('push', ...toText(frame));
     };
     return connection;
   }
@@ -186,7 +184,7 @@ class Core {
 
   /** Closes when everything is answered. */
   disconnect() {
-    this.closing = true;
+    this.beginClosing();
     if (this.status === 'wait') return endUnused(this);
     this.lanes.finish();
     // The native half may have connected already, and would execute what is rejected.
@@ -208,7 +206,7 @@ class Core {
   /** Prints the error if nobody listens, where an `error` event would end the process. @param {any} thrown */
   tellError(thrown) {
     const error = thrown instanceof Error ? thrown : new ConnectionError(thrown.message, thrown.code);
-    if (this.listenerCount('error') > 0) this.emit('error', error);
+    if (this.client.listenerCount('error') > 0) this.emit('error', error);
     else console.error(visible(`[redis-native] ${error.name}: ${withCode(error)}`));
   }
 
@@ -236,11 +234,6 @@ class Core {
   /** @param {import('../..').WarningCode} code @param {string} message */
   warn(code, message) {
     this.emit('warning', { code, message });
-  }
-
-  /** @param {string} event */
-  listenerCount(event) {
-    return this.client.listenerCount(event);
   }
 }
 

@@ -7,7 +7,7 @@ const { NODE, SENTINEL } = require('../connection/native/login');
 const { addressOf } = require('../connection/native/native-tls');
 const { changeLogin } = require('./questions');
 
-/** @typedef {import('../types').Client} Client */
+/** @typedef {import('./core').Core} Client */
 
 /**
  * @param {any} options

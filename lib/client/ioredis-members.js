@@ -23,82 +23,54 @@ class Cluster {
 /** A callback for trying things out. @param {unknown} error @param {unknown} [reply] */
 const print = (error, reply) => console.log(error ? `Error: ${error}` : `Reply: ${reply}`);
 
-/** @type {PropertyDescriptorMap & ThisType<any>} */
+/** @type {object & ThisType<any>} */
 const MEMBERS = {
-  isCluster: { get: () => false },
-  mode: {
-    get() {
-      if (this.options.monitor) return 'monitor';
-      return this.core.subscriber.isExclusive ? 'subscriber' : 'normal';
-    }
+  isCluster: false,
+  sendCommand,
+  get mode() {
+    if (this.options.monitor) return 'monitor';
+    return this.core.subscriber.isExclusive ? 'subscriber' : 'normal';
   },
   /** Commands are always sent together; ioredis counts them only with this option. */
-  autoPipelineQueueSize: {
-    get() {
-      return this.options.enableAutoPipelining ? this.core.connection.batch.size : 0;
-    }
+  get autoPipelineQueueSize() {
+    return this.options.enableAutoPipelining ? this.core.connection.batch.size : 0;
   },
-  manuallyClosing: {
-    get() {
-      return this.core.closing;
-    }
+  get manuallyClosing() {
+    return this.core.closing;
   },
-  sendCommand: { value: sendCommand },
-  /** The name of `call()` in node_redis, which some packages still use. */
-  send_command: {
-    value(/** @type {string} */ name, /** @type {any[]} */ ...args) {
-      return this.call(name, ...args);
-    }
-  },
-  getBuiltinCommands: { value: () => Object.keys(table) },
+  getBuiltinCommands: () => Object.keys(table),
   /** Adds a command that the table does not have as a method to this client and its pipelines. */
-  addBuiltinCommand: {
-    value(/** @type {string} */ name) {
-      if (name in this && !Object.hasOwn(table, name)) {
-        throw new ConfigurationError(
-          `command '${name}'`,
-          'has the name of another member of the client; use call()'
-        );
-      }
-      const { string, buffer } = this.createBuiltinCommand(name);
-      addMethods(this.core.client, name, string, buffer);
+  addBuiltinCommand(/** @type {string} */ name) {
+    if (name in this && !Object.hasOwn(table, name)) {
+      const what = 'has the name of another member of the client; use call()';
+      throw new ConfigurationError(`command '${name}'`, what);
     }
+    const { string, buffer } = this.createBuiltinCommand(name);
+    addMethods(this.core.client, name, string, buffer);
   },
-  createBuiltinCommand: {
-    value(/** @type {string} */ name) {
-      return {
-        /** @this {any} @param {...any} args */
-        string(...args) {
-          return this.call(name, ...args);
-        },
-        /** @this {any} @param {...any} args */
-        buffer(...args) {
-          return this.callBuffer(name, ...args);
-        }
-      };
+  createBuiltinCommand: (/** @type {string} */ name) => ({
+    /** @this {any} @param {...any} args */
+    string(...args) {
+      return this.call(name, ...args);
+    },
+    /** @this {any} @param {...any} args */
+    buffer(...args) {
+      return this.callBuffer(name, ...args);
     }
+  }),
+  [Symbol.dispose]() {
+    this.disconnect();
   },
-  [Symbol.dispose]: {
-    value() {
-      this.disconnect();
-    }
-  },
-  [Symbol.asyncDispose]: {
-    async value() {
-      if (!this.core.closing) await this.quit();
-    }
+  async [Symbol.asyncDispose]() {
+    if (!this.core.closing) await this.quit();
   }
 };
 
 /** @param {any} Class */
 function addIoredisMembers(Class) {
   for (const name of Reflect.ownKeys(MEMBERS)) {
-    const member = MEMBERS[/** @type {string} */ (name)];
-    Object.defineProperty(Class.prototype, name, {
-      ...member,
-      configurable: true,
-      ...('value' in member && { writable: true })
-    });
+    const member = Object.getOwnPropertyDescriptor(MEMBERS, name);
+    Object.defineProperty(Class.prototype, name, { ...member, enumerable: false });
   }
   Object.assign(Class, {
     createClient: (/** @type {any[]} */ ...args) => new Class(...args),

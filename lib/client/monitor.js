@@ -23,8 +23,8 @@ async function startMonitoring(core) {
 }
 
 /**
- * @param {import('../types').Redis} client
- * @returns {Promise<import('../types').Redis>} a second client, which emits `monitor` for every command that the server executes
+ * @param {import('./redis').Redis} client
+ * @returns {Promise<import('./redis').Redis>} a second client, which emits `monitor` for every command that the server executes
  */
 function monitor(client) {
   const second = client.duplicate({ monitor: true, lazyConnect: false });

@@ -29,7 +29,7 @@ const EXEC = bracket('exec');
  */
 class Pipeline {
   /**
-   * @param {import('../types').Redis} client
+   * @param {import('./redis').Redis} client
    * @param {boolean} atomic `multi()`
    */
   constructor(client, atomic) {
@@ -104,25 +104,9 @@ class Pipeline {
     return this;
   }
 
-  /**
-   * @param {AddedScript} script
-   * @param {any[]} given
-   * @param {boolean} asBytes
-   */
-  _addScript(script, given, asBytes) {
-    const callback = takeCallback(given);
-    const args = script.evalsha(given, this.redis.options.keyPrefix);
-    return this._enqueue({ name: 'evalsha', args, asBytes, callback, script });
-  }
-
   /** Any command by its name. @param {string} name @param {...any} args */
   call(name, ...args) {
     return this._add(String(name).toLowerCase(), args, false, String(name));
-  }
-
-  /** The name of `call()` in node_redis. @param {string} name @param {...any} args */
-  send_command(name, ...args) {
-    return this.call(name, ...args);
   }
 
   /** Any command by its name, with Buffers instead of strings in the reply. @param {string} name @param {...any} args */
@@ -143,8 +127,8 @@ class Pipeline {
       refuseLongList(command);
       const [given, ...args] = command;
       const name = String(given);
-      const method = methodOf(this, name);
-      if (method) method.apply(this, args);
+      const method = Reflect.get(this, name);
+      if (typeof method === 'function') method.apply(this, args);
       else this.call(name, ...args);
     }
     return this;
@@ -192,8 +176,5 @@ addCommandMethods(
       return this._add(name, args, asBytes);
     }
 );
-
-/** @param {any} object @param {string} name @returns {Function | undefined} */
-const methodOf = (object, name) => (typeof object[name] === 'function' ? object[name] : undefined);
 
 exports.Pipeline = Pipeline;

@@ -8,7 +8,7 @@ const { RedisError } = require('../errors');
 const { DEFAULTS } = require('../options');
 const { ConfigurationError } = require('../options/configuration-error');
 
-/** @typedef {import('../types').Client} Client */
+/** @typedef {import('./core').Core} Client */
 /** @typedef {import('../types').Options} Options */
 /** @typedef {import('../connection/native/login').Names} Names */
 /**

@@ -9,7 +9,7 @@ const { sendCommand } = require('./routes');
 /** All replies of a run are decoded without a turn of the event loop, so it must not be too long. */
 const LONGEST_RUN = 128;
 
-/** @typedef {import('../types').Redis} Redis */
+/** @typedef {import('./redis').Redis} Redis */
 /** @typedef {import('./pipeline').Queued} Queued */
 
 /**

@@ -159,7 +159,7 @@ class Redis extends Face {
 
 /**
  * Resolves when a client is ready. Rejects if its next attempt to connect fails.
- * @param {import('../types').Client} client
+ * @param {import('./core').Core} client
  * @returns {Promise<void>}
  */
 function nextAttempt(client) {
@@ -191,7 +191,7 @@ async function sayGoodbye(core) {
   if (core.status === 'ready' || connection.isAnswering || others.length > 0) {
     const quit = () => connection.request('quit', ['quit'], withRetry(WRITE, 'never'), deadline);
     const last = others.length > 0 ? Promise.allSettled(others).then(quit) : quit();
-    core.closing = true;
+    core.beginClosing();
     await whileAnswered(core, last);
   }
   // Not after `disconnect()` and `connect()`, which Bull calls when this takes long.

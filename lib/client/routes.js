@@ -4,7 +4,7 @@
 
 const { commandArguments } = require('../commands/arguments');
 const { BYTES, OBJECT, contractOf, flagsUnder, wantedAs, withRetry } = require('../commands/delivery');
-const { blockingTime, runBlocking } = require('./blocking');
+const { runBlocking } = require('./blocking');
 const { ANSWERED, authenticate, notHere, runClientCommand, selectDatabase } = require('./session-state');
 const { waitForReplicas } = require('./wait');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
@@ -19,14 +19,6 @@ const { Command } = require('./command');
 
 /** @type {Run} */
 const plain = (core, face, name, args, flags) => core.way.request(name, args, flags, face.deadline);
-
-/** @type {Run} */
-const blocking = (core, face, name, args, flags) => {
-  const time = blockingTime(name, args);
-  return time === undefined
-    ? plain(core, face, name, args, flags)
-    : runBlocking(core, face, name, args, flags, time);
-};
 
 /** @type {Run} */
 const subscription = (core, { deadline }, name, args) => core.subscriber.run(name, args, deadline);
@@ -69,7 +61,7 @@ const refused = (_, __, name) => Promise.reject(notHere(name.toUpperCase(), REFU
 /** @type {Record<string, Run>} */
 const ROUTES = {
   ...ofAll(
-    blocking,
+    runBlocking,
     'blpop brpop brpoplpush blmove bzpopmin bzpopmax blmpop bzmpop blmovem bzmove xread xreadgroup'
   ),
   ...ofAll(subscription, 'subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe'),
@@ -78,9 +70,9 @@ const ROUTES = {
   ...ofAll(end, 'exec discard'),
   watch: (core, { deadline }, _, args, flags) => core.watches.watch(args.slice(1), flags & BYTES, deadline),
   unwatch: (core, { deadline }, _, __, flags) => core.watches.unwatch(flags & BYTES, deadline),
-  select: (core, face, _, args, flags) => selectDatabase(core, face, args, flags),
-  auth: (core, face, _, args, flags) => authenticate(core, face, args, flags),
-  client: (core, face, _, args, flags) => runClientCommand(core, face, args, flags),
+  select: selectDatabase,
+  auth: authenticate,
+  client: runClientCommand,
   quit,
   ...ofAll(refused, Object.keys(REFUSED).join(' '))
 };
@@ -110,7 +102,7 @@ function routeOf(name) {
 
 /**
  * Sends one command, through `sendCommand()` if the application has overridden it.
- * @param {import('../types').Redis & {sendCommand?: Function}} face
+ * @param {import('./redis').Redis & {sendCommand?: Function}} face
  * @param {string} name lower case
  * @param {Argument[]} args with the name first
  * @param {boolean} asBytes
@@ -131,7 +123,7 @@ const flagsOf = new WeakMap();
 /**
  * The method of ioredis: sends a command and settles its promise. If the application overrides it and calls this one,
  * all commands of the client pass here.
- * @this {import('../types').Redis}
+ * @this {import('./redis').Redis}
  * @param {Command} command
  * @returns {Promise<any>}
  */
@@ -163,27 +155,17 @@ function sendOn(face, name, args, asBytes, given) {
   const reply =
     route.run === undefined
       ? core.way.request(name, args, flags, face.deadline)
-      : core.reportUnhandled(runOn(core, face, route.run, name, args, flags));
+      : core.reportUnhandled(runOn(core, face, name, args, flags));
   if (!core.hasLegacyShapes && transform === undefined) return reply;
   const shaped = core.hasLegacyShapes ? reply.then((value) => legacyShape(name, value)) : reply;
   return core.reportUnhandled(transform === undefined ? shaped : shaped.then(transform));
 }
 
-/**
- * @param {Core} core
- * @param {Face} face
- * @param {Run} run
- * @param {string} name
- * @param {Argument[]} args
- * @param {number} flags
- * @returns {Promise<any>}
- */
-function runOn(core, face, run, name, args, flags) {
+/** For commands that have a route of their own. @type {Run} */
+function runOn(core, face, name, args, flags) {
   if (core.status === 'wait') core.open();
-  const { passes } = core.way;
-  return passes === undefined || passes.has(name)
-    ? run(core, face, name, args, flags)
-    : core.way.request(name, args, flags, face.deadline);
+  const run = core.way.passes?.has(name) === false ? plain : ROUTES[name];
+  return run(core, face, name, args, flags);
 }
 
 /** Commands that change the connection, which a transaction shares with all others. */
@@ -192,18 +174,20 @@ const NOT_WITHIN = new Set([subscription, quit, ROUTES.select]);
 /**
  * @param {string} name
  * @param {Argument[]} args with the name first
- * @returns {Error | undefined} why the command is not allowed in a transaction
+ * @returns {number} its flags in a transaction
+ * @throws {Error} if it is not allowed there
  */
-function refusalWithin(name, args) {
-  const { run } = routeOf(name);
-  if (run === refused && name !== 'multi') return notHere(name.toUpperCase(), REFUSED[name]);
-  if (name === 'auth') return notHere('AUTH', 'call auth() by itself');
-  if (name === 'client' && /^reply$/i.test(String(args[1]))) return notHere('CLIENT REPLY', ANSWERED);
-  if (run === undefined || !NOT_WITHIN.has(run)) return undefined;
-  return new RedisError(
+function flagsWithin(name, args) {
+  const route = routeOf(name);
+  const { run } = route;
+  if (run === refused && name !== 'multi') throw notHere(name.toUpperCase(), REFUSED[name]);
+  if (name === 'auth') throw notHere('AUTH', 'call auth() by itself');
+  if (name === 'client' && /^reply$/i.test(String(args[1]))) throw notHere('CLIENT REPLY', ANSWERED);
+  if (run === undefined || !NOT_WITHIN.has(run)) return flagsUnder(route, args);
+  throw new RedisError(
     `${name.toUpperCase()} in a transaction would change the connection that all commands of this client share`,
     'ERR_REDIS_NOT_SUPPORTED'
   );
 }
 
-module.exports = { refusalWithin, send, sendCommand };
+module.exports = { flagsWithin, send, sendCommand };

@@ -1,6 +1,7 @@
 'use strict';
 
 const { Readable } = require('node:stream');
+const { CURSOR_AT } = require('../commands/delivery');
 
 /**
  * @typedef {object} ScanOptions in addition to those of Readable
@@ -56,38 +57,18 @@ class ScanStream extends Readable {
   }
 }
 
-/** Commands with a stream, and whether they scan a key. */
-const STREAMED = /** @type {const} */ ([
-  ['scan', false],
-  ['sscan', true],
-  ['hscan', true],
-  ['zscan', true]
-]);
-
-/**
- * Adds `scanStream`, `scanBufferStream` and so on.
- * @param {any} Class
- */
+/** Adds `scanStream`, `scanBufferStream` and so on. @param {any} Class */
 function addScanStreams(Class) {
-  for (const [command, ofKey] of STREAMED) {
-    Class.prototype[`${command}Stream`] = streamMethod(command, ofKey);
-    Class.prototype[`${command}BufferStream`] = streamMethod(`${command}Buffer`, ofKey);
+  for (const method of Object.keys(CURSOR_AT).flatMap((name) => [name, `${name}Buffer`])) {
+    /** @this {any} @param {...any} args a key, except for SCAN, and options */
+    Class.prototype[`${method}Stream`] = function (...args) {
+      const key = method.startsWith('scan') ? undefined : args.shift();
+      const given = Object.entries(args[0] ?? {}).filter(
+        ([, value]) => value !== undefined && value !== null
+      );
+      return new ScanStream((list) => this[method](list), key, Object.fromEntries(given));
+    };
   }
-}
-
-/**
- * @param {string} command
- * @param {boolean} ofKey
- */
-function streamMethod(command, ofKey) {
-  /** @this {any} @param {...any} args a key, and options */
-  return function (...args) {
-    const key = ofKey ? args.shift() : undefined;
-    const options = args[0];
-    const given = Object.entries(options ?? {}).filter(([, value]) => value !== undefined && value !== null);
-    const scan = (/** @type {any[]} */ list) => this[command](list);
-    return new ScanStream(scan, key, Object.fromEntries(given));
-  };
 }
 
 exports.addScanStreams = addScanStreams;

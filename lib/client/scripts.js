@@ -13,13 +13,7 @@ const { send } = require('./routes');
 
 /** @typedef {import('./redis').Redis} Client */
 /** @typedef {Record<string, (...args: any[]) => any>} Methods by name */
-
-/**
- * @typedef {object} Definition as `defineCommand` takes it
- * @property {string} lua
- * @property {number} [numberOfKeys] if absent, the first argument of each call
- * @property {boolean} [readOnly] the script writes nothing
- */
+/** @typedef {import('../..').ScriptDefinition} Definition */
 
 /** A Lua script that was added as a method. */
 class Script {
@@ -147,11 +141,9 @@ function checked(client, name, definition) {
  */
 function defineScript(client, name, given) {
   const script = new Script(checked(client, name, given));
-  const ofPipelines = addMethods(client, name, clientMethod(script, false), clientMethod(script, true));
+  addMethods(client, name, scriptMethod(script, false), scriptMethod(script, true));
   // `duplicate()` copies the options.
   client.options.scripts[name] = given;
-  ofPipelines[name] = pipelineMethod(script, false);
-  ofPipelines[`${name}Buffer`] = pipelineMethod(script, true);
 }
 
 /**
@@ -159,7 +151,6 @@ function defineScript(client, name, given) {
  * @param {string} name
  * @param {(...args: any[]) => any} method
  * @param {(...args: any[]) => any} bufferMethod for the name that ends in `Buffer`
- * @returns {Methods} of the client's pipelines
  */
 function addMethods(client, name, method, bufferMethod) {
   const { scripts } = client.core;
@@ -173,30 +164,20 @@ function addMethods(client, name, method, bufferMethod) {
   scripts.pipelineMethods = ofPipelines;
   const methods = { [name]: method, [`${name}Buffer`]: bufferMethod };
   Object.assign(client, methods);
-  return Object.assign(ofPipelines, methods);
+  Object.assign(ofPipelines, methods);
 }
 
 /**
  * @param {Script} script
  * @param {boolean} asBytes
  */
-function clientMethod(script, asBytes) {
-  /** @this {any} @param {...any} given */
+function scriptMethod(script, asBytes) {
+  /** @this {any} a client or a pipeline @param {...any} given */
   return function (...given) {
     const callback = takeCallback(given);
     const args = script.evalsha(given, this.options.keyPrefix);
+    if (this instanceof Pipeline) return this._enqueue({ name: 'evalsha', args, asBytes, callback, script });
     return nodeify(this.core.reportUnhandled(this.core.scripts.run(this, script, args, asBytes)), callback);
-  };
-}
-
-/**
- * @param {Script} script
- * @param {boolean} asBytes
- */
-function pipelineMethod(script, asBytes) {
-  /** @this {any} @param {...any} given */
-  return function (...given) {
-    return this._addScript(script, given, asBytes);
   };
 }
 

@@ -2,27 +2,18 @@
 
 // Sends the commands of a pipeline, and assigns the replies.
 
-const {
-  BYTES,
-  IDEMPOTENT,
-  TRANSACTION,
-  WRITE,
-  contractOf,
-  deliveryFlags,
-  flagsUnder,
-  withRetry
-} = require('../commands/delivery');
+const { BYTES, IDEMPOTENT, TRANSACTION, WRITE, deliveryFlags, withRetry } = require('../commands/delivery');
 const { changesOfRead, unsafeTogether } = require('../commands/together');
 const { ReplyError, calledAs, named } = require('../errors');
 const { reconnectFor } = require('./guards');
-const { refusalWithin, send } = require('./routes');
+const { flagsWithin, send } = require('./routes');
 const { answerCallbacks, replyTransformer } = require('./callbacks');
 const { toObject } = require('../connection/replies/hash-object');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
 const { endOfRun, sendRun } = require('./read-runs');
 
-/** @typedef {import('../types').Redis} Redis */
+/** @typedef {import('./redis').Redis} Redis */
 /** @typedef {import('./pipeline').Queued} Queued */
 /** @typedef {import('./pipeline').Outcome} Outcome */
 
@@ -39,9 +30,10 @@ async function sendQueue(client, queue) {
   const unsafe = unsafeTogether(queue);
   const lastExec = queue.findLastIndex(({ name }) => name === 'exec');
   for (let at = 0; at < queue.length; ) {
-    const exec = queue[at].name === 'multi' && at < lastExec ? endOfTransaction(queue, at) : -1;
-    const end = exec === -1 ? endOfRun(client, queue, at, unsafe) : exec + 1;
-    if (exec !== -1) sent.push(sendInner(client, queue.slice(at, end), unsafe));
+    const isTransaction = queue[at].name === 'multi' && at < lastExec;
+    let end = endOfRun(client, queue, at, unsafe);
+    while (isTransaction && queue[end - 1].name !== 'exec') end++;
+    if (isTransaction) sent.push(sendInner(client, queue.slice(at, end), unsafe));
     else if (end > at + 1) sent.push(sendRun(client, queue.slice(at, end), unsafe));
     else sent.push(sendOne(client, queue[at], unsafe));
     at = end;
@@ -49,17 +41,6 @@ async function sendQueue(client, queue) {
   const [first, ...others] = await Promise.all(sent);
   for (const outcomes of others) for (const one of outcomes) first.push(one);
   return answerCallbacks(queue, first, 0);
-}
-
-/**
- * @param {Queued[]} queue
- * @param {number} start position of MULTI; there must be an EXEC after it
- * @returns {number} position of the first EXEC after it
- */
-function endOfTransaction(queue, start) {
-  let at = start + 1;
-  while (queue[at].name !== 'exec') at++;
-  return at;
 }
 
 /**
@@ -182,9 +163,6 @@ function signed(client, queue, replies) {
 /** @param {Queued[]} queue */
 const wantsBytes = (queue) => queue.some(({ asBytes }) => asBytes);
 
-/** Commands that are refused on the shared connection, but belong into a transaction. */
-const PARTS = new Set(['multi', 'discard']);
-
 /**
  * A transaction as one request. It is safe to repeat only if each command is, and if no command changes what an
  * earlier one has read. It is a write if one of its commands is.
@@ -203,7 +181,7 @@ function inOnePiece(queue, unsafe) {
     const { name, args, script } = queue[i];
     let own = args;
     if (i > 0 && i < last) {
-      const within = flagsWithin(name, args, script);
+      const within = script ? script.flags : flagsWithin(name, args);
       flags = (flags & (within | ~IDEMPOTENT)) | (within & WRITE);
     }
     if (script && !withText?.has(script.sha)) {
@@ -215,21 +193,6 @@ function inOnePiece(queue, unsafe) {
     commands.push(own);
   }
   return { commands, flags, asBytes: wantsBytes(queue) };
-}
-
-/**
- * @param {string} name
- * @param {import('../connection/encode').Argument[]} args
- * @param {Queued['script']} script
- * @throws {Error} if the command is not allowed in a transaction
- */
-function flagsWithin(name, args, script) {
-  const contract = contractOf(name);
-  if (!contract.isPlain && !PARTS.has(name)) {
-    const refusal = refusalWithin(name, args);
-    if (refusal) throw refusal;
-  }
-  return script ? script.flags : flagsUnder(contract, args);
 }
 
 /**

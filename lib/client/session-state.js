@@ -7,7 +7,7 @@ const { RedisError } = require('../errors');
 const { openClients } = require('../metrics/registry');
 
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./face').Face} Face */
+/** @typedef {import('./routes').Run} Run */
 /** @typedef {import('../connection/encode').Argument} Argument */
 
 /** Why CLIENT REPLY is refused. */
@@ -32,12 +32,9 @@ function change(core, name, args, flags, deadline) {
 
 /**
  * The native half repeats SELECT on each new connection. Further connections use the database at once.
- * @param {Core} core
- * @param {Face} face
- * @param {Argument[]} args
- * @param {number} flags
+ * @type {Run}
  */
-async function selectDatabase(core, { deadline }, args, flags) {
+async function selectDatabase(core, { deadline }, _, args, flags) {
   const { database: before } = core;
   const chosen = Number(String(args[1]));
   const use = (/** @type {number} */ database) => {
@@ -61,12 +58,9 @@ async function selectDatabase(core, { deadline }, args, flags) {
 /**
  * For tokens that expire while the connection is open. Later connections log in with the credentials that the server
  * has accepted.
- * @param {Core} core
- * @param {Face} face
- * @param {Argument[]} args AUTH [username] password
- * @param {number} flags
+ * @type {Run}
  */
-async function authenticate(core, { deadline }, args, flags) {
+async function authenticate(core, { deadline }, _, args, flags) {
   const reply = await change(core, 'auth', args, IDEMPOTENT | (flags & BYTES), deadline);
   const [username, password] = args.length > 2 ? args.slice(1, 3).map(asText) : [undefined, asText(args[1])];
   core.options.username = username;
@@ -89,14 +83,8 @@ const asText = (arg) => (typeof arg === 'string' ? arg : Buffer.from(arg).toStri
 /** Clients whose reads are tracked. @type {Set<Core>} */
 const tracked = new Set();
 
-/**
- * @param {Core} core
- * @param {Face} face
- * @param {Argument[]} args CLIENT and what follows
- * @param {number} flags
- * @returns {Promise<any>}
- */
-function runClientCommand(core, { deadline }, args, flags) {
+/** @type {Run} */
+function runClientCommand(core, { deadline }, _, args, flags) {
   const [subcommand, mode] = args.slice(1, 3).map((arg) => String(arg).toLowerCase());
   if (subcommand === 'reply') return Promise.reject(notHere('CLIENT REPLY', ANSWERED));
   if (subcommand !== 'tracking') return core.way.request('client', args, flags, deadline);

@@ -7,9 +7,8 @@ const { answer } = require('./questions');
 const { IDEMPOTENT } = require('../commands/delivery');
 const { trackAgain } = require('./session-state');
 const { ownDelay, retryDelay } = require('../options/retry-strategy');
-const { toText } = require('../connection/replies/to-text');
 
-/** @typedef {import('../types').Client} Client */
+/** @typedef {import('./core').Core} Client */
 /** @typedef {import('../types').Notice} Notice */
 
 /** Publishes `{client, report}` to observers of the whole process. */
@@ -76,7 +75,7 @@ const HANDLERS = {
   ended(client) {
     client.context?.emitDestroy();
     // After a panic of the native half, the client ends although nobody has closed it.
-    client.closing = true;
+    client.beginClosing();
     client.lanes.close();
     // While reconnecting, `close` was already emitted.
     const isTold = client.status === 'reconnecting';
@@ -131,15 +130,6 @@ function tellName({ connection, deadline, options }) {
 }
 
 /**
- * @param {Client} client
- * @param {any[]} push a push message of RESP3: its kind and its data
- */
-function emitPush(client, push) {
-  const [kind, ...rest] = /** @type {any[]} */ (toText(push));
-  client.emit('push', kind, ...rest);
-}
-
-/**
  * The delay before the next attempt, by the application's strategy.
  * @param {Client} client
  * @param {number} failures
@@ -174,15 +164,10 @@ function becomeClosed(client) {
   client.emit('close');
 }
 
-/**
- * @param {Client} client
- * @param {string} status
- * @param {unknown} [detail]
- */
-function become(client, status, detail) {
+/** @param {Client} client @param {string} status @param {...unknown} details */
+function become(client, status, ...details) {
   client.status = status;
-  if (detail === undefined) client.emit(status);
-  else client.emit(status, detail);
+  client.emit(status, ...details);
 }
 
-module.exports = { emitPush, endUnused, handleNotice };
+module.exports = { endUnused, handleNotice };

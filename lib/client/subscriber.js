@@ -102,13 +102,6 @@ class Subscriber {
     return reply;
   }
 
-  /** @returns {Array<[Kind, Argument[]]>} */
-  all() {
-    return KINDS.flatMap((kind) =>
-      this.wanted[kind].size > 0 ? [[kind, [...this.wanted[kind].values()]]] : []
-    );
-  }
-
   /** The connection is lost. @param {string} because */
   lost(because) {
     if (this.size === 0) return;
@@ -143,7 +136,8 @@ class Subscriber {
         core.tellError(error);
       }
     };
-    await Promise.all(this.all().map(([kind, channels]) => again(kind, channels)));
+    const kinds = KINDS.filter((kind) => this.wanted[kind].size > 0);
+    await Promise.all(kinds.map((kind) => again(kind, [...this.wanted[kind].values()])));
     if (this.loss !== loss) return;
     this.loss = undefined;
     if (!loss) return;
@@ -166,8 +160,8 @@ class Subscriber {
     const rest = frame.slice(1);
     // As in ioredis, the pattern is a string in both events.
     const raw = event === 'pmessage' ? [String(rest[0]), ...rest.slice(1)] : rest;
-    if (core.listenerCount(event) > 0) core.emit(event, ...rest.map(String));
-    if (core.listenerCount(`${event}Buffer`) > 0) core.emit(`${event}Buffer`, ...raw);
+    if (core.client.listenerCount(event) > 0) core.emit(event, ...rest.map(String));
+    if (core.client.listenerCount(`${event}Buffer`) > 0) core.emit(`${event}Buffer`, ...raw);
     return true;
   }
 }

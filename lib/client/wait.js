@@ -17,11 +17,7 @@ const TAKE_OFFSET = ['spublish', 'redis-native:offset', ''];
 /**
  * WAIT and WAITAOF apply to the writes of their own connection, and block it. So they are sent where the writes were.
  * If that is blocked already, they are sent on another connection, which first takes an offset behind all writes.
- * @param {import('./core').Core} core
- * @param {import('./face').Face} face
- * @param {string} name
- * @param {import('../connection/encode').Argument[]} args
- * @param {number} flags
+ * @type {import('./routes').Run}
  */
 async function waitForReplicas(core, face, name, args, flags) {
   // `blockingTimeout` does not apply: no reply would mean that it has expired.

@@ -3,7 +3,9 @@
 // What stands in the place of a connection while commands cannot simply be sent.
 
 const { BYTES, IDEMPOTENT } = require('../commands/delivery');
-const { CommandError, RedisError, ReplyError, closed, named } = require('../errors');
+const { FAILURES } = require('../connection/native/shared');
+const { commandError } = require('../connection/replies/failures');
+const { RedisError, ReplyError, closed, named } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 /**
@@ -17,13 +19,7 @@ const { CommandError, RedisError, ReplyError, closed, named } = require('../erro
 /** @type {Record<string, (name: string) => Error>} */
 const REFUSALS = {
   closed,
-  offline: (name) =>
-    new CommandError(
-      `${name.toUpperCase()} was not taken: no connection and enableOfflineQueue is false`,
-      'ERR_REDIS_OFFLINE',
-      'no',
-      name
-    ),
+  offline: (name) => commandError(FAILURES.OFFLINE, 'no connection and enableOfflineQueue is false', name),
   monitoring: () =>
     new RedisError("Connection is in monitoring mode, can't process commands.", 'ERR_REDIS_MONITORING'),
   subscriber: () =>
@@ -57,15 +53,13 @@ function refusing(core, why, when = Promise.resolve()) {
 
 /** @param {Core} core @returns {Way} opens the client with the first command */
 function unopened(core) {
+  const opened = () => {
+    core.open();
+    return core.way;
+  };
   return {
-    request(...command) {
-      core.open();
-      return core.way.request(...command);
-    },
-    requestGroup(...commands) {
-      core.open();
-      return core.way.requestGroup(...commands);
-    }
+    request: (...one) => opened().request(...one),
+    requestGroup: (...all) => opened().requestGroup(...all)
   };
 }
 

@@ -79,14 +79,9 @@ function pushItems(args, items) {
 
 /** @param {any[]} items */
 function refuseLongList({ length }) {
-  if (length > MOST_ITEMS) {
-    throw Object.assign(
-      new RangeError(`a list has ${length} arguments, but at most ${MOST_ITEMS} are allowed`),
-      {
-        code: 'ERR_OUT_OF_RANGE'
-      }
-    );
-  }
+  if (length <= MOST_ITEMS) return;
+  const error = new RangeError(`a list has ${length} arguments, but at most ${MOST_ITEMS} are allowed`);
+  throw Object.assign(error, { code: 'ERR_OUT_OF_RANGE' });
 }
 
 /**
@@ -106,19 +101,10 @@ function expandObject(name, given) {
   /** @type {import('../connection/encode').Argument[]} */
   const args = [name];
   for (let i = 0; i < at; i++) args.push(toArgument(flat[i]));
-  if (types.isMap(last)) for (const pair of last) pushField(args, pair[0], pair[1]);
+  if (types.isMap(last)) for (const pair of last) args.push(toArgument(pair[0]), toArgument(pair[1]));
   // Not `Object.entries`, which creates an array for each field.
-  else for (const field of Object.keys(last)) pushField(args, field, last[field]);
+  else for (const field of Object.keys(last)) args.push(field, toArgument(last[field]));
   return args;
-}
-
-/**
- * @param {import('../connection/encode').Argument[]} args
- * @param {unknown} field
- * @param {unknown} value
- */
-function pushField(args, field, value) {
-  args.push(toArgument(field), toArgument(value));
 }
 
 /**

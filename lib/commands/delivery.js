@@ -54,12 +54,10 @@ const CURSOR_AT = { scan: 1, hscan: 2, sscan: 2, zscan: 2 };
  * Everything that is known about a command by its name, so that one lookup is enough.
  * @typedef {object} Contract
  * @property {number} flags
- * @property {number} cursor position of a scan's cursor; 0 for other commands
  * @property {((args: Arguments) => boolean) | undefined} unsafeWith whether these arguments make it unsafe to
  *   repeat
  * @property {((args: Arguments) => boolean) | undefined} reads whether it only reads, if that depends on the
  *   arguments
- * @property {boolean} isPlain an ordinary read or write, for the shared connection
  */
 
 /** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
@@ -71,14 +69,8 @@ const known = new Map();
 function contractOf(name) {
   let contract = known.get(name);
   if (contract === undefined) {
-    const kind = table[name]?.[0];
-    contract = {
-      flags: classify(name),
-      cursor: CURSOR_AT[name] ?? 0,
-      unsafeWith: Object.hasOwn(UNSAFE_WITH, name) ? UNSAFE_WITH[name] : undefined,
-      reads: readerOf(name),
-      isPlain: kind === 'r' || kind === 'w'
-    };
+    const unsafeWith = Object.hasOwn(UNSAFE_WITH, name) ? UNSAFE_WITH[name] : undefined;
+    contract = { flags: classify(name), unsafeWith, reads: readerOf(name) };
     known.set(name, contract);
   }
   return contract;

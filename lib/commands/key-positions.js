@@ -4,28 +4,14 @@ const table = require('./command-table');
 
 /** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
 
+/** @param {number} at @param {string} names @returns {[string, number][]} */
+const countedAt = (at, names) => names.split(' ').map((name) => [name, at]);
+
 /** Commands with an argument that says how many keys follow, and the position of that argument. */
 const COUNTED_KEYS = new Map([
-  ['eval', 2],
-  ['evalsha', 2],
-  ['eval_ro', 2],
-  ['evalsha_ro', 2],
-  ['fcall', 2],
-  ['fcall_ro', 2],
-  ['zunion', 1],
-  ['zinter', 1],
-  ['zdiff', 1],
-  ['sintercard', 1],
-  ['sunioncard', 1],
-  ['sdiffcard', 1],
-  ['zintercard', 1],
-  ['lmpop', 1],
-  ['zmpop', 1],
-  ['blmpop', 2],
-  ['bzmpop', 2],
-  ['zunionstore', 2],
-  ['zinterstore', 2],
-  ['zdiffstore', 2]
+  ...countedAt(1, 'zunion zinter zdiff sintercard sunioncard sdiffcard zintercard lmpop zmpop'),
+  ...countedAt(2, 'blmpop bzmpop zunionstore zinterstore zdiffstore'),
+  ...countedAt(2, 'eval evalsha eval_ro evalsha_ro fcall fcall_ro')
 ]);
 
 /**

@@ -2,6 +2,8 @@
 
 // Commands that only read, although neither their name nor the server's COMMAND reply shows it.
 
+const { keyPositions } = require('./key-positions');
+
 /** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
 
 /**
@@ -44,9 +46,8 @@ const lower = (word) => String(word ?? '').toLowerCase();
  * @param {Arguments} args
  */
 function readsFromKnownPlace(args) {
-  const streams = args.findIndex((word, at) => at > 0 && lower(word) === 'streams');
-  const ids = args.slice(args.length - Math.floor((args.length - streams - 1) / 2));
-  return streams > 0 && !ids.some((id) => String(id) === '$');
+  const keys = keyPositions('xread', args).length;
+  return keys > 0 && !args.slice(-keys).some((id) => String(id) === '$');
 }
 
 /**

@@ -32,7 +32,7 @@ const DEPENDS = 16;
  * @typedef {object} Sent
  * @property {string} name lower case
  * @property {import('../connection/encode').Argument[]} args with the name first
- * @property {import('../client/scripts').AddedScript} [script]
+ * @property {{flags: number}} [script]
  */
 
 /** @type {Map<string, number>} by name */

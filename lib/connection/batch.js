@@ -3,7 +3,7 @@
 const { nextTick } = require('../clock');
 const { closed } = require('../errors');
 const { Encoder, refuseTooLarge, sizeBound } = require('./encode');
-const { Parts } = require('./parts');
+const { inParts } = require('./parts');
 
 /** Room for the commands of one turn. If there are more, they are sent in several batches. */
 const ARENA_BYTES = 64 * 1024;
@@ -205,13 +205,6 @@ class Batch {
 
 /** @param {import('./encode').Argument[]} command */
 const hasLargeArgument = (command) => command.some(({ length }) => length > LARGE);
-
-/** @param {import('./encode').Argument[][]} commands */
-function inParts(commands) {
-  const parts = new Parts();
-  for (const command of commands) parts.command(command);
-  return { bytes: parts.bytes, list: parts.list() };
-}
 
 /**
  * For many small arguments, one buffer is cheaper.

@@ -1,13 +1,14 @@
 'use strict';
 
 const { Batch, CLOSED } = require('./batch');
-const { clearTimeout, nextTick, performance, setTimeout } = require('../clock');
+const { clearTimeout, setTimeout } = require('../clock');
 const { IDEMPOTENT } = require('../commands/delivery');
 const { RedisError, ReplyError, closed, named } = require('../errors');
 const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
 const { PendingTable, capture, newPending, withOrigin } = require('./pending');
 const { sweepRegularly } = require('./sweeper');
+const { commandError } = require('./replies/failures');
 const { Undelivered } = require('./replies/tape');
 const { createReader } = require('./replies/tape-variants');
 const { PushQueue } = require('./replies/push-queue');
@@ -210,11 +211,11 @@ class Connection {
     const { reader } = this;
     try {
       reader.load(texts === undefined ? this.native.drain() : texts);
+      if (reader.notices > 0) this.notices.push(...this.native.takeNotices());
     } catch (error) {
       this.abort(/** @type {Error} */ (error));
     }
     if (reader.hasMore) this.batch.answered(this.pending.size);
-    if (reader.notices > 0) this.takeNotices();
     // The application is told of a new connection before it gets the replies of that.
     const isNew = reader.notices > 0 && this.notices.some(({ kind }) => kind === 'ready');
     if (isNew) this.pushes.rest();
@@ -252,14 +253,6 @@ class Connection {
     this.release();
     this.end();
     for (const id of this.pending.ids()) this.reject(this.pending.retire(id), closed());
-  }
-
-  takeNotices() {
-    try {
-      this.notices.push(...this.native.takeNotices());
-    } catch (error) {
-      this.abort(/** @type {Error} */ (error));
-    }
   }
 
   /**
@@ -303,18 +296,12 @@ class Connection {
    * @param {unknown} value
    */
   conclude(pending, value) {
-    if (value instanceof Undelivered) this.fail(pending, value.toError(pending.name));
+    if (value instanceof Undelivered) this.fail(pending, commandError(value.code, value.cause, pending.name));
     else if (value instanceof ReplyError) this.fail(pending, named(value, pending.name));
     else {
-      if (pending.replies > 1) this.countRefused(/** @type {unknown[]} */ (value));
       pending.onConcluded?.(undefined, value);
       pending.resolve(value);
     }
-  }
-
-  /** Commands of a transaction that were refused, and their EXEC. @param {unknown[]} replies */
-  countRefused(replies) {
-    for (const reply of replies) if (reply instanceof ReplyError) this.observation.failed(reply);
   }
 
   /**
@@ -343,37 +330,8 @@ class Connection {
   group(first, { replies }) {
     const values = [first];
     for (let i = 1; i < replies; i++) values.push(this.reader.value());
+    for (const value of values) if (value instanceof ReplyError) this.observation.failed(value);
     return values;
-  }
-
-  /**
-   * Called every two seconds. Deadlines use the native clock, because an app's fake timers may change that of
-   * JavaScript.
-   */
-  sweep() {
-    this.lookForObservers();
-    if (this.pending.size === 0) return;
-    // If a callback runs the event loop while it waits for a reply, nothing else would send the command.
-    this.batch.flush();
-    this.native.expire();
-    this.drain();
-  }
-
-  /**
-   * Sends collected commands and blocks until they are answered, while the process exits.
-   * @param {number} until by `performance.now()`
-   */
-  settleBeforeExit(until) {
-    const settle = () => {
-      this.batch.flush();
-      const left = Math.max(0, Math.round(until - performance.now()));
-      if (this.pending.size > 0) this.native.settleBeforeExit(left);
-    };
-    settle();
-    // Later listeners of `exit` may send more, and no tick comes after them. Unless the process lives on: tests
-    // emit that event themselves.
-    this.batch.schedule = settle;
-    nextTick(() => Reflect.deleteProperty(this.batch, 'schedule'));
   }
 }
 

@@ -4,7 +4,7 @@
 // With ioredis, the write has already reached the socket. Here the commands of a tick are sent together, so
 // the exit waits for them.
 
-const { performance } = require('../clock');
+const { nextTick, performance } = require('../clock');
 const { EXIT_LIMIT } = require('./times');
 
 /** @typedef {import('./connection').Connection} Connection */
@@ -26,7 +26,7 @@ function flushAtExit(connection) {
   const settleAll = () => {
     // For all connections together: hundreds of clients of a hung server must not delay the exit for minutes.
     const until = performance.now() + EXIT_LIMIT;
-    for (const one of connections) one.settleBeforeExit(until);
+    for (const one of connections) settleBeforeExit(one, until);
   };
   process.on('exit', Object.assign(settleAll, { [CONNECTIONS]: connections }));
 }
@@ -36,6 +36,19 @@ function forgetAtExit(connection) {
   const listener = findListener();
   if (listener?.[CONNECTIONS].delete(connection) && listener[CONNECTIONS].size === 0)
     process.off('exit', listener);
+}
+
+/** Sends collected commands and blocks until they are answered. @param {Connection} connection @param {number} until */
+function settleBeforeExit({ batch, native, pending }, until) {
+  const settle = () => {
+    batch.flush();
+    if (pending.size > 0) native.settleBeforeExit(Math.max(0, Math.round(until - performance.now())));
+  };
+  settle();
+  // Later listeners of `exit` may send more, and no tick comes after them. Unless the process lives on: tests
+  // emit that event themselves.
+  batch.schedule = settle;
+  nextTick(() => Reflect.deleteProperty(batch, 'schedule'));
 }
 
 module.exports = { flushAtExit, forgetAtExit };

@@ -8,47 +8,28 @@ const SHORT = 1024;
 /**
  * A large request in RESP, as a list of ASCII strings and bytes that the native half joins. So a large value
  * is copied only once.
+ * @param {import('./encode').Argument[][]} commands
  */
-class Parts {
-  constructor() {
-    /** @type {Array<string | Uint8Array>} */
-    this.finished = [];
-    this.text = '';
-    this.bytes = 0;
-  }
-
-  /** @param {import('./encode').Argument[]} args with the name first */
-  command(args) {
-    this.ascii(`*${args.length}\r\n`);
+function inParts(commands) {
+  /** @type {Array<string | Uint8Array>} */
+  const list = [];
+  let text = '';
+  for (const args of commands) {
+    text += `*${args.length}\r\n`;
     for (const arg of args) {
-      const size = typeof arg === 'string' ? Buffer.byteLength(arg) : arg.length;
-      this.ascii(`$${size}\r\n`);
-      if (typeof arg !== 'string') this.own(whole(arg));
-      else if (size !== arg.length) this.own(Buffer.from(arg));
-      else if (size <= SHORT) this.ascii(arg);
-      else this.own(arg);
-      this.ascii('\r\n');
+      const isText = typeof arg === 'string';
+      const size = isText ? Buffer.byteLength(arg) : arg.length;
+      const isAscii = isText && size === arg.length;
+      text += `$${size}\r\n`;
+      if (isAscii && size <= SHORT) text += `${arg}\r\n`;
+      else {
+        list.push(text, isAscii ? arg : isText ? Buffer.from(arg) : whole(arg));
+        text = '\r\n';
+      }
     }
   }
-
-  /** @param {string} text */
-  ascii(text) {
-    this.text += text;
-    this.bytes += text.length;
-  }
-
-  /** @param {string | Uint8Array} part */
-  own(part) {
-    this.finished.push(this.text, part);
-    this.text = '';
-    this.bytes += part.length;
-  }
-
-  list() {
-    this.finished.push(this.text);
-    this.text = '';
-    return this.finished;
-  }
+  list.push(text);
+  return { bytes: list.reduce((sum, { length }) => sum + length, 0), list };
 }
 
 /**
@@ -57,4 +38,4 @@ class Parts {
  */
 const whole = ({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength);
 
-exports.Parts = Parts;
+module.exports = { inParts };

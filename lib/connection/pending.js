@@ -73,9 +73,7 @@ class PendingTable {
 
   /** @returns {number[]} all ids in use */
   ids() {
-    const ids = [];
-    for (let id = 0; id < this.slots.length; id++) if (this.slots[id]) ids.push(id);
-    return ids;
+    return this.slots.flatMap((pending, id) => (pending ? [id] : []));
   }
 }
 

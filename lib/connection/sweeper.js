@@ -3,19 +3,26 @@
 const { clearInterval, setInterval } = require('../clock');
 const { SWEEP_INTERVAL } = require('./times');
 
-/** @typedef {{sweep(): void}} Swept */
+/** @typedef {import('./connection').Connection} Connection */
 
-/** @type {Set<Swept>} */
+/** @type {Set<Connection>} */
 const connections = new Set();
 
 /** One for all connections. It keeps the process alive as an open socket would. @type {NodeJS.Timeout | undefined} */
 let timer;
 
 function sweepAll() {
-  for (const connection of connections) connection.sweep();
+  for (const connection of connections) {
+    connection.lookForObservers();
+    if (connection.pending.size === 0) continue;
+    // If a callback runs the event loop while it waits for a reply, nothing else would send the command.
+    connection.batch.flush();
+    connection.native.expire();
+    connection.drain();
+  }
 }
 
-/** @param {Swept} connection @returns {() => void} stops it */
+/** @param {Connection} connection @returns {() => void} stops it */
 function sweepRegularly(connection) {
   timer ??= setInterval(sweepAll, SWEEP_INTERVAL);
   connections.add(connection);

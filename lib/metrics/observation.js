@@ -47,7 +47,7 @@ class Histogram {
  * while commands succeed.
  */
 class Observation {
-  /** @param {import('../types').Client} client */
+  /** @param {import('../client/core').Core} client */
   constructor(client) {
     this.client = client;
     /** @type {Map<string, number>} */

@@ -2,18 +2,18 @@
 
 /**
  * The clients of this thread. Weak references, so that unused clients are garbage-collected.
- * @type {Map<number, WeakRef<import('../types').Redis>>}
+ * @type {Map<number, WeakRef<import('../client/redis').Redis>>}
  */
 const clients = new Map();
 let made = 0;
 
-/** @param {import('../types').Redis} client @returns {number} its number in this thread */
+/** @param {import('../client/redis').Redis} client @returns {number} its number in this thread */
 function register(client) {
   clients.set(++made, new WeakRef(client));
   return made;
 }
 
-/** @returns {import('../types').Redis[]} those that have not ended */
+/** @returns {import('../client/redis').Redis[]} those that have not ended */
 function openClients() {
   const found = [];
   for (const [number, reference] of clients) {

@@ -24,7 +24,7 @@ function kindOfKey(name, args) {
 
 /** Commands that took longer than the option `slowCommand`. */
 class SlowCommands {
-  /** @param {import('../types').Client} client @param {number} limit milliseconds */
+  /** @param {import('../client/core').Core} client @param {number} limit milliseconds */
   constructor(client, limit) {
     this.client = client;
     this.limit = limit;

@@ -2,10 +2,13 @@
 
 /**
  * The counters of a client. Durations are in seconds.
- * @param {import('../types').Client} client
+ * @param {import('../client/core').Core} client
  */
-function statsOf({ connection, connections: all, observation, number, options, status }) {
-  const health = connection.native.health();
+function statsOf({ connections: all, observation, number, options, status }) {
+  const healths = all.map(({ native }) => native.health());
+  const [health] = healths;
+  const sum = (/** @type {'readPauses' | 'readPausedMs'} */ what) =>
+    healths.reduce((n, one) => n + one[what], 0);
   const { errors, connections, failovers, latency } = observation;
   const { submitted, answered, retried, refused, maybeExecuted, expired, overflowed } = health;
   return {
@@ -23,7 +26,7 @@ function statsOf({ connection, connections: all, observation, number, options, s
     inFlight: health.inFlight,
     queue: { commands: health.waiting, bytes: health.waitingBytes, oldest: health.oldest / 1000 },
     bytes: { sent: health.submittedBytes, received: health.receivedBytes },
-    pauses: pausesOf(all.map(({ native }) => native.health())),
+    pauses: { count: sum('readPauses'), seconds: sum('readPausedMs') / 1000 },
     connections: { made: connections, again: Math.max(0, connections - 1) },
     failovers: { ...failovers },
     latency: latency?.snapshot() ?? null,
@@ -33,15 +36,5 @@ function statsOf({ connection, connections: all, observation, number, options, s
 
 /** @param {{status: string}} stats @returns {0 | 1} whether a client has a connection, as a gauge */
 const connected = ({ status }) => (status === 'ready' || status === 'monitoring' ? 1 : 0);
-
-/**
- * Times in which nothing was read, because JavaScript had not taken the earlier replies.
- * @param {{readPauses: number, readPausedMs: number}[]} connections
- */
-function pausesOf(connections) {
-  const sum = (/** @type {'readPauses' | 'readPausedMs'} */ what) =>
-    connections.reduce((all, health) => all + health[what], 0);
-  return { count: sum('readPauses'), seconds: sum('readPausedMs') / 1000 };
-}
 
 module.exports = { connected, statsOf };

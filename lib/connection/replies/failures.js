@@ -3,75 +3,26 @@
 const { AbortError, CommandError, MaxRetriesPerRequestError } = require('../../errors');
 const { FAILURES } = require('../native/shared');
 
-/**
- * @typedef {object} Failure
- * @property {string} code
- * @property {'no' | 'maybe'} executed
- * @property {(command: string, cause: string) => string} text
- * @property {typeof CommandError} [type]
- */
+const NOT_SAFE = '. It is not retried, because repeating it is not safe';
+const TOO_LARGE = ', repeatedly. The reply probably exceeds its client-output-buffer-limit normal';
 
 /**
- * Errors for failures of the native half.
- * @type {Record<keyof typeof FAILURES, Failure>}
+ * For each failure of the native half: the end of its code, whether the command was executed, and what the message says
+ * before and after the cause.
+ * @type {Record<keyof typeof FAILURES, [code: string, executed: 'no' | 'maybe', before?: string, after?: string]>}
  */
 const ERRORS = {
-  CLOSED: { code: 'ERR_REDIS_CLOSED', executed: 'no', text: (_, cause) => cause, type: AbortError },
-  CLOSED_IN_FLIGHT: {
-    code: 'ERR_REDIS_CLOSED',
-    executed: 'maybe',
-    text: (_, cause) => cause,
-    type: AbortError
-  },
-  DEADLINE: {
-    code: 'ERR_REDIS_DEADLINE',
-    executed: 'no',
-    text: (command, cause) => `${command} was not sent: ${cause}`
-  },
-  DEADLINE_SENT: {
-    code: 'ERR_REDIS_DEADLINE',
-    executed: 'maybe',
-    text: (command, cause) => `${command} was sent and may have been executed: ${cause}`
-  },
-  MAYBE_EXECUTED: {
-    code: 'ERR_REDIS_MAYBE_EXECUTED',
-    executed: 'maybe',
-    text: (command, cause) =>
-      `${command} may have been executed: ${cause}. It is not retried, because repeating it is not safe`
-  },
-  QUEUE_FULL: {
-    code: 'ERR_REDIS_QUEUE_FULL',
-    executed: 'no',
-    text: (command, cause) => `${command} was not taken: ${cause}`
-  },
-  OFFLINE: {
-    code: 'ERR_REDIS_OFFLINE',
-    executed: 'no',
-    text: (command, cause) => `${command} was not taken: ${cause}`
-  },
-  AUTH: {
-    code: 'ERR_REDIS_AUTH',
-    executed: 'no',
-    text: (command, cause) => `${command} was not sent: ${cause}`
-  },
-  RETRIES: {
-    code: 'ERR_REDIS_MAX_RETRIES',
-    executed: 'no',
-    text: (command, cause) => `${command} was not sent: ${cause} (maxRetriesPerRequest)`,
-    type: MaxRetriesPerRequestError
-  },
-  RETRIES_SENT: {
-    code: 'ERR_REDIS_MAX_RETRIES',
-    executed: 'maybe',
-    text: (command, cause) => `${command} may have been executed: ${cause} since (maxRetriesPerRequest)`,
-    type: MaxRetriesPerRequestError
-  },
-  NO_REPLY: {
-    code: 'ERR_REDIS_NO_REPLY',
-    executed: 'maybe',
-    text: (command, cause) =>
-      `${command} got no reply: ${cause}, repeatedly. The reply probably exceeds its client-output-buffer-limit normal`
-  }
+  CLOSED: ['CLOSED', 'no'],
+  CLOSED_IN_FLIGHT: ['CLOSED', 'maybe'],
+  DEADLINE: ['DEADLINE', 'no', 'was not sent'],
+  DEADLINE_SENT: ['DEADLINE', 'maybe', 'was sent and may have been executed'],
+  MAYBE_EXECUTED: ['MAYBE_EXECUTED', 'maybe', 'may have been executed', NOT_SAFE],
+  QUEUE_FULL: ['QUEUE_FULL', 'no', 'was not taken'],
+  OFFLINE: ['OFFLINE', 'no', 'was not taken'],
+  AUTH: ['AUTH', 'no', 'was not sent'],
+  RETRIES: ['MAX_RETRIES', 'no', 'was not sent', ' (maxRetriesPerRequest)'],
+  RETRIES_SENT: ['MAX_RETRIES', 'maybe', 'may have been executed', ' since (maxRetriesPerRequest)'],
+  NO_REPLY: ['NO_REPLY', 'maybe', 'got no reply', TOO_LARGE]
 };
 
 /** By the codes of the native half. */
@@ -79,14 +30,12 @@ const BY_CODE = Object.fromEntries(
   Object.entries(FAILURES).map(([name, code]) => [code, ERRORS[/** @type {keyof typeof FAILURES} */ (name)]])
 );
 
-/**
- * @param {number} index
- * @param {string} cause
- * @param {string} command
- */
+/** @param {number} index @param {string} cause @param {string} command */
 function commandError(index, cause, command) {
-  const { code, executed, text, type = CommandError } = BY_CODE[index];
-  return new type(text(command.toUpperCase(), cause), code, executed, command);
+  const [code, executed, before, after = ''] = BY_CODE[index];
+  const Type = { CLOSED: AbortError, MAX_RETRIES: MaxRetriesPerRequestError }[code] ?? CommandError;
+  const message = before ? `${command.toUpperCase()} ${before}: ${cause}${after}` : cause;
+  return new Type(message, `ERR_REDIS_${code}`, executed, command);
 }
 
 module.exports = { commandError };

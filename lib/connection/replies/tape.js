@@ -1,7 +1,6 @@
 'use strict';
 
 const { ReplyError } = require('../../errors');
-const { commandError } = require('./failures');
 const { TOKENS } = require('../native/shared');
 const { shapeOf, toObject } = require('./hash-object');
 const { setField } = require('../../set-field');
@@ -43,11 +42,6 @@ class Undelivered {
   constructor(code, cause) {
     this.code = code;
     this.cause = cause;
-  }
-
-  /** @param {string} command */
-  toError(command) {
-    return commandError(this.code, this.cause, command);
   }
 }
 
@@ -191,20 +185,9 @@ class TapeReader {
     const number = this.words[this.at++];
     this.shapes[number] ??= shapeOf(this.fieldsOfShape(number));
     const { names, blank } = this.shapes[number];
-    if (blank === undefined) return this.unordered(names);
-    const object = { ...blank };
-    for (let i = 0; i < names.length; i++) object[names[i]] = this.value();
-    return object;
-  }
-
-  /**
-   * For names that an object would not keep in this order, or not all of them.
-   * @param {string[]} names
-   */
-  unordered(names) {
-    /** @type {Record<string, any>} */
-    const object = {};
-    for (const name of names) setField(object, name, this.value());
+    const object = blank === undefined ? {} : { ...blank };
+    if (blank === undefined) for (const name of names) setField(object, name, this.value());
+    else for (let i = 0; i < names.length; i++) object[names[i]] = this.value();
     return object;
   }
 

@@ -64,7 +64,7 @@ function complaint(log, { host, port, protocol }) {
 }
 
 /**
- * @param {import('../../types').Redis} client
+ * @param {import('../../client/redis').Redis} client
  * @param {any} log
  * @param {NodeJS.ProcessEnv} [env]
  */
