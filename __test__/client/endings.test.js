@@ -34,12 +34,23 @@ describe('disconnect(), as in ioredis', () => {
       client.disconnect();
       return answer;
     },
+    'sends nothing of a client that was not ready': async (_, stage) => {
+      const client = stage.create().on('error', () => undefined);
+      const written = client.set('k', 'v').catch((error) => error.message);
+      // Time for another thread to connect.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+      client.disconnect();
+      await once(client, 'connecting');
+      return written;
+    },
     'ends what blocks': async (_, stage) => {
       const client = stage.create();
       await client.ping();
-      const blocked = client.blpop('none', 0).catch((error) => error.message);
+      const blocked = ['a', 'b'].map((key) =>
+        client.blpop(key, 0).catch(({ message }) => [message, client.status])
+      );
       client.disconnect();
-      return blocked;
+      return Promise.all(blocked);
     }
   });
 });

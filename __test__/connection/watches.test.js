@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { setTimeout } = require('node:timers/promises');
 const { Redis } = require('../..');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { pollUntil } = require('../support/poll-until');
 const { compareAll } = require('../support/side-by-side');
@@ -150,6 +151,23 @@ describe('WATCH', () => {
     for (let n = 0; n < 3; n++) while ((await addOne('k')) === null);
     assert.ok(performance.now() - start < 2500);
     assert.equal(await client.get('k'), '3');
+  });
+
+  it('loses no update on a line whose round trips add up to more than a second', async (t) => {
+    const line = await startProxy({ target: server });
+    const far = client.duplicate({ port: line.port });
+    t.after(() => far.disconnect() ?? line.stop());
+    await far.ping();
+    await line.setMode('delay', 150);
+    const addOne = async () => {
+      await far.watch('n');
+      const n = Number((await far.get('n')) ?? (await far.get('start')) ?? (await far.get('default')));
+      return far
+        .multi()
+        .set('n', n + 1)
+        .exec();
+    };
+    assert.deepEqual(await Promise.all([addOne(), addOne()]), [[[null, 'OK']], null]);
   });
 
   it('fails its transaction if its connection was lost', async () => {

@@ -197,11 +197,15 @@ describe('multi()', () => {
       stage.note('hset', await client.hset('h', { a: 1 }));
       return client.exec();
     },
-    'without a pipeline: takes what the callback of an earlier command calls': async (c, stage) => {
+    'without a pipeline: takes what the callback of an earlier command calls': async (c) => {
       c.set('k', 'v', () => c.incr('n'));
       await c.multi({ pipeline: false });
-      await stage.outcome('nested', c.multi({ pipeline: false }));
       return c.exec();
+    },
+    'without a pipeline: takes no MULTI and no WATCH': async (c) => {
+      await c.multi({ pipeline: false });
+      const refused = await Promise.allSettled([c.multi({ pipeline: false }), c.watch('k')]);
+      return [refused.map(({ reason }) => reason.name), await c.discard()];
     },
     'without a pipeline: is refused by a closed client': (_, stage) => {
       const client = stage.create({ lazyConnect: true });

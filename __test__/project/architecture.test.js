@@ -17,7 +17,8 @@ const COMMANDS = {
   blpop: "client.blpop('queue', 0.01)"
 };
 /** Files that only say how a client is at the moment, or what time it is. */
-const STATE = /^lib\/(?:clock|client\/(?:guards|lanes|subscriber|watches)|connection\/native\/.*)\.js$/;
+const STATE =
+  /^lib\/(?:clock|client\/(?:follow-options|guards|lanes|subscriber|watches)|connection\/native\/.*)\.js$/;
 
 /** @param {number} port @returns {Promise<Record<string, string[]>>} the files of lib/ in which functions have run */
 async function filesOf(port) {

@@ -39,7 +39,7 @@ it('index.d.ts names each warning; in lib/, the compiler looks there', () => {
   assert.ok(declared.length > 10);
   const given = [
     ...all(rust, /[wW]arn(?:ing)?\(\s*"(\w+)"/g),
-    ...all(javascript, /\bwarn\(\s*[\w.]+,\s*'(\w+)'/g)
+    ...all(javascript, /\bwarn\(\s*'(\w+)'/g)
   ];
   assert.deepEqual(declared.sort(), given.sort());
 });

@@ -17,8 +17,9 @@ const CLIENT_DIFFERENCES = [
   },
   {
     id: 'transaction-hashes',
-    theirs: 'after `multi({ pipeline: false })`, `exec()` gives hashes as lists of fields and values',
-    ours: 'as objects, as everywhere else',
+    theirs:
+      'after `multi({ pipeline: false })`, `exec()` gives hashes as lists, no Buffers, and applies no transformers; `execBuffer()` gives bare values',
+    ours: 'each reply has the form that it has in any other transaction',
     why: 'a command should always return the same type'
   },
   {

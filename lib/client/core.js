@@ -188,7 +188,7 @@ class Core {
     if (this.status === 'wait') return endUnused(this);
     this.lanes.finish();
     // The native half may have connected already, and would execute what is rejected.
-    if (!this.isConnected) this.connection.batch.end();
+    if (!this.isConnected) this.connection.dropBatch();
     if (this.isConnected && this.detour === undefined) this.connection.finish();
     else this.connection.close();
   }

@@ -140,7 +140,7 @@ class Lane extends Connection {
     const isReturned = this.state === 'failing' && (isUnconnected || error.code === 'ERR_REDIS_CLOSED');
     if (isReturned && (error.executed === 'no' || request.flags & (IDEMPOTENT | TAKING)))
       this.returned.push(request);
-    else super.fail(request, error);
+    else super.fail(request, error, this.core.closing ? this.core.connection.ended : this.ended);
   }
 
   /** @override */

@@ -5,7 +5,7 @@
 const { BYTES, IDEMPOTENT } = require('../commands/delivery');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
-const { RedisError, ReplyError, closed, named } = require('../errors');
+const { RedisError, ReplyError, closed } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 /**
@@ -34,7 +34,12 @@ const SUBSCRIPTIONS = new Set(
   'quit subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe'.split(' ')
 );
 /** An open transaction does not take these. */
-const BESIDE = new Set(['watch', 'exec', 'discard', 'quit']);
+const BESIDE = new Set(['exec', 'discard', 'quit']);
+/** What Redis 7 answers to these within a transaction, which goes on. @type {Record<string, string>} */
+const NOT_QUEUED = {
+  multi: 'ERR MULTI calls can not be nested',
+  watch: 'ERR WATCH inside MULTI is not allowed'
+};
 
 /**
  * @param {Core} core
@@ -97,6 +102,8 @@ const collecting = (core, pipeline, begun) => ({
   },
   /** @type {Way['request']} */
   request(name, args, flags) {
+    if (Object.hasOwn(NOT_QUEUED, name))
+      return core.reportUnhandled(begun.then(() => Promise.reject(new ReplyError(NOT_QUEUED[name], name))));
     return this.add(name, args, (flags & BYTES) !== 0);
   },
   /** @type {Way['requestGroup']} */
@@ -112,8 +119,6 @@ const collecting = (core, pipeline, begun) => ({
 function beginTransaction(core, pipeline) {
   if (core.status === 'wait') core.open();
   const { deadline, way } = core;
-  if (way.passes === BESIDE)
-    return Promise.reject(named(new ReplyError('ERR MULTI calls can not be nested'), 'multi'));
   if (way.passes !== undefined) return way.request('multi', ['multi'], 0, deadline);
   // If there is no answer, `exec()` tells.
   const begun = (core.detour?.connection() ?? core.connection).answered(deadline).catch(() => undefined);

@@ -132,11 +132,13 @@ class Batch {
     entries[OWNER] = this.number;
   }
 
-  /** Drops what its client has not sent, which must not go out with the commands of another one. */
+  /** Drops what its client has not sent, which must not go out with the commands of another one. @returns {number[]} their ids */
   end() {
-    if (latest !== this) return;
+    const ids = Array.from({ length: this.size }, (_, i) => entries[HEAD + i * ENTRY_WORDS]);
+    if (latest !== this) return ids;
     entries[COUNT] = 0;
     latest = undefined;
+    return ids;
   }
 
   /** @param {number} bytes that the next request may need */
@@ -222,7 +224,7 @@ const refuse = () => {
 };
 
 /** Replaces the batch after the native half has ended, where commands would wait for ever. @type {any} */
-const CLOSED = { size: 0, add: refuse, addOne: refuse, answered() {}, flush() {}, end() {} };
+const CLOSED = { size: 0, add: refuse, addOne: refuse, answered() {}, flush() {}, end: () => [] };
 
 exports.Batch = Batch;
 exports.CLOSED = CLOSED;

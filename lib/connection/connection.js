@@ -6,6 +6,7 @@ const { IDEMPOTENT } = require('../commands/delivery');
 const { RedisError, ReplyError, closed, named } = require('../errors');
 const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
+const { FAILURES } = require('./native/shared');
 const { PendingTable, capture, newPending, withOrigin } = require('./pending');
 const { sweepRegularly } = require('./sweeper');
 const { commandError } = require('./replies/failures');
@@ -105,6 +106,12 @@ class Connection {
     this.listen();
     this.native.close();
     if (this.batch !== CLOSED) this.wait(() => this.release());
+  }
+
+  /** The commands of this turn are not sent, and rejected at the end. */
+  dropBatch() {
+    for (const pending of this.batch.end().flatMap((id) => this.pending.take(id) ?? []))
+      this.fail(pending, commandError(FAILURES.CLOSED, closed().message, pending.name));
   }
 
   /** Keeps the process alive for a limited time. @param {() => void} then */
@@ -304,13 +311,13 @@ class Connection {
     }
   }
 
-  /**
-   * @param {Pending} pending
-   * @param {Error} error
-   */
-  fail(pending, error) {
+  /** @param {Pending} pending @param {Error & {code?: string}} error @param {Promise<void>} [ended] the end of its client */
+  fail(pending, error, ended = this.ended) {
     if (!pending.isOwn) this.observation.failed(error);
-    this.reject(pending, withOrigin(pending, error));
+    withOrigin(pending, error);
+    // As in ioredis, not before the end: who has awaited a command that fails can connect again.
+    if (error.code === 'ERR_REDIS_CLOSED') ended.then(() => this.reject(pending, error));
+    else this.reject(pending, error);
   }
 
   /**

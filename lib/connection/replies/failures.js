@@ -7,23 +7,26 @@ const NOT_SAFE = '. It is not retried, because repeating it is not safe';
 const TOO_LARGE = ', repeatedly. The reply probably exceeds its client-output-buffer-limit normal';
 
 /**
- * For each failure of the native half: the end of its code, whether the command was executed, and what the message says
+ * For each failure of the native half: its code, whether the command was executed, and what the message says
  * before and after the cause.
  * @type {Record<keyof typeof FAILURES, [code: string, executed: 'no' | 'maybe', before?: string, after?: string]>}
  */
 const ERRORS = {
-  CLOSED: ['CLOSED', 'no'],
-  CLOSED_IN_FLIGHT: ['CLOSED', 'maybe'],
-  DEADLINE: ['DEADLINE', 'no', 'was not sent'],
-  DEADLINE_SENT: ['DEADLINE', 'maybe', 'was sent and may have been executed'],
-  MAYBE_EXECUTED: ['MAYBE_EXECUTED', 'maybe', 'may have been executed', NOT_SAFE],
-  QUEUE_FULL: ['QUEUE_FULL', 'no', 'was not taken'],
-  OFFLINE: ['OFFLINE', 'no', 'was not taken'],
-  AUTH: ['AUTH', 'no', 'was not sent'],
-  RETRIES: ['MAX_RETRIES', 'no', 'was not sent', ' (maxRetriesPerRequest)'],
-  RETRIES_SENT: ['MAX_RETRIES', 'maybe', 'may have been executed', ' since (maxRetriesPerRequest)'],
-  NO_REPLY: ['NO_REPLY', 'maybe', 'got no reply', TOO_LARGE]
+  CLOSED: ['ERR_REDIS_CLOSED', 'no'],
+  CLOSED_IN_FLIGHT: ['ERR_REDIS_CLOSED', 'maybe'],
+  DEADLINE: ['ERR_REDIS_DEADLINE', 'no', 'was not sent'],
+  DEADLINE_SENT: ['ERR_REDIS_DEADLINE', 'maybe', 'was sent and may have been executed'],
+  MAYBE_EXECUTED: ['ERR_REDIS_MAYBE_EXECUTED', 'maybe', 'may have been executed', NOT_SAFE],
+  QUEUE_FULL: ['ERR_REDIS_QUEUE_FULL', 'no', 'was not taken'],
+  OFFLINE: ['ERR_REDIS_OFFLINE', 'no', 'was not taken'],
+  AUTH: ['ERR_REDIS_AUTH', 'no', 'was not sent'],
+  RETRIES: ['ERR_REDIS_MAX_RETRIES', 'no', 'was not sent', ' (maxRetriesPerRequest)'],
+  RETRIES_SENT: ['ERR_REDIS_MAX_RETRIES', 'maybe', 'may have been executed', ' since (maxRetriesPerRequest)'],
+  NO_REPLY: ['ERR_REDIS_NO_REPLY', 'maybe', 'got no reply', TOO_LARGE]
 };
+
+/** @type {Record<string, typeof CommandError>} */
+const TYPES = { ERR_REDIS_CLOSED: AbortError, ERR_REDIS_MAX_RETRIES: MaxRetriesPerRequestError };
 
 /** By the codes of the native half. */
 const BY_CODE = Object.fromEntries(
@@ -33,9 +36,9 @@ const BY_CODE = Object.fromEntries(
 /** @param {number} index @param {string} cause @param {string} command */
 function commandError(index, cause, command) {
   const [code, executed, before, after = ''] = BY_CODE[index];
-  const Type = { CLOSED: AbortError, MAX_RETRIES: MaxRetriesPerRequestError }[code] ?? CommandError;
+  const Type = TYPES[code] ?? CommandError;
   const message = before ? `${command.toUpperCase()} ${before}: ${cause}${after}` : cause;
-  return new Type(message, `ERR_REDIS_${code}`, executed, command);
+  return new Type(message, code, executed, command);
 }
 
 module.exports = { commandError };
