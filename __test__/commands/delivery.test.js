@@ -5,7 +5,7 @@ const assert = require('node:assert/strict');
 const delivery = require('../../lib/commands/delivery');
 const table = require('../../lib/commands/command-table');
 const { readerOf } = require('../../lib/commands/reads');
-const { condaServer } = require('../../scripts/servers/conda-forge');
+const { CAN_UNPACK, condaServer } = require('../../scripts/servers/conda-forge');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 /**
@@ -25,7 +25,8 @@ const NOT_REPEATABLE = new Set(
 const commands = [];
 
 before(async () => {
-  for (const binary of [undefined, await condaServer('redis-8.8'), await condaServer('valkey-9.1')]) {
+  const newest = CAN_UNPACK ? [await condaServer('redis-8.8'), await condaServer('valkey-9.1')] : [];
+  for (const binary of [undefined, ...newest]) {
     const redis = await startRedis({ binary });
     commands.push(...(await redis.cli('COMMAND')));
     await redis.stop();

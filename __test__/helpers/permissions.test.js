@@ -68,7 +68,8 @@ describe('a user who may what the original needs', () => {
   it('lacks what MIGRATION.md names, and nothing else that a helper needs', async () => {
     await complaintsOf(require('@jambonz/realtimedb-helpers'));
     const stats = await server.cli('INFO', 'commandstats');
-    const needed = [...stats.matchAll(/^cmdstat_([a-z]+)[|:]/gm)].map(([, name]) => name);
+    // ioredis tries CLIENT SETINFO, which some servers count, and does without.
+    const needed = [...stats.matchAll(/^cmdstat_(?!client)([a-z]+)[|:]/gm)].map(([, name]) => name);
     const more = documented();
     assert.ok(more.size > 0);
     await allow([...needed, ...more.keys()]);
@@ -78,7 +79,7 @@ describe('a user who may what the original needs', () => {
       assert.deepEqual(await complaintsOf(require('../..'), LOGIN), helpers, `without +${command}`);
     }
     const log = (await server.cli('ACL', 'LOG', 128)).map(toObject);
-    const courtesies = log.map(({ object }) => object).filter((object) => !more.has(object));
-    assert.deepEqual([...new Set(courtesies)].sort(), ['client|id', 'ping', 'role'], 'denied, and no harm');
+    const courtesies = log.map(({ object }) => object.split('|')[0]).filter((object) => !more.has(object));
+    assert.deepEqual([...new Set(courtesies)].sort(), ['client', 'ping', 'role'], 'denied, and no harm');
   });
 });

@@ -7,7 +7,7 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { SERVERS } = require('../../scripts/servers/conda-forge');
+const { CAN_UNPACK, SERVERS } = require('../../scripts/servers/conda-forge');
 const { supportsTls } = require('../../scripts/servers/redis-binary');
 
 const ROOT = path.join(__dirname, '../..');
@@ -32,7 +32,7 @@ describe('the servers for tests', () => {
     assert.ok(read('.github/workflows/nightly.yml').includes(`server: [${named.join(', ')}]`));
   });
 
-  it('come from conda-forge, with TLS', async () => {
+  it('come from conda-forge, with TLS', { skip: !CAN_UNPACK }, async () => {
     const found = ask('--all');
     assert.equal(found.length, SERVERS.length);
     for (const [i, [name, program]] of found.entries()) {

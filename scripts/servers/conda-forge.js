@@ -40,6 +40,8 @@ const OPENSSL = [
   '9c1533f1cf784f0e250919c0c9762d0b0e6bc727a79290ffb7cea1ceca1d038c'
 ];
 
+/** Elsewhere, a machine needs micromamba or conda. */
+const CAN_UNPACK = process.platform === 'linux' && process.arch === 'x64';
 const CHANNEL = 'https://conda.anaconda.org/conda-forge/linux-64';
 
 /** @param {[string, string]} content @param {string} folder */
@@ -67,8 +69,7 @@ async function install(name, folder) {
       if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'ENOENT') throw error;
     }
   }
-  if (process.platform !== 'linux' || process.arch !== 'x64')
-    throw new Error('neither micromamba nor conda is installed');
+  if (!CAN_UNPACK) throw new Error('neither micromamba nor conda is installed');
   await unpack(OPENSSL, folder);
   await unpack(SERVERS[name], folder);
 }
@@ -88,4 +89,4 @@ async function condaServer(name, log = () => {}) {
   return path.join(home, 'bin', `${name.split('-')[0]}-server`);
 }
 
-module.exports = { SERVERS: Object.keys(SERVERS), condaServer };
+module.exports = { CAN_UNPACK, SERVERS: Object.keys(SERVERS), condaServer };
