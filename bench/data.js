@@ -1,10 +1,8 @@
 'use strict';
 
-/**
- * Values used by the cases. Each of the KEYS keys has a value of its own, so that replies which were mixed up
- * between two commands are noticed.
- */
-const KEYS = 16;
+const SERVICE_URL = 'http://10.0.0.17:3000';
+const range = (/** @type {number} */ length) => Array.from({ length }, (_, i) => i);
+const MEMBERS = range(10).map((i) => `192.168.1.${i}:5060`);
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 const NON_ASCII = 'Zoë Müller, Straße 7, 北京 – “été” ';
 
@@ -29,9 +27,7 @@ function ascii(length, seed) {
  * @param {number} seed
  */
 function nonAscii(length, seed) {
-  const text = Buffer.from(NON_ASCII).toString();
-  const rest = length - Buffer.byteLength(text);
-  return text + ascii(rest, seed);
+  return NON_ASCII + ascii(length - Buffer.byteLength(NON_ASCII), seed);
 }
 
 /**
@@ -53,7 +49,7 @@ function callFields(seed) {
     callStatus: 'in-progress',
     callerName: `caller ${seed}`,
     callerId: `+1555${String(seed % 100).padStart(7, '0')}`,
-    serviceUrl: 'http://10.0.0.17:3000',
+    serviceUrl: SERVICE_URL,
     originatingSipIp: '203.0.113.17',
     originatingSipTrunkName: 'carrier-east-1',
     localSipAddress: '10.0.0.17:5060',
@@ -64,4 +60,4 @@ function callFields(seed) {
   };
 }
 
-module.exports = { KEYS, ascii, callFields, nonAscii };
+module.exports = { MEMBERS, SERVICE_URL, ascii, callFields, nonAscii, range };

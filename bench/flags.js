@@ -21,9 +21,9 @@ const USAGE = `usage: npm run bench -- [options]
   --write          write docs/performance also after a partial run
 
 A full run writes docs/performance by itself; one with --quick, --only or --clients does not. One with --growth
-writes docs/performance/growth.* only.
+writes docs/performance/growth.md only.
 Ids look like call@200-60k, get64@100, get64-tls@100, background, updateCallStatus@50, listCalls, listCalls-rtt, memory-in-flight,
-loading, growth-clients, extreme-clients.`;
+loading, observers, growth-clients, extreme-clients.`;
 
 /**
  * @param {string | undefined} text
@@ -42,7 +42,6 @@ function versionOf(line) {
   return version ?? refuse(USAGE, `no line of Node.js that it can install: ${line}`);
 }
 
-/** @returns {import('./types').Flags} */
 function readFlags() {
   const { values } = readArguments(USAGE, {
     options: {

@@ -62,7 +62,7 @@ async function measureRound(measure, mayRepeat) {
   return measured;
 }
 
-/** @returns {import('./types').HostReport} of all rounds so far */
+/** What was withheld in the rounds that count, in percent: the median and the most. */
 function reportHost() {
   if (withheld.length === 0) return { withheld: 0, most: 0, repeated };
   return {

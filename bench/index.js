@@ -20,8 +20,7 @@ async function main() {
     return code;
   }
   // Only now, for it needs what the line before may have had to install.
-  const { run } = require('./run');
-  return run(flags);
+  return require('./sections').measureAll(flags);
 }
 
 main().then(

@@ -8,13 +8,12 @@
  */
 
 const { parseArgs } = require('node:util');
-const { CLIENTS } = require('./clients');
+const { connect } = require('./clients');
 const { ascii } = require('./data');
-const { spread } = require('./growth/spread');
 
 const KEY = 'bench:load';
 
-function readArguments() {
+async function main() {
   const text = (/** @type {string} */ otherwise) => ({
     type: /** @type {const} */ ('string'),
     default: otherwise
@@ -30,35 +29,20 @@ function readArguments() {
       set: { type: 'boolean', default: false }
     }
   });
-  const entry = CLIENTS.find(({ id }) => id === values.client);
-  if (!entry) throw new Error(`--client: one of ${CLIENTS.map(({ id }) => id).join(', ')}`);
-  const [port, clients, inFlight, commands, bytes] = [
-    values.port,
-    values.clients,
-    values['in-flight'],
-    values.commands,
-    values.bytes
-  ].map(Number);
-  return { entry, port, clients, inFlight, commands, bytes, isSet: values.set };
-}
-
-async function main() {
-  const { entry, port, clients, inFlight, commands, bytes, isSet } = readArguments();
-  const target = { host: '127.0.0.1', port };
-  const client = spread(await Promise.all(Array.from({ length: clients }, () => entry.connect(target))));
-  const value = ascii(bytes, 0);
+  const { port, clients, commands, bytes, set: isSet, 'in-flight': inFlight } = values;
+  const client = await connect(values.client, { host: '127.0.0.1', port: Number(port) }, Number(clients));
+  const value = ascii(Number(bytes), 0);
   await client.set(KEY, value);
   const one = isSet ? () => client.set(KEY, value) : () => client.get(KEY);
-  let left = commands;
+  let left = Number(commands);
   const begin = performance.now();
   await Promise.all(
-    Array.from({ length: inFlight }, async () => {
+    Array.from({ length: Number(inFlight) }, async () => {
       while (left-- > 0) await one();
     })
   );
   const seconds = (performance.now() - begin) / 1000;
-  process.stdout.write(`${commands} commands in ${seconds.toFixed(2)} s\n`);
-  await client.close();
+  process.stdout.write(`${commands} commands in ${seconds.toFixed(2)} s\n`, () => process.exit());
 }
 
 main().catch((error) => {

@@ -5,7 +5,7 @@ const { execFileSync } = require('node:child_process');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { findRedis } = require('../scripts/servers/redis-binary');
 const { CLIENTS, versionOf } = require('./clients');
-const { REPEAT_ABOVE } = require('./host');
+const { REPEAT_ABOVE, reportHost } = require('./host');
 const { quantile } = require('./stats');
 
 const PROBE_MS = 200;
@@ -36,32 +36,21 @@ async function busyPercentage() {
 }
 
 /**
- * Percentage of the processors that others took while the clients were measured.
- * @param {import('./types').Results} results
- */
-const usuallyBusy = ({ cases }) =>
-  quantile(
-    cases.map((result) => result.busy),
-    0.5
-  );
-
-/**
  * A machine that others use gives numbers that cannot be trusted, and the reader should know.
- * @param {import('./types').Results} results
+ * @param {number[]} busy percentages
  */
-function sayBusy(results) {
+function describeLoad(busy) {
   const said = [];
-  if (results.cases.length > 0) {
-    const most = Math.max(...results.cases.map((result) => result.busy));
-    said.push(`Other programs took ${usuallyBusy(results)} % of the processors, at most ${most} %`);
-  }
-  const { withheld, most, repeated } = results.host;
+  const usual = quantile(busy, 0.5);
+  if (busy.length > 0)
+    said.push(`Other programs took ${usual} % of the processors, at most ${Math.max(...busy)} %`);
+  const { withheld, most, repeated } = reportHost();
   said.push(
     `The host of this machine withheld ${withheld} % of them in the rounds that count, at most ${most} %`
   );
   if (repeated > 0)
     said.push(`${repeated} rounds were measured again, because it withheld more than ${REPEAT_ABOVE} %`);
-  return `${said.join('. ')}.`;
+  return { sentences: `${said.join('. ')}.`, isQuiet: usual <= QUIET && withheld <= QUIET };
 }
 
 async function describeVersions() {
@@ -89,4 +78,4 @@ function revision() {
   }
 }
 
-module.exports = { QUIET, busyPercentage, describeMachine, describeVersions, sayBusy, usuallyBusy };
+module.exports = { QUIET, busyPercentage, describeLoad, describeMachine, describeVersions };

@@ -1,64 +1,46 @@
 'use strict';
 
 const { measureRound } = require('./host');
-const { summarize } = require('./stats');
+const { Samples } = require('./stats');
 
-/**
- * @typedef {{id: string, label: string, unavailable?: string}} Named
- * @typedef {import('./types').Sample} Sample
- * @typedef {import('./types').Summary} Summary
- */
+/** @import { Named, Sample } from './types' */
 
 /**
  * Runs all contenders in every round, one after the other, in changing order, so that a machine that becomes
- * slower does so for all of them. A first round is a warm-up and does not count. A round in which the host of
- * a virtual machine withheld processor time is repeated, at most as often as there are rounds.
- *
- * A contender that fails, or returns a wrong reply, is left out of the result and named in `failures`.
+ * slower does so for all of them. A round in which the host of a virtual machine withheld processor time is
+ * repeated, at most as often as there are rounds. A contender that fails, or returns a wrong reply, is left out.
  *
  * @template {Named} C
- * @param {object} options
- * @param {C[]} options.contenders
- * @param {number} options.rounds
- * @param {string} options.what for the list of failures
- * @param {string[]} options.failures
- * @param {boolean} [options.warmUp] false: every round counts
- * @param {(contender: C, isWarmUp: boolean) => Promise<Sample | null>} options.measure null: does not take
- *   part
- * @returns {Promise<Record<string, Summary>>} by the contender's id
+ * @param {C[]} contenders
+ * @param {(contender: C, ms: number) => Promise<Sample>} measure
+ * @param {{rounds: number, warmUp: boolean, slice: number, failed: (why: string) => void}} how `warmUp`: a short
+ *   round comes first, and does not count
  */
-async function interleave({ contenders, rounds, what, failures, warmUp = true, measure }) {
-  const present = contenders.filter(({ unavailable }) => unavailable === undefined);
-  /** @type {Map<C, Sample[]>} */
-  const samples = new Map(present.map((contender) => [contender, []]));
+async function interleave(contenders, measure, { rounds, warmUp, slice, failed }) {
+  /** @type {Map<string, Sample[]>} */
+  const samples = new Map(contenders.map(({ id }) => [id, []]));
   const play = async (/** @type {number} */ round) => {
-    /** @type {Array<[C, Sample]>} */
     const played = [];
-    for (let turn = 0; turn < present.length; turn++) {
-      const contender = present[(round + turn) % present.length];
-      if (!samples.has(contender)) continue;
+    for (let turn = 0; turn < contenders.length; turn++) {
+      const contender = contenders[(round + turn) % contenders.length];
+      if (!samples.has(contender.id)) continue;
       try {
-        const sample = await measure(contender, round === 0);
-        if (sample) played.push([contender, sample]);
+        played.push({ id: contender.id, sample: await measure(contender, round === 0 ? slice / 3 : slice) });
       } catch (error) {
-        failures.push(`${contender.label}, ${what}: ${/** @type {Error} */ (error).message}`);
-        samples.delete(contender);
+        failed(`${contender.label}: ${/** @type {Error} */ (error).message}`);
+        samples.delete(contender.id);
       }
     }
     return played;
   };
   if (warmUp) await play(0);
-  let repeats = 0;
-  for (let round = 1; round <= rounds; ) {
+  for (let round = 1, repeats = 0; round <= rounds; ) {
     const played = await measureRound(() => play(round), repeats < rounds);
-    if (played === undefined) repeats++;
-    else {
-      for (const [contender, sample] of played) samples.get(contender)?.push(sample);
-      round++;
-    }
+    for (const { id, sample } of played ?? []) samples.get(id)?.push(sample);
+    if (played) round++;
+    else repeats++;
   }
-  const complete = [...samples].filter(([, taken]) => taken.length > 0);
-  return Object.fromEntries(complete.map(([contender, taken]) => [contender.id, summarize(taken)]));
+  return new Samples(samples);
 }
 
 module.exports = { interleave };

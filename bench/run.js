@@ -1,117 +1,117 @@
 'use strict';
 
-const { runCalls } = require('./calls/compare');
-const { runExtremes } = require('./growth/extremes');
-const { runGrowth } = require('./growth/run');
-const { addToHistory, findLosses } = require('./history');
-const { reportHost } = require('./host');
-const { QUIET, describeMachine, describeVersions, sayBusy, usuallyBusy } = require('./machine');
-const { runEncrypted, runPlain } = require('./phases/clients');
-const { runHelpers } = require('./phases/helpers');
-const { runLoading } = require('./phases/loading');
-const { runMemory } = require('./phases/memory');
-const { writeFiles } = require('./report/files');
-const { writeGrowth } = require('./report/growth');
-const { print, printSummary } = require('./report/terminal');
+const fs = require('node:fs');
+const path = require('node:path');
+const { say } = require('../scripts/lib');
+const { temporaryFolder } = require('../scripts/servers/child-registry');
+const { startRedis } = require('../scripts/servers/redis-server');
+const { makeCertificates } = require('../scripts/servers/tls-certificates');
+const { Worker } = require('../scripts/worker');
+const { OWN } = require('./clients');
+const { markdownTable, terminalTable } = require('./report/format');
+const { interleave } = require('./rounds');
 
-/**
- * @typedef {import('./types').Flags} Flags
- * @typedef {import('./types').Results} Results
- */
+/** @import { Contender, Flags, Named, Row, Sample, Target } from './types' */
 
-/**
- * @param {Flags} flags
- * @returns {Promise<Results>}
- */
-async function emptyResults({ rounds, slice }) {
-  return {
-    date: new Date().toISOString().slice(0, 10),
-    machine: describeMachine(),
-    versions: await describeVersions(),
-    settings: `${rounds} rounds of ${slice} ms for each client and case, interleaved; medians of the rounds`,
-    minutes: 0,
-    host: reportHost(),
-    calls: [],
-    clients: [],
-    cases: [],
-    background: {},
-    helpers: [],
-    memory: [],
-    loading: {},
-    growth: [],
-    extremes: []
-  };
-}
+/** Nothing that a worker is asked takes this long, the original helpers with a round trip included. */
+const STUCK_MS = 180_000;
 
-/**
- * @param {Results} results
- * @param {Flags} flags
- * @returns {string[]}
- */
-function losses(results, { check, history }) {
-  return check ? findLosses(results, history).map((loss) => `lost more than 20 %, ${loss}`) : [];
-}
-
-/**
- * What later runs are compared with must be good.
- * @param {Results} results
- * @param {string} file
- */
-function record(results, file) {
-  if (usuallyBusy(results) <= QUIET && results.host.withheld <= QUIET) addToHistory(results, file);
-  else print(`Not added to ${file}: the machine was busy with other things`);
-}
-
-/**
- * @param {Results} results
- * @param {Flags} flags
- */
-function write(results, { growth, history }) {
-  if (growth) return print(`Written to ${writeGrowth(results)}`);
-  print(`Written to ${writeFiles(results)}`);
-  record(results, history);
-}
-
-/**
- * The phases, each on servers of its own. How cost grows has a page of its own, and a run.
- * @param {import('./types').Run} context
- */
-async function measureAll(context) {
-  const { flags } = context;
-  if (!flags.growth) {
-    await runCalls(context);
-    await runPlain(context);
-    await runEncrypted(context);
-    await runHelpers(context);
-    await runMemory(context);
-    await runLoading(context);
-  }
-  if (flags.growth || flags.only) {
-    await runGrowth(context);
-    await runExtremes(context);
-  }
-}
-
-/**
- * @param {Flags} flags
- * @returns {Promise<number>} exit code
- */
-async function run(flags) {
-  const begin = performance.now();
+/** What the sections of a run measure with, and what they have found. */
+class Run {
   /** @type {string[]} */
-  const failures = [];
-  const results = await emptyResults(flags);
-  for (const line of [results.machine, results.versions, results.settings]) print(line);
-  await measureAll({ flags, results, failures });
-  results.minutes = Math.round((performance.now() - begin) / 60_000);
-  results.host = reportHost();
-  printSummary(results);
-  print(`\n${sayBusy(results)}`);
-  failures.push(...losses(results, flags));
-  print();
-  for (const failure of failures) print(`FAILED: ${failure}`);
-  if (flags.write && failures.length === 0) write(results, flags);
-  return failures.length === 0 ? 0 : 1;
+  failures = [];
+  /** More is better in each, whatever the machine is like. @type {Record<string, number>} */
+  ratios = {};
+  /** Percentage of the processors that other programs took before each case. @type {number[]} */
+  busy = [];
+  /** Paragraphs of Markdown. @type {string[]} */
+  page = [];
+  /** By the name of their file. @type {Record<string, string>} */
+  charts = {};
+  /** @type {Array<() => unknown>} */
+  #toEnd = [];
+
+  /** @param {Flags} flags */
+  constructor(flags) {
+    this.flags = flags;
+  }
+
+  /** @param {string} id @param {string} [when] `quick`: in every run; `full`: not in a quick one; `asked`: by `--only` */
+  wants(id, when = 'quick') {
+    const { only, quick } = this.flags;
+    return only ? only.test(id) : when === 'quick' || (when === 'full' && !quick);
+  }
+
+  /** An empty Redis, until `clear()`. @returns {Promise<Target>} */
+  async server(isEncrypted = false) {
+    const files = isEncrypted ? await makeCertificates(temporaryFolder('bench-tls-')) : undefined;
+    const server = await startRedis(files && { tls: { ca: files.ca, ...files.server } });
+    this.#toEnd.push(() => server.stop());
+    const { host, port } = server;
+    return files ? { host: 'localhost', port, ca: fs.readFileSync(files.ca, 'utf8') } : { host, port };
+  }
+
+  /**
+   * A process for each, until `clear()`. A peer that does not run on this machine is a remark, this package a failure.
+   * @param {Named[]} all
+   * @param {{target: Target, [more: string]: unknown}} details for the request `open`
+   * @param {string} [file] that serves it
+   * @returns {Promise<Contender[]>} those that run
+   */
+  async open(all, details, file = 'worker.js') {
+    const opened = all.map(async ({ id, label }) => {
+      const worker = new Worker(path.join(__dirname, file));
+      this.#toEnd.push(() => worker.end());
+      /** @type {Contender['ask']} */
+      const ask = (type, request) => {
+        const stuck = setTimeout(() => worker.end(), STUCK_MS);
+        return worker.ask(type, request).finally(() => clearTimeout(stuck));
+      };
+      try {
+        await ask('open', { id, ...details });
+        return [{ id, label, ask }];
+      } catch (error) {
+        const remark = `${label} does not run here: ${String(error).split('\n')[0]}`;
+        say(remark);
+        (id === OWN ? this.failures : this.page).push(remark);
+        return [];
+      }
+    });
+    return (await Promise.all(opened)).flat();
+  }
+
+  async clear() {
+    for (const end of this.#toEnd.splice(0).reverse()) await end();
+  }
+
+  /**
+   * @template {Named} C
+   * @param {string} what
+   * @param {C[]} contenders
+   * @param {(contender: C, ms: number) => Promise<Sample>} measure for a slice of that length
+   * @param {{rounds?: number, warmUp?: boolean}} [how]
+   */
+  compare(what, contenders, measure, { rounds = this.flags.rounds, warmUp = true } = {}) {
+    const { slice } = this.flags;
+    const failed = (/** @type {string} */ why) => this.failures.push(`${what}, ${why}`);
+    return interleave(contenders, measure, { rounds, warmUp, slice, failed });
+  }
+
+  /** Each sample in a new process. @param {string} id a request of `file` @param {Named[]} all @param {string} file */
+  compareFresh(id, all, file, rounds = this.flags.rounds) {
+    const measure = async (/** @type {Named} */ one) => {
+      const [contender] = await this.open([one], { target: await this.server() }, file);
+      return contender.ask(id).finally(() => this.clear());
+    };
+    return this.compare(id, all, measure, { rounds, warmUp: false });
+  }
+
+  /** A table for the terminal and the page. @param {string} title @param {Row[]} rows */
+  show(title, rows) {
+    if (rows.length === 0) return;
+    say(terminalTable(title, rows));
+    this.page.push(`### ${title}`, markdownTable(rows));
+  }
 }
 
-module.exports = { run };
+exports.Run = Run;

@@ -13,27 +13,23 @@ function quantile(values, fraction) {
   return sorted[below] + (sorted[above] - sorted[below]) * (position - below);
 }
 
-/** @param {number} value */
-const short = (value) => Number(value.toPrecision(5));
-
-/**
- * Median, minimum and maximum over the rounds, for each measure of the samples.
- *
- * @param {import('./types').Sample[]} samples
- * @returns {import('./types').Summary}
- */
-function summarize(samples) {
-  /** @type {import('./types').Summary} */
-  const summary = {};
-  for (const name of Object.keys(samples[0] ?? {})) {
-    const values = samples.map((sample) => sample[name]);
-    summary[name] = {
-      median: short(quantile(values, 0.5)),
-      min: short(Math.min(...values)),
-      max: short(Math.max(...values))
-    };
+/** What the rounds have measured. What was not measured is NaN. */
+class Samples {
+  /** @param {Map<string, import('./types').Sample[]>} byId */
+  constructor(byId) {
+    this.byId = byId;
   }
-  return summary;
+
+  /** The median of the rounds, or another quantile. @param {string} id @param {string} measure */
+  of(id, measure, fraction = 0.5) {
+    return quantile(this.byId.get(id)?.map((sample) => sample[measure]) ?? [], fraction);
+  }
+
+  /** @param {string} id @param {string} other @param {string} measure */
+  ratio(id, other, measure) {
+    return this.of(id, measure) / this.of(other, measure);
+  }
 }
 
-module.exports = { quantile, summarize };
+exports.Samples = Samples;
+exports.quantile = quantile;

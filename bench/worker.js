@@ -1,64 +1,51 @@
 'use strict';
 
-/**
- * Process of one client: connects once and then measures what the parent asks for, one request at a time.
- * Requests and answers are JSON over the channel of child_process.fork(); see fleet.js for the other end.
- */
+// Process of one client, or of one library of helpers: connects once, and measures what it is asked for.
 
+const { serve } = require('../scripts/worker');
+const { connect } = require('./clients');
+const { openLibrary } = require('./clients/connect');
+const { helperOperation } = require('./helpers/concurrent');
+const { SINGLE } = require('./helpers/single');
 const { measurePaced } = require('./measure/paced');
 const { measureSingle } = require('./measure/single');
 const { measureSlice } = require('./measure/slice');
-const { openSubject } = require('./subjects');
+const memory = require('./memory');
+const { commandOperation } = require('./operations');
 
-/** @typedef {import('./types').Subject} Subject */
+/** From here on the garbage of a slice must not be collected on the time of the next. */
+const HEAVY_BYTES = 100_000;
 
-/** @type {Subject | undefined} */
+/** @type {any} */
 let subject;
-
-/** @type {Map<string, import('./types').Operation>} */
+/** @type {import('./types').Target} */
+let target;
+/** They are kept, so that the code they run stays compiled from round to round. */
 const operations = new Map();
 
-/**
- * Operations are kept, so that the code they run stays compiled from round to round.
- * @param {string} name
- */
-function operationOf(name) {
-  const known = operations.get(name);
-  if (known) return known;
-  const operation = /** @type {Subject} */ (subject).operation(name);
-  operations.set(name, operation);
-  return operation;
+/** @param {any} what the name of a helper, or a command @returns {Promise<import('./types').Operation>} */
+async function operationOf(what) {
+  const key = JSON.stringify(what);
+  if (!operations.has(key))
+    operations.set(
+      key,
+      what.command ? commandOperation(subject, target, what) : helperOperation(subject, what)
+    );
+  return operations.get(key);
 }
 
-/** @type {Record<string, (request: any) => unknown>} */
-const REQUESTS = {
-  async open(request) {
-    subject = await openSubject(request);
+serve({
+  async open({ id, count, isLibrary, target: given }) {
+    target = given;
+    subject = await (isLibrary ? openLibrary(id, target) : connect(id, target, count));
   },
-  async slice({ operation, inFlight, ms, heavy }) {
-    const sample = await measureSlice(operationOf(operation), { inFlight, ms });
-    // Garbage of this slice must not be collected on the time of the next.
-    if (heavy) globalThis.gc?.();
+  async slice({ operation, ...load }) {
+    const sample = await measureSlice(await operationOf(operation), load);
+    if (operation.bytes >= HEAVY_BYTES) globalThis.gc?.();
     return sample;
   },
-  paced: ({ operation, ...load }) => measurePaced(operationOf(operation), load),
-  single: ({ name }) => measureSingle(/** @type {Required<Subject>} */ (subject).single(name)),
-  async close() {
-    await subject?.close();
-    process.disconnect();
-  }
-};
-
-/** @param {{serial: number, type: string}} request */
-async function answer(request) {
-  try {
-    process.send?.({ serial: request.serial, result: await REQUESTS[request.type](request) });
-  } catch (error) {
-    const text = error instanceof Error ? error.message : String(error);
-    if (process.connected) process.send?.({ serial: request.serial, error: text });
-  }
-}
-
-process.on('message', answer);
-// Also when the parent dies: a client must not outlive the run.
-process.on('disconnect', () => process.exit());
+  paced: async ({ operation, ...load }) => measurePaced(await operationOf(operation), load),
+  single: ({ name }) => measureSingle(SINGLE[name], subject),
+  'memory-in-flight': () => memory.inFlight(subject),
+  'memory-dropped': async () => memory.dropped(await operationOf({ command: 'hgetall', count: 1 }))
+});

@@ -1,13 +1,11 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { ascii, callFields } = require('../data');
+const { MEMBERS, SERVICE_URL, ascii, callFields } = require('../data');
 
-const SERVICE_URL = 'http://10.0.0.17:3000';
 const SET = 'bench:calls:set';
 const COUNTER = 'bench:calls:counter';
 const AUDIO = 'bench:calls:audio';
-const MEMBERS = Array.from({ length: 10 }, (_, index) => `192.168.1.${index}:5060`);
 const STATES = ['trying', 'early-media', 'in-progress', 'completed'];
 /** Calls at the same time have keys of their own. */
 const CALLS = Array.from({ length: 500 }, (_, index) => callFields(index));

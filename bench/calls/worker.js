@@ -1,29 +1,26 @@
 'use strict';
 
-/** Process of one library and one row; see `compare.js` for the other end. */
+/** Process of one library and one row; see `sections/calls.js` for the other end. */
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { readClocks } = require('../measure/clocks');
 const { quantile } = require('../stats');
 const { NO_HELPERS, prepareCalls } = require('./call');
-const { NOTHING, SOCKET } = require('./rows');
 const { openSocketHelpers } = require('./socket');
+const { serve } = require('../../scripts/worker');
+const { openLibrary } = require('../clients/connect');
 
 const WARM_UP_CALLS = 3000;
 const AT_ONCE = 5;
-
-/** @type {Record<string, string>} */
-const MODULES = { original: '@jambonz/realtimedb-helpers', 'redis-native': '../..' };
-const logger = { info() {}, debug() {}, error() {}, warn() {} };
 
 /** @type {(serial: number, timed: (ms: number) => void) => Promise<void>} */
 let call;
 
 /** @param {{id: string, target: import('../types').Target, kilobytes: number}} request */
 function openHelpers({ id, target, kilobytes }) {
-  if (id === NOTHING.id) return NO_HELPERS;
-  if (id === SOCKET.id) return openSocketHelpers(target, kilobytes);
-  return require(MODULES[id])({ host: target.host, port: target.port }, logger);
+  if (id === 'nothing') return NO_HELPERS;
+  if (id === 'socket') return openSocketHelpers(target, kilobytes);
+  return openLibrary(id, target);
 }
 
 /** @param {Parameters<typeof openHelpers>[0]} request */
@@ -34,7 +31,6 @@ async function open(request) {
     while (left-- > 0) await call(left, () => undefined);
   };
   await Promise.all(Array.from({ length: AT_ONCE }, loop));
-  return true;
 }
 
 /**
@@ -65,12 +61,4 @@ async function measure({ perSecond, ms }) {
   };
 }
 
-process.on('message', async (/** @type {any} */ request) => {
-  try {
-    const result = request.perSecond === undefined ? await open(request) : await measure(request);
-    process.send?.({ result });
-  } catch (error) {
-    process.send?.({ error: String(error) });
-  }
-});
-process.on('disconnect', () => process.exit());
+serve({ open, measure });

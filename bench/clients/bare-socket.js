@@ -64,10 +64,6 @@ async function connect({ host, port, ca }) {
     hashOf(reply) {
       const flat = /** @type {string[]} */ (reply);
       return Object.fromEntries(flat.flatMap((field, i) => (i % 2 === 0 ? [[field, flat[i + 1]]] : [])));
-    },
-    close() {
-      socket.destroy();
-      reader.disconnect();
     }
   };
 }

@@ -2,6 +2,8 @@
 
 const { readFileSync } = require('node:fs');
 const path = require('node:path');
+const { tracingChannel } = require('node:diagnostics_channel');
+const { glide, likeIoredis, nodeRedis } = require('./connect');
 
 /**
  * The clients compared, each in the best settings its documentation offers and, where that differs, as it
@@ -13,49 +15,50 @@ const CLIENTS = [
     label: '@jambonz/redis-native',
     module: '.',
     settings: 'defaults',
-    connect: require('./redis-native').connect
+    connect: likeIoredis('../..')
   },
   {
     id: 'ioredis',
     label: 'ioredis 5',
     module: 'ioredis',
     settings: 'defaults',
-    connect: require('./ioredis').connect
+    connect: likeIoredis('ioredis')
   },
   {
     id: 'ioredis-auto',
     label: 'ioredis 5, auto-pipelining',
     module: 'ioredis',
     settings: 'enableAutoPipelining: true',
-    connect: require('./ioredis').connectAutoPipelining
+    connect: likeIoredis('ioredis', { enableAutoPipelining: true })
   },
   {
     id: 'ioredis-6',
     label: 'ioredis 6',
     module: 'ioredis-6',
     settings: 'defaults',
-    connect: require('./ioredis').connectVersion6
+    connect: likeIoredis('ioredis-6')
   },
   {
     id: 'node-redis',
     label: 'node-redis 6',
     module: 'redis',
     settings: 'defaults (5 s timeout for each command)',
-    connect: require('./node-redis').connect
+    connect: nodeRedis()
   },
   {
     id: 'node-redis-no-timeout',
     label: 'node-redis 6, no timeout',
     module: 'redis',
     settings: 'commandOptions: { timeout: undefined }',
-    connect: require('./node-redis').connectNoTimeout
+    // Its AbortSignal.timeout() for each command costs more than the command.
+    connect: nodeRedis({ commandOptions: { timeout: undefined } })
   },
   {
     id: 'glide',
     label: 'valkey-glide 2',
     module: '@valkey/valkey-glide',
     settings: 'inflightRequestsLimit 4000, requestTimeout 20 s, otherwise defaults',
-    connect: require('./glide').connect
+    connect: glide
   },
   {
     id: 'bare-socket',
@@ -70,6 +73,46 @@ const OWN = 'redis-native';
 const BASELINE = 'ioredis';
 /** A client cannot be compared with it, but shows how much is left to gain. */
 const LIMIT = 'bare-socket';
+const ORIGINAL = 'original';
+const HELPERS = '@jambonz/realtimedb-helpers';
+const LIBRARIES = [CLIENTS[0], { id: ORIGINAL, label: HELPERS, module: HELPERS }];
+
+/** The difference between the first two is noise. @type {Record<string, (client: any) => void>} */
+const OBSERVERS = {
+  none: () => {},
+  'none, again': () => {},
+  'metricsText() ten times a second': () => setInterval(require('../../lib/metrics').metricsText, 100),
+  'measureLatency()': (client) => require('../../lib/metrics').measureLatency(client),
+  'a subscriber of the tracing channel': () =>
+    tracingChannel('jambonz:redis-native:command').subscribe(
+      /** @type {any} */ ({ start() {}, asyncEnd() {} })
+    ),
+  'OpenTelemetry, which keeps nothing': () => require('../../lib/telemetry').instrument()
+};
+const OBSERVED = Object.entries(OBSERVERS).map(([id, observe]) => ({
+  id,
+  label: id,
+  connect: likeIoredis('../..', {}, observe)
+}));
+
+/** This package, and another client. @param {string} other */
+const beside = (other) => CLIENTS.filter(({ id }) => id === OWN || id === other);
+
+/**
+ * One client, or several as one: each command goes to the next of them.
+ * @param {string} id
+ * @param {import('../types').Target} target
+ * @returns {Promise<import('../types').Client>}
+ */
+async function connect(id, target, count = 1) {
+  const entry = [...CLIENTS, ...OBSERVED].find((client) => client.id === id);
+  if (!entry) throw new Error(`no client is called ${id}, only ${CLIENTS.map((client) => client.id)}`);
+  const clients = await Promise.all(Array.from({ length: count }, () => entry.connect(target)));
+  if (count === 1) return clients[0];
+  let turn = 0;
+  const next = () => clients[turn++ % count];
+  return { ...clients[0], get: (key) => next().get(key), set: (key, value) => next().set(key, value) };
+}
 
 /**
  * Read as a file: not every package exports its package.json.
@@ -85,4 +128,4 @@ function versionOf(name) {
   }
 }
 
-module.exports = { BASELINE, CLIENTS, LIMIT, OWN, versionOf };
+module.exports = { BASELINE, CLIENTS, LIBRARIES, LIMIT, OBSERVED, ORIGINAL, OWN, beside, connect, versionOf };

@@ -2,7 +2,6 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { readClocks } = require('./clocks');
-const { arrivalDelay, stillestDelay } = require('./turns');
 
 const TICK_MS = 1;
 /** A client that cannot keep up is not sent more than this; it would only measure how much memory there is. */
@@ -10,6 +9,32 @@ const MOST_IN_FLIGHT = 3_000;
 const PATIENCE_MS = 10_000;
 /** Fifty times what is due goes out in it, and between two interruptions there is often as much. */
 const WINDOW_MS = 50;
+/** Of the commands that are due in a window, so many must have been answered; else it is still for lack of work. */
+const FULL = 0.9;
+
+/**
+ * What an event that comes at a random moment waits until the event loop turns to it, when the turns were as long as
+ * given: one that comes during a turn of length d waits for what is left of it, anything from 0 to d, alike. So
+ * the share of moments from which the wait is longer than w is the sum of (d - w) over the turns longer than w,
+ * divided by the whole time.
+ *
+ * @param {number[]} lengths
+ * @param {number} fraction 0.99 is the 99th percentile
+ * @returns {number} in the unit of the lengths
+ */
+function arrivalDelay(lengths, fraction) {
+  const descending = Float64Array.from(lengths).sort().reverse();
+  const whole = descending.reduce((sum, length) => sum + length, 0);
+  const share = (1 - fraction) * whole;
+  let longer = 0;
+  for (let count = 1; count <= descending.length; count++) {
+    longer += descending[count - 1];
+    // If exactly `count` turns are longer than w, then longer - count * w = share.
+    const wait = (longer - share) / count;
+    if (wait >= (descending[count] ?? 0)) return wait;
+  }
+  return 0;
+}
 
 /**
  * How long other things wait for the event loop while commands go out at a fixed pace, whatever the replies do:
@@ -31,12 +56,13 @@ async function measurePaced(operation, { perSecond, ms }) {
   const { lengths, windows } = turns.stop();
   const sent = await load.stop();
   const delayP99 = arrivalDelay(lengths, 0.99);
-  const stillest = stillestDelay(windows, 0.99, perSecond);
+  // Other programs can only make the wait longer: the window in which it is shortest says what the work costs.
+  const full = windows.filter((window) => window.perSecond >= FULL * perSecond);
+  const delays = full.map((window) => arrivalDelay(window.lengths, 0.99));
   return {
     opsPerSecond: (sent / (after.wall - before.wall)) * 1e6,
-    delayP50: arrivalDelay(lengths, 0.5) * 1000,
     delayP99: delayP99 * 1000,
-    stillP99: (Number.isNaN(stillest) ? delayP99 : stillest) * 1000,
+    stillP99: (full.length > 0 ? Math.min(...delays) : delayP99) * 1000,
     longestTurn: lengths.reduce((longest, length) => Math.max(longest, length), 0) * 1000
   };
 }
@@ -68,7 +94,7 @@ function watchTurns(answered) {
       stopped = true;
       const windows = marks.slice(1).map((end, i) => ({
         lengths: lengths.slice(marks[i].turn, end.turn),
-        answered: end.answered - marks[i].answered
+        perSecond: ((end.answered - marks[i].answered) * 1000) / (end.at - marks[i].at)
       }));
       return { lengths, windows };
     }

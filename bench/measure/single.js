@@ -10,10 +10,11 @@ const RESOLUTION_MS = 1;
  * Runs something that is long by itself, one at a time, and also says for how long it kept the event loop
  * from serving anything else. Times are milliseconds.
  *
- * @param {import('../types').SingleRun} single
+ * @param {import('../types').Single} single
+ * @param {unknown} helpers
  * @returns {Promise<import('../types').Sample>}
  */
-async function measureSingle(single) {
+async function measureSingle(single, helpers) {
   const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   /** @type {number[]} */
   const times = [];
@@ -23,10 +24,10 @@ async function measureSingle(single) {
   let end = start;
   do {
     const begin = end.wall;
-    result = await single.run();
+    result = await single.run(helpers);
     end = readClocks();
     times.push((end.wall - begin) / 1000);
-  } while ((end.wall - start.wall) / 1000 < single.repeatMs);
+  } while ((end.wall - start.wall) / 1000 < (single.repeatMs ?? 0));
   // One more turn of the loop, or a block at the very end would not be seen.
   await new Promise((resolve) => setTimeout(resolve, 2 * RESOLUTION_MS));
   delay.disable();
@@ -34,7 +35,6 @@ async function measureSingle(single) {
   return {
     ms: quantile(times, 0.5),
     mainCpu: (end.main - start.main) / 1000 / times.length,
-    processCpu: (end.process - start.process) / 1000 / times.length,
     // The monitor reports the time between two of its ticks, which is the resolution when nothing blocks.
     longestBlock: Math.max(0, delay.max / 1e6 - RESOLUTION_MS)
   };

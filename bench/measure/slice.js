@@ -1,132 +1,79 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
+const { quantile } = require('../stats');
 const { readClocks } = require('./clocks');
-const { Latencies } = require('./latencies');
 
 /** As long as those of `paced.js`. */
 const WINDOW_MS = 50;
+/** A window with fewer latencies says nothing about its 99th percentile. */
+const ENOUGH = 100;
 /** A slice is prolonged until every loop had about two turns, but not beyond this. */
 const LONGEST_SLICE_MS = 5_000;
 
 /**
- * One closed loop. Its first and its last reply are compared with what is expected, and neither is counted;
- * of the others one in `every` is timed, because reading the clock twice per command would be a visible part
- * of the cost.
- *
- * @param {SliceState} state
- * @param {number} index
- */
-async function loop(state, index) {
-  const { operation, every } = state;
-  operation.check(index, await operation.run(index));
-  state.begun++;
-  let left = 1 + (index % every);
-  while (!state.stopped) {
-    if (--left > 0) {
-      await operation.run(index);
-    } else {
-      left = every;
-      const start = performance.now();
-      await operation.run(index);
-      state.latencies.add(performance.now() - start);
-    }
-    state.done++;
-  }
-  operation.check(index, await operation.run(index));
-}
-
-/**
- * @typedef {object} SliceState
- * @property {import('../types').Operation} operation
- * @property {number} every
- * @property {number} begun loops whose first reply has come
- * @property {number} done counted commands
- * @property {boolean} stopped
- * @property {Latencies} latencies
- */
-
-/**
- * Counts only while all loops are running: the clocks start after the first reply of each and stop before the
- * first of them ends.
- *
- * @param {SliceState} state
- * @param {number} inFlight
- * @param {number} ms
- */
-async function countSteadily(state, inFlight, ms) {
-  while (state.begun < inFlight && !state.stopped) await sleep(1);
-  const start = readClocks();
-  const before = state.done;
-  state.latencies.clear();
-  await sleepInWindows(ms, state.latencies);
-  const latest = performance.now() + LONGEST_SLICE_MS;
-  while (state.done - before < 2 * inFlight && performance.now() < latest) await sleep(ms / 10);
-  const end = readClocks();
-  const count = state.done - before;
-  state.stopped = true;
-  return {
-    opsPerSecond: (count / (end.wall - start.wall)) * 1e6,
-    mainCpu: (end.main - start.main) / count,
-    processCpu: (end.process - start.process) / count,
-    p50: state.latencies.quantile(0.5) * 1000,
-    p99: state.latencies.quantile(0.99) * 1000,
-    stillP99: state.latencies.stillest(0.99) * 1000,
-    megabytes: process.memoryUsage.rss() / 1e6
-  };
-}
-
-/**
- * @param {number} ms
- * @param {Latencies} latencies
- */
-async function sleepInWindows(ms, latencies) {
-  for (let left = ms; left > 0; left -= WINDOW_MS) {
-    latencies.turnOver();
-    await sleep(Math.min(left, WINDOW_MS));
-  }
-}
-
-/** @param {number} inFlight */
-function samplingStep(inFlight) {
-  if (inFlight === 1) return 1;
-  return inFlight < 100 ? 4 : 16;
-}
-
-/**
- * Keeps `inFlight` operations running for `ms` milliseconds. Times in the sample are microseconds, per
- * operation.
- *
+ * Keeps `inFlight` operations running for `ms` milliseconds.
  * @param {import('../types').Operation} operation
  * @param {{inFlight: number, ms: number}} how
- * @returns {Promise<import('../types').Sample>}
+ * @returns {Promise<import('../types').Sample>} times are microseconds, per operation
  */
 async function measureSlice(operation, { inFlight, ms }) {
-  await operation.prepare?.();
-  /** @type {SliceState} */
-  const state = {
-    operation,
-    every: samplingStep(inFlight),
-    begun: 0,
-    done: 0,
-    stopped: false,
-    latencies: new Latencies()
-  };
-  const loops = Promise.all(Array.from({ length: inFlight }, (_, index) => loop(state, index)));
-  try {
-    // A race, for a loop that fails must end the wait for the others.
-    const counted = await Promise.race([countSteadily(state, inFlight, ms), loops.then(neverBefore)]);
-    await loops;
-    await operation.verify?.();
-    return counted;
-  } finally {
-    state.stopped = true;
-  }
-}
+  // One in so many is timed: reading the clock twice for each would be a visible part of the cost.
+  const every = inFlight === 1 ? 1 : inFlight < 100 ? 4 : 16;
+  let [begun, done, stopped] = [0, 0, false];
+  /** Of the present window. @type {number[]} */
+  let latencies = [];
 
-/** @returns {never} */
-function neverBefore() {
-  throw new Error('all loops ended before the slice did');
+  /** Its first and its last reply are checked, and neither is counted. @param {number} index */
+  async function loop(index) {
+    operation.check(index, await operation.run(index));
+    begun++;
+    for (let turn = index; !stopped; turn++) {
+      const start = turn % every === 0 ? performance.now() : 0;
+      await operation.run(index);
+      if (start > 0) latencies.push((performance.now() - start) * 1000);
+      done++;
+    }
+    operation.check(index, await operation.run(index));
+  }
+
+  /** Only while all loops are running. */
+  async function count() {
+    while (begun < inFlight && !stopped) await sleep(1);
+    const windows = [];
+    const start = readClocks();
+    done = 0;
+    for (let left = ms; left > 0; left -= WINDOW_MS) {
+      latencies = [];
+      windows.push(latencies);
+      await sleep(Math.min(left, WINDOW_MS));
+    }
+    const latest = performance.now() + LONGEST_SLICE_MS;
+    while (done < 2 * inFlight && performance.now() < latest) await sleep(ms / 10);
+    const end = readClocks();
+    stopped = true;
+    const all = windows.flat();
+    const full = windows.filter(({ length }) => length >= ENOUGH);
+    return {
+      opsPerSecond: (done / (end.wall - start.wall)) * 1e6,
+      mainCpu: (end.main - start.main) / done,
+      processCpu: (end.process - start.process) / done,
+      p50: quantile(all, 0.5),
+      p99: quantile(all, 0.99),
+      // Other programs can only make a command longer. One that has to wait for its own client does in each window.
+      stillP99: Math.min(...(full.length > 0 ? full : [all]).map((window) => quantile(window, 0.99))),
+      megabytes: process.memoryUsage.rss() / 1e6
+    };
+  }
+
+  await operation.prepare?.();
+  try {
+    const [sample] = await Promise.all([count(), ...Array.from({ length: inFlight }, (_, i) => loop(i))]);
+    await operation.verify?.(inFlight);
+    return sample;
+  } finally {
+    stopped = true;
+  }
 }
 
 module.exports = { measureSlice };

@@ -1,66 +1,64 @@
 'use strict';
 
-const { OWN } = require('../clients');
+// Horizontal bars with their figures, a panel for each case. Each panel has a scale of its own.
+
+const { OTHER_COLOURS, OWN_COLOURS, drawing, text } = require('../../scripts/servers/svg');
+const { CLIENTS, OWN } = require('../clients');
 const { decimal, rate } = require('./format');
-const { drawChart } = require('./svg');
 
-/**
- * @typedef {import('../types').Results} Results
- * @typedef {import('../types').CaseResult} CaseResult
- * @typedef {import('../types').Summary} Summary
- */
+/** @typedef {{id: string, title: string, seen: import('../stats').Samples}} Measured */
+/** @typedef {{title: string, format: typeof rate, parts: (of: (measure: string) => number) => number[]}} Chart */
 
-const SHOWN = [
-  ...['get64@1', 'get64@10', 'get64@100', 'get64@1000'],
-  ...['hgetall@100', 'get64-tls@100', 'get200k@10', 'get1m@10']
-];
+const SHOWN = /^(?:get64.*|hgetall@100|get200k@10|get1m@10)$/;
+const WIDTH = { panel: 480, label: 168, bar: 220 };
+const STEP = 21;
+const BOLD = 'font-weight="bold"';
 
-/**
- * @param {Results} results
- * @param {(summary: Summary) => {parts: number[], text: string} | null} barOf
- */
-function panels({ cases, clients }, barOf) {
-  const shown = SHOWN.flatMap((id) => cases.filter((result) => result.id === id));
-  return shown.map((result) => ({
-    title: `${result.label}, ${result.inFlight} in flight`,
-    bars: clients.flatMap(({ id, label }) => {
-      const bar = result.contenders[id] && barOf(result.contenders[id]);
-      return bar ? [{ ...bar, label: shortened(label), isOwn: id === OWN }] : [];
-    })
-  }));
-}
+/** @type {Record<string, Chart>} */
+const CHARTS = {
+  'throughput.svg': {
+    title: 'Operations per second (longer is better)',
+    format: rate,
+    parts: (of) => [of('opsPerSecond')]
+  },
+  'cpu.svg': {
+    title: 'Microseconds of CPU for one operation: main thread + other threads (shorter is better)',
+    format: decimal,
+    parts: (of) => [of('mainCpu'), Math.max(0, of('processCpu') - of('mainCpu'))]
+  }
+};
 
-/**
- * The scope does not fit beside the bars.
- * @param {string} label
- */
-const shortened = (label) => label.replace('@jambonz/', '');
-
-/** @param {Results} results */
-function throughputChart(results) {
-  return drawChart({
-    title: 'Throughput (longer is better)',
-    unit: 'thousand operations per second',
-    legend: [],
-    panels: panels(results, ({ opsPerSecond: { median } }) => ({
-      parts: [median / 1000],
-      text: rate(median)
-    }))
+/** @param {Measured} measured @param {Chart} chart @param {number} left @param {number} top */
+function panel({ title, seen }, { parts, format }, left, top) {
+  const all = CLIENTS.map(({ id, label }) => ({ id, label, values: parts((what) => seen.of(id, what)) }));
+  const bars = all.filter(({ values }) => values.every(Number.isFinite));
+  const scale = WIDTH.bar / Math.max(...bars.map(({ values }) => values.reduce((sum, one) => sum + one)));
+  const drawn = bars.flatMap(({ id, label, values }, row) => {
+    const [colours, weight] = id === OWN ? [OWN_COLOURS, BOLD] : [OTHER_COLOURS, ''];
+    const y = top + (row + 1) * STEP;
+    let x = left + WIDTH.label;
+    const name = text(x - 8, y, label.replace('@jambonz/', ''), `text-anchor="end" ${weight}`);
+    const boxes = values.map((value, i) => {
+      const width = Math.round(value * scale);
+      x += width;
+      return `<rect x="${x - width}" y="${y - 12}" width="${width}" height="15" fill="${colours[i]}"/>`;
+    });
+    return [name, ...boxes, text(x + 6, y, values.map(format).join(' + '), weight)];
   });
+  return text(left, top, title, BOLD) + drawn.join('');
 }
 
-/** @param {Results} results */
-function cpuChart(results) {
-  return drawChart({
-    title: 'CPU time of one operation (shorter is better)',
-    unit: 'microseconds per operation',
-    legend: ['main thread (the event loop)', 'other threads of the process'],
-    panels: panels(results, ({ mainCpu, processCpu }) => {
-      if (!Number.isFinite(mainCpu?.median)) return null;
-      const others = Math.max(0, processCpu.median - mainCpu.median);
-      return { parts: [mainCpu.median, others], text: `${decimal(mainCpu.median)} + ${decimal(others)}` };
-    })
-  });
+/** @param {import('../run').Run} run @param {Measured[]} measured */
+function charts(run, measured) {
+  const shown = measured.filter(({ id }) => SHOWN.test(id));
+  if (shown.length === 0) return;
+  const topOf = (/** @type {number} */ i) => 54 + Math.floor(i / 2) * (CLIENTS.length + 2) * STEP;
+  for (const [file, chart] of Object.entries(CHARTS)) {
+    const panels = shown.map((one, i) => panel(one, chart, 10 + (i % 2) * WIDTH.panel, topOf(i)));
+    const frame = { width: 2 * WIDTH.panel + 10, height: topOf(shown.length + 1), label: chart.title };
+    run.charts[file] = drawing(frame, [text(10, 18, chart.title, `font-size="15" ${BOLD}`), ...panels]);
+    run.page.push(`![${chart.title}](${file})`);
+  }
 }
 
-module.exports = { cpuChart, throughputChart };
+module.exports = { charts };

@@ -1,50 +1,53 @@
 'use strict';
 
-/** @param {number | undefined} value operations per second */
+const { ORIGINAL, OWN } = require('../clients');
+
+/** @import { Samples } from '../stats' */
+/** @import { Row } from '../types' */
+
+/** @param {number} value operations per second */
 function rate(value) {
-  if (value === undefined || !Number.isFinite(value)) return '-';
-  if (value >= 100_000) return `${Math.round(value / 1000)} k`;
-  return value >= 1000 ? `${(value / 1000).toFixed(1)} k` : value.toFixed(0);
+  if (!Number.isFinite(value)) return '-';
+  return value < 1000 ? value.toFixed(0) : `${(value / 1000).toFixed(value < 100_000 ? 1 : 0)} k`;
 }
 
-/** @param {number | undefined} value a time of any unit, or a ratio */
+/** @param {number} value a time of any unit, or a ratio */
 function decimal(value) {
-  if (value === undefined || !Number.isFinite(value)) return '-';
-  if (value >= 100) return value.toFixed(0);
-  return value >= 10 ? value.toFixed(1) : value.toFixed(2);
+  if (!Number.isFinite(value)) return '-';
+  return value >= 100 ? value.toFixed(0) : value.toFixed(value >= 10 ? 1 : 2);
 }
 
-/** @param {number | undefined} value */
-function times(value) {
-  return value === undefined || !Number.isFinite(value) ? '-' : `${decimal(value)}x`;
+const times = (/** @type {number} */ value) => (Number.isFinite(value) ? `${decimal(value)}x` : '-');
+
+/** @param {Samples} seen @param {string} id @param {Record<string, string>} headings by measure @returns {Row} */
+const cells = (seen, id, headings) =>
+  Object.entries(headings).map(([what, heading]) => [
+    heading,
+    (what === 'opsPerSecond' ? rate : decimal)(seen.of(id, what))
+  ]);
+
+/** Each figure of this package, with another's beside it. @param {Samples} seen @param {Record<string, string>} headings */
+function pairs(seen, headings, other = ORIGINAL, name = other) {
+  const theirs = cells(seen, other, headings);
+  return cells(seen, OWN, headings).flatMap((own, i) => [own, [name, theirs[i][1]]]);
 }
 
-/**
- * Rows of equal width; the first column to the left, numbers to the right.
- *
- * @param {string[][]} rows the first one holds the headings
- * @param {string} [between]
- */
-function alignColumns(rows, between = '  ') {
-  const widths = rows[0].map((_, column) => Math.max(...rows.map((row) => row[column].length)));
-  return rows.map((row) =>
-    row
-      .map((cell, column) => (column === 0 ? cell.padEnd(widths[0]) : cell.padStart(widths[column])))
-      .join(between)
-  );
+/** Headings and rows, of equal width; the first column to the left, numbers to the right. @param {Row[]} rows */
+function aligned(rows) {
+  const lines = [rows[0].map(([heading]) => heading), ...rows.map((row) => row.map(([, text]) => text))];
+  const widths = lines[0].map((_, i) => Math.max(4, ...lines.map((line) => line[i].length)));
+  return lines.map((line) => line.map((text, i) => (i ? text.padStart(widths[i]) : text.padEnd(widths[i]))));
 }
 
-/**
- * Padded, as the formatter of this repository wants Markdown to be.
- * @param {string[][]} rows the first one holds the headings
- */
+/** @param {string} title @param {Row[]} rows */
+const terminalTable = (title, rows) =>
+  [`\n${title}`, ...aligned(rows).map((line) => line.join('  '))].join('\n  ');
+
+/** @param {Row[]} rows */
 function markdownTable(rows) {
-  const rule = rows[0].map((_, column) => (column === 0 ? '---' : '---:'));
-  const [headings, , ...lines] = alignColumns([rows[0], rule, ...rows.slice(1)], ' | ');
-  const dashes = headings
-    .split(' | ')
-    .map((cell, column) => (column === 0 ? '-'.repeat(cell.length) : `${'-'.repeat(cell.length - 1)}:`));
-  return [headings, dashes.join(' | '), ...lines].map((line) => `| ${line} |`).join('\n');
+  const [headings, ...lines] = aligned(rows);
+  const rule = headings.map(({ length }, i) => (i ? ':' : '').padStart(length, '-'));
+  return [headings, rule, ...lines].map((line) => `| ${line.join(' | ')} |`).join('\n');
 }
 
-module.exports = { alignColumns, decimal, markdownTable, rate, times };
+module.exports = { cells, decimal, markdownTable, pairs, rate, terminalTable, times };

@@ -1,6 +1,6 @@
 'use strict';
 
-// What the drawings of bench and soak have in common.
+// What the drawings of the benchmark and the dashboard have in common.
 
 /** Text and lines can be read on white and on black; this package stands out from the others, what is no client does not. */
 const GREY = '#7d8590';
@@ -20,15 +20,6 @@ const text = (x, y, content, attributes = '') =>
   `<text x="${x}" y="${y}" ${attributes}>${escaped(content)}</text>`;
 
 /**
- * A round step, so that an axis has about four of them.
- * @param {number} most
- */
-function stepOf(most) {
-  const power = 10 ** Math.floor(Math.log10(most / 4));
-  return power * ([1, 2, 5].find((factor) => factor * power >= most / 4) ?? 10);
-}
-
-/**
  * @param {{width: number, height: number, label: string}} frame `label` is read aloud in place of the drawing
  * @param {string[]} content
  */
@@ -40,4 +31,4 @@ ${content.join('\n')}
 `;
 }
 
-module.exports = { GREY, OTHER_COLOURS, OWN_COLOURS, drawing, stepOf, text };
+module.exports = { GREY, OTHER_COLOURS, OWN_COLOURS, drawing, text };

@@ -10,25 +10,20 @@ const CUT = /\.\.\. \(\d+ more (bytes|arguments)\)$/;
 /** @typedef {import('ioredis').Redis} Seeder */
 /** Its number, when it was, for how many microseconds, and the command. @typedef {[number, number, number, string[]]} Entry */
 
-/** @param {Seeder} seeder */
-async function startSlowLog(seeder) {
-  await seeder.config('SET', 'slowlog-log-slower-than', SLOW_MICROSECONDS);
-  await seeder.config('SET', 'slowlog-max-len', 10_000);
-}
-
 /**
  * Commands that blocked the server for longer than 2 ms while `action` ran, from Redis' own log of them. That log goes by
  * the clock, and has those, too, in which the server had to wait for a processor: counted are those that do not become
  * faster when they are sent once more.
  *
  * @param {Seeder} seeder
- * @param {() => Promise<import('../types').Sample | null>} action
- * @returns {Promise<import('../types').Sample | null>}
+ * @param {() => Promise<import('../types').Sample>} action
+ * @returns {Promise<import('../types').Sample>}
  */
 async function withSlowLog(seeder, action) {
+  await seeder.config('SET', 'slowlog-log-slower-than', SLOW_MICROSECONDS);
+  await seeder.config('SET', 'slowlog-max-len', 10_000);
   await seeder.slowlog('RESET');
   const sample = await action();
-  if (!sample) return null;
   const entries = /** @type {Entry[]} */ (await seeder.slowlog('GET', -1));
   let slowAgain = 0;
   for (const [, , , command] of entries) if (await isSlowAgain(seeder, command)) slowAgain++;
@@ -41,7 +36,8 @@ async function withSlowLog(seeder, action) {
  * @param {string[]} command
  */
 async function isSlowAgain(seeder, [name, ...args]) {
-  if (args.some((arg) => CUT.test(arg)) || !(await isReadOnly(seeder, name))) return true;
+  const [info] = /** @type {[string, number, string[]][]} */ (await seeder.command('INFO', name));
+  if (args.some((arg) => CUT.test(arg)) || !info?.[2].includes('readonly')) return true;
   for (let i = 0; i < REPETITIONS; i++) {
     await seeder.slowlog('RESET');
     await seeder.call(name, args);
@@ -50,13 +46,25 @@ async function isSlowAgain(seeder, [name, ...args]) {
   return true;
 }
 
-/**
- * @param {Seeder} seeder
- * @param {string} name
- */
-async function isReadOnly(seeder, name) {
-  const [info] = /** @type {[string, number, string[]][]} */ (await seeder.command('INFO', name));
-  return info?.[2].includes('readonly') ?? false;
+/** Its only thread that executes commands, in seconds. @param {Seeder} seeder */
+async function busySeconds(seeder) {
+  const times = (await seeder.info('cpu')).matchAll(/^used_cpu_(?:user|sys)_main_thread:([\d.]+)/gm);
+  return [...times].reduce((sum, [, seconds]) => sum + Number(seconds), 0);
 }
 
-module.exports = { startSlowLog, withSlowLog };
+/**
+ * Also measures for which part of the time the server was busy: a client that works for the rest of it cannot be faster,
+ * unless both work at once.
+ *
+ * @param {Seeder} seeder
+ * @param {() => Promise<import('../types').Sample>} action
+ * @returns {Promise<import('../types').Sample>}
+ */
+async function withServerLoad(seeder, action) {
+  const [begin, before] = [performance.now(), await busySeconds(seeder)];
+  const sample = await action();
+  const serverBusy = ((await busySeconds(seeder)) - before) / ((performance.now() - begin) / 1000);
+  return { ...sample, serverBusy: serverBusy * 100 };
+}
+
+module.exports = { withServerLoad, withSlowLog };

@@ -1,12 +1,10 @@
 'use strict';
 
-/**
- * A process that takes one thing to its extreme with a client of ioredis' interface: `fork` it with --expose-gc, send it
- * `{id, target, name}`, and it answers with a sample. Nothing but the client is loaded here.
- */
+// A process that takes one thing to its extreme. No other client is loaded here.
 
 const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { serve } = require('../scripts/worker');
 
 const CLIENTS = 1000;
 const WAITING = 1000;
@@ -18,7 +16,8 @@ const SETTLE_MS = 1000;
 const IDLE_MS = 5000;
 const HASH = 'bench:extreme:hash';
 
-/** @typedef {() => any} Connect a new client; those of both packages have the same methods */
+/** A new client; those of both packages have the same methods. @type {() => any} */
+let connect;
 
 /** @param {number} length @param {(i: number) => any} each */
 const times = (length, each) => Array.from({ length }, (_, i) => each(i));
@@ -36,16 +35,16 @@ async function settledRss() {
   return process.memoryUsage.rss();
 }
 
-/** Kilobytes of one among many. @param {Connect} connect */
-async function clients(connect) {
+/** Kilobytes of one among many. */
+async function clients() {
   await connect().ping();
   const before = await settledRss();
   await Promise.all(times(CLIENTS, connect).map((client) => client.ping()));
-  return ((await settledRss()) - before) / CLIENTS / 1e3;
+  return { value: ((await settledRss()) - before) / CLIENTS / 1e3 };
 }
 
-/** Megabytes of the process while they wait. @param {Connect} connect */
-async function waiting(connect) {
+/** Megabytes of the process while they wait. */
+async function waiting() {
   const [client, other] = [connect(), connect()];
   const keys = times(WAITING, (i) => `bench:extreme:${process.pid}:${i}`);
   const replies = keys.map((key) => client.blpop(key, 0));
@@ -53,27 +52,27 @@ async function waiting(connect) {
   for (const key of keys) await other.rpush(key, 'x');
   for (const [i, [key]] of (await Promise.all(replies)).entries())
     if (key !== keys[i]) throw new Error(`reply ${i} is that of ${key}`);
-  return rss / 1e6;
+  return { value: rss / 1e6 };
 }
 
-/** @param {Connect} connect */
-async function subscribe(connect) {
+async function subscribe() {
   const client = connect();
   await client.ping();
-  return milliseconds(() => client.subscribe(...times(CHANNELS, (i) => `bench:extreme:${i}`)));
+  return {
+    value: await milliseconds(() => client.subscribe(...times(CHANNELS, (i) => `bench:extreme:${i}`)))
+  };
 }
 
-/** @param {Connect} connect */
-async function hgetall(connect) {
+async function hgetall() {
   const client = connect();
-  for (let first = await client.hlen(HASH); first < FIELDS; first += AT_ONCE)
+  for (let first = 0; first < FIELDS; first += AT_ONCE)
     await client.hset(HASH, ...times(AT_ONCE, (i) => [`field:${first + i}`, `value:${first + i}`]).flat());
   let hash = {};
   const taken = await milliseconds(async () => {
     hash = await client.hgetall(HASH);
   });
   if (Object.keys(hash).length !== FIELDS) throw new Error(`${HASH} has not its ${FIELDS} fields`);
-  return taken;
+  return { value: taken };
 }
 
 /** How often the kernel has woken a thread of this process until now. */
@@ -83,22 +82,19 @@ const wakeUps = () =>
     return sum + Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(status)?.[1]);
   }, 0);
 
-/** Wake-ups a second. @param {Connect} connect */
-async function idle(connect) {
+/** Wake-ups a second. */
+async function idle() {
   await connect().ping();
   await sleep(SETTLE_MS);
   const before = wakeUps();
   await sleep(IDLE_MS);
-  return (wakeUps() - before) / (IDLE_MS / 1000);
+  return { value: (wakeUps() - before) / (IDLE_MS / 1000) };
 }
 
-/** @type {Record<string, (connect: Connect) => Promise<number>>} */
-const CASES = { clients, waiting, subscribe, hgetall, idle };
+/** @param {{id: string, target: import('./types').Target}} request */
+function open({ id, target }) {
+  const { Redis } = require(id === 'ioredis' ? id : '..');
+  connect = () => new Redis(target);
+}
 
-process.on('message', async (/** @type {any} */ { module, target, name }) => {
-  const { Redis } = require(module);
-  const connect = () => new Redis({ host: target.host, port: target.port });
-  process.send?.({ value: await CASES[name](connect) }, () => process.exit());
-});
-// Also when the parent dies.
-process.on('disconnect', () => process.exit());
+serve({ open, clients, waiting, subscribe, hgetall, idle });

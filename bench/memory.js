@@ -1,12 +1,10 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { callFields } = require('../data');
 
 const COMMANDS = 100_000;
 const BYTES = 100;
 const KEYS = 1000;
-const HASH = 'bench:memory:hash';
 const REPLIES = 1_000_000;
 const LOOPS = 100;
 const COLLECTIONS = 2;
@@ -34,7 +32,7 @@ async function collectedRss() {
 
 /**
  * All at once, before the first reply can come.
- * @param {import('../types').Client} client
+ * @param {import('./types').Client} client
  */
 async function inFlight(client) {
   const value = 'x'.repeat(BYTES);
@@ -45,16 +43,14 @@ async function inFlight(client) {
   return { idle, peak: peakRss() };
 }
 
-/** @param {import('../types').Client} client */
-async function dropped(client) {
-  const wanted = Object.keys(callFields(0)).length;
-  const first = client.hashOf(await client.hgetall(HASH));
-  if (Object.keys(first).length !== wanted) throw new Error(`${HASH} has not its ${wanted} fields`);
+/** @param {import('./types').Operation} hgetall */
+async function dropped({ run, check }) {
+  check(0, await run(0));
   const idle = await collectedRss();
   let left = REPLIES;
   await Promise.all(
     Array.from({ length: LOOPS }, async () => {
-      while (left-- > 0) await client.hgetall(HASH);
+      while (left-- > 0) await run(0);
     })
   );
   const peak = peakRss();
@@ -63,7 +59,4 @@ async function dropped(client) {
   return { idle, peak, atOnce, growth: (await collectedRss()) - idle };
 }
 
-/** @type {Record<string, (client: import('../types').Client) => Promise<import('../types').Sample>>} megabytes */
-const SCENARIOS = { inFlight, dropped };
-
-module.exports = { HASH, SCENARIOS };
+module.exports = { dropped, inFlight };

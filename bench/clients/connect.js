@@ -1,0 +1,62 @@
+'use strict';
+
+// Each package is required when it is used: one that does not load on this machine is its own failure only.
+
+const { once } = require('node:events');
+
+/** @import { Client, Target } from '../types' */
+/** @typedef {(target: Target) => Promise<Client>} Connect */
+
+/** @param {any} client @param {Partial<Client>} [others] @returns {Client} */
+const adapted = (client, others) => ({
+  get: (key) => client.get(key),
+  set: (key, value) => client.set(key, value),
+  hgetall: (key) => client.hgetall(key),
+  hashOf: (reply) => reply,
+  ...others
+});
+
+/** @param {string} module @param {object} [options] @param {(client: any) => void} [observe] @returns {Connect} */
+const likeIoredis =
+  (module, options, observe) =>
+  async ({ host, port, ca }) => {
+    const client = new (require(module).Redis)({ host, port, ...(ca && { tls: { ca } }), ...options });
+    observe?.(client);
+    await once(client, 'ready');
+    return adapted(client);
+  };
+
+/** @param {object} [options] @returns {Connect} */
+const nodeRedis =
+  (options) =>
+  async ({ host, port, ca }) => {
+    const { createClient } = require('redis');
+    const client = createClient({ socket: ca ? { host, port, tls: true, ca } : { host, port }, ...options });
+    // Without a listener an error would end the process before it is reported.
+    await client.on('error', () => {}).connect();
+    return adapted(client, { hgetall: (key) => client.hGetAll(key) });
+  };
+
+/** @type {Connect} */
+async function glide({ host, port, ca }) {
+  const client = await require('@valkey/valkey-glide').GlideClient.createClient({
+    addresses: [{ host, port }],
+    // Its defaults, 1000 commands and 250 ms, would cause errors here.
+    inflightRequestsLimit: 4000,
+    requestTimeout: 20_000,
+    useTLS: Boolean(ca),
+    ...(ca && { advancedConfiguration: { tlsAdvancedConfiguration: { rootCertificates: Buffer.from(ca) } } })
+  });
+  const hashOf = (/** @type {any[]} */ all) => Object.fromEntries(all.map((one) => [one.field, one.value]));
+  return adapted(client, { hashOf });
+}
+
+/** The helpers. Both libraries log each call; an application would drop these lines too. @param {string} id @param {Target} target */
+async function openLibrary(id, target) {
+  const create = require(id === 'original' ? '@jambonz/realtimedb-helpers' : '../..');
+  const helpers = create(target, { info() {}, debug() {}, error() {}, warn() {} });
+  await helpers.client.ping();
+  return helpers;
+}
+
+module.exports = { glide, likeIoredis, nodeRedis, openLibrary };

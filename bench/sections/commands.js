@@ -1,0 +1,139 @@
+'use strict';
+
+const { say } = require('../../scripts/lib');
+const { BASELINE, CLIENTS, LIMIT, OBSERVED, OWN, versionOf } = require('../clients');
+const { QUIET, busyPercentage } = require('../machine');
+const { charts } = require('../report/charts');
+const { decimal, rate, terminalTable, times } = require('../report/format');
+
+/** @import { Run } from '../run' */
+/** @import { Samples } from '../stats' */
+
+const GET = { command: 'get', bytes: 64 };
+/** @type {Array<[id: string, label: string, operation: object, whenByInFlight: Record<number, string>]>} */
+const CASES = [
+  ['get64', 'GET 64 B', GET, { 1: 'quick', 10: 'quick', 100: 'quick', 1000: 'quick' }],
+  [
+    'set64',
+    'SET 64 B',
+    { command: 'set', bytes: 64 },
+    { 1: 'full', 10: 'asked', 100: 'quick', 1000: 'full' }
+  ],
+  [
+    'hgetall',
+    'HGETALL 20 fields',
+    { command: 'hgetall' },
+    { 1: 'asked', 10: 'asked', 100: 'quick', 1000: 'asked' }
+  ],
+  ['get200k', 'GET 200 kB', { command: 'get', bytes: 200_000 }, { 1: 'full', 10: 'quick', 100: 'asked' }],
+  ['get-utf8', 'GET 64 B, not ASCII', { ...GET, isAscii: false }, { 100: 'full' }],
+  ['set200k', 'SET 200 kB', { command: 'set', bytes: 200_000 }, { 10: 'full' }],
+  ['get1m', 'GET 1 MB', { command: 'get', bytes: 1e6 }, { 10: 'asked' }],
+  ['set1m', 'SET 1 MB', { command: 'set', bytes: 1e6 }, { 10: 'asked' }],
+  ['get64-tls', 'GET 64 B over TLS', GET, { 100: 'quick' }]
+];
+const TIMES = { mainCpu: 'main CPU us', processCpu: 'process CPU us', p50: 'p50 us', stillP99: 'p99 us' };
+/** Long enough for some collections of garbage to fall into it, and for windows in which nothing else runs. */
+const BACKGROUND_SLICES = 6;
+
+/** Each with its ratio to ioredis 5. @param {Samples} seen @param {string} id */
+const timesOf = (seen, id) =>
+  Object.entries(TIMES).flatMap(([what, heading]) => [
+    [heading, decimal(seen.of(id, what))],
+    ['x', times(seen.ratio(id, BASELINE, what))]
+  ]);
+
+/** @param {Samples} seen @param {import('../types').Named} client */
+const clientRow = (seen, { id, label }) => [
+  ['client', label],
+  ['ops/s', rate(seen.of(id, 'opsPerSecond'))],
+  ['(min to max)', [0, 1].map((end) => rate(seen.of(id, 'opsPerSecond', end))).join(' to ')],
+  ['x', times(seen.ratio(id, BASELINE, 'opsPerSecond'))],
+  ...timesOf(seen, id),
+  ['p99 of the whole slice', decimal(seen.of(id, 'p99'))]
+];
+
+/** @param {{title: string, seen: Samples}} measured */
+function ownRow({ title, seen }) {
+  const others = [...seen.byId.keys()].filter((id) => id !== OWN && id !== LIMIT);
+  const [fastest] = others.sort((a, b) => seen.of(b, 'opsPerSecond') - seen.of(a, 'opsPerSecond'));
+  return [
+    ['case', title],
+    ['ops/s', rate(seen.of(OWN, 'opsPerSecond'))],
+    ['x', times(seen.ratio(OWN, BASELINE, 'opsPerSecond'))],
+    ['x of the fastest other', times(seen.ratio(OWN, fastest, 'opsPerSecond'))],
+    ...timesOf(seen, OWN),
+    ['main CPU: x of it', times(seen.ratio(OWN, fastest, 'mainCpu'))],
+    ['x of a bare socket', times(seen.ratio(OWN, LIMIT, 'mainCpu'))]
+  ];
+}
+
+/** @param {Run} run @param {import('../types').Contender[]} clients */
+async function background(run, clients) {
+  const load = { operation: GET, perSecond: 20_000, ms: BACKGROUND_SLICES * run.flags.slice };
+  const seen = await run.compare('background', clients, ({ ask }) => ask('paced', load));
+  run.ratios['background delay saved'] = seen.ratio(BASELINE, OWN, 'delayP99');
+  const rows = clients.map(({ id, label }) => [
+    ['client', label],
+    ['commands/s', rate(seen.of(id, 'opsPerSecond'))],
+    ['undisturbed p99 us', decimal(seen.of(id, 'stillP99'))],
+    ['(min to max)', [0, 1].map((end) => decimal(seen.of(id, 'stillP99', end))).join(' to ')],
+    ['x', times(seen.ratio(id, BASELINE, 'stillP99'))],
+    ['p99 us', decimal(seen.of(id, 'delayP99'))],
+    ['longest turn us', decimal(seen.of(id, 'longestTurn'))]
+  ]);
+  run.show('What waits for the event loop under 20,000 GETs per second', rows);
+}
+
+/** Every case with every client. The terminal shows them all, the page this package. @param {Run} run */
+async function commands(run) {
+  const chosen = CLIENTS.filter(({ id }) => run.flags.clients?.includes(id) ?? true);
+  if (chosen.length === 0) throw new Error(`--clients takes ${CLIENTS.map(({ id }) => id)}`);
+  const open = async (isEncrypted = false) => run.open(chosen, { target: await run.server(isEncrypted) });
+  let plain;
+  const measured = [];
+  for (const [name, label, operation, loads] of CASES) {
+    for (const [inFlight, when] of Object.entries(loads)) {
+      const id = `${name}@${inFlight}`;
+      if (!run.wants(id, when)) continue;
+      plain ??= await open();
+      const clients = name.endsWith('-tls') ? await open(true) : plain;
+      const busy = await busyPercentage();
+      const load = { operation, inFlight: Number(inFlight) };
+      const seen = await run.compare(id, clients, ({ ask }, ms) => ask('slice', { ...load, ms }));
+      const remark = busy > QUIET ? ` (other programs took ${busy} % of the processors)` : '';
+      const title = `${label}, ${inFlight} in flight${remark}`;
+      const rows = chosen.map((client) => clientRow(seen, client));
+      say(terminalTable(title, rows));
+      measured.push({ id, title, seen });
+      run.busy.push(busy);
+      run.ratios[`${id} throughput`] = seen.ratio(OWN, BASELINE, 'opsPerSecond');
+      run.ratios[`${id} main-thread CPU saved`] = seen.ratio(BASELINE, OWN, 'mainCpu');
+    }
+  }
+  run.show('Commands', measured.map(ownRow));
+  charts(run, measured);
+  const settings = chosen.map(({ id, label, module, settings }) => [
+    ['client', label],
+    ['version', id === LIMIT ? '' : versionOf(module)],
+    ['settings', settings]
+  ]);
+  if (plain) run.show('Clients', settings);
+  if (run.wants('background')) await background(run, plain ?? (await open()));
+}
+
+/** What metrics and traces cost, for docs/observability.md. @param {Run} run */
+async function observers(run) {
+  if (!run.wants('observers', 'asked')) return;
+  const clients = await run.open(OBSERVED, { target: await run.server() });
+  const load = { operation: { ...GET, command: 'hundred' }, inFlight: 1 };
+  const seen = await run.compare('observers', clients, ({ ask }, ms) => ask('slice', { ...load, ms }));
+  const rows = clients.map(({ id }) => [
+    ['observer', id],
+    ['main CPU us', decimal(seen.of(id, 'mainCpu') / 100)],
+    ['x', times(seen.ratio(id, clients[0].id, 'mainCpu'))]
+  ]);
+  run.show('Observers, GET 64 B, 100 at once', rows);
+}
+
+module.exports = { commands, observers };
