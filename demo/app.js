@@ -57,9 +57,13 @@ class App extends Ledger {
     return this.#issue('write', '', issue);
   }
 
-  /** @param {() => Promise<any>} issue */
-  read(issue) {
-    return this.#issue('read', '', issue);
+  /** @param {() => Promise<any>} issue @param {string} [expected] unless there is nothing */
+  read(issue, expected) {
+    return this.#issue('read', '', async () => {
+      const answer = await issue();
+      if (expected && answer && answer !== expected) throw new Error('WRONG answer');
+      return answer;
+    });
   }
 
   /** @param {number} ms */

@@ -49,7 +49,7 @@ async function serveCall(app, n) {
 async function playPrompt(app, n) {
   const { client } = app.helpers;
   const key = `tts:${app.keys}:${n % PROMPTS}`;
-  const audio = await app.read(() => client.get(key));
+  const audio = await app.read(() => client.get(key), AUDIO);
   if (audio === null) await app.write(() => client.setex(key, 3600, AUDIO));
 }
 
@@ -80,8 +80,8 @@ async function login(app) {
   const { helpers, keys } = app;
   const token = `jwt:${keys}-${randomUUID()}`;
   await app.journal();
-  await app.write(() => helpers.addKey(token, 'a token', 3600));
-  await app.read(() => helpers.retrieveKey(token));
+  await app.write(() => helpers.addKey(token, token, 3600));
+  await app.read(() => helpers.retrieveKey(token), token);
 }
 
 /** A dashboard shows the calls of an account, again and again. @param {App} app */

@@ -4,16 +4,16 @@ const { once } = require('node:events');
 const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { toWall, until } = require('../__test__/chaos/clock');
-const { firstWriteAfter, judge } = require('../__test__/chaos/oracle');
 const { PromotionWatch } = require('../__test__/chaos/promotion-watch');
 const { watchSentinels } = require('../scripts/servers/sentinel-events');
 const { Worker } = require('../scripts/worker');
 const { Screen } = require('./view/screen');
+const { DOWN_AFTER_MS } = require('./deployment');
+const { account } = require('./outcome');
 
 /** @typedef {import('./deployment').Deployment} Deployment */
-/** @typedef {import('../__test__/chaos/types').Entry} Entry */
 /** @typedef {{phoneCalls: number, waiting: number, latencies: number[]}} Report */
-/** @typedef {{ms: number, source: 'fault' | 'sentinel' | 'node', text: string}} Step `ms` after the fault */
+/** @typedef {{ms: number, source: 'fault' | 'sentinel' | 'node', name: string, text: string}} Step `ms` after the fault */
 
 const APP = path.join(__dirname, 'app.js');
 const APPS = ['feature-server', 'sbc', 'api-server'];
@@ -159,7 +159,7 @@ class Run {
     const faultAt = performance.now();
     this.faultAt = faultAt;
     this.state = 'waiting for a new master';
-    this.#tell('fault', `master :${master.port} ${DEEDS[fault]}`);
+    this.#tell('fault', fault, `master :${master.port} ${DEEDS[fault]}`);
     const seen = new Set();
     this.sentinels?.on('event', ({ channel, message }) => {
       // Three Sentinels say most things; the first one counts.
@@ -168,13 +168,13 @@ class Run {
       const words = message.split(' ');
       const about =
         channel === '+switch-master' ? `:${words[2]} -> :${words[4]}` : `${words[0]} :${words[3]}`;
-      this.#tell('sentinel', `${channel}: ${about.replace('slave', 'replica')}`);
+      this.#tell('sentinel', channel, `${channel}: ${about.replace('slave', 'replica')}`);
     });
     until(() => this.#promotion() !== undefined || this.ended, ELECTION_LIMIT_MS).then(() => {
       const promotion = this.#promotion();
       if (!promotion) return;
       this.state = 'a new master';
-      this.#tell('node', `:${promotion.node.port} itself says it is master`);
+      this.#tell('node', 'master', `:${promotion.node.port} itself says it is master`);
     });
     if (fault === 'kill') master.kill();
     else if (fault === 'stop') master.pause();
@@ -193,9 +193,9 @@ class Run {
     }
   }
 
-  /** @param {Step['source']} source @param {string} text */
-  #tell(source, text) {
-    const step = { ms: Math.round(performance.now() - Number(this.faultAt)), source, text };
+  /** @param {Step['source']} source @param {string} name @param {string} text */
+  #tell(source, name, text) {
+    const step = { ms: Math.round(performance.now() - Number(this.faultAt)), source, name, text };
     this.steps.push(step);
     this.screen?.tell(step);
   }
@@ -208,30 +208,23 @@ class Run {
    * @param {string[]} list that they appended to
    */
   #account(before, after, ledgers, list) {
-    const { options, deployment, faultAt = 0 } = this;
-    const promotion = this.#promotion();
-    const rows = this.apps.flatMap(({ name }, i) => {
-      const ledger = ledgers[i];
-      if (!ledger) return [];
-      const own = list.filter((line) => line.startsWith(`${name}-`));
-      const { failed, lostAt, ...counts } = judge(ledger, { list: own, state: {} }, toWall(faultAt));
-      const first = firstWriteAfter(ledger.entries, list, promotion);
-      const firstWrite = first === null ? null : Math.round(first - toWall(faultAt));
-      return [{ name, ...counts, longestStall: Math.round(counts.longestStall), lostAt, failed, firstWrite }];
-    });
+    const { options, deployment } = this;
+    const faultAt = toWall(this.faultAt ?? 0);
+    // No other node answers before the master counts as down.
+    const oldUntil = faultAt + (options.fault === 'failover' ? 0 : DOWN_AFTER_MS);
+    const named = ledgers.flatMap((ledger, i) => (ledger ? [{ ...ledger, name: APPS[i] }] : []));
     const crashed = this.apps.flatMap(({ name, worker: { stderr } }, i) =>
       ledgers[i] ? [] : [{ name, stderr }]
     );
-    const sum = (/** @type {'acknowledged' | 'lost' | 'twice' | 'unsettled'} */ what) =>
-      rows.reduce((total, row) => total + row[what], 0);
-    const total = {
-      acknowledged: sum('acknowledged'),
-      lost: sum('lost'),
-      twice: sum('twice'),
-      unsettled: sum('unsettled')
-    };
+    const counted = account(named, list, { faultAt, oldUntil, promotion: this.#promotion() });
+    const { lost, twice, unsettled, apps } = counted.accounting;
+    const firstWrites = apps.flatMap(({ name, firstWrite: ms }) =>
+      ms === null ? [] : [{ ms, source: 'app', name, text: 'first write on the new master acknowledged' }]
+    );
     return {
-      ok: total.lost + total.twice + total.unsettled + crashed.length === 0,
+      ok:
+        lost + twice + unsettled + counted.reads.unsettled + counted.reads.wrongAnswers + crashed.length ===
+        0,
       client: options.client,
       fault: deployment.cluster ? options.fault : 'none',
       seconds: options.seconds,
@@ -240,9 +233,11 @@ class Run {
         masterBefore: before,
         masterAfter: after,
         masterChanged: before !== after,
-        steps: this.steps
+        injected: this.faultAt !== undefined,
+        firstWriteOnNewMasterMs: Object.fromEntries(firstWrites.map(({ name, ms }) => [name, ms])),
+        steps: [...this.steps, ...firstWrites].sort((a, b) => a.ms - b.ms)
       },
-      accounting: { ...total, apps: rows },
+      ...counted,
       crashed
     };
   }

@@ -40,7 +40,7 @@ function comparison(outcomes, stream) {
   /** @type {[string, (outcome: Outcome) => string][]} */
   const questions = [
     ['all apps write again after', resumed],
-    ['calls without an answer', ({ accounting }) => number(accounting.unsettled)],
+    ['calls without an answer', ({ accounting, reads }) => number(accounting.unsettled + reads.unsettled)],
     ['acknowledged writes lost', ({ accounting }) => number(accounting.lost)],
     ['executed twice', ({ accounting }) => number(accounting.twice)]
   ];

@@ -12,15 +12,16 @@ const WIDTHS = [15, 13, 6, 7, 11, 15, 12];
 
 const LEGEND = [
   'acknowledged  the app was told that the write is done',
-  'lost          acknowledged, but not in Redis at the end',
-  'twice         in Redis twice',
+  'lost          a line of its journal, acknowledged, is not in Redis',
+  'twice         such a line is in Redis twice',
   'unsettled     the app never got an answer',
   'new master    when it acknowledged its first write, after the fault'
 ];
 
 /** @param {Outcome} outcome */
-function rowsOf({ accounting }) {
-  const { apps, ...total } = accounting;
+function rowsOf({ accounting, reads }) {
+  const { apps, acknowledged, lost, twice } = accounting;
+  const total = { acknowledged, lost, twice, unsettled: accounting.unsettled + reads.unsettled };
   const counts = (/** @type {typeof total} */ { acknowledged, lost, twice, unsettled }) =>
     [acknowledged, lost, twice, unsettled].map(number);
   return [
@@ -53,11 +54,11 @@ function notes({ accounting: { apps }, crashed, failover, fault }) {
 }
 
 /** @param {Outcome} outcome */
-function verdict({ ok, client, fault, accounting: { acknowledged, lost, twice, unsettled } }) {
+function verdict({ ok, client, fault, reads, accounting: { acknowledged, lost, twice, unsettled } }) {
   const who = `${fault === 'none' ? '' : `Through the fault (${fault}) `}${clientName(client)}`;
   if (ok)
     return `${who} lost nothing, did nothing twice and left nothing unanswered: ${number(acknowledged)} writes.`;
-  return `${who} lost ${number(lost)}, did ${number(twice)} twice, left ${number(unsettled)} without an answer.`;
+  return `${who} lost ${number(lost)}, did ${number(twice)} twice, left ${number(unsettled + reads.unsettled)} without an answer.`;
 }
 
 /**
