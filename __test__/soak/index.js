@@ -1,65 +1,45 @@
 'use strict';
 
 const fs = require('node:fs');
-const path = require('node:path');
 const { ensureBuilt } = require('../../scripts/build');
 const { readArguments, refuse } = require('../../scripts/lib');
-const { seeded } = require('../../scripts/servers/seeded');
-const { FAULTS, faultById } = require('../chaos/faults');
-const { runFault } = require('../chaos/run');
+const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
+const { ALL, runSeries } = require('../chaos/series');
 
 const USAGE = `usage: npm run soak -- [options]
   --minutes N   for how long faults begin (default 1)
   --seed S      of their order (default: the time; the result has it)
   --rate N      writes a second of each of 20 writers (default 50)
-  --faults A,B  these only, by their names in \`npm run chaos -- --list\`
+  --faults A,B  these only, by their names in the result (default: all)
   --write DIR   where soak.json goes (default: nowhere)
 
-Faults of the chaos program in a random order, none twice before all have been. Exit code 0: nothing lost, nothing executed
-twice, and nothing without an answer.`;
+The faults of the chaos program and five small ones in a random order, each on new servers and a new client.
+Exit code 0: nothing lost but by Redis itself, nothing executed twice, nothing without an answer.`;
 
-const text = (/** @type {string} */ value) => ({ type: /** @type {const} */ ('string'), default: value });
-const options = { minutes: text('1'), seed: text(`${Date.now() % 1e6}`), rate: text('50') };
-const all = FAULTS.filter(({ fleet, unless }) => !fleet && !unless).map(({ id }) => id);
-const { values } = readArguments(USAGE, {
-  options: { ...options, faults: text(all.join()), write: text('') }
-});
+const text = (value) => ({ type: 'string', default: value });
+const numbers = { minutes: text('1'), seed: text(`${Date.now() % 1e6}`), rate: text('50') };
+const { values } = readArguments(USAGE, { options: { ...numbers, faults: text(''), write: text('') } });
 const [minutes, seed, rate] = [values.minutes, values.seed, values.rate].map(Number);
-if (!(minutes > 0 && Number.isInteger(seed) && rate > 0))
-  refuse(USAGE, '--minutes, --seed and --rate are numbers');
-const ids = () => values.faults.split(',');
-const stranger = ids().find((id) => !all.includes(id));
-if (stranger !== undefined) refuse(USAGE, `no such fault: ${stranger}`);
+if (!(minutes > 0)) refuse(USAGE, `--minutes must be more than 0, not "${values.minutes}"`);
+if (!Number.isInteger(seed)) refuse(USAGE, `--seed must be a whole number, not "${values.seed}"`);
+if (!(rate >= 1)) refuse(USAGE, `--rate must be at least 1, not "${values.rate}"`);
 
 async function soak() {
+  const server = await findRedis();
+  const [redis, tls] = [`${server.flavour} ${server.version}`, await supportsTls(server.server)];
+  const possible = ALL.filter(({ unless }) => !unless?.({ ...server, tls }));
+  const named = (id) => possible.find((one) => one.id === id) ?? refuse(USAGE, `no fault ${id} on ${redis}`);
+  const chosen = values.faults ? values.faults.split(',').map(named) : possible;
   await ensureBuilt();
-  const draw = seeded(seed);
-  const none = { acknowledged: 0, lost: 0, twice: 0, unsettled: 0, broke: 0 };
-  /** @type {Record<string, number>} */
-  const total = { ...none };
-  const faults = [];
-  const until = performance.now() + minutes * 60_000;
-  for (let left = ids(); performance.now() < until; left = left.length > 0 ? left : ids()) {
-    const [id] = left.splice(draw(left.length), 1);
-    const fault = faultById(id);
-    const load = { ...fault.load, pause: 1000 / rate };
-    const outcome = await runFault(fault, 'native', { load }).catch((error) => ({
-      ...none,
-      broke: 1,
-      error: String(error)
-    }));
-    const { events, ...seen } = /** @type {any} */ (outcome);
-    for (const what of Object.keys(none)) total[what] += seen[what] ?? 0;
-    faults.push({ id, ...seen });
-    process.stderr.write(`${id}: ${JSON.stringify(total)} so far\n`);
-  }
-  const result = `${JSON.stringify({ minutes, seed, rate, ...total, faults }, null, 1)}\n`;
-  process.stdout.write(result);
+  const result = await runSeries(chosen, { minutes, seed, rate }, console.error);
+  // For programs that read them: lists leave no doubt between lost and twice, and `npm run leaks` has the curves.
+  const json = `${JSON.stringify({ ...result, redis, twiceOrLostInWindow: 0, curves: [] }, null, 1)}\n`;
+  process.stdout.write(json);
   if (values.write) {
     fs.mkdirSync(values.write, { recursive: true });
-    fs.writeFileSync(path.join(values.write, 'soak.json'), result);
+    fs.writeFileSync(`${values.write}/soak.json`, json);
   }
-  process.exitCode = total.lost + total.twice + total.unsettled + total.broke > 0 ? 1 : 0;
+  process.exitCode = result.ok ? 0 : 1;
 }
 
 soak();

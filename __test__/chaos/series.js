@@ -1,0 +1,94 @@
+'use strict';
+
+// One fault after the other for as long as one likes, and the sum of what they cost: `npm run soak`.
+
+const { setTimeout: sleep } = require('node:timers/promises');
+const { seeded } = require('../../scripts/servers/seeded');
+const { FAULTS } = require('./faults');
+const { runFleet } = require('./fleet');
+const { runFault } = require('./run');
+const { SAFE, nothingLost } = require('./targets');
+
+/** @import { Fault, Outcome, Stage } from './types' */
+
+/** Redis answers before it replicates: what a master acknowledged last may die with it. */
+const DEADLY = /^(?:kill|stop|zombie|cut-master|leader-and-master)/;
+const SLOW_SCRIPT = `local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
+local start = now() while now() - start < 400 do end`;
+
+/** @param {'delay' | 'refuse'} mode @param {number} ms @returns {(stage: Stage) => Promise<void>} */
+const line = (mode, ms) => async (stage) => {
+  const proxy = stage.proxies.get(stage.cluster.master.port);
+  await proxy?.setMode(mode, 60);
+  await sleep(ms);
+  await proxy?.setMode('pass');
+};
+
+/** Too small for a row in the table of faults. @type {Record<string, (stage: Stage) => Promise<unknown>>} */
+const SMALL = {
+  'client-kill': ({ cluster }) => cluster.master.cli('CLIENT', 'KILL', 'TYPE', 'normal'),
+  'client-pause': ({ cluster }) => cluster.master.cli('CLIENT', 'PAUSE', 400, 'WRITE'),
+  'slow-script': ({ cluster }) => cluster.master.cli('EVAL', SLOW_SCRIPT, 0),
+  latency: line('delay', 3_000),
+  refuse: line('refuse', 1_500)
+};
+
+const ALL = FAULTS.concat(
+  Object.entries(SMALL).map(([id, happen]) => ({
+    id,
+    title: id,
+    proxied: true,
+    targets: SAFE,
+    inject: (stage) => happen(stage).then(() => ({}))
+  }))
+);
+
+/** @param {Fault} fault @param {number} rate @returns {Promise<Outcome>} */
+async function play(fault, rate) {
+  if (fault.fleet) return (await runFleet(fault, { clients: ['native'] }))[0];
+  return runFault(fault, 'native', { load: { ...fault.load, pause: 1000 / rate } });
+}
+
+/**
+ * @param {Fault[]} chosen none comes twice before all have been
+ * @param {{minutes: number, seed: number, rate: number}} options
+ * @param {(line: string) => void} say
+ */
+async function runSeries(chosen, { minutes, seed, rate }, say) {
+  const [draw, start] = [seeded(seed), performance.now()];
+  const sum = { acknowledged: 0, lostInWindow: 0, lostOutside: 0, twice: 0, unsettled: 0, wrongAnswers: 0 };
+  /** @type {Record<string, number>} */
+  const failed = {};
+  /** @type {{id: string, from: number, trouble?: string}[]} */
+  const faults = [];
+  const findings = [];
+  for (const left = [...chosen]; performance.now() - start < minutes * 60_000; ) {
+    if (left.length === 0) left.push(...chosen);
+    const [fault] = left.splice(draw(left.length), 1);
+    const played = { id: fault.id, from: (performance.now() - start) / 1000 };
+    try {
+      const { acknowledged, lost, twice, unsettled, stale, failed: codes } = await play(fault, rate);
+      const mayLose = DEADLY.test(fault.id) || !fault.targets.includes(nothingLost);
+      sum[mayLose ? 'lostInWindow' : 'lostOutside'] += lost;
+      sum.acknowledged += acknowledged;
+      sum.twice += twice;
+      sum.wrongAnswers += stale;
+      sum.unsettled += unsettled;
+      for (const [code, count] of Object.entries(codes)) failed[code] = (failed[code] ?? 0) + count;
+      for (const [kind, count] of Object.entries({ lost, twice }))
+        if (count > 0) findings.push({ kind, what: 'writes', count, after: fault.id });
+      faults.push(played);
+      say(`${fault.id}: ${acknowledged} acknowledged, ${lost} lost, ${twice} twice, ${unsettled} unsettled`);
+    } catch (error) {
+      faults.push({ ...played, trouble: String(error) });
+      say(`${fault.id}: ${error}`);
+    }
+  }
+  const crashed = faults.flatMap(({ id, trouble }) => (trouble ? [`${id}: ${trouble}`] : []));
+  const neverDrawn = ALL.map(({ id }) => id).filter((id) => !faults.some((fault) => fault.id === id));
+  const ok = sum.lostOutside + sum.twice + sum.unsettled + crashed.length === 0;
+  const maybeExecuted = failed.ERR_REDIS_MAYBE_EXECUTED ?? 0;
+  return { ok, minutes, seed, rate, ...sum, maybeExecuted, failed, findings, crashed, faults, neverDrawn };
+}
+
+module.exports = { ALL, runSeries };
