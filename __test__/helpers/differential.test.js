@@ -101,7 +101,7 @@ compareAll('a client that was closed', failing, {
 });
 
 describe('the tables', () => {
-  it('name every helper', async () => {
+  it('name every helper of the original', async () => {
     const side = makeSide(rdh, {});
     side.helpers.client.disconnect();
     const names = Object.keys(side.helpers).filter((name) => name !== 'client' && name !== 'monitorSet');

@@ -2,7 +2,7 @@
 
 const CALL_INFO = { callSid: 'sid', callId: 'cid', accountSid: 'acct', sipStatus: 100, callStatus: 'trying' };
 
-/** Every helper but monitorSet once or more, each with the one key it works on. */
+/** Every helper of the original but monitorSet once or more, each with the one key it works on. */
 const CALLS = [
   ['k', 'retrieveKey', 'k'],
   ['k', 'addKey', 'k', 'SECRET'],
