@@ -9,7 +9,7 @@ const { answer } = require('./questions');
 
 /**
  * A request with all that is needed to send it later, or elsewhere.
- * @typedef {import('../connection/pending').Pending & {commands: import('../connection/encode').Argument[][],
+ * @typedef {{pending: import('../connection/pending').Pending, commands: import('../connection/encode').Argument[][],
  *   flags: number, timeout: number, since: number, database: number, timer?: NodeJS.Timeout}} Request
  */
 
@@ -42,6 +42,7 @@ class Lane extends Connection {
     this.kept = new Set();
     /** @type {Request[]} */
     this.returned = [];
+    this.now = 0;
     /** Failed attempts in a row while the own connection worked. */
     this.failures = 0;
     /** The node it was last connected to. */
@@ -68,9 +69,12 @@ class Lane extends Connection {
     const { core, state } = this;
     const { database } = this.hasSelected ? core : this;
     if (flags & SELECT) this.hasSelected = true;
+    // Once for each batch, because reading the clock takes time, too.
+    if (this.batch.size === 0) this.now = performance.now();
     /** @type {Request} */
-    const request = Object.assign(pending, { commands, flags, timeout, database, since: performance.now() });
-    if (state === 'open' || state === 'closed') return super.submit(request, commands, flags, timeout);
+    const request = { pending, commands, flags, timeout, database, since: this.now };
+    pending.request = request;
+    if (state === 'open' || state === 'closed') return super.submit(pending, commands, flags, timeout);
     this.kept.add(request);
     if (state === 'failed') return this.handOver();
     const limit = flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline);
@@ -82,7 +86,7 @@ class Lane extends Connection {
     if (this.blocking && this.core.isConnected) return this.giveUp();
     this.kept.delete(request);
     const cause = 'the client waits in a blocking command, and has no second connection';
-    this.fail(request, commandError(FAILURES.DEADLINE, cause, request.name));
+    this.fail(request.pending, commandError(FAILURES.DEADLINE, cause, request.pending.name));
   }
 
   /** @returns {Request[]} those that are with no native half, in order, with the time that remains */
@@ -103,7 +107,7 @@ class Lane extends Connection {
   /** From now on the native half gets the requests. @param {'open' | 'closed'} state */
   become(state) {
     this.state = state;
-    for (const one of this.take()) super.submit(one, one.commands, one.flags, one.timeout);
+    for (const one of this.take()) super.submit(one.pending, one.commands, one.flags, one.timeout);
   }
 
   /** Passes the kept requests to the own connection, each in the database that it was called for. */
@@ -119,7 +123,7 @@ class Lane extends Connection {
     };
     for (const one of this.take()) {
       select(one.database);
-      connection.submit(one, one.commands, one.flags, one.timeout);
+      connection.submit(one.pending, one.commands, one.flags, one.timeout);
     }
     select(present);
   }
@@ -133,14 +137,15 @@ class Lane extends Connection {
     super.close();
   }
 
-  /** @override @param {any} request @param {any} error */
-  fail(request, error) {
+  /** @override @param {any} pending @param {any} error */
+  fail(pending, error) {
+    const { request } = pending;
     const isUnconnected = UNCONNECTED.has(error.code);
     if (isUnconnected && this.core.connection.native.health().node) this.giveUp();
     const isReturned = this.state === 'failing' && (isUnconnected || error.code === 'ERR_REDIS_CLOSED');
     if (isReturned && (error.executed === 'no' || request.flags & (IDEMPOTENT | TAKING)))
       this.returned.push(request);
-    else super.fail(request, error, this.core.closing ? this.core.connection.ended : this.ended);
+    else super.fail(pending, error, this.core.closing ? this.core.connection.ended : this.ended);
   }
 
   /** @override */

@@ -17,6 +17,7 @@ const OWN_FILES = path.join(ROOT, 'lib') + path.sep;
  * @property {Error | undefined} origin its stack shows the application's call, with `showFriendlyErrorStack`
  * @property {boolean} isOwn what the client asks for itself: neither counted nor measured nor traced
  * @property {import('../metrics/trace').Conclude | undefined} onConcluded called before the promise is settled
+ * @property {unknown} [request] on a second connection: what is needed to send it elsewhere
  */
 
 const ignore = () => undefined;
