@@ -265,6 +265,26 @@ describe('redis-native failover, when something goes wrong on the way', { concur
     assert.equal(outcome.code, 0, outcome.stdout + outcome.stderr);
   });
 
+  it('it stalls until after the promotion: it says that writes are lost', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 3000 });
+    const proxy = await startProxy({ target: cluster.master });
+    t.after(() => proxy.stop());
+    const env = { ...cluster.env, JAMBONES_REDIS_NAT_MAP: `${at(cluster.master)}=${at(proxy)}` };
+    const { child, shows, ended } = startCommand(['failover', '--yes'], env);
+    await shows(/will be/);
+    await proxy.setMode('swallow');
+    await shows(/was asked/);
+    child.kill('SIGSTOP');
+    const promoted = await cluster.waitForMasterChange(cluster.master.port);
+    await cluster.master.cli('SET', 'lost', 'yes');
+    await promoted.cli('SET', 'kept', 'x'.repeat(10_000));
+    await proxy.setMode('pass');
+    child.kill('SIGCONT');
+    const { code, text } = await ended;
+    assert.match(inOneLine(text), /Acknowledged writes may be lost/);
+    assert.equal(code, 1);
+  });
+
   it('no replica may be promoted: nothing happens', async (t) => {
     const cluster = await clusterFor(t, { args: ['replica-priority 0'] });
     const { code, stderr } = await runCommand(['failover', '--yes'], { env: cluster.env });

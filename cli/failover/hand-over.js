@@ -49,24 +49,26 @@ async function choice(party) {
  * @param {Member} chosen
  * @param {number} offset of the old master since its writes wait
  * @param {number} slack ms
+ * @returns {Promise<string | undefined>} what it lacks, if this process was too slow with the pause
  */
 async function promotion(chosen, offset, slack) {
   const { address } = chosen;
   let seen = await roleOf(chosen);
-  let level = false;
   await until(async () => {
-    level ||= seen.offset >= offset;
     if (seen.role !== 'master') seen = await roleOf(chosen);
     return seen.role === 'master';
   }, PROMOTION_LIMIT_MS + slack);
   if (seen.role !== 'master') throw new Error(`${address} was chosen, but has not become the master`);
-  if (level) return;
-  const { second_repl_offset: next } = await replicationOf(chosen);
+  // Where it left the old master. Its offset of now also counts what it has been sent since.
+  const next = await until(async () => (await replicationOf(chosen)).second_repl_offset, PROMOTION_LIMIT_MS);
   const missing = offset - (Number(next) - 1);
-  if (Number.isNaN(missing)) throw new MissingWrites(`it is not known whether ${address} has all writes`);
-  // Less than nothing is missing if the paused master has sent its replicas a PING.
-  if (missing > 0)
-    throw new MissingWrites(`${address} was promoted without the last ${missing} bytes of the master`);
+  if (missing <= 0) return undefined;
+  const text = Number.isNaN(missing)
+    ? `it is not known whether ${address} has all writes`
+    : `${address} was promoted without the last ${missing} bytes of the master`;
+  // It has taken more than it lacks, so going back would lose more.
+  if (seen.offset >= offset) return text;
+  throw new MissingWrites(text);
 }
 
 /**
@@ -139,8 +141,8 @@ async function handOver(party, plan, { leader, to, tell, signal }) {
       ({ offset } = await roleOf(master));
     }
     chosen = await choice(party);
-    await promotion(chosen, offset, slack);
-    tell(`${chosen.address} is master, and has all writes`);
+    loss = await promotion(chosen, offset, slack);
+    tell(loss ?? `${chosen.address} is master, and has all writes`);
     await agreement(party, chosen, minReplicas, slack);
     tell(`all Sentinels name ${chosen.address}`);
   } catch (error) {
@@ -150,7 +152,7 @@ async function handOver(party, plan, { leader, to, tell, signal }) {
     }
     tell(/** @type {Error} */ (error).message);
     if (!(await standBy(party, { chosen, pause, limit: failoverTimeout, tell, signal }))) throw error;
-    if (error instanceof MissingWrites) loss = `Acknowledged writes may be lost: ${error.message}.`;
+    if (error instanceof MissingWrites) loss = error.message;
   }
   await retire(master, chosen);
   await pause.end();

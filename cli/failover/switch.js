@@ -113,7 +113,7 @@ async function carryOut(prepared, how) {
     outcome: { loss, ...outcome },
     notes
   } = await change(prepared, how);
-  if (loss) notes.push(loss);
+  if (loss) notes.push(`Acknowledged writes may be lost: ${loss}.`);
   const { address: from, client } = party.master;
   const isSettled = async () => (await roleOf(party.master)).linked && (await party.isOver());
   const seen = await until(
