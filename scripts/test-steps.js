@@ -67,7 +67,7 @@ function allTestFiles() {
 }
 
 /** Files that keep the processors busy while something happens in time, or look at memory: others would be in their way. */
-const ALONE = /\/(?:costs|demo|fleet|leaks|outage[\w-]*)\.test\.js$/;
+const ALONE = /\/(?:costs|demo|fleet|outage-memory)\.test\.js$/;
 /** Failovers take seconds in which hardly anything runs, but what runs must do so in time. */
 const IN_PAIRS = /\/failover\//;
 /** The rest waits for servers and processes of its own most of the time. */

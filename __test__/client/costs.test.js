@@ -7,7 +7,7 @@ const { spawn } = require('node:child_process');
 const { after, before, describe, it } = require('node:test');
 const { withServer } = require('../support/one-server');
 
-/** Each is used and ended in a process of its own: that of these tests has hooks that make all of it slower. */
+/** They are used and ended in another process: that of these tests has hooks that make all of it slower. */
 const FEATURES = {
   'a WATCH and its transaction': "await client.watch('k'); await client.multi().set('k', 1).exec();",
   'a transaction that was not pipelined':
@@ -104,22 +104,29 @@ describe('what the rest of a process does costs no more after', () => {
   });
   after(() => other.end());
 
-  for (const [name, use] of Object.entries(FEATURES)) {
-    it(name, async () => {
-      const user = await start(program(options, use));
-      const least = [{}, {}];
-      let dearer;
-      // In turns, because a machine is not equally fast all the time.
-      for (let round = 0; round < 20; round++) {
-        for (const [n, each] of [user, other].entries()) {
-          for (const [what, cost] of Object.entries(await each.costs()))
-            least[n][what] = Math.min(cost, least[n][what] ?? Infinity);
-        }
-        dearer = Object.entries(least[0]).filter(([what, cost]) => cost > least[1][what] * MOST);
-        if (dearer.length === 0) break;
+  /** @param {string} use @returns {Promise<string[]>} what costs more afterwards */
+  async function dearerAfter(use) {
+    const user = await start(program(options, use));
+    const least = [{}, {}];
+    let dearer;
+    // In turns, because a machine is not equally fast all the time.
+    for (let round = 0; round < 20; round++) {
+      for (const [n, each] of [user, other].entries()) {
+        for (const [what, cost] of Object.entries(await each.costs()))
+          least[n][what] = Math.min(cost, least[n][what] ?? Infinity);
       }
-      user.end();
-      assert.deepEqual(dearer, [], `without: ${JSON.stringify(least[1])}`);
-    });
+      dearer = Object.entries(least[0]).filter(([what, cost]) => cost > least[1][what] * MOST);
+      if (dearer.length === 0) break;
+    }
+    user.end();
+    return dearer.map(([what, cost]) => `${what}: ${cost} ns instead of ${least[1][what]}`);
   }
+
+  it('any feature', async () => {
+    const dearer = await dearerAfter(Object.values(FEATURES).join('\n'));
+    if (dearer.length === 0) return;
+    // One by one takes long, and is only needed to name the cause.
+    for (const [name, use] of Object.entries(FEATURES)) assert.deepEqual(await dearerAfter(use), [], name);
+    assert.fail(`all of them together: ${dearer}`);
+  });
 });

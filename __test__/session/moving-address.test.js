@@ -5,7 +5,6 @@
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
-const { Redis: IoRedis } = require('ioredis');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientMaker } = require('../support/client-maker');
@@ -57,24 +56,19 @@ describe('when the master behind one address became a replica', () => {
     assert.deepEqual(await item, ['queue', 'item']);
   });
 
-  for (const [name, make] of [
-    ['ioredis', () => new IoRedis({ host: address.host, port: address.port })],
-    ['this client', connect]
-  ]) {
-    it(`reads are answered beside a write that is refused, with ${name}`, async (t) => {
-      const client = make();
-      t.after(() => client.disconnect());
-      await client.set('k', 'v');
-      await demote();
-      const connections = address.accepted;
-      const write = client.set('k', 'w').then(String, ({ message }) => message);
-      const started = performance.now();
-      for (let read = 0; read < 50; read++) assert.equal(await client.get('k'), 'v');
-      const took = performance.now() - started;
-      assert.ok(took < 1_000, `50 reads took ${took} ms`);
-      assert.ok(address.accepted - connections <= 5, `${address.accepted - connections} new connections`);
-      address.target = next;
-      assert.match(await write, /^OK|^READONLY/);
-    });
-  }
+  it('reads are answered beside a write that is refused', async (t) => {
+    const client = connect();
+    t.after(() => client.disconnect());
+    await client.set('k', 'v');
+    await demote();
+    const connections = address.accepted;
+    const write = client.set('k', 'w').then(String, ({ message }) => message);
+    const started = performance.now();
+    for (let read = 0; read < 50; read++) assert.equal(await client.get('k'), 'v');
+    const took = performance.now() - started;
+    assert.ok(took < 1_000, `50 reads took ${took} ms`);
+    assert.ok(address.accepted - connections <= 5, `${address.accepted - connections} new connections`);
+    address.target = next;
+    assert.match(await write, /^OK|^READONLY/);
+  });
 });

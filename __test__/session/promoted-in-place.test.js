@@ -5,7 +5,6 @@
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
-const { Redis: IoRedis } = require('ioredis');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientMaker } = require('../support/client-maker');
@@ -59,21 +58,16 @@ async function promoteAgainAndAgain(client) {
 }
 
 describe('when the replica behind one address is promoted in place', () => {
-  for (const [name, make] of [
-    ['ioredis', () => new IoRedis({ host: address.host, port: address.port })],
-    ['this client', () => create({ host: address.host, port: address.port })]
-  ]) {
-    it(`nothing that is in flight is lost, and the connection stays, with ${name}`, async (t) => {
-      const client = make();
-      t.after(() => client.disconnect());
-      const warnings = [];
-      client.on('warning', ({ code }) => warnings.push(code));
-      const id = await client.client('ID');
-      await promoteAgainAndAgain(client);
-      assert.equal(await client.client('ID'), id);
-      assert.deepEqual(warnings, []);
-    });
-  }
+  it('nothing that is in flight is lost, and the connection stays', async (t) => {
+    const client = create({ host: address.host, port: address.port });
+    t.after(() => client.disconnect());
+    const warnings = [];
+    client.on('warning', ({ code }) => warnings.push(code));
+    const id = await client.client('ID');
+    await promoteAgainAndAgain(client);
+    assert.equal(await client.client('ID'), id);
+    assert.deepEqual(warnings, []);
+  });
 
   it('nothing is lost either where the client may not ask which server it is', async () => {
     const user = { username: 'modest', password: 'secret' };

@@ -7,7 +7,6 @@ const assert = require('node:assert/strict');
 const net = require('node:net');
 const { once } = require('node:events');
 const { after, before, beforeEach, describe, it } = require('node:test');
-const { Redis: IoRedis } = require('ioredis');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
@@ -45,63 +44,61 @@ async function wayTo(t, toServer) {
 }
 
 /** @param {import('node:test').TestContext} t */
-function open(t, Client, options) {
-  const client = new Client({ host: '127.0.0.1', port: server.port, ...options });
+function open(t, options) {
+  const client = new Redis({ host: '127.0.0.1', port: server.port, ...options });
   const said = [];
   client.on('error', (error) => said.push(error)).on('warning', (warning) => said.push(warning));
   t.after(() => client.disconnect());
   return { client, said };
 }
 
-for (const [name, Client] of Object.entries({ ioredis: IoRedis, 'this client': Redis })) {
-  describe(`with ${name}, on one connection`, () => {
-    it('a write that the server postpones is executed once, and answered', async (t) => {
-      const way = await wayTo(t, (chunk, _nth, _client, upstream) => upstream.write(chunk));
-      const { client, said } = open(t, Client, { port: way.port });
-      await client.ping();
-      await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
-      const writes = [client.incr('n'), client.rpush('l', 'a', 'b'), client.incr('n')];
-      assert.deepEqual(await Promise.all(writes), [1, 2, 2]);
-      const id = await client.client('ID');
-      assert.equal(
-        (await client.client('LIST')).split('\n').filter((line) => line.includes(`id=${id} `)).length,
-        1
-      );
-      assert.deepEqual(said, []);
-    });
-
-    it('the same for a user who may not say CLIENT', async (t) => {
-      const { client, said } = open(t, Client, { username: 'modest', password: 'secret' });
-      await client.ping();
-      await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
-      assert.equal(await client.incr('n'), 1);
-      assert.deepEqual(
-        said.filter(({ code }) => code !== 'REDIS_NODE_SILENT'),
-        []
-      );
-    });
-
-    it('a large value arrives over a slow line', async (t) => {
-      const way = await wayTo(t, (chunk, _nth, client, upstream) => {
-        client.pause();
-        upstream.write(chunk);
-        setTimeout(() => client.resume(), chunk.length / 4_000);
-      });
-      const { client, said } = open(t, Client, { port: way.port });
-      await client.ping();
-      assert.equal(await client.set('audio', 'x'.repeat(10e6)), 'OK');
-      assert.equal(way.made(), 1);
-      assert.deepEqual(said, []);
-    });
+describe('on one connection', () => {
+  it('a write that the server postpones is executed once, and answered', async (t) => {
+    const way = await wayTo(t, (chunk, _nth, _client, upstream) => upstream.write(chunk));
+    const { client, said } = open(t, { port: way.port });
+    await client.ping();
+    await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
+    const writes = [client.incr('n'), client.rpush('l', 'a', 'b'), client.incr('n')];
+    assert.deepEqual(await Promise.all(writes), [1, 2, 2]);
+    const id = await client.client('ID');
+    assert.equal(
+      (await client.client('LIST')).split('\n').filter((line) => line.includes(`id=${id} `)).length,
+      1
+    );
+    assert.deepEqual(said, []);
   });
-}
+
+  it('the same for a user who may not say CLIENT', async (t) => {
+    const { client, said } = open(t, { username: 'modest', password: 'secret' });
+    await client.ping();
+    await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
+    assert.equal(await client.incr('n'), 1);
+    assert.deepEqual(
+      said.filter(({ code }) => code !== 'REDIS_NODE_SILENT'),
+      []
+    );
+  });
+
+  it('a large value arrives over a slow line', async (t) => {
+    const way = await wayTo(t, (chunk, _nth, client, upstream) => {
+      client.pause();
+      upstream.write(chunk);
+      setTimeout(() => client.resume(), chunk.length / 4_000);
+    });
+    const { client, said } = open(t, { port: way.port });
+    await client.ping();
+    assert.equal(await client.set('audio', 'x'.repeat(10e6)), 'OK');
+    assert.equal(way.made(), 1);
+    assert.deepEqual(said, []);
+  });
+});
 
 it('a connection that leads nowhere any more is replaced, although nobody says so', async (t) => {
   let forgotten = 0;
   const way = await wayTo(t, (chunk, nth, _client, upstream) => {
     if (nth > forgotten) upstream.write(chunk);
   });
-  const { client } = open(t, Redis, { port: way.port });
+  const { client } = open(t, { port: way.port });
   await client.set('k', 'v');
   forgotten = 1;
   assert.equal(await client.get('k'), 'v');
