@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { withClient } = require('../support/one-server');
-const { hostileServer } = require('../support/hostile-server');
+const { fakeServer } = require('../support/fake-server');
 const { openClient } = require('../chaos/test-kit');
 
 describe('reads in a pipeline', () => {
@@ -76,7 +76,7 @@ describe('reads in a pipeline, on a server that refuses', () => {
   it('are sent again when a later one was refused, too', async (t) => {
     // The second GET is refused, as by a server that is loading.
     let gets = 0;
-    const { host, port } = await hostileServer(t, {
+    const { host, port } = await fakeServer(t, {
       onCommand: () => (++gets === 2 ? '-LOADING Redis is loading the dataset in memory\r\n' : `:${gets}\r\n`)
     });
     const { client } = openClient(t, { host, port });

@@ -19,7 +19,7 @@ let certificates;
 let ca;
 const servers = [];
 before(async () => {
-  certificates = await makeCertificates(temporaryFolder('hostile-tls-'));
+  certificates = await makeCertificates(temporaryFolder('tls-error-'));
   ca = pem(certificates.ca);
 });
 after(() => {

@@ -13,7 +13,7 @@ const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const createHelpers = require('../..');
 const { CALLS } = require('../support/cases/every-helper');
 const { complaints, examine } = require('../support/examine');
-const { hostileServer } = require('../support/hostile-server');
+const { fakeServer } = require('../support/fake-server');
 const { noTerminal, runInTerminal } = require('../support/in-terminal');
 const { RecordingLogger } = require('../support/recording-logger');
 const { BIN, runCommand } = require('../support/run-command');
@@ -104,7 +104,7 @@ describe('doctor, one Redis', () => {
   });
 
   it('tells a database that is denied, as Valkey 9.1 says it, from keys', async (t) => {
-    const denying = await hostileServer(t, {
+    const denying = await fakeServer(t, {
       onCommand: () => '-NOPERM No permissions to access database\r\n'
     });
     const report = await examine(environment(denying));
@@ -163,7 +163,7 @@ describe('doctor, one Redis', () => {
 
   it('sees that memory became full between two writes', async (t) => {
     const refusal = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
-    const full = await hostileServer(t, {
+    const full = await fakeServer(t, {
       onCommand: (_, [name]) => ({ set: '+OK\r\n', get: '$1\r\n1\r\n' })[name] ?? refusal
     });
     assertFinding(await examine(environment(full)), 'write-refused', 'failure', /OOM/);
@@ -175,7 +175,7 @@ describe('doctor, one Redis', () => {
       '-DENIED Redis is running in protected mode because of this.\r\n': /set requirepass/
     };
     for (const [answer, advice] of Object.entries(answers)) {
-      const server = await hostileServer(t, { onConnect: (socket) => socket.end(answer) });
+      const server = await fakeServer(t, { onConnect: (socket) => socket.end(answer) });
       assertFinding(await examine(environment(server)), 'node-unreachable', 'failure', advice);
     }
   });
@@ -191,7 +191,7 @@ describe('doctor, one Redis', () => {
   });
 
   it('tells those who wait at a terminal what takes its time', { skip: noTerminal }, async (t) => {
-    const silent = await hostileServer(t, { onConnect: () => undefined });
+    const silent = await fakeServer(t, { onConnect: () => undefined });
     const { text } = await runInTerminal(['doctor'], { env: environment(silent), type: '', after: /^/ });
     const [, first, ...rest] = text.split('\r\u001b[K');
     assert.match(first, /^examining 127\.0\.0\.1:\d+ \.\.\.$/);

@@ -76,6 +76,11 @@ describe('defineCommand', () => {
       const stats = await stage.server.cli('INFO', 'commandstats');
       return ['eval', 'evalsha'].map((name) => stats.includes(`cmdstat_${name}:`));
     }),
+    'after SCRIPT FLUSH by somebody else': withScripts(async (c, stage) => {
+      await c.echoes('k', 1);
+      await stage.server.cli('SCRIPT', 'FLUSH');
+      return c.echoes('k', 2);
+    }),
     'after SCRIPT FLUSH, several at once': withScripts(async (c) => {
       await c.echoes('k', 1);
       await c.script('FLUSH');

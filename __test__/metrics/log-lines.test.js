@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
-const { hostileServer } = require('../support/hostile-server');
+const { fakeServer } = require('../support/fake-server');
 const { startApp } = require('../support/logging-app');
 
 const ERROR = '@jambonz/realtimedb-helpers - redis error';
@@ -45,7 +45,7 @@ describe('one Redis', () => {
 
   it('in protected mode', async (t) => {
     const reason = 'DENIED Running in protected mode because no password is set for the default user.';
-    const closed = await hostileServer(t, {
+    const closed = await fakeServer(t, {
       onConnect: (socket) => socket.end(`-${reason} In this mode ...\r\n`)
     });
     const app = startApp(t, variables(closed));

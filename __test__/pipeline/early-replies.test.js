@@ -7,7 +7,7 @@ const { describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { RespParser } = require('../../scripts/servers/resp-parser');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { GREETINGS, hostileServer } = require('../support/hostile-server');
+const { GREETINGS, fakeServer } = require('../support/fake-server');
 
 /** More than any socket takes at once. */
 const HUGE = 'x'.repeat(20_000_000);
@@ -68,7 +68,7 @@ describe('a server that answers by the first bytes of a command, and reads no fu
     'with success': '+OK\r\n'
   })) {
     it(`${kind}, loses its client, and what comes next is answered elsewhere`, async (t) => {
-      const server = await hostileServer(t, { onConnect: hasty(answer) });
+      const server = await fakeServer(t, { onConnect: hasty(answer) });
       const { client, codes, reasons } = watched(t, { host: server.host, port: server.port });
       const [set] = await Promise.allSettled([client.set('huge', HUGE)]);
       if (set.status === 'rejected') assert.match(set.reason.message, /too large/);

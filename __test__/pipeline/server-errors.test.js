@@ -12,7 +12,7 @@ const { after, before, beforeEach, describe, it } = require('node:test');
 const { openClient } = require('../chaos/test-kit');
 const { connectResp } = require('../../scripts/servers/resp-client');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { hostileServer } = require('../support/hostile-server');
+const { fakeServer } = require('../support/fake-server');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -154,7 +154,7 @@ describe('a server that closes every connection', () => {
     // Redis, Valkey 8 and Valkey 9.
     for (const who of ['Redis is running', 'Valkey is running', 'Running']) {
       const reason = `DENIED ${who} in protected mode because no password is set.`;
-      const closed = await hostileServer(t, {
+      const closed = await fakeServer(t, {
         onConnect: (socket) => socket.end(`-${reason} Or 1) ...\r\n`)
       });
       const { client } = openClient(t, { host: closed.host, port: closed.port });
@@ -164,7 +164,7 @@ describe('a server that closes every connection', () => {
   });
 
   it('and is to be a Sentinel: the probable reason is told', async (t) => {
-    const { host, port } = await hostileServer(t, { onConnect: (socket) => socket.destroy() });
+    const { host, port } = await fakeServer(t, { onConnect: (socket) => socket.destroy() });
     const { client } = openClient(t, { sentinels: [{ host, port }], name: 'mymaster' });
     assert.match((await nextEvent(client, 'error')).message, /ECONNRESET.*does it expect TLS\?/);
   });

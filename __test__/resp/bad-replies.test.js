@@ -7,7 +7,7 @@ const net = require('node:net');
 const { after, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { hostileServer, pourOut } = require('../support/hostile-server');
+const { fakeServer, pourOut } = require('../support/fake-server');
 const { nextEvent } = require('../support/next-event');
 
 const MB = 2 ** 20;
@@ -79,7 +79,7 @@ const LIES = {
 describe('a server that answers a command with', () => {
   for (const [lie, [answer, complaint]] of Object.entries(LIES)) {
     it(`${lie} loses its client`, async (t) => {
-      const server = await hostileServer(t, { onCommand: () => answer });
+      const server = await fakeServer(t, { onCommand: () => answer });
       const { client, errors } = victimOf(t, server);
       await leavesOthersAlone(async () => {
         const error = await client.incr('n').catch((reason) => reason);
@@ -98,14 +98,14 @@ describe('a server that answers a command with', () => {
   };
   for (const [stream, text] of Object.entries(STREAMS)) {
     it(`${stream} loses its client, and costs no memory`, async (t) => {
-      const server = await hostileServer(t, { onCommand: (socket) => pourOut(socket, text) });
+      const server = await fakeServer(t, { onCommand: (socket) => pourOut(socket, text) });
       const { client } = victimOf(t, server);
       await leavesOthersAlone(() => assert.rejects(client.incr('n'), { code: 'ERR_REDIS_MAYBE_EXECUTED' }));
     });
   }
 
   it('a number for a subscription rejects it, and is the end of nothing else', async (t) => {
-    const server = await hostileServer(t, {
+    const server = await fakeServer(t, {
       onCommand: (_, [name]) => (name === 'incr' ? ':1\r\n' : ':7\r\n')
     });
     const { client } = victimOf(t, server);
@@ -116,7 +116,7 @@ describe('a server that answers a command with', () => {
   it('more than a process can hold costs who asked for it that reply, and nothing else', async (t) => {
     const asked = [];
     const elements = ':1\r\n'.repeat(2 ** 20);
-    const server = await hostileServer(t, {
+    const server = await fakeServer(t, {
       onCommand: (socket, [name]) => {
         asked.push(name);
         if (name !== 'lrange') return ':7\r\n';
@@ -136,7 +136,7 @@ describe('a server that answers a command with', () => {
   });
 
   it('a long text, announced and not sent, costs no memory until it is there', async (t) => {
-    const server = await hostileServer(t, { onCommand: () => '$536870912\r\nx' });
+    const server = await fakeServer(t, { onCommand: () => '$536870912\r\nx' });
     const { client } = victimOf(t, server, { suspectAfter: 600_000 });
     await leavesOthersAlone(() =>
       assert.rejects(client.withOptions({ deadline: 300 }).get('k'), { code: 'ERR_REDIS_DEADLINE' })
@@ -144,7 +144,7 @@ describe('a server that answers a command with', () => {
   });
 
   it('half a reply, and then says nothing, is given up at the deadline', async (t) => {
-    const server = await hostileServer(t, { onCommand: () => '*2\r\n$5\r\nhello\r\n$5\r\nwo' });
+    const server = await fakeServer(t, { onCommand: () => '*2\r\n$5\r\nhello\r\n$5\r\nwo' });
     const { client } = victimOf(t, server);
     await leavesOthersAlone(() =>
       assert.rejects(client.withOptions({ deadline: 400 }).mget('a', 'b'), {
@@ -155,7 +155,7 @@ describe('a server that answers a command with', () => {
   });
 
   it('two replies answers the command with the first, and loses its client', async (t) => {
-    const server = await hostileServer(t, { onCommand: () => ':1\r\n:2\r\n' });
+    const server = await fakeServer(t, { onCommand: () => ':1\r\n:2\r\n' });
     const { client } = victimOf(t, server);
     const told = nextEvent(client, 'error');
     assert.equal(await client.incr('n'), 1);
@@ -163,7 +163,7 @@ describe('a server that answers a command with', () => {
   });
 
   it('something before it was asked loses its client', async (t) => {
-    const server = await hostileServer(t, { onCommand: () => ':1\r\n' });
+    const server = await fakeServer(t, { onCommand: () => ':1\r\n' });
     const { client, errors } = victimOf(t, server);
     await nextEvent(client, 'ready');
     const lost = nextEvent(client, 'lost');
@@ -183,7 +183,7 @@ describe('an answer of the wrong shape', () => {
     echo: '|1\r\n+attribute\r\n|1\r\n+inner\r\n+x\r\n+y\r\n+plain\r\n'
   };
   it('is handed to who asked, and to nobody else', async (t) => {
-    const server = await hostileServer(t, { onCommand: (_, [name]) => answers[name.toLowerCase()] });
+    const server = await fakeServer(t, { onCommand: (_, [name]) => answers[name.toLowerCase()] });
     const { client } = victimOf(t, server);
     for (let round = 0; round < 3; round++) {
       const all = [
@@ -220,7 +220,7 @@ const GREETINGS = {
 describe('a server that greets with', () => {
   for (const [greeting, [onConnect, code]] of Object.entries(GREETINGS)) {
     it(`${greeting} is told from a Redis`, async (t) => {
-      const server = await hostileServer(t, { onConnect: (socket) => socket.resume() && onConnect(socket) });
+      const server = await fakeServer(t, { onConnect: (socket) => socket.resume() && onConnect(socket) });
       await leavesOthersAlone(async () => {
         const { client } = victimOf(t, server, { connectTimeout: 300 });
         const error = await nextEvent(client, 'error');
@@ -232,7 +232,7 @@ describe('a server that greets with', () => {
   }
 
   it('plain text where TLS is expected is told from a Redis with TLS', async (t) => {
-    const server = await hostileServer(t, { onConnect: (socket) => socket.write('-ERR not TLS\r\n') });
+    const server = await fakeServer(t, { onConnect: (socket) => socket.write('-ERR not TLS\r\n') });
     const { client } = victimOf(t, server, { tls: {} });
     const error = await nextEvent(client, 'error');
     assert.equal(error.code, 'ERR_REDIS_TLS');
@@ -241,7 +241,7 @@ describe('a server that greets with', () => {
 
   it('one byte at a time is understood', async (t) => {
     const upstream = { host: redis.host, port: redis.port };
-    const server = await hostileServer(t, {
+    const server = await fakeServer(t, {
       onConnect: (socket) => {
         const real = net.connect(upstream);
         real.on('error', () => undefined);

@@ -8,7 +8,7 @@ const { after, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { encodeCommand } = require('../../scripts/servers/resp-parser');
-const { hostileServer, pourOut } = require('../support/hostile-server');
+const { fakeServer, pourOut } = require('../support/fake-server');
 
 const NAME = 'mymaster';
 const MB = 2 ** 20;
@@ -40,7 +40,7 @@ const manySentinels = Array.from({ length: 5_000 }, (_, i) =>
   encodeCommand(['ip', `127.1.${Math.floor(i / 250)}.${1 + (i % 250)}`, 'port', 1, 'flags', 'sentinel'])
 );
 
-/** @type {Record<string, ConstructorParameters<typeof import('../support/hostile-server').HostileServer>[0]>} */
+/** @type {Record<string, ConstructorParameters<typeof import('../support/fake-server').FakeServer>[0]>} */
 const SENTINELS = {
   'answers with a number where an address belongs': { onCommand: lying('get-master', () => ':7\r\n') },
   'answers with a list of the wrong length': {
@@ -106,7 +106,7 @@ describe('next to one that is in its right mind, a Sentinel that', { concurrency
   for (const [what, behaviour] of Object.entries(SENTINELS)) {
     it(`${what} does no harm`, async (t) => {
       const before = process.memoryUsage().rss;
-      const [bad, good] = [await hostileServer(t, behaviour), await hostileServer(t, { onCommand: honest })];
+      const [bad, good] = [await fakeServer(t, behaviour), await fakeServer(t, { onCommand: honest })];
       const sentinels = [bad, good].map(({ host, port }) => ({ host, port }));
       const client = new Redis({ sentinels, name: NAME, sentinelTimeout: 200, connectTimeout: 500 });
       client.on('error', () => undefined);

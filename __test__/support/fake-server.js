@@ -18,7 +18,7 @@ const GREETINGS = {
 /**
  * Speaks RESP until it is asked something else than who it is; then it does what its test wants.
  */
-class HostileServer {
+class FakeServer {
   /**
    * @param {object} behaviour
    * @param {(socket: net.Socket) => void} [behaviour.onConnect] instead of listening to anything
@@ -63,10 +63,10 @@ function serve(socket, onCommand) {
 
 /**
  * @param {import('node:test').TestContext} t
- * @param {ConstructorParameters<typeof HostileServer>[0]} behaviour
+ * @param {ConstructorParameters<typeof FakeServer>[0]} behaviour
  */
-async function hostileServer(t, behaviour) {
-  const server = new HostileServer(behaviour);
+async function fakeServer(t, behaviour) {
+  const server = new FakeServer(behaviour);
   await server.listen();
   t.after(() => server.stop());
   return server;
@@ -85,4 +85,4 @@ function pourOut(socket, text) {
   more();
 }
 
-module.exports = { GREETINGS, HostileServer, hostileServer, pourOut };
+module.exports = { GREETINGS, FakeServer, fakeServer, pourOut };
