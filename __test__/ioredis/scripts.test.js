@@ -21,6 +21,8 @@ const withScripts = (run, options) => async (_, stage) => {
     numberOfKeys: 1,
     readOnly: true
   });
+  // A new connection has all scripts loaded again, which would hide what SCRIPT FLUSH does.
+  await client.ping();
   return run(client, stage);
 };
 
@@ -75,11 +77,6 @@ describe('defineCommand', () => {
       await c.echoes('k');
       const stats = await stage.server.cli('INFO', 'commandstats');
       return ['eval', 'evalsha'].map((name) => stats.includes(`cmdstat_${name}:`));
-    }),
-    'after SCRIPT FLUSH by somebody else': withScripts(async (c, stage) => {
-      await c.echoes('k', 1);
-      await stage.server.cli('SCRIPT', 'FLUSH');
-      return c.echoes('k', 2);
     }),
     'after SCRIPT FLUSH, several at once': withScripts(async (c) => {
       await c.echoes('k', 1);

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
-const { VARIABLES } = require('../../cli/doctor/variables');
+const { VARIABLES } = require('../../lib/helpers/variables');
 
 it('docs/configuration.md has every variable', () => {
   const text = fs.readFileSync(path.join(__dirname, '../..', 'docs', 'configuration.md'), 'utf8');

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { callLifetimes, optionsFromEnvironment: options } = require('../../lib/options/environment');
 const { refuses } = require('../support/refuses');
-const { VARIABLES } = require('../../cli/doctor/variables');
+const { VARIABLES } = require('../../lib/helpers/variables');
 
 describe('one Redis', () => {
   it('is at localhost:6379 if nothing is set, or only empty variables', () => {
