@@ -37,10 +37,7 @@ it('index.d.ts names each warning; in lib/, the compiler looks there', () => {
   const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
   const declared = all(/type WarningCode =[\s\S]*?';/.exec(types)[0], /'(\w+)'/g);
   assert.ok(declared.length > 10);
-  const given = [
-    ...all(rust, /[wW]arn(?:ing)?\(\s*"(\w+)"/g),
-    ...all(javascript, /\bwarn\(\s*'(\w+)'/g)
-  ];
+  const given = [...all(rust, /[wW]arn(?:ing)?\(\s*"(\w+)"/g), ...all(javascript, /\bwarn\(\s*'(\w+)'/g)];
   assert.deepEqual(declared.sort(), given.sort());
 });
 
