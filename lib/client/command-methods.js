@@ -18,8 +18,6 @@ function addCommandMethods(Class, method) {
     methods[name] = method(name, false);
     methods[`${name}Buffer`] = method(name, true);
   }
-  // Its name in node_redis, which some packages still use.
-  methods.send_command = Class.prototype.call;
   Object.setPrototypeOf(methods, Object.getPrototypeOf(Class.prototype));
   Object.setPrototypeOf(Class.prototype, methods);
 }

@@ -109,6 +109,11 @@ class Pipeline {
     return this._add(String(name).toLowerCase(), args, false, String(name));
   }
 
+  /** The name of `call()` in node_redis. @param {string} name @param {...any} args */
+  send_command(name, ...args) {
+    return this.call(name, ...args);
+  }
+
   /** Any command by its name, with Buffers instead of strings in the reply. @param {string} name @param {...any} args */
   callBuffer(name, ...args) {
     return this._add(String(name).toLowerCase(), args, true, String(name));
