@@ -155,7 +155,7 @@ declare namespace any {
     const everything = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });
     const files = everything.filter((file) => file.endsWith('.js'));
     const library = files.map((file) => source(`lib/${file}`)).join('\n');
-    const failures = [...library.matchAll(/code: '(ERR_\w+)',\s+executed/g)];
+    const failures = [...library.matchAll(/'(ERR_\w+)',\s+'(?:no|maybe)'/g)];
     const thrown = [...library.matchAll(/new CommandError\([^;]*?'(ERR_\w+)'/g)];
     // Programs that were written for the first version may name this one.
     const codes = ['ERR_REDIS_CURSOR_LOST', ...[...failures, ...thrown].map(([, code]) => code)];
