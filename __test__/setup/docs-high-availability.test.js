@@ -41,11 +41,11 @@ async function oneRedis(t, ...versions) {
 }
 
 /** Steps 1 to 7, and each of them too early. */
-async function moveOver(site) {
+async function moveOver(site, flag = '') {
   const refuses = async (script, reason) => assert.match(await site.sh(script, 2), reason);
   let [ours, original] = [await site.app(OURS, OLD), await site.app(ORIGINAL, OLD)];
   await site.until(`${OLD} node_modules/.bin/redis-native doctor`, /to three.* \S+high-availability\.md/);
-  await play(site, '1.');
+  await site.sh(step('1.')[0].replace('--out', `${flag} --out`));
   await play(site, '2.');
   await site.until(`${OLD} redis-native doctor`, /Next: \.\/servers\.sh install/);
   await refuses(step('5.')[0], /Nothing was changed.*10\.0\.0\.12:6480 cannot be used/);
@@ -99,7 +99,10 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
   for (const server of ['redis-6.2', 'redis-8.8', 'valkey-9.1']) {
     it(`leads back from each step: ${server}`, { skip: notNightly }, async (t) => {
       const site = await oneRedis(t, server);
-      let [ours, original] = await turnOnTls(site, await moveOver(site));
+      let [ours, original] = await turnOnTls(
+        site,
+        await moveOver(site, server === 'redis-8.8' ? '--compose' : '')
+      );
       await play(site, 'Back from step 8');
       ours = await replace(site, ours, OURS, NEW);
       original = await replace(site, original, ORIGINAL, NEW);

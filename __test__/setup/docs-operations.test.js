@@ -5,7 +5,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { checkResource, readYaml } = require('../support/yaml');
-const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noSite, notNightly } = require('./site');
+const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const FOLDER = path.join(__dirname, '../../docs/operations');
 const page = fs.readFileSync(`${FOLDER}.md`, 'utf8');
@@ -17,6 +17,8 @@ const CLI = `${LOGIN} redis-cli $CLI_OPTIONS`;
 
 async function setUp(t, server, commands = SET_UP) {
   const site = await Site.start(t, server);
+  // One server has no Redis yet.
+  if (commands === SET_UP) await site.sh('ssh 10.0.0.13 rm /run/installed');
   await site.sh(commands);
   await site.healthy();
   await site.app(OURS, APP);
@@ -46,9 +48,11 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     }, async (t) => {
       const commands = SET_UP.replace('--out', '--compose --out').replace(/10\.0\.0\.(\d+)/g, 'redis$1.test');
       const site = await setUp(t, server, commands);
-      if (server === 'valkey-9.1')
+      // Valkey closes connections by itself then, which may fail a write; this is about the rights of its users.
+      if (server === 'valkey-9.1') {
+        await site.audit(APP);
         await site.until(`${CLI} -h 10.0.0.11 -p 26379 sentinel failover mymaster coordinated`, /OK/);
-      else await site.sh(FAILOVER.replace('failover', '$& --yes'));
+      } else await site.sh(FAILOVER.replace('failover', '$& --yes'));
       await site.until(`${CLI} -h 10.0.0.11 role`, /^slave .* connected/);
       await site.healthy();
       await serversWereDeniedNothing(site);
@@ -60,7 +64,7 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
   }
 
   it('tries a failover, and hands the role of master over before a pod ends', {
-    skip: notNightly
+    skip: noSite
   }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
     await site.sh(CHECK.replace(/$/gm, ' || [ $? = 1 ]'));

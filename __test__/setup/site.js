@@ -31,6 +31,8 @@ function blocksOf(page, heading) {
   return [...section.matchAll(/^```\n(.*?)\n```$/gms)].map(([, code]) => code);
 }
 
+let tarball;
+
 class Site {
   folder = temporaryFolder('site-');
   /** What the operator's shell remembers. */
@@ -50,8 +52,10 @@ class Site {
     site.holder = spawn('unshare', [...flags, path.join(__dirname, 'machines.sh'), ROOT, node], { env });
     t.after(() => site.holder.kill('SIGKILL'));
     await follow(site.holder).ready();
+    tarball ??= packWithBinary(host().abi, temporaryFolder('site-package-'));
+    fs.copyFileSync(await tarball, path.join(folder, 'package.tgz'));
     await site.sh(`mkdir -p node_modules/.bin node_modules/${OURS}; cp ${__dirname}/app.js .
-      tar -xzf ${await packWithBinary(host().abi, folder)} --strip-components 1 -C node_modules/${OURS}
+      tar -xzf package.tgz --strip-components 1 -C node_modules/${OURS}
       ln -s ../${OURS}/cli/redis-native.js node_modules/.bin/redis-native; chmod +x node_modules/.bin/*`);
     return site;
   }
@@ -81,10 +85,9 @@ class Site {
     }
   }
 
-  /** Until doctor has nothing to say, but for what a busy machine causes. */
+  /** Until doctor has no complaint. */
   healthy() {
-    const complaints = /^(?!.*(?:FAILURE|WARNING (?!\S* ?\S* ?round trip))).*would survive/;
-    return this.until('set -a; . ./app.env; redis-native doctor', complaints);
+    return this.until('set -a; . ./app.env; redis-native doctor', /^(?!.*WARNING).*would survive/);
   }
 
   /** @returns {Promise<string>} its host */

@@ -14,8 +14,10 @@ start() { # NAME COMMAND...
 }
 
 stop() {
+  [ -f "/run/$1.pid" ] || return 0
   pid=$(cat "/run/$1.pid")
-  kill "$pid" || return 0
+  rm "/run/$1.pid"
+  kill "$pid"
   while kill -0 "$pid" 2>/dev/null; do sleep 0.05; done
 }
 
@@ -32,7 +34,7 @@ ssh*)
 sudo*) exec "$@" ;;
 'apt-get update' | 'systemctl daemon-reload' | 'docker compose pull --quiet') ;;
 apt-get*--only-upgrade*) ln -sfn /opt/newer /run/installed ;;
-apt-get*redis-server=older*) ln -sfn /opt/older /run/installed ;;
+apt-get*redis-server | apt-get*redis-server=older*) ln -sfn /opt/older /run/installed ;;
 dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)")" ;;
 'systemctl enable'*)
   install -d -o "$(unit User)" "/var/lib/$(unit StateDirectory)"
