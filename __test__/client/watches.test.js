@@ -34,11 +34,18 @@ describe('WATCH as in ioredis', () => {
       await c.multi().rpush('l', 'new').exec();
       return c.lrange('l', 0, -1);
     },
+    'that has failed adds nothing to a transaction that is open by then': async (_, stage) => {
+      const client = stage.create();
+      await Promise.all([client.watch('k'), client.set('k', 'other')]);
+      await Promise.all([client.multi().set('k', 'mine').exec(), client.multi({ pipeline: false })]);
+      return client.exec();
+    },
     'changes no order of other transactions and commands': async (_, stage) => {
       const client = stage.create();
       await client.watch('k');
       await Promise.all([
         client.multi().rpush('l', 1).exec(),
+        client.watch('l'),
         client.multi().rpush('l', 2).exec(),
         client.rpush('l', 3)
       ]);

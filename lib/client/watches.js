@@ -27,6 +27,8 @@ class Watched {
     this.together = '';
     /** A transaction without the key came behind the last WATCH, and may have been that of the function. */
     this.mayBeOver = false;
+    /** It was watched again behind a transaction, whose result tells whether it had changed before. */
+    this.isRenewed = false;
     /** Set when the key may have changed; settles when none is left who read it before. @type {Promise<void> | undefined} */
     this.spoilt = undefined;
     /** @type {() => void} */
@@ -124,7 +126,8 @@ class Watches {
       if (mayBeOver && !spoilt && users[users.length - 1] < recently) this.keys.delete(name);
     const used = () => (isOwn ? [] : this.usedBy(commands));
     // What the one before finds decides about those that use the same keys.
-    while (this.running !== undefined && used().some(({ spoilt }) => !spoilt)) await this.running;
+    while (this.running !== undefined && used().some((one) => one.isRenewed && !one.spoilt))
+      await this.running;
     return this.executeWith(used(), send, isOwn);
   }
 
@@ -178,6 +181,7 @@ class Watches {
   /** Watches on the server what functions still need. @returns {Watched[]} */
   watchAgain() {
     const others = [...this.keys.values()].filter(({ spoilt }) => spoilt === undefined);
+    for (const one of others) one.isRenewed = true;
     const keys = others.map(({ key }) => key);
     if (keys.length > 0) this.send('watch', keys, WATCH);
     return others;
@@ -186,7 +190,8 @@ class Watches {
   /** @param {string} name @param {Argument[]} keys @param {number} flags */
   send(name, keys, flags) {
     const { deadline, way } = this.core;
-    way.request(name, [name, ...keys], flags, deadline).catch(() => undefined);
+    // As a group, which an open transaction does not collect.
+    way.requestGroup(name, [[name, ...keys]], flags, deadline).catch(() => undefined);
   }
 
   /** @param {Argument[][]} commands @returns {Watched[]} */
