@@ -332,18 +332,18 @@ declare namespace createHelpers {
     lazyConnect?: boolean;
     /** `false` rejects commands while there is no connection. Default: true. */
     enableOfflineQueue?: boolean;
-    /** How many commands may wait for a connection. Default: 100,000. */
+    /** How many commands may wait for a connection. Without it, only `queueMaxBytes` limits them. */
     queueMaxCommands?: number;
     /** How many bytes of commands may wait for a connection. Default: 256 MiB. */
     queueMaxBytes?: number;
     /**
      * How long a command waits, for a connection and for its answer. 1 to 2^31. Default: none; a command waits
-     * as long as `answerDeadline` says, and 15 s for a server that refuses it for now.
+     * 60 s for a connection, 15 s for a server that refuses it for now, and `answerDeadline` for an answer.
      */
     commandDeadline?: number;
     /**
-     * How long a command waits for the answer of a connected server; without `commandDeadline` also for a
-     * connection. 1 to 2^31. Default: 600,000.
+     * How long a command waits for the answer of a connected server; if it is set and `commandDeadline` is not,
+     * also for a connection. 1 to 2^31. Default: 600,000.
      */
     answerDeadline?: number;
     /** ioredis' name for `commandDeadline`. */
@@ -385,11 +385,11 @@ declare namespace createHelpers {
      * 10,000.
      */
     connectTimeout?: number;
-    /** Limit for connecting to a Sentinel and for each of its answers. 10 to 60,000. Default: 400. */
+    /** Limit for connecting to a Sentinel and for each answer. 10 to 60,000. Without it, it follows the round trip. */
     sentinelTimeout?: number;
     /** ioredis' name for `sentinelTimeout`. */
     sentinelCommandTimeout?: number;
-    /** Interval at which the server is asked for its role. 20 to 600,000. Default: 500. */
+    /** Interval at which the server is asked for its role. 20 to 600,000. With Sentinels 500, else none while idle. */
     heartbeatInterval?: number;
     /**
      * After this long without data, with commands in flight, the client checks whether the node is alive. 50
@@ -545,6 +545,12 @@ declare namespace createHelpers {
     | 'REDIS_PASSWORD_NOT_NEEDED'
     /** The address without `sentinels` is that of a Sentinel, which stores no data. */
     | 'REDIS_IS_SENTINEL'
+    /** The address without `sentinels` is that of a replica, which takes no writes. */
+    | 'REDIS_NODE_IS_REPLICA'
+    /** A configured Sentinel belongs to another deployment, and is ignored. */
+    | 'REDIS_SENTINEL_STRANGER'
+    /** Writes wait, because the master that the Sentinels have announced cannot be reached. */
+    | 'REDIS_MASTER_UNREACHABLE'
     /** Subscriptions were interrupted; messages published meanwhile are lost. */
     | 'REDIS_MESSAGES_MISSED'
     | 'REDIS_NO_SECOND_CONNECTION'
@@ -602,11 +608,11 @@ declare namespace createHelpers {
     expired: number;
     /** Refused by a server without being executed, and sent again. */
     refused: number;
-    /** Writes acknowledged by a node that did not become the master after all, and repeated on the next master. */
+    /** Acknowledged writes that the next master did not have, and that were repeated there. */
     madeAgain: number;
     /** Repeated writes with another reply than the first time, such as an INCR after somebody else's. */
     differing: number;
-    /** Writes that could not be repeated: they are lost. */
+    /** Acknowledged writes that it may lack, and that could not be repeated: they are possibly lost. */
     abandoned: number;
   }
 

@@ -5,8 +5,7 @@ import type { Address, FailoverReport, RedisOptions, ScriptDefinition, WarningCo
 type Defaults = typeof import('./options').DEFAULTS;
 
 /** Options after `lib/options/index.js` has checked them and added the defaults. */
-export interface Options
-  extends Omit<RedisOptions, keyof Defaults | 'sentinels' | 'commandDeadline' | 'answerDeadline'> {
+export interface Options extends Omit<RedisOptions, keyof Defaults | 'sentinels'> {
   host: string;
   port: number;
   db: number;
@@ -24,15 +23,10 @@ export interface Options
   protocol: 2 | 3;
   replyMapping: 'legacy' | 'resp3';
   connectTimeout: number;
-  commandDeadline: number | undefined;
-  answerDeadline: number;
-  sentinelTimeout: number;
-  heartbeatInterval: number;
   suspectAfter: number;
   holdLimit: number;
   reconnectDelay: number;
   reconnectDelayMax: number;
-  queueMaxCommands: number;
   queueMaxBytes: number;
   followPromotion: 'early' | 'announced';
   retry: 'idempotent' | 'always' | 'never';

@@ -25,7 +25,7 @@ honoured | connectTimeout | limit for one connection attempt, TLS and Redis hand
 honoured | keepAlive | idle time before TCP keepalive probes; ten unanswered ones end the connection; 0: 5 s, because a connection that waits for a job or a message may be silent for hours
 honoured | noDelay | TCP_NODELAY
 honoured | socketTimeout | alias of suspectAfter. The connection is closed only if there is proof that it is dead
-honoured | commandTimeout | alias of commandDeadline; counts from the call, not from sending
+honoured | commandTimeout | alias of commandDeadline; counts from when the command is issued, not from sending
 honoured | keyPrefix | prepended to every key, but not to patterns, as in ioredis
 honoured | lazyConnect | connect at the first command or 'connect()', not at once
 honoured | enableOfflineQueue | false: a command without a connection is rejected with ERR_REDIS_OFFLINE
@@ -72,17 +72,17 @@ meaningless | maintRelaxedCommandTimeout | see maintNotifications; commandDeadli
 meaningless | maintRelaxedSocketTimeout | see maintNotifications
 refused | himportFieldsets | prepare them by himport(), after each 'ready'
 own | url | 'redis[s]://[[user]:password@]host[:port][/db]'; other options override its parts
-own | commandDeadline | how long a command waits, for a connection and for its answer. Without it, a command waits as long as 'answerDeadline' says, and 15 s for a server that refuses it for now
-own | answerDeadline | how long a command waits for the answer of a connected server, which may be paused or busy with a script; without 'commandDeadline' also for a connection
+own | commandDeadline | how long a command waits, for a connection and for its answer. Without it: 60 s for a connection or the next master, 15 s for a server that refuses it for now, and 'answerDeadline' for an answer
+own | answerDeadline | how long a command waits for the answer of a connected server, which may be paused or busy with a script. Without it: ten minutes. If it is set and 'commandDeadline' is not, it also limits the wait for a connection
 own | retry | which commands are sent again after a lost connection: 'idempotent' (those that are safe to repeat), 'always', 'never'
-own | followPromotion | 'early': use a promoted node as soon as it reports itself as master ([the risk](failover/README.md#what-following-early-can-cost)). 'announced': wait for Sentinel's announcement, about a second longer; in a planned failover, what the old master acknowledges meanwhile is lost
-own | holdLimit | how long writes wait at most during a failover that makes no progress
-own | heartbeatInterval | interval at which the node is asked for its role; without Sentinels 5000
+own | followPromotion | 'early': use a promoted node as soon as it reports itself as master, and repeat the writes that it lacks ([the cost](failover/README.md#what-repeating-writes-costs)). 'announced': wait for Sentinel's announcement, about a second longer; in a planned failover, what the old master acknowledges meanwhile is lost
+own | holdLimit | how long writes wait at most during a failover that makes no progress. A master that the Sentinels have replaced gets none, however long that takes
+own | heartbeatInterval | interval at which the node is asked for its role. Without it: 500 with Sentinels; otherwise every 5 s while there are commands, and never while the client is idle
 own | suspectAfter | after this long without data, with commands in flight, the client asks the Sentinels and the node whether it is alive
-own | sentinelTimeout | limit for connecting to a Sentinel and for each of its answers
+own | sentinelTimeout | limit for connecting to a Sentinel and for each of its answers. Without it, a Sentinel is passed over when its answer takes 400 ms plus four round trips, and its connection is given up after 10 s
 own | reconnectDelay | first delay between connection attempts; it grows by this much each time
 own | reconnectDelayMax | largest delay between connection attempts; news from a Sentinel ends any
-own | queueMaxCommands | how many commands may wait for a connection
+own | queueMaxCommands | how many commands may wait for a connection. Without it, only 'queueMaxBytes' limits them
 own | queueMaxBytes | how many bytes of commands may wait for a connection
 own | waitReplicas | a write resolves once this many replicas have it ('WAIT')
 own | waitTimeout | how long to wait for them; keep it below 'suspectAfter'
@@ -96,7 +96,7 @@ honoured | cert | PEM, with its chain
 honoured | key | PEM; the first one of a list
 honoured | passphrase | of the private key
 honoured | servername | name that the server's certificate must have, instead of the host
-honoured | rejectUnauthorized | false accepts any certificate, as does NODE_TLS_REJECT_UNAUTHORIZED=0, which causes a warning
+honoured | rejectUnauthorized | false accepts any certificate (one with a P-521 key from TLS 1.3 on), as does NODE_TLS_REJECT_UNAUTHORIZED=0, which causes a warning
 honoured | minVersion | TLSv1.2 or TLSv1.3; older versions are never used
 honoured | maxVersion | TLSv1.2 or TLSv1.3
 honoured | secureProtocol | TLS_method or TLSv1_2_method

@@ -5,7 +5,7 @@ pub use crate::resp::{Decoder, Progress, Tape, token};
 
 use crate::address::Address;
 use crate::config::QueueLimits;
-use crate::connection::{Link, Stream};
+use crate::connection::{Link, Replication, Stream};
 use crate::pipeline::{Answers, Flags, Flushed, Pipeline, Request};
 use std::io;
 use std::sync::Arc;
@@ -33,7 +33,7 @@ impl Queue {
         stream.writable().await?;
         let link = Link::new(GENERATION, Address::new("bench", 0), 0, stream);
         let mut queue = Self::offline();
-        queue.pipeline.attach(Arc::new(link), None, &mut queue.rejected);
+        queue.pipeline.attach(Arc::new(link), &Replication::default(), &mut queue.rejected);
         Ok(queue)
     }
 
@@ -46,7 +46,7 @@ impl Queue {
                 range: (start, start + length),
                 ..Request::internal(Arc::clone(batch), 0)
             };
-            self.pipeline.submit(request, &mut self.rejected);
+            self.pipeline.submit([request], &mut self.rejected);
         }
     }
 

@@ -5,6 +5,7 @@ use crate::connection::TlsContext;
 use crate::login::Login;
 use crate::nat::Nat;
 use crate::outbox::Server;
+use crate::time::Millis;
 use std::{sync::Arc, time::Duration};
 
 /// The server or servers that a client connects to.
@@ -44,7 +45,7 @@ pub enum Dialect {
     Resp2,
     /// RESP3, with push messages. Falls back to RESP2 if the server refuses it.
     Resp3,
-    /// RESP2 with messages, for subscriptions and MONITOR.
+    /// RESP2 with the lines of `MONITOR`.
     Listening,
 }
 
@@ -68,9 +69,9 @@ pub struct QueueLimits {
     /// False to reject commands without a connection (`enableOfflineQueue: false`).
     pub offline: bool,
     /// How much longer than their deadline commands wait for a server that is connected.
-    pub patience: Duration,
-    /// True if they wait for a connection as long, because the application has named no deadline.
-    pub waits_for_connection: bool,
+    pub for_answer: Millis,
+    /// How much longer they wait for a connection, or for the next master.
+    pub for_connection: Millis,
 }
 
 #[cfg(any(test, feature = "bench"))]
@@ -80,8 +81,8 @@ impl QueueLimits {
         commands: usize::MAX,
         bytes: usize::MAX,
         offline: true,
-        patience: Duration::ZERO,
-        waits_for_connection: false,
+        for_answer: 0,
+        for_connection: 0,
     };
 }
 
@@ -99,10 +100,10 @@ pub struct RetryRules {
 pub struct Timings {
     /// Time limit for TCP, TLS and the handshake together.
     pub connect: Duration,
-    /// Time limit for connecting to a Sentinel, and for each answer: a few hundred milliseconds.
-    pub sentinel: Duration,
-    /// Time between questions for the role of the node (`ROLE`).
-    pub heartbeat: Duration,
+    /// Time limit for each step with a Sentinel. Without one, it follows the line.
+    pub sentinel: Option<Duration>,
+    /// Time between questions for the role of the node (`ROLE`). Without one, an idle client asks nothing.
+    pub heartbeat: Option<Duration>,
     /// Silence with commands in flight after which a connection is in doubt.
     pub suspect: Duration,
     /// The longest time for which writes are held.
@@ -155,6 +156,11 @@ impl Config {
         }
     }
 
+    /// Whether promotions are followed early, and acknowledged writes are repeated at a master that lacks them.
+    pub fn has_journal(&self) -> bool {
+        self.group().is_some_and(|group| group.follows_early && group.role == WantedRole::Master)
+    }
+
     /// The logins for data nodes and for Sentinels.
     pub fn logins(&self) -> impl Iterator<Item = (Server, &Arc<Login>)> {
         let sentinels = self.group().map(|group| (Server::Sentinel, &group.login));
@@ -186,8 +192,8 @@ impl Config {
             retry: RetryRules::default(),
             timings: Timings {
                 connect: Duration::from_secs(10),
-                sentinel: Duration::from_millis(400),
-                heartbeat: Duration::from_millis(500),
+                sentinel: None,
+                heartbeat: Some(Duration::from_millis(500)),
                 suspect: Duration::from_secs(1),
                 hold: Duration::from_secs(3),
                 backoff: (Duration::from_millis(50), Duration::from_secs(2)),

@@ -3,7 +3,7 @@
 use crate::address::Address;
 use crate::client::Input;
 use crate::error::Error;
-use crate::sentinel::{Access, Answer, News, PeerReport, SentinelEvent, SentinelId, View};
+use crate::sentinel::{Access, Answer, Listed, News, PeerReport, SentinelEvent, SentinelId, View};
 use crate::time::Millis;
 use std::sync::Arc;
 
@@ -38,7 +38,21 @@ pub fn sentinel(id: SentinelId) -> Address {
 
 /// What three configured Sentinels say, and those that they know.
 pub fn three_sentinels() -> View {
-    View::new(&[0, 1, 2].map(sentinel), true, 600)
+    let mut view = View::new(&[0, 1, 2].map(sentinel), true);
+    view.hear(0, 0, &knows(&[1, 2]));
+    view
+}
+
+/// A Sentinel lists these others.
+pub fn knows(others: &[SentinelId]) -> PeerReport {
+    let listed = |&id| Listed { address: sentinel(id), run_id: None, is_down: false };
+    PeerReport::Directory(others.iter().map(listed).collect())
+}
+
+/// What a Sentinel says of a master with two replicas.
+pub fn names(master: Address, epoch: u64) -> Answer {
+    let nodes = vec![master.clone()];
+    Answer { node: Some(master), epoch: Some(epoch), nodes, replicas: 2, ..Answer::default() }
 }
 
 /// A Sentinel is connected, and allows subscriptions.

@@ -175,6 +175,14 @@ impl Error {
         Self::new(kind, text)
     }
 
+    /// The reason that a server sends before it closes the connection: too many clients, or protected mode, of whose
+    /// many sentences the first is kept. Other error replies are not quoted, because they may contain the password.
+    pub fn farewell(text: &str) -> Option<Self> {
+        let is_reason =
+            text.starts_with("ERR max number of clients") || text.starts_with("DENIED ");
+        text.split_inclusive('.').next().filter(|_| is_reason).map(Self::from_reply)
+    }
+
     /// `SELECT` was refused. Commands must not be sent then, because they would use another database.
     pub fn no_database(database: u32, text: &str) -> Self {
         let todo = "the client selects its database on every new connection: \

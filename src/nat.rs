@@ -2,14 +2,11 @@
 //! their own network.
 
 use crate::address::Address;
+use crate::time::{SLOW, duration};
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
-use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::timeout;
-
-/// Time limit for the application's translation. Then the announced address is used.
-const PATIENCE: Duration = Duration::from_secs(1);
 
 /// Asks the application for a translation; [`Nat::learn`] gets the answer.
 type Callback = Box<dyn Fn(Address) + Send + Sync>;
@@ -70,7 +67,7 @@ impl Nat {
                 learnt.await;
             }
         };
-        timeout(PATIENCE, answer).await.unwrap_or_else(|_| announced.clone())
+        timeout(duration(SLOW), answer).await.unwrap_or_else(|_| announced.clone())
     }
 
     fn lookup(&self, announced: &Address) -> Option<Address> {

@@ -1,4 +1,54 @@
-//! How time is counted.
+//! How time is counted, and all durations that are not options.
+//!
+//! None of them includes the line: what waits for an answer adds that with [`patience`].
+
+use std::time::Duration;
 
 /// Milliseconds on the client's own clock.
 pub type Millis = u64;
+
+/// Between looks at something that commands wait for: small against the shortest failover.
+pub const MOMENT: Millis = 5;
+/// Between looks at deadlines, and tries of what was refused. Redis and Sentinel do their periodic work as often
+/// (`hz 10`), so asking sooner gets the same answer.
+pub const TICK: Millis = 100;
+/// The leader of a failover takes a step at each of its ticks, so it is late after one and a half.
+pub const STEP: Millis = 150;
+/// Before the next address of a name is tried, too (RFC 8305).
+pub const HEAD_START: Millis = 250;
+/// A Sentinel is passed over after "a few hundreds of milliseconds", says the specification of its clients.
+pub const SENTINEL_ANSWER: Millis = 400;
+/// A process that has not run for this long has stood still: a whole promotion fits in, and a loaded host does not
+/// keep a thread waiting as long.
+pub const STANDSTILL: Millis = 500;
+/// Sentinels look at their nodes this often, and are asked as often.
+pub const PERIOD: Millis = 1_000;
+/// A caller hears a delay of this length. No line takes as long, so it is worth a question or a warning.
+pub const SLOW: Millis = 1_000;
+/// The longest wait for an answer to a question of the client itself, as `connectTimeout` by default.
+pub const LIMIT: Millis = 10_000;
+/// An ordinary failover is over by then, with Sentinel's default of 30 s until a master counts as dead.
+pub const OUTAGE: Millis = 60_000;
+/// Sentinel's default `failover-timeout`: until then, a leader may complete a failover that makes no progress.
+pub const FAILOVER_TIMEOUT: Millis = 180_000;
+
+/// How long to wait for what takes a server `work`. Four round trips are a new connection with TLS and a login, or an
+/// answer that TCP has to send again.
+pub fn patience(work: Millis, round_trip: Millis) -> Millis {
+    (work + 4 * round_trip).min(LIMIT)
+}
+
+/// The pause before the next look at what is awaited for so long already. It adds a twentieth to the wait at most.
+pub fn pause_after(waited: Millis) -> Millis {
+    (waited / 20).clamp(MOMENT, SLOW)
+}
+
+/// As a number.
+pub fn millis(duration: Duration) -> Millis {
+    duration.as_millis().try_into().unwrap_or(Millis::MAX)
+}
+
+/// For a timer.
+pub const fn duration(millis: Millis) -> Duration {
+    Duration::from_millis(millis)
+}

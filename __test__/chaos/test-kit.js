@@ -3,8 +3,8 @@
 // What the tests of failovers need beside the faults: servers and clients that go away with their test.
 
 const { once } = require('node:events');
-const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 
 /** @typedef {import('node:test').TestContext} TestContext */
@@ -75,4 +75,18 @@ async function eventually(client, event, wanted, limit = 10_000) {
   }
 }
 
-module.exports = { QUICK, clientFor, clusterFor, eventually, openClient, proxiedRedis };
+/**
+ * Puts a proxy in front of each server, until the test ends.
+ * @param {import('node:test').TestContext} t
+ * @param {{host: string, port: number}[]} servers
+ */
+async function behindProxies(t, servers) {
+  const proxies = await Promise.all(servers.map((target) => startProxy({ target })));
+  t.after(() => Promise.all(proxies.map((proxy) => proxy.stop())));
+  const ways = proxies.map(({ host, port }, i) => [`${servers[i].host}:${servers[i].port}`, { host, port }]);
+  /** @param {any} mode @param {number} [ms] */
+  const setMode = (mode, ms) => Promise.all(proxies.map((proxy) => proxy.setMode(mode, ms)));
+  return { natMap: Object.fromEntries(ways), setMode };
+}
+
+module.exports = { behindProxies, QUICK, clientFor, clusterFor, eventually, openClient, proxiedRedis };

@@ -115,6 +115,14 @@ function inside() {
       assert.equal(where, 'second');
     });
 
+    it('that leads elsewhere while nobody answers at its old address is followed at once', async (t) => {
+      names.set('pod.test', { a: [FILTERED] });
+      const { client } = open(t, 'pod.test', { connectTimeout: 60_000, commandDeadline: 10_000 });
+      await assert.rejects(client.withOptions({ deadline: 300 }).ping());
+      names.set('pod.test', { a: ['127.0.0.1'] });
+      assert.equal(await client.ping(), 'PONG');
+    });
+
     it('that is slow to come holds up nobody else', async (t) => {
       names.set('slow.test', { a: ['127.0.0.1'], delay: 900 });
       const other = open(t, '127.0.0.1').client;

@@ -100,6 +100,13 @@ describe('certificates as people save them', () => {
     openssl('req', '-new', '-key', certificates.client.key, '-subj', '/CN=old', '-out', csr);
     signRequest(certificates.ca, csr, first);
     assert.equal(await open({ ca, cert: pem(first), key }, mutual).echo('hello'), 'hello');
+    const old = await startRedis({ tls: { ca: certificates.ca, cert: first, key: certificates.client.key } });
+    assert.equal(
+      await open({ rejectUnauthorized: false }, old)
+        .ping()
+        .finally(() => old.stop()),
+      'PONG'
+    );
   });
 
   it('a key with broken line ends is not shown, in no encoding', () => {
@@ -326,5 +333,6 @@ describe('a server that', () => {
     assert.match(message, /P-521/);
     assert.doesNotMatch(message, /\d+, \d+, \d+/);
     assert.throws(() => open({ ca: own.cert, ...own }, one), /tls\.key: .*P-521 is not/);
+    assert.equal(await open({ rejectUnauthorized: false }, one).ping(), 'PONG');
   });
 });

@@ -117,14 +117,14 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
   it('the host is a replica', async (t) => {
     const master = await one(t);
     const { env } = await one(t, { replicaOf: master });
-    await bothSay(t, env, /replica/, `is a replica of ${at(master)}`);
+    await bothSay(t, env, /REDIS_NODE_IS_REPLICA/, `is a replica of ${at(master)}`);
   });
 
   it('a Sentinel of an old deployment is in the list', async (t) => {
     const [{ env, sentinels }, old] = await Promise.all([group(t), group(t)]);
     const mixed = { ...env, JAMBONES_REDIS_SENTINELS: [old.sentinels[0], ...sentinels].map(at).join() };
     const cause = `${at(old.sentinels[0])} belongs to another deployment: it watches ${at(old.master)}`;
-    assert.doesNotMatch(await doctorSays(mixed, cause), /odd number|differ/);
+    assert.doesNotMatch(await bothSay(t, mixed, /REDIS_SENTINEL_STRANGER/, cause), /odd number|differ/);
   });
 
   it('the name of a variable is misspelt', async (t) => {
@@ -319,8 +319,7 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
     const more = {
       ...trusting(tls.ca),
       JAMBONES_REDIS_NAT_MAP,
-      JAMBONES_REDIS_SENTINEL_PASSWORD: 'secret',
-      JAMBONES_REDIS_SENTINEL_TIMEOUT: '3000'
+      JAMBONES_REDIS_SENTINEL_PASSWORD: 'secret'
     };
     const { stdout } = await runCommand(['doctor'], { env: { ...env, ...more } });
     assert.match(

@@ -94,6 +94,19 @@ describe(`${MANY} clients of one server`, () => {
   });
 });
 
+it('without Sentinels an idle client asks nothing, until a command comes after a long rest', async (t) => {
+  const server = await startRedis();
+  const client = new Redis(server.port, server.host);
+  t.after(() => client.disconnect());
+  t.after(() => server.stop());
+  await client.ping();
+  const before = await callsOf(server, 'role');
+  await sleep(5500);
+  assert.equal(await callsOf(server, 'role'), before);
+  await client.ping();
+  await pollUntil(async () => (await callsOf(server, 'role')) === before + 1);
+});
+
 describe('clients of the same Sentinels', () => {
   /** @type {import('../../scripts/servers/sentinel-cluster').SentinelCluster} */
   let cluster;

@@ -50,8 +50,8 @@ describe('when the master behind one address became a replica', () => {
     assert.equal(await reader.get('k'), 'old', 'a replica is better than nothing');
     const moved = nextEvent(reader, 'warning');
     address.target = next;
+    await pollUntil(async () => (await reader.get('k')) === 'new');
     assert.equal((await moved).code, 'REDIS_MASTER_MOVED');
-    assert.equal(await reader.get('k'), 'new');
     await next.cli('RPUSH', 'queue', 'item');
     assert.deepEqual(await item, ['queue', 'item']);
   });

@@ -176,7 +176,7 @@ const SENTINEL_CASES = {
     [
       'sentinel-polled',
       'warning',
-      /writes are lost in each planned failover, as with any other client.*\+psubscribe/s
+      /each failover is noticed a second late.*\+psubscribe/s
     ]
   ],
   'the ACL denies what only this report wants': [

@@ -12,7 +12,7 @@ const { LanePool } = require('./lanes');
 const { Subscriber } = require('./subscriber');
 const { reportUnhandled } = require('../connection/unhandled');
 const { Watches } = require('./watches');
-const { REFUSED_FOR } = require('../options');
+const { WAITS } = require('../options');
 const { Observation } = require('../metrics/observation');
 const { register } = require('../metrics/registry');
 const { ConnectionError, withCode } = require('../errors');
@@ -42,7 +42,7 @@ class Core {
     this.client = client;
     this.options = options;
     /** Milliseconds that a command may take, if nothing else is said. */
-    this.deadline = options.commandDeadline ?? REFUSED_FOR;
+    this.deadline = options.commandDeadline ?? WAITS.refused;
     /** RESP3, with replies as in RESP2. */
     this.hasLegacyShapes = needsLegacyShapes(options);
     /** `disconnect()` or `quit()` was called, or the connection has ended for good. */

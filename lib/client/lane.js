@@ -6,6 +6,7 @@ const { Connection } = require('../connection/connection');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
 const { answer } = require('./questions');
+const { WAITS } = require('../options');
 
 /**
  * A request with all that is needed to send it later, or elsewhere.
@@ -77,7 +78,7 @@ class Lane extends Connection {
     if (state === 'open' || state === 'closed') return super.submit(pending, commands, flags, timeout);
     this.kept.add(request);
     if (state === 'failed') return this.handOver();
-    const limit = flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline);
+    const limit = flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline ?? WAITS.answer);
     request.timer = setTimeout(() => this.expire(request), Math.min(limit, 2 ** 31 - 1)).unref();
   }
 

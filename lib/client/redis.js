@@ -2,7 +2,7 @@
 
 const { nextTick, setTimeout } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
-const { WRITE, withRetry } = require('../commands/delivery');
+const { LOCAL, WRITE, withRetry } = require('../commands/delivery');
 const { checkNode } = require('../connection/native/find-native');
 const { CLOSE_LIMIT } = require('../connection/times');
 const { RedisError, calledAs, closed } = require('../errors');
@@ -194,7 +194,7 @@ async function sayGoodbye(core) {
   const others = lanes.unanswered();
   // QUIT is sent after commands that still wait for a connection, and those of other connections may need this one.
   if (core.status === 'ready' || connection.isAnswering || others.length > 0) {
-    const quit = () => connection.request('quit', ['quit'], withRetry(WRITE, 'never'), deadline);
+    const quit = () => connection.request('quit', ['quit'], withRetry(WRITE | LOCAL, 'never'), deadline);
     const last = others.length > 0 ? Promise.allSettled(others).then(quit) : quit();
     core.beginClosing();
     await whileAnswered(core, last);

@@ -5,7 +5,12 @@ const { ConnectionError } = require('../errors');
 const LIFECYCLE_EVENTS = ['ready', 'connect', 'reconnecting', 'end'];
 
 /** Nothing works with them, or nothing will after the next fault. @type {Set<import('../..').WarningCode>} */
-const GRAVE_WARNINGS = new Set(['REDIS_IS_SENTINEL', 'REDIS_SENTINELS_TOO_FEW']);
+const GRAVE_WARNINGS = new Set([
+  'REDIS_IS_SENTINEL',
+  'REDIS_NODE_IS_REPLICA',
+  'REDIS_MASTER_UNREACHABLE',
+  'REDIS_SENTINELS_TOO_FEW'
+]);
 
 /**
  * The apps' test suites start and stop Redis while a client runs, and expect no log lines.
@@ -34,7 +39,7 @@ function summaryOf({ from, to, aborted, commands }) {
     aborted ? `aborted, ${to} stays the master` : `${from ? `from ${from} ` : ''}to ${to}`,
     longestWait > 0 ? `writes waited ${spoken(longestWait)}` : 'no write waited',
     ...(rejected > 0 ? [`${rejected} ${rejected === 1 ? 'command was' : 'commands were'} rejected`] : []),
-    ...(abandoned > 0 ? [`${abandoned} acknowledged writes are lost`] : [])
+    ...(abandoned > 0 ? [`${abandoned} acknowledged writes are possibly lost`] : [])
   ].join(', ');
 }
 

@@ -41,15 +41,10 @@ const DEFAULTS = {
   protocol: 2,
   replyMapping: 'legacy',
   connectTimeout: 10_000,
-  answerDeadline: 600_000,
-  /** The specification of Sentinel clients recommends "a few hundreds of milliseconds". */
-  sentinelTimeout: 400,
-  heartbeatInterval: 500,
   suspectAfter: 1000,
   holdLimit: 3000,
   reconnectDelay: 50,
   reconnectDelayMax: 2000,
-  queueMaxCommands: 100_000,
   queueMaxBytes: 256 * 1024 * 1024,
   followPromotion: 'early',
   retry: 'idempotent',
@@ -60,14 +55,18 @@ const DEFAULTS = {
   scripts: {}
 };
 
-/**
- * Without `commandDeadline`, commands wait for a connection as long as for an answer, because there is no other
- * server to go to. A server that refuses one for now is asked again for this long.
- */
-const REFUSED_FOR = 15_000;
+/** How long a command waits if the application names no deadline. */
+const WAITS = {
+  /** For a server that refuses it for now. A replaced master is made a replica within ten seconds. */
+  refused: 15_000,
+  /** For a connection: an ordinary failover, with Sentinel's default of 30 s until a master counts as dead. */
+  connection: 60_000,
+  /** For a connected server, which may be paused or busy: no other one could answer. */
+  answer: 600_000
+};
 
-/** Milliseconds between heartbeats without Sentinels: nobody waits for news of another master. */
-const ALONE = 5_000;
+/** Between heartbeats with Sentinels, which look at a node once a second. Without them an idle client asks nothing. */
+const HEARTBEAT = 500;
 
 /** Smallest and largest value. */
 const RANGES = /** @type {const} */ ([
@@ -134,7 +133,7 @@ function readOptions(args) {
   if (origins) Object.defineProperty(options, 'origins', { value: origins });
   if (options.path === undefined) options.host = readHost('host', options.host);
   options.sentinels = readSentinels(options);
-  if (given.heartbeatInterval === undefined && !options.sentinels) options.heartbeatInterval = ALONE;
+  if (options.sentinels) options.heartbeatInterval ??= HEARTBEAT;
   readNumbers(options);
   const namesDeadline = Boolean(given.commandDeadline || given.commandTimeout);
   if (namesDeadline && given.answerDeadline === undefined) options.answerDeadline = options.commandDeadline;
@@ -236,4 +235,4 @@ function readSentinels({ sentinels, name }) {
   });
 }
 
-module.exports = { readOptions, DEFAULTS, RANGES, REFUSED_FOR };
+module.exports = { readOptions, DEFAULTS, RANGES, WAITS };

@@ -208,12 +208,16 @@ impl NativeClient {
         }
     }
 
-    /// The server process of the connection in use, and the connection's id there.
+    /// The server process of the connection in use, the connection's id there, and the server's product.
     #[napi(catch_unwind)]
     pub fn identity(&self) -> Option<Vec<String>> {
         let pipeline = self.session.client.pipeline();
         let identity = pipeline.link()?.identity()?;
-        Some(vec![identity.server.clone(), identity.connection.to_string()])
+        Some(vec![
+            identity.server.clone(),
+            identity.connection.to_string(),
+            identity.product.into(),
+        ])
     }
 
     /// Whether acknowledged writes may have to be repeated at another master.

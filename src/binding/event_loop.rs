@@ -197,7 +197,7 @@ impl Seat {
         if catch_unwind(AssertUnwindSafe(|| self.client.receive())).is_err() {
             // A panic must not reach libuv. The runtime reads instead; if it panics, too, the connection
             // ends with an error.
-            self.client.leave_loop();
+            self.client.move_to_runtime();
         }
         self.client.outbox.has_mail()
     }

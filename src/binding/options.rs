@@ -123,9 +123,9 @@ pub struct NativeOptions {
     /// Time limit for TCP, TLS and the handshake together.
     pub connect_timeout: u32,
     /// Time limit for each step with a Sentinel.
-    pub sentinel_timeout: u32,
+    pub sentinel_timeout: Option<u32>,
     /// Time between heartbeats.
-    pub heartbeat_interval: u32,
+    pub heartbeat_interval: Option<u32>,
     /// Silence after which a connection is in doubt.
     pub suspect_after: u32,
     /// The longest time for which writes are held.
@@ -135,18 +135,18 @@ pub struct NativeOptions {
     /// Largest delay between attempts.
     pub reconnect_delay_max: u32,
     /// Commands that may wait.
-    pub queue_max_commands: u32,
+    pub queue_max_commands: Option<u32>,
     /// Bytes that may wait.
     pub queue_max_bytes: i64,
     /// False refuses commands without a connection.
     pub enable_offline_queue: bool,
     /// How much longer than its deadline a command waits for a connected server.
-    pub patience: u32,
-    /// True if it waits for a connection as long.
-    pub waits_for_connection: bool,
+    pub for_answer: u32,
+    /// How much longer it waits for a connection.
+    pub for_connection: u32,
     /// True to use RESP3.
     pub resp3: bool,
-    /// True for subscriptions and MONITOR, which receive messages.
+    /// True for `MONITOR`.
     pub listens: bool,
     /// False to use only the configured Sentinels.
     pub update_sentinels: bool,
@@ -192,11 +192,11 @@ impl TryFrom<NativeOptions> for Config {
             no_delay: options.no_delay,
             nat: Arc::new(Nat::new(nat)),
             queue: QueueLimits {
-                commands: options.queue_max_commands as usize,
+                commands: options.queue_max_commands.map_or(usize::MAX, |most| most as usize),
                 bytes: usize::try_from(options.queue_max_bytes).unwrap_or(usize::MAX),
                 offline: options.enable_offline_queue,
-                patience: ms(options.patience),
-                waits_for_connection: options.waits_for_connection,
+                for_answer: options.for_answer.into(),
+                for_connection: options.for_connection.into(),
             },
             dialect: match (options.listens, options.resp3) {
                 (true, _) => Dialect::Listening,
@@ -206,8 +206,8 @@ impl TryFrom<NativeOptions> for Config {
             retry: RetryRules { asked: options.asks_retry, most: options.most_retries },
             timings: Timings {
                 connect: ms(options.connect_timeout),
-                sentinel: ms(options.sentinel_timeout),
-                heartbeat: ms(options.heartbeat_interval),
+                sentinel: options.sentinel_timeout.map(ms),
+                heartbeat: options.heartbeat_interval.map(ms),
                 suspect: ms(options.suspect_after),
                 hold: ms(options.hold_limit),
                 backoff: (ms(options.reconnect_delay), ms(options.reconnect_delay_max)),

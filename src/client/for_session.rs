@@ -2,9 +2,10 @@
 //! all is well.
 
 use super::{Client, Inbox, Input, flush_or_wait};
-use crate::connection::{History, Link, Role};
+use crate::connection::{Link, Probe, Replication, Role};
 use crate::pipeline::{Counters, Flags, Pipeline, Refusal, Request, Rest};
 use crate::resp::Tape;
+use crate::time::{Millis, STANDSTILL};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -60,6 +61,22 @@ impl Client {
         let _ = self.session.send(input);
     }
 
+    /// The runtime shows that it runs, twice within [`STANDSTILL`].
+    pub fn pulse(&self) {
+        let now = self.now();
+        self.notice_standstill(now);
+        self.pulse.store(now, Ordering::Relaxed);
+    }
+
+    /// After a standstill, whichever thread runs first keeps writes from going out before the Sentinels are heard.
+    pub fn notice_standstill(&self, now: Millis) {
+        if now.saturating_sub(self.pulse.load(Ordering::Relaxed)) > STANDSTILL {
+            self.pipeline().stood_still = true;
+            self.pulse.store(now, Ordering::Relaxed);
+            self.tell(Input::Awake);
+        }
+    }
+
     /// Passes information about a node to the session.
     pub(super) fn heard(&self, generation: u64, heard: &mut Vec<Heard>) {
         for what in heard.drain(..) {
@@ -70,9 +87,8 @@ impl Client {
         }
     }
 
-    /// Makes `link` the current connection and detaches the previous one. The node's history is only needed
-    /// if [`Pipeline::wants_history`].
-    pub fn attach(&self, link: &Arc<Link>, history: Option<&History>, cause: &str) {
+    /// Makes `link` the current connection and detaches the previous one.
+    pub fn attach(&self, link: &Arc<Link>, said: &Replication, cause: &str) {
         let mut tape = Tape::default();
         let mut inbox = self.inbox();
         let mut pipeline = self.pipeline();
@@ -82,7 +98,7 @@ impl Client {
         }
         *inbox = Inbox::new(link.generation);
         link.received_at(self.now());
-        pipeline.attach(Arc::clone(link), history, &mut tape);
+        pipeline.attach(Arc::clone(link), said, &mut tape);
         flush_or_wait(&mut pipeline);
         self.outbox.push(&mut tape);
     }
@@ -121,11 +137,13 @@ impl Client {
         let now = self.now();
         self.regulate(|pipeline| {
             // A connection with subscriptions cannot use ROLE.
-            let question = if self.is_subscribed(pipeline) { "ping" } else { "role" };
+            let probes = [Probe::Role, Probe::Info, Probe::Ping];
+            let probes = if self.is_subscribed(pipeline) { &probes[2..] } else { &probes };
             let is_internal = |request: &Request| request.flags.has(Flags::INTERNAL);
-            if !pipeline.queue().iter().any(is_internal) {
-                let batch = redis::cmd(question).get_packed_command();
-                pipeline.submit_internal(Request::internal(batch.into(), now));
+            if !pipeline.queue().iter().any(is_internal)
+                && let Some(probe) = pipeline.link().and_then(|link| link.allowed(probes))
+            {
+                pipeline.submit_internal(Request::internal(probe.bytes().to_vec().into(), now));
             }
         });
     }
@@ -210,10 +228,10 @@ impl Client {
 
     /// Gives up the connection if sent data is not acknowledged. A busy server does acknowledge it, even if
     /// it accepts no more.
-    pub fn watch_delivery(&self) {
+    pub fn check_delivery(&self) {
         let link = self.pipeline().link().cloned();
         if let Some(link) = link
-            && let Some(reason) = link.watch_delivery(self.now())
+            && let Some(reason) = link.check_delivery(self.now())
         {
             link.give_up(reason);
         }
@@ -240,7 +258,8 @@ impl Client {
     /// paused server is sent, so there is no silence ([`Self::silent_for`]) while the application sends more.
     pub fn unanswered_for(&self) -> u64 {
         let pipeline = self.pipeline();
-        let link = pipeline.link().filter(|link| !link.is_left_alone() && !self.outbox.is_full());
+        let link =
+            pipeline.link().filter(|link| !link.is_reading_paused() && !self.outbox.is_full());
         let since = link.zip(pipeline.in_flight_since());
         since.map_or(0, |(link, since)| self.now().saturating_sub(since.max(link.last_received())))
     }
@@ -252,7 +271,11 @@ impl Client {
         let pipeline = self.pipeline();
         match pipeline.link() {
             // Nothing is read at the moment.
-            Some(link) if link.is_left_alone() || self.outbox.is_full() || pipeline.is_left() => 0,
+            Some(link)
+                if link.is_reading_paused() || self.outbox.is_full() || pipeline.is_retired() =>
+            {
+                0
+            }
             Some(link) => match pipeline.in_flight_since() {
                 Some(since) => now.saturating_sub(since.max(link.last_moved()) + link.round_trip()),
                 None => 0,

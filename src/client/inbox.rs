@@ -7,7 +7,7 @@ use super::end::{CLOSED_BY_CLIENT, CLOSED_BY_SERVER, ReadError};
 use super::for_session::Heard;
 use super::messages::Messages;
 use super::verdict::Verdict;
-use crate::connection::{Link, Role, parse_offset, parse_role};
+use crate::connection::{Link, Replication};
 use crate::contain::contain;
 use crate::pipeline::{Answered, Answers, Expected, Flags, Note, Pipeline};
 use crate::resp::{Decoder, Mark, Progress, Reply, Shapes, Tape, read_reply};
@@ -42,12 +42,12 @@ pub enum Received {
 /// A request whose replies are being read.
 pub(super) struct Current {
     pub(super) expected: Expected,
-    /// Replies that are not complete.
+    /// Replies that are not complete; none while the answer to its probe is read.
     pub(super) missing: u32,
     /// Where it begins on the tape, with its id.
     start: Mark,
     /// Where the current reply begins.
-    reply: Mark,
+    pub(super) reply: Mark,
     verdict: Verdict,
 }
 
@@ -66,6 +66,8 @@ pub struct Inbox {
     pub(super) current: Option<Current>,
     /// Replies to the completely answered ones, and to this one.
     pub(super) tape: Tape,
+    /// Room for the answer to a probe.
+    own: Tape,
     /// Completely answered requests that are still in the pipeline.
     answers: Answers,
     pub(super) messages: Messages,
@@ -139,7 +141,7 @@ impl Inbox {
             // New data will be announced again. But TLS may have read more than it has returned, and the
             // runtime is told only once of data and the end of the connection behind it.
             let stream = link.stream();
-            if read < offered && !stream.is_encrypted() && stream.watch.is_by_loop() {
+            if read < offered && !stream.is_encrypted() && stream.poller.is_by_loop() {
                 return Received::Everything;
             }
         }
@@ -176,16 +178,17 @@ impl Inbox {
             return Err(ReadError::Unasked);
         }
         let Current { expected, missing, verdict, .. } = current;
+        let is_kept = expected.is_kept && *missing > 0;
+        let flags = if *missing > 0 { expected.flags } else { Flags::internal() };
         if first.is_some() {
             current.reply = self.tape.mark();
-            if expected.is_kept {
+            if is_kept {
                 verdict.begin(expected, *missing, input);
             }
         }
-        let flags = expected.flags;
         let progress = self.decoder.decode(input, flags.has(Flags::BYTES), &mut self.tape)?;
         let (Progress::Partial(used) | Progress::Complete(used)) = progress;
-        if expected.is_kept {
+        if is_kept {
             verdict.digest(&input[..used]);
         }
         if let Progress::Complete(_) = progress {
@@ -236,12 +239,21 @@ impl Inbox {
     /// One reply of the current request is complete; if it is an error, with this line.
     pub(super) fn finish_reply(&mut self, error: Option<&[u8]>) -> Result<(), ReadError> {
         let Some(current) = &mut self.current else { return Ok(()) };
-        if let Some(line) = error {
-            current.verdict.note_error(&current.expected, current.missing, line);
-        }
-        current.missing -= 1;
-        if current.missing > 0 {
-            return Ok(());
+        if current.missing == 0 {
+            self.tape.split_off(current.reply, &mut self.own);
+            self.answers
+                .probes
+                .push((self.answers.count, Replication::parse(&read_reply(&self.own))));
+            self.own.clear(KEEP);
+        } else {
+            if let Some(line) = error {
+                current.verdict.note_error(&current.expected, current.missing, line);
+            }
+            current.verdict.is_error = error.is_some();
+            current.missing -= 1;
+            if current.missing > 0 || current.expected.is_probed {
+                return Ok(());
+            }
         }
         let Some(Current { expected, start, verdict, .. }) = self.current.take() else {
             return Ok(());
@@ -250,7 +262,7 @@ impl Inbox {
         self.used |= !flags.has(Flags::INTERNAL);
         let note = if flags.has(Flags::INTERNAL) {
             self.hear_internal(start, flags.has(Flags::SELECT))?
-        } else if let Some((kind, text)) = verdict.refusal(flags, error.is_some()) {
+        } else if let Some((kind, text)) = verdict.refusal(flags) {
             self.tape.rewind(start);
             self.hear(Heard::Refused(kind));
             Some(Note::Refused(kind, text))
@@ -281,9 +293,10 @@ impl Inbox {
                 _ => Ok(Some(Note::Selected)),
             };
         }
-        let is_error = matches!(reply, Reply::Error(_));
-        self.hear(Heard::Role(if is_error { Role::Unknown } else { parse_role(&reply) }));
-        Ok(parse_offset(&reply).map(Note::Offset))
+        let said = Replication::parse(&reply);
+        self.hear(Heard::Role(said.role));
+        self.answers.probes.push((self.answers.count, said));
+        Ok(None)
     }
 
     /// The session needs to know only once if many replies say the same.

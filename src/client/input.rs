@@ -40,8 +40,8 @@ pub enum Input {
     LinkUsed(Generation),
     /// The server is busy with a command of the current, silent connection.
     LinkBusy(Generation),
-    /// Writes on the current connection can be repeated if a replica is promoted unannounced.
-    WritesLocated(Generation),
+    /// The process goes on after a standstill.
+    Awake,
     /// It is known whether the commands of the replaced connection were executed.
     Parted,
     /// The current connection ended.

@@ -114,6 +114,9 @@ impl Inbox {
                 _ => current.missing = 1,
             }
         }
+        if let Some(current) = &mut self.current {
+            current.reply = self.tape.mark();
+        }
         self.tape.append(&mut reply);
         Ok(())
     }

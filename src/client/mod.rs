@@ -13,7 +13,6 @@ mod verdict;
 #[cfg(test)]
 mod schedules;
 
-pub use end::CLOSED_BY_SERVER;
 pub use inbox::Received;
 pub use input::{Generation, Input};
 pub use tasks::read_replies;
@@ -22,8 +21,9 @@ use crate::config::{Config, Dialect};
 use crate::connection::{Link, LoopSeat};
 use crate::faults::Faults;
 use crate::outbox::Outbox;
-use crate::pipeline::{Answered, Answers, Batch, Flags, Flushed, Pipeline, Request};
+use crate::pipeline::{Answered, Answers, Batch, Flags, Flushed, Gate, Pipeline, Request};
 use crate::resp::{ShapeTable, Tape};
+use crate::time::{MOMENT, millis};
 use end::TOO_EARLY;
 use for_session::ReadingPauses;
 use inbox::Inbox;
@@ -32,11 +32,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::sync::mpsc::UnboundedSender;
-
-/// After so many milliseconds of silence, a command is only written after a look at the socket: the process may
-/// have been stopped or busy while the server closed the connection. What is written then gets no reply, and
-/// nobody would know that it was not executed.
-const SILENCE: u64 = 10;
 
 /// See the module documentation.
 pub struct Client {
@@ -51,6 +46,8 @@ pub struct Client {
     /// Failures that a test requests.
     pub faults: Faults,
     started: Instant,
+    /// With Sentinels: when the runtime has last shown that it runs.
+    pulse: AtomicU64,
     received: AtomicU64,
     pauses: ReadingPauses,
     event_loop: Mutex<Option<LoopSeat>>,
@@ -78,14 +75,17 @@ pub struct Entry {
 impl Client {
     /// A client whose session listens at the other end of `session`.
     pub fn new(config: &Config, session: UnboundedSender<Input>) -> Self {
+        let mut pipeline = Pipeline::new(config.queue, config.database);
+        pipeline.journal = config.has_journal().then(Box::default);
         Self {
             inbox: Mutex::default(),
-            pipeline: Mutex::new(Pipeline::new(config.queue, config.database)),
+            pipeline: Mutex::new(pipeline),
             outbox: Outbox::default(),
             dialect: config.dialect,
             shapes: ShapeTable::default(),
             faults: Faults::of(config),
             started: Instant::now(),
+            pulse: AtomicU64::new(u64::MAX),
             received: AtomicU64::new(0),
             pauses: ReadingPauses::default(),
             event_loop: Mutex::default(),
@@ -95,14 +95,14 @@ impl Client {
         }
     }
 
-    /// True for a connection that receives messages: subscriptions or MONITOR.
+    /// True for a connection in `MONITOR`.
     pub fn listens(&self) -> bool {
         self.dialect == Dialect::Listening
     }
 
     /// Milliseconds since the client was created; monotonic.
     pub fn now(&self) -> u64 {
-        u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX)
+        millis(self.started.elapsed())
     }
 
     /// What the connection in use has sent. Lock it before the pipeline, never while that is locked.
@@ -120,17 +120,21 @@ impl Client {
     /// which would be most of the latency of a single command.
     pub fn submit(&self, batch: &Batch, entries: impl Iterator<Item = Entry>) {
         let now = self.now();
+        self.notice_standstill(now);
         let mut rejected = Tape::default();
         let mut pipeline = self.pipeline();
-        if pipeline.link().is_some_and(|link| now.saturating_sub(link.last_moved()) > SILENCE) {
+        // The server may have closed the connection while the process was busy. What is written then gets no reply,
+        // and nobody would know that it was not executed.
+        if pipeline.link().is_some_and(|link| now.saturating_sub(link.last_moved()) > 2 * MOMENT) {
             drop(pipeline);
             self.receive();
             pipeline = self.pipeline();
         }
-        let mut start = 0;
-        for entry in entries {
-            let end = start + entry.length;
-            let request = Request {
+        let mut end = 0;
+        let requests = entries.map(|entry| {
+            let start = end;
+            end += entry.length;
+            Request {
                 id: entry.id,
                 flags: Flags::from_bits(entry.flags),
                 replies: entry.replies,
@@ -140,12 +144,11 @@ impl Client {
                 deadline: now.saturating_add(u64::from(entry.timeout)),
                 submitted: now,
                 attempts: 0,
-                maybe_on: 0,
+                probe: None,
                 refusal: None,
-            };
-            pipeline.submit(request, &mut rejected);
-            start = end;
-        }
+            }
+        });
+        pipeline.submit(requests, &mut rejected);
         self.faults.at("submit");
         flush_or_wait(&mut pipeline);
         drop(pipeline);
@@ -218,13 +221,19 @@ impl Client {
                 let first = queue.sent().front();
                 // What is behind a command that blocks may never be answered.
                 let blocked = first.is_some_and(|first| first.flags.has(Flags::BLOCKING));
-                if queue.is_empty() || blocked && queue.waiting().is_empty() {
+                let may_repeat = pipeline.gate != Gate::Open
+                    && pipeline.journal.as_ref().is_some_and(|it| it.is_needed());
+                if !may_repeat && (queue.is_empty() || blocked && queue.waiting().is_empty()) {
                     return true;
                 }
             }
             if Instant::now() >= until {
                 // Sends held writes, as ioredis would have done: the server may only be busy.
-                self.regulate(|pipeline| pipeline.hold_writes(false));
+                self.regulate(|pipeline| {
+                    if pipeline.gate < Gate::Replaced {
+                        pipeline.gate = Gate::Open;
+                    }
+                });
                 return false;
             }
             // The runtime's thread does the work.

@@ -20,10 +20,10 @@ use super::{Client, Entry};
 use crate::address::Address;
 use crate::client::Input;
 use crate::config::{Config, Endpoint};
-use crate::connection::{Link, Stream};
+use crate::connection::{Link, Replication, Stream};
 use crate::dice::{Dice, seeds};
 use crate::fuzzing::Walk;
-use crate::pipeline::Flags;
+use crate::pipeline::{Flags, Gate};
 use crate::resp::{Tape, token};
 use server::Server;
 use std::sync::Arc;
@@ -100,10 +100,9 @@ impl<'a> World<'a> {
             10 | 11 => self.receive(),
             12 => self.lose_or_replace(),
             13 => match self.dice.roll(4) {
-                0 => self.client.regulate(|pipeline| pipeline.hold_writes(true)),
-                1 => self.client.regulate(|pipeline| pipeline.pause(true)),
-                2 => self.client.regulate(|pipeline| pipeline.hold_writes(false)),
-                _ => self.client.regulate(|pipeline| pipeline.pause(false)),
+                0 => self.client.regulate(|pipeline| pipeline.gate = Gate::Reads),
+                1 => self.client.regulate(|pipeline| pipeline.gate = Gate::Closed),
+                _ => self.client.regulate(|pipeline| pipeline.gate = Gate::Open),
             },
             14 if self.dice.roll(3) == 0 => {
                 if let Some((_, server)) = &mut self.current {
@@ -213,7 +212,7 @@ impl<'a> World<'a> {
         let node = Address::new("schedules", 0);
         let link = Arc::new(Link::new(self.generation, node, database, stream));
         self.runtime.block_on(link.stream().writable()).unwrap();
-        self.client.attach(&link, None, "replaced");
+        self.client.attach(&link, &Replication::default(), "replaced");
         self.current = Some((link, server));
         self.end(before);
     }
@@ -271,8 +270,7 @@ impl<'a> World<'a> {
 
     fn come_to_rest(&mut self) {
         self.client.regulate(|pipeline| {
-            pipeline.hold_writes(false);
-            pipeline.pause(false);
+            pipeline.gate = Gate::Open;
         });
         for _ in 0..SETTLING_STEPS {
             if self.current.is_none() {

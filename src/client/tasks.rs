@@ -13,16 +13,12 @@ use crate::contain::contain_task;
 use crate::error::Error;
 use crate::outbox::Notice;
 use crate::pipeline::Flushed;
+use crate::time::SLOW;
 use std::sync::{Arc, PoisonError};
-
-/// Milliseconds without reading that cause a warning.
-const WORTH_A_WARNING: u64 = 1_000;
 
 /// [`CLOSED_BY_SERVER`] so soon after a pause in reading that the pause is the likely reason.
 const TOO_SLOW: &str = "closed by the server, because this process read too slowly \
     (client-output-buffer-limit)";
-/// Milliseconds.
-const BEHIND: u64 = 1_000;
 
 /// Reads from an attached connection until it ends. Returns the reason.
 pub async fn read_replies(client: Arc<Client>, link: Arc<Link>) -> String {
@@ -74,7 +70,7 @@ async fn read_until_end(client: &Client, link: &Link) -> String {
             let is_awake = client.outbox.is_collected();
             match client.receive_from(link) {
                 Received::End(reason) if reason == CLOSED_BY_SERVER => {
-                    let behind = last_pause.is_some_and(|at| client.now() < at + BEHIND);
+                    let behind = last_pause.is_some_and(|at| client.now() < at + SLOW);
                     return if behind { TOO_SLOW.to_owned() } else { reason };
                 }
                 Received::End(reason) => return reason,
@@ -97,15 +93,15 @@ async fn wait_for_room(client: &Client, link: &Link) -> bool {
         return false;
     }
     let since = client.now();
-    link.leave_alone(true);
+    link.pause_reading(true);
     client.outbox.room().await;
     let now = client.now();
     // The server was not silent; this side did not read.
     link.received_at(now);
-    link.leave_alone(false);
+    link.pause_reading(false);
     let paused = now.saturating_sub(since);
     client.pauses.add(paused);
-    if paused >= WORTH_A_WARNING {
+    if paused >= SLOW {
         client.outbox.notify(Notice::Warning(
             "REDIS_READING_PAUSED",
             format!(
@@ -119,7 +115,7 @@ async fn wait_for_room(client: &Client, link: &Link) -> bool {
 
 /// Has the runtime read and wait from now on.
 pub fn hand_to_runtime(link: &Link) {
-    link.leave_loop();
+    link.move_to_runtime();
     link.want_read();
 }
 
@@ -139,15 +135,15 @@ impl Client {
             return;
         }
         if let Some(seat) = &*self.event_loop.lock().unwrap_or_else(PoisonError::into_inner)
-            && link.stream().watch.move_to_loop(seat).is_err()
+            && link.stream().poller.move_to_loop(seat).is_err()
         {
             // No descriptors or memory: the runtime continues.
-            link.leave_loop();
+            link.move_to_runtime();
         }
     }
 
     /// The event loop does not receive any more; the runtime does.
-    pub fn leave_loop(&self) {
+    pub fn move_to_runtime(&self) {
         if let Some(link) = self.pipeline().link() {
             hand_to_runtime(link);
         }
@@ -157,7 +153,7 @@ impl Client {
     /// time. If there were any, the runtime reads until JavaScript has collected them.
     pub fn catch_up(&self) {
         let link = self.pipeline().link().cloned();
-        if let Some(link) = link.filter(|link| link.stream().watch.is_by_loop()) {
+        if let Some(link) = link.filter(|link| link.stream().poller.is_by_loop()) {
             self.receive();
             if !self.outbox.is_collected() {
                 hand_to_runtime(&link);

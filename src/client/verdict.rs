@@ -1,6 +1,6 @@
 //! Whether the server has executed a request, from its replies: some errors say that it has not.
 
-use crate::pipeline::{Expected, Flags, Refusal, is_exec_abort, refusal};
+use crate::pipeline::{EMPTY_DIGEST, Expected, Flags, Refusal, digest, is_exec_abort, refusal};
 
 /// What the replies so far say. `missing` is always the number of replies that are not complete.
 pub struct Verdict {
@@ -11,11 +11,19 @@ pub struct Verdict {
     digest: u64,
     /// The reply shows that nothing was executed.
     is_void: bool,
+    /// The last reply is an error.
+    pub is_error: bool,
 }
 
 impl Default for Verdict {
     fn default() -> Self {
-        Self { refused: None, aborted: false, digest: 0xcbf2_9ce4_8422_2325, is_void: false }
+        Self {
+            refused: None,
+            aborted: false,
+            digest: EMPTY_DIGEST,
+            is_void: false,
+            is_error: false,
+        }
     }
 }
 
@@ -35,11 +43,9 @@ impl Verdict {
         }
     }
 
-    /// More of a reply. FNV-1a.
+    /// More of a reply.
     pub fn digest(&mut self, bytes: &[u8]) {
-        for byte in bytes {
-            self.digest = (self.digest ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-        }
+        self.digest = digest(self.digest, bytes);
     }
 
     /// The digest of the replies; `None` if nothing was executed.
@@ -71,9 +77,9 @@ impl Verdict {
         }
     }
 
-    /// Why the server has refused all of it, if it is to be sent again. `is_error`: its last reply is one.
-    pub fn refusal(self, flags: Flags, is_error: bool) -> Option<(Refusal, Box<str>)> {
-        let is_whole = is_error || self.aborted || !flags.has(Flags::TRANSACTION);
+    /// Why the server has refused all of it, if it is to be sent again.
+    pub fn refusal(self, flags: Flags) -> Option<(Refusal, Box<str>)> {
+        let is_whole = self.is_error || self.aborted || !flags.has(Flags::TRANSACTION);
         self.refused.filter(|_| is_whole && !flags.has(Flags::NO_RETRY))
     }
 }

@@ -3,11 +3,14 @@
 use super::stream::{Blocking, Stream};
 use super::tls::TlsContext;
 use super::tls_error::{handshake_error, handshake_timed_out, plain_text};
-use super::{Conversation, Link, Role};
+use super::{Conversation, Link, Replication};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::error::Error;
 use crate::faults::Faults;
+use crate::time::{HEAD_START, PERIOD, SLOW, duration};
+use futures_util::future::ok;
+use futures_util::stream::{FuturesUnordered, StreamExt};
 use rustls::ClientConnection;
 use socket2::{SockRef, TcpKeepalive};
 use std::future::pending;
@@ -15,28 +18,14 @@ use std::io;
 use std::net::{Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpStream, UnixStream, lookup_host};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-/// A Sentinel that acknowledges nothing for this long is given up, long before the kernel would (15 minutes
-/// on Linux). Not for data nodes: a busy server may accept no data for longer.
-#[cfg(target_os = "linux")]
-const SENTINEL_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// Keepalive probes without an answer that end a connection, and the seconds between them, as in Node.js.
-const PROBES: (u32, Duration) = (10, Duration::from_secs(1));
-
-/// Delay before the next address of a name is tried.
-const HEAD_START: Duration = Duration::from_millis(250);
-
-/// Time without an end of the TLS handshake before the server is asked in plain text.
-const PATIENCE_WITH_TLS: Duration = Duration::from_secs(1);
-
-/// Time between keepalive probes on idle connections to Sentinels.
-const SENTINEL_KEEP_ALIVE: Duration = Duration::from_secs(3);
+/// Keepalive probes without an answer that end a connection; they are a second apart, as in Node.js.
+const PROBES: u32 = 10;
 
 /// Connects to a data node, with the handshake; `timings.connect` limits all of it.
 pub async fn dial(
@@ -44,19 +33,23 @@ pub async fn dial(
     node: Address,
     database: u32,
     generation: u64,
-) -> Result<(Link, Role), Error> {
-    let target = node.clone();
+) -> Result<(Link, Replication), Error> {
     let securing = AtomicBool::new(false);
     let connected = AtomicBool::new(false);
+    let greet = |stream| async {
+        connected.store(true, Ordering::Relaxed);
+        let link = Link::new(generation, node.clone(), database, stream);
+        let said = Conversation::new(&link).greet(config).await?;
+        Ok((link, said))
+    };
     let work = async {
         Faults::of(config).at("dial");
-        let stream = open(config, &node, &securing).await?;
-        connected.store(true, Ordering::Relaxed);
-        let link = Link::new(generation, node, database, stream);
-        let asked = Instant::now();
-        let role = Conversation::new(&link).greet(config).await?;
-        link.takes(asked.elapsed());
-        Ok((link, role))
+        if let Endpoint::Unix(path) = &config.endpoint {
+            return greet(unix(path).await?).await;
+        }
+        let reachable = config.nat.reachable(&node).await;
+        let enter = |tcp| async { greet(open(config, tcp, &reachable, &securing).await?).await };
+        connect(config, &reachable, enter).await
     };
     let late = |_| match config.timings.connect {
         limit if securing.load(Ordering::Relaxed) => handshake_timed_out(limit),
@@ -65,23 +58,23 @@ pub async fn dial(
     };
     let result = timeout(config.timings.connect, work).await.map_err(late);
     match result.and_then(|outcome| outcome) {
-        Err(error) => Err(error.reaching(config.nat.reachable(&target).await)),
+        Err(error) => Err(error.reaching(config.nat.reachable(&node).await)),
         dialled => dialled,
     }
 }
 
-async fn open(config: &Config, node: &Address, securing: &AtomicBool) -> Result<Stream, Error> {
-    if let Endpoint::Unix(path) = &config.endpoint {
-        return unix(path).await;
-    }
-    let reachable = config.nat.reachable(node).await;
-    let stream = connect(config, &reachable).await?;
+async fn open(
+    config: &Config,
+    stream: TcpStream,
+    reachable: &Address,
+    securing: &AtomicBool,
+) -> Result<Stream, Error> {
     let stream = Stream::tcp(stream).map_err(|error| Error::io("connect", &error))?;
     let Some(context) = &config.tls else { return Ok(stream) };
     securing.store(true, Ordering::Relaxed);
     let tls = tokio::select! {
         secured = secure(&stream, context, &reachable.host) => secured?,
-        () = answers_in_plain_text(config, &reachable) => return Err(plain_text(&reachable.host)),
+        () = answers_in_plain_text(config, reachable) => return Err(plain_text(&reachable.host)),
     };
     securing.store(false, Ordering::Relaxed);
     Ok(stream.with_tls(tls))
@@ -89,17 +82,17 @@ async fn open(config: &Config, node: &Address, securing: &AtomicBool) -> Result<
 
 /// A TCP stream to `address`, for the redis crate.
 pub async fn connect_stream(config: &Config, address: &Address) -> Result<TcpStream, Error> {
-    let stream = connect(config, &config.nat.reachable(address).await).await?;
+    let stream = connect(config, &config.nat.reachable(address).await, ok).await?;
     // A subscription may be silent for hours. Without probes, nobody would notice that the connection is
     // dropped.
+    let silence = duration(3 * PERIOD);
     SockRef::from(&stream)
-        .set_tcp_keepalive(
-            &TcpKeepalive::new().with_time(SENTINEL_KEEP_ALIVE).with_interval(SENTINEL_KEEP_ALIVE),
-        )
+        .set_tcp_keepalive(&TcpKeepalive::new().with_time(silence).with_interval(silence))
         .map_err(|error| Error::io("socket options", &error))?;
+    // The kernel would wait for 15 minutes. Not for data nodes: a busy server may accept no data for long.
     #[cfg(target_os = "linux")]
     SockRef::from(&stream)
-        .set_tcp_user_timeout(Some(SENTINEL_TIMEOUT))
+        .set_tcp_user_timeout(Some(duration(crate::time::LIMIT)))
         .map_err(|error| Error::io("socket options", &error))?;
     Ok(stream)
 }
@@ -111,23 +104,52 @@ async fn unix(path: &str) -> Result<Stream, Error> {
         .map_err(|error| Error::io("connect", &error))
 }
 
-async fn connect(config: &Config, address: &Address) -> Result<TcpStream, Error> {
-    let resolved: Vec<SocketAddr> =
-        lookup_host((without_needless_zone(&address.host), address.port))
-            .await
-            .map_err(|error| Error::lookup(&address.host, &error))?
-            .filter(|found| match config.family {
-                4 => found.is_ipv4(),
-                6 => found.is_ipv6(),
-                _ => true,
-            })
-            .collect();
-    let stream = first_of(resolved).await.map_err(|error| match error {
-        Some(error) => Error::io("connect", &error),
-        None => Error::not_found(&address.host, "no address of the wanted family"),
-    })?;
-    configure(&stream, config).map_err(|error| Error::io("socket options", &error))?;
-    Ok(stream)
+/// Connects, and lets `enter` make use of the connection. While that takes long, the name is resolved again: a pod
+/// comes back at another address, and nobody answers at the old one.
+async fn connect<T, F: Future<Output = Result<T, Error>>>(
+    config: &Config,
+    address: &Address,
+    enter: impl Fn(TcpStream) -> F,
+) -> Result<T, Error> {
+    let attempt = |addresses| async {
+        let stream = first_of(addresses).await.map_err(|error| match error {
+            Some(error) => Error::io("connect", &error),
+            None => Error::not_found(&address.host, "no address of the wanted family"),
+        })?;
+        configure(&stream, config).map_err(|error| Error::io("socket options", &error))?;
+        enter(stream).await
+    };
+    let mut tried = resolve(config, address).await?;
+    let mut attempts = FuturesUnordered::new();
+    attempts.push(attempt(tried.clone()));
+    loop {
+        let again = async {
+            sleep(duration(SLOW / 2)).await;
+            resolve(config, address).await.unwrap_or_default()
+        };
+        tokio::select! {
+            Some(outcome) = attempts.next() => return outcome,
+            mut found = again => {
+                found.retain(|address| !tried.contains(address));
+                if !found.is_empty() {
+                    tried.extend(&found);
+                    attempts.push(attempt(found));
+                }
+            }
+        }
+    }
+}
+
+async fn resolve(config: &Config, address: &Address) -> Result<Vec<SocketAddr>, Error> {
+    let found = lookup_host((without_needless_zone(&address.host), address.port))
+        .await
+        .map_err(|error| Error::lookup(&address.host, &error))?;
+    let is_wanted = |found: &SocketAddr| match config.family {
+        4 => found.is_ipv4(),
+        6 => found.is_ipv6(),
+        _ => true,
+    };
+    Ok(found.filter(is_wanted).collect())
 }
 
 /// `::1` for `::1%lo`: the resolver takes the zone only of link-local addresses, which need it.
@@ -150,7 +172,7 @@ async fn first_of(addresses: Vec<SocketAddr>) -> Result<TcpStream, Option<io::Er
             None if attempts.is_empty() => return Err(last),
             None => {}
         }
-        let patience = if left.len() == 0 { Duration::MAX } else { HEAD_START };
+        let patience = if left.len() == 0 { Duration::MAX } else { duration(HEAD_START) };
         match timeout(patience, attempts.join_next()).await {
             Ok(Some(Ok(Ok(stream)))) => return Ok(stream),
             Ok(Some(Ok(Err(error)))) => last = Some(error),
@@ -161,18 +183,17 @@ async fn first_of(addresses: Vec<SocketAddr>) -> Result<TcpStream, Option<io::Er
 
 fn configure(stream: &TcpStream, config: &Config) -> io::Result<()> {
     stream.set_nodelay(config.no_delay)?;
-    let (probes, interval) = PROBES;
     let keepalive = TcpKeepalive::new().with_time(config.keep_alive);
-    let keepalive = keepalive.with_interval(interval).with_retries(probes);
+    let keepalive = keepalive.with_interval(duration(SLOW)).with_retries(PROBES);
     SockRef::from(stream).set_tcp_keepalive(&keepalive)
 }
 
 /// Returns if the server answers without TLS. A Redis in plain text takes the beginning of a TLS handshake for a
 /// command, and waits for the rest of it, so a second connection asks.
 async fn answers_in_plain_text(config: &Config, address: &Address) {
-    sleep(PATIENCE_WITH_TLS).await;
+    sleep(duration(SLOW)).await;
     let answer = async {
-        let mut stream = connect(config, address).await.ok()?;
+        let mut stream = connect(config, address, ok).await.ok()?;
         stream.write_all(b"PING\r\n").await.ok()?;
         stream.read_u8().await.ok()
     };

@@ -1,7 +1,7 @@
 //! The handshake: commands that are sent on a connection before those of the application.
 
-use super::Link;
 use super::witness::{Identity, run_id};
+use super::{Link, Probe, Replication, Role};
 use crate::config::{Config, Dialect};
 use crate::error::Error;
 use crate::login::Credentials;
@@ -10,31 +10,10 @@ use crate::resp::{DecodeError, Decoder, Progress, Reply, Tape, read_reply};
 use crate::wipe::Wiped;
 use redis::Cmd;
 use std::io::{self, IoSlice};
+use std::time::Instant;
 
 /// Limit for a reply. The longest one, to `INFO`, has a few kilobytes.
 const MOST_UNREAD: usize = 256 * 1024;
-
-/// The role that a node reports.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Role {
-    /// Accepts writes.
-    Master,
-    /// Replicates another node.
-    Replica,
-    /// A replica without a connection to its master, so its data may be old.
-    CutOff,
-    /// A replica whose data is being replaced by that of its master.
-    Syncing,
-    /// The ACL denies `ROLE` and `INFO`.
-    Unknown,
-}
-
-impl Role {
-    /// True for any kind of replica.
-    pub fn is_replica(self) -> bool {
-        matches!(self, Self::Replica | Self::CutOff | Self::Syncing)
-    }
-}
 
 /// Sends requests and waits for their replies, on a connection that nothing else uses yet.
 pub struct Conversation<'a> {
@@ -53,12 +32,21 @@ impl<'a> Conversation<'a> {
     ///
     /// RESP2 is the default because ioredis 5 uses it; RESP3 changes the form of some replies. So servers
     /// that refuse `HELLO` need no special case.
-    pub async fn greet(&mut self, config: &Config) -> Result<Role, Error> {
+    pub async fn greet(&mut self, config: &Config) -> Result<Replication, Error> {
         let credentials = config.login.credentials(config.timings.connect).await?;
         let greeting = Greeting::new(config, &credentials, self.link.database);
+        let asked = Instant::now();
         let replies = self.exchange(greeting.bytes.bytes(), greeting.steps.len()).await?;
+        self.link.takes(asked.elapsed());
         self.link.introduce(identity(&replies, &greeting.steps));
+        let mut said = Replication::default();
         for (reply, step) in replies.iter().zip(&greeting.steps) {
+            if let Step::Probe(probe) = *step {
+                let answer = self.hear(probe, reply);
+                if said.role == Role::Unknown {
+                    said = answer;
+                }
+            }
             let Reply::Error(text) = reply else { continue };
             match step {
                 // As in ioredis, a needless password is no error.
@@ -67,36 +55,39 @@ impl<'a> Conversation<'a> {
                 }
                 Step::Login => return Err(credentials.refused(text).at("AUTH")),
                 Step::Database => return Err(Error::no_database(self.link.database, text)),
-                Step::Readiness if !is_ready(text) => {
+                Step::Probe(Probe::Ping) if !is_ready(text) => {
                     return Err(credentials.blame(Error::from_reply(text).at("PING")));
                 }
+                Step::Server => drop(self.hear(Probe::Info, reply)),
                 _ => {}
             }
         }
         if replies.last().is_some_and(is_sentinel) {
             self.link.warn(Notice::sentinel_as_node(&self.link.node));
         }
-        self.role_from(replies.last()).await
-    }
-
-    async fn role_from(&mut self, reply: Option<&Reply>) -> Result<Role, Error> {
-        match reply {
-            Some(Reply::Error(_)) => self.role_from_info().await,
-            Some(reply) => Ok(parse_role(reply)),
-            None => Ok(Role::Unknown),
+        if said.role == Role::Unknown && self.link.allowed(&[Probe::Info]).is_some() {
+            said = self.probe(Probe::Info).await?;
         }
+        if config.group().is_none()
+            && let Some(master) = said.master.as_ref().filter(|_| !config.read_only)
+        {
+            self.link.warn(Notice::replica_as_node(&self.link.node, master));
+        }
+        Ok(said)
     }
 
-    /// If the ACL denies `ROLE`, `INFO` has the role, too.
-    async fn role_from_info(&mut self) -> Result<Role, Error> {
-        let mut info = redis::cmd("info");
-        info.arg("replication");
-        let reply = self.ask(&[info]).await?;
-        Ok(match reply.first() {
-            Some(Reply::Text(text)) if text.contains("role:master") => Role::Master,
-            Some(Reply::Text(text)) if text.contains("role:slave") => replica_from_info(text),
-            _ => Role::Unknown,
-        })
+    /// Asks the node about replication.
+    pub async fn probe(&mut self, probe: Probe) -> Result<Replication, Error> {
+        let replies = self.exchange(probe.bytes(), 1).await?;
+        Ok(replies.first().map(|reply| self.hear(probe, reply)).unwrap_or_default())
+    }
+
+    fn hear(&self, probe: Probe, reply: &Reply) -> Replication {
+        let said = Replication::parse(reply);
+        if said.is_denied {
+            self.link.deny(probe);
+        }
+        said
     }
 
     /// Sends all commands at once and waits for their replies.
@@ -113,7 +104,11 @@ impl<'a> Conversation<'a> {
             match self.reply().await {
                 Ok(reply) => replies.push(reply),
                 Err(error) => {
-                    let error = farewell(&replies).unwrap_or_else(|| sent.err().unwrap_or(error));
+                    let farewell = match &replies[..] {
+                        [Reply::Error(text)] => Error::farewell(text),
+                        _ => None,
+                    };
+                    let error = farewell.unwrap_or_else(|| sent.err().unwrap_or(error));
                     // A server that expects TLS closes the connection without a reply. Others may do so,
                     // too.
                     let is_mute = replies.is_empty()
@@ -188,70 +183,9 @@ impl<'a> Conversation<'a> {
     }
 }
 
-/// Protected mode has another sentence in each server: "Redis is running in ...", "Running in ...".
-const REASONS: [&str; 2] = ["ERR max number of clients", "DENIED "];
-
-/// The reason that a server sent before it closed the connection: too many clients, or protected mode. Other
-/// error replies are not quoted, because they may contain the password.
-fn farewell(replies: &[Reply]) -> Option<Error> {
-    match replies {
-        [Reply::Error(text)] if REASONS.iter().any(|reason| text.starts_with(reason)) => {
-            // That for protected mode has many sentences.
-            Some(Error::from_reply(text.split_inclusive('.').next().unwrap_or_default()))
-        }
-        _ => None,
-    }
-}
-
-/// Asks for the role of the node, as the last step of [`Conversation::greet`] does.
-pub async fn ask_role(link: &Link) -> Result<Role, Error> {
-    let mut conversation = Conversation::new(link);
-    let replies = conversation.ask(&[redis::cmd("role")]).await?;
-    conversation.role_from(replies.first()).await
-}
-
-/// Reads the reply of `ROLE`.
-pub fn parse_role(reply: &Reply) -> Role {
-    match reply {
-        Reply::Array(items) => match items.first().and_then(Reply::as_text) {
-            Some("master") => Role::Master,
-            Some("slave") => match items.get(3).and_then(Reply::as_text) {
-                Some("sync") => Role::Syncing,
-                Some("connected") | None => Role::Replica,
-                Some(_) => Role::CutOff,
-            },
-            _ => Role::Unknown,
-        },
-        _ => Role::Unknown,
-    }
-}
-
 /// True if the reply to `ROLE` is that of a Sentinel.
 fn is_sentinel(role: &Reply) -> bool {
     matches!(role, Reply::Array(items) if items.first().and_then(Reply::as_text) == Some("sentinel"))
-}
-
-/// The replication offset of a master, from the reply to `ROLE`.
-pub fn parse_offset(reply: &Reply) -> Option<u64> {
-    match reply {
-        Reply::Array(items) => match items.as_slice() {
-            [Reply::Text(role), Reply::Integer(offset), ..] if role == "master" => {
-                u64::try_from(*offset).ok()
-            }
-            _ => None,
-        },
-        _ => None,
-    }
-}
-
-fn replica_from_info(info: &str) -> Role {
-    if info.contains("master_sync_in_progress:1") {
-        Role::Syncing
-    } else if info.contains("master_link_status:down") {
-        Role::CutOff
-    } else {
-        Role::Replica
-    }
 }
 
 /// The process of the server, and its number for this connection, if it reports them.
@@ -262,7 +196,8 @@ fn identity(replies: &[Reply], steps: &[Step]) -> Option<Identity> {
     };
     match (said(Step::Server)?, said(Step::Connection)?) {
         (Reply::Text(info), &Reply::Integer(connection)) => {
-            Some(Identity { server: run_id(info)?.to_owned(), connection })
+            let product = if info.contains("valkey_version:") { "valkey" } else { "redis" };
+            Some(Identity { server: run_id(info)?.to_owned(), connection, product })
         }
         _ => None,
     }
@@ -281,8 +216,8 @@ enum Step {
     Login,
     /// `SELECT`. Must succeed, or commands would use another database.
     Database,
-    /// `PING`. The server may be loading its data, or require a password.
-    Readiness,
+    /// May fail, except for `PING`: then the server is loading its data, or requires a password.
+    Probe(Probe),
     /// May fail: old servers do not know the command, and ACLs may deny it.
     Courtesy,
     /// May fail. The reply is the number of this connection.
@@ -327,8 +262,11 @@ impl Greeting {
         greeting.say("client", Step::Connection, |cmd| cmd.arg("ID"));
         greeting.say("info", Step::Server, |cmd| cmd.arg("server"));
         // While a dataset is loading, the server refuses PING, but not ROLE.
-        greeting.say("ping", Step::Readiness, |cmd| cmd);
-        greeting.say("role", Step::Courtesy, |cmd| cmd);
+        let history = config.has_journal().then_some(Probe::Info);
+        for probe in [Some(Probe::Ping), history, Some(Probe::Role)].into_iter().flatten() {
+            greeting.bytes.extend(probe.bytes());
+            greeting.steps.push(Step::Probe(probe));
+        }
         greeting
     }
 

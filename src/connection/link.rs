@@ -1,19 +1,15 @@
 //! A connection to a server, and what is known about it.
 
-use super::Stream;
 use super::witness::Identity;
+use super::{Probe, Stream};
 use crate::address::Address;
 use crate::outbox::Notice;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use crate::time::{SLOW, TICK, millis};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering};
 use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 use tokio::sync::Notify;
 
-/// Milliseconds of silence before the first query to the kernel, and between queries.
-const UNWATCHED: u64 = 100;
-const LOOK_AGAIN: u64 = 1_000;
-/// Limit for the measured round trip time; more is a slow server and not the network.
-const FAR: Duration = Duration::from_secs(1);
 /// Unacknowledged transmissions that end a connection. The kernel doubles the delay each time.
 const UNANSWERED: u8 = 6;
 
@@ -45,10 +41,12 @@ pub struct Link {
     /// The server may send messages.
     subscribed: AtomicBool,
     identity: OnceLock<Identity>,
+    /// A bit for each probe that the server has refused.
+    denied: AtomicU8,
     round_trip: AtomicU64,
     last_received: AtomicU64,
     outgoing: Outgoing,
-    left_alone: AtomicBool,
+    reading_paused: AtomicBool,
     wants_write: Notify,
     wants_read: Notify,
     closing: Notify,
@@ -67,10 +65,11 @@ impl Link {
             used: AtomicBool::new(false),
             subscribed: AtomicBool::new(false),
             identity: OnceLock::new(),
+            denied: AtomicU8::new(0),
             round_trip: AtomicU64::new(0),
             last_received: AtomicU64::new(0),
             outgoing: Outgoing::default(),
-            left_alone: AtomicBool::new(false),
+            reading_paused: AtomicBool::new(false),
             wants_write: Notify::new(),
             wants_read: Notify::new(),
             closing: Notify::new(),
@@ -99,15 +98,25 @@ impl Link {
         self.identity.get()
     }
 
-    /// Notes the round trip time of the first request. More than [`FAR`] is due to the server.
+    /// Notes the round trip time of the first request. More than [`SLOW`] is due to the server.
     pub fn takes(&self, time: Duration) {
-        let millis = u64::try_from(time.min(FAR).as_millis()).unwrap_or_default();
-        self.round_trip.store(millis, Ordering::Relaxed);
+        self.round_trip.store(millis(time).min(SLOW), Ordering::Relaxed);
     }
 
     /// The round trip time in milliseconds.
     pub fn round_trip(&self) -> u64 {
         self.round_trip.load(Ordering::Relaxed)
+    }
+
+    /// Notes that the server refuses this probe. Each refusal is an entry in its `ACL LOG`, so it is not asked again.
+    pub fn deny(&self, probe: Probe) {
+        self.denied.fetch_or(1 << probe as u8, Ordering::Relaxed);
+    }
+
+    /// The first of these probes that the server has not refused.
+    pub fn allowed(&self, probes: &[Probe]) -> Option<Probe> {
+        let denied = self.denied.load(Ordering::Relaxed);
+        probes.iter().copied().find(|&probe| denied >> probe as u8 & 1 == 0)
     }
 
     /// The stream below.
@@ -133,15 +142,13 @@ impl Link {
 
     /// Asks the kernel now and then whether sent bytes are acknowledged. Returns the reason if the
     /// connection must be given up.
-    pub fn watch_delivery(&self, now: u64) -> Option<String> {
+    pub fn check_delivery(&self, now: u64) -> Option<String> {
         let outgoing = &self.outgoing;
         let (written, before) =
             (self.stream.written(), outgoing.acknowledged.load(Ordering::Relaxed));
         let last_look = outgoing.last_look.load(Ordering::Relaxed);
         let silence = now.saturating_sub(self.last_moved());
-        if written == before
-            || silence < UNWATCHED
-            || now < last_look + (silence / 4).clamp(UNWATCHED, LOOK_AGAIN)
+        if written == before || silence < TICK || now < last_look + (silence / 4).clamp(TICK, SLOW)
         {
             return None;
         }
@@ -164,13 +171,13 @@ impl Link {
     }
 
     /// True while the client does not read from it on purpose, so that its silence means nothing.
-    pub fn is_left_alone(&self) -> bool {
-        self.left_alone.load(Ordering::Acquire)
+    pub fn is_reading_paused(&self) -> bool {
+        self.reading_paused.load(Ordering::Acquire)
     }
 
     /// Notes whether the client reads from it.
-    pub fn leave_alone(&self, alone: bool) {
-        self.left_alone.store(alone, Ordering::Release);
+    pub fn pause_reading(&self, paused: bool) {
+        self.reading_paused.store(paused, Ordering::Release);
     }
 
     /// Asks the runtime to continue writing when the socket accepts more.
@@ -224,14 +231,14 @@ impl Link {
     }
 
     /// Lets the runtime wait for this connection instead of the event loop of JavaScript.
-    pub fn leave_loop(&self) {
+    pub fn move_to_runtime(&self) {
         // This fails only without memory. The session still reads at each tick.
-        let _ = self.stream.watch.move_to_runtime();
+        let _ = self.stream.poller.move_to_runtime();
     }
 
     /// Ends the tasks that serve this connection; with `abort`, unsent data is discarded.
     pub fn close(&self, abort: bool) {
-        self.leave_loop();
+        self.move_to_runtime();
         if abort {
             self.stream.abort_on_close();
         } else {

@@ -1,7 +1,7 @@
 //! A non-blocking socket that any thread can use, with TLS if configured.
 
 use super::Delivery;
-use super::watch::{SHARED, SocketWatch, on_runtime};
+use super::poller::{Poller, SHARED, on_runtime};
 use rustls::ClientConnection;
 use std::io::{self, IoSlice, Read, Write};
 use std::net::TcpStream;
@@ -34,7 +34,7 @@ const TLS_BUFFER: usize = 256 * 1024;
 #[derive(Debug)]
 pub struct Stream {
     /// Waits for data.
-    pub watch: SocketWatch,
+    pub poller: Poller,
     socket: AsyncFd<Socket>,
     written: AtomicU64,
     tls: Option<Box<Mutex<ClientConnection>>>,
@@ -58,11 +58,11 @@ impl Stream {
     }
 
     fn new(socket: Socket) -> io::Result<Self> {
-        let watch = SocketWatch::new(socket.as_raw_fd())?;
+        let poller = Poller::new(socket.as_raw_fd())?;
         let both = Interest::READABLE | Interest::WRITABLE;
         let interest = if SHARED { Interest::WRITABLE } else { both };
         Ok(Self {
-            watch,
+            poller,
             socket: on_runtime(socket, interest)?,
             written: AtomicU64::new(0),
             tls: None,
@@ -195,7 +195,7 @@ impl Stream {
     /// Waits until there may be data. Read until nothing is left, or later data is not announced.
     pub async fn readable(&self) -> io::Result<()> {
         if SHARED {
-            self.watch.readable().await;
+            self.poller.readable().await;
             Ok(())
         } else {
             self.socket.readable().await?.clear_ready();

@@ -11,6 +11,8 @@ pub struct Identity {
     pub server: String,
     /// The number of the connection, as in `CLIENT ID`.
     pub connection: i64,
+    /// `redis` or `valkey`.
+    pub product: &'static str,
 }
 
 /// What a server reports about a connection.

@@ -54,6 +54,16 @@ impl Notice {
         )
     }
 
+    /// The warning for a replica at the configured address. Not an error, because some clients only read.
+    pub fn replica_as_node(server: &Address, master: &Address) -> Self {
+        Self::Warning(
+            "REDIS_NODE_IS_REPLICA",
+            format!(
+                "{server} is a replica of {master} and takes no writes: name the master in JAMBONES_REDIS_HOST, or its Sentinels in JAMBONES_REDIS_SENTINELS"
+            ),
+        )
+    }
+
     /// The warning for a Sentinel that is used as a data node. Not an error, because some clients have questions
     /// for a Sentinel.
     pub fn sentinel_as_node(server: impl Display) -> Self {

@@ -30,12 +30,11 @@ pub struct CommandCounts {
     pub expired: u64,
     /// Refused by a node without being executed, and sent again.
     pub refused: u64,
-    /// Acknowledged writes that were repeated on the next master, because the promotion of their node was
-    /// abandoned.
+    /// Acknowledged writes that were repeated on the next master, because it did not have them.
     pub made_again: u64,
     /// Those of them with another reply than the first time.
     pub differing: u64,
-    /// Such writes that could not be repeated, so they are lost.
+    /// Acknowledged writes that it may lack, and that could not be repeated.
     pub abandoned: u64,
 }
 

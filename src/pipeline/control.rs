@@ -1,15 +1,11 @@
 //! What the session asks of the pipeline, and what it has it do: hold, test and reject commands, and end.
 
-use super::fork::Keep;
-use super::{Flags, Left, Pipeline, Queue, Request};
+use super::{Flags, Gate, Outlook, Pipeline, Queue, Request, Retired};
 use crate::connection::Link;
 use crate::outbox::failure;
 use crate::resp::Tape;
-use crate::time::Millis;
+use crate::time::{Millis, TICK};
 use std::sync::Arc;
-
-/// Milliseconds between two tries of a node that refuses writes.
-const RETRY: u64 = 100;
 
 /// `NOREPLICAS` and `READONLY`: a node refuses writes. They wait, while other commands are sent.
 #[derive(Debug)]
@@ -38,38 +34,36 @@ pub enum Rest {
 }
 
 impl Pipeline {
-    /// Holds writes, and everything submitted after the first of them.
-    pub fn hold_writes(&mut self, hold: bool) {
-        self.holds_writes = hold;
+    /// The Sentinels say something new.
+    pub fn set_outlook(&mut self, now: Millis, outlook: Outlook) {
+        self.trim_journal(now);
+        if let Some(journal) = &mut self.journal {
+            journal.outlook = outlook;
+        }
     }
 
-    /// Sends nothing, but still accepts replies.
-    pub fn pause(&mut self, pause: bool) {
-        self.is_paused = pause;
-    }
-
-    /// Limits the queue as without a connection, because the connection is silent.
-    pub fn set_stalled(&mut self, stalled: bool) {
-        if let Some(used) = &mut self.used {
-            used.is_silent = stalled;
+    /// Keeps the journal within its bounds. It makes room only for writes that would not wait for it.
+    pub(super) fn trim_journal(&mut self, now: Millis) {
+        if let (Some(journal), None) = (&mut self.journal, self.retired) {
+            journal.trim(now, self.gate == Gate::Open);
         }
     }
 
     /// Sends nothing more on this connection, but still accepts replies.
-    pub fn leave(&mut self) {
-        self.left = Some(Left::Unsure);
+    pub fn retire(&mut self) {
+        self.retired = Some(Retired::Unsure);
     }
 
     /// The server has confirmed that it has executed none of the unanswered commands.
     pub fn nothing_ran(&mut self) {
-        if self.is_left() {
-            self.left = Some(Left::NothingRan);
+        if self.is_retired() {
+            self.retired = Some(Retired::NothingRan);
         }
     }
 
     /// True while another connection is about to replace this one.
-    pub fn is_left(&self) -> bool {
-        self.left.is_some()
+    pub fn is_retired(&self) -> bool {
+        self.retired.is_some()
     }
 
     /// The current connection.
@@ -103,9 +97,9 @@ impl Pipeline {
         self.watched.is_active()
     }
 
-    /// True while acknowledged writes may have to be repeated at another master.
+    /// True during a failover, when acknowledged writes may have to be repeated at another master.
     pub fn remembers_writes(&self) -> bool {
-        self.fork.is_some() || self.keep != Keep::Nothing
+        self.journal.as_ref().is_some_and(|it| it.outlook.is_contested || it.is_repeating())
     }
 
     /// When the oldest request in flight was submitted. `None` also for a blocking command.
@@ -137,8 +131,8 @@ impl Pipeline {
         if now < shortage.next_try || self.queue.sent().iter().any(is_trial) {
             return false;
         }
-        shortage.next_try = now + RETRY;
-        match self.queue.waiting_mut().find(|request| request.flags.has(Flags::WRITE)) {
+        shortage.next_try = now + TICK;
+        match self.queue.waiting_mut(0).find(|request| request.flags.has(Flags::WRITE)) {
             Some(oldest) => oldest.flags.set(Flags::TRIAL),
             None => used.shortage = None,
         }

@@ -1,11 +1,10 @@
 //! Rejects requests at their deadline.
 //!
-//! A connected server gets more time than the deadline (`patience`), because it may be paused or busy, and no
-//! other server could answer. So does the wait for a connection, unless the application has named a deadline. A
-//! server that refuses the command for now gets no more. The deadline starts again when the connection is lost
-//! or found.
+//! The deadline itself is for a server that refuses the command for now. Unless the application has named it, a
+//! command waits longer for a connection, and longer still for a connected server, which may be paused or busy. The
+//! time starts again when the connection is lost or found.
 
-use super::{Flags, Pipeline, Request, push_refusal};
+use super::{Flags, Gate, Pipeline, Request, push_refusal};
 use crate::outbox::failure;
 use crate::resp::Tape;
 
@@ -46,7 +45,7 @@ impl Pipeline {
 
     /// True while commands wait for a server, and not for a connection or for another master.
     fn is_served(&self) -> bool {
-        self.used.as_ref().is_some_and(|used| used.is_silent || !self.is_paused)
+        self.used.is_some() && self.gate < Gate::Replaced
     }
 
     /// When a request has waited long enough, as things stand.
@@ -57,18 +56,14 @@ impl Pipeline {
         if request.flags.has(Flags::STRICT | Flags::INTERNAL) {
             return request.deadline;
         }
-        let patience = u64::try_from(self.limits.patience.as_millis()).unwrap_or(u64::MAX);
-        let last = request.deadline.saturating_add(patience);
-        let has_patience = if self.is_served() {
-            self.refusal_of(request).is_none()
-        } else {
-            self.limits.waits_for_connection
+        let last = request.deadline.saturating_add(self.limits.for_answer);
+        let more = match self.refusal_of(request) {
+            _ if !self.is_served() => self.limits.for_connection,
+            Some(_) => 0,
+            None => return last,
         };
-        if has_patience {
-            return last;
-        }
-        let time = request.deadline - request.submitted;
-        last.min(request.deadline.max(self.deadlines.turned.saturating_add(time)))
+        let later = self.deadlines.turned.saturating_sub(request.submitted);
+        last.min(request.deadline.saturating_add(later + more))
     }
 
     /// How the server has refused it, or refuses all writes.
@@ -114,19 +109,12 @@ fn fail_at_deadline(request: &Request, sent: bool, now: u64, cause: &str, tape: 
 mod tests {
     use super::super::{Batch, QueueLimits};
     use super::*;
-    use std::time::Duration;
 
     const DEADLINE: u64 = 15_000;
 
     /// When a command is rejected that finds no connection, by looks every 100 ms.
-    fn waits(patience: u64, waits_for_connection: bool) -> u64 {
-        let limits = QueueLimits {
-            commands: 1,
-            bytes: 1000,
-            offline: true,
-            patience: Duration::from_millis(patience),
-            waits_for_connection,
-        };
+    fn waits(for_answer: u64, for_connection: u64) -> u64 {
+        let limits = QueueLimits { for_answer, for_connection, ..QueueLimits::NONE };
         let mut pipeline = Pipeline::new(limits, 0);
         let mut tape = Tape::default();
         let batch = Batch::new(b"*1\r\n$4\r\nping\r\n".to_vec());
@@ -135,7 +123,7 @@ mod tests {
             deadline: DEADLINE,
             ..Request::internal(batch, 0)
         };
-        pipeline.submit(request, &mut tape);
+        pipeline.submit([request], &mut tape);
         let mut looks = (0..=1_000_000).step_by(100);
         looks
             .find(|now| {
@@ -147,8 +135,8 @@ mod tests {
 
     #[test]
     fn an_outage_is_waited_for_unless_the_application_has_named_a_deadline() {
-        assert_eq!(waits(585_000, true), 600_000);
-        assert_eq!(waits(0, false), DEADLINE, "a deadline for everything");
-        assert_eq!(waits(585_000, false), DEADLINE, "another one for answers");
+        assert_eq!(waits(585_000, 45_000), 60_000);
+        assert_eq!(waits(0, 0), DEADLINE, "a deadline for everything");
+        assert_eq!(waits(585_000, 0), DEADLINE, "another one for answers");
     }
 }

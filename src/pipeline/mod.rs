@@ -6,18 +6,23 @@
 
 mod control;
 mod deadline;
-mod fork;
+mod gate;
+mod journal;
+mod lineage;
 mod queue;
 mod refusal;
+mod replay;
 mod request;
 mod resend;
 mod suspects;
 mod watched_keys;
 
 pub use control::Rest;
-pub use fork::{Keep, MadeAgain};
+pub use gate::Gate;
+pub use journal::{Journal, MadeAgain, Outlook};
 pub use queue::{Flushed, Queue};
 pub use refusal::{Refusal, is_exec_abort, refusal};
+pub use replay::{EMPTY_DIGEST, digest};
 pub use request::{Answers, Batch, Expected, Flags, Note, Request};
 pub use suspects::ask_reply_limit;
 
@@ -27,7 +32,6 @@ use crate::outbox::failure;
 use crate::resp::Tape;
 use control::Shortage;
 use deadline::Deadlines;
-use fork::Fork;
 use resend::{push_conflict, push_refusal};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -63,8 +67,6 @@ struct Used {
     link: Arc<Link>,
     /// Its socket takes no more at the moment.
     is_full: bool,
-    /// Nothing was received for suspiciously long.
-    is_silent: bool,
     /// It uses another database than the application; nothing may be sent until that has changed.
     is_elsewhere: bool,
     /// Its node refuses writes.
@@ -73,7 +75,7 @@ struct Used {
 
 /// What is known about the commands in flight on a connection that is being replaced.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Left {
+enum Retired {
     /// Nothing yet.
     Unsure,
     /// The server has executed none of the unanswered ones, and never will.
@@ -93,23 +95,22 @@ pub enum Answered {
 }
 
 /// See the module documentation.
-#[allow(clippy::struct_excessive_bools, reason = "each holds for itself")]
 #[derive(Debug)]
 pub struct Pipeline {
     queue: Queue,
     used: Option<Used>,
     /// Another connection is about to replace the one in use: nothing more is sent.
-    left: Option<Left>,
-    /// The session allows no writes, and nothing behind the first write.
-    holds_writes: bool,
-    /// The session allows nothing at all.
-    is_paused: bool,
+    retired: Option<Retired>,
+    /// What the session allows.
+    pub gate: Gate,
+    /// The process has stood still, and the session does not know it yet.
+    pub stood_still: bool,
     limits: QueueLimits,
     watched: WatchedKeys,
     /// The server closed a connection, perhaps over one of the commands in flight.
     suspicion: Option<Suspicion>,
-    keep: Keep,
-    fork: Option<Fork>,
+    /// Of a client that follows promotions.
+    pub journal: Option<Box<Journal>>,
     /// The configured database, or the one that the last `SELECT` chose.
     database: u32,
     sequence: u64,
@@ -127,14 +128,13 @@ impl Pipeline {
         Self {
             queue: Queue::default(),
             used: None,
-            left: None,
-            holds_writes: false,
-            is_paused: false,
+            retired: None,
+            gate: Gate::Open,
+            stood_still: false,
             limits,
             watched: WatchedKeys::default(),
             suspicion: None,
-            keep: Keep::Nothing,
-            fork: None,
+            journal: None,
             database,
             sequence: 0,
             deadlines: Deadlines::default(),
@@ -144,15 +144,25 @@ impl Pipeline {
         }
     }
 
-    /// Adds a request, or rejects it on `tape`.
-    pub fn submit(&mut self, mut request: Request, tape: &mut Tape) {
+    /// Adds the requests of a batch, or rejects them on `tape`.
+    pub fn submit(&mut self, batch: impl IntoIterator<Item = Request>, tape: &mut Tape) {
+        let before = self.queue.waiting().len();
+        for request in batch {
+            self.accept(request, tape);
+        }
+        if let (Some(journal), Some(used)) = (&mut self.journal, &self.used) {
+            journal.add_probes(&used.link, self.queue.waiting_mut(before));
+        }
+    }
+
+    fn accept(&mut self, mut request: Request, tape: &mut Tape) {
         self.counters.submitted += 1;
         self.counters.submitted_bytes += request.len() as u64;
         if self.closed {
             tape.push_failure(request.id, failure::CLOSED, "Connection is closed.");
             return;
         }
-        if self.is_stopped(request.flags)
+        if self.is_stopped(&request)
             && let Some((code, why)) = self.overflow(&request)
         {
             self.counters.overflowed += 1;
@@ -166,21 +176,19 @@ impl Pipeline {
         self.deadlines.next = self.deadlines.next.min(request.deadline);
         self.sequence += 1;
         request.sequence = self.sequence;
-        let query = self.offset_query(&request);
-        self.queue.push(request);
-        if let Some(query) = query {
-            self.queue.push(query);
+        if let Some(journal) = &mut self.journal {
+            journal.scripts.note(&request);
         }
+        self.queue.push(request);
     }
 
     /// True while such a request cannot be sent, so that new ones pile up. A full socket is none of these
     /// cases: the server takes what it is sent, only not as fast as the application calls.
-    fn is_stopped(&self, flags: Flags) -> bool {
+    fn is_stopped(&self, request: &Request) -> bool {
         let Some(used) = &self.used else { return true };
-        let full = self.fork.as_ref().is_some_and(Fork::is_full);
-        let refused = used.shortage.is_some() && flags.has(Flags::WRITE);
-        let held = self.is_paused || self.holds_writes;
-        held || used.is_elsewhere || used.is_silent || full || refused
+        let refused = used.shortage.is_some() && request.flags.has(Flags::WRITE);
+        let held = self.gate >= Gate::Reads || !self.gate.admits(request, self.journal.as_deref());
+        held || used.is_elsewhere || refused
     }
 
     fn overflow(&self, request: &Request) -> Option<(u32, String)> {
@@ -214,9 +222,9 @@ impl Pipeline {
 
     /// Writes all requests that may be sent, as far as the socket accepts them.
     pub fn flush(&mut self) -> Flushed {
-        let is_left = self.left.is_some();
+        let is_retired = self.retired.is_some();
         // What is not written to a connection that has ended can be sent on the next one.
-        let is_open = |used: &&mut Used| !is_left && used.link.why_ended().is_none();
+        let is_open = |used: &&mut Used| !is_retired && used.link.why_ended().is_none();
         let Some(used) = self.used.as_mut().filter(is_open) else {
             return Flushed::Everything;
         };
@@ -226,16 +234,12 @@ impl Pipeline {
         }
         let (most, last) =
             self.suspicion.as_ref().map_or((usize::MAX, u64::MAX), |it| it.window(&self.queue));
-        let stopped = self.is_paused || used.is_elsewhere;
-        let is_full = self.fork.as_ref().is_some_and(Fork::is_full);
+        let gate = if self.stood_still { self.gate.max(Gate::Reads) } else { self.gate };
         let flushed = self.queue.send(used.link.stream(), most, |request| {
             let flags = request.flags;
-            let held = self.holds_writes || is_short && !flags.has(Flags::TRIAL);
-            let closed_to_it = stopped
-                || held && flags.has(Flags::WRITE)
-                || is_full && Fork::concerns(request)
-                || request.sequence > last;
-            flags.has(Flags::INTERNAL) || !closed_to_it
+            let is_refused = is_short && flags.has(Flags::WRITE) && !flags.has(Flags::TRIAL);
+            let waits = used.is_elsewhere || is_refused || request.sequence > last;
+            flags.has(Flags::INTERNAL) || !waits && gate.admits(request, self.journal.as_deref())
         });
         used.is_full = flushed != Flushed::Everything;
         flushed
@@ -257,7 +261,8 @@ impl Pipeline {
             id: request.id,
             flags: request.flags,
             replies: request.replies,
-            is_kept: self.fork.is_some() && Fork::concerns(request),
+            is_kept: self.journal.is_some() && Journal::concerns(request),
+            is_probed: request.probe.is_some(),
         }));
     }
 
@@ -269,17 +274,24 @@ impl Pipeline {
             tape.clear(0);
             return Answered::InStep;
         };
-        let Answers { count, notes } = answers;
+        let Answers { count, notes, probes } = answers;
+        let now = used.link.last_received();
         let mut released = self.suspicion.is_some();
         let (mut refused, mut last_select) = (Vec::new(), 0);
-        let mut notes = notes.into_iter().peekable();
+        let (mut notes, mut probes) = (notes.into_iter().peekable(), probes.into_iter().peekable());
         for (index, mut request) in self.queue.take_answered(count).enumerate() {
             let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
+            let said = probes.next_if(|(noted, _)| *noted == index).map(|(_, said)| said);
+            if let Some(probe) =
+                said.as_ref().filter(|it| it.is_denied).and_then(|_| request.asks())
+            {
+                used.link.deny(probe);
+            }
             self.counters.answered += u64::from(!request.flags.has(Flags::INTERNAL));
             if request.flags.has(Flags::SELECT) {
                 last_select = request.sequence;
             }
-            let is_trial = request.flags.has(Flags::TRIAL);
+            let (sequence, is_trial) = (request.sequence, request.flags.has(Flags::TRIAL));
             request.flags.clear(Flags::TRIAL);
             if let Some(Note::Refused(kind, text)) = note {
                 if matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly) {
@@ -293,25 +305,31 @@ impl Pipeline {
                 used.shortage = None;
                 released = true;
             }
-            match (note, &mut self.fork) {
+            match (note, &mut self.journal) {
                 (Some(Note::Selected), _) => {
                     if !request.flags.has(Flags::ACKNOWLEDGED) {
                         self.database = request.database().unwrap_or(self.database);
                     }
                     released |= std::mem::take(&mut used.is_elsewhere);
                 }
-                (Some(Note::Offset(offset)), Some(fork)) => fork.located(request.sequence, offset),
-                (Some(Note::Executed(digest)), Some(fork)) => {
-                    fork.answered(request, self.database, digest, &mut self.counters.again);
+                (Some(Note::Executed(digest)), Some(journal)) => {
+                    let again = &mut self.counters.again;
+                    journal.answered(request, self.database, digest, now, again);
                 }
                 _ => {}
             }
+            if let (Some(said), Some(journal)) = (said, &mut self.journal) {
+                journal.hear(sequence, &said);
+            }
         }
         if !refused.is_empty() {
-            self.counters.refused += refused.len() as u64;
             self.resend_refused(refused, last_select, tape);
         }
-        self.end_fork();
+        self.trim_journal(now);
+        self.after_answers(released)
+    }
+
+    fn after_answers(&mut self, released: bool) -> Answered {
         self.suspicion.take_if(|suspicion| suspicion.is_over(&self.queue));
         if self.queue.take_early_answer() {
             Answered::TooEarly

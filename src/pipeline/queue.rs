@@ -28,7 +28,7 @@ pub enum Flushed {
 #[derive(Debug, Default)]
 pub struct Queue {
     sent: VecDeque<Request>,
-    /// Bytes of the last one sent that the socket has not taken yet.
+    /// Bytes of the last one sent and of its probe that the socket has not taken yet.
     unsent_tail: usize,
     waiting: VecDeque<Request>,
     /// Their bytes.
@@ -59,11 +59,9 @@ impl Queue {
         let mut staying = Vec::new();
         let mut behind_select = false;
         for request in std::mem::take(&mut self.waiting) {
-            // The question for the offset of a write stays behind it.
-            let asks = staying.last().is_some_and(|it: &Request| it.sequence == request.sequence);
             let first = request.flags.has(Flags::INTERNAL | Flags::TRIAL);
             behind_select |= !first && request.flags.has(Flags::SELECT);
-            if !asks && (first || !behind_select && !request.flags.has(Flags::WRITE)) {
+            if first || !behind_select && !request.flags.has(Flags::WRITE) {
                 self.waiting.push_back(request);
             } else {
                 staying.push(request);
@@ -113,40 +111,31 @@ impl Queue {
         slices: &mut [IoSlice<'a>; SLICES],
     ) -> usize {
         let (mut count, mut total) = (0, 0);
+        // The batch of the last slice, and its range there.
         let mut open: Option<(&'a Batch, usize, usize)> = None;
-        let tail =
-            self.sent.back().filter(|_| self.unsent_tail > 0).map(|request| {
-                (&request.batch, request.range.1 - self.unsent_tail, request.range.1)
-            });
-        let waiting = self
-            .waiting
-            .iter()
-            .take(most.saturating_sub(self.sent.len()))
-            .take_while(|request| may_send(request))
-            .map(|request| (&request.batch, request.range.0, request.range.1));
-        for (batch, start, end) in tail.into_iter().chain(waiting) {
-            if total >= OFFER {
+        let tail = self.sent.back().filter(|_| self.unsent_tail > 0);
+        let tail = tail.map(|it| (it, it.len() + it.probe_bytes().len() - self.unsent_tail));
+        let waiting = self.waiting.iter().take(most.saturating_sub(self.sent.len()));
+        let waiting = waiting.take_while(|request| may_send(request)).map(|request| (request, 0));
+        for (request, written) in tail.into_iter().chain(waiting) {
+            // A write and its probe go together.
+            if total >= OFFER || count + 2 > SLICES {
                 break;
             }
-            match &mut open {
-                Some((held, _, open_end)) if *open_end == start && Arc::ptr_eq(held, batch) => {
-                    *open_end = end;
-                }
-                _ => {
-                    if let Some((held, from, to)) = open.replace((batch, start, end)) {
-                        slices[count] = IoSlice::new(&held[from..to]);
-                        count += 1;
-                        if count == SLICES {
-                            return count;
-                        }
-                    }
-                }
-            }
+            let (batch, end) = (&request.batch, request.range.1);
+            let mut start = end.min(request.range.0 + written);
             total += end - start;
-        }
-        if let Some((held, from, to)) = open {
-            slices[count] = IoSlice::new(&held[from..to]);
-            count += 1;
+            match open {
+                Some((last, from, to)) if to == start && Arc::ptr_eq(last, batch) => start = from,
+                _ => count += 1,
+            }
+            slices[count - 1] = IoSlice::new(&batch[start..end]);
+            open = Some((batch, start, end));
+            if let Some(probe) = request.probe {
+                slices[count] =
+                    IoSlice::new(&probe.bytes()[written.saturating_sub(request.len())..]);
+                (count, open) = (count + 1, None);
+            }
         }
         count
     }
@@ -158,8 +147,8 @@ impl Queue {
         written -= tail;
         while written > 0 {
             let Some(request) = self.waiting.pop_front() else { break };
-            let length = request.len();
-            self.waiting_bytes -= length;
+            let length = request.len() + request.probe_bytes().len();
+            self.waiting_bytes -= request.len();
             self.unsent_tail = length.saturating_sub(written);
             written = written.saturating_sub(length);
             self.sent.push_back(request);
@@ -178,7 +167,8 @@ impl Queue {
 
     /// Takes off all requests of a lost connection, and tells how many of them it was given completely.
     pub fn take_sent(&mut self) -> (VecDeque<Request>, usize) {
-        let partial = usize::from(std::mem::take(&mut self.unsent_tail) > 0);
+        let probe = self.sent.back().map_or(0, |last| last.probe_bytes().len());
+        let partial = usize::from(std::mem::take(&mut self.unsent_tail) > probe);
         let sent = std::mem::take(&mut self.sent);
         let whole = sent.len().saturating_sub(partial);
         (sent, whole)
@@ -215,9 +205,9 @@ impl Queue {
         &self.waiting
     }
 
-    /// The same, to be changed.
-    pub fn waiting_mut(&mut self) -> impl Iterator<Item = &mut Request> {
-        self.waiting.iter_mut()
+    /// The same from this index on, to be changed.
+    pub fn waiting_mut(&mut self, from: usize) -> impl Iterator<Item = &mut Request> {
+        self.waiting.range_mut(from..)
     }
 
     /// Bytes of those that wait.
@@ -238,30 +228,5 @@ impl Queue {
     /// True if there are none.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_passes_waiting_writes_are_other_commands_and_not_the_questions_for_their_offsets() {
-        let command = |sequence, flags| {
-            let batch = Batch::new(b"*1\r\n$4\r\nrole\r\n".to_vec());
-            Request { flags, sequence, ..Request::internal(batch, 0) }
-        };
-        let (write, read) = (Flags::from_bits(Flags::WRITE), Flags::from_bits(0));
-        let mut queue = Queue::default();
-        let question = Flags::internal();
-        for (sequence, flags) in
-            [(1, write), (1, question), (2, read), (3, write), (3, question), (0, question)]
-        {
-            queue.push(command(sequence, flags));
-        }
-        queue.pass_writes();
-        let order: Vec<u64> = queue.iter().map(|request| request.sequence).collect();
-        assert_eq!(order, [2, 0, 1, 1, 3, 3]);
-        assert!(queue.iter().nth(2).is_some_and(|request| request.flags.has(Flags::WRITE)));
     }
 }

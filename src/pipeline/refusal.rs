@@ -26,23 +26,23 @@ const SENTENCES: [(&[u8], Refusal); 7] = [
     (b"NOREPLICAS Not enough good slaves to write", Refusal::NoReplicas),
 ];
 
-/// Recognises a refusal, for most commands by the code. A script or module (`by_code`) may return any
-/// error, also after it has written, so only the server's own texts count there.
-pub fn refusal(error: &[u8], by_code: bool) -> Option<Refusal> {
-    let own = if by_code { raised(error) } else { error };
+/// Recognises a refusal by the first word of the error. A script or a module may return any word, even after it has
+/// written: if the command `runs_code`, only the server's own sentences count.
+pub fn refusal(error: &[u8], runs_code: bool) -> Option<Refusal> {
+    let own = if runs_code { raised(error) } else { error };
     let sentence = SENTENCES.iter().find(|(sentence, _)| own.starts_with(sentence));
     if let Some(&(_, refusal)) = sentence {
         return Some(refusal);
     }
     let (code, text) = own.split_at(own.iter().position(|&byte| byte == b' ')?);
     match code {
-        b"LOADING" if !by_code || text.ends_with(b" is loading the dataset in memory") => {
+        b"LOADING" if !runs_code || text.ends_with(b" is loading the dataset in memory") => {
             Some(Refusal::NotReady)
         }
-        b"READONLY" if !by_code => Some(Refusal::ReadOnly),
-        b"MASTERDOWN" if !by_code => Some(Refusal::NotMaster),
-        b"TRYAGAIN" if !by_code => Some(Refusal::NotReady),
-        b"NOREPLICAS" if !by_code => Some(Refusal::NoReplicas),
+        b"READONLY" if !runs_code => Some(Refusal::ReadOnly),
+        b"MASTERDOWN" if !runs_code => Some(Refusal::NotMaster),
+        b"TRYAGAIN" if !runs_code => Some(Refusal::NotReady),
+        b"NOREPLICAS" if !runs_code => Some(Refusal::NoReplicas),
         _ => None,
     }
 }

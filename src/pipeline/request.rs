@@ -1,6 +1,7 @@
 //! A command, or a transaction, on its way to the server.
 
 use super::Refusal;
+use crate::connection::{Probe, Replication};
 use std::sync::Arc;
 
 /// Several requests in RESP. In a vector, so that a large one need not be copied.
@@ -113,8 +114,8 @@ pub struct Request {
     pub submitted: u64,
     /// How often it was handed to a connection that was lost.
     pub attempts: u32,
-    /// While there may be two masters: those that may have executed it without a reply (`fork.rs`).
-    pub maybe_on: u32,
+    /// Sent right behind it (`journal.rs`). The request is answered when this is.
+    pub probe: Option<Probe>,
     /// The last error reply that said it was not executed.
     pub refusal: Option<Box<str>>,
 }
@@ -133,7 +134,7 @@ impl Request {
             deadline: u64::MAX,
             submitted: now,
             attempts: 0,
-            maybe_on: 0,
+            probe: None,
             refusal: None,
         }
     }
@@ -143,14 +144,45 @@ impl Request {
         &self.batch[self.range.0..self.range.1]
     }
 
+    /// The RESP form of its probe.
+    pub fn probe_bytes(&self) -> &'static [u8] {
+        self.probe.map_or(&[], Probe::bytes)
+    }
+
+    /// Its probe, or the one that a heartbeat is.
+    pub fn asks(&self) -> Option<Probe> {
+        let mut all = [Probe::Info, Probe::Role, Probe::Ping].into_iter();
+        self.probe.or_else(|| all.find(|probe| probe.bytes() == self.bytes()))
+    }
+
+    /// The name and the arguments of its first command.
+    pub fn words(&self) -> impl Iterator<Item = &[u8]> {
+        fn line(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
+            let end = bytes.iter().position(|&byte| byte == b'\r')?;
+            Some((&bytes[..end], bytes.get(end + 2..)?))
+        }
+        let mut rest = line(self.bytes()).unwrap_or_default().1;
+        std::iter::from_fn(move || {
+            let (head, body) = line(rest.strip_prefix(b"$")?)?;
+            let (word, behind) = body.split_at_checked(str::from_utf8(head).ok()?.parse().ok()?)?;
+            rest = behind.get(2..)?;
+            Some(word)
+        })
+    }
+
+    /// Whether its first command has this name.
+    pub fn is(&self, name: &str) -> bool {
+        self.words().next().is_some_and(|word| word.eq_ignore_ascii_case(name.as_bytes()))
+    }
+
     /// True if the server executes all of it or nothing, so not a part of it.
     pub fn is_executed_whole(&self) -> bool {
         self.replies == 1 || self.flags.has(Flags::TRANSACTION) && !self.flags.has(Flags::WAITED)
     }
 
-    /// The last argument as a number: the database of a `SELECT`.
+    /// The database of a `SELECT`.
     pub fn database(&self) -> Option<u32> {
-        let text = std::str::from_utf8(self.bytes()).ok()?;
+        let text = str::from_utf8(self.bytes()).ok()?;
         text.trim_end().rsplit('\n').next()?.parse().ok()
     }
 
@@ -167,6 +199,8 @@ pub struct Answers {
     pub count: usize,
     /// What is special about some of them, by their index among these.
     pub notes: Vec<(usize, Note)>,
+    /// Answers to probes and heartbeats, by the same index.
+    pub probes: Vec<(usize, Replication)>,
 }
 
 /// What the pipeline must know about the reply to a request.
@@ -178,8 +212,6 @@ pub enum Note {
     Selected,
     /// The digest of its replies, for which [`Expected::is_kept`] asks; none if nothing was executed.
     Executed(Option<u64>),
-    /// It is a query for the replication offset, with this answer.
-    Offset(u64),
 }
 
 /// What the reader of a connection must know about the next replies.
@@ -193,4 +225,6 @@ pub struct Expected {
     pub replies: u32,
     /// A digest of the reply is wanted.
     pub is_kept: bool,
+    /// The answer to a probe follows the replies.
+    pub is_probed: bool,
 }

@@ -1,9 +1,8 @@
 //! Which requests are sent again: after a refusal, on the next connection, and on a node that lacks
-//! acknowledged writes ([`Fork`]).
+//! acknowledged writes ([`Journal`]).
 
-use super::fork::{Fork, Keep};
-use super::{Flags, Left, Pipeline, Request, Suspicion, Used};
-use crate::connection::{History, Link};
+use super::{Flags, Journal, Pipeline, Request, Retired, Suspicion, Used};
+use crate::connection::{Link, Replication};
 use crate::outbox::failure;
 use crate::resp::{Tape, token};
 use std::sync::Arc;
@@ -21,6 +20,7 @@ impl Pipeline {
         last_select: u64,
         tape: &mut Tape,
     ) {
+        self.counters.refused += refused.len() as u64;
         let mut sent = self.queue.sent().iter().rev();
         let select = sent.find(|request| request.flags.has(Flags::SELECT));
         let last_select = select.map_or(last_select, |request| request.sequence);
@@ -33,11 +33,11 @@ impl Pipeline {
                 // The server forgot its WATCH with the transaction that it refused.
                 push_conflict(&request, tape);
             } else if request.sequence >= last_select {
-                let query = self.offset_query(&request);
                 again.push(request);
-                again.extend(query);
-            } else if request.flags.is_settled() {
-                self.counters.again.lost += 1;
+            } else if let Some(journal) =
+                self.journal.as_mut().filter(|_| request.flags.is_settled())
+            {
+                journal.answered(request, 0, None, 0, &mut self.counters.again);
             } else {
                 // Not sent again: a later SELECT would apply to it.
                 push_refusal(&request, request.refusal.as_deref().unwrap_or_default(), tape);
@@ -48,9 +48,9 @@ impl Pipeline {
 
     /// Makes `link` the current connection; the previous one must be detached. Held requests stay held,
     /// because this may be the wrong node for them.
-    pub fn attach(&mut self, link: Arc<Link>, history: Option<&History>, tape: &mut Tape) {
-        self.take_along(history, tape);
-        self.left = None;
+    pub fn attach(&mut self, link: Arc<Link>, said: &Replication, tape: &mut Tape) {
+        self.take_along(&link, said, tape);
+        self.retired = None;
         self.cause.clear();
         let is_elsewhere = link.database != self.database;
         if is_elsewhere {
@@ -59,8 +59,7 @@ impl Pipeline {
         if !self.suspects_at(&link) {
             self.suspicion = None;
         }
-        self.used =
-            Some(Used { link, is_full: false, is_silent: false, is_elsewhere, shortage: None });
+        self.used = Some(Used { link, is_full: false, is_elsewhere, shortage: None });
     }
 
     /// The application has selected another database since the handshake of this connection. Nothing else
@@ -77,7 +76,7 @@ impl Pipeline {
     pub fn detach(&mut self, cause: &str, tape: &mut Tape) {
         let Some(Used { link, .. }) = self.used.take() else { return };
         let (sent, mut whole) = self.queue.take_sent();
-        if self.left == Some(Left::NothingRan) {
+        if self.retired == Some(Retired::NothingRan) {
             whole = 0;
         }
         let message = format!("the connection was lost before the reply ({cause})");
@@ -133,11 +132,10 @@ impl Pipeline {
         request.flags.clear(Flags::TRIAL);
         if flags.has(Flags::ACKNOWLEDGED) {
             // The next node is sent what it does not have.
-            if let Some(fork) =
-                self.fork.as_mut().filter(|_| !not_run && !flags.has(Flags::IDEMPOTENT))
+            if let Some(journal) =
+                self.journal.as_mut().filter(|_| !not_run && Journal::concerns(&request))
             {
-                fork.made(request.sequence, None);
-                self.counters.again.lost += 1;
+                journal.unanswered(&request);
             }
             return None;
         }
@@ -146,12 +144,15 @@ impl Pipeline {
         }
         let is_guarded = flags.has(Flags::GUARDED);
         if !not_run && (is_guarded || !flags.has(Flags::IDEMPOTENT)) {
-            let Some(fork) = self.fork.as_ref().filter(|_| !is_guarded) else {
+            // During a failover, the next master may show that it does not have this write.
+            let is_failover = self.remembers_writes() || self.is_retired();
+            let may_tell = is_failover && !is_guarded && !flags.has(Flags::LOCAL | Flags::NO_RETRY);
+            let Some(journal) = self.journal.as_mut().filter(|_| may_tell) else {
                 self.counters.maybe_executed += 1;
                 tape.push_failure(request.id, failure::MAYBE_EXECUTED, message);
                 return None;
             };
-            request.maybe_on |= fork.here();
+            journal.unanswered(&request);
         } else if is_guarded {
             push_conflict(&request, tape);
             return None;
@@ -168,116 +169,23 @@ impl Pipeline {
     }
 
     /// Repeats writes that other nodes have acknowledged, or may have executed, and this one does not have.
-    fn take_along(&mut self, history: Option<&History>, tape: &mut Tape) {
-        let is_known = match &mut self.fork {
-            Some(fork) => fork.arrive_at(history, self.queue.waiting_mut()),
-            None => false,
-        };
-        if !is_known && let Some(fork) = self.fork.take() {
-            self.counters.again.lost += fork.len() as u64;
-        }
-        if let Some(fork) = &mut self.fork {
-            self.counters.again.lost += fork.take_doubts();
-        }
-        self.decide(self.fork.as_ref().map_or(u32::MAX, Fork::here), tape);
-        if let Some(fork) = &self.fork {
-            self.queue.put_back(fork.missing(self.database));
-        }
-        if self.keep > Keep::Nothing && self.fork.is_none() {
-            self.fork = Some(Fork::new(history));
-        }
-        if self.keep >= Keep::Offsets
-            && let (Some(fork), Some(history)) = (&mut self.fork, history)
-        {
-            fork.locate(history);
-            self.locate_waiting();
-        }
-        self.settle_fork();
-    }
-
-    /// Sends unsafe requests of a lost connection again if this node cannot have executed them.
-    fn decide(&mut self, here: u32, tape: &mut Tape) {
-        let counters = &mut self.counters;
-        self.queue.retain_waiting(|request| {
-            let stays = request.maybe_on & here == 0;
-            counters.retried += u64::from(stays && request.maybe_on != 0);
-            if !stays {
+    fn take_along(&mut self, link: &Link, said: &Replication, tape: &mut Tape) {
+        let Self { journal: Some(journal), counters, queue, .. } = self else { return };
+        counters.again.lost += journal.arrive(link, said);
+        queue.retain_waiting(|request| {
+            let Some(may_have) = journal.may_have(request) else { return true };
+            if may_have {
                 counters.maybe_executed += 1;
                 let message = "the connection was lost before the reply";
                 tape.push_failure(request.id, failure::MAYBE_EXECUTED, message);
+            } else {
+                counters.retried += 1;
             }
-            stays
+            !may_have
         });
-    }
-
-    /// Remembers acknowledged writes from the next connection on, to repeat them on another node.
-    pub fn keep_writes(&mut self, keep: Keep) {
-        self.keep = keep;
-        if !self.is_left() {
-            self.settle_fork();
-        }
-    }
-
-    /// Remembers acknowledged writes from now on, with their replication offsets. False if there is another
-    /// connection now, or another history.
-    pub fn locate_writes(&mut self, generation: u64, history: &History) -> bool {
-        if !self.uses(generation) || self.is_left() || self.keep < Keep::Offsets {
-            return false;
-        }
-        if !self.fork.get_or_insert_with(|| Fork::new(Some(history))).locate(history) {
-            return false;
-        }
-        self.locate_waiting();
-        true
-    }
-
-    /// Asks for the offset behind each write that waits, if offsets are recorded.
-    fn locate_waiting(&mut self) {
-        for request in self.queue.take_waiting() {
-            let query = self.offset_query(&request);
-            self.queue.push(request);
-            if let Some(query) = query {
-                self.queue.push(query);
-            }
-        }
-    }
-
-    /// A query for the replication offset, to be sent behind this request, if offsets are recorded.
-    pub(super) fn offset_query(&self, request: &Request) -> Option<Request> {
-        self.fork.as_ref().filter(|fork| fork.wants_offset(request))?;
-        let batch = redis::cmd("role").get_packed_command();
-        let mut query = Request::internal(batch.into(), request.submitted);
-        query.sequence = request.sequence;
-        Some(query)
-    }
-
-    /// Whether the history of the next node is needed.
-    pub fn wants_history(&self) -> bool {
-        self.keep > Keep::Nothing || self.fork.is_some()
-    }
-
-    /// True while acknowledged writes are being repeated on the node in use.
-    pub fn is_making_again(&self) -> bool {
-        self.fork.as_ref().is_some_and(Fork::is_making_again)
-    }
-
-    /// Applies [`Pipeline::keep_writes`] to the node in use.
-    fn settle_fork(&mut self) {
-        let Some(fork) = &mut self.fork else { return };
-        fork.regulate(self.keep);
-        if self.keep == Keep::Nothing {
-            fork.settle();
-            self.end_fork();
-        }
-    }
-
-    /// Sentinels have confirmed the node in use, and it has all writes.
-    pub(super) fn end_fork(&mut self) {
-        if self.fork.take_if(|fork| fork.is_over()).is_some() && self.used.is_some() {
-            // What waits may be sent there.
-            self.queue.sent_mut().for_each(|request| request.maybe_on = 0);
-            self.queue.waiting_mut().for_each(|request| request.maybe_on = 0);
-        }
+        let oldest = queue.iter().map(|request| request.sequence).min().unwrap_or(u64::MAX);
+        queue.put_back(journal.repetitions(self.database, oldest));
+        journal.add_probes(link, queue.waiting_mut(0));
     }
 }
 

@@ -1,4 +1,4 @@
-//! A server closes the connection if a reply exceeds its `client-output-buffer-limit`.
+//! A server closes the connection if replies exceed its `client-output-buffer-limit` or `maxmemory-clients`.
 //!
 //! It sends neither that reply nor those just before it, so any command in flight may be the cause. They
 //! are sent again to the same server one by one, and the command that is alone when the connection is closed
@@ -22,9 +22,9 @@ pub struct Suspicion {
     is_limited: bool,
     /// Requests up to this one were in flight. None of the later ones is sent before they are answered.
     last: u64,
-    /// Up to this one they are sent one by one,
+    /// Requests up to this sequence are sent one at a time.
     last_alone: u64,
-    /// and then so many at a time.
+    /// How many of the later ones are sent at a time.
     group: usize,
 }
 
@@ -80,18 +80,19 @@ impl Pipeline {
     }
 }
 
-/// Asks whether a server closes connections over large replies: `client-output-buffer-limit normal`, which
-/// is 0 by default. `None` if the ACL denies the question.
+/// Asks whether a server closes connections over large replies, which by default it does not. `None` if the ACL denies
+/// the question.
 pub async fn ask_reply_limit(link: &Link) -> Result<Option<bool>, Error> {
-    let mut config = redis::cmd("config");
-    config.arg("GET").arg("client-output-buffer-limit");
-    let replies = Conversation::new(link).ask(&[config]).await?;
-    let value = match replies.first() {
-        Some(Reply::Array(pair)) => pair.get(1),
-        Some(Reply::Map(fields)) => fields.first().map(|(_, value)| value),
+    let names = ["client-output-buffer-limit", "maxmemory-clients"];
+    let questions = names.map(|name| redis::cmd("config").arg("GET").arg(name).clone());
+    let replies = Conversation::new(link).ask(&questions).await?;
+    let value = |index: usize| match replies.get(index)? {
+        Reply::Array(pair) => pair.get(1)?.as_text(),
+        Reply::Map(fields) => fields.first()?.1.as_text(),
         _ => None,
     };
-    Ok(value.and_then(Reply::as_text).and_then(parse_limit))
+    let evicts = value(1).is_some_and(|limit| limit != "0");
+    Ok(value(0).and_then(parse_limit).map(|is_limited| is_limited || evicts))
 }
 
 /// `normal 0 0 0 slave 268435456 67108864 60 ...`: hard limit, soft limit, seconds.

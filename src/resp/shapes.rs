@@ -61,7 +61,7 @@ impl Shapes {
     /// number.
     pub fn make_object(&mut self, tape: &mut Tape, start: Mark, table: &ShapeTable) {
         match tape.plain_hash(start).and_then(|hash| self.number_of(hash, table)) {
-            Some(number) => tape.leave_out_names(start, number),
+            Some(number) => tape.omit_names(start, number),
             None => tape.make_object(start),
         }
     }

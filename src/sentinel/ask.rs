@@ -1,13 +1,20 @@
 //! Questions to one Sentinel, over a connection of the redis crate.
 
+use super::PeerReport;
 use super::event::SentinelEvent;
 use super::metered::Allowance;
 use crate::address::Address;
 use crate::config::{SentinelGroup, WantedRole};
 use crate::error::Error;
+use futures_util::future::join_all;
 use redis::aio::MultiplexedConnection;
 use redis::{Cmd, RedisError, Value};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
+
+/// The lists of replicas and Sentinels are long and seldom change: they are read with each n-th answer.
+const LISTS_EVERY: usize = 10;
+/// The one question that a client cannot do without.
+const ADDRESS: &str = "get-master-addr-by-name";
 
 /// What a Sentinel reports about the group.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -23,9 +30,10 @@ pub struct Answer {
     pub step: Option<SentinelEvent>,
     /// The names of the groups that it knows instead, if the ACL allows the question.
     pub others: Vec<String>,
-    /// One of the replicas is still a master, as the previous one is for about ten seconds after a planned
-    /// failover. The next failover may choose it.
-    pub other_master: bool,
+    /// The master and the replicas that it can reach.
+    pub nodes: Vec<Address>,
+    /// How many of them it could promote.
+    pub replicas: usize,
 }
 
 /// The failover that a Sentinel carries out.
@@ -48,6 +56,8 @@ pub struct Listed {
     pub address: Address,
     /// Its run id, which is the same for all of its addresses.
     pub run_id: Option<String>,
+    /// The other one cannot reach it.
+    pub is_down: bool,
 }
 
 /// The other Sentinels that a Sentinel knows.
@@ -57,12 +67,12 @@ pub type Directory = Vec<Listed>;
 pub struct Questions {
     connection: MultiplexedConnection,
     group: SentinelGroup,
-    next_replica: usize,
+    round: usize,
     allowance: Allowance,
-    /// False after the ACL has denied `INFO`.
-    asks_info: bool,
-    /// The master whose replicas are all replicas.
-    followed: Option<Address>,
+    /// What the ACL has denied is not asked again.
+    denied: HashSet<&'static str>,
+    /// As last listed.
+    replicas: Option<Vec<HashMap<String, String>>>,
 }
 
 impl Questions {
@@ -72,7 +82,7 @@ impl Questions {
         group: SentinelGroup,
         allowance: Allowance,
     ) -> Self {
-        Self { connection, group, next_replica: 0, allowance, asks_info: true, followed: None }
+        Self { connection, group, round: 0, allowance, denied: HashSet::new(), replicas: None }
     }
 
     /// Which node to use, and how recent this information is. The address comes from
@@ -80,100 +90,93 @@ impl Questions {
     /// for longer (redis/redis#2615). The epoch is asked first: if the promotion happens in between, the
     /// new master with the old epoch only causes a delay, but the old master with the new epoch would be
     /// trusted.
-    pub async fn answer(&mut self) -> Result<Answer, Error> {
-        // The ACL may deny it. If the connection is lost, the next question fails, too.
-        let details = self.ask(&["master"]).await.map(|value| fields(&value)).unwrap_or_default();
-        let epoch = details.get("config-epoch").and_then(|epoch| epoch.parse().ok());
-        let leading = leading(&details);
-        let step = if is_choosing(&details) { Some(self.step().await?) } else { None };
-        let master =
-            self.ask(&["get-master-addr-by-name"]).await.map_err(|error| refused(&error))?;
-        let Some(master) = pair(&master) else {
-            return Ok(Answer { others: self.names().await, ..Answer::default() });
+    pub async fn reports(&mut self) -> Result<Vec<PeerReport>, Error> {
+        let wants_replica = self.group.role == WantedRole::Replica;
+        let questions: &[_] = match self.round % LISTS_EVERY {
+            // One that was stopped may have published its TILT mode before the client was connected.
+            0 => &["master", ADDRESS, "replicas", "sentinels", "info"],
+            _ if wants_replica => &["master", ADDRESS, "replicas"],
+            _ => &["master", ADDRESS],
         };
-        let node = match self.group.role {
-            WantedRole::Master => Some(master.clone()),
-            WantedRole::Replica => self.replica().await?.or_else(|| Some(master.clone())),
+        self.round += 1;
+        let mut said = self.ask(questions).await?;
+        let Some(master) = said.get(ADDRESS).and_then(pair) else {
+            self.round = 0;
+            let masters =
+                self.ask(&["masters"]).await?.get("masters").map(list).unwrap_or_default();
+            let others = masters.into_iter().filter_map(|mut it| it.remove("name")).collect();
+            return Ok(vec![PeerReport::Answer(Answer { others, ..Answer::default() })]);
         };
-        let other_master = match leading {
-            Some(Leading::Nothing) => self.has_other_master(&master).await,
-            _ => false,
+        let details = said.get("master").map(fields).unwrap_or_default();
+        let count = details.get("num-slaves").and_then(|count| count.parse().ok());
+        let has_changed = count.is_some() && count != self.replicas.as_ref().map(Vec::len);
+        if !said.contains_key("replicas") && (has_changed || is_choosing(&details)) {
+            said.extend(self.ask(&["replicas"]).await?);
+        }
+        self.replicas = said.get("replicas").map(list).or_else(|| self.replicas.take());
+        let replicas = || self.replicas.iter().flatten();
+        // A leader marks the replica that it has selected.
+        let selected = replicas().find(|it| has_flag(it, "promoted")).and_then(node_address);
+        let step = selected.map_or(SentinelEvent::Selecting, SentinelEvent::Selected);
+        let healthy: Vec<_> =
+            replicas().filter(|_| wants_replica).filter_map(healthy_replica).collect();
+        let reached = || replicas().filter(|it| !has_flag(it, "s_down")).filter_map(node_address);
+        let answer = Answer {
+            node: Some(healthy.get(self.round % healthy.len().max(1)).unwrap_or(&master).clone()),
+            epoch: details.get("config-epoch").and_then(|epoch| epoch.parse().ok()),
+            leading: leading(&details),
+            step: is_choosing(&details).then_some(step),
+            others: Vec::new(),
+            nodes: [master].into_iter().chain(reached()).collect(),
+            replicas: if self.replicas.is_some() { reached().count() } else { count.unwrap_or(1) },
         };
-        Ok(Answer { node, epoch, leading, step, other_master, others: Vec::new() })
+        let directory =
+            |value| PeerReport::Directory(list(value).iter().filter_map(listed).collect());
+        let tilt = |info: String| PeerReport::Tilt(info.contains("sentinel_tilt:1"));
+        let reports = [
+            said.get("sentinels").map(directory),
+            Some(PeerReport::Answer(answer)),
+            said.get("info").and_then(text).map(tilt),
+        ];
+        Ok(reports.into_iter().flatten().collect())
     }
 
-    /// Asked only after the master has changed, until all others are replicas.
-    async fn has_other_master(&mut self, master: &Address) -> bool {
-        self.followed.take_if(|followed| followed != master);
-        if self.followed.is_some() {
-            return false;
-        }
-        let Ok(value) = self.ask(&["replicas"]).await else { return false };
-        let other = list(&value).iter().any(may_be_master);
-        if !other {
-            self.followed = Some(master.clone());
-        }
-        other
-    }
-
-    /// What a leader has published last before it sees the promotion: it marks the replica that it has selected.
-    async fn step(&mut self) -> Result<SentinelEvent, Error> {
-        let value = self.ask(&["replicas"]).await.map_err(|error| refused(&error))?;
-        let replicas = list(&value);
-        let selected = replicas.iter().find(|fields| has_flag(fields, "promoted"));
-        Ok(selected
-            .and_then(node_address)
-            .map_or(SentinelEvent::Selecting, SentinelEvent::Selected))
-    }
-
-    /// The names of all groups that it watches.
-    async fn names(&mut self) -> Vec<String> {
-        let mut command = Cmd::new();
-        command.arg("sentinel").arg("masters");
-        let Ok(masters) = self.send(&command).await else { return Vec::new() };
-        list(&masters).into_iter().filter_map(|mut master| master.remove("name")).collect()
-    }
-
-    /// A replica that the Sentinel considers healthy; another one at each call.
-    async fn replica(&mut self) -> Result<Option<Address>, Error> {
-        let value = self.ask(&["replicas"]).await.map_err(|error| refused(&error))?;
-        let healthy: Vec<Address> = list(&value).iter().filter_map(healthy_replica).collect();
-        self.next_replica += 1;
-        Ok(healthy.get(self.next_replica % healthy.len().max(1)).cloned())
-    }
-
-    /// The other Sentinels that it can reach; empty if the ACL denies the question.
-    pub async fn directory(&mut self) -> Directory {
-        match self.ask(&["sentinels"]).await {
-            Ok(value) => list(&value).iter().filter_map(listed).collect(),
-            Err(_) => Directory::new(),
-        }
-    }
-
-    /// Whether it is in TILT mode. A Sentinel that was stopped may have published that before the client
-    /// was connected. `None` if the ACL denies the question, as the recommended one does.
-    pub async fn tilt(&mut self) -> Option<bool> {
-        if !self.asks_info {
-            return None;
-        }
-        let mut command = Cmd::new();
-        command.arg("info").arg("sentinel");
-        let answer = self.send(&command).await;
-        self.asks_info = answer.is_ok();
-        let tilt = text(&answer.ok()?)?;
-        tilt.lines().find_map(|line| line.strip_prefix("sentinel_tilt:")).map(|tilt| tilt != "0")
-    }
-
-    async fn ask(&mut self, words: &[&str]) -> Result<Value, RedisError> {
-        let mut command = Cmd::new();
-        command.arg("sentinel").arg(words).arg(&self.group.name);
-        self.send(&command).await
-    }
-
-    async fn send(&mut self, command: &Cmd) -> Result<Value, RedisError> {
+    /// Asks in one round trip, and returns the answers by question.
+    async fn ask(
+        &mut self,
+        questions: &[&'static str],
+    ) -> Result<HashMap<&'static str, Value>, Error> {
         self.allowance.renew();
-        // `send_packed_command` returns server errors as values.
-        self.connection.send_packed_command(command).await?.extract_error()
+        let asked = questions.iter().filter(|it| !self.denied.contains(*it)).map(|&question| {
+            let (mut command, mut connection) = (Cmd::new(), self.connection.clone());
+            match question {
+                "info" => command.arg("info").arg("sentinel"),
+                "masters" => command.arg("sentinel").arg(question),
+                _ => command.arg("sentinel").arg(question).arg(&self.group.name),
+            };
+            // `send_packed_command` returns server errors as values.
+            async move {
+                (
+                    question,
+                    connection.send_packed_command(&command).await.and_then(Value::extract_error),
+                )
+            }
+        });
+        let mut said = HashMap::new();
+        for (question, answer) in join_all(asked).await {
+            let is_needed = question == ADDRESS
+                || question == "replicas" && self.group.role == WantedRole::Replica;
+            match answer {
+                Ok(value) => drop(said.insert(question, value)),
+                Err(error) if is_needed && said.get(ADDRESS) != Some(&Value::Nil) => {
+                    return Err(refused(&error));
+                }
+                Err(error) => {
+                    self.denied.extend((error.code() == Some("NOPERM")).then_some(question));
+                }
+            }
+        }
+        Ok(said)
     }
 }
 
@@ -196,23 +199,11 @@ fn is_choosing(master: &HashMap<String, String>) -> bool {
         && master.get("failover-state").is_some_and(|state| !others.contains(&state.as_str()))
 }
 
-/// A node that is listed as a replica, but says that it is a master, or has not been asked yet.
-fn may_be_master(replica: &HashMap<String, String>) -> bool {
-    let age = replica.get("info-refresh").and_then(|age| age.parse::<u64>().ok());
-    // For a node that was never asked, this is zero or the time since 1970.
-    let was_asked = age.is_some_and(|age| (1..1_000_000_000).contains(&age));
-    let is_replica = replica.get("role-reported").is_some_and(|role| role == "slave");
-    !(was_asked && is_replica || has_flag(replica, "s_down"))
-}
-
 fn has_flag(instance: &HashMap<String, String>, flag: &str) -> bool {
     instance.get("flags").is_some_and(|flags| flags.split(',').any(|known| known == flag))
 }
 
 fn refused(error: &RedisError) -> Error {
-    if error.is_timeout() {
-        return Error::timed_out("the answer");
-    }
     match error.code() {
         // A server that is no Sentinel does not know the command.
         Some("ERR") if error.to_string().contains("unknown command") => {
@@ -260,9 +251,8 @@ fn node_address(fields: &HashMap<String, String>) -> Option<Address> {
 }
 
 fn listed(fields: &HashMap<String, String>) -> Option<Listed> {
-    let down = fields.get("flags").is_some_and(|flags| flags.contains("s_down"));
     let run_id = fields.get("runid").filter(|id| !id.is_empty()).cloned();
-    (!down).then(|| Some(Listed { address: node_address(fields)?, run_id }))?
+    Some(Listed { address: node_address(fields)?, run_id, is_down: has_flag(fields, "s_down") })
 }
 
 fn healthy_replica(fields: &HashMap<String, String>) -> Option<Address> {
@@ -333,14 +323,14 @@ mod tests {
     }
 
     #[test]
-    fn a_sentinel_that_others_cannot_reach_is_not_listed() {
+    fn a_sentinel_that_others_cannot_reach_is_listed_as_down() {
         let sentinel = |flags: &str| {
             let words = ["ip", "10.0.0.9", "port", "26379", "runid", "abc", "flags", flags];
             fields(&Value::Array(words.map(bulk).to_vec()))
         };
         let address = Address::new("10.0.0.9", 26379);
-        let there = Listed { address, run_id: Some("abc".into()) };
+        let there = Listed { address, run_id: Some("abc".into()), is_down: false };
         assert_eq!(listed(&sentinel("sentinel")), Some(there));
-        assert_eq!(listed(&sentinel("s_down,sentinel,disconnected")), None);
+        assert!(listed(&sentinel("s_down,sentinel,disconnected")).is_some_and(|it| it.is_down));
     }
 }

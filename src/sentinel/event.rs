@@ -66,7 +66,8 @@ fn about_instance(channel: &str, words: &[&str], name: &str) -> Option<PeerRepor
     let node = || address(words.get(2)?, words.get(3)?);
     if kind == "sentinel" {
         let run_id = words.get(1).map(|&id| id.to_owned());
-        let found = |address| PeerReport::Directory(vec![Listed { address, run_id }]);
+        let found =
+            |address| PeerReport::Directory(vec![Listed { address, run_id, is_down: false }]);
         return (channel == "+sentinel").then(node)?.map(found);
     }
     let event = match channel {

@@ -5,16 +5,13 @@ use super::peer::{Peer, PeerReport};
 use super::{SentinelId, View};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
-use crate::time::Millis;
+use crate::time::{STANDSTILL, duration, millis};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 use tokio::sync::Notify;
 use tokio::task::AbortHandle;
-
-/// How much later than its time limit an answer may be processed.
-const MARGIN: Duration = Duration::from_millis(200);
 
 /// What a Sentinel has reported.
 #[derive(Debug, Clone)]
@@ -29,8 +26,8 @@ pub struct News {
     pub repeats: bool,
 }
 
-/// Tells a client.
-pub type Listener = Box<dyn Fn(&Arc<News>) + Send + Sync>;
+/// Tells a client the news, or without any, that the process runs.
+pub type Listener = Box<dyn Fn(Option<&Arc<News>>) + Send + Sync>;
 
 thread_local! {
     /// Those of this thread's runtime.
@@ -50,6 +47,12 @@ struct State {
     view: Arc<View>,
     contacts: BTreeMap<SentinelId, Contact>,
     listeners: Vec<Weak<Listener>>,
+}
+
+impl State {
+    fn tell(&mut self, news: Option<&Arc<News>>) {
+        self.listeners.retain(|listener| listener.upgrade().map(|tell| tell(news)).is_some());
+    }
 }
 
 /// The task that keeps in touch with a Sentinel; ends when it is dropped.
@@ -92,6 +95,11 @@ impl Subscription {
         self.group.state().contacts.values().for_each(|contact| contact.asked.notify_one());
     }
 
+    /// Tells whether a node that they have named could be reached.
+    pub fn reached(&self, is_reached: bool) {
+        self.group.hear(0, PeerReport::Reached(is_reached));
+    }
+
     /// False if the login of the client has changed, so that it needs another subscription.
     pub fn suits(&self, config: &Config) -> bool {
         self.group.serves(config)
@@ -107,8 +115,7 @@ impl Group {
             if let Some(found) = running.find(|group| group.serves(config)) {
                 return Some(found);
             }
-            let limit = Millis::try_from((config.timings.sentinel + MARGIN).as_millis());
-            let view = View::new(&settings.seeds, settings.learn, limit.unwrap_or(Millis::MAX));
+            let view = View::new(&settings.seeds, settings.learn);
             let group = Arc::new(Self {
                 config: Arc::clone(config),
                 settings: settings.clone(),
@@ -116,9 +123,19 @@ impl Group {
                 state: Mutex::new(State { view: Arc::new(view), ..State::default() }),
             });
             group.connect(&mut group.state());
+            tokio::spawn(Self::pulse(Arc::downgrade(&group)));
             groups.push(Arc::downgrade(&group));
             Some(group)
         })
+    }
+
+    async fn pulse(group: Weak<Self>) {
+        loop {
+            tokio::time::sleep(duration(STANDSTILL / 2)).await;
+            let Some(group) = group.upgrade() else { return };
+            group.state().tell(None);
+            group.hear(0, PeerReport::Nothing);
+        }
     }
 
     /// True if a client with this configuration can share it.
@@ -171,16 +188,11 @@ impl Group {
         let mut state = self.state();
         let repeats =
             matches!(&report, PeerReport::Answer(it) if state.view.answer_of(by) == Some(it));
-        let now = Millis::try_from(self.started.elapsed().as_millis()).unwrap_or(Millis::MAX);
+        let now = millis(self.started.elapsed());
         if Arc::make_mut(&mut state.view).hear(now, by, &report) {
             self.connect(&mut state);
             let news = Arc::new(News { view: Arc::clone(&state.view), by, report, repeats });
-            state.listeners.retain(|listener| {
-                listener.upgrade().is_some_and(|listener| {
-                    listener(&news);
-                    true
-                })
-            });
+            state.tell(Some(&news));
         }
     }
 }

@@ -10,28 +10,18 @@ use crate::contain::contain_task;
 use crate::error::Error;
 use crate::faults::Faults;
 use crate::login::Credentials;
-use futures_util::StreamExt;
+use crate::time::{LIMIT, Millis, PERIOD, SENTINEL_ANSWER, SLOW, TICK, duration, millis, patience};
+use futures_util::{FutureExt, StreamExt};
 use redis::aio::{MultiplexedConnection, PubSub};
 use redis::{AsyncConnectionConfig, RedisConnectionInfo};
 use std::io;
-use std::pin::Pin;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::pin::{Pin, pin};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::sync::Notify;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
-
-/// Time between questions to a Sentinel, because a lost connection may lose events.
-const POLL: Duration = Duration::from_secs(1);
-/// The same if the ACL denies the subscription, so that the client depends on the answers.
-const POLL_WITHOUT_EVENTS: Duration = Duration::from_millis(200);
-/// The list of Sentinels is read with each n-th answer.
-const DIRECTORY_EVERY: u32 = 10;
-/// Delays between attempts to connect. A Sentinel that returns must be followed within a second, including
-/// the time to connect and subscribe.
-const RETRY: (Duration, Duration) = (Duration::from_millis(100), Duration::from_millis(400));
 
 /// What was found when a Sentinel was connected.
 #[derive(Debug, Clone, Default)]
@@ -42,6 +32,13 @@ pub struct Access {
     pub needless_password: bool,
     /// Its run id. Unknown before Redis 6.2, and if the ACL denies the question.
     pub run_id: Option<String>,
+}
+
+impl Access {
+    /// Time between questions: short if the client depends on the answers, otherwise only for events that get lost.
+    pub fn poll(&self) -> Millis {
+        if self.subscribed { PERIOD } else { 2 * TICK }
+    }
 }
 
 /// What is reported of a Sentinel.
@@ -57,8 +54,14 @@ pub enum PeerReport {
     Directory(Directory),
     /// Whether it is in TILT mode: then it does not trust its clock, and takes no action.
     Tilt(bool),
-    /// It cannot be reached.
+    /// It cannot be reached, or its answer is late.
     Down(Error),
+    /// How long its answers take.
+    RoundTrip(Millis),
+    /// Whether a client could connect to the node that they name.
+    Reached(bool),
+    /// Time has passed.
+    Nothing,
 }
 
 /// Reports something to the group.
@@ -72,8 +75,17 @@ pub struct Peer {
     reports: Reports,
     /// Wakes it to ask the Sentinel now, and to connect now if that was lost.
     asked: Arc<Notify>,
-    /// A TLS handshake is under way.
-    securing: AtomicBool,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    /// While it is connected.
+    access: Option<Access>,
+    /// As the group was told last.
+    is_up: bool,
+    /// How long the last two answers took. The shorter one is the line's.
+    took: Option<(Millis, Millis)>,
 }
 
 trait Stream: AsyncRead + AsyncWrite + Unpin + Send {}
@@ -82,9 +94,15 @@ impl<T: AsyncRead + AsyncWrite + Unpin + Send> Stream for T {}
 /// A new connection, with TLS if configured.
 type Wire = Box<dyn Stream>;
 type Messages = Pin<Box<dyn futures_util::Stream<Item = redis::Msg> + Send>>;
-/// Its messages, unless the ACL denies the subscription, and the run id of the publishing Sentinel. Several may share
-/// an address, so the questions may reach another one.
-type Events = (Option<Messages>, Option<String>);
+
+/// A connection after its login.
+struct Entered {
+    stream: Metered<Wire>,
+    allowance: Allowance,
+    /// The error reply to the password.
+    refusal: Option<String>,
+    run_id: Option<String>,
+}
 
 impl Peer {
     /// Creates a peer; [`Peer::run`] does the work.
@@ -95,109 +113,132 @@ impl Peer {
         reports: Reports,
         asked: Arc<Notify>,
     ) -> Self {
-        Self { config, group, address, reports, asked, securing: AtomicBool::new(false) }
+        Self { config, group, address, reports, asked, state: Mutex::default() }
     }
 
     /// Runs until its task is aborted.
     pub async fn run(self) {
-        let mut delay = RETRY.0;
+        let mut delay = TICK;
         loop {
             let touch = async {
                 let (questions, messages) = self.connect().await?;
                 // The first attempt is made at once. If the Sentinel's process has ended, it is refused,
                 // which matters during a failover.
-                delay = Duration::ZERO;
+                delay = 0;
                 Err::<(), _>(self.keep_in_touch(questions, messages).await)
             };
             if let Err(error) = contain_task(touch).await {
-                (self.reports)(PeerReport::Down(error.at(format!("Sentinel {}", self.address))));
+                self.report_down(error);
             }
             // Several wishes are one attempt.
-            let _ = timeout(delay, self.asked.notified()).await;
-            delay = (delay * 2).clamp(RETRY.0, RETRY.1);
+            let _ = timeout(duration(delay), self.asked.notified()).await;
+            // One that returns is followed within a second.
+            delay = (delay * 2).clamp(TICK, SENTINEL_ANSWER);
+        }
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn round_trip(&self) -> Millis {
+        self.state().took.map_or(0, |(before, last)| before.min(last).min(SLOW))
+    }
+
+    /// An answer has come to what was asked then.
+    fn measure(&self, asked: Instant) {
+        let (now, took) = (millis(asked.elapsed()), &mut self.state().took);
+        *took = Some((took.map_or(now, |(_, last)| last), now));
+    }
+
+    /// Whatever it says shows that it is up.
+    fn report(&self, report: PeerReport) {
+        let mut state = self.state();
+        if !std::mem::replace(&mut state.is_up, true) {
+            (self.reports)(PeerReport::Up(state.access.clone().unwrap_or_default()));
+        }
+        (self.reports)(report);
+    }
+
+    fn report_down(&self, error: Error) {
+        self.state().is_up = false;
+        (self.reports)(PeerReport::Down(error.at(format!("Sentinel {}", self.address))));
+    }
+
+    /// Waits for a step. If that takes longer than its `work` and the line, the others decide without this Sentinel;
+    /// its connection is kept until the limit, because a new one would be no faster.
+    async fn in_time<T>(
+        &self,
+        work: Millis,
+        step: impl Future<Output = Result<T, Error>>,
+        late: impl Fn(Duration) -> Error,
+    ) -> Result<T, Error> {
+        let set = self.config.timings.sentinel;
+        let wait = set.unwrap_or_else(|| duration(patience(work, self.round_trip())));
+        let (mut step, mut waited) = (pin!(step), Duration::ZERO);
+        loop {
+            if let Ok(outcome) = timeout(wait, &mut step).await {
+                return outcome;
+            }
+            waited += wait;
+            if waited >= set.unwrap_or(duration(LIMIT)) {
+                return Err(late(waited));
+            }
+            self.report_down(late(waited));
         }
     }
 
     /// Uses two connections, because in RESP2 a connection with subscriptions accepts no questions.
     async fn connect(&self) -> Result<(Questions, Option<Messages>), Error> {
-        let late = |limit| Error::late("connecting", limit, "");
-        let streams = self.in_time(self.streams(), late).await?;
+        let (asked, heard) = tokio::try_join!(self.stream(), self.stream())?;
         // Only now, and with a longer time limit: the application may have to fetch the password.
         let credentials = self.group.login.credentials(self.config.timings.connect).await?;
-        let entering = self.enter(streams, &credentials);
-        let ((questions, (messages, run_id)), needless_password) =
-            self.in_time(entering, Error::unanswered).await?;
-        let subscribed = messages.is_some();
-        (self.reports)(PeerReport::Up(Access { subscribed, needless_password, run_id }));
-        Ok((questions, messages))
-    }
-
-    /// A step with a Sentinel, within its time limit.
-    async fn in_time<T>(
-        &self,
-        step: impl Future<Output = Result<T, Error>>,
-        late: impl FnOnce(Duration) -> Error,
-    ) -> Result<T, Error> {
-        let limit = self.config.timings.sentinel;
-        match timeout(limit, step).await {
-            Ok(outcome) => outcome,
-            Err(_) if self.securing.load(Ordering::Relaxed) => Err(handshake_timed_out(limit)),
-            Err(_) => Err(late(limit)),
-        }
-    }
-
-    /// As in ioredis, a needless password is no error. The redis crate does not report why a login was
-    /// refused, but without a password on the server, the same step succeeds without one. Says whether it did.
-    async fn enter(
-        &self,
-        (asked, heard): (Wire, Wire),
-        credentials: &Credentials,
-    ) -> Result<((Questions, Events), bool), Error> {
-        let login = login_with(credentials);
-        let refusal = match tokio::try_join!(self.questions(asked, &login), events(heard, &login)) {
-            Err(error) if error.is_auth() && login.username().is_none() => error,
-            Err(error) if error.is_auth() => return Err(credentials.refused(error.message())),
-            outcome => return outcome.map(|entered| (entered, false)),
+        let since = Instant::now();
+        // Several may share an address. The one that publishes counts.
+        let both = async {
+            tokio::try_join!(enter(asked, &credentials, false), enter(heard, &credentials, true))
         };
-        let login = without_lib_name();
-        let (asked, heard) = self.streams().await?;
-        let outcome = tokio::try_join!(self.questions(asked, &login), events(heard, &login));
-        outcome.map(|entered| (entered, true)).map_err(|_| credentials.refused(refusal.message()))
-    }
-
-    async fn questions(&self, wire: Wire, login: &RedisConnectionInfo) -> Result<Questions, Error> {
-        let allowance = Allowance::new();
-        let stream = Metered::new(wire, allowance.clone());
-        let config =
-            AsyncConnectionConfig::new().set_response_timeout(Some(self.config.timings.sentinel));
-        let (connection, driver) = MultiplexedConnection::new_with_config(login, stream, config)
+        let (asked, heard) = self.in_time(SLOW, both, Error::unanswered).await?;
+        self.measure(since);
+        let Entered { stream, allowance, refusal, run_id } = heard;
+        // As in ioredis, a needless password is no error: the next step shows whether one is needed.
+        let messages = self
+            .in_time(SLOW, subscribe(stream, allowance), Error::unanswered)
             .await
-            .map_err(|error| login_failed(&error))?;
+            .map_err(|error| {
+                if error.is_auth() {
+                    credentials.refused(refusal.as_deref().unwrap_or_else(|| error.message()))
+                } else {
+                    error
+                }
+            })?;
+        let config = AsyncConnectionConfig::new().set_response_timeout(None);
+        let (connection, driver) =
+            MultiplexedConnection::new_with_config(&no_handshake(), asked.stream, config)
+                .await
+                .map_err(|error| login_failed(&error))?;
         tokio::spawn(driver);
-        Ok(Questions::new(connection, self.group.clone(), allowance))
-    }
-
-    async fn streams(&self) -> Result<(Wire, Wire), Error> {
-        tokio::try_join!(self.stream(), self.stream())
+        let (subscribed, needless_password) = (messages.is_some(), refusal.is_some());
+        self.state().access = Some(Access { subscribed, needless_password, run_id });
+        self.report(PeerReport::RoundTrip(self.round_trip()));
+        Ok((Questions::new(connection, self.group.clone(), asked.allowance), messages))
     }
 
     async fn stream(&self) -> Result<Wire, Error> {
-        let tcp = connect_stream(&self.config, &self.address).await?;
+        // Nothing tells yet how long the name and the line take.
+        let late = |limit| Error::late("connecting", limit, "");
+        let tcp = self.in_time(LIMIT, connect_stream(&self.config, &self.address), late).await?;
         let Some(tls) = &self.group.tls else { return Ok(Box::new(tcp)) };
         let host = self.config.nat.reachable(&self.address).await.host;
-        let name = tls.name_for(&host)?;
-        self.securing.store(true, Ordering::Relaxed);
-        let secured = TlsConnector::from(tls.config().await).connect(name, tcp).await;
-        self.securing.store(false, Ordering::Relaxed);
-        secured
-            .map(|stream| Box::new(stream) as Wire)
-            .map_err(|error| handshake_error(&host, &error))
+        let securing = TlsConnector::from(tls.config().await).connect(tls.name_for(&host)?, tcp);
+        let securing = async { securing.await.map_err(|error| handshake_error(&host, &error)) };
+        Ok(Box::new(self.in_time(SLOW, Box::pin(securing), handshake_timed_out).await?))
     }
 
     /// Asks and listens until the Sentinel is lost.
     async fn keep_in_touch(&self, questions: Questions, messages: Option<Messages>) -> Error {
         Faults::of(&self.config).at("sentinel");
-        let poll = if messages.is_some() { POLL } else { POLL_WITHOUT_EVENTS };
+        let poll = duration(self.state().access.as_ref().map_or(PERIOD, Access::poll));
         let messages = messages.unwrap_or_else(|| Box::pin(futures_util::stream::pending()));
         // At the same time, so that a slow answer does not delay events.
         tokio::select! {
@@ -211,7 +252,7 @@ impl Peer {
         while let Some(message) = messages.next().await {
             let payload: String = message.get_payload().unwrap_or_default();
             if let Some(report) = parse(message.get_channel_name(), &payload, &self.group.name) {
-                (self.reports)(report);
+                self.report(report);
             }
         }
         Error::protocol("the subscription ended")
@@ -219,88 +260,82 @@ impl Peer {
 
     /// Asks regularly, and when it is asked to.
     async fn ask(&self, mut questions: Questions, poll: Duration) -> Error {
-        let mut round = 0;
         loop {
-            match questions.answer().await {
-                Ok(answer) => (self.reports)(PeerReport::Answer(answer)),
+            // This question answers the wishes so far.
+            self.asked.notified().now_or_never();
+            let (since, late) = (Instant::now(), |_| Error::timed_out("the answer"));
+            let reports = match self.in_time(SENTINEL_ANSWER, questions.reports(), late).await {
+                Ok(reports) => reports,
                 Err(error) => return error,
+            };
+            self.measure(since);
+            self.report(PeerReport::RoundTrip(self.round_trip()));
+            for report in reports {
+                self.report(report);
             }
-            if round == 0 {
-                (self.reports)(PeerReport::Directory(questions.directory().await));
-                if let Some(tilt) = questions.tilt().await {
-                    (self.reports)(PeerReport::Tilt(tilt));
-                }
-            }
-            round = (round + 1) % DIRECTORY_EVERY;
             let _ = timeout(poll, self.asked.notified()).await;
         }
     }
 }
 
-/// Least-privilege ACLs forbid CLIENT SETINFO.
-fn without_lib_name() -> RedisConnectionInfo {
+/// The connection is logged in, and least-privilege ACLs forbid CLIENT SETINFO.
+fn no_handshake() -> RedisConnectionInfo {
     RedisConnectionInfo::default().set_skip_set_lib_name()
 }
 
-async fn events(wire: Wire, login: &RedisConnectionInfo) -> Result<Events, Error> {
-    let allowance = Allowance::new();
-    let mut stream = Metered::new(wire, allowance.clone());
-    let run_id = ask_identity(&mut stream, login).await;
-    let mut events = PubSub::new(login, stream).await.map_err(|error| login_failed(&error))?;
+/// Its messages, unless the ACL denies the subscription.
+async fn subscribe(stream: Metered<Wire>, allowance: Allowance) -> Result<Option<Messages>, Error> {
+    let mut events =
+        PubSub::new(&no_handshake(), stream).await.map_err(|error| login_failed(&error))?;
     match events.psubscribe(&["+*", "-*"]).await {
-        Ok(()) => {
-            let messages = events.into_on_message().inspect(move |_| allowance.renew());
-            Ok((Some(Box::pin(messages)), run_id))
-        }
-        Err(error) if error.code() == Some("NOPERM") => Ok((None, run_id)),
+        Ok(()) => Ok(Some(Box::pin(events.into_on_message().inspect(move |_| allowance.renew())))),
+        Err(error) if error.code() == Some("NOPERM") => Ok(None),
         Err(error) => Err(login_failed(&error)),
     }
 }
 
-/// Asks for the run id before subscribing. Unknown before Redis 6.2, and if the ACL denies the question.
-async fn ask_identity(
-    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
-    login: &RedisConnectionInfo,
-) -> Option<String> {
-    let mut words = Vec::new();
-    if let Some(password) = login.password() {
-        let auth = redis::cmd("auth").arg(login.username()).arg(password).get_packed_command();
-        words.extend(auth);
+/// Logs in, and asks for the run id in the same round trip. The redis crate would not tell why a login is refused.
+async fn enter(wire: Wire, credentials: &Credentials, asks_id: bool) -> Result<Entered, Error> {
+    let allowance = Allowance::new();
+    let mut stream = Metered::new(wire, allowance.clone());
+    let mut commands = redis::pipe();
+    if let Some(password) = &credentials.password {
+        commands.cmd("auth").arg(&credentials.username).arg(password.expose());
     }
-    let is_login = !words.is_empty();
-    words.extend(redis::cmd("sentinel").arg("myid").get_packed_command());
-    stream.write_all(&words).await.ok()?;
-    if is_login {
-        // If this is refused, the login of the redis crate is refused, too, and reported.
-        read_line(stream).await?;
+    if asks_id {
+        commands.cmd("sentinel").arg("myid");
     }
-    let length = read_line(stream).await?;
-    if length.starts_with('$') && length != "$-1" { read_line(stream).await } else { None }
+    stream.write_all(&commands.get_packed_pipeline()).await.map_err(|_| closed())?;
+    let (mut refusal, mut run_id) = (None, None);
+    if credentials.password.is_some() {
+        refusal = read_line(&mut stream).await?.strip_prefix('-').map(str::to_owned);
+    }
+    if let Some(text) = refusal.as_ref().filter(|_| credentials.username.is_some()) {
+        return Err(credentials.refused(text));
+    }
+    if asks_id && read_line(&mut stream).await?.strip_prefix('$').is_some_and(|it| it != "-1") {
+        run_id = Some(read_line(&mut stream).await?);
+    }
+    Ok(Entered { stream, allowance, refusal, run_id })
 }
 
-async fn read_line(stream: &mut (impl AsyncRead + Unpin)) -> Option<String> {
+async fn read_line(stream: &mut Metered<Wire>) -> Result<String, Error> {
     let mut line = Vec::new();
     while !line.ends_with(b"\r\n") {
-        line.push(stream.read_u8().await.ok()?);
+        line.push(stream.read_u8().await.map_err(|_| closed())?);
     }
-    String::from_utf8(line).ok().map(|line| line.trim_end().to_owned())
+    let line = String::from_utf8_lossy(&line).trim_end().to_owned();
+    line.strip_prefix('-').and_then(Error::farewell).map_or(Ok(line), Err)
 }
 
-fn login_with(credentials: &Credentials) -> RedisConnectionInfo {
-    let mut login = without_lib_name();
-    if let Some(user) = &credentials.username {
-        login = login.set_username(user);
-    }
-    if let Some(password) = &credentials.password {
-        login = login.set_password(password.expose());
-    }
-    login
+fn closed() -> Error {
+    Error::io("handshake", &io::ErrorKind::ConnectionReset.into())
+        .hint("is it a Sentinel, and does it expect TLS?")
 }
 
 fn login_failed(error: &redis::RedisError) -> Error {
     if error.is_connection_dropped() {
-        let closed = io::Error::from(io::ErrorKind::ConnectionReset);
-        return Error::io("handshake", &closed).hint("is it a Sentinel, and does it expect TLS?");
+        return closed();
     }
     match error.code() {
         Some("ERR") | None if error.kind() != redis::ErrorKind::AuthenticationFailed => {
@@ -315,7 +350,6 @@ mod tests {
     use super::*;
     use crate::config::{Endpoint, WantedRole};
     use std::net::TcpListener;
-    use std::time::Instant;
     use tokio::sync::mpsc::unbounded_channel;
 
     #[tokio::test]
@@ -345,7 +379,7 @@ mod tests {
             () = peer.run() => unreachable!("it never ends by itself"),
             (wished, next) = three => (wished.expect("a time"), next.expect("a time")),
         };
-        assert!(next - wished >= RETRY.0, "only the second one was wished for");
+        assert!(next - wished >= duration(TICK), "only the second one was wished for");
     }
 
     fn group(seed: &Address) -> SentinelGroup {

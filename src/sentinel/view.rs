@@ -3,21 +3,18 @@
 //! A Sentinel may have several addresses (a configured DNS name, and the IP address that others list), but it
 //! counts once.
 
+mod deployment;
+
 use super::peer::{Access, PeerReport};
 use super::{Answer, Leading, Listed, SentinelEvent, SentinelId};
 use crate::address::Address;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::time::Millis;
+use crate::time::{Millis, OUTAGE, PERIOD, SENTINEL_ANSWER, SLOW, patience};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// With this many, discovered Sentinels would only add connections. Configured ones are always asked.
 const ENOUGH: usize = 16;
-/// A discovered address is forgotten if nobody has answered there for this long. If it is listed again, it
-/// is tried again.
-const FORGET_AFTER: Millis = 60_000;
-/// Operators are told of a Sentinel that does not answer for this long: not of each restart.
-const MISS_AFTER: Millis = 2_000;
 
 /// See the module documentation.
 #[derive(Debug, Clone, Default)]
@@ -25,8 +22,14 @@ pub struct View {
     sentinels: BTreeMap<SentinelId, Sentinel>,
     /// Discovered Sentinels are asked, too.
     learns: bool,
-    /// The time limit of an answer.
-    limit: Millis,
+    /// The deployment that is believed.
+    ours: Option<usize>,
+    /// A client has connected to one of its nodes.
+    is_used: bool,
+    /// Since when the choice of it waits for more answers.
+    first_answer: Option<Millis>,
+    /// How many nodes they could promote, as they have said last.
+    pub replicas: usize,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -36,6 +39,15 @@ struct Sentinel {
     seed: bool,
     /// Its run id; it may also be known under other addresses.
     run_id: Option<String>,
+    /// The same number for those that belong together.
+    deployment: usize,
+    /// [`Answer::nodes`], also while it is away.
+    nodes: Vec<Address>,
+    /// Whether it reaches other Sentinels, if it tells.
+    knows_others: Option<bool>,
+    /// How often the node that it names could not be reached at the start.
+    failures: u64,
+    round_trip: Millis,
     tilt: bool,
     /// While it is connected.
     access: Option<Access>,
@@ -72,12 +84,15 @@ impl Sentinel {
         });
         if !is_outdated {
             self.answer = Some(answer.clone());
+            if answer.node.is_some() {
+                self.nodes.clone_from(&answer.nodes);
+            }
         }
         !is_outdated
     }
 
     /// What its next answer will say, too.
-    fn on_event(&mut self, late: Millis, event: &SentinelEvent) {
+    fn on_event(&mut self, now: Millis, event: &SentinelEvent) {
         let Some(answer) = &mut self.answer else { return };
         match event {
             SentinelEvent::Selecting | SentinelEvent::Selected(_) | SentinelEvent::Promoting(_) => {
@@ -89,10 +104,10 @@ impl Sentinel {
                 answer.leading = answer.leading.take().and(Some(Leading::Nothing));
             }
             SentinelEvent::Switched { from, to } if answer.node.as_ref() == Some(from) => {
-                self.outdated = Some((answer.clone(), late));
+                self.outdated =
+                    Some((answer.clone(), now + patience(SENTINEL_ANSWER, self.round_trip)));
                 answer.step = None;
                 answer.node = Some(to.clone());
-                answer.other_master = true;
             }
             _ => {}
         }
@@ -101,12 +116,17 @@ impl Sentinel {
 
 /// What changes.
 impl View {
-    /// The configured Sentinels, which have not answered yet. `limit`: time for an answer.
-    pub fn new(seeds: &[Address], learns: bool, limit: Millis) -> Self {
-        let mut view = Self { learns, limit, ..Self::default() };
-        for seed in seeds {
+    /// The configured Sentinels, which have not answered yet.
+    pub fn new(seeds: &[Address], learns: bool) -> Self {
+        let mut view = Self { learns, ..Self::default() };
+        for (deployment, seed) in seeds.iter().enumerate() {
             if view.sentinels.values().all(|known| known.address != *seed) {
-                view.add(Sentinel { address: seed.clone(), seed: true, ..Sentinel::default() });
+                view.add(Sentinel {
+                    address: seed.clone(),
+                    seed: true,
+                    deployment,
+                    ..Sentinel::default()
+                });
             }
         }
         view
@@ -119,7 +139,14 @@ impl View {
 
     /// Takes in what a Sentinel reports. False if that is no news for anybody.
     pub fn hear(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
-        let late = now + self.limit;
+        let is_news = self.take_in(now, id, report);
+        let has_changed = self.choose(now);
+        self.replicas = self.answers().map(|answer| answer.replicas).max().unwrap_or(self.replicas);
+        is_news || has_changed
+    }
+
+    fn take_in(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
+        let is_stranger = self.is_stranger(id);
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return false };
         match report {
             PeerReport::Up(access) => {
@@ -127,12 +154,25 @@ impl View {
                 sentinel.run_id = access.run_id.clone().or_else(|| sentinel.run_id.take());
                 sentinel.away = None;
             }
-            PeerReport::Answer(answer) => return sentinel.on_answer(now, answer),
+            PeerReport::Answer(answer) => {
+                let repeats = is_stranger && sentinel.answer.as_ref() == Some(answer);
+                return sentinel.on_answer(now, answer) && !repeats;
+            }
             // The failover of a Sentinel that has died will not continue.
             PeerReport::Event(_) if !sentinel.is_up() => return false,
-            PeerReport::Event(event) => sentinel.on_event(late, event),
+            PeerReport::Event(event) => {
+                sentinel.on_event(now, event);
+                return self.ours == Some(sentinel.deployment);
+            }
+            PeerReport::RoundTrip(took) => {
+                sentinel.round_trip = *took;
+                return false;
+            }
+            PeerReport::Reached(is_reached) => return self.on_reached(*is_reached),
+            PeerReport::Nothing => return false,
             PeerReport::Directory(listed) => {
-                return listed.iter().filter(|other| self.on_listed(other)).count() > 0;
+                sentinel.knows_others = Some(listed.iter().any(|other| !other.is_down));
+                return listed.iter().filter(|other| self.on_listed(id, other)).count() > 0;
             }
             PeerReport::Tilt(tilt) => return std::mem::replace(&mut sentinel.tilt, *tilt) != *tilt,
             PeerReport::Down(error) => self.on_down(now, id, error),
@@ -145,27 +185,34 @@ impl View {
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return };
         let since = sentinel.away.as_ref().map_or(now, |away| away.since);
         (sentinel.access, sentinel.answer) = (None, None);
-        let is_missed = now >= since + MISS_AFTER;
+        // Operators are not told of each restart.
+        let is_missed = now >= since + patience(2 * SLOW, sentinel.round_trip);
         sentinel.away = Some(Away { since, is_missed, error: error.clone() });
-        if !sentinel.seed && now >= since + FORGET_AFTER {
+        if !sentinel.seed && now >= since + OUTAGE {
             self.sentinels.remove(&id);
         }
     }
 
-    /// A Sentinel has listed another one. False if it is known.
-    fn on_listed(&mut self, Listed { address, run_id }: &Listed) -> bool {
-        let mut known = self.sentinels.values_mut();
-        if let Some(sentinel) = known.find(|sentinel| sentinel.address == *address) {
-            let is_new = sentinel.run_id.is_none() && run_id.is_some();
-            sentinel.run_id = sentinel.run_id.take().or_else(|| run_id.clone());
-            return is_new;
+    /// Sentinel `by` has listed another one. False if it is known.
+    fn on_listed(&mut self, by: SentinelId, Listed { address, run_id, is_down }: &Listed) -> bool {
+        let Some(deployment) = self.sentinels.get(&by).map(|it| it.deployment) else {
+            return false;
+        };
+        let is_it = |it: &&mut Sentinel| {
+            it.address == *address || it.is_up() && run_id.is_some() && it.run_id == *run_id
+        };
+        if let Some(known) = self.sentinels.values_mut().find(is_it) {
+            let is_new = known.run_id.is_none() && run_id.is_some();
+            known.run_id = known.run_id.take().or_else(|| run_id.clone());
+            let other = known.deployment;
+            self.join(deployment, other);
+            return is_new || deployment != other;
         }
-        let met = |sentinel: &Sentinel| sentinel.is_up() && sentinel.run_id == *run_id;
-        let is_met = run_id.is_some() && self.sentinels.values().any(met);
-        let is_new = self.learns && !is_met && self.sentinels.len() < ENOUGH;
+        let is_new =
+            self.learns && !is_down && !self.is_stranger(by) && self.sentinels.len() < ENOUGH;
         if is_new {
             let (address, run_id) = (address.clone(), run_id.clone());
-            self.add(Sentinel { address, run_id, ..Sentinel::default() });
+            self.add(Sentinel { address, run_id, deployment, ..Sentinel::default() });
         }
         is_new
     }
@@ -178,15 +225,15 @@ impl View {
         self.sentinels.iter().map(|(&id, sentinel)| (id, &sentinel.address))
     }
 
-    /// Its last answer since it was connected.
+    /// Its last answer since it was connected, if it is believed.
     pub fn answer_of(&self, id: SentinelId) -> Option<&Answer> {
-        self.sentinels.get(&id)?.answer.as_ref()
+        self.sentinels.get(&id).filter(|it| self.believes(it))?.answer.as_ref()
     }
 
     /// What a client that comes now has not heard.
     pub fn recap(&self) -> Vec<(SentinelId, PeerReport)> {
         let of_each = |(&id, sentinel): (&SentinelId, &Sentinel)| {
-            let step = sentinel.answer.as_ref().and_then(|answer| answer.step.clone());
+            let step = self.answer_of(id).and_then(|answer| answer.step.clone());
             let access = sentinel.access.clone().map(PeerReport::Up);
             let tilt = sentinel.tilt.then_some(PeerReport::Tilt(true));
             let reports = [access, tilt, step.map(PeerReport::Event)];
@@ -197,7 +244,12 @@ impl View {
 
     /// The warning of a Sentinel that does not answer for long.
     pub fn absence(&self, id: SentinelId) -> Option<Notice> {
-        let away = self.sentinels.get(&id)?.away.as_ref().filter(|away| away.is_missed)?;
+        let away = self
+            .sentinels
+            .get(&id)?
+            .away
+            .as_ref()
+            .filter(|away| away.is_missed && !self.is_stranger(id))?;
         let (up, all) = self.attendance();
         let what = format!("{}; {up} of {all} Sentinels answer", away.error);
         Some(if up * 2 > all {
@@ -247,19 +299,24 @@ impl View {
             .iter()
             .filter(|&(&id, sentinel)| sentinel.is_up() && !self.is_counted_before(id))
             .map(|(_, sentinel)| sentinel)
+            .filter(|sentinel| self.believes(sentinel))
+    }
+
+    fn believed(&self) -> impl Iterator<Item = &Sentinel> {
+        self.sentinels.values().filter(|sentinel| self.believes(sentinel))
     }
 
     fn answers(&self) -> impl Iterator<Item = &Answer> {
-        self.sentinels.values().filter_map(|sentinel| sentinel.answer.as_ref())
+        self.believed().filter_map(|sentinel| sentinel.answer.as_ref())
     }
 
     /// How many Sentinels answer, and how many there are. One that never answered at its configured name is
     /// also known by the address that others list, which has a run id.
     fn attendance(&self) -> (usize, usize) {
         let up = self.present().count();
-        let seeds = self.sentinels.values().filter(|sentinel| sentinel.seed).count();
+        let seeds = self.believed().filter(|sentinel| sentinel.seed).count();
         let known: HashSet<_> =
-            self.sentinels.values().filter_map(|sentinel| sentinel.run_id.as_ref()).collect();
+            self.believed().filter_map(|sentinel| sentinel.run_id.as_ref()).collect();
         (up, up.max(seeds).max(known.len()))
     }
 
@@ -270,7 +327,7 @@ impl View {
 
     /// Whether all Sentinels name this node.
     pub fn all_name(&self, node: &Address) -> bool {
-        self.present().all(|sentinel| sentinel.names(node))
+        self.present().next().is_some() && self.present().all(|sentinel| sentinel.names(node))
     }
 
     /// Epochs start at zero when Sentinels are set up again. So if all answers have a lower epoch than the
@@ -288,17 +345,27 @@ impl View {
         others.filter_map(|answer| answer.epoch).max().unwrap_or(0)
     }
 
-    /// Whether a Sentinel is carrying out a failover: until its end, replicas may lack what the new master has.
-    pub fn is_failing_over(&self) -> bool {
-        let leads = |answer: &Answer| !matches!(answer.leading, None | Some(Leading::Nothing));
-        self.present().any(|sentinel| sentinel.answer.as_ref().is_some_and(leads))
+    /// Whether another master than `node` is being promoted, or most name one.
+    pub fn contests(&self, node: &Address) -> bool {
+        self.answers().any(|answer| match &answer.step {
+            Some(SentinelEvent::Selected(other) | SentinelEvent::Promoting(other)) => other != node,
+            _ => false,
+        }) || self
+            .answers()
+            .filter_map(|it| it.node.as_ref())
+            .any(|other| other != node && self.majority_names(other))
     }
 
-    /// Whether a replica is still a master, as far as Sentinels know.
-    pub fn has_other_master(&self) -> bool {
-        let knows =
-            |sentinel: &Sentinel| sentinel.answer.as_ref().is_some_and(|it| it.other_master);
-        self.present().any(knows)
+    /// The longest round trip to one that answers.
+    pub fn round_trip(&self) -> Millis {
+        self.present().map(|sentinel| sentinel.round_trip).max().unwrap_or(0)
+    }
+
+    /// How late a failover would be heard of. Without events, that is when its leader has seen the promotion.
+    pub fn delay(&self) -> Millis {
+        let unheard = |access: &Access| if access.subscribed { 0 } else { PERIOD + access.poll() };
+        let delay = |it: &Sentinel| it.round_trip + it.access.as_ref().map_or(0, unheard);
+        self.present().map(delay).max().unwrap_or(Millis::MAX)
     }
 
     /// A node that one of them names.

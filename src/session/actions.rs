@@ -3,7 +3,8 @@
 use crate::address::Address;
 use crate::client::Generation;
 use crate::outbox::Notice;
-use crate::pipeline::Keep;
+use crate::pipeline::{Gate, Outlook};
+use crate::time::Millis;
 
 /// Purpose of a new connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,22 +33,18 @@ pub enum Action {
     },
     /// Cancel a connection attempt.
     CancelDial(Generation),
-    /// Use a new connection, and detach the previous one for this reason.
-    Attach(Generation, String),
+    /// Use a new connection, and detach the previous one for this reason. A busy node has so long for its last replies.
+    Attach(Generation, String, Millis),
     /// This node was not confirmed as master, but has acknowledged writes. Another connection follows.
     Abandon(Address),
-    /// Remember acknowledged writes, from the next connection on.
-    KeepWrites(Keep),
-    /// Record the replication offset of each write on the current connection. Writes wait until that works.
-    LocateWrites(Generation),
+    /// Tell the journal what to expect.
+    Outlook(Outlook),
+    /// Count for a report from now on.
+    BeginReport,
     /// Give up the connection.
     Detach(Generation, String),
-    /// Hold writes, or release them.
-    HoldWrites(bool),
-    /// Send nothing, or continue.
-    Pause(bool),
-    /// Limit the queue as without a connection.
-    Stalled(bool),
+    /// What may be sent from now on.
+    Gate(Gate),
     /// Ask the current connection for its role.
     Heartbeat,
     /// Reject waiting commands with this reason; the second code is for those that were sent before.

@@ -6,16 +6,8 @@
 use crate::client::{Client, Generation};
 use crate::connection::{Link, Work, ask_about};
 use crate::error::Error;
-use crate::time::Millis;
-use std::time::Duration;
+use crate::time::{LIMIT, Millis, SLOW, duration, patience};
 use tokio::time::{sleep, timeout};
-
-/// First and largest delay between queries.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(4));
-/// Time limit for an answer.
-const ANSWER: Duration = Duration::from_secs(1);
-/// Added to the time until TCP retransmits.
-const MARGIN: Millis = 500;
 
 /// Returns once it is proven that the connection in use is dead. Fails if this cannot be found out. `vouch`
 /// is called whenever the server is working for the connection.
@@ -28,19 +20,20 @@ pub(super) async fn until_useless(
     witness: &Link,
     vouch: impl Fn(Generation) + Send,
 ) -> Result<(), Error> {
-    let (mut pause, longest) = PAUSES;
+    let mut pause = SLOW / 4;
     let mut reached: Option<Millis> = None;
     loop {
         let Some(link) = client.pipeline().link().cloned() else { return Ok(()) };
         let late = |_| Error::timed_out("the answer about a silent connection");
-        let work = timeout(ANSWER, ask_about(witness, &link)).await.map_err(late)??;
+        let limit = duration(patience(SLOW, witness.round_trip()));
+        let work = timeout(limit, ask_about(witness, &link)).await.map_err(late)??;
         let silence = client.silent_for();
         let lost = link.stream().delivery().is_some_and(|delivery| delivery.unanswered > 0);
         match work {
             Work::Busy => {
                 vouch(link.generation);
                 reached = None;
-                pause = longest.min(pause * 2);
+                pause = (pause * 2).min(LIMIT / 2);
             }
             Work::Unknown if !lost => return Err(Error::protocol("the server cannot tell")),
             Work::Nothing | Work::Unknown if lost && !client.would_miss_connection() => {
@@ -48,12 +41,12 @@ pub(super) async fn until_useless(
             }
             Work::Nothing | Work::Unknown => {
                 let first = *reached.insert(reached.map_or(silence, |first| first.min(silence)));
-                if silence > 2 * first + MARGIN {
+                if silence > 2 * first + patience(SLOW / 2, link.round_trip()) {
                     return Ok(());
                 }
-                pause = PAUSES.0;
+                pause = SLOW / 4;
             }
         }
-        sleep(pause).await;
+        sleep(duration(pause)).await;
     }
 }

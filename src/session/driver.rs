@@ -1,36 +1,27 @@
 //! Executes the machine's decisions, with tasks, sockets and clocks.
 
 use super::failover_counters::FailoverCounters;
-use super::heartbeat::{Member, OWN_HEARTBEAT};
+use super::heartbeat::Member;
 use super::machine::{Health, Machine, Policy};
 use super::parting::Parting;
-use super::reach::{history_behind, reach};
+use super::reach::reach;
 use crate::address::Address;
 use crate::client::{Client, Generation, Input, read_replies};
 use crate::config::{Config, Endpoint, WantedRole};
-use crate::connection::{History, Link, Role, same_server};
+use crate::connection::{Link, Replication, same_server};
 use crate::contain::contain_task;
 use crate::error::Error;
 use crate::outbox::{FailoverReport, Notice};
-use crate::pipeline::{MadeAgain, Pipeline, Rest};
+use crate::pipeline::{Gate, MadeAgain, Pipeline, Rest};
 use crate::sentinel::{News, PeerReport, Subscription};
 use crate::session::actions::{Action, Purpose};
+use crate::time::{LIMIT, Millis, OUTAGE, SLOW, TICK, duration};
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio::task::{AbortHandle, JoinHandle, JoinSet};
 use tokio::time::{Instant, sleep_until};
-
-/// Deadlines of commands are checked at this interval.
-const TICK: Duration = Duration::from_millis(100);
-/// After this many milliseconds without an answer, the other clients of the node check it themselves.
-const LATE: u64 = 50;
-/// Operators are told of a node that answers nothing for this many milliseconds.
-const UNANSWERED: u64 = 5_000;
-/// Practically never.
-const FAR: Duration = Duration::from_secs(24 * 3600);
 
 /// A running session, as the binding uses it.
 #[derive(Clone)]
@@ -81,11 +72,11 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
 /// A connection that is not in use yet.
 enum Dialled {
     Pending(AbortHandle),
-    Ready(Arc<Link>, Option<History>, Purpose),
+    Ready(Arc<Link>, Replication, Purpose),
 }
 
 /// What becomes of an attempt to connect.
-type Attempt = (Generation, Purpose, Result<(Link, Role, Option<History>), Error>);
+type Attempt = (Generation, Purpose, Result<(Link, Replication), Error>);
 
 struct Driver {
     config: Arc<Config>,
@@ -102,7 +93,7 @@ struct Driver {
     /// For the connection in use, as soon as its successor is being connected.
     parting: Option<Parting>,
     replacing: Option<Replacing>,
-    /// Among the clients of the node in use.
+    /// Among the clients of the node in use, if it has heartbeats while it is idle.
     member: Option<Member>,
     /// For how long the node has answered nothing, once operators were told.
     unanswered: Option<u64>,
@@ -136,20 +127,15 @@ impl Driver {
                 }
                 () = time_to_tick(self.member.as_ref(), at, asleep.then_some(rest)) => {
                     last = Instant::now();
-                    self.client.catch_up();
-                    self.client.expire();
-                    self.client.watch_delivery();
-                    self.report_if_complete();
-                    let silent = self.client.silent_for();
-                    self.tell_of_waiting(silent);
-                    if silent >= LATE && let Some(member) = &self.member {
-                        member.alarm();
-                    }
-                    Input::Tick { silent }
+                    self.tick()
                 }
                 () = self.client.rest_ended(), if rest != Rest::None => {
                     last = Instant::now();
-                    continue;
+                    // The first command after a long rest has the role asked for.
+                    if self.member.is_some() || self.machine.next_tick(self.client.now()) > 0 {
+                        continue;
+                    }
+                    self.tick()
                 }
                 Some(input) = inputs.recv() => input,
             };
@@ -158,10 +144,23 @@ impl Driver {
         }
     }
 
+    fn tick(&mut self) -> Input {
+        self.client.catch_up();
+        self.client.expire();
+        self.client.check_delivery();
+        self.report_if_complete();
+        let silent = self.client.silent_for();
+        self.tell_of_waiting(silent);
+        if silent >= TICK / 2 {
+            self.member.iter().for_each(Member::alarm);
+        }
+        Input::Tick { silent }
+    }
+
     /// When to check the client next, and whether another one sends heartbeats until then.
     fn next_tick(&mut self, last: Instant, rest: Rest) -> (Instant, bool) {
         let now = self.client.now();
-        let after = |millis| Instant::now() + Duration::from_millis(millis).min(FAR);
+        let after = |millis: Millis| Instant::now() + duration(millis.min(u32::MAX.into()));
         let wanted = after(self.machine.next_tick(now));
         let is_told = self.report.is_none() && self.abandoned.is_none();
         let at_rest = is_told && self.machine.is_at_rest(now);
@@ -172,13 +171,17 @@ impl Driver {
         }
         let overdue = match rest {
             // Frequent inputs must not delay it for ever.
-            Rest::None => return (wanted.min(last + TICK), false),
-            Rest::Blocked(deadline) => after(deadline.saturating_sub(now)).max(last + TICK),
+            Rest::None => return (wanted.min(last + duration(TICK)), false),
+            Rest::Blocked(deadline) => {
+                after(deadline.saturating_sub(now)).max(last + duration(TICK))
+            }
             Rest::Full => after(u64::MAX),
         };
-        if let Some(member) = self.member.as_mut().filter(|_| at_rest) {
+        if at_rest {
+            let Some(member) = &mut self.member else { return (overdue, false) };
             if member.may_sleep(rest == Rest::Full) {
-                return (overdue.min(last + OWN_HEARTBEAT), true);
+                // Proxies close idle connections, and one address may lead to different servers.
+                return (overdue.min(last + duration(OUTAGE / 3)), true);
             }
             if rest != Rest::Full {
                 // Its heartbeats are answered when it is.
@@ -189,6 +192,8 @@ impl Driver {
     }
 
     fn take(&mut self, input: Input) {
+        self.client.notice_standstill(self.client.now());
+        let is_awake = matches!(input, Input::Awake);
         match &input {
             Input::Connect if self.sentinels.is_none() => self.listen(),
             Input::Parted => self.attach_parted(),
@@ -203,59 +208,50 @@ impl Driver {
         for action in actions {
             self.carry_out(action);
         }
+        if is_awake {
+            self.client.regulate(|pipeline| pipeline.stood_still = false);
+        }
     }
 
     fn carry_out(&mut self, action: Action) {
-        if let Action::HoldWrites(true) | Action::Pause(true) | Action::Detach(..) = &action {
-            self.failover_counters.start(&self.client);
-        }
         match action {
             Action::AskSentinels => self.sentinels.iter().for_each(Subscription::ask),
             Action::Dial { generation, node, purpose } => self.dial(generation, node, purpose),
             Action::CancelDial(generation) => self.cancel(generation),
-            Action::Attach(generation, reason) => self.part_and_attach(generation, reason),
+            Action::Attach(generation, reason, busy) => {
+                self.part_and_attach(generation, reason, busy);
+            }
             Action::Abandon(node) => {
                 // The writes of an earlier one may not be reported yet.
                 let counted = self.abandoned.take().map(|(_, before)| before);
                 let before = counted.unwrap_or_else(|| self.client.load().counters.again);
                 self.abandoned = Some((node, before));
             }
-            Action::LocateWrites(generation) => self.locate_writes(generation),
-            Action::KeepWrites(keep) => self.client.regulate(|pipeline| pipeline.keep_writes(keep)),
+            Action::Outlook(next) => self.client.pipeline().set_outlook(self.client.now(), next),
+            Action::BeginReport if self.report.is_some() => {}
+            Action::BeginReport => self.failover_counters = FailoverCounters::new(&self.client),
             Action::Detach(generation, reason) => self.detach(generation, &reason),
-            Action::HoldWrites(hold) => {
-                if !hold {
-                    // The node in use will not be replaced (any more).
-                    self.parting = None;
-                }
-                self.client.regulate(|pipeline| pipeline.hold_writes(hold));
-            }
-            Action::Pause(pause) => self.client.regulate(|pipeline| pipeline.pause(pause)),
-            Action::Stalled(stalled) => {
-                self.client.regulate(|pipeline| pipeline.set_stalled(stalled));
+            Action::Gate(gate) => {
+                self.parting.take_if(|_| gate == Gate::Open);
+                self.client.regulate(|pipeline| pipeline.gate = gate);
             }
             Action::Heartbeat => self.client.beat(),
             Action::FailWaiting(codes, message) => self.client.fail_waiting(codes, &message),
             Action::Cause(cause) => self.client.regulate(|pipeline| pipeline.cause = cause),
-            Action::Notify(notice) => self.notify(notice),
-            Action::End => self.end(),
-        }
-    }
-
-    fn notify(&mut self, notice: Notice) {
-        match notice {
-            Notice::Failover(report) => {
+            Action::Notify(Notice::Failover(report)) => {
                 self.report = Some(report);
                 self.report_if_complete();
             }
-            other => self.client.outbox.notify(other),
+            Action::Notify(notice) => self.client.outbox.notify(notice),
+            Action::End => self.end(),
         }
     }
 
     /// Reports a failover, once all writes were repeated.
     fn report_if_complete(&mut self) {
         if self.report.is_none() && self.abandoned.is_none()
-            || self.client.pipeline().is_making_again()
+            || self.replacing.is_some()
+            || self.client.pipeline().journal.as_ref().is_some_and(|it| it.is_repeating())
         {
             return;
         }
@@ -266,7 +262,7 @@ impl Driver {
             let lost = again.lost - before.lost;
             self.client.outbox.notify(Notice::Warning(
                 "REDIS_PROMOTION_ABANDONED",
-                format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were repeated on the new master ({differing} of them with another reply), and {lost} are lost"),
+                format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were repeated on the new master ({differing} of them with another reply), and {lost} are possibly lost"),
             ));
         }
         if let Some(mut report) = self.report.take() {
@@ -278,12 +274,13 @@ impl Driver {
     /// Listens to the Sentinels, together with all clients that have the same settings.
     fn listen(&mut self) {
         let (client, knows_all) = (Arc::clone(&self.client), Arc::clone(&self.knows_all));
-        let listener = Box::new(move |news: &Arc<News>| {
-            if !(news.repeats && knows_all.load(Ordering::Relaxed)) {
-                client.tell(Input::News(Arc::clone(news)));
-            }
+        let listener = Box::new(move |news: Option<&Arc<News>>| match news {
+            Some(news) if news.repeats && knows_all.load(Ordering::Relaxed) => {}
+            Some(news) => client.tell(Input::News(Arc::clone(news))),
+            None => client.pulse(),
         });
         let Some(sentinels) = Subscription::new(&self.config, listener) else { return };
+        self.client.pulse();
         self.machine.view = sentinels.view();
         self.sentinels = Some(sentinels);
     }
@@ -297,15 +294,11 @@ impl Driver {
 
     fn dial(&mut self, generation: Generation, node: Address, purpose: Purpose) {
         let (config, client) = (Arc::clone(&self.config), Arc::clone(&self.client));
-        let (database, wants_history) = {
-            let pipeline = self.client.pipeline();
-            (pipeline.database(), pipeline.wants_history())
-        };
         if self.client.unsettled_link().is_some_and(|link| link.node != node) {
             self.prepare_parting();
         }
         let attempt = self.attempts.spawn(async move {
-            let way = reach(&config, &client, node, database, generation, purpose, wants_history);
+            let way = reach(&config, &client, node, generation, purpose);
             (generation, purpose, contain_task(Box::pin(way)).await)
         });
         self.dials.insert(generation, Dialled::Pending(attempt));
@@ -314,30 +307,19 @@ impl Driver {
     /// `None` if it was cancelled meanwhile: then its connection is dropped here.
     fn end_attempt(&mut self, (generation, purpose, outcome): Attempt) -> Option<Input> {
         self.dials.remove(&generation)?;
-        let (link, role, history) = match outcome {
+        self.sentinels.iter().for_each(|sentinels| sentinels.reached(outcome.is_ok()));
+        let (link, said) = match outcome {
             Ok(reached) => reached,
             Err(error) => return Some(Input::DialFailed(generation, error)),
         };
         let used = self.client.pipeline().link().cloned();
         let leads_back = used.is_some_and(|used| same_server(&link, &used).is_some());
-        self.dials.insert(generation, Dialled::Ready(Arc::new(link), history, purpose));
+        let role = said.role;
+        self.dials.insert(generation, Dialled::Ready(Arc::new(link), said, purpose));
         Some(match purpose {
             Purpose::Serve if leads_back => Input::LedBack(generation, role),
             _ => Input::DialReady(generation, role),
         })
-    }
-
-    /// Has the pipeline record replication offsets. Writes go on waiting if the node does not report its history.
-    fn locate_writes(&self, generation: Generation) {
-        let used = self.client.pipeline().link().cloned();
-        let Some(used) = used.filter(|link| link.generation == generation) else { return };
-        let (config, client) = (Arc::clone(&self.config), Arc::clone(&self.client));
-        tokio::spawn(async move {
-            let Some(history) = history_behind(&config, &used).await else { return };
-            if client.pipeline().locate_writes(generation, &history) {
-                client.tell(Input::WritesLocated(generation));
-            }
-        });
     }
 
     fn cancel(&mut self, generation: Generation) {
@@ -348,7 +330,7 @@ impl Driver {
 
     /// Asks a responsive node first whether it has executed the unanswered commands, if there are unsafe
     /// ones.
-    fn part_and_attach(&mut self, next: Generation, reason: String) {
+    fn part_and_attach(&mut self, next: Generation, reason: String, busy: Millis) {
         self.stop_replacing();
         // A connection to the same server has asked already.
         let has_asked = |old: &Link| match self.dials.get(&next) {
@@ -360,12 +342,12 @@ impl Driver {
         if self.client.unsettled_link().is_none_or(|old| has_asked(&old)) {
             return self.attach(next, &reason);
         }
-        self.client.regulate(Pipeline::leave);
+        self.client.regulate(Pipeline::retire);
         self.prepare_parting();
         let (client, parting) = (Arc::clone(&self.client), self.parting.take());
         let task = tokio::spawn(async move {
             if let Some(parting) = parting
-                && parting.settle(&client).await
+                && parting.settle(&client, busy).await
             {
                 client.regulate(Pipeline::nothing_ran);
             }
@@ -412,7 +394,7 @@ impl Driver {
                 self.unanswered = None;
                 format!("{node} answers again, after {} s", told / 1000)
             }
-            None if waited >= UNANSWERED && silent < UNANSWERED / 5 => {
+            None if waited >= LIMIT / 2 && silent < SLOW => {
                 self.unanswered = Some(waited);
                 let seconds = waited / 1000;
                 format!(
@@ -431,17 +413,17 @@ impl Driver {
         let current = self.client.pipeline().link().map(|link| link.generation);
         let generation = if replaced { current.unwrap_or(generation) } else { generation };
         self.stop_replacing();
-        self.leave_node();
+        self.alarm_others();
         self.client.detach(generation, reason);
     }
 
     fn attach(&mut self, generation: Generation, reason: &str) {
-        let Some(Dialled::Ready(link, history, _)) = self.dials.remove(&generation) else { return };
+        let Some(Dialled::Ready(link, said, _)) = self.dials.remove(&generation) else { return };
         self.failover_counters.resume(&self.client);
         self.parting = None;
-        self.leave_node();
-        self.member = Some(Member::new(&link, self.kind()));
-        self.client.attach(&link, history.as_ref(), reason);
+        self.alarm_others();
+        self.member = self.config.timings.heartbeat.map(|_| Member::new(&link, self.kind()));
+        self.client.attach(&link, &said, reason);
         for warning in link.take_warnings() {
             self.client.outbox.notify(warning);
         }
@@ -458,7 +440,7 @@ impl Driver {
     }
 
     /// Makes the other clients of the node check it.
-    fn leave_node(&mut self) {
+    fn alarm_others(&mut self) {
         if let Some(member) = self.member.take() {
             member.alarm();
         }

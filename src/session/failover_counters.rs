@@ -3,27 +3,21 @@
 use crate::client::Client;
 use crate::outbox::{CommandCounts, FailoverReport};
 use crate::pipeline::Counters;
-use crate::time::Millis;
+use crate::time::{Millis, millis};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
-
-/// Signs of trouble further back than this belong to something else.
-pub(super) const STALE: Millis = 60_000;
 
 /// See the module documentation.
 #[derive(Debug, Default)]
 pub struct FailoverCounters {
-    since: Option<(Millis, Counters)>,
+    before: Counters,
     held: usize,
     longest_wait: Millis,
 }
 
 impl FailoverCounters {
-    /// Something was held, paused or lost: counting begins, unless it has begun.
-    pub fn start(&mut self, client: &Client) {
-        let now = client.now();
-        if self.since.is_none_or(|(since, _)| now > since + STALE) {
-            *self = Self { since: Some((now, client.load().counters)), ..Self::default() };
-        }
+    /// Counts from now on.
+    pub fn new(client: &Client) -> Self {
+        Self { before: client.load().counters, ..Self::default() }
     }
 
     /// A connection is about to take what waits.
@@ -38,7 +32,7 @@ impl FailoverCounters {
     /// Completes a report with these counts and wall-clock time.
     pub fn complete(&mut self, report: &mut FailoverReport, client: &Client) {
         let counters = client.load().counters;
-        let before = self.since.take().map_or(counters, |(_, counters)| counters);
+        let before = self.before;
         let (again, again_before) = (counters.again, before.again);
         report.commands = CommandCounts {
             held: self.held,
@@ -51,13 +45,12 @@ impl FailoverCounters {
             differing: again.differing - again_before.differing,
             abandoned: again.lost - again_before.lost,
         };
-        *self = Self::default();
+        *self = Self::new(client);
         let first = report.moments.first().map_or(0, |moment| moment.at);
         let age = Duration::from_millis(client.now().saturating_sub(first));
         let started =
             SystemTime::now().checked_sub(age).and_then(|at| at.duration_since(UNIX_EPOCH).ok());
-        report.started_at =
-            started.map_or(0, |since| u64::try_from(since.as_millis()).unwrap_or(u64::MAX));
+        report.started_at = started.map_or(0, millis);
         for moment in &mut report.moments {
             moment.at -= first;
         }

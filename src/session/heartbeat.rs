@@ -9,12 +9,7 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 use tokio::sync::Notify;
-
-/// Sleeping clients also send heartbeats at this interval: proxies close idle connections, and one address
-/// may lead to different servers.
-pub const OWN_HEARTBEAT: Duration = Duration::from_secs(20);
 
 thread_local! {
     /// Of the clients of this runtime, which has one thread.

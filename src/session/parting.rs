@@ -4,22 +4,14 @@
 //! PAUSE ... WRITE`). These were not executed, and never will be after their connection is closed. A second
 //! connection checks this and closes the first one in a single transaction.
 
-use crate::client::{CLOSED_BY_SERVER, Client};
+use crate::client::Client;
 use crate::config::Config;
 use crate::connection::{Link, close_postponed, dial};
+use crate::time::{MOMENT, Millis, SLOW, TICK, duration, millis, patience};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
-
-/// The next connection waits for no longer than this.
-const LIMIT: Duration = Duration::from_secs(1);
-/// Time for the old node to show that it is responsive, from the first connection to its successor on.
-const SIGN_OF_LIFE: Duration = Duration::from_millis(100);
-/// Time to read the last replies if the old node cannot be asked. This machine may be busy itself.
-const LAST_LOOK: Duration = Duration::from_millis(50);
-/// Interval of checks for the last replies.
-const LOOK_AGAIN: Duration = Duration::from_millis(1);
 
 /// Settles the unanswered commands of a connection before another one replaces it.
 pub(super) struct Parting {
@@ -44,38 +36,41 @@ impl Parting {
         self.from.generation == link.generation
     }
 
-    /// Waits for the last replies. True if the server has confirmed that the remaining commands were not
-    /// executed.
-    pub async fn settle(mut self, client: &Client) -> bool {
+    /// Waits for the last replies, of a node that may be silent for `busy`. True if it has confirmed that the remaining
+    /// commands were not executed.
+    pub async fn settle(mut self, client: &Client, busy: Millis) -> bool {
+        let line = self.from.round_trip();
+        let sign_of_life = patience(TICK, line).saturating_sub(millis(self.since.elapsed()));
+        let wait = sign_of_life.max(busy.saturating_sub(client.unanswered_for()));
         let work = async {
             tokio::select! {
                 () = answered(client) => false,
-                nothing_ran = self.close(client) => nothing_ran,
+                nothing_ran = self.close(client, wait) => nothing_ran,
             }
         };
-        timeout(LIMIT, Box::pin(work)).await.unwrap_or(false)
+        timeout(duration(wait + patience(SLOW, line)), Box::pin(work)).await.unwrap_or(false)
     }
 
     /// Makes the server close the connection, and reads what it has sent before.
-    async fn close(&mut self, client: &Client) -> bool {
-        let Some(postponed) = self.ask_to_close().await else {
-            sleep(LAST_LOOK).await;
+    async fn close(&mut self, client: &Client, wait: Millis) -> bool {
+        let Some(postponed) = self.ask_to_close(wait).await else {
+            // Replies may be on their way.
+            sleep(duration(TICK / 2 + self.from.round_trip())).await;
             return false;
         };
         loop {
             client.catch_up();
-            if let Some(reason) = self.from.why_ended() {
+            if self.from.why_ended().is_some() {
                 // After a reset some replies may be missing.
-                return postponed && reason == CLOSED_BY_SERVER;
+                return postponed && self.from.stream().has_ended();
             }
-            sleep(LOOK_AGAIN).await;
+            sleep(duration(MOMENT)).await;
         }
     }
 
     /// True if the server holds the unanswered commands. `None` if it does not answer, or may not.
-    async fn ask_to_close(&mut self) -> Option<bool> {
-        let patience = SIGN_OF_LIFE.saturating_sub(self.since.elapsed());
-        let second = timeout(patience, &mut self.second).await.ok()?.ok()??;
+    async fn ask_to_close(&mut self, wait: Millis) -> Option<bool> {
+        let second = timeout(duration(wait), &mut self.second).await.ok()?.ok()??;
         close_postponed(&second, &self.from).await.ok()?
     }
 }
@@ -89,7 +84,7 @@ impl Drop for Parting {
 /// Returns once no command is in flight that is not safe to repeat.
 async fn answered(client: &Client) {
     while client.unsettled_link().is_some() {
-        sleep(LOOK_AGAIN).await;
+        sleep(duration(MOMENT)).await;
         client.catch_up();
     }
 }

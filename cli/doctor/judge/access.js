@@ -33,7 +33,7 @@ function judgeSentinelAccess({ address, denied, subscribed }) {
     findings.push(
       warning(
         'sentinel-polled',
-        `Sentinel ${address} does not let the client subscribe: writes are lost in each planned failover, as with any other client`,
+        `Sentinel ${address} does not let the client subscribe: each failover is noticed a second late`,
         `Allow its ACL user +psubscribe and the channels &*. Until then, change the master with redis-native failover: ${DOCS}/operations.md#failover-without-a-lost-write`
       )
     );

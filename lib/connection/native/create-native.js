@@ -2,7 +2,7 @@
 
 const { arena, entries } = require('../batch');
 const { KEEP_ALIVE } = require('../times');
-const { REFUSED_FOR } = require('../../options');
+const { WAITS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
 const { loadError, loadNative } = require('./find-native');
@@ -55,6 +55,8 @@ function nativeOptions(options) {
   /** @type {any} */
   const same = {};
   for (const name in options) same[name] = /** @type {any} */ (options)[name];
+  const deadline = options.commandDeadline ?? WAITS.refused;
+  const beyondDeadline = (/** @type {number} */ ms) => Math.max(0, ms - deadline);
   return {
     ...same,
     ...addressOf(options),
@@ -75,8 +77,8 @@ function nativeOptions(options) {
     natFunction: typeof options.natMap === 'function',
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
-    patience: Math.max(0, options.answerDeadline - (options.commandDeadline ?? REFUSED_FOR)),
-    waitsForConnection: options.commandDeadline === undefined,
+    forAnswer: beyondDeadline(options.answerDeadline ?? WAITS.answer),
+    forConnection: beyondDeadline(options.commandDeadline ?? options.answerDeadline ?? WAITS.connection),
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
     mostRetries: options.maxRetriesPerRequest ?? undefined,
     resp3: options.protocol === 3,

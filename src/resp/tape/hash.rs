@@ -109,8 +109,8 @@ impl Tape {
             .then(|| PlainHash { fields, narrow: &self.narrow.data[start.narrow..] })
     }
 
-    /// Leaves the names out of the plain hash after `start`, whose shape JavaScript knows by `number`.
-    pub fn leave_out_names(&mut self, start: Mark, number: u32) {
+    /// Omits the names of the plain hash after `start`, whose shape JavaScript knows by `number`.
+    pub fn omit_names(&mut self, start: Mark, number: u32) {
         let words = self.words.split_off(start.words);
         let texts = self.narrow.data[start.narrow..].to_vec();
         self.narrow.truncate(start.narrow);

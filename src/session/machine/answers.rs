@@ -14,11 +14,18 @@ use std::sync::Arc;
 impl Machine {
     pub(super) fn on_news(&mut self, now: Millis, news: &News) {
         let before = std::mem::replace(&mut self.view, Arc::clone(&news.view));
-        if let PeerReport::Answer(Answer { step: Some(step), .. }) = &news.report
-            && before.answer_of(news.by).is_none()
-        {
-            // Its event came before the connection.
-            self.on_event(now, news.by, step.clone());
+        self.actions.extend(news.view.strangers(&before).map(Action::Notify));
+        self.unheard.retain(|&id| !news.view.is_stranger(id));
+        for (id, _) in news.view.addresses() {
+            let Some(answer) = news.view.answer_of(id) else { continue };
+            let is_first = before.answer_of(id).is_none();
+            if is_first && let Some(step) = &answer.step {
+                // Its event came before the connection.
+                self.on_event(now, id, step.clone());
+            }
+            if is_first || id == news.by && matches!(news.report, PeerReport::Answer(_)) {
+                self.on_answer(now, id, answer);
+            }
         }
         self.on_report(now, news.by, &news.report);
     }
@@ -27,7 +34,6 @@ impl Machine {
         match report {
             PeerReport::Up(access) => self.on_sentinel_up(id, access),
             PeerReport::Down(error) => self.on_sentinel_down(now, id, error),
-            PeerReport::Answer(answer) => self.on_answer(now, id, answer),
             PeerReport::Event(event) => self.on_event(now, id, event.clone()),
             PeerReport::Tilt(true) => self.warn(
                 "REDIS_SENTINEL_TILT",
@@ -54,7 +60,7 @@ impl Machine {
         }
     }
 
-    fn warn(&mut self, code: &'static str, what: &str) {
+    pub(super) fn warn(&mut self, code: &'static str, what: &str) {
         self.actions.push(Action::Notify(Notice::Warning(code, what.into())));
     }
 
@@ -71,9 +77,8 @@ impl Machine {
             self.actions.push(Action::Notify(absence));
         }
         self.unheard.remove(&id);
-        let seeking = matches!(self.phase, Phase::Seeking { .. });
-        if seeking && self.unheard.is_empty() && self.dials.is_empty() && self.failover.is_none() {
-            self.give_up_for_now(now);
+        if self.failover.is_none() {
+            self.without_dial(now);
         }
     }
 
@@ -83,15 +88,12 @@ impl Machine {
         self.learn_epoch_before();
         self.hear_leader(now, id, answer);
         let Some(node) = answer.node.clone() else {
-            if matches!(self.phase, Phase::Seeking { .. }) {
-                self.without_dial(now);
-            }
-            return;
+            return self.without_dial(now);
         };
         if let Some(epoch) = answer.epoch
             && epoch < self.epoch
         {
-            if self.early.is_unconfirmed() || !self.view.has_restarted(self.epoch, &node) {
+            if self.provisional.is_some() || !self.view.has_restarted(self.epoch, &node) {
                 return;
             }
             self.epoch = epoch;
@@ -101,19 +103,19 @@ impl Machine {
             Some(_) if self.policy.wanted == WantedRole::Replica => {
                 // The node in use was promoted, has lost its master, or was the only one available.
                 let makeshift = self.link.as_ref().is_some_and(|link| self.is_makeshift(link.role));
-                if makeshift && !self.is_dialled(&node) {
+                if makeshift {
                     self.dial(node, Purpose::Serve, None);
                 }
             }
             Some(_) => {
-                if self.outvotes_current(&node, answer.epoch) && !self.is_dialled(&node) {
+                if self.outvotes_current(&node, answer.epoch) {
                     self.note(now, "announced", id);
-                    if !self.early.is_unconfirmed() {
-                        self.hold_for(now, id, &node);
+                    let epoch = answer.epoch.filter(|&epoch| epoch > self.epoch);
+                    if epoch.is_some() || self.provisional.is_none() {
+                        self.announce(now, id, &node);
                     }
-                    match answer.epoch.filter(|&epoch| epoch > self.epoch) {
-                        Some(epoch) => self.dial(node, Purpose::Serve, Some(epoch)),
-                        None => self.dial_voted(node),
+                    if let Some(dial) = self.dial(node, Purpose::Serve, epoch) {
+                        dial.voted = epoch.is_none();
                     }
                 }
             }
@@ -127,7 +129,9 @@ impl Machine {
     }
 
     pub(super) fn dial_when_seeking(&mut self, node: Address, epoch: Option<u64>) {
-        if self.early.knows_better_than(&node) && epoch.is_none_or(|epoch| epoch <= self.epoch) {
+        if self.expected().is_some_and(|it| it.node != node)
+            && epoch.is_none_or(|epoch| epoch <= self.epoch)
+        {
             // Until the announcement, they name the old master; see `on_link_closed`.
             return;
         }
@@ -137,7 +141,7 @@ impl Machine {
             Phase::Waiting { .. } => epoch.is_some_and(|epoch| epoch > self.epoch),
             Phase::Idle | Phase::Serving => false,
         };
-        if wanted && !self.is_dialled(&node) {
+        if wanted {
             self.dial(node, Purpose::Serve, epoch);
         }
     }
@@ -147,9 +151,9 @@ impl Machine {
         if epoch.is_some_and(|epoch| epoch > self.epoch) {
             return true;
         }
-        if self.early.is_unconfirmed() {
+        if self.provisional.is_some() {
             // Until the announcement, all Sentinels name the old master: ignored for a limited time.
-            return self.early.is_overdue() && self.view.majority_names(node);
+            return self.expected().is_none() && self.view.majority_names(node);
         }
         // Without epochs (least-privilege ACL) a majority must agree. All of them do after `SENTINEL REMOVE` and
         // `MONITOR` with another master, which is no failover and has no new epoch.

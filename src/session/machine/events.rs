@@ -15,8 +15,8 @@ impl Machine {
         match event {
             SentinelEvent::Down => self.note(now, "down", id),
             SentinelEvent::Up => self.on_good_news(now),
-            SentinelEvent::Started => self.note(now, "started", id),
-            SentinelEvent::Selecting => self.on_selecting(now, id),
+            SentinelEvent::Started => self.on_selecting(now, id, "started"),
+            SentinelEvent::Selecting => self.on_selecting(now, id, "selecting"),
             SentinelEvent::Selected(node) => self.on_selected(now, id, node, "selected"),
             SentinelEvent::Promoting(node) => self.on_selected(now, id, node, "promoting"),
             SentinelEvent::Promoted(node) => self.on_selected(now, id, node, "promoted"),
@@ -45,7 +45,7 @@ impl Machine {
             self.end_wait_for(&to);
             return self.confirm(now, id, None);
         }
-        let before = self.early.replaced();
+        let before = self.provisional.as_ref().and_then(|it| it.instead_of.as_ref());
         let is_news = current.is_none_or(|node| node == from) || before == Some(from);
         if self.policy.wanted == WantedRole::Replica || !is_news {
             // This announcement may belong to the previous failover.
@@ -53,14 +53,11 @@ impl Machine {
         }
         self.note(now, "announced", id);
         self.cancel_dials(|dial| dial.node != to);
-        self.keep_no_longer_for(&to);
-        self.hold_for(now, id, &to);
-        // A promotion that is awaited may be one that cannot be seen, where the ACL denies ROLE.
-        if !self.dials.iter().any(|dial| dial.purpose == Purpose::Serve) {
-            if matches!(self.phase, Phase::Waiting { .. }) {
-                self.phase = Phase::Seeking { until: now + self.policy.seek };
-            }
-            self.dial(to, Purpose::Serve, None);
+        self.provisional.take_if(|provisional| provisional.node == to);
+        self.announce(now, id, &to);
+        if matches!(self.phase, Phase::Waiting { .. }) {
+            self.go_on_seeking(now);
         }
+        self.dial(to, Purpose::Serve, None);
     }
 }

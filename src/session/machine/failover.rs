@@ -1,102 +1,104 @@
-//! A change of the master is under way: writes wait, because the old one could lose them.
+//! A change of the master is under way.
 
 use super::{Machine, Phase};
 use crate::address::Address;
+use crate::config::WantedRole;
+use crate::error::Error;
+use crate::pipeline::Gate;
 use crate::sentinel::SentinelId;
 use crate::session::actions::{Action, Purpose};
-use crate::time::Millis;
+use crate::time::{FAILOVER_TIMEOUT, Millis, SLOW, STEP};
 
 /// A failover in progress.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Failover {
     pub leader: SentinelId,
     /// The selected replica, or the announced node. Any other master is the old one.
     pub candidate: Option<Address>,
-    pub hold_until: Millis,
+    /// When it has last made progress.
+    pub step_at: Millis,
     pub redial_at: Option<Millis>,
-    pub pace: Pace,
-}
-
-/// The progress of a failover. Writes wait, unless it is stuck.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Pace {
-    /// Sentinels name another master, which is being connected.
-    Announced,
-    /// The next step is due by then.
-    Expected(Millis),
-    /// It is late.
-    Overdue,
-    /// Writes go to the old master, which can be left at any time without losing them.
-    Stuck,
+    /// A Sentinel names another master.
+    pub is_announced: bool,
+    /// Operators know what writes wait for.
+    is_told: bool,
 }
 
 impl Machine {
-    /// A failover is under way.
-    pub fn hold(&mut self, now: Millis, leader: SentinelId) {
-        if self.failover.is_none() {
-            let hold_until = now + self.policy.hold;
-            self.failover = Some(Failover {
-                leader,
-                candidate: None,
-                hold_until,
-                redial_at: None,
-                pace: Pace::Announced,
-            });
-            self.actions.push(Action::Cause("a failover is under way".into()));
+    /// A failover has made progress.
+    pub(super) fn step(&mut self, now: Millis, leader: SentinelId) -> &mut Failover {
+        self.actions.push(Action::Cause("a failover is under way".into()));
+        let failover = self.failover.get_or_insert_default();
+        (failover.leader, failover.step_at) = (leader, now);
+        failover
+    }
+
+    /// A Sentinel names `node` instead of the one in use.
+    pub(super) fn announce(&mut self, now: Millis, by: SentinelId, node: &Address) {
+        let is_known = |it: &Failover| it.is_announced && it.candidate.as_ref() == Some(node);
+        if !self.failover.as_ref().is_some_and(is_known) {
+            let failover = self.step(now, by);
+            (failover.candidate, failover.is_announced) = (Some(node.clone()), true);
         }
     }
 
-    /// `node` will replace the one in use, which would lose new writes until then.
-    pub(super) fn hold_for(&mut self, now: Millis, by: SentinelId, node: &Address) {
-        self.hold(now, by);
-        if let Some(failover) = &mut self.failover {
-            failover.candidate = Some(node.clone());
-            if failover.pace == Pace::Stuck {
-                failover.hold_until = now + self.policy.hold;
-            }
-            failover.pace = Pace::Announced;
+    /// Whether Sentinels have replaced this master. Against most of them, an announcement holds for `holdLimit`.
+    pub(super) fn is_replaced(&self, now: Millis, node: &Address) -> bool {
+        let announced = self.failover.as_ref().filter(|failover| failover.is_announced);
+        if self.view.majority_names(node) {
+            return announced.is_some_and(|failover| now < failover.step_at + self.policy.hold);
         }
+        announced.is_some()
+            || self.policy.wanted == WantedRole::Master
+                && self.view.epoch_of_others(node) > self.epoch
     }
 
     /// Ends the wait for this node.
     pub(super) fn end_wait_for(&mut self, node: &Address) {
-        if self.failover.as_ref().is_some_and(|failover| failover.candidate.as_ref() == Some(node))
-        {
-            self.failover = None;
+        if self.failover.take_if(|failover| failover.candidate.as_ref() == Some(node)).is_some() {
             self.cancel_dials(|dial| dial.purpose == Purpose::Promote);
         }
     }
 
-    pub(super) fn watch_failover(&mut self, now: Millis) {
+    pub(super) fn check_failover(&mut self, now: Millis) {
         let Some(failover) = &mut self.failover else { return };
-        if failover.redial_at.is_some_and(|at| now >= at) {
-            failover.redial_at = None;
-            if let Some(candidate) = failover.candidate.clone()
-                && !self.is_dialled(&candidate)
-            {
-                self.dial(candidate, Purpose::Promote, None);
-            }
+        let (age, is_announced) = (now - failover.step_at, failover.is_announced);
+        let is_due = failover.redial_at.take_if(|at| now >= *at).is_some();
+        if let Some(candidate) = failover.candidate.clone().filter(|_| is_due) {
+            self.dial(candidate, Purpose::Promote, None);
         }
-        let overdue = self.failover.as_ref().is_some_and(|failover| now >= failover.hold_until);
-        if overdue {
-            self.end_hold(now);
+        let is_over = match self.serving() {
+            None => age >= self.policy.hold,
+            Some(node) if is_announced => age >= self.patience(STEP) && self.view.all_name(node),
+            Some(_) => age >= FAILOVER_TIMEOUT,
+        };
+        if is_over {
+            self.end_failover(now);
+        } else if self.gate == Gate::Replaced
+            && age >= self.patience(SLOW)
+            && let Some(Failover { candidate: Some(next), is_told: is_told @ false, .. }) =
+                &mut self.failover
+        {
+            *is_told = true;
+            let why =
+                self.last_error.as_ref().map_or_else(|| "it does not answer".into(), Error::brief);
+            let what =
+                format!("writes wait for {next}, which the Sentinels have made the master: {why}");
+            self.warn("REDIS_MASTER_UNREACHABLE", &what);
         }
     }
 
-    /// No new master appeared in time: continues with the old one, if it is still a master.
-    pub(super) fn end_hold(&mut self, now: Millis) {
+    /// No new master has appeared: continues with the old one.
+    pub(super) fn end_failover(&mut self, now: Millis) {
         self.failover = None;
         if self.link.is_none() {
-            // The node that was followed early cannot be reached: the majority of Sentinels decides.
-            self.stop_waiting();
+            // The node that was followed early cannot be reached.
+            self.let_majority_decide();
             self.actions.push(Action::Cause(self.why_no_node().brief()));
         }
         self.cancel_dials(|dial| dial.purpose == Purpose::Promote);
-        if self.link.as_ref().is_some_and(|link| !link.draining) {
-            // Released by the answer, in `on_link_role`.
-            self.unverified = true;
-            self.actions.push(Action::Heartbeat);
-            self.actions.push(Action::AskSentinels);
+        if self.serving().is_some() {
+            self.actions.extend([Action::Heartbeat, Action::AskSentinels]);
         } else if !matches!(self.phase, Phase::Seeking { .. }) {
             self.seek(now);
         }

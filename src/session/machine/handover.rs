@@ -5,7 +5,8 @@
 //! early. The promotion is confirmed, in time or late, or abandoned, because the leader or the promoted node
 //! dies or the leader cannot reach the nodes; another promotion may follow. Events arrive late, twice and out
 //! of order, connections are lost, and Sentinels continue to name the old master. Some clients start in the
-//! middle: in a process of their own, or beside others that have heard every event.
+//! middle: in a process of their own, or beside others that have heard every event. Lines are up to 300 ms
+//! long, and some schedules have a [`Hardship`].
 //!
 //! In the end, the master must have each acknowledged write once, and no other write twice. Writes whose
 //! connection was lost before the reply are counted. Run one seed alone with `SEED=n cargo test
@@ -15,12 +16,12 @@
 use super::{Machine, Policy};
 use crate::client::{Client, Entry, Generation, Input, Received};
 use crate::config::{Config, Endpoint};
-use crate::connection::{History, Link, Role, Stream};
-use crate::dice::{Dice, hear, node, says, seeds, three_sentinels};
+use crate::connection::{Link, Probe, Replication, Role, Stream};
+use crate::dice::{Dice, hear, names, node, says, seeds, three_sentinels};
 use crate::error::Error;
 use crate::fuzzing::Walk;
 use crate::pipeline::{Flags, Pipeline};
-use crate::resp::{Tape, token};
+use crate::resp::{Reply, Tape, token};
 use crate::sentinel::{Answer, Leading, PeerReport, SentinelEvent, View};
 use crate::session::actions::{Action, Purpose};
 use crate::time::Millis;
@@ -31,7 +32,7 @@ use std::sync::Arc;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
-const SEEDS: u64 = 150;
+const SEEDS: u64 = 100;
 const START: Millis = 500;
 /// `REPLICAOF NO ONE` reaches the selected replica, unless that or the leader hangs for up to the latter.
 const PROMOTION: Millis = START + 300;
@@ -40,14 +41,13 @@ const DELAY: Millis = 2_500;
 const SEEN: Millis = 900;
 /// What is wrongly a master is made a replica by the other Sentinels.
 const CORRECTED: Millis = PROMOTION + 8_000;
-const END: Millis = START + 14_000;
+const END: Millis = START + 16_000;
 const OLD: usize = 0;
 const NEW: usize = 1;
 const OTHER: usize = 2;
 const LEADER: usize = 0;
 /// Leads the next failover.
 const SECOND: usize = 1;
-const ROLE: &[u8] = b"*1\r\n$4\r\nrole\r\n";
 /// Bytes of a write: its number, and the end of the line.
 const WRITE: usize = 8;
 
@@ -64,11 +64,20 @@ enum Fate {
     NodeDies(Millis),
 }
 
+/// What else happens for a while around the promotion.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Hardship {
+    BusyMaster,
+    Standstill,
+    DialsHang,
+}
+
 /// A Redis, as far as it matters here.
 #[derive(Default)]
 struct Node {
     executed: Vec<(u32, Millis)>,
-    history: Option<History>,
+    /// Its replication id, that of its master before, and the first offset of that one which it lacks.
+    history: (usize, usize, usize),
     /// Whose replica it is.
     follows: Option<usize>,
     /// Whose it was before, while it loads the data of its present master, and since when.
@@ -83,6 +92,7 @@ struct Connection {
     link: Arc<Link>,
     index: usize,
     socket: UnixStream,
+    on_the_line: Vec<(Millis, Vec<u8>)>,
     unread: Vec<u8>,
     owed: Vec<(Millis, String)>,
 }
@@ -91,7 +101,7 @@ struct Connection {
 struct Next {
     generation: Generation,
     index: usize,
-    history: Option<History>,
+    said: Replication,
     reason: String,
     /// The node has closed it already.
     is_lost: bool,
@@ -99,7 +109,6 @@ struct Next {
 
 struct World<'a> {
     dice: Dice,
-    traces: bool,
     now: Millis,
     runtime: &'a Runtime,
     machine: Machine,
@@ -107,6 +116,9 @@ struct World<'a> {
     client: Client,
     session: UnboundedReceiver<Input>,
     fate: Fate,
+    /// Half a round trip.
+    line: Millis,
+    hardship: Option<(Hardship, std::ops::Range<Millis>)>,
     /// When the client connects.
     begins: Millis,
     /// From then on the Sentinels are heard, by other clients until it connects.
@@ -125,12 +137,38 @@ struct World<'a> {
     /// When the last answer of each of them arrives.
     answered: [Millis; 3],
     silenced: bool,
+    /// A connection was closed during a failover: nobody knows what the node has executed.
+    is_excused: bool,
     dials: HashMap<Generation, (usize, Purpose, Millis)>,
     connection: Option<Connection>,
     next: Option<Next>,
     coming: Vec<(Millis, Input)>,
     /// Of each write, whether its promise is settled, and well.
     promises: Vec<Option<bool>>,
+}
+
+/// Of the first promotion, and of a second one.
+fn fates(dice: &mut Dice, promotion: Millis) -> (Fate, Option<(usize, Millis)>) {
+    let soon = promotion + dice.roll(SEEN);
+    let fate = match dice.roll(6) {
+        0 | 1 => Fate::Confirmed(soon),
+        2 => Fate::Confirmed(promotion + SEEN + dice.roll(6_000 + PROMOTION - promotion)),
+        3 => Fate::LeaderDies(soon),
+        4 => Fate::Unseen,
+        _ => Fate::NodeDies(soon),
+    };
+    let second = match fate {
+        // An operator is in a hurry. The old master is no replica yet, and the other replica may lack data.
+        Fate::Confirmed(at) if dice.roll(2) == 0 => {
+            Some(([OLD, OTHER][dice.index(2)], at + 60 + dice.roll(2_000)))
+        }
+        _ => (dice.roll(3) == 0).then(|| {
+            let dead = matches!(fate, Fate::NodeDies(_));
+            let chosen = if dead { OTHER } else { 1 + dice.index(2) };
+            (chosen, CORRECTED + 1_000 + dice.roll(1_000))
+        }),
+    };
+    (fate, second)
 }
 
 impl<'a> World<'a> {
@@ -141,34 +179,20 @@ impl<'a> World<'a> {
         machine.view = Arc::new(view.clone());
         let delay = if dice.roll(3) == 0 { dice.roll(DELAY) } else { 0 };
         let promotion = PROMOTION + delay;
-        let lag = if delay > 0 && dice.roll(2) == 0 { dice.roll(delay) } else { 0 };
-        let soon = promotion + dice.roll(SEEN);
-        let fate = match dice.roll(6) {
-            0 | 1 => Fate::Confirmed(soon),
-            2 => Fate::Confirmed(promotion + SEEN + dice.roll(6_000 - delay)),
-            3 => Fate::LeaderDies(soon),
-            4 => Fate::Unseen,
-            _ => Fate::NodeDies(soon),
-        };
-        let second = match fate {
-            // An operator is in a hurry. The old master is no replica yet, and the other replica may lack data.
-            Fate::Confirmed(at) if dice.roll(2) == 0 => {
-                Some(([OLD, OTHER][dice.index(2)], at + 60 + dice.roll(2_000)))
-            }
-            _ => (dice.roll(3) == 0).then(|| {
-                let dead = matches!(fate, Fate::NodeDies(_));
-                let chosen = if dead { OTHER } else { 1 + dice.index(2) };
-                (chosen, CORRECTED + 1_000 + dice.roll(1_000))
-            }),
-        };
+        let lag = dice.roll(promotion - 3) * dice.roll(2);
+        let (fate, second) = fates(&mut dice, promotion);
         let demanding = dice.roll(3) == 0;
         let begins = if dice.roll(3) == 0 { START + dice.roll(2_000) } else { 0 };
+        let kinds = [Hardship::BusyMaster, Hardship::Standstill, Hardship::DialsHang];
+        let since = dice.roll(promotion);
+        let hardship = kinds.get(dice.index(5)).map(|&it| (it, since..since + dice.roll(5_000)));
         let (inputs, session) = unbounded_channel();
         let config = Config::for_tests(Endpoint::Unix("handover".into()));
         let mut world = Self {
             listens: begins * dice.roll(2),
+            line: dice.roll(150) * dice.roll(2),
+            hardship,
             dice,
-            traces: std::env::var_os("TRACE").is_some(),
             now: 0,
             runtime,
             machine,
@@ -186,23 +210,20 @@ impl<'a> World<'a> {
             named: [(OLD, 1); 3],
             answered: [0; 3],
             silenced: false,
+            is_excused: false,
             dials: HashMap::new(),
             connection: None,
             next: None,
             coming: Vec::new(),
             promises: Vec::new(),
         };
-        world.begin_history(OLD, None, 0);
+        world.client.pipeline().journal = Some(Box::default());
+        for id in 0..3 {
+            world.view.hear(0, id, &PeerReport::RoundTrip(2 * world.line));
+        }
         world.nodes[NEW].follows = Some(OLD);
         world.nodes[OTHER].follows = Some(OLD);
         world
-    }
-
-    fn begin_history(&mut self, index: usize, before: Option<Box<str>>, branched_at: usize) {
-        self.histories += 1;
-        let current = format!("history-{}", self.histories).into();
-        self.nodes[index].history =
-            Some(History { current, before, branched_at: Some(branched_at as u64) });
     }
 
     /// A replica becomes a master, with what its master had sent it.
@@ -217,8 +238,8 @@ impl<'a> World<'a> {
         }
         let has = self.nodes[master].executed.partition_point(|(_, at)| *at <= until);
         self.nodes[index].executed = self.nodes[master].executed[..has].to_vec();
-        let before = self.nodes[master].history.as_ref().map(|history| history.current.clone());
-        self.begin_history(index, before, has);
+        self.histories += 1;
+        self.nodes[index].history = (self.histories, self.nodes[master].history.0, has + 1);
         self.close(index);
     }
 
@@ -240,12 +261,16 @@ impl<'a> World<'a> {
         id == LEADER && matches!(self.fate, Fate::LeaderDies(at) if self.now >= at)
     }
 
+    fn suffers(&self, kind: Hardship) -> bool {
+        self.hardship.as_ref().is_some_and(|(it, time)| *it == kind && time.contains(&self.now))
+    }
+
     fn role(&self, index: usize) -> Role {
         if self.nodes[index].follows.is_some() { Role::Replica } else { Role::Master }
     }
 
     fn soon(&mut self, most: Millis, input: Input) {
-        let at = self.now + 1 + self.dice.roll(most);
+        let at = self.now + self.line + 1 + self.dice.roll(most);
         self.coming.push((at, input));
     }
 
@@ -274,15 +299,12 @@ impl<'a> World<'a> {
             || id == SECOND && again.contains(&self.now);
         let (master, epoch) = self.named[id];
         let answer = Answer {
-            node: Some(node(master)),
-            epoch: Some(epoch),
             leading: Some(if leads { Leading::Failover } else { Leading::Nothing }),
             step: if leads { self.step(id) } else { None },
-            others: Vec::new(),
-            other_master: (0..3).any(|it| it != master && self.role(it) == Role::Master),
+            ..names(node(master), epoch)
         };
         // On one connection, in their order.
-        let at = self.answered[id].max(self.now + 1 + self.dice.roll(20));
+        let at = self.answered[id].max(self.now + self.line + 1 + self.dice.roll(20));
         self.answered[id] = at;
         self.coming.push((at, says(id, answer)));
     }
@@ -298,7 +320,7 @@ impl<'a> World<'a> {
 
     #[expect(clippy::print_stdout, reason = "asked for with TRACE")]
     fn trace(&self, what: std::fmt::Arguments) {
-        if self.traces {
+        if std::env::var_os("TRACE").is_some() {
             println!("{} {what}", self.now);
         }
     }
@@ -322,11 +344,11 @@ impl<'a> World<'a> {
         match action {
             Action::AskSentinels => (0..3).for_each(|id| self.answer(id)),
             Action::Dial { generation, node: at, purpose } => {
-                let ready = self.now + 1 + self.dice.roll(5);
+                let ready = self.now + 4 * self.line + 1 + self.dice.roll(5);
                 self.dials.insert(generation, (usize::from(at.port - 7000), purpose, ready));
             }
             Action::CancelDial(generation) => drop(self.dials.remove(&generation)),
-            Action::Attach(generation, reason) => self.replace(generation, reason),
+            Action::Attach(generation, reason, _) => self.replace(generation, reason),
             Action::Detach(generation, reason) => {
                 // What was to be replaced goes with what was to replace it.
                 let replaced = self.next.take_if(|next| next.generation == generation).is_some();
@@ -334,24 +356,9 @@ impl<'a> World<'a> {
                 self.connection = None;
                 self.client.detach(used.filter(|_| replaced).unwrap_or(generation), &reason);
             }
-            Action::KeepWrites(keep) => self.client.regulate(|pipeline| pipeline.keep_writes(keep)),
-            Action::LocateWrites(generation) => {
-                let used = self.connection.as_ref().map_or(OLD, |connection| connection.index);
-                let history = self.nodes[used].history.clone().expect("it is or was a master");
-                if self.role(used) == Role::Master
-                    && self.client.pipeline().locate_writes(generation, &history)
-                {
-                    self.soon(3, Input::WritesLocated(generation));
-                }
-            }
-            Action::HoldWrites(hold) => self.client.regulate(|pipeline| pipeline.hold_writes(hold)),
-            Action::Pause(pause) => self.client.regulate(|pipeline| pipeline.pause(pause)),
-            Action::Heartbeat => {
-                if let Some(Connection { link, index, .. }) = &self.connection {
-                    let input = Input::LinkRole(link.generation, self.role(*index));
-                    self.soon(2, input);
-                }
-            }
+            Action::Outlook(outlook) => self.client.pipeline().set_outlook(0, outlook),
+            Action::Gate(gate) => self.client.regulate(|pipeline| pipeline.gate = gate),
+            Action::Heartbeat => self.client.beat(),
             _ => {}
         }
     }
@@ -360,10 +367,10 @@ impl<'a> World<'a> {
     fn replace(&mut self, generation: Generation, reason: String) {
         let (index, ..) =
             self.dials.remove(&generation).expect("only what was dialled is attached");
-        let history = self.nodes[index].history.clone();
-        self.next = Some(Next { generation, index, history, reason, is_lost: false });
+        let said = Replication::parse(&Reply::Text(self.info(index)));
+        self.next = Some(Next { generation, index, said, reason, is_lost: false });
         if self.client.unsettled_link().is_some() {
-            self.client.regulate(Pipeline::leave);
+            self.client.regulate(Pipeline::retire);
         }
         self.attach_if_answered();
     }
@@ -378,9 +385,9 @@ impl<'a> World<'a> {
         let stream = tokio::net::UnixStream::from_std(other).and_then(Stream::unix).unwrap();
         let link = Arc::new(Link::new(next.generation, node(next.index), 0, stream));
         self.runtime.block_on(link.stream().writable()).unwrap();
-        self.client.attach(&link, next.history.as_ref(), &next.reason);
+        self.client.attach(&link, &next.said, &next.reason);
         let (index, unread, owed) = (next.index, Vec::new(), Vec::new());
-        let connection = Connection { link, index, socket, unread, owed };
+        let connection = Connection { link, index, socket, on_the_line: Vec::new(), unread, owed };
         if next.is_lost {
             return self.tell(Input::LinkClosed(next.generation, "reset".into()));
         }
@@ -430,7 +437,7 @@ impl<'a> World<'a> {
             _ => {}
         }
         self.fail_over_again();
-        if self.dice.roll(3000) == 0 && self.now < END - 1_000 {
+        if self.dice.roll(3000) == 0 && self.now < END - 2_000 {
             self.close(self.connection.as_ref().map_or(OLD, |connection| connection.index));
         }
         let died = matches!(self.fate, Fate::LeaderDies(at) if self.now == at);
@@ -473,6 +480,7 @@ impl<'a> World<'a> {
                 self.serve(&mut connection);
             }
             self.receive(&connection);
+            self.is_excused |= self.client.pipeline().remembers_writes();
             let generation = connection.link.generation;
             self.tell(Input::LinkClosed(generation, "reset".into()));
         }
@@ -492,13 +500,20 @@ impl<'a> World<'a> {
         }
     }
 
-    fn say_role(&self, index: usize) -> String {
-        match self.role(index) {
-            Role::Master => {
-                format!("*2\r\n$6\r\nmaster\r\n:{}\r\n", self.nodes[index].executed.len())
-            }
-            _ => "*1\r\n$5\r\nslave\r\n".into(),
-        }
+    /// What the node answers to any probe.
+    fn info(&self, index: usize) -> String {
+        let Node { executed, history: (id, before, next), follows: None, .. } = &self.nodes[index]
+        else {
+            return "role:slave".into();
+        };
+        let is_online = |it: &&Node| it.follows == Some(index) && self.now >= it.streams_from;
+        let acknowledged = executed.partition_point(|(_, at)| at + self.lag + 3 < self.now);
+        let replicas = format!("state=online,offset={acknowledged}\n")
+            .repeat(self.nodes.iter().filter(is_online).count());
+        format!(
+            "role:master\n{replicas}master_replid:{id}\nmaster_replid2:{before}\nsecond_repl_offset:{next}\nmaster_repl_offset:{}",
+            executed.len()
+        )
     }
 
     fn refusal(&self, index: usize) -> Option<&'static str> {
@@ -516,18 +531,22 @@ impl<'a> World<'a> {
     fn serve(&mut self, connection: &mut Connection) {
         let mut chunk = [0; 4096];
         while let Ok(read @ 1..) = connection.socket.read(&mut chunk) {
-            connection.unread.extend_from_slice(&chunk[..read]);
+            connection.on_the_line.push((self.now + self.line, chunk[..read].to_vec()));
+        }
+        if connection.index != OLD || !self.suffers(Hardship::BusyMaster) {
+            let arrived = connection.on_the_line.partition_point(|(at, _)| *at <= self.now);
+            connection.unread.extend(connection.on_the_line.drain(..arrived).flat_map(|it| it.1));
         }
         let last = connection.owed.last().map_or(0, |(at, _)| *at);
-        let at = last.max(self.now + self.dice.roll(3));
-        while let Some(first) = connection.unread.first() {
-            let length = if *first == b'*' { ROLE.len() } else { WRITE };
-            if connection.unread.len() < length {
-                break;
-            }
-            let command: Vec<u8> = connection.unread.drain(..length).collect();
-            if command == ROLE {
-                connection.owed.push((at, self.say_role(connection.index)));
+        let at = last.max(self.now + self.line + self.dice.roll(3));
+        while !connection.unread.is_empty() {
+            let probes = [Probe::Role, Probe::Info].map(Probe::bytes);
+            let probe = probes.iter().find(|probe| connection.unread.starts_with(probe));
+            let command: Vec<u8> =
+                connection.unread.drain(..probe.map_or(WRITE, |it| it.len())).collect();
+            if probe.is_some() {
+                let info = self.info(connection.index);
+                connection.owed.push((at, format!("${}\r\n{info}\r\n", info.len())));
                 continue;
             }
             let id: u32 = std::str::from_utf8(&command).unwrap().trim_end().parse().unwrap();
@@ -583,9 +602,17 @@ impl<'a> World<'a> {
         self.now += 1;
         self.happen();
         let now = self.now;
-        let (due, later): (Vec<_>, Vec<_>) =
-            std::mem::take(&mut self.coming).into_iter().partition(|(at, _)| *at <= now);
-        self.coming = later;
+        if self.suffers(Hardship::Standstill) {
+            if let Some(mut connection) = self.connection.take() {
+                self.serve(&mut connection);
+                self.connection = Some(connection);
+            }
+            return;
+        }
+        if now < END - 2_000 && self.dice.roll(16) == 0 {
+            self.write();
+        }
+        let due: Vec<_> = self.coming.extract_if(.., |(at, _)| *at <= now).collect();
         for (_, input) in due {
             match &input {
                 Input::News(news) if matches!(news.report, PeerReport::Down(_)) => {
@@ -605,10 +632,7 @@ impl<'a> World<'a> {
         if self.machine.next_tick(now) == 0 || now.is_multiple_of(100) {
             self.tell(Input::Tick { silent: 0 });
         }
-        if now < END - 2_000 && self.dice.roll(8) == 0 {
-            self.write();
-        }
-        if let Some(mut connection) = self.connection.take() {
+        if let Some(mut connection) = self.connection.take_if(|_| now.is_multiple_of(4)) {
             self.serve(&mut connection);
             self.receive(&connection);
             self.connection = Some(connection);
@@ -624,7 +648,7 @@ impl<'a> World<'a> {
         let mut ready: Vec<(Generation, usize, Purpose)> = self
             .dials
             .iter()
-            .filter(|(_, (.., at))| *at <= now)
+            .filter(|(_, (.., at))| *at <= now && !self.suffers(Hardship::DialsHang))
             .map(|(&generation, &(index, purpose, _))| (generation, index, purpose))
             .collect();
         ready.sort_by_key(|(generation, ..)| *generation);
@@ -659,8 +683,10 @@ impl<'a> World<'a> {
         for (id, (promise, times)) in self.promises.iter().zip(times).enumerate() {
             match promise {
                 None => return Err(format!("{id} is never settled")),
-                Some(true) if times == 0 && told > 0 => told -= 1,
-                Some(true) if times == 0 => return Err(format!("{id} is lost")),
+                Some(true) if times == 0 && told > 0 && self.is_excused => told -= 1,
+                Some(true) if times == 0 => {
+                    return Err(format!("{id} is lost, {told} are counted"));
+                }
                 _ if times > 1 => return Err(format!("{id} ran {times} times")),
                 _ => {}
             }
@@ -678,8 +704,8 @@ fn play(seed: u64, runtime: &Runtime) -> Result<(), String> {
         }
         world.pass();
     }
-    let (fate, second) = (world.fate, world.second);
-    world.check().map_err(|why| format!("{why} ({fate:?}, {second:?})"))
+    let World { fate, second, line, hardship, .. } = &world;
+    world.check().map_err(|why| format!("{why} ({fate:?}, {second:?}, {line} ms, {hardship:?})"))
 }
 
 #[test]

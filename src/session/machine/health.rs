@@ -1,6 +1,6 @@
 //! The state of a client, for health checks.
 
-use super::{Machine, Phase};
+use super::{Gate, Machine, Phase};
 use crate::address::Address;
 
 /// The state of a client.
@@ -21,6 +21,7 @@ impl Machine {
     pub fn health(&self) -> Health {
         let state = match (&self.phase, &self.link) {
             _ if self.failover.is_some() => "failover",
+            (_, Some(_)) if self.gate == Gate::Replaced => "failover",
             (_, Some(link)) if link.silence.is_suspect() => "suspect",
             (Phase::Serving, _) => "ready",
             (Phase::Idle, _) => "idle",

@@ -1,23 +1,16 @@
 //! The connection in use: its end, its role, its refusals.
 
-use super::{Machine, NodeInUse, Phase, RETRY_REFUSED};
+use super::{Machine, NodeInUse, Phase};
 use crate::client::Generation;
 use crate::config::WantedRole;
 use crate::connection::Role;
 use crate::outbox::Notice;
 use crate::pipeline::Refusal;
 use crate::session::actions::{Action, Purpose};
-use crate::time::Millis;
+use crate::time::{Millis, OUTAGE, SLOW, TICK};
 
-/// A connection that ends earlier counts as failed.
-const SHORT_LIFE: Millis = 1_000;
-/// After up to this many of them, the client reconnects at once, because a failover may close several.
-const SHORT_LIVES: Millis = 3;
-
-/// First and largest delay between checks whether the address leads to another master.
-const LOOK_ELSEWHERE: (Millis, Millis) = (100, 32_000);
-/// The largest delay while writes are refused.
-const WHILE_REFUSED: Millis = 2_000;
+/// After up to this many short connections, the client reconnects at once, because a failover may close several.
+const SHORT_LIVES: u64 = 3;
 
 /// Without Sentinels, the node is a replica: its address may soon lead to a master.
 #[derive(Debug)]
@@ -36,16 +29,14 @@ impl Elsewhere {
 impl Machine {
     /// Checks the address again, because this node may have old data. Without another one, the connection
     /// stays.
-    pub(super) fn watch_address(&mut self, now: Millis) {
+    pub(super) fn check_address(&mut self, now: Millis) {
         let Some(node) = self.policy.fixed.clone() else { return };
         let look = self.link.as_mut().and_then(|link| link.look_elsewhere.as_mut());
         let Some(look) = look.filter(|look| now >= look.at) else { return };
-        let is_last = look.pause > LOOK_ELSEWHERE.1;
+        let is_last = look.pause > OUTAGE / 2;
         look.at = if is_last { Millis::MAX } else { now + look.pause };
         look.pause *= 2;
-        if !self.is_dialled(&node) {
-            self.dial(node, Purpose::Serve, None);
-        }
+        self.dial(node, Purpose::Serve, None);
     }
 
     /// True while the address may lead to a better node than the one in use.
@@ -73,7 +64,7 @@ impl Machine {
             return;
         }
         let Some(link) = self.link.take() else { return };
-        self.unverified = false;
+        self.note_lost(now, &link.node, "connection");
         let delay = self.rest_after(now.saturating_sub(link.since));
         self.actions.push(Action::Detach(generation, reason.to_owned()));
         let lost = format!("{}: {reason}", link.node);
@@ -83,11 +74,6 @@ impl Machine {
         }
         self.count_failure();
         self.drop_witness();
-        if self.policy.fixed.is_none() && self.policy.wanted == WantedRole::Master {
-            let report = self.report(now);
-            report.from = report.from.take().or(Some(link.node));
-            report.note("lost", now, "connection");
-        }
         self.follow_again(now);
         // During a promotion, its candidate is the most likely master, but not the only possible one.
         if delay > 0 || !matches!(self.phase, Phase::Seeking { .. }) {
@@ -105,7 +91,7 @@ impl Machine {
     /// The delay after a connection that lasted for `age`. If a server accepts connections and closes them
     /// at once, reconnecting without a delay would mean a thousand attempts a second.
     fn rest_after(&mut self, age: Millis) -> Millis {
-        if age >= SHORT_LIFE {
+        if age >= SLOW {
             self.short_lives = 0;
             return 0;
         }
@@ -147,9 +133,8 @@ impl Machine {
         }
     }
 
-    /// The node is still the master, and there is no failover: releases writes.
+    /// The node is still the master, and there is no failover any more.
     fn on_still_master(&mut self, now: Millis) {
-        self.unverified = false;
         if let Some(report) = &mut self.report
             && report.aborted
         {
@@ -163,16 +148,14 @@ impl Machine {
     /// executed or refused.
     pub(super) fn on_demoted(&mut self, now: Millis, by: &str) {
         let Some(link) = &mut self.link else { return };
-        if std::mem::replace(&mut link.draining, true) {
+        if std::mem::replace(&mut link.is_demoted, true) {
             return;
         }
         let node = link.node.clone();
         let age = now.saturating_sub(link.since);
         if self.policy.wanted == WantedRole::Master {
             self.actions.push(Action::Cause("the server is a replica now".into()));
-            let report = self.report(now);
-            report.from = report.from.take().or(Some(node));
-            report.note("lost", now, by);
+            self.note_lost(now, &node, by);
         } else {
             self.actions.push(Action::Cause("the replica is not in sync with its master".into()));
         }
@@ -194,7 +177,7 @@ impl Machine {
         }
         if refusal == Refusal::NoReplicas {
             // Until Sentinels confirm this node, the replicas still follow the old master.
-            self.stop_waiting();
+            self.let_majority_decide();
         }
         let Some(link) = &mut self.link else { return };
         if is_replica {
@@ -205,7 +188,7 @@ impl Machine {
             return self.actions.push(Action::AskSentinels);
         }
         if link.resume_at.is_none() {
-            link.resume_at = Some(now + RETRY_REFUSED);
+            link.resume_at = Some(now + TICK);
             self.actions.push(Action::AskSentinels);
         }
     }
@@ -213,8 +196,8 @@ impl Machine {
 
 impl NodeInUse {
     fn look_elsewhere(&mut self, now: Millis) {
-        let first = Elsewhere { at: now, pause: LOOK_ELSEWHERE.0 };
+        let first = Elsewhere { at: now, pause: TICK };
         let look = self.look_elsewhere.get_or_insert(first);
-        look.at = look.at.min(now + WHILE_REFUSED);
+        look.at = look.at.min(now + 2 * SLOW);
     }
 }

@@ -28,11 +28,12 @@ use crate::client::{Generation, Input};
 use crate::connection::Role;
 use crate::error::Error;
 use crate::outbox::FailoverReport;
+use crate::pipeline::{Gate, Outlook};
 use crate::sentinel::{SentinelId, View};
 use crate::session::actions::{Action, Purpose};
-use crate::time::Millis;
-use early::Early;
-use failover::{Failover, Pace};
+use crate::time::{MOMENT, Millis, STEP, TICK, patience};
+use early::Provisional;
+use failover::Failover;
 use link::Elsewhere;
 use silence::Silence;
 use std::collections::BTreeSet;
@@ -41,19 +42,12 @@ use std::sync::Arc;
 pub use health::Health;
 pub use policy::Policy;
 
-/// Delay before the next attempt after a temporary refusal.
-const RETRY_REFUSED: Millis = 100;
-/// Interval of checks while writes wait for a silent node.
-const LOOK_AGAIN: Millis = 10;
-/// The first write on a new connection waits this long for a Sentinel that has not answered yet.
-const NEWS_WITHIN: Millis = 200;
-
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 enum Phase {
     /// No connection is wanted yet, or the client is closed.
     #[default]
     Idle,
-    /// Looking for a node; at `until`, give up and wait.
+    /// Looking for a node; at `until`, see whether that has failed.
     Seeking { until: Millis },
     /// All attempts failed; try again at `until`, or earlier after news from a Sentinel.
     Waiting { until: Millis },
@@ -69,9 +63,11 @@ struct NodeInUse {
     /// The last role that it reported.
     role: Role,
     /// It is no master (any more): nothing is sent, but replies are accepted.
-    draining: bool,
+    is_demoted: bool,
     /// After a temporary refusal, writes or all commands wait until then.
     resume_at: Option<Millis>,
+    /// Until then, writes wait for Sentinels that are not heard yet: one may be leading a failover.
+    news_until: Millis,
     next_heartbeat: Millis,
     silence: Silence,
     look_elsewhere: Option<Elsewhere>,
@@ -98,12 +94,12 @@ pub struct Machine {
     generation: Generation,
     /// What the Sentinels say, as of the last news.
     pub view: Arc<View>,
-    /// Sentinels that have neither answered nor failed since the search began.
+    /// Sentinels that have neither answered nor failed since the search began, or since a standstill.
     unheard: BTreeSet<SentinelId>,
     /// Sentinels that do not answer, once operators were told.
     missed: BTreeSet<SentinelId>,
     failover: Option<Failover>,
-    early: Early,
+    provisional: Option<Provisional>,
     report: Option<FailoverReport>,
     /// Highest epoch of a confirmed master.
     epoch: u64,
@@ -113,19 +109,9 @@ pub struct Machine {
     /// Lost connections and failed attempts since the last working one.
     failures: u64,
     last_error: Option<Error>,
-    /// Writes were held, and the node in use has not yet confirmed that it is still the master.
-    unverified: bool,
-    gate: Flow,
+    gate: Gate,
+    outlook: Outlook,
     actions: Vec<Action>,
-}
-
-/// What may be sent.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-struct Flow {
-    /// Writes wait.
-    hold: bool,
-    /// Everything waits.
-    pause: bool,
 }
 
 impl Machine {
@@ -151,46 +137,60 @@ impl Machine {
             Input::LinkBusy(generation) => self.on_link_busy(generation),
             // Handled by the driver.
             Input::Parted => {}
-            Input::WritesLocated(generation) => self.on_writes_located(now, generation),
+            Input::Awake => self.on_awake(now),
             Input::LinkClosed(generation, reason) => self.on_link_closed(now, generation, &reason),
             Input::LinkRole(generation, role) => self.on_link_role(now, generation, role),
             Input::Refused(generation, refusal) => self.on_refused(now, generation, refusal),
         }
-        self.remember();
-        self.regulate(now);
+        let outlook = self.outlook();
+        if std::mem::replace(&mut self.outlook, outlook) != outlook {
+            self.actions.push(Action::Outlook(outlook));
+        }
+        self.set_gate(self.gate_at(now));
         std::mem::take(&mut self.actions)
     }
 
-    /// Derives from the state what may be sent, so that no path can forget to hold or release writes. A new
-    /// connection does not change it.
-    fn regulate(&mut self, now: Millis) {
-        let link = self.link.as_ref();
-        let gate = Flow {
-            hold: self.failover.as_ref().is_some_and(|failover| failover.pace != Pace::Stuck)
-                || self.unverified
-                || self.news_until().is_some_and(|until| now < until)
-                || link.is_some_and(|link| link.silence.holds_writes()),
-            pause: link.is_some_and(|link| link.draining || link.resume_at.is_some()),
+    /// What may be sent: the first row that applies. It is derived after each input, so that no path can forget to
+    /// hold or release writes.
+    fn gate_at(&self, now: Millis) -> Gate {
+        let Some(link) = &self.link else { return self.gate };
+        let failover = self.failover.as_ref();
+        let has_moved = |within: Millis| {
+            failover.is_some_and(|it| now < it.step_at + within.min(self.policy.hold))
         };
-        let before = std::mem::replace(&mut self.gate, gate);
-        if gate.hold != before.hold {
-            self.actions.push(Action::HoldWrites(gate.hold));
+        let awaits_news = !self.unheard.is_empty() || self.view.awaits_first_answer();
+        let table = [
+            (link.is_demoted || link.resume_at.is_some(), Gate::Closed),
+            (self.is_replaced(now, &link.node), Gate::Replaced),
+            (has_moved(self.patience(STEP)), Gate::Reads),
+            (awaits_news && now < link.news_until, Gate::Reads),
+            (link.silence.holds_writes(), Gate::Reads),
+            (has_moved(self.policy.hold) || self.provisional.is_some(), Gate::Repeatable),
+        ];
+        table.into_iter().find_map(|(applies, gate)| applies.then_some(gate)).unwrap_or(Gate::Open)
+    }
+
+    fn set_gate(&mut self, gate: Gate) {
+        if std::mem::replace(&mut self.gate, gate) != gate {
+            self.actions.push(Action::Gate(gate));
         }
-        if gate.pause != before.pause {
-            self.actions.push(Action::Pause(gate.pause));
-        }
+    }
+
+    fn outlook(&self) -> Outlook {
+        let is_contested = self.provisional.is_some()
+            || self.failover.as_ref().is_some_and(|failover| failover.candidate.is_some())
+            || self.link.as_ref().is_some_and(|link| self.view.contests(&link.node));
+        Outlook { is_contested, replicas: self.view.replicas, delay: self.view.delay() }
+    }
+
+    /// How long `work` takes as seen from here.
+    fn patience(&self, work: Millis) -> Millis {
+        patience(work, self.view.round_trip())
     }
 
     /// The node in use, unless it is no master any more.
     fn serving(&self) -> Option<&Address> {
-        self.link.as_ref().filter(|link| !link.draining).map(|link| &link.node)
-    }
-
-    /// Until when a failover may be under way of which this client has not heard.
-    fn news_until(&self) -> Option<Millis> {
-        let since = self.link.as_ref().map(|link| link.since);
-        let is_new = self.follows_early() && self.view.awaits_first_answer();
-        is_new.then(|| since.map_or(Millis::MAX, |since| since + NEWS_WITHIN))
+        self.link.as_ref().filter(|link| !link.is_demoted).map(|link| &link.node)
     }
 
     /// Whether all Sentinels name the node in use, so that it is no news if they do so again.
@@ -201,7 +201,7 @@ impl Machine {
     /// True if only heartbeats are needed.
     pub fn is_at_rest(&self, now: Millis) -> bool {
         self.phase == Phase::Serving
-            && self.gate == Flow::default()
+            && self.gate == Gate::Open
             && !self.link.as_ref().is_some_and(|link| self.is_makeshift(link.role))
             && self.next_step(now) == Millis::MAX
     }
@@ -223,12 +223,9 @@ impl Machine {
             phase,
             link.and_then(|link| link.resume_at),
             link.and_then(|link| link.look_elsewhere.as_ref()?.next_look()),
-            link.filter(|link| link.silence.holds_writes()).map(|_| now + LOOK_AGAIN),
-            self.news_until().filter(|until| now < *until),
-            self.failover.as_ref().map(|failover| failover.hold_until),
-            self.failover.as_ref().and_then(|failover| failover.redial_at),
-            self.failover.as_ref().and_then(Failover::next_step),
-            self.early.ask_at(),
+            link.filter(|_| self.gate == Gate::Reads).map(|_| now + MOMENT),
+            self.failover.as_ref().map(|failover| failover.redial_at.unwrap_or(now + TICK)),
+            self.provisional.as_ref().map(|provisional| provisional.ask_at),
         ]
         .into_iter()
         .flatten()

@@ -1,21 +1,22 @@
 //! What the application is told of a failover.
 
-use super::super::failover_counters::STALE;
 use super::Machine;
+use crate::address::Address;
 use crate::config::WantedRole;
 use crate::outbox::{FailoverReport, Notice};
 use crate::sentinel::SentinelId;
 use crate::session::actions::Action;
-use crate::time::Millis;
+use crate::time::{Millis, OUTAGE};
 
 impl Machine {
     /// The current report. An old entry without a lost connection belongs to a failover that never
     /// happened.
     pub(super) fn report(&mut self, now: Millis) -> &mut FailoverReport {
-        let is_calm = self.failover.is_none()
-            && !self.early.is_unconfirmed()
-            && self.link.as_ref().is_some_and(|link| !link.draining);
-        self.report.take_if(|report| is_calm && report.latest().is_some_and(|at| now > at + STALE));
+        let is_calm =
+            self.failover.is_none() && self.provisional.is_none() && self.serving().is_some();
+        self.report
+            .take_if(|report| is_calm && report.latest().is_some_and(|at| now > at + OUTAGE));
+        self.actions.extend(self.report.is_none().then_some(Action::BeginReport));
         self.report.get_or_insert_default()
     }
 
@@ -26,6 +27,14 @@ impl Machine {
             let report = self.report(now);
             report.from = report.from.take().or(from);
             report.note(step, now, by);
+        }
+    }
+
+    pub(super) fn note_lost(&mut self, now: Millis, node: &Address, by: &str) {
+        if self.policy.fixed.is_none() && self.policy.wanted == WantedRole::Master {
+            let report = self.report(now);
+            report.from.get_or_insert_with(|| node.clone());
+            report.note("lost", now, by);
         }
     }
 

@@ -1,7 +1,7 @@
 //! Looks for a node: asks Sentinels, connects, checks the role, and waits before the next attempt.
 
 use super::silence::Silence;
-use super::{Dial, Machine, NodeInUse, Pace, Phase};
+use super::{Dial, Machine, NodeInUse, Phase};
 use crate::address::Address;
 use crate::client::Generation;
 use crate::config::WantedRole;
@@ -10,15 +10,12 @@ use crate::error::Error;
 use crate::outbox::Notice;
 use crate::outbox::failure;
 use crate::session::actions::{Action, Purpose};
-use crate::time::Millis;
-
-/// Sentinels that name a node with the wrong role are outdated, and need time.
-const WRONG_ROLE: Millis = 200;
+use crate::time::{Millis, SENTINEL_ANSWER, TICK};
 
 impl Machine {
     /// Starts a search: every reconnection asks Sentinels.
     pub(super) fn seek(&mut self, now: Millis) {
-        self.phase = Phase::Seeking { until: now + self.policy.seek };
+        self.go_on_seeking(now);
         if self.dials.is_empty() {
             self.last_error = None;
         }
@@ -26,19 +23,35 @@ impl Machine {
         if let Some(node) = self.policy.fixed.clone() {
             // Without Sentinels, only the limit of the connection attempt applies.
             self.phase = Phase::Seeking { until: Millis::MAX };
-            if !self.is_dialled(&node) {
-                self.dial(node, Purpose::Serve, None);
-            }
-            return;
+            self.dial(node, Purpose::Serve, None);
+        } else {
+            self.ask_sentinels();
         }
-        self.unheard = self.view.addresses().map(|(id, _)| id).collect();
+    }
+
+    pub(super) fn ask_sentinels(&mut self) {
+        let all = self.view.addresses().map(|(id, _)| id);
+        self.unheard = all.filter(|&id| !self.view.is_stranger(id)).collect();
         self.actions.push(Action::AskSentinels);
     }
 
+    pub(super) fn go_on_seeking(&mut self, now: Millis) {
+        self.phase = Phase::Seeking { until: now + self.patience(SENTINEL_ANSWER) };
+    }
+
+    /// A search does not fail because it takes long: each connection has its own limit.
+    pub(super) fn check_search(&mut self, now: Millis) {
+        if self.dials.is_empty() && (self.unheard.is_empty() || self.last_error.is_some()) {
+            return self.give_up_for_now(now);
+        }
+        self.actions.push(Action::Cause(self.why_no_node().brief()));
+        self.go_on_seeking(now);
+    }
+
     pub(super) fn give_up_for_now(&mut self, now: Millis) {
-        // A connection attempt in progress may still succeed.
         let error = self.why_no_node();
-        let patience = if error.is_wrong_role() { WRONG_ROLE } else { 0 };
+        // Sentinels that name a node with the wrong role are outdated, and need time.
+        let patience = if error.is_wrong_role() { 2 * TICK } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
         if error.is_auth() {
             let codes = (failure::AUTH, failure::AUTH);
@@ -72,32 +85,29 @@ impl Machine {
         let mut serving = self.dials.iter().filter(|dial| dial.purpose == Purpose::Serve);
         let dialled = serving.next().map(|dial| &dial.node);
         if let Some(node) = dialled.or_else(|| self.view.named()) {
-            // A server without TLS does not answer a TLS handshake.
-            let hint = if self.policy.tls { " (does it speak TLS on this port?)" } else { "" };
-            return Error::timed_out(format!("{node}: the connection attempt{hint}"));
+            return Error::timed_out(format!("{node}: the connection attempt"));
         }
         self.view.why_unreachable()
     }
 
-    pub(super) fn dial(&mut self, node: Address, purpose: Purpose, epoch: Option<u64>) {
-        self.start_dial(node, purpose, epoch, false);
-    }
-
-    /// Connects to the node that a majority of Sentinels names without an epoch.
-    pub(super) fn dial_voted(&mut self, node: Address) {
-        self.start_dial(node, Purpose::Serve, None, true);
-    }
-
-    fn start_dial(&mut self, node: Address, purpose: Purpose, epoch: Option<u64>, voted: bool) {
+    /// Connects to a node, unless that is under way.
+    pub(super) fn dial(
+        &mut self,
+        node: Address,
+        purpose: Purpose,
+        epoch: Option<u64>,
+    ) -> Option<&mut Dial> {
+        if let Some(same) =
+            self.dials.iter_mut().find(|it| it.node == node && it.purpose == purpose)
+        {
+            same.epoch = same.epoch.max(epoch);
+            return None;
+        }
         self.generation += 1;
         let generation = self.generation;
-        self.dials.push(Dial { generation, node: node.clone(), purpose, epoch, voted });
+        self.dials.push(Dial { generation, node: node.clone(), purpose, epoch, voted: false });
         self.actions.push(Action::Dial { generation, node, purpose });
-    }
-
-    pub(super) fn is_dialled(&self, node: &Address) -> bool {
-        // A connection that only checks the one in use does not replace it.
-        self.dials.iter().any(|dial| dial.node == *node && dial.purpose != Purpose::Witness)
+        self.dials.last_mut()
     }
 
     pub(super) fn cancel_dials(&mut self, which: impl Fn(&Dial) -> bool) {
@@ -179,7 +189,7 @@ impl Machine {
             (WantedRole::Master, role) => !role.is_replica(),
             // Without a healthy replica, the master serves reads.
             (WantedRole::Replica, Role::Master) => {
-                self.link.as_ref().is_none_or(|link| link.draining || link.role != Role::Master)
+                self.link.as_ref().is_none_or(|link| link.is_demoted || link.role != Role::Master)
             }
             (WantedRole::Replica, role) => !matches!(role, Role::CutOff | Role::Syncing),
         }
@@ -198,15 +208,22 @@ impl Machine {
             .as_ref()
             .is_some_and(|failover| failover.candidate.as_ref() != Some(&node));
         self.cancel_dials(|dial| !(awaits_other && dial.purpose == Purpose::Promote));
-        self.abandon_unless(now, &node);
+        // In a planned failover, a silent master is only busy.
+        let is_planned = self.failover.is_some()
+            && self.report.as_ref().is_some_and(|it| it.when("down").is_none());
+        let busy = if is_planned { self.policy.hold } else { 0 };
+        let awaits_news = self.policy.follows_early && self.view.awaits_first_answer();
+        self.unheard.clear();
+        self.abandon_unless(&node);
         let before = self.link.take().map(|link| link.node);
         self.link = Some(NodeInUse {
             generation,
             since: now,
             node: node.clone(),
             role,
-            draining: false,
+            is_demoted: false,
             resume_at: None,
+            news_until: if awaits_news { now + self.patience(2 * TICK) } else { 0 },
             next_heartbeat: now + self.policy.heartbeat,
             silence: Silence::default(),
             look_elsewhere: None,
@@ -215,25 +232,19 @@ impl Machine {
         self.attempt = 0;
         self.failures = 0;
         self.last_error = None;
-        self.remember();
-        self.actions.push(Action::Attach(generation, reason.to_owned()));
-        self.early.settle_at(&node);
-        self.unverified = false;
-        if !awaits_other {
-            // Otherwise it is the old master: it may serve reads, but new writes there could be lost.
-            self.failover = None;
-        } else if self.failover.as_ref().is_some_and(|failover| failover.pace != Pace::Announced) {
-            self.expect_next_step(now);
-        }
+        self.failover.take_if(|_| !awaits_other);
+        // The narrower one: neither connection may get what only the other should.
+        self.set_gate(self.gate.max(self.gate_at(now)));
+        self.actions.push(Action::Attach(generation, reason.to_owned(), busy));
         self.actions.push(Action::Notify(Notice::Ready(node.clone())));
         if let Some(report) = &mut self.report {
             report.note("resumed", now, node.to_string());
             // Once more, if the connection was lost before the announcement.
             let is_same = report.early && report.to.as_ref() == Some(&node);
-            report.early = is_same || self.early.is_unconfirmed();
+            report.early = is_same || self.provisional.is_some();
             report.from = report.from.take().or(before);
             report.to = Some(node);
-            if !self.early.is_unconfirmed() {
+            if self.provisional.is_none() {
                 self.finish_report();
             }
         }

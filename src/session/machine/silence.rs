@@ -6,12 +6,7 @@ use super::Machine;
 use crate::client::Generation;
 use crate::outbox::Notice;
 use crate::session::actions::{Action, Purpose};
-use crate::time::Millis;
-
-/// Writes are held after `suspect` divided by this.
-const CAUTION: Millis = 4;
-/// First and largest delay between attempts to ask the server.
-const WITNESS_EVERY: (Millis, Millis) = (500, 8_000);
+use crate::time::{LIMIT, Millis, SLOW};
 
 /// The reaction to the silence so far.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
@@ -49,10 +44,11 @@ impl Silence {
 }
 
 impl Machine {
-    pub(super) fn watch_silence(&mut self, now: Millis, silent: Millis) {
+    pub(super) fn check_silence(&mut self, now: Millis, silent: Millis) {
         let suspect = self.policy.suspect;
+        let answered_by = suspect + self.patience(suspect / 2);
         if silent < suspect {
-            self.trust_again(silent >= suspect / CAUTION);
+            self.trust_again(silent >= suspect / 4);
             return;
         }
         let Some(link) = &mut self.link else { return };
@@ -61,12 +57,11 @@ impl Machine {
         match silence.stage {
             Stage::Trusted | Stage::Cautious => {
                 silence.stage = Stage::Suspected;
-                self.actions.push(Action::Stalled(true));
                 self.actions.push(Action::Cause("the server does not answer".into()));
                 self.actions.push(Action::AskSentinels);
             }
             // A healthy server would have answered the query by now.
-            Stage::Suspected if silent >= suspect + suspect / 2 => {
+            Stage::Suspected if silent >= answered_by => {
                 silence.stage = Stage::Told;
                 let what = format!("{node} has not answered for {silent} ms");
                 self.actions.push(Action::Notify(Notice::Warning("REDIS_NODE_SILENT", what)));
@@ -80,13 +75,8 @@ impl Machine {
 
     fn trust_again(&mut self, cautious: bool) {
         let Some(link) = &mut self.link else { return };
-        let before = std::mem::take(&mut link.silence);
-        if cautious {
-            link.silence.stage = Stage::Cautious;
-        }
-        if before.is_suspect() {
-            self.actions.push(Action::Stalled(false));
-        }
+        let stage = if cautious { Stage::Cautious } else { Stage::Trusted };
+        link.silence = Silence { stage, ..Silence::default() };
         self.drop_witness();
     }
 
@@ -104,7 +94,6 @@ impl Machine {
         link.silence.stage = Stage::Busy;
         if suspected {
             let what = "the server is busy with an earlier command".into();
-            self.actions.push(Action::Stalled(false));
             self.actions.push(Action::Cause(what));
         }
     }
@@ -113,11 +102,10 @@ impl Machine {
     pub(super) fn on_witness_failed(&mut self, now: Millis) {
         let Some(link) = &mut self.link else { return };
         let silence = &mut link.silence;
-        let (first, most) = WITNESS_EVERY;
         if silence.stage == Stage::Busy {
             silence.stage = Stage::Cautious;
         }
-        silence.pause = (silence.pause * 2).clamp(first, most);
+        silence.pause = (silence.pause * 2).clamp(SLOW / 2, LIMIT);
         silence.next_witness = now + silence.pause;
     }
 }

@@ -2,16 +2,27 @@
 
 use super::{Machine, Phase};
 use crate::outbox::Notice;
+use crate::sentinel::View;
 use crate::session::actions::Action;
-use crate::time::Millis;
+use crate::time::{Millis, TICK};
 
 impl Machine {
     pub(super) fn on_connect(&mut self, now: Millis) {
         if self.phase == Phase::Idle {
             self.seek(now);
+            self.actions.extend(self.view.strangers(&View::default()).map(Action::Notify));
             for (id, report) in self.view.recap() {
                 self.on_report(now, id, &report);
             }
+        }
+    }
+
+    /// What the Sentinels have said before a standstill may be out of date.
+    pub(super) fn on_awake(&mut self, now: Millis) {
+        let until = now + self.patience(2 * TICK);
+        if let Some(link) = &mut self.link {
+            link.news_until = until;
+            self.ask_sentinels();
         }
     }
 
@@ -21,7 +32,6 @@ impl Machine {
             return;
         }
         self.drop_witness();
-        self.unverified = false;
         if let Some(link) = self.link.take() {
             let reason = "disconnect() was called";
             self.actions.push(Action::Detach(link.generation, reason.into()));
@@ -36,30 +46,26 @@ impl Machine {
     }
 
     pub(super) fn on_close(&mut self) {
-        for dial in std::mem::take(&mut self.dials) {
-            self.actions.push(Action::CancelDial(dial.generation));
-        }
+        self.cancel_dials(|_| true);
         self.link = None;
-        self.unverified = false;
         self.failover = None;
-        self.early.close();
+        self.provisional = None;
         self.phase = Phase::Idle;
         self.actions.push(Action::End);
     }
 
     pub(super) fn on_tick(&mut self, now: Millis, silent: Millis) {
         match self.phase {
-            Phase::Seeking { until } if now >= until => self.give_up_for_now(now),
+            Phase::Seeking { until } if now >= until => self.check_search(now),
             Phase::Waiting { until } if now >= until => self.seek(now),
             _ => {}
         }
-        self.watch_link(now, silent);
-        self.watch_failover(now);
-        self.watch_pace(now);
-        self.watch_provisional(now);
+        self.check_link(now, silent);
+        self.check_failover(now);
+        self.check_provisional(now);
     }
 
-    pub(super) fn watch_link(&mut self, now: Millis, silent: Millis) {
+    pub(super) fn check_link(&mut self, now: Millis, silent: Millis) {
         let Some(link) = &mut self.link else { return };
         if link.resume_at.is_some_and(|at| now >= at) {
             link.resume_at = None;
@@ -69,7 +75,7 @@ impl Machine {
             link.next_heartbeat = now + self.policy.heartbeat;
             self.actions.push(Action::Heartbeat);
         }
-        self.watch_silence(now, silent);
-        self.watch_address(now);
+        self.check_silence(now, silent);
+        self.check_address(now);
     }
 }

@@ -1,34 +1,21 @@
 //! The steps of a failover, which only its leader publishes.
 
-use super::{Abandoned, BRACE};
 use crate::address::Address;
-use crate::config::WantedRole;
 use crate::error::Error;
 use crate::sentinel::{Answer, Leading, SentinelId};
 use crate::session::actions::{Action, Purpose};
 use crate::session::machine::Machine;
-use crate::session::machine::failover::Pace;
-use crate::time::Millis;
-
-/// Delay between connections to a node whose promotion is expected.
-const REDIAL_CANDIDATE: Millis = 20;
-/// The same if the failover makes no progress.
-const REDIAL_STUCK: Millis = 500;
+use crate::time::{Millis, STEP, TICK, pause_after};
 
 impl Machine {
-    /// Whether the client may use a master that is not announced.
-    pub fn follows_early(&self) -> bool {
-        self.policy.follows_early && self.policy.wanted == WantedRole::Master
-    }
-
-    /// A leader is about to select a replica.
-    pub fn on_selecting(&mut self, now: Millis, id: SentinelId) {
-        self.note(now, "selecting", id);
-        let followed = self.early.provisional.as_ref().filter(|it| !it.overdue);
-        if self.follows_early() && followed.is_none_or(|it| !self.view.are_one(it.leader, id)) {
-            // Writes acknowledged by the old master from here on could be thrown away.
-            self.hold(now, id);
-            self.expect_next_step(now);
+    /// A leader is about to select a replica. Over a short line, writes still come in time if it has only `started`.
+    pub fn on_selecting(&mut self, now: Millis, id: SentinelId, step: &'static str) {
+        self.note(now, step, id);
+        let is_close =
+            step != "started" || self.failover.is_none() && self.view.round_trip() > TICK / 2;
+        let is_new = self.expected().is_none_or(|it| !self.view.are_one(it.leader, id));
+        if self.policy.follows_early && is_close && is_new {
+            self.step(now, id);
         }
     }
 
@@ -37,21 +24,12 @@ impl Machine {
             return self.on_selected_again(now, id, &node, step);
         }
         self.note(now, step, id);
-        if !self.follows_early() {
+        if !self.policy.follows_early {
             return;
         }
-        self.hold(now, id);
-        self.expect_next_step(now);
-        let Some(failover) = &mut self.failover else { return };
-        failover.leader = id;
-        if failover.candidate.as_ref() != Some(&node) {
-            failover.candidate = Some(node.clone());
-            // Another node was selected before.
-            self.cancel_dials(|dial| dial.purpose == Purpose::Promote);
-        }
-        if !self.dials.iter().any(|dial| dial.node == node && dial.purpose == Purpose::Promote) {
-            self.dial(node, Purpose::Promote, None);
-        }
+        self.step(now, id).candidate = Some(node.clone());
+        self.cancel_dials(|dial| dial.purpose == Purpose::Promote && dial.node != node);
+        self.dial(node, Purpose::Promote, None);
         // The leader's answer shows when it will close connections.
         self.actions.push(Action::AskSentinels);
     }
@@ -67,18 +45,19 @@ impl Machine {
     ) {
         if step == "promoted" {
             let leading = self.view.answer_of(id).and_then(|answer| answer.leading.as_ref());
-            if self.early.is_unconfirmed()
+            if self.provisional.is_some()
                 && leading == Some(&Leading::Coordinated)
                 && let Some(link) = &mut self.link
             {
-                link.resume_at = Some(now + BRACE);
+                // It closes the connections as soon as it has seen the promotion.
+                link.resume_at = Some(now + TICK);
             }
             return self.end_wait_for(node);
         }
-        let provisional = self.early.provisional.as_mut();
+        let provisional = self.provisional.as_mut();
         if let Some(it) = provisional.filter(|it| !self.view.are_one(it.leader, id)) {
-            (it.leader, it.since, it.overdue) = (id, now, false);
-            self.hold_for(now, id, node);
+            (it.leader, it.since, it.is_expected) = (id, now, true);
+            self.step(now, id).candidate = Some(node.clone());
         }
     }
 
@@ -93,7 +72,7 @@ impl Machine {
     pub fn on_aborted(&mut self, now: Millis, id: SentinelId) {
         self.note_aborted(now, id);
         let leads = self.failover.as_ref().map(|failover| failover.leader);
-        let led = self.early.provisional.as_ref().map(|provisional| provisional.leader);
+        let led = self.provisional.as_ref().map(|provisional| provisional.leader);
         if leads.or(led).is_some_and(|leader| !self.view.are_one(leader, id)) {
             // Another failover has begun meanwhile.
             return;
@@ -101,56 +80,51 @@ impl Machine {
         if let Some(report) = &mut self.report {
             report.aborted = true;
         }
-        if self.failover.is_some() || self.link.is_none() {
-            self.end_hold(now);
+        if self.is_led_by(id) || self.link.is_none() {
+            self.end_failover(now);
         }
-        self.stop_waiting();
+        self.let_majority_decide();
     }
 
-    /// A Sentinel aborts its failover, or cannot be reached.
+    /// Whether the failover depends on this Sentinel.
+    fn is_led_by(&self, id: SentinelId) -> bool {
+        self.failover
+            .as_ref()
+            .is_some_and(|it| !it.is_announced && self.view.are_one(it.leader, id))
+    }
+
+    /// The process of a Sentinel has ended.
     pub fn on_leader_gone(&mut self, now: Millis, id: SentinelId) {
         if self.view.is_met_elsewhere(id) {
             return;
         }
-        if self.early.provisional.as_ref().is_some_and(|it| self.view.are_one(it.leader, id)) {
-            self.stop_waiting();
+        if self.provisional.as_ref().is_some_and(|it| self.view.are_one(it.leader, id)) {
+            self.let_majority_decide();
         }
-        if self.failover.as_ref().is_some_and(|failover| self.view.are_one(failover.leader, id)) {
-            // Otherwise writes would wait for the whole limit.
-            self.end_hold(now);
+        if self.is_led_by(id) {
+            self.end_failover(now);
         }
     }
 
     /// A leader's answer about its failover. If it leads none, it will not complete a promotion any more.
     pub fn hear_leader(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
-        let stuck = self.failover.as_ref().filter(|failover| failover.pace == Pace::Stuck);
-        if answer.leading == Some(Leading::Nothing)
-            && stuck.is_some_and(|failover| self.view.are_one(failover.leader, id))
-        {
-            self.end_hold(now);
-        }
-        let gave_up = |it: &Abandoned| {
-            self.view.are_one(it.leader, id) && answer.node.as_ref() != Some(&it.node)
-        };
-        if answer.leading == Some(Leading::Nothing)
-            && self.early.abandoned.as_ref().is_some_and(gave_up)
-        {
-            self.early.abandoned = None;
+        // An answer may be older than the last event.
+        let is_newer =
+            self.failover.as_ref().is_some_and(|it| now >= it.step_at + self.patience(STEP));
+        if answer.leading == Some(Leading::Nothing) && is_newer && self.is_led_by(id) {
+            self.end_failover(now);
         }
     }
 
     /// The selected replica cannot be reached (yet).
     pub fn on_candidate_failed(&mut self, now: Millis, node: &Address, error: &Error) {
         if let Some(failover) = &mut self.failover {
-            let is_stuck = failover.pace == Pace::Stuck;
-            let pause = if is_stuck { REDIAL_STUCK } else { REDIAL_CANDIDATE };
-            failover.redial_at = Some(now + pause);
+            failover.redial_at = Some(now + pause_after(now - failover.step_at));
         }
-        let provisional = self.early.provisional.as_ref();
-        let is_followed = provisional.is_some_and(|it| it.node == *node && !it.overdue);
+        let is_followed = self.expected().is_some_and(|it| it.node == *node);
         if error.is_refused() && is_followed && self.link.is_none() {
             // The promoted process has ended, so it cannot be confirmed. The old master may still work.
-            self.end_hold(now);
+            self.end_failover(now);
             self.seek(now);
         }
     }

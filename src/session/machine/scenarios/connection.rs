@@ -66,7 +66,7 @@ fn a_wrong_role_is_given_a_few_hundred_milliseconds_unless_there_is_better_news(
 fn nothing_is_sent_to_a_demoted_node_but_its_answers_are_taken() {
     let mut play = Play::serving();
     play.hear(Input::Refused(1, Refusal::NotMaster));
-    assert!(play.did(|action| matches!(action, Action::Pause(true))));
+    assert!(play.paused());
     assert!(!play.did(|action| matches!(action, Action::Detach(..))));
     play.answer(0, names(2, 6));
     let generation = play.dialled(2).unwrap();
@@ -110,7 +110,7 @@ fn one_redis_that_became_a_replica_is_dialled_now_and_then() {
     play.hear(Input::LinkRole(1, Role::Replica));
     let looks = looks_within_a_minute(&mut play, |_| {});
     assert!((5..12).contains(&looks), "{looks} times");
-    assert_eq!(play.paused(), None, "it is read from");
+    assert!(!play.paused(), "it is read from");
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn one_redis_that_refuses_writes_is_dialled_until_it_takes_them() {
     let refused = |play: &mut Play| play.hear(Input::Refused(1, Refusal::ReadOnly));
     let looks = looks_within_a_minute(&mut play, refused);
     assert!((25..45).contains(&looks), "{looks} times");
-    assert_eq!(play.paused(), None, "it is read from");
+    assert!(!play.paused(), "it is read from");
     play.wait(2000);
     let moved = play.dialled(1).expect("as long as writes are refused");
     play.hear(Input::DialReady(moved, Role::Master));

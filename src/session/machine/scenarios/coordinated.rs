@@ -10,13 +10,13 @@ use crate::sentinel::{Leading, SentinelEvent};
 fn nothing_is_on_its_way_when_the_leader_closes_the_clients_of_the_new_master() {
     let (mut play, candidate) = Play::following();
     play.answer(1, leads(1, 5, Leading::Coordinated));
-    assert_eq!(play.paused(), None);
+    assert!(!play.paused());
     play.event(1, SentinelEvent::Promoted(node(2)));
-    assert_eq!(play.paused(), Some(true));
+    assert!(play.paused());
     play.hear(Input::LinkClosed(candidate, "reset".into()));
     let again = play.dialled(2).expect("it is the master all the same");
     play.hear(Input::DialReady(again, Role::Master));
-    assert_eq!(play.paused(), Some(false));
+    assert!(!play.paused());
 }
 
 #[test]
@@ -25,7 +25,7 @@ fn if_it_does_not_close_them_all_goes_on() {
     play.answer(1, leads(1, 5, Leading::Coordinated));
     play.event(1, SentinelEvent::Promoted(node(2)));
     play.wait(100);
-    assert_eq!(play.paused(), Some(false));
+    assert!(!play.paused());
 }
 
 #[test]
@@ -33,5 +33,5 @@ fn an_ordinary_failover_that_has_closed_the_clients_stalls_nobody_again() {
     let (mut play, _) = Play::following();
     play.answer(1, leads(1, 5, Leading::Failover));
     play.event(1, SentinelEvent::Promoted(node(2)));
-    assert_eq!(play.paused(), None);
+    assert!(!play.paused());
 }

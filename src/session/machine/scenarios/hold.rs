@@ -1,19 +1,32 @@
 //! Writes wait while a failover is under way, and are released however it ends.
 
-use super::{Play, names, node};
+use super::{Gate, Play, leads, names, node, refused};
 use crate::client::Input;
 use crate::connection::Role;
-use crate::sentinel::SentinelEvent;
+use crate::dice::says;
+use crate::outbox::Notice;
+use crate::sentinel::{Leading, PeerReport, SentinelEvent};
 use crate::session::actions::Action;
 
 #[test]
 fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
     let mut play = Play::serving();
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
-    assert_eq!(play.holds(), Some(true));
+    for id in 0..3 {
+        play.answer(id, names(2, 6));
+    }
+    for id in 0..3 {
+        play.wait(100_000);
+        play.hear(says(id, refused()));
+        play.hear(Input::LinkRole(1, Role::Master));
+        assert_eq!((play.machine.gate, play.machine.health().state), (Gate::Replaced, "failover"));
+    }
+    assert!(
+        play.did(|it| matches!(it, Action::Notify(Notice::Warning("REDIS_MASTER_UNREACHABLE", _))))
+    );
     let generation = play.dialled(2).unwrap();
     play.hear(Input::DialReady(generation, Role::Master));
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
 }
 
 #[test]
@@ -25,35 +38,46 @@ fn a_connection_lost_during_a_hold_does_not_end_the_hold() {
     let again = play.dialled(1).expect("the old master is still named");
     play.hear(Input::DialReady(again, Role::Master));
     assert!(play.attached(again));
-    assert_eq!(play.holds(), Some(true), "it may serve reads, not writes");
+    assert!(play.holds(), "it may serve reads, not writes");
     let last_word =
-        |play: &Play| play.done.iter().rposition(|action| matches!(action, Action::HoldWrites(_)));
+        |play: &Play| play.done.iter().rposition(|action| matches!(action, Action::Gate(_)));
     let attached = play.done.iter().position(|action| matches!(action, Action::Attach(..)));
     assert!(last_word(&play) < attached, "and is never let loose in between");
     play.event(1, SentinelEvent::Selected(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
-    assert!(play.uses(2) && play.holds() == Some(false));
+    assert!(play.uses(2) && !play.holds());
 }
 
 #[test]
-fn an_aborted_failover_releases_the_writes_to_the_old_master() {
-    let mut play = Play::serving();
-    play.event(1, SentinelEvent::Selecting);
-    play.event(1, SentinelEvent::Aborted);
-    assert!(play.did(|action| matches!(action, Action::Heartbeat)), "its role is asked first");
-    assert_eq!(play.holds(), Some(true));
-    play.hear(Input::LinkRole(1, Role::Master));
-    assert_eq!(play.holds(), Some(false));
+fn a_failover_that_is_given_up_releases_the_writes_to_the_old_master() {
+    for end in [says(1, SentinelEvent::Aborted), says(1, leads(1, 5, Leading::Nothing))] {
+        let mut play = Play::serving();
+        play.event(1, SentinelEvent::Selected(node(2)));
+        play.wait(200);
+        play.hear(end);
+        assert!(play.machine.gate == Gate::Open && !play.machine.outlook.is_contested);
+    }
 }
 
 #[test]
-fn where_no_role_is_to_be_had_a_failed_failover_still_releases_the_writes() {
+fn after_a_standstill_writes_wait_for_what_the_sentinels_say() {
     let mut play = Play::serving();
-    play.event(1, SentinelEvent::Selecting);
-    play.event(1, SentinelEvent::Aborted);
-    play.hear(Input::LinkRole(1, Role::Unknown));
-    assert_eq!(play.holds(), Some(false));
+    play.hear(Input::Awake);
+    for id in 0..3 {
+        assert!(play.holds());
+        play.answer(id, names(1, 5));
+    }
+    assert!(!play.holds());
+}
+
+#[test]
+fn far_away_writes_wait_earlier_and_longer() {
+    let mut play = Play::serving();
+    play.hear(says(1, PeerReport::RoundTrip(200)));
+    play.event(1, SentinelEvent::Started);
+    play.wait(900);
+    assert!(play.holds());
 }
 
 #[test]
@@ -62,16 +86,25 @@ fn losing_an_election_aborts_nothing() {
     play.event(1, SentinelEvent::Selecting);
     play.event(2, SentinelEvent::NotElected);
     play.hear(Input::LinkRole(1, Role::Master));
-    assert_eq!(play.holds(), Some(true));
+    assert!(play.holds());
 }
 
 #[test]
-fn a_hold_without_progress_ends_by_itself() {
+fn without_progress_writes_go_on_first_those_that_could_be_repeated() {
     let mut play = Play::serving();
-    play.event(1, SentinelEvent::Selecting);
-    play.wait(2000);
-    assert_eq!(play.holds(), Some(true));
-    play.wait(1100);
-    play.hear(Input::LinkRole(1, Role::Master));
-    assert_eq!(play.holds(), Some(false));
+    for step in [SentinelEvent::Selected(node(2)), SentinelEvent::Promoting(node(2))] {
+        play.event(1, step);
+        for (wait, gate) in [
+            (140, Gate::Reads),
+            (10, Gate::Repeatable),
+            (2_800, Gate::Repeatable),
+            (50, Gate::Open),
+        ] {
+            play.wait(wait);
+            assert_eq!(play.machine.gate, gate);
+        }
+    }
+    let candidate = play.dialled(2).expect("it may be promoted at any time");
+    play.hear(Input::DialReady(candidate, Role::Master));
+    assert!(play.uses(2) && !play.holds());
 }

@@ -3,7 +3,6 @@
 mod connection;
 mod coordinated;
 mod hold;
-mod pace;
 mod promotion;
 mod replica;
 mod sentinels;
@@ -11,7 +10,7 @@ mod silence;
 mod start;
 mod unconfirmed;
 
-use super::{Machine, Policy};
+use super::{Gate, Machine, Policy};
 use crate::address::Address;
 use crate::client::{Generation, Input};
 use crate::config::{RetryRules, WantedRole};
@@ -35,10 +34,8 @@ impl Policy {
         Self {
             fixed: None,
             name: "mymaster".into(),
-            tls: false,
             wanted: WantedRole::Master,
             follows_early: true,
-            seek: 600,
             heartbeat: 500,
             suspect: 1000,
             hold: 3000,
@@ -60,7 +57,7 @@ fn node(port: u16) -> Address {
 }
 
 fn names(port: u16, epoch: u64) -> Answer {
-    Answer { node: Some(node(port)), epoch: Some(epoch), ..Answer::default() }
+    crate::dice::names(node(port), epoch)
 }
 
 /// The leader of a failover, before its promotion is known to itself.
@@ -135,15 +132,12 @@ impl Play {
         self.done.iter().any(what)
     }
 
-    fn holds(&self) -> Option<bool> {
-        self.done.iter().rev().find_map(|action| match action {
-            Action::HoldWrites(hold) => Some(*hold),
-            _ => None,
-        })
+    fn holds(&self) -> bool {
+        self.machine.gate >= Gate::Reads
     }
 
     fn attached(&self, generation: Generation) -> bool {
-        self.did(|action| matches!(action, Action::Attach(attached, _) if *attached == generation))
+        self.did(|action| matches!(action, Action::Attach(attached, ..) if *attached == generation))
     }
 
     /// Sentinel 1 promotes node 2, and it is followed.
@@ -156,11 +150,8 @@ impl Play {
         (play, candidate)
     }
 
-    fn paused(&self) -> Option<bool> {
-        self.done.iter().rev().find_map(|action| match action {
-            Action::Pause(pause) => Some(*pause),
-            _ => None,
-        })
+    fn paused(&self) -> bool {
+        self.machine.gate == Gate::Closed
     }
 
     fn reports(&self, what: impl Fn(&FailoverReport) -> bool) -> bool {

@@ -11,13 +11,13 @@ use crate::session::actions::Action;
 fn a_promotion_is_followed_before_it_is_announced() {
     let mut play = Play::serving();
     play.event(1, SentinelEvent::Selecting);
-    assert_eq!(play.holds(), Some(true), "writes wait before a replica is chosen");
+    assert!(play.holds(), "writes wait before a replica is chosen");
     play.event(1, SentinelEvent::Selected(node(2)));
     let candidate = play.dialled(2).expect("the chosen replica is dialled");
     assert!(!play.attached(candidate), "the event alone is not trusted");
     play.hear(Input::DialReady(candidate, Role::Master));
     assert!(play.attached(candidate) && play.uses(2));
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
 }
 
 #[test]
@@ -120,7 +120,7 @@ fn announced_mode_neither_holds_nor_follows_early() {
     play.event(1, SentinelEvent::Selecting);
     play.event(1, SentinelEvent::Selected(node(2)));
     assert!(play.dialled(2).is_none());
-    assert!(!play.did(|action| matches!(action, Action::HoldWrites(true))));
+    assert!(!play.holds());
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
     assert!(play.dialled(2).is_some());
 }
@@ -151,5 +151,5 @@ fn answers_from_before_the_announcement_do_not_lead_back() {
         play.hear(Input::DialReady(old, Role::Master));
     }
     assert!(play.uses(2), "a majority was counted of what it had said before");
-    assert_ne!(play.holds(), Some(true));
+    assert!(!play.holds());
 }

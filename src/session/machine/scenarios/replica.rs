@@ -48,7 +48,7 @@ fn a_replica_that_lost_its_master_is_left_for_one_that_has_it() {
     let (mut play, generation) = reading();
     play.hear(Input::LinkRole(generation, Role::CutOff));
     assert!(play.did(|action| matches!(action, Action::AskSentinels)));
-    assert_ne!(play.paused(), Some(true), "what it has is still good");
+    assert!(!play.paused(), "what it has is still good");
     play.answer(0, names(3, 5));
     let cut_off = play.dialled(3).unwrap();
     play.hear(Input::DialReady(cut_off, Role::CutOff));
@@ -66,13 +66,13 @@ fn nothing_is_read_from_a_node_that_is_given_other_data() {
         for state in states {
             play.hear(Input::LinkRole(generation, state));
         }
-        assert_eq!(play.paused(), Some(true));
+        assert!(play.paused());
         play.answer(0, names(3, 5));
         let other = play.dialled(3).unwrap();
         play.hear(Input::DialReady(other, Role::Replica));
-        assert!(play.uses(3) && play.paused() == Some(false));
+        assert!(play.uses(3) && !play.paused());
     }
     let (mut play, generation) = reading();
     play.hear(Input::Refused(generation, Refusal::NotMaster));
-    assert_eq!(play.paused(), Some(true), "it says itself that its data are stale");
+    assert!(play.paused(), "it says itself that its data are stale");
 }

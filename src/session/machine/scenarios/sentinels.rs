@@ -50,7 +50,7 @@ fn another_master_that_all_were_told_to_monitor_is_followed_under_whatever_epoch
         play.answer(2, names(2, epoch));
         let other = play.dialled(2).expect("all of them name it");
         play.hear(Input::DialReady(other, Role::Master));
-        assert!(play.uses(2) && play.holds() == Some(false));
+        assert!(play.uses(2) && !play.holds());
     }
 }
 
@@ -61,7 +61,10 @@ fn a_node_that_does_not_answer_is_named_and_not_the_sentinels() {
     for id in 0..3 {
         play.answer(id, names(1, 5));
     }
-    play.wait(60_000);
+    play.wait(9_000);
+    assert!(!play.did(|it| matches!(it, Action::Notify(Notice::Error(_)))), "it may be far away");
+    let late = Error::timed_out("connecting").reaching(node(1));
+    play.hear(Input::DialFailed(play.dialled(1).unwrap(), late));
     let blames = |notice: &Notice| matches!(notice, Notice::Error(error) if error.to_string().contains("10.0.0.1:1"));
     assert!(play.did(|action| matches!(action, Action::Notify(notice) if blames(notice))));
 }
@@ -112,7 +115,8 @@ fn a_name_that_no_sentinel_knows_is_told_beside_those_that_they_know() {
 #[test]
 fn what_others_list_is_met_once_and_forgotten_when_it_is_gone() {
     let listed = |number: usize, run_id: &str| {
-        let other = Listed { address: sentinel(number), run_id: Some(run_id.into()) };
+        let other =
+            Listed { address: sentinel(number), run_id: Some(run_id.into()), is_down: false };
         says(0, PeerReport::Directory(vec![other]))
     };
     let number = |play: &Play, at: usize| {

@@ -16,12 +16,12 @@ fn warned(play: &Play) -> bool {
 fn silence_holds_writes_then_asks_and_ends_with_the_first_answer() {
     let mut play = Play::serving();
     play.hear(Input::Tick { silent: 300 });
-    assert_eq!(play.holds(), Some(true));
+    assert!(play.holds());
     play.hear(Input::Tick { silent: 1001 });
     assert!(play.did(|action| matches!(action, Action::AskSentinels)));
     let witness = play.dialled(1).expect("the server is asked on a second connection");
     play.hear(Input::Tick { silent: 0 });
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
     assert!(play.did(|action| matches!(action, Action::CancelDial(gone) if *gone == witness)));
 }
 
@@ -30,18 +30,18 @@ fn a_server_that_is_at_work_for_a_connection_is_not_suspected_however_long_it_ta
     let mut play = Play::serving();
     play.hear(Input::Tick { silent: 1001 });
     play.hear(Input::LinkBusy(1));
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
     for silent in [1500, 60_000, 600_000] {
         play.hear(Input::Tick { silent });
     }
-    assert_eq!((play.holds(), play.machine.health().state), (Some(false), "ready"));
+    assert_eq!((play.holds(), play.machine.health().state), (false, "ready"));
     assert!(!warned(&play));
     let witness = play.dialled(1).unwrap();
     play.hear(Input::DialFailed(witness, Error::timed_out("the answer")));
     for silent in [600_010, 600_020] {
         play.hear(Input::Tick { silent });
     }
-    assert!(play.holds() == Some(true) && warned(&play), "nobody vouches for it any more");
+    assert!(play.holds() && warned(&play), "nobody vouches for it any more");
 }
 
 #[test]

@@ -21,18 +21,18 @@ fn just_connected() -> Play {
 #[test]
 fn the_first_write_waits_until_each_sentinel_has_answered() {
     let mut play = just_connected();
-    assert_eq!(play.holds(), Some(true));
+    assert!(play.holds());
     play.answer(1, names(1, 5));
-    assert_eq!(play.holds(), Some(true));
+    assert!(play.holds());
     play.hear(says(2, refused()));
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
 }
 
 #[test]
 fn it_does_not_wait_for_a_sentinel_that_hangs() {
     let mut play = just_connected();
     play.wait(200);
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
 }
 
 #[test]
@@ -43,11 +43,11 @@ fn a_promotion_that_the_leader_tells_of_is_followed_as_by_those_who_heard_it() {
         play.answer(1, names(1, 5));
         let answer = Answer { leading, step: Some(step.clone()), ..names(1, 5) };
         play.answer(2, answer);
-        assert_eq!(play.holds(), Some(true), "{step:?}");
+        assert!(play.holds(), "{step:?}");
         play.event(2, SentinelEvent::Promoting(node(2)));
         let promoted = play.dialled(2).expect("the replica that was selected");
         play.hear(Input::DialReady(promoted, Role::Master));
-        assert!(play.uses(2) && play.holds() == Some(false));
+        assert!(play.uses(2) && !play.holds());
     }
 }
 
@@ -73,11 +73,11 @@ fn a_client_that_is_made_later_knows_of_the_promotion_that_others_have_heard_of(
         let mut other = made_beside(&play);
         let old = other.dialled(1).unwrap();
         other.hear(Input::DialReady(old, Role::Master));
-        assert_eq!(other.holds(), Some(true), "{step:?}");
+        assert!(other.holds(), "{step:?}");
         other.event(1, SentinelEvent::Promoting(node(2)));
         let promoted = other.dialled(2).expect("the replica that was selected");
         other.hear(Input::DialReady(promoted, Role::Master));
-        assert!(other.uses(2) && other.holds() == Some(false));
+        assert!(other.uses(2) && !other.holds());
     }
 }
 
@@ -88,7 +88,7 @@ fn of_one_that_is_over_it_hears_nothing() {
         play.event(1, SentinelEvent::Selected(node(2)));
         play.event(1, end);
         let other = made_beside(&play);
-        assert!(other.dialled(2).is_none() && other.holds().is_none());
+        assert!(other.dialled(2).is_none() && !other.holds());
     }
 }
 
@@ -99,10 +99,10 @@ fn a_sentinel_that_comes_back_tells_of_the_failover_that_it_leads() {
     play.hear(says(1, UP));
     let step = Some(SentinelEvent::Selected(node(2)));
     play.answer(1, Answer { step, ..names(1, 5) });
-    assert_eq!(play.holds(), Some(true));
+    assert!(play.holds());
     let promoted = play.dialled(2).expect("the replica that was selected meanwhile");
     play.hear(Input::DialReady(promoted, Role::Master));
-    assert!(play.uses(2) && play.holds() == Some(false));
+    assert!(play.uses(2) && !play.holds());
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn a_failover_that_was_given_up_is_not_begun_again_by_what_its_leader_repeats() 
     play.answer(2, answer.clone());
     play.wait(3_000);
     play.hear(Input::LinkRole(1, Role::Master));
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
     play.answer(2, answer);
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
 }

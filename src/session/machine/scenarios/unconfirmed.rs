@@ -7,7 +7,7 @@ use crate::connection::Role;
 use crate::dice::says;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::pipeline::{Keep, Refusal};
+use crate::pipeline::Refusal;
 use crate::sentinel::{Leading, SentinelEvent};
 use crate::session::actions::Action;
 
@@ -33,7 +33,7 @@ fn a_leader_that_dies_before_the_promotion_releases_the_writes() {
     play.hear(says(1, refused()));
     assert!(play.did(|action| matches!(action, Action::Heartbeat)));
     play.hear(Input::LinkRole(1, Role::Master));
-    assert_eq!(play.holds(), Some(false));
+    assert!(!play.holds());
 }
 
 #[test]
@@ -61,13 +61,6 @@ fn the_others_name_the_old_master(play: &mut Play) {
     }
 }
 
-fn keeps(play: &Play) -> Option<bool> {
-    play.done.iter().rev().find_map(|action| match action {
-        Action::KeepWrites(keep) => Some(*keep > Keep::Nothing),
-        _ => None,
-    })
-}
-
 #[test]
 fn a_blip_of_the_leaders_connection_changes_nothing() {
     let (mut play, _) = Play::following();
@@ -87,13 +80,10 @@ fn a_leader_that_is_busy_for_long_confirms_nothing() {
     assert!(play.dialled(1).is_none(), "the announcement may come yet");
     play.wait(100);
     the_others_name_the_old_master(&mut play);
-    assert_ne!(play.holds(), Some(true), "until there is another master this one serves");
+    assert!(!play.holds(), "until there is another master this one serves");
     let back = play.dialled(1).expect("the others decide");
     play.hear(Input::DialReady(back, Role::Master));
     assert!(play.uses(1));
-    assert_ne!(keeps(&play), Some(false), "the leader may complete the promotion after all");
-    play.answer(1, leads(1, 5, Leading::Nothing));
-    assert_eq!(keeps(&play), Some(false));
 }
 
 #[test]
@@ -105,13 +95,6 @@ fn an_announcement_stops_the_way_back() {
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
     play.hear(Input::DialReady(back, Role::Master));
     assert!(play.uses(2));
-    assert_ne!(
-        keeps(&play),
-        Some(false),
-        "the old master is no replica yet, and could be promoted"
-    );
-    play.answer(0, names(2, 6));
-    assert_eq!(keeps(&play), Some(false));
 }
 
 #[test]
@@ -120,7 +103,7 @@ fn answers_from_before_an_announcement_are_no_news() {
     play.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
     play.answer(1, names(1, 5));
     the_others_name_the_old_master(&mut play);
-    assert!(play.dialled(1).is_none() && play.holds() != Some(true));
+    assert!(play.dialled(1).is_none() && !play.holds());
 }
 
 #[test]
@@ -135,10 +118,7 @@ fn one_that_was_given_up_may_be_announced_after_all() {
     let again = play.dialled(2).expect("it is announced");
     play.hear(Input::DialReady(again, Role::Master));
     assert!(play.uses(2));
-    play.answer(0, names(2, 6));
-    assert_eq!(keeps(&play), Some(false), "nothing is left to be decided");
-    let left = |action: &Action| matches!(action, Action::Abandon(left) if *left == node(1));
-    assert!(play.did(left), "what that cost is counted");
+    assert!(play.reports(|report| report.from == Some(node(1))), "what that cost is counted");
 }
 
 #[test]
@@ -149,11 +129,11 @@ fn where_nobody_reaches_the_old_master_the_promoted_node_goes_on() {
     let dead = play.dialled(1).expect("they name the old master");
     play.hear(Input::DialFailed(dead, Error::timed_out("dial")));
     play.wait(20_000);
-    assert!(play.uses(2) && play.holds() != Some(true) && keeps(&play) != Some(false));
+    assert!(play.uses(2) && !play.holds() && play.machine.outlook.is_contested);
     play.event(0, SentinelEvent::Selected(node(3)));
     let other = play.dialled(3).expect("the new leader chose another replica");
     play.hear(Input::DialReady(other, Role::Master));
-    assert!(play.uses(3) && play.holds() == Some(false));
+    assert!(play.uses(3) && !play.holds());
     assert!(play.did(|action| matches!(action, Action::Abandon(_))), "what that cost is counted");
 }
 
@@ -162,12 +142,12 @@ fn one_that_is_promoted_again_is_dialled_again() {
     let (mut play, orphan) = Play::following();
     play.hear(says(1, refused()));
     play.event(0, SentinelEvent::Selected(node(2)));
-    assert_eq!(play.holds(), Some(true), "its clients are about to be closed");
+    assert!(play.holds(), "its clients are about to be closed");
     play.done.clear();
     play.hear(Input::LinkClosed(orphan, "reset".into()));
     let again = play.dialled(2).expect("the promotion closed its clients");
     play.hear(Input::DialReady(again, Role::Master));
-    assert!(play.uses(2) && play.holds() == Some(false));
+    assert!(play.uses(2) && !play.holds());
     assert!(!play.did(|action| matches!(action, Action::Abandon(_))));
 }
 
@@ -176,7 +156,7 @@ fn one_that_another_sentinel_was_told_of_is_the_master() {
     let (mut play, _) = Play::following();
     play.hear(says(1, refused()));
     play.answer(2, names(2, 6));
-    assert_eq!(keeps(&play), Some(false));
+    assert!(!play.machine.outlook.is_contested);
     assert!(play.reports(|report| report.early && !report.aborted && report.epoch == Some(6)));
 }
 
@@ -189,7 +169,7 @@ fn one_whose_process_is_gone_is_left_at_once() {
     the_others_name_the_old_master(&mut play);
     let back = play.dialled(1).expect("nobody can confirm it");
     play.hear(Input::DialReady(back, Role::Master));
-    assert!(play.uses(1) && play.holds() == Some(false));
+    assert!(play.uses(1) && !play.holds());
 }
 
 #[test]

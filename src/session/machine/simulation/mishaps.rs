@@ -2,10 +2,10 @@
 
 use super::{DISCOVERED, World};
 use crate::client::Input;
-use crate::dice::{UP, known_as, node, says, sentinel};
+use crate::dice::{UP, known_as, knows, node, says};
 use crate::error::Error;
 use crate::pipeline::Refusal;
-use crate::sentinel::{Leading, Listed, PeerReport, SentinelEvent};
+use crate::sentinel::{Leading, SentinelEvent};
 use std::io::ErrorKind;
 
 impl World {
@@ -38,8 +38,7 @@ impl World {
                 self.tell(says(id, known_as(run_id)));
             }
             10 => {
-                let listed = Listed { address: sentinel(DISCOVERED), run_id: None };
-                self.tell(says(0, PeerReport::Directory(vec![listed])));
+                self.tell(says(0, knows(&[DISCOVERED])));
                 self.tell(says(DISCOVERED, UP));
                 self.tell(says(DISCOVERED, known_as(format!("run-{id}"))));
             }
@@ -48,6 +47,7 @@ impl World {
                     self.tell(Input::Refused(generation, Refusal::NotReady));
                 }
             }
+            14 => self.tell(Input::Awake),
             12 => self.tell(Input::Reconnect),
             13 => self.tell(says(id, Error::io("", &ErrorKind::ConnectionRefused.into()))),
             _ => {

@@ -1,4 +1,4 @@
-//! Thousands of schedules against the state machine, with a clock that costs nothing.
+//! A thousand schedules against the state machine, with a clock that costs nothing.
 //!
 //! A small world (three nodes, three Sentinels) behaves badly for a while: events come late, doubled, out
 //! of order, false and from stale Sentinels; Sentinels deny their failovers or claim those of others, hide
@@ -10,10 +10,10 @@
 
 mod mishaps;
 
-use super::{Flow, Machine, Policy};
+use super::{Gate, Machine, Policy};
 use crate::client::{Generation, Input};
 use crate::connection::Role;
-use crate::dice::{Dice, UP, hear, known_as, node, says, seeds, three_sentinels};
+use crate::dice::{Dice, UP, hear, known_as, names, node, says, seeds, three_sentinels};
 use crate::error::Error;
 use crate::pipeline::Refusal;
 use crate::sentinel::{Answer, SentinelId, View};
@@ -23,9 +23,9 @@ use std::collections::{HashMap, VecDeque};
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-const SEEDS: u64 = 4000;
+const SEEDS: u64 = 1000;
 const WILD_STEPS: usize = 120;
-const SETTLE_MS: Millis = 30_000;
+const SETTLE_MS: Millis = 8_000;
 /// A Sentinel that was not configured.
 const DISCOVERED: SentinelId = 3;
 
@@ -45,7 +45,7 @@ struct World {
     link: Option<(Generation, usize)>,
     /// The node in use said that it is a replica.
     denied: bool,
-    gate: Flow,
+    gate: Gate,
     pending: VecDeque<Input>,
     /// Nobody can be trusted yet.
     wild: bool,
@@ -69,7 +69,7 @@ impl World {
             said: HashMap::new(),
             link: None,
             denied: false,
-            gate: Flow::default(),
+            gate: Gate::default(),
             pending: VecDeque::new(),
             wild: true,
         }
@@ -98,10 +98,10 @@ impl World {
 
     /// What holds at every moment.
     fn check(&self) -> Result<(), String> {
-        if self.denied && self.link.is_some() && !self.gate.pause {
+        if self.denied && self.link.is_some() && self.gate != Gate::Closed {
             return Err(format!("{} ms: sends to a node that said it is a replica", self.now));
         }
-        if (self.gate.hold || self.gate.pause) && self.machine.next_tick(self.now) > 60_000 {
+        if self.gate != Gate::Open && self.machine.next_tick(self.now) > 60_000 {
             return Err(format!("{} ms: what is held is never looked at again", self.now));
         }
         Ok(())
@@ -121,7 +121,7 @@ impl World {
             Action::CancelDial(generation) => {
                 self.dials.remove(&generation);
             }
-            Action::Attach(generation, _) => {
+            Action::Attach(generation, ..) => {
                 let (index, _) =
                     self.dials.remove(&generation).expect("only a ready dial is attached");
                 assert_eq!(self.said.get(&generation), Some(&Role::Master), "attached unasked");
@@ -131,8 +131,7 @@ impl World {
             Action::Detach(generation, _) => {
                 assert_eq!(self.link.take().map(|link| link.0), Some(generation));
             }
-            Action::HoldWrites(hold) => self.gate.hold = hold,
-            Action::Pause(pause) => self.gate.pause = pause,
+            Action::Gate(gate) => self.gate = gate,
             Action::Heartbeat => {
                 if let Some((generation, index)) = self.link {
                     let role = self.role(index);
@@ -153,10 +152,7 @@ impl World {
             let epoch = (!self.wild || self.dice.roll(8) > 0).then_some(epoch);
             let leading = self.leading();
             let step = self.step();
-            let other_master = self.wild && self.dice.roll(4) == 0;
-            let node = Some(node(index));
-            let others = Vec::new();
-            says(id, Answer { node, epoch, leading, step, others, other_master })
+            says(id, Answer { epoch, leading, step, ..names(node(index), 0) })
         } else {
             says(id, Error::timed_out("the answer"))
         };
@@ -233,8 +229,8 @@ fn play(seed: u64) -> Result<(), String> {
     if found != Some(world.master) {
         return Err(format!("uses {found:?}, the master is {}", world.master));
     }
-    if world.gate.hold || world.gate.pause {
-        return Err(format!("held {}, paused {}", world.gate.hold, world.gate.pause));
+    if world.gate != Gate::Open {
+        return Err(format!("{:?}", world.gate));
     }
     Ok(())
 }

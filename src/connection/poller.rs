@@ -66,11 +66,11 @@ impl SocketSet {
         events.iter().count() == AT_ONCE
     }
 
-    fn enter(&self, socket: RawFd, id: SocketId) -> io::Result<()> {
+    fn add(&self, socket: RawFd, id: SocketId) -> io::Result<()> {
         self.lock().0.registry().register(&mut SourceFd(&socket), Token(id), Interest::READABLE)
     }
 
-    fn leave(&self, socket: RawFd) -> io::Result<()> {
+    fn remove(&self, socket: RawFd) -> io::Result<()> {
         self.lock().0.registry().deregister(&mut SourceFd(&socket))
     }
 
@@ -90,7 +90,7 @@ pub struct LoopSeat {
 
 /// See the module documentation.
 #[derive(Debug)]
-pub struct SocketWatch {
+pub struct Poller {
     socket: RawFd,
     runtime: Arc<Announcer>,
     id: SocketId,
@@ -99,17 +99,17 @@ pub struct SocketWatch {
     by_loop: Mutex<Option<Arc<SocketSet>>>,
 }
 
-impl SocketWatch {
+impl Poller {
     /// Lets the current runtime wait for `socket`.
     pub fn new(socket: RawFd) -> io::Result<Self> {
         let runtime = Announcer::of_this_thread()?;
         let readable = Arc::new(Notify::new());
         let id = runtime.add(&readable);
-        let watch = Self { socket, runtime, id, readable, by_loop: Mutex::new(None) };
+        let poller = Self { socket, runtime, id, readable, by_loop: Mutex::new(None) };
         if SHARED {
-            watch.runtime.sockets.enter(socket, id)?;
+            poller.runtime.sockets.add(socket, id)?;
         }
-        Ok(watch)
+        Ok(poller)
     }
 
     /// Waits in the runtime until there may be data. Read until nothing is left, or later data is not
@@ -123,8 +123,8 @@ impl SocketWatch {
     pub fn move_to_loop(&self, seat: &LoopSeat) -> io::Result<()> {
         let mut by_loop = self.by_loop();
         if by_loop.is_none() {
-            seat.sockets.enter(self.socket, seat.id)?;
-            self.runtime.sockets.leave(self.socket)?;
+            seat.sockets.add(self.socket, seat.id)?;
+            self.runtime.sockets.remove(self.socket)?;
             *by_loop = Some(Arc::clone(&seat.sockets));
         }
         Ok(())
@@ -134,8 +134,8 @@ impl SocketWatch {
     pub fn move_to_runtime(&self) -> io::Result<()> {
         let mut by_loop = self.by_loop();
         if let Some(sockets) = by_loop.take() {
-            sockets.leave(self.socket)?;
-            self.runtime.sockets.enter(self.socket, self.id)?;
+            sockets.remove(self.socket)?;
+            self.runtime.sockets.add(self.socket, self.id)?;
         }
         Ok(())
     }
@@ -150,7 +150,7 @@ impl SocketWatch {
     }
 }
 
-impl Drop for SocketWatch {
+impl Drop for Poller {
     fn drop(&mut self) {
         self.runtime.members().1.remove(&self.id);
     }
@@ -240,7 +240,7 @@ mod tests {
         let client = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
         let (mut server, _) = listener.accept().unwrap();
         let sockets = SocketSet::new().unwrap();
-        sockets.enter(client.as_raw_fd(), 7).unwrap();
+        sockets.add(client.as_raw_fd(), 7).unwrap();
         let readable = || {
             let mut ready = Vec::new();
             while ready.is_empty() {

@@ -1,0 +1,27 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { test } = require('node:test');
+const { behindProxies, clientFor, clusterFor } = require('../chaos/test-kit');
+
+test('a Sentinel of an old deployment is named once and ignored: first in the list, nearest, and left alone', async (t) => {
+  const [ours, old] = await Promise.all([
+    clusterFor(t),
+    clusterFor(t, { sentinels: 1, quorum: 1, replicas: 1 })
+  ]);
+  await old.failover();
+  await (await old.waitForMasterChange(old.master.port)).cli('SET', 'k', 'old, with a higher epoch');
+  await ours.master.cli('SET', 'k', 'ours');
+  const { natMap, setMode } = await behindProxies(t, ours.sentinels);
+  await setMode('delay', 100);
+  const sentinels = [...old.sentinels, ...ours.sentinels].map(({ host, port }) => ({ host, port }));
+  const { client } = clientFor(t, ours, { sentinels, natMap });
+  const told = [];
+  client.on('warning', ({ code, message }) => code === 'REDIS_SENTINEL_STRANGER' && told.push(message));
+  assert.equal(await client.get('k'), 'ours');
+  await Promise.all([once(client, 'warning'), setMode('refuse')]);
+  assert.equal(await client.getset('k', 'still'), 'ours');
+  assert.equal(told.length, 1);
+  assert.ok(told[0].startsWith(`Sentinel 127.0.0.1:${old.sentinels[0].port} names`), told[0]);
+});

@@ -1,0 +1,162 @@
+//! What a node says about replication: its role, which data it has, and how much of that its replicas have.
+
+use crate::address::Address;
+use crate::resp::Reply;
+
+/// The role that a node reports.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Role {
+    /// Accepts writes.
+    Master,
+    /// Replicates another node.
+    Replica,
+    /// A replica without a connection to its master, so its data may be old.
+    CutOff,
+    /// A replica whose data is being replaced by that of its master.
+    Syncing,
+    /// The ACL denies `ROLE` and `INFO`.
+    #[default]
+    Unknown,
+}
+
+impl Role {
+    /// True for any kind of replica.
+    pub fn is_replica(self) -> bool {
+        matches!(self, Self::Replica | Self::CutOff | Self::Syncing)
+    }
+}
+
+/// What the client asks a node for itself.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Probe {
+    /// All of [`Replication`].
+    Info,
+    /// The same without the history, and cheaper.
+    Role,
+    /// Only whether it answers.
+    Ping,
+}
+
+impl Probe {
+    /// Its RESP form.
+    pub fn bytes(self) -> &'static [u8] {
+        match self {
+            Self::Info => b"*2\r\n$4\r\ninfo\r\n$11\r\nreplication\r\n",
+            Self::Role => b"*1\r\n$4\r\nrole\r\n",
+            Self::Ping => b"*1\r\n$4\r\nping\r\n",
+        }
+    }
+}
+
+/// The replication ids of a node. A replica has that of its master, and gets a new one when it is promoted,
+/// so common ids show common data.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct History {
+    /// Of its own writes since it became a master.
+    pub current: Box<str>,
+    /// Of its master before the promotion, and the offset up to which it has that one's data.
+    pub before: Option<(Box<str>, u64)>,
+}
+
+/// The answer to a [`Probe`].
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Replication {
+    /// The ACL denies the question, or the server does not know it.
+    pub is_denied: bool,
+    /// The role of the node.
+    pub role: Role,
+    /// Of a replica: its master.
+    pub master: Option<Address>,
+    /// Of a master: the end of what it has written.
+    pub offset: Option<u64>,
+    /// Of a master: the offset that each replica has acknowledged.
+    pub replicas: Vec<u64>,
+    /// Which data it has.
+    pub history: Option<History>,
+}
+
+impl Replication {
+    /// Reads the reply to any probe.
+    pub fn parse(reply: &Reply) -> Self {
+        match reply {
+            Reply::Array(items) => Self::from_role(items),
+            Reply::Text(info) => Self::from_info(info),
+            Reply::Error(text) => {
+                let is_denied = text.starts_with("NOPERM") || text.starts_with("ERR unknown");
+                Self { is_denied, ..Self::default() }
+            }
+            _ => Self::default(),
+        }
+    }
+
+    fn from_role(items: &[Reply]) -> Self {
+        let text = |index| items.get(index).and_then(Reply::as_text);
+        let mut said = Self::default();
+        if text(0) == Some("master") {
+            said.role = Role::Master;
+            if let [_, Reply::Integer(offset), Reply::Array(replicas)] = items {
+                let acknowledged = |replica: &Reply| match replica {
+                    Reply::Array(fields) => fields.get(2)?.as_text()?.parse().ok(),
+                    _ => None,
+                };
+                said.offset = u64::try_from(*offset).ok();
+                said.replicas = replicas.iter().filter_map(acknowledged).collect();
+            }
+        } else if text(0) == Some("slave") {
+            said.role = match text(3) {
+                Some("sync") => Role::Syncing,
+                Some("connected") | None => Role::Replica,
+                Some(_) => Role::CutOff,
+            };
+            if let [_, Reply::Text(host), Reply::Integer(port), ..] = items {
+                said.master = u16::try_from(*port).ok().map(|port| Address::new(host, port));
+            }
+        }
+        said
+    }
+
+    fn from_info(info: &str) -> Self {
+        let field =
+            |name: &str| info.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':'));
+        let number = |name| field(name)?.parse::<u64>().ok();
+        let role = match field("role") {
+            Some("master") => Role::Master,
+            Some("slave") if number("master_sync_in_progress") == Some(1) => Role::Syncing,
+            Some("slave") if field("master_link_status") == Some("down") => Role::CutOff,
+            Some("slave") => Role::Replica,
+            _ => Role::Unknown,
+        };
+        let acknowledged =
+            |line: &str| line.split_once("state=online,offset=")?.1.split(',').next()?.parse().ok();
+        // `second_repl_offset` is the first one that it does not have, or -1.
+        let branched_at = number("second_repl_offset").and_then(|next| next.checked_sub(1));
+        let before = field("master_replid2").map(Box::from).zip(branched_at);
+        let port = field("master_port").and_then(|port| port.parse().ok());
+        Self {
+            is_denied: false,
+            role,
+            master: field("master_host").zip(port).map(|(host, port)| Address::new(host, port)),
+            offset: number("master_repl_offset").filter(|_| role == Role::Master),
+            replicas: info.lines().filter_map(acknowledged).collect(),
+            history: field("master_replid").map(|id| History { current: id.into(), before }),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reads_both_ids_and_the_replicas_that_are_online() {
+        let said = Replication::from_info(
+            "role:master\r\nslave0:ip=a,port=1,state=online,offset=9,lag=0\r\n\
+             slave1:ip=b,port=1,state=wait_bgsave,offset=0,lag=0\r\nmaster_replid:ab1\r\n\
+             master_replid2:cd2\r\nmaster_repl_offset:12\r\nsecond_repl_offset:8\r\n",
+        );
+        let history = History { current: "ab1".into(), before: Some(("cd2".into(), 7)) };
+        assert_eq!((said.history, said.offset, said.replicas), (Some(history), Some(12), vec![9]));
+        let first = "master_replid:ab1\r\nmaster_replid2:0000\r\nsecond_repl_offset:-1\r\n";
+        assert_eq!(Replication::from_info(first).history.expect("it has an id").before, None);
+    }
+}
