@@ -24,6 +24,7 @@ describe('disconnect(), as in ioredis', () => {
         client.pipeline().incr('n').get('n').exec()
       ];
       client.disconnect();
+      client.disconnect(true);
       return Promise.all(answers);
     },
     'lets a watched transaction be answered': async (_, stage) => {

@@ -150,7 +150,7 @@ class Redis extends Face {
   /** @param {boolean} [reconnect] connect again instead of closing */
   disconnect(reconnect = false) {
     const { core } = this;
-    if (!reconnect) core.disconnect();
+    if (!reconnect || core.closing) core.disconnect();
     // As in ioredis, this also connects a client for the first time.
     else if (core.status === 'wait') core.open();
     else core.connection.native.reconnect();
