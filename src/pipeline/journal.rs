@@ -279,10 +279,7 @@ impl Journal {
                 }
             }
             match has(&entry.place) {
-                Has::Yes => {
-                    entry.place.end = entry.place.end.min(self.offset.unwrap_or(u64::MAX));
-                    self.push(entry);
-                }
+                Has::Yes => self.push(entry),
                 _ if !is_worth_repeating(&entry.request, entry.digest) => {}
                 Has::Unknown => lost += 1,
                 Has::Perhaps if !entry.request.flags.has(Flags::IDEMPOTENT) => lost += 1,

@@ -33,6 +33,8 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 const SEEDS: u64 = 100;
+/// A rare schedule: the handshake of the next connection is older than the last replies of the one before.
+const BACK_AT_A_BUSY_MASTER: u64 = 421;
 const START: Millis = 500;
 /// `REPLICAOF NO ONE` reaches the selected replica, unless that or the leader hangs for up to the latter.
 const PROMOTION: Millis = START + 300;
@@ -137,7 +139,7 @@ struct World<'a> {
     /// When the last answer of each of them arrives.
     answered: [Millis; 3],
     silenced: bool,
-    /// A connection was closed during a failover: nobody knows what the node has executed.
+    /// Nobody can know what the master has: a connection was closed during a failover, or a master was missed.
     is_excused: bool,
     dials: HashMap<Generation, (usize, Purpose, Millis)>,
     connection: Option<Connection>,
@@ -386,6 +388,8 @@ impl<'a> World<'a> {
         let link = Arc::new(Link::new(next.generation, node(next.index), 0, stream));
         self.runtime.block_on(link.stream().writable()).unwrap();
         self.client.attach(&link, &next.said, &next.reason);
+        let was_at_first = self.connection.as_ref().is_some_and(|it| it.index == OLD);
+        self.is_excused |= was_at_first && self.nodes[next.index].history.1 > 0;
         let (index, unread, owed) = (next.index, Vec::new(), Vec::new());
         let connection = Connection { link, index, socket, on_the_line: Vec::new(), unread, owed };
         if next.is_lost {
@@ -713,6 +717,7 @@ fn whatever_becomes_of_a_promotion_each_acknowledged_write_is_there_once() {
     let runtime = Builder::new_current_thread().enable_io().event_interval(1).build().unwrap();
     let _context = runtime.enter();
     let failed = |seed| Some(format!("seed {seed}: {}", play(seed, &runtime).err()?));
-    let failures: Vec<String> = seeds(SEEDS).filter_map(failed).collect();
+    let failures: Vec<String> =
+        seeds(SEEDS).chain([BACK_AT_A_BUSY_MASTER]).filter_map(failed).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
