@@ -32,7 +32,7 @@ pub struct Answer {
     pub others: Vec<String>,
     /// The master and the replicas that it can reach.
     pub nodes: Vec<Address>,
-    /// How many of them it could promote.
+    /// How many of them it could promote; any number if it does not tell.
     pub replicas: usize,
 }
 
@@ -117,7 +117,9 @@ impl Questions {
         let replicas = || self.replicas.iter().flatten();
         // A leader marks the replica that it has selected.
         let selected = replicas().find(|it| has_flag(it, "promoted")).and_then(node_address);
-        let step = selected.map_or(SentinelEvent::Selecting, SentinelEvent::Selected);
+        let is_sent = details.get("failover-state").is_some_and(|it| it == "wait_promotion");
+        let step = if is_sent { SentinelEvent::Promoting } else { SentinelEvent::Selected };
+        let step = selected.map_or(SentinelEvent::Selecting, step);
         let healthy: Vec<_> =
             replicas().filter(|_| wants_replica).filter_map(healthy_replica).collect();
         let reached = || replicas().filter(|it| !has_flag(it, "s_down")).filter_map(node_address);
@@ -128,7 +130,11 @@ impl Questions {
             step: is_choosing(&details).then_some(step),
             others: Vec::new(),
             nodes: [master].into_iter().chain(reached()).collect(),
-            replicas: if self.replicas.is_some() { reached().count() } else { count.unwrap_or(1) },
+            replicas: if self.replicas.is_some() {
+                reached().count()
+            } else {
+                count.unwrap_or(usize::MAX)
+            },
         };
         let directory =
             |value| PeerReport::Directory(list(value).iter().filter_map(listed).collect());

@@ -17,6 +17,10 @@ pub struct Failover {
     pub candidate: Option<Address>,
     /// When it has last made progress.
     pub step_at: Millis,
+    /// The candidate is selected, and its promotion will close its connections by then.
+    pub promoted_by: Millis,
+    /// It is still a master from the failover before, so its role does not show the promotion.
+    pub was_master: bool,
     pub redial_at: Option<Millis>,
     /// A Sentinel names another master.
     pub is_announced: bool,

@@ -388,7 +388,7 @@ impl<'a> World<'a> {
         let link = Arc::new(Link::new(next.generation, node(next.index), 0, stream));
         self.runtime.block_on(link.stream().writable()).unwrap();
         self.client.attach(&link, &next.said, &next.reason);
-        let was_at_first = self.connection.as_ref().is_some_and(|it| it.index == OLD);
+        let was_at_first = self.connection.as_ref().is_none_or(|it| it.index == OLD);
         self.is_excused |= was_at_first && self.nodes[next.index].history.1 > 0;
         let (index, unread, owed) = (next.index, Vec::new(), Vec::new());
         let connection = Connection { link, index, socket, on_the_line: Vec::new(), unread, owed };
@@ -484,7 +484,7 @@ impl<'a> World<'a> {
                 self.serve(&mut connection);
             }
             self.receive(&connection);
-            self.is_excused |= self.client.pipeline().remembers_writes();
+            self.is_excused |= self.next.is_some() || self.client.pipeline().remembers_writes();
             let generation = connection.link.generation;
             self.tell(Input::LinkClosed(generation, "reset".into()));
         }

@@ -154,18 +154,19 @@ impl Machine {
             return self.end_wait_for(&dial.node);
         }
         if let Some(epoch) = dial.epoch {
-            if epoch < self.epoch {
+            if epoch < self.epoch || self.dials.iter().any(|other| other.epoch > dial.epoch) {
                 // Named by an outdated Sentinel: an old master also reports itself as master.
                 self.actions.push(Action::CancelDial(generation));
                 return self.without_dial(now);
             }
-            let better = |other: &Dial| other.epoch.is_some_and(|other| other > epoch);
-            if self.dials.iter().any(better) {
-                // A Sentinel with a higher epoch has named another node, to which the client is connecting.
-                self.actions.push(Action::CancelDial(generation));
-                return;
-            }
             self.epoch = epoch;
+        }
+        if dial.purpose == Purpose::Promote
+            && let Some(failover) = self.failover.as_mut().filter(|it| now < it.promoted_by)
+        {
+            failover.was_master = true;
+            failover.redial_at = Some(failover.promoted_by);
+            return self.actions.push(Action::CancelDial(generation));
         }
         if let Some(report) = &mut self.report {
             report.note("verified", now, dial.node.to_string());

@@ -27,7 +27,13 @@ impl Machine {
         if !self.policy.follows_early {
             return;
         }
-        self.step(now, id).candidate = Some(node.clone());
+        let failover = self.step(now, id);
+        failover.candidate = Some(node.clone());
+        failover.promoted_by = match step {
+            "selected" => now + STEP,
+            "promoting" if failover.was_master => now + TICK / 2,
+            _ => 0,
+        };
         self.cancel_dials(|dial| dial.purpose == Purpose::Promote && dial.node != node);
         self.dial(node, Purpose::Promote, None);
         // The leader's answer shows when it will close connections.

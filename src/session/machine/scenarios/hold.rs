@@ -43,7 +43,7 @@ fn a_connection_lost_during_a_hold_does_not_end_the_hold() {
         |play: &Play| play.done.iter().rposition(|action| matches!(action, Action::Gate(_)));
     let attached = play.done.iter().position(|action| matches!(action, Action::Attach(..)));
     assert!(last_word(&play) < attached, "and is never let loose in between");
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
     assert!(play.uses(2) && !play.holds());

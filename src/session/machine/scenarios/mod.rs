@@ -143,7 +143,7 @@ impl Play {
     /// Sentinel 1 promotes node 2, and it is followed.
     fn following() -> (Self, Generation) {
         let mut play = Self::serving();
-        play.event(1, SentinelEvent::Selected(node(2)));
+        play.event(1, SentinelEvent::Promoting(node(2)));
         let candidate = play.dialled(2).expect("the chosen replica is dialled");
         play.hear(Input::DialReady(candidate, Role::Master));
         play.done.clear();

@@ -12,7 +12,7 @@ fn a_promotion_is_followed_before_it_is_announced() {
     let mut play = Play::serving();
     play.event(1, SentinelEvent::Selecting);
     assert!(play.holds(), "writes wait before a replica is chosen");
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).expect("the chosen replica is dialled");
     assert!(!play.attached(candidate), "the event alone is not trusted");
     play.hear(Input::DialReady(candidate, Role::Master));
@@ -23,7 +23,7 @@ fn a_promotion_is_followed_before_it_is_announced() {
 #[test]
 fn followed_early_the_old_master_of_the_other_sentinels_is_no_news() {
     let mut play = Play::serving();
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
     for id in [0, 2] {
@@ -43,7 +43,7 @@ fn followed_early_the_old_master_of_the_other_sentinels_is_no_news() {
 #[test]
 fn a_provisional_master_is_dialled_again_and_not_traded_for_the_old_one() {
     let mut play = Play::serving();
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
     play.done.clear();
@@ -60,7 +60,7 @@ fn a_provisional_master_is_dialled_again_and_not_traded_for_the_old_one() {
 #[test]
 fn the_announcement_outranks_the_candidate() {
     let mut play = Play::serving();
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(3) });
     assert!(
@@ -101,12 +101,12 @@ fn what_the_others_say_afterwards_does_not_begin_the_report_of_the_next_failover
     }
     play.event(0, SentinelEvent::NotElected);
     assert!(play.reports(|report| report.to == Some(node(2))));
-    play.event(1, SentinelEvent::Selected(node(3)));
+    play.event(1, SentinelEvent::Promoting(node(3)));
     let next = play.dialled(3).unwrap();
     play.hear(Input::DialReady(next, Role::Master));
     play.event(0, SentinelEvent::Switched { from: node(2), to: node(3) });
     assert!(
-        play.reports(|report| report.to == Some(node(3)) && report.moments[0].step == "selected")
+        play.reports(|report| report.to == Some(node(3)) && report.moments[0].step == "promoting")
     );
 }
 
@@ -139,7 +139,7 @@ fn answers_from_before_the_announcement_do_not_lead_back() {
     }
     let first = play.dialled(1).unwrap();
     play.hear(Input::DialReady(first, Role::Master));
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
@@ -152,4 +152,17 @@ fn answers_from_before_the_announcement_do_not_lead_back() {
     }
     assert!(play.uses(2), "a majority was counted of what it had said before");
     assert!(!play.holds());
+}
+
+#[test]
+fn a_node_that_is_still_a_master_is_used_after_its_promotion_has_closed_the_connections() {
+    let mut play = Play::serving();
+    for step in [SentinelEvent::Selected(node(2)), SentinelEvent::Promoting(node(2))] {
+        play.event(1, step);
+        play.hear(Input::DialReady(play.dialled(2).unwrap(), Role::Master));
+        assert!(play.uses(1));
+    }
+    play.wait(50);
+    play.hear(Input::DialReady(play.dialled(2).unwrap(), Role::Master));
+    assert!(play.uses(2));
 }

@@ -27,7 +27,7 @@ fn a_leader_that_is_lost_under_one_of_two_addresses_still_leads() {
     for id in [1, 2] {
         play.hear(says(id, known_as("leader")));
     }
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
     play.done.clear();
@@ -248,7 +248,7 @@ fn a_failover_that_never_began_is_no_part_of_the_next_one() {
     play.event(0, SentinelEvent::Up);
     play.wait(86_400_000);
     let since = play.now;
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
     play.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });

@@ -97,7 +97,7 @@ fn a_sentinel_that_comes_back_tells_of_the_failover_that_it_leads() {
     let mut play = Play::serving();
     play.hear(says(1, Error::timed_out("the answer")));
     play.hear(says(1, UP));
-    let step = Some(SentinelEvent::Selected(node(2)));
+    let step = Some(SentinelEvent::Promoting(node(2)));
     play.answer(1, Answer { step, ..names(1, 5) });
     assert!(play.holds());
     let promoted = play.dialled(2).expect("the replica that was selected meanwhile");

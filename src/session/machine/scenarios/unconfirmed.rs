@@ -14,7 +14,7 @@ use crate::session::actions::Action;
 #[test]
 fn when_the_leader_vanishes_the_remaining_sentinels_decide() {
     let mut play = Play::serving();
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
     play.hear(says(1, refused()));
@@ -39,7 +39,7 @@ fn a_leader_that_dies_before_the_promotion_releases_the_writes() {
 #[test]
 fn a_leader_that_dies_after_the_promotion_takes_its_word_with_it() {
     let mut play = Play::serving();
-    play.event(1, SentinelEvent::Selected(node(2)));
+    play.event(1, SentinelEvent::Promoting(node(2)));
     let candidate = play.dialled(2).unwrap();
     play.hear(Input::DialReady(candidate, Role::Master));
     play.answer(1, names(2, 6));
@@ -130,7 +130,7 @@ fn where_nobody_reaches_the_old_master_the_promoted_node_goes_on() {
     play.hear(Input::DialFailed(dead, Error::timed_out("dial")));
     play.wait(20_000);
     assert!(play.uses(2) && !play.holds() && play.machine.outlook.is_contested);
-    play.event(0, SentinelEvent::Selected(node(3)));
+    play.event(0, SentinelEvent::Promoting(node(3)));
     let other = play.dialled(3).expect("the new leader chose another replica");
     play.hear(Input::DialReady(other, Role::Master));
     assert!(play.uses(3) && !play.holds());
