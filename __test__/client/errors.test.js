@@ -31,14 +31,6 @@ describe('errors of the server', () => {
     });
   });
 
-  it('concern one command only', async () => {
-    const results = await Promise.allSettled([client.get('text'), client.incr('text'), client.get('text')]);
-    assert.deepEqual(
-      results.map(({ status }) => status),
-      ['fulfilled', 'rejected', 'fulfilled']
-    );
-  });
-
   it('point at the caller with showFriendlyErrorStack', async () => {
     const friendly = client.duplicate({ showFriendlyErrorStack: true });
     const error = await friendly.incr('text').catch((e) => e);

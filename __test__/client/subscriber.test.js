@@ -109,6 +109,7 @@ describe('subscriptions', () => {
         ['pmessage', 'p*', 'p', '3']
       ]
     );
+    assert.equal(await subscriber.subscribe('c'), 3);
   });
 
   it('keep their promises while the server is away', async () => {
@@ -162,6 +163,7 @@ describe('subscriptions', () => {
     await subscribed;
     await pollUntil(async () => subscriber.mode === 'normal');
     assert.deepEqual(await client.pubsub('NUMSUB', 'early', 'busy'), ['early', 0, 'busy', 0]);
+    assert.equal(await subscriber.get('none'), null);
     assert.equal(await subscriber.unsubscribe(), 0);
   });
 

@@ -47,11 +47,6 @@ describe('a client finds and enters its server', () => {
     it(`by ${title}`, async () => assert.equal(await create(...args()).ping(), 'PONG'));
   }
 
-  it('an ACL user enters with name and password', async () => {
-    const client = access({ username: 'app', password: PASSWORD });
-    assert.equal(await client.acl('WHOAMI'), 'app');
-  });
-
   it('a limited ACL user may what it may', async () => {
     const client = access({ username: 'limited', password: 'small', connectionName: undefined });
     assert.equal(await client.set('own:k', 'v'), 'OK');

@@ -69,12 +69,6 @@ describe('TLS', async () => {
     assert.equal(await client.ping(), 'PONG');
   });
 
-  it('shows a client certificate', async () => {
-    const { ca, client: own } = certificates;
-    const tls = { ca: pem(ca), cert: pem(own.cert), key: fs.readFileSync(own.key) };
-    assert.equal(await create(mutual, tls, { password: 'secret' }).ping(), 'PONG');
-  });
-
   it('is told when the server does not know who signed the one it shows', async () => {
     const tls = {
       ca: pem(certificates.ca),

@@ -46,6 +46,8 @@ const tlsWith = async (name) => ({ ca: (await certificates).ca, ...(await certif
 async function doctorSays(env, cause, cwd) {
   const { stdout, stderr } = await runCommand(['doctor'], { env, cwd });
   assert.match(inOneLine(stdout.split(/^(?:FAILURE|WARNING) +/m)[1] ?? ''), RegExp(cause), stdout + stderr);
+  assert.doesNotMatch(stdout + stderr, /\n {4}at /, 'no stack');
+  assert.ok(!stdout.includes('\u001b['), 'a pipe gets no colours');
   return inOneLine(stdout);
 }
 
@@ -275,7 +277,7 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
       t,
       { JAMBONES_REDIS_HOST: address },
       `connect ECONNREFUSED ${address}`,
-      /ECONNREFUSED.*start the server/
+      `^${address} cannot be used: connect ECONNREFUSED -> .*start the server`
     );
   });
 

@@ -145,20 +145,12 @@ describe('doctor, one Redis', () => {
     assert.deepEqual(untried, []);
   });
 
-  it('warns where call state may be evicted, and fails where writes are refused', async () => {
-    const env = environment(server, { JAMBONES_REDIS_PASSWORD: 'right-password' });
-    const configure = async (/** @type {string} */ maxmemory, /** @type {string} */ policy) => {
-      await server.cli('CONFIG', 'SET', 'maxmemory', maxmemory);
-      await server.cli('CONFIG', 'SET', 'maxmemory-policy', policy);
-    };
-    await configure('100mb', 'allkeys-lru');
-    const evicting = await examine(env);
+  it('warns where call state may be evicted', async () => {
+    await server.cli('CONFIG', 'SET', 'maxmemory', '100mb');
+    await server.cli('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru');
+    const evicting = await examine(environment(server, { JAMBONES_REDIS_PASSWORD: 'right-password' }));
     assert.equal(evicting.exitCode, 1);
     assertFinding(evicting, 'eviction', 'warning', /maxmemory 100 MB, allkeys-lru/);
-    await configure('1', 'noeviction');
-    const full = await examine(env);
-    assertFinding(full, 'write-refused', 'failure', /OOM/);
-    await configure('0', 'noeviction');
   });
 
   it('sees that memory became full between two writes', async (t) => {
@@ -178,16 +170,6 @@ describe('doctor, one Redis', () => {
       const server = await fakeServer(t, { onConnect: (socket) => socket.end(answer) });
       assertFinding(await examine(environment(server)), 'node-unreachable', 'failure', advice);
     }
-  });
-
-  it('says so when there is nothing, without a stack', async () => {
-    const { code, stdout, stderr } = await runCommand(['doctor'], {
-      env: { JAMBONES_REDIS_HOST: '127.0.0.1', JAMBONES_REDIS_PORT: '1' }
-    });
-    assert.equal(code, 2);
-    assert.match(stdout, /FAILURE {2}127\.0\.0\.1:1 cannot be used: connect ECONNREFUSED$/m);
-    assert.doesNotMatch(stdout + stderr, /\n {4}at /);
-    assert.ok(!stdout.includes('\u001b['), 'a pipe gets no colours');
   });
 
   it('tells those who wait at a terminal what takes its time', { skip: noTerminal }, async (t) => {

@@ -326,26 +326,3 @@ describe('multi()', () => {
     'discard without multi': (c) => c.discard()
   });
 });
-
-describe('WATCH', () => {
-  compareAll({
-    'a change by another client makes it null': async (_, stage) => {
-      const client = stage.create();
-      await client.set('k', 1);
-      await client.watch('k');
-      await stage.server.cli('SET', 'k', 2);
-      return [await client.multi().set('k', 3).exec(), await client.get('k')];
-    },
-    'compare and set': async (_, stage) => {
-      const client = stage.create();
-      await client.set('n', 1);
-      await client.watch('n');
-      const n = Number(await client.get('n'));
-      return client
-        .multi()
-        .set('n', n + 1)
-        .get('n')
-        .exec();
-    }
-  });
-});

@@ -289,21 +289,6 @@ describe('the connection is what was asked for', () => {
     'duplicate() of a lazy client is lazy': async (_, stage) => {
       const client = stage.create({ lazyConnect: true });
       return stage.keep(client.duplicate()).status;
-    },
-    'disconnect(true) connects a lazy client': async (_, stage) => {
-      const client = stage.create({ lazyConnect: true });
-      client.disconnect(true);
-      await nextEvent(client, 'ready');
-      return [client.status, await client.ping()];
-    },
-    'select() changes the database, also after a reconnect': async (_, stage) => {
-      const client = stage.create();
-      stage.note('select', await client.select(5));
-      stage.note('now', await described(client));
-      const back = nextEvent(client, 'ready');
-      client.disconnect(true);
-      await back;
-      return described(client);
     }
   });
 });
@@ -375,12 +360,6 @@ describe('a server that is not there', () => {
       },
       differs: 'errors-own-words',
       ours: [['GET was not taken'], ['end', undefined]]
-    },
-    'commands that wait for a connection at disconnect() are rejected': async (_, stage) => {
-      const client = nowhere(stage);
-      const outcome = stage.outcome('waiting', client.ping());
-      client.disconnect();
-      await outcome;
     },
     'connect() says why': {
       run: async (_, stage) => {

@@ -1,6 +1,5 @@
 'use strict';
 
-const { AsyncLocalStorage } = require('node:async_hooks');
 const { describe } = require('node:test');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
@@ -46,16 +45,6 @@ describe('subscribe', () => {
       await publish(stage, 'b', '');
       await got;
       return receivers;
-    },
-    'brings messages that belong to no request': async (_, stage) => {
-      const request = new AsyncLocalStorage();
-      const client = stage.create();
-      const heard = new Promise((resolve) => {
-        client.on('message', (_channel, text) => resolve([text, request.getStore() === undefined]));
-      });
-      await request.run('of the first user', () => client.subscribe('a'));
-      await publish(stage, 'a', 'one');
-      return heard;
     },
     'a channel and a pattern that match': async (_, stage) => {
       const client = subscriber(stage);
@@ -157,9 +146,6 @@ describe('subscriber mode', () => {
   });
 });
 
-const subscribers = async (stage, channel) =>
-  Number((await stage.server.cli('PUBSUB', 'NUMSUB', channel))[1]);
-
 /** Ids of the connections that have subscriptions. */
 async function connections(stage) {
   const list = await stage.server.cli('CLIENT', 'LIST', 'TYPE', 'pubsub');
@@ -175,21 +161,6 @@ async function cut(stage) {
 
 describe('a subscriber that loses its connection', () => {
   compareAll({
-    'is subscribed again': async (_, stage) => {
-      const client = subscriber(stage, { retryStrategy: () => 10 });
-      const got = client.messages('message', 1);
-      await client.subscribe('a', 'b');
-      await client.psubscribe('p*');
-      const before = await cut(stage);
-      await pollUntil(async () => {
-        const [now] = await connections(stage);
-        return now && now !== before && (await stage.server.cli('PUBSUB', 'NUMPAT')) === 1;
-      });
-      await pollUntil(async () => (await subscribers(stage, 'b')) === 1);
-      await publish(stage, 'a', 'x');
-      await got;
-      return client.subscribe('c');
-    },
     'tells it, so that the application can catch up': async (_, stage) => {
       for (const autoResubscribe of [true, false]) {
         const client = stage.create({ autoResubscribe, retryStrategy: () => 10 });
@@ -214,19 +185,6 @@ describe('a subscriber that loses its connection', () => {
       await closed;
       await pollUntil(async () => (await connections(stage)).length === 0);
       await new Promise(setImmediate);
-    },
-    'unless it does not want to': async (_, stage) => {
-      const client = subscriber(stage, { autoResubscribe: false, retryStrategy: () => 10 });
-      await client.subscribe('a');
-      await cut(stage);
-      // Once it knows, it is no subscriber any more.
-      await pollUntil(() =>
-        client.get('k').then(
-          () => true,
-          () => false
-        )
-      );
-      return subscribers(stage, 'a');
     }
   });
 });

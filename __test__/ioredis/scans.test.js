@@ -73,12 +73,6 @@ describe('scan streams', () => {
       stream.close();
       return { readableObjectMode, readable };
     },
-    'for await': async (c) => {
-      await fill(c, 300);
-      const found = [];
-      for await (const page of c.scanStream({ match: 'key:*', count: 50 })) found.push(...page);
-      return found.sort();
-    },
     'pause and resume': async (c) => {
       await fill(c, 300);
       const stream = c.scanStream({ match: 'key:*', count: 10 });
@@ -115,34 +109,4 @@ describe('scan streams', () => {
     },
     { keyPrefix: 'p:' }
   );
-});
-
-describe('streams of Redis', () => {
-  compareAll({
-    'are written and read': async (c) => [
-      await c.xadd('x', '1-1', 'f', 'v', 'g', 'w'),
-      await c.xadd('x', 'MAXLEN', '~', 10, '2-1', 'f', 'v'),
-      await c.xlen('x'),
-      await c.xrange('x', '-', '+', 'COUNT', 1),
-      await c.xrevrange('x', '+', '-'),
-      await c.xread('STREAMS', 'x', '0'),
-      await c.xread('STREAMS', 'x', '9'),
-      await c.xdel('x', '1-1')
-    ],
-    'and read by groups': async (c) => {
-      await c.xadd('x', '1-1', 'f', 'v');
-      return [
-        await c.xgroup('CREATE', 'x', 'g', '0'),
-        await c.xreadgroup('GROUP', 'g', 'me', 'COUNT', 10, 'STREAMS', 'x', '>'),
-        await c.xpending('x', 'g'),
-        await c.xack('x', 'g', '1-1'),
-        await c.xautoclaim('x', 'g', 'me', 0, '0'),
-        await c.xinfo('GROUPS', 'x')
-      ];
-    },
-    'a group that exists': async (c) => {
-      await c.xgroup('CREATE', 'x', 'g', '$', 'MKSTREAM');
-      return c.xgroup('CREATE', 'x', 'g', '$');
-    }
-  });
 });

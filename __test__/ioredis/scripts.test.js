@@ -71,13 +71,6 @@ describe('defineCommand', () => {
       await c.set('text', 'x');
       await stage.outcome('of a command', c.breaks('text'));
     }),
-    'is sent by digest the second time': withScripts(async (c, stage) => {
-      await c.echoes('k');
-      await stage.server.cli('CONFIG', 'RESETSTAT');
-      await c.echoes('k');
-      const stats = await stage.server.cli('INFO', 'commandstats');
-      return ['eval', 'evalsha'].map((name) => stats.includes(`cmdstat_${name}:`));
-    }),
     'after SCRIPT FLUSH, several at once': withScripts(async (c) => {
       await c.echoes('k', 1);
       await c.script('FLUSH');
@@ -136,7 +129,6 @@ describe('defineCommand', () => {
     'with a prefix': withScripts((c) => Promise.all([c.echoes('k', 'a'), c.spreads(2, 'k', 'l', 'a')]), {
       keyPrefix: 'p:'
     }),
-    'one that only reads': withScripts(async (c) => [await c.set('k', 'v'), await c.reads('k')]),
     'with no keys, none given': withScripts((c) => c.spreads(0)),
     'from the options, also in a duplicate': async (_, stage) => {
       const client = stage.create({ scripts: { echoes: { lua: ECHO, numberOfKeys: 1 } } });

@@ -25,12 +25,6 @@ describe('one Redis', () => {
   });
   after(() => server.stop());
 
-  it('that is found is named', async (t) => {
-    const app = startApp(t, variables(server, { JAMBONES_REDIS_PASSWORD: 'right' }));
-    await app.line(new RegExp(`connected to ${server.host}:${server.port}"`), 'info');
-    assert.deepEqual(app.lines('error'), []);
-  });
-
   it('at a wrong host', async (t) => {
     const app = startApp(t, { JAMBONES_REDIS_HOST: 'no-such-host.invalid' });
     const line = await app.line(/no-such-host\.invalid/, 'error');
@@ -62,7 +56,7 @@ it('an outage is one error, one more every ten seconds, and its end', async (t) 
   const server = await startRedis();
   t.after(() => server.stop());
   const app = startApp(t, variables(server));
-  await app.line(/connected to/);
+  await app.line(new RegExp(`connected to ${server.host}:${server.port}"`), 'info');
   // It takes no more connections before it ends. Killed at once, it might reset the next one: another cause, and another line.
   server.kill('SIGTERM');
   const more = await app.line(new RegExp(`${ERROR}, \\d+ times in 1\\d s"`), 'error');

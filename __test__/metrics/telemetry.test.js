@@ -103,18 +103,13 @@ describe('OpenTelemetry gets', () => {
     ]);
   });
 
-  it('one span for a transaction', async () => {
-    await client.multi().set('telemetry:a', '1').incr('telemetry:a').exec();
-    const [{ attributes }, ...others] = tracer.spans;
-    assert.deepEqual(attributes, { ...target(), 'db.operation.name': 'MULTI', 'db.operation.batch.size': 2 });
-    assert.deepEqual(others, []);
-  });
-
-  it('the size of a transaction in spans only, and none if it has one command', async () => {
+  it('one span for a transaction; its size in spans only, and none if it has one command', async () => {
     await client.multi().set('telemetry:a', '1').exec();
     await client.multi().set('telemetry:a', '1').incr('telemetry:a').exec();
     const sizes = tracer.spans.map(({ attributes }) => attributes['db.operation.batch.size']);
     assert.deepEqual(sizes, [undefined, 2]);
+    const expected = { ...target(), 'db.operation.name': 'MULTI', 'db.operation.batch.size': 2 };
+    assert.deepEqual(tracer.spans[1].attributes, expected);
     assert.deepEqual(
       meter.recorded.map(({ attributes }) => attributes),
       [

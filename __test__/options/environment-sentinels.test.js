@@ -63,11 +63,6 @@ describe('Sentinels', () => {
     );
   }
   refusesList(
-    'bare IPv6',
-    's1,::1',
-    `has the entry "::1". ${expected} Put the IPv6 address in brackets: [::1]:26379.`
-  );
-  refusesList(
     'no IPv6 in brackets',
     '[s1]:26379',
     `has the entry "[s1]:26379". ${expected} What stands in brackets is not an IPv6 address.`

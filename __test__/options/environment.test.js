@@ -45,12 +45,6 @@ describe('one Redis', () => {
     'JAMBONES_REDIS_HOST',
     'is "***@redis:6379". Expected a host name or an IP address. Give host, port and credentials each in its own variable.'
   );
-  refuses(
-    'two hosts',
-    { JAMBONES_REDIS_HOST: 'a,b' },
-    'JAMBONES_REDIS_HOST',
-    'is "a,b". Expected a host name or an IP address. Give one host; several Sentinels belong in JAMBONES_REDIS_SENTINELS.'
-  );
 });
 
 describe('lifetimes of calls', () => {

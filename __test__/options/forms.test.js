@@ -103,7 +103,7 @@ const FORMS = {
     [`\${S1}`, /names no Sentinel/, { sentinels: [at(`\${S1}`)] }],
     ['""', { sentinels: undefined }, { sentinels: [at('""')] }],
     ['a 26380', /a colon between/, { sentinels: [at('a 26380')] }],
-    ['a, ::1:26379', /in brackets/],
+    ['a, ::1:26379', /has the entry "::1:26379".* Put the IPv6 address in brackets/],
     ['hush@a', /leave out schemes/, { sentinels: [at('hush@a')] }],
     [' a , b:1 ,\tc\n', three],
     ['a,,b:1,c,', three],
@@ -373,7 +373,6 @@ describe('what is put around a value changes nothing, whatever the variable is',
 });
 
 describe('what an operator may change without a release', () => {
-  const { Redis } = require('../..');
   const { blamingVariables } = require('../../lib/options/environment');
   const { TUNING: options } = require('../../lib/options/environment/tuning');
   const make = (/** @type {Record<string, string>} */ env) =>

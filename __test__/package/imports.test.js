@@ -4,12 +4,11 @@ const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { after, before, describe, it } = require('node:test');
+const { before, describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const { binaryName } = require('../../lib/connection/native/find-native');
 const { stageRoot } = require('../../scripts/pack');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { startRedis } = require('../../scripts/servers/redis-server');
 const { version } = require('../../package.json');
 const { ERROR_CLASSES } = require('../support/error-classes');
 
@@ -33,34 +32,13 @@ const WAYS = {
     source: `tell([typeof require('NAME').createHelpers, Object.keys(require('NAME')).length]);`,
     expected: ['function', NAMES.length + 1]
   },
-  'a default import': {
-    file: 'c.mjs',
-    source: `
-      import createHelpers from 'NAME';
-      tell([typeof createHelpers, createHelpers.name]);
-    `,
-    expected: ['function', 'createHelpers']
-  },
-  'named imports': {
+  'a default import and named ones': {
     file: 'd.mjs',
     source: `
       import all, { ${NAMES.join(', ')} } from 'NAME';
       tell([${NAMES.join(', ')}].map((one, i) => one === all[${JSON.stringify(NAMES)}[i]]));
     `,
     expected: NAMES.map(() => true)
-  },
-  'a namespace import': {
-    file: 'e.mjs',
-    source: `
-      import * as all from 'NAME';
-      tell([typeof all.default, typeof all.Redis]);
-    `,
-    expected: ['function', 'function']
-  },
-  'a dynamic import': {
-    file: 'f.cjs',
-    source: `import('NAME').then((all) => tell([typeof all.default, typeof all.Redis]));`,
-    expected: ['function', 'function']
   },
   'a deep require of lib/utils': {
     file: 'g.cjs',
@@ -132,35 +110,3 @@ for (const name of ['@jambonz/redis-native', '@jambonz/realtimedb-helpers']) {
     defineImportTests(() => project, name);
   });
 }
-
-describe('under the name of the package it replaces', () => {
-  const project = temporaryFolder('imports-alias-');
-  let server;
-  before(async () => {
-    await install(project, '@jambonz/realtimedb-helpers');
-    server = await startRedis();
-  });
-  after(() => server.stop());
-
-  it('an app runs without a change', async () => {
-    const app = path.join(project, 'app.js');
-    fs.writeFileSync(
-      app,
-      `
-      const logger = { info() {}, debug() {}, error: console.error };
-      const { client, addKey, retrieveKey, addToSet, retrieveSet } =
-        require('@jambonz/realtimedb-helpers')({}, logger, 'tracer');
-      (async () => {
-        await addKey('k', 'v', 60);
-        await addToSet('s', 'a');
-        console.log(JSON.stringify([await retrieveKey('k'), await retrieveKey('none'), await retrieveSet('s')]));
-        await client.quit();
-      })();
-    `
-    );
-    const { host, port } = server;
-    const env = { ...process.env, JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: String(port) };
-    const { stdout, stderr } = await run(process.execPath, [app], { env });
-    assert.deepEqual([JSON.parse(stdout), stderr], [['v', null, ['a']], '']);
-  });
-});

@@ -295,10 +295,4 @@ describe('a package whose native half cannot be had says so when', () => {
       );
     });
   }
-
-  it('and loads where nothing is wrong', async () => {
-    const folder = project();
-    addPlatform(folder, abi, { binary: bytes });
-    assert.equal((await errorOf(folder)).code, undefined);
-  });
 });

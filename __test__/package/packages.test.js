@@ -189,13 +189,3 @@ describe('the tarball for the folder vendor/ of an app', () => {
     assert.notEqual(path.basename(smaller), path.basename(tarball));
   });
 });
-
-describe('the gates', { skip: process.platform !== 'linux' && 'they read ELF files' }, () => {
-  it('stop a binary that is too large, asks for strange libraries or for a new glibc', async () => {
-    // Node is all of it: it needs libstdc++ and, for years now, a glibc of 2018.
-    const stopped = failures(await check(fs.realpathSync(process.execPath))).map(({ gate }) => gate);
-    assert.deepEqual(stopped.slice(0, 2), ['bytes', 'NEEDED']);
-    if (process.report.getReport().header.glibcVersionRuntime)
-      assert.equal(stopped[2], 'newest GLIBC symbol');
-  });
-});

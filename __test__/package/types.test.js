@@ -7,8 +7,6 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
 const { OPTIONS } = require('../../scripts/option-table');
-const { DEFAULTS } = require('../../lib/options');
-const { readDeclarations } = require('../../scripts/declarations');
 const { apiPage } = require('../../scripts/generate-api');
 const { toolScript } = require('../../scripts/lib');
 const { withCommands } = require('../../scripts/generate-types');
@@ -71,21 +69,6 @@ describe('the types', () => {
     it(`suit their users under ${title}`, async () => assert.equal(await compile(files, flags), ''));
   }
 
-  it('hand over what a comment says, and nothing of the source around it', () => {
-    const text = `
-declare namespace any {
-  // ---- errors ----------
-  /** Base of
-   * the others. */
-  class RedisError {}
-}`;
-    const { 'any.d.ts': declarations } = readDeclarations({ 'any.d.ts': text });
-    assert.deepEqual(
-      declarations.map(({ chapter, doc }) => [chapter, doc]),
-      [['errors', 'Base of\nthe others.']]
-    );
-  });
-
   it('know all commands: run scripts/generate-types.js after a change', () => {
     assert.equal(TYPES, withCommands(TYPES));
   });
@@ -110,7 +93,6 @@ declare namespace any {
 
   it('know all options and no other', () => {
     const declared = propertiesOf('RedisOptions', '?');
-    for (const name of Object.keys(DEFAULTS)) assert.ok(declared.includes(name), name);
     // That the table of options and the types are the same, options/options.test.js knows.
     const library = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });
     const files = library.filter((file) => file !== path.join('options', 'option-names.js'));

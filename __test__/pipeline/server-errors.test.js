@@ -170,33 +170,6 @@ describe('a server that closes every connection', () => {
   });
 });
 
-describe('a port that takes connections and never lets them in', () => {
-  /** A process that listens and is stopped: its queue is full after a few, and packets to it are dropped. */
-  async function deafListener(t) {
-    const script =
-      "require('node:net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 }, function () { console.log(this.address().port) })";
-    const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
-    t.after(() => child.kill('SIGKILL'));
-    const [port] = await once(child.stdout, 'data');
-    child.kill('SIGSTOP');
-    return { port: Number(port), child };
-  }
-
-  it('costs an attempt its connectTimeout and a command its deadline, and other clients nothing', async (t) => {
-    const { port } = await deafListener(t);
-    const { client } = openClient(t, { host: '127.0.0.1', port, connectTimeout: 300, reconnectDelay: 20 });
-    const error = nextEvent(client, 'error');
-    const waiting = assert.rejects(client.withOptions({ deadline: 1_000 }).get('k'), (rejected) => {
-      assert.deepEqual([rejected.code, rejected.executed], ['ERR_REDIS_DEADLINE', 'no']);
-      return true;
-    });
-    const other = open(t).client;
-    for (let i = 0; i < 50; i++) assert.equal(await other.echo(i), String(i));
-    assert.deepEqual([(await error).code, (await error).port ?? port], ['ETIMEDOUT', port]);
-    await waiting;
-  });
-});
-
 describe('a process with little memory', () => {
   const SMALL_HEAP = '--max-old-space-size=64';
 

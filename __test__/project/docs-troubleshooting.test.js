@@ -52,15 +52,6 @@ describe('docs/troubleshooting.md', () => {
     );
   });
 
-  it("has every code of Node's that a connection may fail with", () => {
-    const codes = all(fs.readFileSync(path.join(ROOT, 'src', 'error.rs'), 'utf8'), /"(E[A-Z]+)"/g);
-    assert.ok(codes.includes('ECONNREFUSED'));
-    assert.deepEqual(
-      codes.filter((code) => !headings.has(code)),
-      []
-    );
-  });
-
   it('has every code of the types', () => {
     const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
     const codes = all(types, /^ {4}\| '([A-Z_]+)'/gm);

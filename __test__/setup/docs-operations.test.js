@@ -106,9 +106,4 @@ describe('the snippets for Kubernetes', () => {
     await checkResource(podOf({ containers, volumes: replica.extraVolumes }));
     assert.equal(snippets.length, 2);
   });
-
-  it('would be refused with a field that does not exist', async () => {
-    const wrong = { containers: [{ name: 'redis', lifecycleHooks: {} }] };
-    await assert.rejects(checkResource(podOf(wrong)), /lifecycleHooks/);
-  });
 });

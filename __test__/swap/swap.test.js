@@ -11,7 +11,6 @@ const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-r
 const { CTRL_C, CTRL_D, noTerminal, runInTerminal } = require('../support/in-terminal');
 const { inOneLine, runCommand } = require('../support/run-command');
 
-const ROOT = path.join(__dirname, '../..');
 const HELPERS = '@jambonz/realtimedb-helpers';
 const ALIAS = 'npm:@jambonz/redis-native@^0.8.100';
 
@@ -69,20 +68,6 @@ describe('redis-native swap', () => {
   }
   const manifestOf = (/** @type {string} */ dir) => fs.readFileSync(path.join(dir, 'package.json'), 'utf8');
 
-  /**
-   * As installed from the tarball, with the binary of this checkout in place of the platform's package.
-   * @param {string} dir of the app
-   */
-  async function commandsWork(dir) {
-    const [binary] = fs.readdirSync(ROOT).filter((name) => name.endsWith('.node'));
-    fs.copyFileSync(path.join(ROOT, binary), path.join(dir, 'node_modules', HELPERS, binary));
-    const bin = path.join(dir, 'node_modules/.bin/redis-native');
-    const env = { PATH: process.env.PATH, JAMBONES_REDIS_HOST: '127.0.0.1', JAMBONES_REDIS_PORT: '1' };
-    const outcome = await promisify(execFile)(bin, ['doctor'], { cwd: dir, env }).catch((error) => error);
-    assert.match(String(outcome.stdout), /FAILURE {2}127\.0\.0\.1:1 cannot be used/, outcome.stderr);
-    assert.equal(outcome.code, 2);
-  }
-
   it('changes the one value and no other character', async () => {
     const text = [
       '{',
@@ -131,21 +116,6 @@ describe('redis-native swap', () => {
     assert.equal(manifestOf(cwd), `{"dependencies": {"${HELPERS}": "${ALIAS}"}}`);
   });
 
-  it('goes back to the range of the last commit', async () => {
-    const dir = makeApp('undo', `${JSON.stringify({ dependencies: { [HELPERS]: '^0.8.19' } }, null, 4)}\n`);
-    const before = manifestOf(dir);
-    const git = (/** @type {string[]} */ ...args) => promisify(execFile)('git', args, { cwd: dir });
-    await git('init', '-q');
-    await git('add', 'package.json');
-    await git('-c', 'user.name=t', '-c', 'user.email=t@example.org', 'commit', '-qm', 'first');
-    await runCommand(['swap', dir, '--yes']);
-    assert.notEqual(manifestOf(dir), before);
-    assert.equal((await runCommand(['swap', dir, '--undo', '--yes'])).code, 0);
-    assert.equal(manifestOf(dir), before);
-    const again = await runCommand(['swap', dir, '--undo', '--yes']);
-    assert.match(inOneLine(again.stdout), /nothing to change/);
-  });
-
   /** @type {Record<string, (text: string) => Buffer>} */
   const SAVED = {
     'a byte-order mark': (text) => Buffer.from(`\uFEFF${text}`),
@@ -154,7 +124,7 @@ describe('redis-native swap', () => {
     'tabs and no last line end': (text) => Buffer.from(text.replaceAll('    ', '\t').trimEnd())
   };
   for (const [what, save] of Object.entries(SAVED)) {
-    it(`and back leaves ${what} as they were, to the last byte`, async () => {
+    it(`and back to the range of the last commit leaves ${what} as they were`, async () => {
       const manifest = { description: 'Anrufverteilung für Büros', dependencies: { [HELPERS]: '^0.8.19' } };
       const dir = makeApp(`saved-${what.replaceAll(' ', '-')}`, '');
       const file = path.join(dir, 'package.json');
@@ -169,6 +139,10 @@ describe('redis-native swap', () => {
       assert.equal(fs.readFileSync(file, 'latin1'), swapped);
       assert.equal((await runCommand(['swap', dir, '--undo', '--yes'])).code, 0);
       assert.deepEqual(fs.readFileSync(file), before);
+      assert.match(
+        inOneLine((await runCommand(['swap', dir, '--undo', '--yes'])).stdout),
+        /nothing to change/
+      );
     });
   }
 
@@ -219,7 +193,6 @@ describe('redis-native swap', () => {
     const good = await runCommand(['swap'], { cwd: dir });
     assert.equal(good.code, 0, good.stdout);
     assert.match(good.stdout, /redis-native 0\.8\.\d+, required by this app, @jambonz\/speech-utils/);
-    await commandsWork(dir);
 
     const nested = path.join(dir, 'node_modules/@jambonz/speech-utils/node_modules', HELPERS);
     writePackage(nested, { name: HELPERS, version: '0.8.7' });

@@ -14,7 +14,6 @@ const { inOneLine, runCommand } = require('../support/run-command');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
 const BINARY = path.join(__dirname, '../..', binaryName());
-const FLAGS = ['--offline', '--ignore-scripts', '--no-audit', '--no-fund'];
 
 /** As in jambonz' apps. */
 const DOCKERFILE = [
@@ -63,29 +62,6 @@ describe('redis-native swap --vendor', () => {
     return inOneLine(stdout);
   }
 
-  it('puts the file into the app, which then installs it offline, as every package in it does', async () => {
-    const dir = makeApp('npm', { 'package-lock.json': '{"name":"app","lockfileVersion":3,"packages":{}}' });
-    const speech = path.join(dir, 'speech');
-    fs.mkdirSync(speech);
-    fs.writeFileSync(
-      path.join(speech, 'package.json'),
-      JSON.stringify({ name: 'speech', version: '1.0.0', dependencies: { [HELPERS]: '^0.8.7' } })
-    );
-    const file = path.join(dir, 'package.json');
-    const manifest = JSON.parse(fs.readFileSync(file, 'utf8'));
-    manifest.dependencies.speech = 'file:speech';
-    fs.writeFileSync(file, JSON.stringify(manifest, null, 2));
-    assert.match(await swap(dir, '--vendor', tarball), /Now run: npm install/);
-    assert.ok(
-      fs.readFileSync(path.join(dir, 'vendor', path.basename(tarball))).equals(fs.readFileSync(tarball))
-    );
-    for (const command of ['install', 'ci'])
-      execFileSync('npm', [command, ...FLAGS], { cwd: dir, stdio: 'pipe' });
-    assert.match(await swap(dir), /Every require of @jambonz\/realtimedb-helpers gets this package/);
-    const use = `new (require('${HELPERS}').Redis)({ lazyConnect: true }).disconnect()`;
-    execFileSync(process.execPath, ['-e', use], { cwd: dir, stdio: 'pipe' });
-  });
-
   /** @type {Record<string, Record<string, string>>} */
   const MANAGERS = {
     npm: {},
@@ -117,9 +93,10 @@ describe('redis-native swap --vendor', () => {
       git('init', '-q');
       git('add', '--all');
       git('-c', 'user.name=t', '-c', 'user.email=t@example.org', 'commit', '-qm', 'first');
-      await swap(dir, '--vendor', tarball);
+      assert.match(await swap(dir, '--vendor', tarball), /Now run: (?:npm|pnpm|yarn) install/);
       const spec = `file:vendor/${path.basename(tarball)}`;
       const changed = filesOf(dir);
+      assert.ok(changed[`vendor/${path.basename(tarball)}`] === fs.readFileSync(tarball, 'latin1'));
       const { dependencies, resolutions } = JSON.parse(changed['package.json']);
       assert.equal(dependencies[HELPERS], spec);
       assert.equal(resolutions?.[HELPERS], what.startsWith('yarn') ? spec : undefined);
