@@ -5,24 +5,16 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { describe, it } = require('node:test');
-const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
+const { openClient } = require('../chaos/test-kit');
 
 /** A Redis, and a client of it that has chosen database 3. */
 async function chosen(t, options) {
   const redis = await startRedis({ users: ['user app on nopass ~* &* +@all'] });
-  const client = new Redis({
-    host: redis.host,
-    port: redis.port,
-    username: 'app',
-    password: 'any',
-    ...options
-  });
-  t.after(() => {
-    client.disconnect();
-    return redis.stop();
-  });
+  const login = { username: 'app', password: 'any' };
+  const { client } = openClient(t, { host: redis.host, port: redis.port, ...login, ...options });
+  t.after(() => redis.stop());
   await client.select(3);
   await client.set('before', '1');
   return { redis, client };
@@ -46,7 +38,6 @@ describe('a database that select() has chosen', () => {
 
   it('and that the server has no longer is none, either', async (t) => {
     const { redis, client } = await chosen(t, { commandDeadline: 1_500 });
-    client.on('error', () => undefined);
     fs.appendFileSync(redis.config, 'databases 2\n');
     await redis.restart();
     await assert.rejects(client.set('probe', '1'), /SELECT 3: ERR DB index is out of range/);
@@ -55,7 +46,6 @@ describe('a database that select() has chosen', () => {
 
   it('is in use again after a connection was lost, as is 0 where another one is configured', async (t) => {
     const { redis, client } = await chosen(t, { db: 5 });
-    client.on('error', () => undefined);
     const current = async () => /db=(\d+)/.exec(await client.client('INFO'))?.[1];
     for (const database of ['3', '0', '5']) {
       await client.select(database);

@@ -4,9 +4,7 @@ const { test } = require('node:test');
 const assert = require('node:assert/strict');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-
-/** `events.once` would take every failed attempt to connect for the end of the wait. */
-const event = (emitter, name) => new Promise((resolve) => emitter.once(name, resolve));
+const { nextEvent } = require('../support/next-event');
 
 /** Writers that never stop, so that every kill finds commands in flight and others being written. */
 function writeForEver(client, writers) {
@@ -30,15 +28,15 @@ test('a server that dies under load takes no other client of the process with it
   t.after(() => {
     for (const client of [a, b]) client.disconnect();
   });
-  await Promise.all([event(a, 'ready'), event(b, 'ready')]);
+  await Promise.all([nextEvent(a, 'ready'), nextEvent(b, 'ready')]);
   const stop = writeForEver(a, 50);
   t.after(stop);
   for (let round = 0; round < 8; round++) {
-    const closed = event(a, 'close');
+    const closed = nextEvent(a, 'close');
     dying.kill('SIGKILL');
     await closed;
     assert.equal(await b.incr('rounds'), round + 1);
-    const ready = event(a, 'ready');
+    const ready = nextEvent(a, 'ready');
     await dying.restart();
     await ready;
   }

@@ -11,6 +11,7 @@ const { pollUntil } = require('../support/poll-until');
 const { uncaughtDuring } = require('../support/uncaught');
 const { clientMaker } = require('../support/client-maker');
 const { withClient } = require('../support/one-server');
+const { clientFor } = require('../chaos/test-kit');
 
 /** All arguments of the next event. */
 const nextCall = (emitter, event) =>
@@ -252,12 +253,8 @@ describe('subscriptions', () => {
 describe('a subscriber behind Sentinels', () => {
   it('hears what is published on the new master', async (t) => {
     const cluster = await startCluster({ password: 'secret' });
-    const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
-    const subscriber = new Redis({ sentinels, name: cluster.name, password: 'secret' });
-    t.after(async () => {
-      subscriber.disconnect();
-      await cluster.stop();
-    });
+    const { client: subscriber } = clientFor(t, cluster);
+    t.after(() => cluster.stop());
     await subscriber.subscribe('news');
     const heard = nextCall(subscriber, 'message');
     const back = nextEvent(subscriber, 'warning');

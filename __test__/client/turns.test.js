@@ -2,12 +2,8 @@
 
 const { test } = require('node:test');
 const assert = require('node:assert/strict');
-const { execFile } = require('node:child_process');
-const path = require('node:path');
-const { promisify } = require('node:util');
 const { startRedis } = require('../../scripts/servers/redis-server');
-
-const run = promisify(execFile);
+const { runChild } = require('../support/child');
 
 /**
  * Runs a program with a ready client in a process of its own.
@@ -17,12 +13,9 @@ const run = promisify(execFile);
 async function inProcess(t, program) {
   const server = await startRedis();
   t.after(() => server.stop());
-  const text = `
-    const { Redis } = require(${JSON.stringify(path.join(__dirname, '../..'))});
-    const client = new Redis(${server.port}, '127.0.0.1');
-    client.once('ready', () => { ${program} });
-  `;
-  const { stdout } = await run(process.execPath, ['-e', text]);
+  const script = `const client = new Redis(options); client.once('ready', () => { ${program} });`;
+  const { code, stdout, stderr } = await runChild(script, { host: server.host, port: server.port });
+  assert.equal(code, 0, stderr);
   return { server, stdout };
 }
 

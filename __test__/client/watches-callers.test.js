@@ -4,10 +4,10 @@
 
 const assert = require('node:assert/strict');
 const { AsyncLocalStorage, createHook } = require('node:async_hooks');
-const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
+const { afterEach, beforeEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { Redis, createHelpers } = require('../..');
-const { startRedis } = require('../../scripts/servers/redis-server');
+const { createHelpers } = require('../..');
+const { withClient } = require('../support/one-server');
 
 /** Functions that watch a key and read it for their callers. */
 const READERS = {
@@ -119,13 +119,8 @@ describe('WATCH in', () => {
   let other;
   let client;
 
-  before(async () => {
-    server = await startRedis();
-    other = new Redis({ host: server.host, port: server.port });
-  });
-  after(async () => {
-    other.disconnect();
-    await server.stop();
+  withClient((own) => {
+    ({ server, client: other } = own);
   });
   beforeEach(async () => {
     await other.flushall();

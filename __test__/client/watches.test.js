@@ -1,7 +1,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { after, before, beforeEach, describe, it } = require('node:test');
+const { after, beforeEach, describe, it } = require('node:test');
 const { setTimeout } = require('node:timers/promises');
 const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
@@ -9,6 +9,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { pollUntil } = require('../support/poll-until');
 const { compareAll } = require('../support/side-by-side');
 const { replaceConnections } = require('../support/replace-connections');
+const { withClient } = require('../support/one-server');
 
 describe('WATCH as in ioredis', () => {
   const LARGE = 'x'.repeat(5e6);
@@ -77,15 +78,10 @@ describe('WATCH', () => {
   let client;
   let other;
 
-  before(async () => {
-    server = await startRedis();
-    client = new Redis({ host: server.host, port: server.port });
+  after(() => other.disconnect());
+  withClient((own) => {
+    ({ server, client } = own);
     other = client.duplicate();
-  });
-  after(async () => {
-    client.disconnect();
-    other.disconnect();
-    await server.stop();
   });
   beforeEach(() => server.cli('FLUSHALL'));
 

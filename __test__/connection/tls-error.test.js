@@ -11,6 +11,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { nextEvent } = require('../support/next-event');
 const { listenTls } = require('../support/tls-server');
+const { openClient } = require('../chaos/test-kit');
 
 const pem = (file) => fs.readFileSync(file, 'utf8');
 const pairOf = ({ cert, key }) => ({ cert: pem(cert), key: pem(key) });
@@ -32,12 +33,8 @@ async function listen(...how) {
   return server;
 }
 
-function open(t, port, options, more) {
-  const client = new Redis({ host: '127.0.0.1', port, commandDeadline: 3_000, tls: options, ...more });
-  client.on('error', () => undefined);
-  t.after(() => client.disconnect());
-  return client;
-}
+const open = (t, port, tls, more) =>
+  openClient(t, { host: '127.0.0.1', port, commandDeadline: 3_000, tls, ...more }).client;
 
 describe('a server is refused', () => {
   /** What it shows, what the client is told to believe, and what the error says. */

@@ -13,6 +13,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { listenTls } = require('../support/tls-server');
 const { nextEvent } = require('../support/next-event');
+const { openClient } = require('../chaos/test-kit');
 
 const pem = (file) => fs.readFileSync(file, 'utf8');
 const QUICK = { reconnectDelay: 20, reconnectDelayMax: 20 };
@@ -56,11 +57,9 @@ function install({ cert, key }) {
 }
 
 function open(t, tls) {
-  const client = new Redis({ host: '127.0.0.1', port: server.port, tls, ...QUICK });
-  const [errors, warnings] = [[], []];
-  client.on('error', (error) => errors.push(error));
+  const { client, errors } = openClient(t, { host: '127.0.0.1', port: server.port, tls, ...QUICK });
+  const warnings = [];
   client.on('warning', (warning) => warnings.push(warning));
-  t.after(() => client.disconnect());
   return { client, errors, warnings };
 }
 
@@ -105,9 +104,7 @@ describe('files of certificates that are renewed while a client runs', () => {
     const { client, errors } = open(t, { files });
     await client.call('whoami');
     replace(files.ca, pem(certificates.wrongCa));
-    const refused = new Promise((resolve) => {
-      client.once('error', resolve);
-    });
+    const refused = nextEvent(client, 'error');
     server.drop();
     assert.equal((await refused).code, 'ERR_REDIS_TLS');
     replace(files.ca, pem(certificates.ca));
@@ -162,14 +159,8 @@ describe('a server that wants to negotiate again (TLS 1.2)', () => {
       }
     );
     t.after(() => eager.close());
-    const client = new Redis({
-      host: '127.0.0.1',
-      port: eager.port,
-      tls: { ca: pem(certificates.ca) },
-      ...QUICK
-    });
-    t.after(() => client.disconnect());
-    client.on('error', () => undefined);
+    const tls = { ca: pem(certificates.ca) };
+    const { client } = openClient(t, { host: '127.0.0.1', port: eager.port, tls, ...QUICK });
     for (let i = 0; i < 5; i++) assert.equal(await client.echo(`text ${i}`), `text ${i}`);
   });
 });

@@ -20,19 +20,6 @@ const REPLIES = [
   '*3\r\n$-1\r\n$-1\r\n$-1'
 ];
 
-/**
- * @param {(socket: import('node:net').Socket) => void} serve
- * @param {(port: number) => Promise<void>} use
- */
-async function withServer(serve, use) {
-  const { port, stop } = await startServer(serve);
-  try {
-    await use(port);
-  } finally {
-    stop();
-  }
-}
-
 /** @param {string} reply to everything but what makes the connection ready */
 const answering = (reply) => (/** @type {import('node:net').Socket} */ socket) => {
   const parser = new RespParser();
@@ -50,8 +37,10 @@ const environments = (port) => [
   { JAMBONES_REDIS_SENTINELS: `127.0.0.1:${port}`, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster' }
 ];
 
-/** @param {number} port */
-async function assertFindings(port) {
+/** @param {(socket: import('node:net').Socket) => void} serve */
+async function assertFindings(t, serve) {
+  const { port, stop } = await startServer(serve);
+  t.after(stop);
   for (const { exitCode, findings, text } of await Promise.all(environments(port).map(examine))) {
     assert.ok(
       findings.some(({ level }) => level !== 'ok'),
@@ -63,12 +52,9 @@ async function assertFindings(port) {
 
 describe('doctor, what answers is no Redis', { concurrency: true }, () => {
   for (const reply of REPLIES) {
-    it(`${JSON.stringify(reply)} to everything`, () => withServer(answering(reply), assertFindings));
+    it(`${JSON.stringify(reply)} to everything`, (t) => assertFindings(t, answering(reply)));
   }
-  it('HTTP', () =>
-    withServer(
-      (socket) => socket.once('data', () => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')),
-      assertFindings
-    ));
-  it('a connection that is closed at once', () => withServer((socket) => socket.destroy(), assertFindings));
+  it('HTTP', (t) =>
+    assertFindings(t, (socket) => socket.once('data', () => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))));
+  it('a connection that is closed at once', (t) => assertFindings(t, (socket) => socket.destroy()));
 });

@@ -86,20 +86,15 @@ describe('Sentinels', () => {
     cluster = await startCluster({ replicas: 1 });
   });
   after(() => cluster.stop());
-  const group = (/** @type {Record<string, string>} */ more) => ({
-    JAMBONES_REDIS_SENTINELS: cluster.sentinels.map(({ host, port }) => `${host}:${port}`).join(','),
-    JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster',
-    ...more
-  });
 
   it('beside the variables for one Redis', async (t) => {
-    const app = startApp(t, group({ JAMBONES_REDIS_HOST: '10.0.0.11' }));
+    const app = startApp(t, { ...cluster.env, JAMBONES_REDIS_HOST: '10.0.0.11' });
     await app.line(/JAMBONES_REDIS_SENTINELS is set, so JAMBONES_REDIS_HOST has no effect/, 'info');
     await app.line(/connected to 127\.0\.0\.1/, 'info');
   });
 
   it('that change the master: from, to, and how long writes waited', async (t) => {
-    const app = startApp(t, group());
+    const app = startApp(t, cluster.env);
     await app.line(/connected to/);
     const before = await cluster.masterPort();
     await cluster.failover();
@@ -114,7 +109,7 @@ describe('Sentinels', () => {
   });
 
   it('that are away: one, and then too many', async (t) => {
-    const app = startApp(t, group());
+    const app = startApp(t, cluster.env);
     await app.line(/connected to/);
     const [, second, third] = cluster.sentinels;
     third.kill();

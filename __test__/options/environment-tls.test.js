@@ -2,19 +2,19 @@
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
-const os = require('node:os');
 const path = require('node:path');
-const { after, describe, it } = require('node:test');
+const { describe, it } = require('node:test');
 const { optionsFromEnvironment: options } = require('../../lib/options/environment');
 const createHelpers = require('../..');
 const { refuses } = require('../support/refuses');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
 const SENTINEL_MODE = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'jambonz' };
 
 describe('TLS', () => {
   const certificate = '-----BEGIN CERTIFICATE-----\nMII=\n-----END CERTIFICATE-----\n';
   const privateKey = '-----BEGIN EC PRIVATE KEY-----\nHUSH\n-----END EC PRIVATE KEY-----\n';
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'environment-'));
+  const folder = temporaryFolder('environment-');
   const file = (name, content) => {
     const full = path.join(folder, name);
     fs.writeFileSync(full, content);
@@ -30,8 +30,6 @@ describe('TLS', () => {
     JAMBONES_REDIS_TLS_KEY_FILE: key,
     JAMBONES_REDIS_TLS_CERT_FILE: cert
   };
-
-  after(() => fs.rmSync(folder, { recursive: true }));
 
   for (const word of ['0', 'false', 'no', 'off', '', 'FALSE', 'Off', ' no ', ' ']) {
     it(`${JSON.stringify(word)} is off`, () =>

@@ -3,25 +3,22 @@
 const assert = require('node:assert/strict');
 const { after, afterEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { Redis } = require('../..');
 const { withServer } = require('../support/one-server');
+const { clientMaker } = require('../support/client-maker');
 
 describe('a server that is connected and does not answer', () => {
   let server;
-  const clients = [];
+  const { create, disconnectAll } = clientMaker();
   withServer((own) => {
     server = own.server;
   });
   const connected = async (options) => {
-    const client = new Redis({ host: server.host, port: server.port, ...options });
-    clients.push(client);
+    const client = create({ host: server.host, port: server.port, ...options });
     await client.ping();
     return client;
   };
   afterEach(() => server.resume());
-  after(() => {
-    for (const client of clients) client.disconnect();
-  });
+  after(disconnectAll);
 
   it('is waited for longer than a connection', async () => {
     const client = await connected({ commandDeadline: 200, answerDeadline: 60_000 });

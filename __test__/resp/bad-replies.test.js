@@ -4,11 +4,11 @@
 
 const assert = require('node:assert/strict');
 const net = require('node:net');
-const { after, before, describe, it } = require('node:test');
-const { Redis } = require('../..');
-const { startRedis } = require('../../scripts/servers/redis-server');
+const { describe, it } = require('node:test');
 const { fakeServer, pourOut } = require('../support/fake-server');
 const { nextEvent } = require('../support/next-event');
+const { openClient } = require('../chaos/test-kit');
+const { withClient } = require('../support/one-server');
 
 const MB = 2 ** 20;
 /** Far below what is announced or poured out, and far above what a loaded process needs for itself. */
@@ -16,23 +16,13 @@ const MEMORY_BOUND = 200 * MB;
 
 let redis;
 let bystander;
-before(async () => {
-  redis = await startRedis();
-  bystander = new Redis(redis.port, redis.host);
-});
-after(async () => {
-  bystander.disconnect();
-  await redis.stop();
+withClient((own) => {
+  ({ server: redis, client: bystander } = own);
 });
 
 /** A client of `server` that waits for nothing long. */
-function victimOf(t, server, options) {
-  const client = new Redis({ host: server.host, port: server.port, commandDeadline: 2_000, ...options });
-  const errors = [];
-  client.on('error', (error) => errors.push(error));
-  t.after(() => client.disconnect());
-  return { client, errors };
-}
+const victimOf = (t, { host, port }, options) =>
+  openClient(t, { host, port, commandDeadline: 2_000, ...options });
 
 /** Another client of the process is answered, in order, while `work` is done, and memory stays where it was. */
 async function leavesOthersAlone(work) {
