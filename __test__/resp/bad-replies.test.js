@@ -70,14 +70,16 @@ describe('a server that answers a command with', () => {
   for (const [lie, [answer, complaint]] of Object.entries(LIES)) {
     it(`${lie} loses its client`, async (t) => {
       const server = await fakeServer(t, { onCommand: () => answer });
-      const { client, errors } = victimOf(t, server);
+      const { client } = victimOf(t, server);
+      const told = nextEvent(client, 'error');
       await leavesOthersAlone(async () => {
         const error = await client.incr('n').catch((reason) => reason);
         assert.equal(error.code, 'ERR_REDIS_MAYBE_EXECUTED');
         assert.match(error.message, complaint);
-        assert.equal(errors[0]?.code, 'ERR_REDIS_PROTOCOL');
-        assert.match(errors[0].message, complaint);
-        assert.match(errors[0].message, new RegExp(`^127\\.0\\.0\\.1:${server.port}: `));
+        const { code, message } = await told;
+        assert.equal(code, 'ERR_REDIS_PROTOCOL');
+        assert.match(message, complaint);
+        assert.match(message, new RegExp(`^127\\.0\\.0\\.1:${server.port}: `));
       });
     });
   }
