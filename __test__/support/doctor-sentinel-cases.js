@@ -173,11 +173,7 @@ const SENTINEL_CASES = {
   ],
   'the ACL denies subscriptions': [
     (f) => Object.assign(f.sentinels[0], { subscribed: false }),
-    [
-      'sentinel-polled',
-      'warning',
-      /each failover is noticed a second late.*\+psubscribe/s
-    ]
+    ['sentinel-polled', 'warning', /each failover is noticed a second late.*\+psubscribe/s]
   ],
   'the ACL denies what only this report wants': [
     (f) => f.sentinels[0].denied.push('INFO'),
