@@ -106,7 +106,7 @@ pub struct Timings {
     pub heartbeat: Option<Duration>,
     /// Silence with commands in flight after which a connection is in doubt.
     pub suspect: Duration,
-    /// The longest time for which writes are held.
+    /// How long writes wait for a failover that makes no progress.
     pub hold: Duration,
     /// First and largest delay between attempts to connect.
     pub backoff: (Duration, Duration),

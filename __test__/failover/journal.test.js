@@ -7,6 +7,7 @@ const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { behindProxies, clientFor, clusterFor } = require('../chaos/test-kit');
+const { pollUntil } = require('../support/poll-until');
 
 /** Appends numbers at an even pace. @returns {() => Promise<void>} stops, and compares with the new master */
 function keepWriting(t, client, cluster) {
@@ -96,6 +97,19 @@ describe('acknowledged writes in a planned failover', { concurrency: true }, () 
       assert.equal(commands.abandoned, 0);
     });
   }
+
+  it('a write that the replica has is not repeated, though others wrote while it waited for a second one', async (t) => {
+    const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000 });
+    await cluster.settled();
+    const { client } = clientFor(t, cluster, { waitReplicas: 2, waitTimeout: 900 });
+    const [write, over] = [assert.rejects(client.incr('n')), once(client, 'failover')];
+    await pollUntil(async () => (await cluster.replicas[0].cli('GET', 'n')) === '1');
+    await cluster.replicas[0].cli('REPLICAOF', '127.0.0.1', 1);
+    await cluster.master.cli('SET', 'other', 'write');
+    await write;
+    await Promise.all([over, cluster.failover()]);
+    assert.equal(await client.get('n'), '1');
+  });
 
   it('more than can be remembered: the report counts the others', async (t) => {
     const { client, commands } = await withLaggingReplica(t, '', async (app) => {

@@ -220,7 +220,7 @@ impl NativeClient {
         ])
     }
 
-    /// Whether acknowledged writes may have to be repeated at another master.
+    /// Whether a failover is under way, so that acknowledged writes may have to be repeated at another master.
     #[napi(catch_unwind)]
     pub fn remembers_writes(&self) -> bool {
         self.session.client.pipeline().remembers_writes()

@@ -6,7 +6,7 @@ use super::Client;
 use super::end::{CLOSED_BY_CLIENT, CLOSED_BY_SERVER, ReadError};
 use super::for_session::Heard;
 use super::messages::Messages;
-use super::verdict::Verdict;
+use super::verdict::{Verdict, is_telling};
 use crate::connection::{Link, Replication};
 use crate::contain::contain;
 use crate::pipeline::{Answered, Answers, Expected, Flags, Note, Pipeline};
@@ -66,6 +66,8 @@ pub struct Inbox {
     pub(super) current: Option<Current>,
     /// Replies to the completely answered ones, and to this one.
     pub(super) tape: Tape,
+    /// The answer to a probe has not come together with the reply before it.
+    is_probe_apart: bool,
     /// Room for the answer to a probe.
     own: Tape,
     /// Completely answered requests that are still in the pipeline.
@@ -161,6 +163,8 @@ impl Inbox {
             input = &input[step..];
             client.faults.at("decode");
         }
+        let awaits_probe = self.current.as_ref().is_some_and(|current| current.missing == 0);
+        self.is_probe_apart |= awaits_probe && input.is_empty() && !self.decoder.is_mid_reply();
         self.kept.clear();
         self.kept.extend_from_slice(input);
         Ok(())
@@ -178,12 +182,12 @@ impl Inbox {
             return Err(ReadError::Unasked);
         }
         let Current { expected, missing, verdict, .. } = current;
-        let is_kept = expected.is_kept && *missing > 0;
+        let is_kept = expected.is_kept && is_telling(expected, *missing);
         let flags = if *missing > 0 { expected.flags } else { Flags::internal() };
         if first.is_some() {
             current.reply = self.tape.mark();
             if is_kept {
-                verdict.begin(expected, *missing, input);
+                verdict.begin(flags, input);
             }
         }
         let progress = self.decoder.decode(input, flags.has(Flags::BYTES), &mut self.tape)?;
@@ -241,9 +245,9 @@ impl Inbox {
         let Some(current) = &mut self.current else { return Ok(()) };
         if current.missing == 0 {
             self.tape.split_off(current.reply, &mut self.own);
-            self.answers
-                .probes
-                .push((self.answers.count, Replication::parse(&read_reply(&self.own))));
+            let said = Replication::parse(&read_reply(&self.own));
+            let is_apart = std::mem::take(&mut self.is_probe_apart);
+            self.answers.probes.push((self.answers.count, said, is_apart));
             self.own.clear(KEEP);
         } else {
             if let Some(line) = error {
@@ -295,7 +299,7 @@ impl Inbox {
         }
         let said = Replication::parse(&reply);
         self.hear(Heard::Role(said.role));
-        self.answers.probes.push((self.answers.count, said));
+        self.answers.probes.push((self.answers.count, said, true));
         Ok(None)
     }
 

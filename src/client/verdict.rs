@@ -7,7 +7,7 @@ pub struct Verdict {
     refused: Option<(Refusal, Box<str>)>,
     /// `EXEC` has executed nothing.
     aborted: bool,
-    /// Of all replies, if needed.
+    /// Of the telling reply, if needed.
     digest: u64,
     /// The reply shows that nothing was executed.
     is_void: bool,
@@ -32,15 +32,17 @@ fn behind_exec(flags: Flags) -> u32 {
     if flags.has(Flags::WAITED) { Flags::BEHIND_EXEC } else { 0 }
 }
 
+/// Whether this reply is that of the command itself, or of its `EXEC`.
+pub fn is_telling(request: &Expected, missing: u32) -> bool {
+    let transaction = request.flags.has(Flags::TRANSACTION);
+    missing == if transaction { 1 + behind_exec(request.flags) } else { request.replies }
+}
+
 impl Verdict {
-    /// A reply begins. That of the command, or of its `EXEC`, shows whether anything was executed.
-    pub fn begin(&mut self, request: &Expected, missing: u32, input: &[u8]) {
-        let transaction = request.flags.has(Flags::TRANSACTION);
-        let telling = if transaction { 1 + behind_exec(request.flags) } else { request.replies };
-        if missing == telling {
-            let is_nil = input.starts_with(b"*-1") || input[0] == b'_';
-            self.is_void = input[0] == b'-' || transaction && is_nil;
-        }
+    /// The telling reply begins, and shows whether anything was executed.
+    pub fn begin(&mut self, flags: Flags, input: &[u8]) {
+        let is_nil = input.starts_with(b"*-1") || input[0] == b'_';
+        self.is_void = input[0] == b'-' || flags.has(Flags::TRANSACTION) && is_nil;
     }
 
     /// More of a reply.

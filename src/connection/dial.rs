@@ -128,7 +128,9 @@ async fn connect<T, F: Future<Output = Result<T, Error>>>(
             resolve(config, address).await.unwrap_or_default()
         };
         tokio::select! {
-            Some(outcome) = attempts.next() => return outcome,
+            Some(outcome) = attempts.next() => if outcome.is_ok() || attempts.is_empty() {
+                return outcome;
+            },
             mut found = again => {
                 found.retain(|address| !tried.contains(address));
                 if !found.is_empty() {

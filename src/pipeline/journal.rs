@@ -180,7 +180,7 @@ impl Journal {
     }
 
     /// The node in use has answered the probe behind request `sequence`, or a heartbeat.
-    pub fn hear(&mut self, sequence: u64, said: &Replication) {
+    pub fn hear(&mut self, sequence: u64, said: &Replication, is_apart: bool) {
         let Some(offset) = said.offset.filter(|_| self.offset.is_some()) else { return };
         self.offset = Some(offset);
         if let Some(history) = &said.history {
@@ -189,9 +189,12 @@ impl Journal {
         let new = self.entries.iter_mut().rev().take_while(|entry| entry.place.end == u64::MAX);
         for Entry { request, place, .. } in new {
             place.end = offset;
-            if request.sequence == sequence {
-                // It was executed together with its probe. Behind a large one, others may have written a little.
-                let is_large = request.len() > READ && !request.flags.has(Flags::CODE);
+            // Answered together, they were executed together. A large write is read alone, and its probe right after.
+            let is_large = request.len() > READ && !request.flags.has(Flags::CODE);
+            if request.sequence == sequence
+                && request.is_executed_whole()
+                && (is_large || !is_apart)
+            {
                 let between = if is_large { READ as u64 } else { 1 };
                 place.after = place.after.max(offset.saturating_sub(between));
             }
@@ -282,6 +285,8 @@ impl Journal {
                 Has::Yes => self.push(entry),
                 _ if !is_worth_repeating(&entry.request, entry.digest) => {}
                 Has::Unknown => lost += 1,
+                // It would take other members.
+                _ if entry.request.is("spop") => lost += 1,
                 Has::Perhaps if !entry.request.flags.has(Flags::IDEMPOTENT) => lost += 1,
                 Has::No | Has::Perhaps => drop(self.missing.insert(sequence, entry)),
             }

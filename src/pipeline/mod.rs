@@ -27,7 +27,7 @@ pub use request::{Answers, Batch, Expected, Flags, Note, Request};
 pub use suspects::ask_reply_limit;
 
 use crate::config::QueueLimits;
-use crate::connection::Link;
+use crate::connection::{Link, Probe};
 use crate::outbox::failure;
 use crate::resp::Tape;
 use control::Shortage;
@@ -178,6 +178,15 @@ impl Pipeline {
         request.sequence = self.sequence;
         if let Some(journal) = &mut self.journal {
             journal.scripts.note(&request);
+            // Others write while its `WAIT` blocks, so the probe behind it does not tell where it begins.
+            if Journal::concerns(&request)
+                && !request.is_executed_whole()
+                && let Some(probe) =
+                    self.link().and_then(|link| link.allowed(&[Probe::Role, Probe::Info]))
+            {
+                let before = Request::internal(probe.bytes().to_vec().into(), request.submitted);
+                self.queue.push(Request { sequence: request.sequence, ..before });
+            }
         }
         self.queue.push(request);
     }
@@ -281,9 +290,9 @@ impl Pipeline {
         let (mut notes, mut probes) = (notes.into_iter().peekable(), probes.into_iter().peekable());
         for (index, mut request) in self.queue.take_answered(count).enumerate() {
             let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
-            let said = probes.next_if(|(noted, _)| *noted == index).map(|(_, said)| said);
+            let said = probes.next_if(|(noted, ..)| *noted == index);
             if let Some(probe) =
-                said.as_ref().filter(|it| it.is_denied).and_then(|_| request.asks())
+                said.as_ref().filter(|it| it.1.is_denied).and_then(|_| request.asks())
             {
                 used.link.deny(probe);
             }
@@ -318,8 +327,8 @@ impl Pipeline {
                 }
                 _ => {}
             }
-            if let (Some(said), Some(journal)) = (said, &mut self.journal) {
-                journal.hear(sequence, &said);
+            if let (Some((_, said, is_apart)), Some(journal)) = (said, &mut self.journal) {
+                journal.hear(sequence, &said, is_apart);
             }
         }
         if !refused.is_empty() {

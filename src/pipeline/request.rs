@@ -199,8 +199,8 @@ pub struct Answers {
     pub count: usize,
     /// What is special about some of them, by their index among these.
     pub notes: Vec<(usize, Note)>,
-    /// Answers to probes and heartbeats, by the same index.
-    pub probes: Vec<(usize, Replication)>,
+    /// Answers to probes and heartbeats, by the same index, and whether each came apart from the reply before it.
+    pub probes: Vec<(usize, Replication, bool)>,
 }
 
 /// What the pipeline must know about the reply to a request.

@@ -6,6 +6,7 @@ use super::metered::Allowance;
 use crate::address::Address;
 use crate::config::{SentinelGroup, WantedRole};
 use crate::error::Error;
+use crate::time::FAILOVER_TIMEOUT;
 use futures_util::future::join_all;
 use redis::aio::MultiplexedConnection;
 use redis::{Cmd, RedisError, Value};
@@ -95,7 +96,11 @@ impl Questions {
         let questions: &[_] = match self.round % LISTS_EVERY {
             // One that was stopped may have published its TILT mode before the client was connected.
             0 => &["master", ADDRESS, "replicas", "sentinels", "info"],
-            _ if wants_replica => &["master", ADDRESS, "replicas"],
+            _ if wants_replica
+                || self.replicas.iter().flatten().any(|it| has_flag(it, "s_down")) =>
+            {
+                &["master", ADDRESS, "replicas"]
+            }
             _ => &["master", ADDRESS],
         };
         self.round += 1;
@@ -130,11 +135,7 @@ impl Questions {
             step: is_choosing(&details).then_some(step),
             others: Vec::new(),
             nodes: [master].into_iter().chain(reached()).collect(),
-            replicas: if self.replicas.is_some() {
-                reached().count()
-            } else {
-                count.unwrap_or(usize::MAX)
-            },
+            replicas: self.replicas.as_deref().map(candidates).or(count).unwrap_or(usize::MAX),
         };
         let directory =
             |value| PeerReport::Directory(list(value).iter().filter_map(listed).collect());
@@ -203,6 +204,12 @@ fn is_choosing(master: &HashMap<String, String>) -> bool {
     let others = ["none", "wait_start", "reconf_slaves", "update_config"];
     has_flag(master, "failover_in_progress")
         && master.get("failover-state").is_some_and(|state| !others.contains(&state.as_str()))
+}
+
+/// How many could be promoted. One that is restarted may be, before it has caught up; Sentinels forget none.
+fn candidates(replicas: &[HashMap<String, String>]) -> usize {
+    let down_for = replicas.iter().map(|it| it.get("s-down-time")?.parse().ok());
+    down_for.filter(|time| *time < Some(FAILOVER_TIMEOUT)).count()
 }
 
 fn has_flag(instance: &HashMap<String, String>, flag: &str) -> bool {

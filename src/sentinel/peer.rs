@@ -41,7 +41,7 @@ impl Access {
     }
 }
 
-/// What is reported of a Sentinel.
+/// What the view is told, mostly of one Sentinel.
 #[derive(Debug, Clone)]
 pub enum PeerReport {
     /// It is connected.

@@ -1,7 +1,8 @@
 //! Which Sentinels are believed. One of an old deployment may still be configured, and its epoch means nothing here.
 //!
 //! Sentinels belong together if one lists the other, or names a master that the other knows as the master or as one
-//! of its replicas. They stay together when they are away. The deployment with the most configured Sentinels counts.
+//! of its replicas. They stay together when they are away. The deployment in use counts, unless it is a single
+//! Sentinel; otherwise the one with the most configured Sentinels.
 
 use super::{Sentinel, View};
 use crate::outbox::Notice;
@@ -12,7 +13,7 @@ use std::cmp::Reverse;
 impl Sentinel {
     fn belongs_to(&self, other: &Self) -> bool {
         // Where the ACL denies their lists, nothing tells them apart.
-        let is_secretive = |it: &Self| it.knows_others.is_none() && !it.nodes.is_empty();
+        let is_secretive = |it: &Self| it.knows_others.is_none() && it.nodes.len() == 1;
         self.run_id.is_some() && self.run_id == other.run_id
             || self.nodes.first().is_some_and(|master| other.nodes.contains(master))
             || is_secretive(self) && is_secretive(other)
@@ -50,11 +51,19 @@ impl View {
         let rank = |it: &&Sentinel| {
             let votes = with(it.deployment).filter(has_named).count();
             let is_used = self.is_used && self.ours == Some(it.deployment);
-            (votes, is_used, it.knows_others, Reverse((it.failures, it.deployment)))
+            (
+                is_used && it.knows_others == Some(true),
+                votes,
+                is_used,
+                it.knows_others,
+                Reverse((it.failures, it.deployment)),
+            )
         };
         let Some(best) = seeds().filter(has_named).max_by_key(rank) else { return false };
-        // A minority waits for the others; one that is all alone for as long as they need to connect from far away.
-        let wait = if best.knows_others == Some(false) { 3 * SLOW } else { TICK };
+        // A minority waits for the others. If it knows too few, then for as long as they need from far away.
+        let members = self.sentinels.values().filter(|it| it.deployment == best.deployment).count();
+        let wait =
+            if best.knows_others.is_some() && members < seeds().count() { 3 * SLOW } else { TICK };
         let is_decided = self.ours.is_some()
             || with(best.deployment).count() * 2 > seeds().count()
             || !self.awaits_first_answer()

@@ -1,4 +1,4 @@
-//! Handles reports of Sentinels, and decides whom to believe.
+//! Handles reports of Sentinels, and decides which master they name.
 
 use super::{Machine, Phase};
 use crate::address::Address;

@@ -1,4 +1,4 @@
-//! Handles events of Sentinels: the steps of a failover, during which writes are held.
+//! Handles events of Sentinels: the steps of a failover.
 
 use super::{Machine, Phase};
 use crate::address::Address;

@@ -1,7 +1,7 @@
 //! The state machine. ARCHITECTURE.md has its table.
 //!
-//! The [`Phase`] is that of the connection. A [`Failover`] is under way while Sentinels replace the master: writes
-//! wait. `early` follows it before it is announced.
+//! The [`Phase`] is that of the connection. A [`Failover`] is under way while Sentinels replace the master;
+//! `early` follows it before it is announced.
 
 mod answers;
 mod early;
@@ -64,7 +64,7 @@ struct NodeInUse {
     role: Role,
     /// It is no master (any more): nothing is sent, but replies are accepted.
     is_demoted: bool,
-    /// After a temporary refusal, writes or all commands wait until then.
+    /// After a temporary refusal, commands wait until then.
     resume_at: Option<Millis>,
     /// Until then, writes wait for Sentinels that are not heard yet: one may be leading a failover.
     news_until: Millis,
@@ -159,13 +159,15 @@ impl Machine {
             failover.is_some_and(|it| now < it.step_at + within.min(self.policy.hold))
         };
         let awaits_news = !self.unheard.is_empty() || self.view.awaits_first_answer();
+        let is_early =
+            self.provisional.as_ref().is_some_and(|it| now < it.since + self.policy.hold);
         let table = [
             (link.is_demoted || link.resume_at.is_some(), Gate::Closed),
             (self.is_replaced(now, &link.node), Gate::Replaced),
             (has_moved(self.patience(STEP)), Gate::Reads),
             (awaits_news && now < link.news_until, Gate::Reads),
             (link.silence.holds_writes(), Gate::Reads),
-            (has_moved(self.policy.hold) || self.provisional.is_some(), Gate::Repeatable),
+            (has_moved(self.policy.hold) || is_early, Gate::Repeatable),
         ];
         table.into_iter().find_map(|(applies, gate)| applies.then_some(gate)).unwrap_or(Gate::Open)
     }

@@ -19,7 +19,7 @@ pub struct Policy {
     pub heartbeat: Millis,
     /// Silence after which a node is suspected.
     pub suspect: Millis,
-    /// Longest hold.
+    /// `holdLimit`.
     pub hold: Millis,
     /// First and largest delay between attempts.
     pub backoff: (Millis, Millis),

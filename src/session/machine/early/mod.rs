@@ -18,7 +18,7 @@ pub struct Provisional {
     pub instead_of: Option<Address>,
     /// Its announcement is expected. Until then Sentinels name the old master, which is ignored.
     is_expected: bool,
-    since: Millis,
+    pub since: Millis,
     /// When to ask Sentinels again.
     pub ask_at: Millis,
 }
