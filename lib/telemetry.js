@@ -51,14 +51,15 @@ function spanName(attributes) {
  * @param {Attributes} attributes
  * @returns {Attributes}
  */
-const former = (attributes) => ({
-  ...attributes,
-  'db.system.name': 'redis',
-  ...(attributes['network.peer.address'] && {
-    'server.address': attributes['network.peer.address'],
-    'server.port': attributes['network.peer.port']
-  })
-});
+function former(attributes) {
+  const copy = { ...attributes };
+  copy['db.system.name'] = 'redis';
+  if (copy['network.peer.address']) {
+    copy['server.address'] = copy['network.peer.address'];
+    copy['server.port'] = copy['network.peer.port'];
+  }
+  return copy;
+}
 
 /** @typedef {(command: any) => () => void} Observer called when a command begins; returns what is called at its end */
 
@@ -101,10 +102,11 @@ function durations(meter, named) {
   return (command) => {
     const start = performance.now();
     return () => {
-      const failure = command.error ? errorAttributes(command.error) : {};
+      const attributes = { ...named(command.attributes) };
+      if (command.error) Object.assign(attributes, errorAttributes(command.error));
       // As in the conventions, without the batch size, because each size would create separate series.
-      const { 'db.operation.batch.size': _, ...attributes } = named(command.attributes);
-      histogram.record((performance.now() - start) / 1000, { ...attributes, ...failure });
+      delete attributes['db.operation.batch.size'];
+      histogram.record((performance.now() - start) / 1000, attributes);
     };
   };
 }
