@@ -3,6 +3,7 @@
 // Planned failovers in which the old master acknowledges writes that the new one does not have.
 
 const assert = require('node:assert/strict');
+const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
@@ -84,6 +85,25 @@ describe('acknowledged writes in a planned failover', { concurrency: true }, () 
     assert.equal(client.health().state, 'failover');
     await setMode('pass');
     await check();
+  });
+
+  it('the process stands still meanwhile: its first write does not go to the old master', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const program = `const { client } = require(process.argv[1])({});
+      client.incr('n').then(async () => {
+        require('fs').writeSync(1, 'stops');
+        process.kill(process.pid, 'SIGSTOP');
+        await client.incr('n');
+        await client.quit();
+      });`;
+    const app = spawn(process.execPath, ['-e', program, require.resolve('../..')], { env: cluster.env });
+    t.after(() => app.kill('SIGKILL'));
+    await once(app.stdout, 'data');
+    await Promise.all([cluster.failover(), sleep(1000)]);
+    const next = await cluster.waitForMasterChange(cluster.master.port);
+    app.kill('SIGCONT');
+    await once(app, 'exit');
+    assert.deepEqual([await cluster.master.cli('GET', 'n'), await next.cli('GET', 'n')], ['1', '2']);
   });
 
   for (const rights of ['', '-role']) {

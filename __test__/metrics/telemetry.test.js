@@ -113,8 +113,8 @@ describe('OpenTelemetry gets', () => {
     assert.deepEqual(
       meter.recorded.map(({ attributes }) => attributes),
       [
-        { ...target(), 'db.operation.name': 'MULTI SET' },
-        { ...target(), 'db.operation.name': 'MULTI' }
+        { ...target(), 'db.system.name': 'redis', 'db.operation.name': 'MULTI SET' },
+        { ...target(), 'db.system.name': 'redis', 'db.operation.name': 'MULTI' }
       ]
     );
   });
