@@ -143,7 +143,7 @@ impl Client {
             if !pipeline.queue().iter().any(is_internal)
                 && let Some(probe) = pipeline.link().and_then(|link| link.allowed(probes))
             {
-                pipeline.submit_internal(Request::internal(probe.bytes().to_vec().into(), now));
+                pipeline.submit_internal(Request::probe(probe, now));
             }
         });
     }

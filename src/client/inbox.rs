@@ -10,7 +10,7 @@ use super::verdict::{Verdict, is_telling};
 use crate::connection::{Link, Replication};
 use crate::contain::contain;
 use crate::pipeline::{Answered, Answers, Expected, Flags, Note, Pipeline};
-use crate::resp::{Decoder, Mark, Progress, Reply, Shapes, Tape, read_reply};
+use crate::resp::{Decoder, Mark, Progress, Shapes, Tape, read_reply};
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::io::ErrorKind;
@@ -243,15 +243,24 @@ impl Inbox {
     /// One reply of the current request is complete; if it is an error, with this line.
     pub(super) fn finish_reply(&mut self, error: Option<&[u8]>) -> Result<(), ReadError> {
         let Some(current) = &mut self.current else { return Ok(()) };
+        let flags = current.expected.flags;
         if current.missing == 0 {
             self.tape.split_off(current.reply, &mut self.own);
             let said = Replication::parse(&read_reply(&self.own));
+            self.own.clear(KEEP);
+            if flags.has(Flags::INTERNAL) {
+                self.hear(Heard::Role(said.role));
+            }
             let is_apart = std::mem::take(&mut self.is_probe_apart);
             self.answers.probes.push((self.answers.count, said, is_apart));
-            self.own.clear(KEEP);
         } else {
-            if let Some(line) = error {
-                current.verdict.note_error(&current.expected, current.missing, line);
+            match error.map(<[u8]>::trim_ascii_end) {
+                // The core's only command is the `SELECT` of a new connection.
+                Some(text) if flags.has(Flags::INTERNAL) => {
+                    return Err(ReadError::Database(String::from_utf8_lossy(text).into_owned()));
+                }
+                Some(text) => current.verdict.note_error(&current.expected, current.missing, text),
+                None => {}
             }
             current.verdict.is_error = error.is_some();
             current.missing -= 1;
@@ -262,12 +271,9 @@ impl Inbox {
         let Some(Current { expected, start, verdict, .. }) = self.current.take() else {
             return Ok(());
         };
-        let (flags, outcome) = (expected.flags, verdict.outcome());
+        let outcome = verdict.outcome();
         self.used |= !flags.has(Flags::INTERNAL);
-        let note = if flags.has(Flags::INTERNAL) {
-            self.hear_internal(start, flags.has(Flags::SELECT))?
-        } else if let Some((kind, text)) = verdict.refusal(flags) {
-            self.tape.rewind(start);
+        let note = if let Some((kind, text)) = verdict.refusal(flags) {
             self.hear(Heard::Refused(kind));
             Some(Note::Refused(kind, text))
         } else if expected.is_kept {
@@ -275,32 +281,13 @@ impl Inbox {
         } else {
             (flags.has(Flags::SELECT) && error.is_none()).then_some(Note::Selected)
         };
-        if flags.has(Flags::ABANDONED | Flags::ACKNOWLEDGED) {
-            // Its promise is settled, and its id may belong to another command by now.
+        // What is refused is answered later. The id of what is settled may belong to another command by now.
+        if flags.is_settled() || matches!(note, Some(Note::Refused(..))) {
             self.tape.rewind(start);
         }
         self.answers.notes.extend(note.map(|note| (self.answers.count, note)));
         self.answers.count += 1;
         Ok(())
-    }
-
-    /// The reply to a heartbeat, or to the `SELECT` of a new connection.
-    fn hear_internal(&mut self, start: Mark, is_select: bool) -> Result<Option<Note>, ReadError> {
-        let mut reply = Tape::default();
-        self.tape.split_off(start, &mut reply);
-        // The first word is the id.
-        reply.words.remove(0);
-        let reply = read_reply(&reply);
-        if is_select {
-            return match reply {
-                Reply::Error(text) => Err(ReadError::Database(text)),
-                _ => Ok(Some(Note::Selected)),
-            };
-        }
-        let said = Replication::parse(&reply);
-        self.hear(Heard::Role(said.role));
-        self.answers.probes.push((self.answers.count, said, true));
-        Ok(None)
     }
 
     /// The session needs to know only once if many replies say the same.

@@ -56,7 +56,7 @@ impl Verdict {
     }
 
     /// Checks whether an error reply means that nothing was executed.
-    pub fn note_error(&mut self, request: &Expected, missing: u32, line: &[u8]) {
+    pub fn note_error(&mut self, request: &Expected, missing: u32, text: &[u8]) {
         let flags = request.flags;
         let transaction = flags.has(Flags::TRANSACTION);
         let behind = if transaction { behind_exec(flags) } else { 0 };
@@ -67,7 +67,6 @@ impl Verdict {
             // Only the first reply is that of the command; the next one is for WAIT.
             return;
         }
-        let text = line.strip_suffix(b"\r\n").unwrap_or(line);
         if let Some(kind) = refusal(text, flags.has(Flags::CODE) && !transaction) {
             let text = String::from_utf8_lossy(text).into_owned().into_boxed_str();
             self.refused = Some((kind, text));

@@ -184,7 +184,7 @@ impl Pipeline {
                 && let Some(probe) =
                     self.link().and_then(|link| link.allowed(&[Probe::Role, Probe::Info]))
             {
-                let before = Request::internal(probe.bytes().to_vec().into(), request.submitted);
+                let before = Request::probe(probe, request.submitted);
                 self.queue.push(Request { sequence: request.sequence, ..before });
             }
         }
@@ -291,8 +291,8 @@ impl Pipeline {
         for (index, mut request) in self.queue.take_answered(count).enumerate() {
             let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
             let said = probes.next_if(|(noted, ..)| *noted == index);
-            if let Some(probe) =
-                said.as_ref().filter(|it| it.1.is_denied).and_then(|_| request.asks())
+            if let Some(probe) = request.probe
+                && said.as_ref().is_some_and(|(_, said, _)| said.is_denied)
             {
                 used.link.deny(probe);
             }

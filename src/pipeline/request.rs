@@ -139,6 +139,11 @@ impl Request {
         }
     }
 
+    /// A probe with no command before it, such as a heartbeat.
+    pub fn probe(probe: Probe, now: u64) -> Self {
+        Self { replies: 0, probe: Some(probe), ..Self::internal(Batch::default(), now) }
+    }
+
     /// Its RESP form.
     pub fn bytes(&self) -> &[u8] {
         &self.batch[self.range.0..self.range.1]
@@ -147,12 +152,6 @@ impl Request {
     /// The RESP form of its probe.
     pub fn probe_bytes(&self) -> &'static [u8] {
         self.probe.map_or(&[], Probe::bytes)
-    }
-
-    /// Its probe, or the one that a heartbeat is.
-    pub fn asks(&self) -> Option<Probe> {
-        let mut all = [Probe::Info, Probe::Role, Probe::Ping].into_iter();
-        self.probe.or_else(|| all.find(|probe| probe.bytes() == self.bytes()))
     }
 
     /// The name and the arguments of its first command.
@@ -182,8 +181,7 @@ impl Request {
 
     /// The database of a `SELECT`.
     pub fn database(&self) -> Option<u32> {
-        let text = str::from_utf8(self.bytes()).ok()?;
-        text.trim_end().rsplit('\n').next()?.parse().ok()
+        str::from_utf8(self.words().nth(1)?).ok()?.parse().ok()
     }
 
     /// Length of its RESP form.
@@ -199,7 +197,7 @@ pub struct Answers {
     pub count: usize,
     /// What is special about some of them, by their index among these.
     pub notes: Vec<(usize, Note)>,
-    /// Answers to probes and heartbeats, by the same index, and whether each came apart from the reply before it.
+    /// Answers to probes, by the same index, and whether each came apart from the reply before it.
     pub probes: Vec<(usize, Replication, bool)>,
 }
 
