@@ -69,6 +69,11 @@ pub fn says(by: SentinelId, report: impl Into<PeerReport>) -> Input {
     Input::News(Arc::new(news))
 }
 
+/// Time has passed, and the node has answered nothing for so long.
+pub fn tick(silent: Millis) -> Input {
+    Input::Tick { silent, unanswered: silent }
+}
+
 /// As the group does for its clients: `None` if a report is no news.
 pub fn hear(view: &mut View, now: Millis, mut input: Input) -> Option<Input> {
     if let Input::News(news) = &mut input {

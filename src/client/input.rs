@@ -23,10 +23,12 @@ pub enum Input {
     RetryIn(Millis),
     /// The application closes the client.
     Close,
-    /// Time has passed; `silent` is how long nothing was received with commands in flight.
+    /// Time has passed.
     Tick {
-        /// Milliseconds of silence.
+        /// For how long no bytes have moved in either direction, with commands in flight.
         silent: Millis,
+        /// For how long none were received. Longer, if the system of a paused server acknowledges new commands.
+        unanswered: Millis,
     },
     /// A Sentinel has reported something.
     News(Arc<News>),

@@ -15,7 +15,7 @@ use crate::outbox::{FailoverReport, Notice};
 use crate::pipeline::{Gate, MadeAgain, Pipeline, Rest};
 use crate::sentinel::{News, PeerReport, Subscription};
 use crate::session::actions::{Action, Purpose};
-use crate::time::{LIMIT, Millis, OUTAGE, SLOW, TICK, duration};
+use crate::time::{Millis, OUTAGE, TICK, duration};
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -61,7 +61,6 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
         parting: None,
         replacing: None,
         member: None,
-        unanswered: None,
         report: None,
         abandoned: None,
         ended: false,
@@ -95,8 +94,6 @@ struct Driver {
     replacing: Option<Replacing>,
     /// Among the clients of the node in use, if it has heartbeats while it is idle.
     member: Option<Member>,
-    /// For how long the node has answered nothing, once operators were told.
-    unanswered: Option<u64>,
     /// Complete once all commands that it counts are answered.
     report: Option<Box<FailoverReport>>,
     /// The node whose promotion was abandoned, until the application is told.
@@ -150,11 +147,12 @@ impl Driver {
         self.client.check_delivery();
         self.report_if_complete();
         let silent = self.client.silent_for();
-        self.tell_of_waiting(silent);
         if silent >= TICK / 2 {
             self.member.iter().for_each(Member::alarm);
         }
-        Input::Tick { silent }
+        // The connection that is being replaced is not the machine's any more.
+        let unanswered = if self.replacing.is_some() { 0 } else { self.client.unanswered_for() };
+        Input::Tick { silent, unanswered }
     }
 
     /// When to check the client next, and whether another one sends heartbeats until then.
@@ -375,35 +373,6 @@ impl Driver {
         task.abort();
         self.dials.remove(&next);
         Some(next)
-    }
-
-    /// Warns of a node that takes commands and answers none, and says when that is over. Of one that is silent, the
-    /// machine warns.
-    fn tell_of_waiting(&mut self, silent: u64) {
-        let Some(node) = self.client.pipeline().link().map(|link| link.node.clone()) else {
-            self.unanswered = None;
-            return;
-        };
-        let waited = self.client.unanswered_for();
-        let what = match self.unanswered {
-            Some(told) if waited >= told => {
-                self.unanswered = Some(waited);
-                return;
-            }
-            Some(told) => {
-                self.unanswered = None;
-                format!("{node} answers again, after {} s", told / 1000)
-            }
-            None if waited >= LIMIT / 2 && silent < SLOW => {
-                self.unanswered = Some(waited);
-                let seconds = waited / 1000;
-                format!(
-                    "{node} has answered nothing for {seconds} s: is it paused, or busy with a long command?"
-                )
-            }
-            None => return,
-        };
-        self.client.outbox.notify(Notice::Warning("REDIS_NODE_SILENT", what));
     }
 
     fn detach(&mut self, generation: Generation, reason: &str) {

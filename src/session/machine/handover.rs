@@ -17,7 +17,7 @@ use super::{Machine, Policy};
 use crate::client::{Client, Entry, Generation, Input, Received};
 use crate::config::{Config, Endpoint};
 use crate::connection::{Link, Probe, Replication, Role, Stream};
-use crate::dice::{Dice, hear, names, node, says, seeds, three_sentinels};
+use crate::dice::{Dice, hear, names, node, says, seeds, three_sentinels, tick};
 use crate::error::Error;
 use crate::fuzzing::Walk;
 use crate::pipeline::{Flags, Pipeline};
@@ -634,7 +634,7 @@ impl<'a> World<'a> {
             });
         }
         if self.machine.next_tick(now) == 0 || now.is_multiple_of(100) {
-            self.tell(Input::Tick { silent: 0 });
+            self.tell(tick(0));
         }
         if let Some(mut connection) = self.connection.take_if(|_| now.is_multiple_of(4)) {
             self.serve(&mut connection);

@@ -128,7 +128,10 @@ impl Machine {
             Input::AskRetry => self.policy.retry.asked = true,
             Input::RetryIn(delay) => self.on_retry_in(now, delay),
             Input::Close => self.on_close(),
-            Input::Tick { silent } => self.on_tick(now, silent),
+            Input::Tick { silent, unanswered } => {
+                self.tell_of_silence(silent, unanswered);
+                self.on_tick(now, silent);
+            }
             Input::News(news) => self.on_news(now, &news),
             Input::DialReady(generation, role) => self.on_dial_ready(now, generation, role),
             Input::LedBack(generation, role) => self.on_led_back(now, generation, role),

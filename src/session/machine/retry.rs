@@ -65,6 +65,7 @@ mod tests {
     use crate::client::{Generation, Input};
     use crate::config::RetryRules;
     use crate::connection::Role;
+    use crate::dice::tick;
 
     /// A client of one Redis whose first attempt is under way.
     fn connecting(retry: RetryRules) -> (Machine, Vec<Action>) {
@@ -102,10 +103,10 @@ mod tests {
         let (mut machine, actions) = connecting(RetryRules { asked: true, most: None });
         let after = machine.handle(10, failed(&actions));
         assert_eq!(asked(&after), Some(1));
-        assert!(dialled(&machine.handle(60_000, Input::Tick { silent: 0 })).is_none());
+        assert!(dialled(&machine.handle(60_000, tick(0))).is_none());
         machine.handle(60_000, Input::RetryIn(30));
-        assert!(dialled(&machine.handle(60_029, Input::Tick { silent: 0 })).is_none());
-        assert!(dialled(&machine.handle(60_030, Input::Tick { silent: 0 })).is_some());
+        assert!(dialled(&machine.handle(60_029, tick(0))).is_none());
+        assert!(dialled(&machine.handle(60_030, tick(0))).is_some());
     }
 
     #[test]
@@ -115,7 +116,7 @@ mod tests {
             machine.handle(10, failed(&actions));
             machine.handle(10, Input::RetryIn(60_000));
             machine.handle(11, Input::RetryIn(0));
-            assert!(dialled(&machine.handle(11, Input::Tick { silent: 0 })).is_some());
+            assert!(dialled(&machine.handle(11, tick(0))).is_some());
         }
     }
 
@@ -125,7 +126,7 @@ mod tests {
         let first = machine.handle(10, failed(&actions));
         assert_eq!(asked(&first), Some(1));
         machine.handle(11, Input::RetryIn(0));
-        let again = machine.handle(12, Input::Tick { silent: 0 });
+        let again = machine.handle(12, tick(0));
         let generation = dialled(&again).expect("the answer was: at once");
         machine.handle(13, Input::DialReady(generation, Role::Master));
         let lost = machine.handle(14, Input::LinkClosed(generation, "gone".into()));
@@ -140,7 +141,7 @@ mod tests {
         for round in 1..=4 {
             let now = round * 10_000;
             rejected.push(rejects(&machine.handle(now, failed(&actions))));
-            actions = machine.handle(now + 5000, Input::Tick { silent: 0 });
+            actions = machine.handle(now + 5000, tick(0));
         }
         assert_eq!(rejected, [false, true, false, true]);
     }

@@ -2,9 +2,8 @@
 //! script, a paused server or a slow network have the same effect. First writes are held; then the client
 //! asks the Sentinels, and the server itself on a second connection (`src/session/doubt.rs`).
 
-use super::Machine;
+use super::{Machine, NodeInUse};
 use crate::client::Generation;
-use crate::outbox::Notice;
 use crate::session::actions::{Action, Purpose};
 use crate::time::{LIMIT, Millis, SLOW};
 
@@ -18,8 +17,6 @@ enum Stage {
     Cautious,
     /// The same; the Sentinels and the server are asked.
     Suspected,
-    /// The same, and the application was warned.
-    Told,
     /// The server is working for this connection.
     Busy,
 }
@@ -31,6 +28,8 @@ pub(super) struct Silence {
     /// Time of the next query to the server, and the delay after it.
     next_witness: Millis,
     pause: Millis,
+    /// For how long the node has answered nothing, once operators were told.
+    told: Option<Millis>,
 }
 
 impl Silence {
@@ -39,14 +38,37 @@ impl Silence {
     }
 
     pub(super) fn is_suspect(&self) -> bool {
-        matches!(self.stage, Stage::Suspected | Stage::Told)
+        self.stage == Stage::Suspected
     }
 }
 
 impl Machine {
+    /// Warns once of a node that answers nothing, and says when that is over.
+    pub(super) fn tell_of_silence(&mut self, silent: Millis, unanswered: Millis) {
+        // A healthy server would have said by then that it works for the connection.
+        let vouched_by = self.policy.suspect + self.patience(self.policy.suspect / 2);
+        let Some(NodeInUse { node, silence, .. }) = &mut self.link else { return };
+        let is_due = silence.is_suspect() && silent >= vouched_by
+            || unanswered >= LIMIT / 2 && silent < SLOW;
+        let span =
+            |ms| if ms < LIMIT / 2 { format!("{ms} ms") } else { format!("{} s", ms / 1000) };
+        let what = match silence.told.take() {
+            Some(told) if unanswered >= told => return silence.told = Some(unanswered),
+            Some(told) => format!("{node} answers again, after {}", span(told)),
+            None if is_due => {
+                silence.told = Some(unanswered);
+                let time = span(unanswered);
+                format!(
+                    "{node} has answered nothing for {time}: is it paused, or busy with a long command?"
+                )
+            }
+            None => return,
+        };
+        self.warn("REDIS_NODE_SILENT", &what);
+    }
+
     pub(super) fn check_silence(&mut self, now: Millis, silent: Millis) {
         let suspect = self.policy.suspect;
-        let answered_by = suspect + self.patience(suspect / 2);
         if silent < suspect {
             self.trust_again(silent >= suspect / 4);
             return;
@@ -54,19 +76,10 @@ impl Machine {
         let Some(link) = &mut self.link else { return };
         let node = link.node.clone();
         let silence = &mut link.silence;
-        match silence.stage {
-            Stage::Trusted | Stage::Cautious => {
-                silence.stage = Stage::Suspected;
-                self.actions.push(Action::Cause("the server does not answer".into()));
-                self.actions.push(Action::AskSentinels);
-            }
-            // A healthy server would have answered the query by now.
-            Stage::Suspected if silent >= answered_by => {
-                silence.stage = Stage::Told;
-                let what = format!("{node} has not answered for {silent} ms");
-                self.actions.push(Action::Notify(Notice::Warning("REDIS_NODE_SILENT", what)));
-            }
-            _ => {}
+        if matches!(silence.stage, Stage::Trusted | Stage::Cautious) {
+            silence.stage = Stage::Suspected;
+            self.actions.push(Action::Cause("the server does not answer".into()));
+            self.actions.push(Action::AskSentinels);
         }
         if now >= silence.next_witness && !self.dials.iter().any(|dial| dial.node == node) {
             self.dial(node, Purpose::Witness, None);
@@ -76,7 +89,7 @@ impl Machine {
     fn trust_again(&mut self, cautious: bool) {
         let Some(link) = &mut self.link else { return };
         let stage = if cautious { Stage::Cautious } else { Stage::Trusted };
-        link.silence = Silence { stage, ..Silence::default() };
+        link.silence = Silence { stage, told: link.silence.told, ..Silence::default() };
         self.drop_witness();
     }
 

@@ -15,7 +15,7 @@ use crate::address::Address;
 use crate::client::{Generation, Input};
 use crate::config::{RetryRules, WantedRole};
 use crate::connection::Role;
-use crate::dice::{hear, says, three_sentinels};
+use crate::dice::{hear, says, three_sentinels, tick};
 use crate::error::Error;
 use crate::outbox::{FailoverReport, Notice};
 use crate::sentinel::{Answer, Leading, SentinelEvent, View};
@@ -116,7 +116,7 @@ impl Play {
 
     fn wait(&mut self, ms: Millis) {
         self.now += ms;
-        self.hear(Input::Tick { silent: 0 });
+        self.hear(tick(0));
     }
 
     fn dialled(&self, port: u16) -> Option<Generation> {

@@ -3,24 +3,39 @@
 use super::Play;
 use crate::client::Input;
 use crate::connection::Role;
+use crate::dice::tick;
 use crate::error::Error;
 use crate::outbox::Notice;
 use crate::pipeline::Refusal;
 use crate::session::actions::{Action, Purpose};
 
-fn warned(play: &Play) -> bool {
-    play.did(|action| matches!(action, Action::Notify(Notice::Warning("REDIS_NODE_SILENT", _))))
+fn warnings(play: &Play) -> Vec<&str> {
+    let warnings = play.done.iter().filter_map(|action| match action {
+        Action::Notify(Notice::Warning("REDIS_NODE_SILENT", what)) => what.split(':').nth(1),
+        _ => None,
+    });
+    warnings.collect()
+}
+
+#[test]
+fn a_node_that_answers_nothing_is_told_once_whether_commands_are_sent_or_not() {
+    let mut play = Play::serving();
+    for (silent, unanswered) in [(1000, 1000), (1500, 1500), (0, 5000), (2000, 7000), (0, 0)] {
+        play.hear(Input::Tick { silent, unanswered });
+    }
+    let said = ["1 has answered nothing for 1500 ms", "1 answers again, after 7 s"];
+    assert_eq!(warnings(&play), said);
 }
 
 #[test]
 fn silence_holds_writes_then_asks_and_ends_with_the_first_answer() {
     let mut play = Play::serving();
-    play.hear(Input::Tick { silent: 300 });
+    play.hear(tick(300));
     assert!(play.holds());
-    play.hear(Input::Tick { silent: 1001 });
+    play.hear(tick(1001));
     assert!(play.did(|action| matches!(action, Action::AskSentinels)));
     let witness = play.dialled(1).expect("the server is asked on a second connection");
-    play.hear(Input::Tick { silent: 0 });
+    play.hear(tick(0));
     assert!(!play.holds());
     assert!(play.did(|action| matches!(action, Action::CancelDial(gone) if *gone == witness)));
 }
@@ -28,26 +43,26 @@ fn silence_holds_writes_then_asks_and_ends_with_the_first_answer() {
 #[test]
 fn a_server_that_is_at_work_for_a_connection_is_not_suspected_however_long_it_takes() {
     let mut play = Play::serving();
-    play.hear(Input::Tick { silent: 1001 });
+    play.hear(tick(1001));
     play.hear(Input::LinkBusy(1));
     assert!(!play.holds());
     for silent in [1500, 60_000, 600_000] {
-        play.hear(Input::Tick { silent });
+        play.hear(tick(silent));
     }
     assert_eq!((play.holds(), play.machine.health().state), (false, "ready"));
-    assert!(!warned(&play));
+    assert!(warnings(&play).is_empty());
     let witness = play.dialled(1).unwrap();
     play.hear(Input::DialFailed(witness, Error::timed_out("the answer")));
     for silent in [600_010, 600_020] {
-        play.hear(Input::Tick { silent });
+        play.hear(tick(silent));
     }
-    assert!(play.holds() && warned(&play), "nobody vouches for it any more");
+    assert!(play.holds() && warnings(&play).len() == 1, "nobody vouches for it any more");
 }
 
 #[test]
 fn a_connection_that_is_proven_to_be_of_no_use_is_replaced() {
     let mut play = Play::serving();
-    play.hear(Input::Tick { silent: 1001 });
+    play.hear(tick(1001));
     let witness = play.dialled(1).unwrap();
     play.hear(Input::DialReady(witness, Role::Master));
     assert!(play.attached(witness));
@@ -59,7 +74,7 @@ fn a_server_that_cannot_tell_is_asked_less_and_less_often() {
     let mut asked = 0;
     for silent in (1_000..61_000).step_by(10) {
         play.now += 9;
-        play.hear(Input::Tick { silent });
+        play.hear(tick(silent));
         if let Some(witness) = play.dialled(1) {
             asked += 1;
             play.hear(Input::DialFailed(witness, Error::protocol("the server cannot tell")));
@@ -73,11 +88,11 @@ fn a_server_that_cannot_tell_is_asked_less_and_less_often() {
 fn one_redis_that_was_demoted_and_then_silent_is_left_for_the_next_master_at_its_address() {
     let mut play = Play::serving_one();
     play.hear(Input::Refused(1, Refusal::ReadOnly));
-    play.hear(Input::Tick { silent: 1001 });
+    play.hear(tick(1001));
     play.hear(Input::DialFailed(play.dialled(1).unwrap(), Error::timed_out("dial")));
     for silent in (1_100..3_000).step_by(100) {
         play.now += 99;
-        play.hear(Input::Tick { silent });
+        play.hear(tick(silent));
     }
     let purposes = play.machine.dials.iter().map(|dial| dial.purpose).collect::<Vec<_>>();
     assert!(

@@ -2,7 +2,7 @@
 
 use super::{DISCOVERED, World};
 use crate::client::Input;
-use crate::dice::{UP, known_as, knows, node, says};
+use crate::dice::{UP, known_as, knows, node, says, tick};
 use crate::error::Error;
 use crate::pipeline::Refusal;
 use crate::sentinel::{Leading, SentinelEvent};
@@ -30,7 +30,7 @@ impl World {
                 }
             }
             5 => self.tell(says(id, UP)),
-            6 => self.tell(Input::Tick { silent: 1500 }),
+            6 => self.tell(tick(1500)),
             7 => self.answer(id),
             8 => self.beliefs[id] = (some_node, self.dice.roll(self.epoch)),
             9 => {

@@ -13,7 +13,7 @@ mod mishaps;
 use super::{Gate, Machine, Policy};
 use crate::client::{Generation, Input};
 use crate::connection::Role;
-use crate::dice::{Dice, UP, hear, known_as, names, node, says, seeds, three_sentinels};
+use crate::dice::{Dice, UP, hear, known_as, names, node, says, seeds, three_sentinels, tick};
 use crate::error::Error;
 use crate::pipeline::Refusal;
 use crate::sentinel::{Answer, SentinelId, View};
@@ -186,7 +186,7 @@ impl World {
             }
             self.tell(input);
         }
-        self.tell(Input::Tick { silent: 0 });
+        self.tell(tick(0));
     }
 
     fn settle(&mut self) {
