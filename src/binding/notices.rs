@@ -122,7 +122,7 @@ impl From<Notice> for NativeNotice {
 impl From<FailoverReport> for NativeFailover {
     fn from(report: FailoverReport) -> Self {
         let moments = report.moments.into_iter().map(|moment| NativeMoment {
-            step: moment.step.into(),
+            step: format!("{:?}", moment.step).to_lowercase(),
             at: number(moment.at),
             by: moment.by,
         });

@@ -3,12 +3,28 @@
 use crate::address::Address;
 use crate::time::Millis;
 
-/// A step of a failover, and when it was noticed.
+/// A step of a failover. The application gets its name in lower case.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[allow(clippy::missing_docs_in_private_items, reason = "`FailoverStep` in index.d.ts")]
+pub enum Step {
+    Lost,
+    Down,
+    Started,
+    Selecting,
+    Selected,
+    Promoting,
+    Promoted,
+    Verified,
+    Resumed,
+    Announced,
+    Aborted,
+}
+
+/// A step, and when it was noticed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Moment {
-    /// `lost`, `down`, `started`, `selecting`, `selected`, `promoting`, `promoted`, `verified`, `resumed`,
-    /// `announced`, `aborted`.
-    pub step: &'static str,
+    /// Which one.
+    pub step: Step,
     /// On the client's clock.
     pub at: Millis,
     /// Who has noticed it: `connection`, `heartbeat`, `refusal`, a node, or a Sentinel's address.
@@ -61,8 +77,8 @@ pub struct FailoverReport {
 
 impl FailoverReport {
     /// Records a step when it is noticed for the first time.
-    pub fn note(&mut self, step: &'static str, at: Millis, by: impl Into<String>) {
-        if self.when(step).is_none() {
+    pub fn note(&mut self, step: Step, at: Millis, by: impl Into<String>) {
+        if !self.has(step) {
             self.moments.push(Moment { step, at, by: by.into() });
         }
     }
@@ -72,8 +88,8 @@ impl FailoverReport {
         self.moments.last().map(|moment| moment.at)
     }
 
-    /// When a step was first noticed.
-    pub fn when(&self, step: &str) -> Option<Millis> {
-        self.moments.iter().find(|moment| moment.step == step).map(|moment| moment.at)
+    /// Whether a step was noticed.
+    pub fn has(&self, step: Step) -> bool {
+        self.moments.iter().any(|moment| moment.step == step)
     }
 }

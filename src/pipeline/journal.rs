@@ -46,6 +46,17 @@ pub struct MadeAgain {
     pub lost: u64,
 }
 
+impl MadeAgain {
+    /// What was added to earlier totals.
+    pub fn since(self, before: Self) -> Self {
+        Self {
+            writes: self.writes - before.writes,
+            differing: self.differing - before.differing,
+            lost: self.lost - before.lost,
+        }
+    }
+}
+
 /// An acknowledged write.
 #[derive(Debug)]
 struct Entry {

@@ -1,18 +1,18 @@
 //! Executes the machine's decisions, with tasks, sockets and clocks.
 
-use super::failover_counters::FailoverCounters;
 use super::heartbeat::Member;
 use super::machine::{Health, Machine, Policy};
 use super::parting::Parting;
 use super::reach::reach;
+use super::reports::Reports;
 use crate::address::Address;
 use crate::client::{Client, Generation, Input, read_replies};
 use crate::config::{Config, Endpoint, WantedRole};
 use crate::connection::{Link, Replication, same_server};
 use crate::contain::contain_task;
 use crate::error::Error;
-use crate::outbox::{FailoverReport, Notice};
-use crate::pipeline::{Gate, MadeAgain, Pipeline, Rest};
+use crate::outbox::Notice;
+use crate::pipeline::{Gate, Pipeline, Rest};
 use crate::sentinel::{News, PeerReport, Subscription};
 use crate::session::actions::{Action, Purpose};
 use crate::time::{Millis, OUTAGE, TICK, duration};
@@ -57,12 +57,10 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
         knows_all: Arc::default(),
         attempts: JoinSet::new(),
         dials: HashMap::new(),
-        failover_counters: FailoverCounters::default(),
+        reports: Reports::default(),
         parting: None,
         replacing: None,
         member: None,
-        report: None,
-        abandoned: None,
         ended: false,
     };
     (driver, receiver)
@@ -88,16 +86,12 @@ struct Driver {
     knows_all: Arc<AtomicBool>,
     attempts: JoinSet<Attempt>,
     dials: HashMap<Generation, Dialled>,
-    failover_counters: FailoverCounters,
+    reports: Reports,
     /// For the connection in use, as soon as its successor is being connected.
     parting: Option<Parting>,
     replacing: Option<Replacing>,
     /// Among the clients of the node in use, if it has heartbeats while it is idle.
     member: Option<Member>,
-    /// Complete once all commands that it counts are answered.
-    report: Option<Box<FailoverReport>>,
-    /// The node whose promotion was abandoned, until the application is told.
-    abandoned: Option<(Address, MadeAgain)>,
     ended: bool,
 }
 
@@ -145,7 +139,7 @@ impl Driver {
         self.client.catch_up();
         self.client.expire();
         self.client.check_delivery();
-        self.report_if_complete();
+        self.report();
         let silent = self.client.silent_for();
         if silent >= TICK / 2 {
             self.member.iter().for_each(Member::alarm);
@@ -160,8 +154,7 @@ impl Driver {
         let now = self.client.now();
         let after = |millis: Millis| Instant::now() + duration(millis.min(u32::MAX.into()));
         let wanted = after(self.machine.next_tick(now));
-        let is_told = self.report.is_none() && self.abandoned.is_none();
-        let at_rest = is_told && self.machine.is_at_rest(now);
+        let at_rest = self.reports.are_told() && self.machine.is_at_rest(now);
         self.knows_all.store(at_rest && self.machine.is_agreed(), Ordering::Relaxed);
         if let Some(member) = self.member.as_mut().filter(|_| !at_rest) {
             member.alarm();
@@ -219,15 +212,9 @@ impl Driver {
             Action::Attach(generation, reason, busy) => {
                 self.part_and_attach(generation, reason, busy);
             }
-            Action::Abandon(node) => {
-                // The writes of an earlier one may not be reported yet.
-                let counted = self.abandoned.take().map(|(_, before)| before);
-                let before = counted.unwrap_or_else(|| self.client.load().counters.again);
-                self.abandoned = Some((node, before));
-            }
+            Action::Abandon(node) => self.reports.abandon(node, &self.client),
             Action::Outlook(next) => self.client.pipeline().set_outlook(self.client.now(), next),
-            Action::BeginReport if self.report.is_some() => {}
-            Action::BeginReport => self.failover_counters = FailoverCounters::new(&self.client),
+            Action::BeginReport => self.reports.begin(&self.client),
             Action::Detach(generation, reason) => self.detach(generation, &reason),
             Action::Gate(gate) => {
                 self.parting.take_if(|_| gate == Gate::Open);
@@ -237,35 +224,18 @@ impl Driver {
             Action::FailWaiting(codes, message) => self.client.fail_waiting(codes, &message),
             Action::Cause(cause) => self.client.regulate(|pipeline| pipeline.cause = cause),
             Action::Notify(Notice::Failover(report)) => {
-                self.report = Some(report);
-                self.report_if_complete();
+                self.reports.failover = Some(report);
+                self.report();
             }
             Action::Notify(notice) => self.client.outbox.notify(notice),
             Action::End => self.end(),
         }
     }
 
-    /// Reports a failover, once all writes were repeated.
-    fn report_if_complete(&mut self) {
-        if self.report.is_none() && self.abandoned.is_none()
-            || self.replacing.is_some()
-            || self.client.pipeline().journal.as_ref().is_some_and(|it| it.is_repeating())
-        {
-            return;
-        }
-        if let Some((node, before)) = self.abandoned.take() {
-            let again = self.client.load().counters.again;
-            let (writes, differing) =
-                (again.writes - before.writes, again.differing - before.differing);
-            let lost = again.lost - before.lost;
-            self.client.outbox.notify(Notice::Warning(
-                "REDIS_PROMOTION_ABANDONED",
-                format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were repeated on the new master ({differing} of them with another reply), and {lost} are possibly lost"),
-            ));
-        }
-        if let Some(mut report) = self.report.take() {
-            self.failover_counters.complete(&mut report, &self.client);
-            self.client.outbox.notify(Notice::Failover(report));
+    /// Not before the next connection is in use, which may have to repeat writes.
+    fn report(&mut self) {
+        if self.replacing.is_none() {
+            self.reports.tell(&self.client);
         }
     }
 
@@ -388,7 +358,7 @@ impl Driver {
 
     fn attach(&mut self, generation: Generation, reason: &str) {
         let Some(Dialled::Ready(link, said, _)) = self.dials.remove(&generation) else { return };
-        self.failover_counters.resume(&self.client);
+        self.reports.resume(&self.client);
         self.parting = None;
         self.alarm_others();
         self.member = self.config.timings.heartbeat.map(|_| Member::new(&link, self.kind()));

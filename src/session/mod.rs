@@ -6,10 +6,10 @@
 mod actions;
 mod doubt;
 mod driver;
-mod failover_counters;
 mod heartbeat;
 mod machine;
 mod parting;
 mod reach;
+mod reports;
 
 pub use driver::{SessionHandle, run};

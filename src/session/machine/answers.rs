@@ -5,7 +5,7 @@ use crate::address::Address;
 use crate::config::WantedRole;
 use crate::connection::Role;
 use crate::error::Error;
-use crate::outbox::Notice;
+use crate::outbox::{Notice, Step};
 use crate::sentinel::{Access, Answer, News, PeerReport, SentinelId};
 use crate::session::actions::{Action, Purpose};
 use crate::time::Millis;
@@ -109,7 +109,7 @@ impl Machine {
             }
             Some(_) => {
                 if self.outvotes_current(&node, answer.epoch) {
-                    self.note(now, "announced", id);
+                    self.note(now, Step::Announced, id);
                     let epoch = answer.epoch.filter(|&epoch| epoch > self.epoch);
                     if epoch.is_some() || self.provisional.is_none() {
                         self.announce(now, id, &node);

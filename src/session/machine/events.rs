@@ -3,6 +3,7 @@
 use super::{Machine, Phase};
 use crate::address::Address;
 use crate::config::WantedRole;
+use crate::outbox::Step;
 use crate::sentinel::{SentinelEvent, SentinelId};
 use crate::session::actions::{Action, Purpose};
 use crate::time::Millis;
@@ -13,13 +14,13 @@ impl Machine {
             return;
         }
         match event {
-            SentinelEvent::Down => self.note(now, "down", id),
+            SentinelEvent::Down => self.note(now, Step::Down, id),
             SentinelEvent::Up => self.on_good_news(now),
-            SentinelEvent::Started => self.on_selecting(now, id, "started"),
-            SentinelEvent::Selecting => self.on_selecting(now, id, "selecting"),
-            SentinelEvent::Selected(node) => self.on_selected(now, id, node, "selected"),
-            SentinelEvent::Promoting(node) => self.on_selected(now, id, node, "promoting"),
-            SentinelEvent::Promoted(node) => self.on_selected(now, id, node, "promoted"),
+            SentinelEvent::Started => self.on_selecting(now, id, Step::Started),
+            SentinelEvent::Selecting => self.on_selecting(now, id, Step::Selecting),
+            SentinelEvent::Selected(node) => self.on_selected(now, id, node, Step::Selected),
+            SentinelEvent::Promoting(node) => self.on_selected(now, id, node, Step::Promoting),
+            SentinelEvent::Promoted(node) => self.on_selected(now, id, node, Step::Promoted),
             SentinelEvent::Aborted => self.on_aborted(now, id),
             SentinelEvent::NotElected => self.note_aborted(now, id),
             SentinelEvent::Switched { from, to } => self.on_switched(now, id, &from, to),
@@ -51,7 +52,7 @@ impl Machine {
             // This announcement may belong to the previous failover.
             return;
         }
-        self.note(now, "announced", id);
+        self.note(now, Step::Announced, id);
         self.cancel_dials(|dial| dial.node != to);
         self.provisional.take_if(|provisional| provisional.node == to);
         self.announce(now, id, &to);

@@ -4,13 +4,10 @@ use super::{Machine, NodeInUse, Phase};
 use crate::client::Generation;
 use crate::config::WantedRole;
 use crate::connection::Role;
-use crate::outbox::Notice;
+use crate::outbox::{Notice, Step};
 use crate::pipeline::Refusal;
 use crate::session::actions::{Action, Purpose};
 use crate::time::{Millis, OUTAGE, SLOW, TICK};
-
-/// After up to this many short connections, the client reconnects at once, because a failover may close several.
-const SHORT_LIVES: u64 = 3;
 
 /// Without Sentinels, the node is a replica: its address may soon lead to a master.
 #[derive(Debug)]
@@ -81,25 +78,6 @@ impl Machine {
         }
     }
 
-    /// The connection was short, but it answered commands, so reset the backoff.
-    pub(super) fn on_link_used(&mut self, generation: Generation) {
-        if self.is_current(generation) {
-            self.short_lives = 0;
-        }
-    }
-
-    /// The delay after a connection that lasted for `age`. If a server accepts connections and closes them
-    /// at once, reconnecting without a delay would mean a thousand attempts a second.
-    fn rest_after(&mut self, age: Millis) -> Millis {
-        if age >= SLOW {
-            self.short_lives = 0;
-            return 0;
-        }
-        self.short_lives += 1;
-        let (first, most) = self.policy.backoff;
-        (first * self.short_lives.saturating_sub(SHORT_LIVES)).min(most)
-    }
-
     pub(super) fn on_link_role(&mut self, now: Millis, generation: Generation, role: Role) {
         if !self.is_current(generation) {
             return;
@@ -138,7 +116,7 @@ impl Machine {
         if let Some(report) = &mut self.report
             && report.aborted
         {
-            report.note("resumed", now, "heartbeat");
+            report.note(Step::Resumed, now, "heartbeat");
             report.to.clone_from(&report.from);
             self.finish_report();
         }

@@ -35,6 +35,7 @@ use crate::time::{MOMENT, Millis, STEP, TICK, patience};
 use early::Provisional;
 use failover::Failover;
 use link::Elsewhere;
+use retry::Retries;
 use silence::Silence;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -91,6 +92,7 @@ pub struct Machine {
     phase: Phase,
     link: Option<NodeInUse>,
     dials: Vec<Dial>,
+    /// That of the latest dial.
     generation: Generation,
     /// What the Sentinels say, as of the last news.
     pub view: Arc<View>,
@@ -103,12 +105,10 @@ pub struct Machine {
     report: Option<FailoverReport>,
     /// Highest epoch of a confirmed master.
     epoch: u64,
-    attempt: u64,
-    /// Consecutive short connections.
-    short_lives: u64,
-    /// Lost connections and failed attempts since the last working one.
-    failures: u64,
+    retries: Retries,
+    /// Why the last dial of this search has failed.
     last_error: Option<Error>,
+    /// What the pipeline was told last.
     gate: Gate,
     outlook: Outlook,
     actions: Vec<Action>,

@@ -3,7 +3,7 @@
 use super::Machine;
 use crate::address::Address;
 use crate::config::WantedRole;
-use crate::outbox::{FailoverReport, Notice};
+use crate::outbox::{FailoverReport, Notice, Step};
 use crate::sentinel::SentinelId;
 use crate::session::actions::Action;
 use crate::time::{Millis, OUTAGE};
@@ -20,7 +20,7 @@ impl Machine {
         self.report.get_or_insert_default()
     }
 
-    pub(super) fn note(&mut self, now: Millis, step: &'static str, id: SentinelId) {
+    pub(super) fn note(&mut self, now: Millis, step: Step, id: SentinelId) {
         if self.policy.wanted == WantedRole::Master {
             let from = self.link.as_ref().map(|link| link.node.clone());
             let by = self.view.name(id);
@@ -34,13 +34,13 @@ impl Machine {
         if self.policy.fixed.is_none() && self.policy.wanted == WantedRole::Master {
             let report = self.report(now);
             report.from.get_or_insert_with(|| node.clone());
-            report.note("lost", now, by);
+            report.note(Step::Lost, now, by);
         }
     }
 
     pub(super) fn finish_report(&mut self) {
         if let Some(report) = self.report.take()
-            && report.when("resumed").is_some()
+            && report.has(Step::Resumed)
             // A reconnection is not a failover.
             && (report.aborted || report.from != report.to)
         {

@@ -1,22 +1,56 @@
-//! Options of the application for the time without a connection: when to try again, and for how many
-//! attempts commands may wait.
+//! The time without a connection: when to try again, and for how many attempts commands may wait.
 
 use super::{Machine, Phase};
+use crate::client::Generation;
 use crate::error::Error;
-use crate::outbox::Notice;
-use crate::outbox::failure;
+use crate::outbox::{Notice, failure};
 use crate::session::actions::Action;
-use crate::time::Millis;
+use crate::time::{Millis, SLOW};
+
+/// After up to this many short connections, the client reconnects at once, because a failover may close several.
+const SHORT_LIVES: u64 = 3;
+
+/// What has gone wrong in a row.
+#[derive(Debug, Default)]
+pub(super) struct Retries {
+    /// Failed attempts.
+    attempts: u64,
+    /// The same, and the connection that was lost before them.
+    failures: u64,
+    /// Connections that ended soon, and had answered no command.
+    short_lives: u64,
+}
+
+impl Retries {
+    pub(super) fn connected(&mut self) {
+        (self.attempts, self.failures) = (0, 0);
+    }
+}
 
 impl Machine {
+    /// However short the connection was, it has answered commands.
+    pub(super) fn on_link_used(&mut self, generation: Generation) {
+        if self.is_current(generation) {
+            self.retries.short_lives = 0;
+        }
+    }
+
+    /// The delay after a connection that lasted for `age`. If a server accepts connections and closes them
+    /// at once, reconnecting without a delay would mean a thousand attempts a second.
+    pub(super) fn rest_after(&mut self, age: Millis) -> Millis {
+        self.retries.short_lives = if age < SLOW { self.retries.short_lives + 1 } else { 0 };
+        let (first, most) = self.policy.backoff;
+        (first * self.retries.short_lives.saturating_sub(SHORT_LIVES)).min(most)
+    }
+
     /// Counts a lost connection or a failed attempt. After each `maxRetriesPerRequest` of them, waiting
     /// commands are rejected.
     pub(super) fn count_failure(&mut self) {
-        self.failures += 1;
+        self.retries.failures += 1;
         let Some(most) = self.policy.retry.most else { return };
-        if self.failures.is_multiple_of(u64::from(most) + 1) {
+        if self.retries.failures.is_multiple_of(u64::from(most) + 1) {
             let codes = (failure::RETRIES, failure::RETRIES_SENT);
-            let message = format!("{} attempts failed", self.failures);
+            let message = format!("{} attempts failed", self.retries.failures);
             self.actions.push(Action::FailWaiting(codes, message));
         }
     }
@@ -27,12 +61,12 @@ impl Machine {
         if self.policy.retry.asked {
             self.phase = Phase::Waiting { until: Millis::MAX };
             let unknown = error.is_some_and(Error::is_about_sentinels);
-            self.actions.push(Action::Notify(Notice::Retry(self.failures, unknown)));
+            self.actions.push(Action::Notify(Notice::Retry(self.retries.failures, unknown)));
             return;
         }
         let (first, most) = self.policy.backoff;
-        self.attempt += 1;
-        let delay = patience + (first * self.attempt).min(most);
+        self.retries.attempts += 1;
+        let delay = patience + (first * self.retries.attempts).min(most);
         self.phase = Phase::Waiting { until: now + delay };
         self.actions.push(Action::Notify(Notice::Reconnecting(delay)));
     }
@@ -54,95 +88,5 @@ impl Machine {
         if matches!(self.phase, Phase::Waiting { .. }) {
             self.phase = Phase::Waiting { until: now.saturating_add(delay) };
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::super::Policy;
-    use super::*;
-    use crate::address::Address;
-    use crate::client::{Generation, Input};
-    use crate::config::RetryRules;
-    use crate::connection::Role;
-    use crate::dice::tick;
-
-    /// A client of one Redis whose first attempt is under way.
-    fn connecting(retry: RetryRules) -> (Machine, Vec<Action>) {
-        let fixed = Some(Address::new("10.0.0.1", 6379));
-        let mut machine = Machine::new(Policy { fixed, retry, ..Policy::for_tests() });
-        let actions = machine.handle(1, Input::Connect);
-        (machine, actions)
-    }
-
-    fn dialled(actions: &[Action]) -> Option<Generation> {
-        actions.iter().find_map(|action| match action {
-            Action::Dial { generation, .. } => Some(*generation),
-            _ => None,
-        })
-    }
-
-    fn asked(actions: &[Action]) -> Option<u64> {
-        actions.iter().find_map(|action| match action {
-            Action::Notify(Notice::Retry(failures, _)) => Some(*failures),
-            _ => None,
-        })
-    }
-
-    fn rejects(actions: &[Action]) -> bool {
-        actions.iter().any(|action| matches!(action, Action::FailWaiting(..)))
-    }
-
-    fn failed(actions: &[Action]) -> Input {
-        let generation = dialled(actions).expect("an attempt is under way");
-        Input::DialFailed(generation, Error::timed_out("it"))
-    }
-
-    #[test]
-    fn the_next_attempt_begins_when_the_application_says() {
-        let (mut machine, actions) = connecting(RetryRules { asked: true, most: None });
-        let after = machine.handle(10, failed(&actions));
-        assert_eq!(asked(&after), Some(1));
-        assert!(dialled(&machine.handle(60_000, tick(0))).is_none());
-        machine.handle(60_000, Input::RetryIn(30));
-        assert!(dialled(&machine.handle(60_029, tick(0))).is_none());
-        assert!(dialled(&machine.handle(60_030, tick(0))).is_some());
-    }
-
-    #[test]
-    fn the_application_may_end_a_wait() {
-        for asked in [true, false] {
-            let (mut machine, actions) = connecting(RetryRules { asked, most: None });
-            machine.handle(10, failed(&actions));
-            machine.handle(10, Input::RetryIn(60_000));
-            machine.handle(11, Input::RetryIn(0));
-            assert!(dialled(&machine.handle(11, tick(0))).is_some());
-        }
-    }
-
-    #[test]
-    fn a_lost_connection_is_the_first_failure() {
-        let (mut machine, actions) = connecting(RetryRules { asked: true, most: None });
-        let first = machine.handle(10, failed(&actions));
-        assert_eq!(asked(&first), Some(1));
-        machine.handle(11, Input::RetryIn(0));
-        let again = machine.handle(12, tick(0));
-        let generation = dialled(&again).expect("the answer was: at once");
-        machine.handle(13, Input::DialReady(generation, Role::Master));
-        let lost = machine.handle(14, Input::LinkClosed(generation, "gone".into()));
-        assert_eq!(asked(&lost), Some(1), "counted anew since the connection");
-        assert!(dialled(&lost).is_none());
-    }
-
-    #[test]
-    fn every_so_many_failures_what_waits_is_rejected() {
-        let (mut machine, mut actions) = connecting(RetryRules { asked: false, most: Some(1) });
-        let mut rejected = Vec::new();
-        for round in 1..=4 {
-            let now = round * 10_000;
-            rejected.push(rejects(&machine.handle(now, failed(&actions))));
-            actions = machine.handle(now + 5000, tick(0));
-        }
-        assert_eq!(rejected, [false, true, false, true]);
     }
 }

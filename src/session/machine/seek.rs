@@ -7,8 +7,7 @@ use crate::client::Generation;
 use crate::config::WantedRole;
 use crate::connection::Role;
 use crate::error::Error;
-use crate::outbox::Notice;
-use crate::outbox::failure;
+use crate::outbox::{Notice, Step, failure};
 use crate::session::actions::{Action, Purpose};
 use crate::time::{Millis, SENTINEL_ANSWER, TICK};
 
@@ -169,7 +168,7 @@ impl Machine {
             return self.actions.push(Action::CancelDial(generation));
         }
         if let Some(report) = &mut self.report {
-            report.note("verified", now, dial.node.to_string());
+            report.note(Step::Verified, now, dial.node.to_string());
         }
         if dial.purpose == Purpose::Promote {
             self.follow_early(now, &dial.node);
@@ -210,8 +209,8 @@ impl Machine {
             .is_some_and(|failover| failover.candidate.as_ref() != Some(&node));
         self.cancel_dials(|dial| !(awaits_other && dial.purpose == Purpose::Promote));
         // In a planned failover, a silent master is only busy.
-        let is_planned = self.failover.is_some()
-            && self.report.as_ref().is_some_and(|it| it.when("down").is_none());
+        let is_planned =
+            self.failover.is_some() && self.report.as_ref().is_some_and(|it| !it.has(Step::Down));
         let busy = if is_planned { self.policy.hold } else { 0 };
         let awaits_news = self.policy.follows_early && self.view.awaits_first_answer();
         self.unheard.clear();
@@ -230,8 +229,7 @@ impl Machine {
             look_elsewhere: None,
         });
         self.phase = Phase::Serving;
-        self.attempt = 0;
-        self.failures = 0;
+        self.retries.connected();
         self.last_error = None;
         self.failover.take_if(|_| !awaits_other);
         // The narrower one: neither connection may get what only the other should.
@@ -239,7 +237,7 @@ impl Machine {
         self.actions.push(Action::Attach(generation, reason.to_owned(), busy));
         self.actions.push(Action::Notify(Notice::Ready(node.clone())));
         if let Some(report) = &mut self.report {
-            report.note("resumed", now, node.to_string());
+            report.note(Step::Resumed, now, node.to_string());
             // Once more, if the connection was lost before the announcement.
             let is_same = report.early && report.to.as_ref() == Some(&node);
             report.early = is_same || self.provisional.is_some();

@@ -5,6 +5,7 @@ mod steps;
 
 use super::Machine;
 use crate::address::Address;
+use crate::outbox::Step;
 use crate::sentinel::{Answer, SentinelId};
 use crate::session::actions::{Action, Purpose};
 use crate::time::{Millis, PERIOD, TICK, pause_after};
@@ -108,7 +109,7 @@ impl Machine {
 
     /// A master that was followed early is confirmed.
     pub fn confirm(&mut self, now: Millis, id: SentinelId, epoch: Option<u64>) {
-        let resumed = |report: &super::FailoverReport| report.when("resumed").is_some();
+        let resumed = |report: &super::FailoverReport| report.has(Step::Resumed);
         let early = self.provisional.take().is_some();
         if early {
             // Cancels connections to a node that other Sentinels named before.
@@ -117,7 +118,7 @@ impl Machine {
         if early || self.report.as_ref().is_some_and(resumed) {
             if let Some(report) = &mut self.report {
                 report.epoch = epoch.or(report.epoch);
-                report.note("announced", now, self.view.name(id));
+                report.note(Step::Announced, now, self.view.name(id));
             }
             self.finish_report();
         }

@@ -2,6 +2,7 @@
 
 use crate::address::Address;
 use crate::error::Error;
+use crate::outbox::Step;
 use crate::sentinel::{Answer, Leading, SentinelId};
 use crate::session::actions::{Action, Purpose};
 use crate::session::machine::Machine;
@@ -9,17 +10,17 @@ use crate::time::{Millis, STEP, TICK, pause_after};
 
 impl Machine {
     /// A leader is about to select a replica. Over a short line, writes still come in time if it has only `started`.
-    pub fn on_selecting(&mut self, now: Millis, id: SentinelId, step: &'static str) {
+    pub fn on_selecting(&mut self, now: Millis, id: SentinelId, step: Step) {
         self.note(now, step, id);
         let is_close =
-            step != "started" || self.failover.is_none() && self.view.round_trip() > TICK / 2;
+            step != Step::Started || self.failover.is_none() && self.view.round_trip() > TICK / 2;
         let is_new = self.expected().is_none_or(|it| !self.view.are_one(it.leader, id));
         if self.policy.follows_early && is_close && is_new {
             self.step(now, id);
         }
     }
 
-    pub fn on_selected(&mut self, now: Millis, id: SentinelId, node: Address, step: &'static str) {
+    pub fn on_selected(&mut self, now: Millis, id: SentinelId, node: Address, step: Step) {
         if self.serving() == Some(&node) {
             return self.on_selected_again(now, id, &node, step);
         }
@@ -30,8 +31,8 @@ impl Machine {
         let failover = self.step(now, id);
         failover.candidate = Some(node.clone());
         failover.promoted_by = match step {
-            "selected" => now + STEP,
-            "promoting" if failover.was_master => now + TICK / 2,
+            Step::Selected => now + STEP,
+            Step::Promoting if failover.was_master => now + TICK / 2,
             _ => 0,
         };
         self.cancel_dials(|dial| dial.purpose == Purpose::Promote && dial.node != node);
@@ -42,14 +43,8 @@ impl Machine {
 
     /// Another leader has selected the node in use. It will promote it again and then close the connections
     /// of its clients, so writes wait.
-    pub fn on_selected_again(
-        &mut self,
-        now: Millis,
-        id: SentinelId,
-        node: &Address,
-        step: &'static str,
-    ) {
-        if step == "promoted" {
+    pub fn on_selected_again(&mut self, now: Millis, id: SentinelId, node: &Address, step: Step) {
+        if step == Step::Promoted {
             let leading = self.view.answer_of(id).and_then(|answer| answer.leading.as_ref());
             if self.provisional.is_some()
                 && leading == Some(&Leading::Coordinated)
@@ -70,7 +65,7 @@ impl Machine {
     /// Whoever has lost an election says so after the winner has finished: that begins no report.
     pub fn note_aborted(&mut self, now: Millis, id: SentinelId) {
         if let Some(report) = &mut self.report {
-            report.note("aborted", now, self.view.name(id));
+            report.note(Step::Aborted, now, self.view.name(id));
         }
         self.actions.push(Action::AskSentinels);
     }

@@ -1,5 +1,4 @@
-//! The connection in use ends, is refused or turns out to be the wrong one: the next attempt, and its
-//! delay.
+//! The connection in use ends, is refused or turns out to be the wrong one.
 
 use super::{Play, names, node};
 use crate::client::Input;
@@ -8,7 +7,7 @@ use crate::error::Error;
 use crate::outbox::Notice;
 use crate::pipeline::Refusal;
 use crate::sentinel::SentinelEvent;
-use crate::session::actions::{Action, Purpose};
+use crate::session::actions::Action;
 
 #[test]
 fn a_lost_connection_is_sought_anew_from_the_sentinels() {
@@ -137,66 +136,6 @@ fn one_redis_that_is_promoted_in_place_keeps_its_connection() {
     play.done.clear();
     play.wait(3000);
     assert!(play.dialled(1).is_none(), "nothing better is looked for");
-}
-
-#[test]
-fn one_redis_is_dialled_with_growing_delays() {
-    let mut play = Play::with(|policy| policy.fixed = Some(node(1)));
-    play.hear(Input::Connect);
-    let mut delays = Vec::new();
-    for _ in 0..3 {
-        let Some(Action::Dial { generation, purpose: Purpose::Serve, .. }) =
-            play.done.iter().rev().find(|action| matches!(action, Action::Dial { .. })).cloned()
-        else {
-            panic!("dialled");
-        };
-        play.hear(Input::DialFailed(generation, Error::timed_out("dial")));
-        delays.extend(play.done.iter().rev().find_map(|action| match action {
-            Action::Notify(Notice::Reconnecting(delay)) => Some(*delay),
-            _ => None,
-        }));
-        play.wait(2000);
-    }
-    assert_eq!(delays, [50, 100, 150]);
-}
-
-#[test]
-fn a_server_that_closes_every_connection_at_once_is_tried_less_and_less_often() {
-    let mut play = Play::with(|policy| policy.fixed = Some(node(1)));
-    play.hear(Input::Connect);
-    let mut delays = Vec::new();
-    for _ in 0..8 {
-        let generation = play.dialled(1).expect("it is dialled in the end");
-        play.hear(Input::DialReady(generation, Role::Master));
-        play.done.clear();
-        play.hear(Input::LinkClosed(generation, "closed by the server".into()));
-        let delay = play.done.iter().find_map(|action| match action {
-            Action::Notify(Notice::Reconnecting(delay)) => Some(*delay),
-            _ => None,
-        });
-        delays.extend(delay);
-        play.wait(delay.unwrap_or_default());
-    }
-    assert_eq!(delays, [0, 0, 0, 50, 100, 150, 200, 250]);
-    let generation = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(generation, Role::Master));
-    play.wait(1_000);
-    play.done.clear();
-    play.hear(Input::LinkClosed(generation, "reset".into()));
-    assert!(play.dialled(1).is_some(), "one that worked for a while is replaced at once");
-}
-
-#[test]
-fn connections_that_were_of_use_are_replaced_at_once_however_short_they_live() {
-    let mut play = Play::with(|policy| policy.fixed = Some(node(1)));
-    play.hear(Input::Connect);
-    for _ in 0..8 {
-        let generation = play.dialled(1).expect("it is dialled at once");
-        play.hear(Input::DialReady(generation, Role::Master));
-        play.done.clear();
-        play.hear(Input::LinkUsed(generation));
-        play.hear(Input::LinkClosed(generation, "reset".into()));
-    }
 }
 
 #[test]

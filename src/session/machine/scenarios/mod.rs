@@ -5,6 +5,7 @@ mod coordinated;
 mod hold;
 mod promotion;
 mod replica;
+mod retry;
 mod sentinels;
 mod silence;
 mod start;

@@ -3,7 +3,7 @@
 use super::{Play, names, node};
 use crate::client::Input;
 use crate::connection::Role;
-use crate::outbox::Notice;
+use crate::outbox::{Notice, Step};
 use crate::sentinel::{Answer, SentinelEvent};
 use crate::session::actions::Action;
 
@@ -106,7 +106,9 @@ fn what_the_others_say_afterwards_does_not_begin_the_report_of_the_next_failover
     play.hear(Input::DialReady(next, Role::Master));
     play.event(0, SentinelEvent::Switched { from: node(2), to: node(3) });
     assert!(
-        play.reports(|report| report.to == Some(node(3)) && report.moments[0].step == "promoting")
+        play.reports(
+            |report| report.to == Some(node(3)) && report.moments[0].step == Step::Promoting
+        )
     );
 }
 

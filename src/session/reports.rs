@@ -1,0 +1,89 @@
+//! Counts what a failover does to commands, and tells the application once all writes were repeated.
+
+use crate::address::Address;
+use crate::client::Client;
+use crate::outbox::{CommandCounts, FailoverReport, Notice};
+use crate::pipeline::{Counters, MadeAgain};
+use crate::time::{Millis, duration, millis};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+/// See the module documentation.
+#[derive(Debug, Default)]
+pub struct Reports {
+    /// The totals at the first sign of the failover.
+    before: Counters,
+    /// See [`CommandCounts::held`].
+    held: usize,
+    longest_wait: Millis,
+    /// The machine's report, which lacks the counts.
+    pub failover: Option<Box<FailoverReport>>,
+    /// The node whose promotion was abandoned, and the totals then.
+    abandoned: Option<(Address, MadeAgain)>,
+}
+
+impl Reports {
+    /// Counts from now on, unless the failover before is still being counted.
+    pub fn begin(&mut self, client: &Client) {
+        if self.failover.is_none() {
+            (self.before, self.held, self.longest_wait) = (client.load().counters, 0, 0);
+        }
+    }
+
+    /// A connection is about to take what waits.
+    pub fn resume(&mut self, client: &Client) {
+        let load = client.load();
+        self.held = self.held.max(load.waiting);
+        if load.waiting > 0 {
+            self.longest_wait = self.longest_wait.max(load.oldest_ms);
+        }
+    }
+
+    /// The Sentinels have not kept this master. Its writes count together with those of an earlier one.
+    pub fn abandon(&mut self, node: Address, client: &Client) {
+        let before = self.abandoned.take().map_or_else(|| client.load().counters.again, |it| it.1);
+        self.abandoned = Some((node, before));
+    }
+
+    /// True if the application knows everything.
+    pub fn are_told(&self) -> bool {
+        self.failover.is_none() && self.abandoned.is_none()
+    }
+
+    /// Tells the application, unless writes are still being repeated.
+    pub fn tell(&mut self, client: &Client) {
+        if self.are_told() || client.pipeline().journal.as_ref().is_some_and(|it| it.is_repeating())
+        {
+            return;
+        }
+        let (now, before) = (client.load().counters, self.before);
+        if let Some((node, before)) = self.abandoned.take() {
+            let MadeAgain { writes, differing, lost } = now.again.since(before);
+            client.outbox.notify(Notice::Warning(
+                "REDIS_PROMOTION_ABANDONED",
+                format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were repeated on the new master ({differing} of them with another reply), and {lost} are possibly lost"),
+            ));
+        }
+        let Some(mut report) = self.failover.take() else { return };
+        let again = now.again.since(before.again);
+        report.commands = CommandCounts {
+            held: self.held,
+            longest_wait: self.longest_wait,
+            retried: now.retried - before.retried,
+            maybe_executed: now.maybe_executed - before.maybe_executed,
+            expired: now.expired - before.expired,
+            refused: now.refused - before.refused,
+            made_again: again.writes,
+            differing: again.differing,
+            abandoned: again.lost,
+        };
+        let first = report.moments.first().map_or(0, |moment| moment.at);
+        let wall_clock = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+        let age = duration(client.now().saturating_sub(first));
+        report.started_at = millis(wall_clock.saturating_sub(age));
+        for moment in &mut report.moments {
+            moment.at -= first;
+        }
+        self.begin(client);
+        client.outbox.notify(Notice::Failover(report));
+    }
+}
