@@ -13,6 +13,7 @@ for (const { Command } of [Ioredis, Redis]) {
     'there',
     ...Object.entries(fields).flat()
   ]);
+  Command.setArgumentTransformer('rpush', (args) => args);
   Command.setReplyTransformer('hgetall', (flat) => ({ flat }));
   Command.setReplyTransformer('strlen', () => {
     throw new Error('of the transformer');
@@ -23,6 +24,10 @@ for (const { Command } of [Ioredis, Redis]) {
 describe('transformers as in ioredis', () => {
   compareAll({
     'of arguments': async (c) => [await c.hmset('h', { f: 'v' }), await c.hkeys('h'), await c.hvals('h')],
+    'lists are flattened once, also in a Command': async (c, { Redis }) => [
+      await c.rpush('l', ['x', ['y', 2]]),
+      await c.sendCommand(new Redis.Command('lpush', ['l', ['x', ['y', 2]]]))
+    ],
     'of replies': async (c) => [await c.set('k', 'value'), await c.get('k'), await c.get('none')],
     'of hashes, which are lists before': async (c) => [
       await c.hset('h', 'f', 'v', '1', 'w'),

@@ -74,7 +74,8 @@ function setReplyTransformer(name, transform) {
  */
 function transformArguments(name, given) {
   const transform = ofArguments.size > 0 ? ofArguments.get(name) : undefined;
-  return transform === undefined ? given : transform(given.flat());
+  // As one list, so that lists in it are not flattened again.
+  return transform === undefined ? given : [transform(given.flat())];
 }
 
 /** @param {string} name @returns {((reply: any) => any) | undefined} */

@@ -30,7 +30,7 @@ class Command {
 
   /** @returns {any[]} the keys among its arguments, with their prefix */
   getKeys() {
-    const args = commandArguments(this.name, [...this.args], this.keyPrefix);
+    const args = commandArguments(this.name, [this.args], this.keyPrefix);
     return keyPositions(this.name, args).map((at) => args[at]);
   }
 }
