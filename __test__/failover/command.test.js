@@ -60,6 +60,7 @@ describe('redis-native failover', () => {
       password: 'data',
       sentinelPassword: 'watch',
       failoverTimeout: 3000,
+      sentinelUsers: ['blind on >blind &* +@all -sentinel|get-master-addr-by-name'],
       users: ['app on >app ~* &* +@all -@dangerous +role +info']
     });
   });
@@ -111,6 +112,17 @@ describe('redis-native failover', () => {
     assert.match(inOneLine(stderr), /NOPERM.*client/);
     assert.match(inOneLine(stderr), /NOPERM.*config.*credentials of an operator/);
     assert.equal(await cluster.masterPort(), cluster.master.port);
+  });
+
+  it('does nothing if no Sentinel may name the master, and says so', async () => {
+    const env = {
+      ...cluster.env,
+      JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: 'blind',
+      JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: 'blind'
+    };
+    const { code, stderr } = await runCommand(['failover', '--yes'], { env });
+    assert.equal(code, 2);
+    assert.match(inOneLine(stderr), /No failover was started: .* denies SENTINEL GET-MASTER-ADDR-BY-NAME/);
   });
 
   it('goes to the replica that is wanted, and leaves its priority as it was', async () => {

@@ -16,7 +16,7 @@ const { until } = require('./until');
 /** A replica is promoted about 150 ms after it was selected, and must have all data by then. */
 const LEVEL_MS = 100;
 const TRIES = 3;
-/** Findings that prevent a failover. Missing permissions of the apps do not. */
+/** Findings that prevent a failover. Missing permissions do not, unless they hide the master. */
 const TOPICS = ['configuration', 'sentinels', 'failover', 'tls', 'nodes'];
 
 /**
@@ -71,7 +71,11 @@ function obstacles({ configuration, sentinels }, findings) {
       'JAMBONES_REDIS_SENTINELS is not set, and without Sentinels there is no failover. Run this with the environment of the apps.'
     ];
   }
-  const failures = findings.filter(({ level, topic }) => level === 'failure' && TOPICS.includes(topic));
+  const isMasterKnown = sentinels.some(({ names }) => names);
+  const failures = findings.filter(
+    ({ level, topic }) =>
+      level === 'failure' && (TOPICS.includes(topic) || (topic === 'access' && !isMasterKnown))
+  );
   const causes = failures.some(({ consequence }) => !consequence)
     ? failures.filter(({ consequence }) => !consequence)
     : failures;
