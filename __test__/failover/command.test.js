@@ -297,6 +297,17 @@ describe('redis-native failover, when something goes wrong on the way', { concur
     assert.equal(code, 1);
   });
 
+  it('the other replica is down: --to goes to the one that is left', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 1000 });
+    const [down, wanted] = cluster.replicas;
+    down.kill();
+    const run = (/** @type {string} */ flag) =>
+      runCommand(['failover', flag, '--to', at(wanted)], { env: cluster.env });
+    await pollUntil(async () => (await run('--dry-run')).code === 0);
+    const { stderr } = await run('--yes');
+    assert.equal(await writes(cluster), wanted, stderr);
+  });
+
   it('no replica may be promoted: nothing happens', async (t) => {
     const cluster = await clusterFor(t, { args: ['replica-priority 0'] });
     const { code, stderr } = await runCommand(['failover', '--yes'], { env: cluster.env });

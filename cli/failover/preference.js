@@ -32,12 +32,13 @@ async function priorityOf(node) {
  * The replica with the lowest priority is promoted, but none with 0.
  * @param {Map<string, number>} now by address
  * @param {string} to
+ * @param {boolean} isChosen by a Sentinel, which also counts replicas that are down: they may be back in time
  * @returns {Map<string, number>} what has to change, so that `to` is alone at the top
  */
-function changesFor(now, to) {
+function changesFor(now, to, isChosen) {
   const others = [...now].filter(([address]) => address !== to);
   const best = Math.min(...others.map(([, priority]) => priority));
-  if (Number(now.get(to)) < best) return new Map();
+  if (isChosen && Number(now.get(to)) < best) return new Map();
   const raised = others.filter(([, priority]) => priority === 1);
   return new Map([[to, 1], ...raised.map(([address]) => /** @type {const} */ ([address, 2]))]);
 }
@@ -121,7 +122,7 @@ async function preferring(party, { to, signal, tell }, action) {
       party.replicas.map(async (node) => /** @type {const} */ ([node.address, await priorityOf(node)]))
     )
   );
-  const changes = changesFor(now, to);
+  const changes = changesFor(now, to, Boolean(await whoWouldChoose(party, to)));
   const before = [...now].filter(([address]) => changes.has(address));
   const back = before.length > 0 ? startKeeper(before) : async () => true;
   /** @type {string[]} */
