@@ -1,8 +1,8 @@
 'use strict';
 
+const { parseArgs } = require('node:util');
 const { version } = require('../package.json');
 const { CommandLineError } = require('./command-line-error');
-const { readFlags } = require('./flags');
 const { write } = require('./terminal/say');
 const { visible } = require('../lib/visible');
 
@@ -33,6 +33,22 @@ const COMMANDS = {
   move: () => require('./move')
 };
 
+/** What every command answers. */
+const COMMON = /** @type {const} */ ({
+  help: { type: 'boolean', short: 'h' },
+  version: { type: 'boolean', short: 'v' }
+});
+
+/** @param {string[]} args @param {Command} command */
+function readFlags(args, command) {
+  try {
+    return parseArgs({ args, options: { ...command.OPTIONS, ...COMMON }, allowPositionals: true });
+  } catch (error) {
+    const [reason] = /** @type {Error} */ (error).message.split('. ');
+    throw new CommandLineError(reason, command.USAGE);
+  }
+}
+
 /** @param {string} text @returns {0} */
 function print(text) {
   write(text);
@@ -50,7 +66,7 @@ async function main(args) {
   if (name === '--help' || name === '-h') return print(USAGE);
   if (!Object.hasOwn(COMMANDS, name)) throw new CommandLineError(`there is no command ${name}`, USAGE);
   const command = COMMANDS[name]();
-  const { values, positionals } = readFlags(rest, command.OPTIONS, command.USAGE);
+  const { values, positionals } = readFlags(rest, command);
   if (values.help || positionals[0] === 'help') return print(command.USAGE);
   if (values.version) return print(version);
   return command.run(values, positionals);
