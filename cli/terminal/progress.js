@@ -5,18 +5,16 @@ const { visible } = require('../../lib/visible');
 /** Shorter steps are not shown. */
 const PATIENCE_MS = 500;
 
-/**
- * Shows the present step on standard error while somebody waits at a terminal, and wipes it out at the end.
- * @param {{isTTY?: boolean, columns?: number, write: (text: string) => unknown}} [stream]
- */
-function startProgress(stream = process.stderr) {
+/** Shows the present step on standard error while somebody waits at a terminal, and wipes it out at the end. */
+function startProgress() {
+  const { stderr } = process;
   let step = '';
   let isShown = false;
   const show = () => {
     isShown = true;
-    stream.write(`\r\u001b[K${visible(`${step} ...`).slice(0, (stream.columns || 80) - 1)}`);
+    stderr.write(`\r\u001b[K${visible(`${step} ...`).slice(0, (stderr.columns || 80) - 1)}`);
   };
-  const timer = stream.isTTY ? setTimeout(show, PATIENCE_MS) : undefined;
+  const timer = stderr.isTTY ? setTimeout(show, PATIENCE_MS) : undefined;
   return {
     /** @param {string} now */
     tell(now) {
@@ -25,7 +23,7 @@ function startProgress(stream = process.stderr) {
     },
     end() {
       clearTimeout(timer);
-      if (isShown) stream.write('\r\u001b[K');
+      if (isShown) stderr.write('\r\u001b[K');
     }
   };
 }

@@ -7,10 +7,6 @@ const WIDTH = 80;
 /** @param {unknown} value @returns {string} JSON that does nothing to a terminal, and is the same to a program */
 const visibleJson = (value) => JSON.stringify(value, null, 2).split('\n').map(visible).join('\n');
 
-/** @param {{isTTY?: boolean, columns?: number}} [stream] @returns {number} columns of text that is read */
-const widthOf = ({ isTTY, columns } = process.stdout) =>
-  isTTY && columns ? Math.min(columns, WIDTH) : WIDTH;
-
 /**
  * Text for people: with escaped control characters, and wrapped between words. Long words are not broken,
  * so that they can be copied.
@@ -19,7 +15,8 @@ const widthOf = ({ isTTY, columns } = process.stdout) =>
  * @returns {string}
  */
 function paragraph(text, head = '') {
-  const width = widthOf();
+  const { isTTY, columns } = process.stdout;
+  const width = isTTY && columns ? Math.min(columns, WIDTH) : WIDTH;
   const margin = ' '.repeat(head.length);
   // Text from a server could otherwise use spaces to look like a separate line.
   const [first, ...words] = visible(text).trim().split(/ +/);

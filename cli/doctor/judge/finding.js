@@ -31,7 +31,7 @@ function findingsAbout(topic) {
 const consequenceIf = (isConsequence, finding) =>
   isConsequence ? { ...finding, consequence: true } : finding;
 
-/** @param {number} count @param {string} noun @param {string} [nouns] */
-const counted = (count, noun, nouns = `${noun}s`) => `${count} ${count === 1 ? noun : nouns}`;
+/** @param {number} count @param {string} noun */
+const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 module.exports = { consequenceIf, counted, findingsAbout };
