@@ -1,6 +1,6 @@
 'use strict';
 
-const { fromText } = require('../doctor/address');
+const { fromText } = require('../address');
 
 /**
  * Makes a node the replica of another one, and closes its client connections in the same transaction.

@@ -2,7 +2,7 @@
 
 const { CommandLineError } = require('../command-line-error');
 const { splitAddress } = require('../../lib/options/environment/address');
-const { fromText, toText } = require('../doctor/address');
+const { fromText, toText } = require('../address');
 const { collect } = require('../doctor/collect');
 const { judge } = require('../doctor/judge');
 const { confirmed } = require('../terminal/ask');

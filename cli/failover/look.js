@@ -1,7 +1,7 @@
 'use strict';
 
 const { randomUUID } = require('node:crypto');
-const { fromText } = require('../doctor/address');
+const { fromText } = require('../address');
 const { counted } = require('../doctor/judge/finding');
 const { candidateFor } = require('../doctor/judge/observed');
 const { FAILOVER_NEAR } = require('../doctor/judge/reach');

@@ -1,7 +1,8 @@
 'use strict';
 
-const { fromText } = require('../doctor/address');
-const { dial, parseInfo, roleIn } = require('../doctor/collect/dial');
+const { fromText } = require('../address');
+const { addressOf, flagsOf, instancesIn, parseInfo, roleIn } = require('../replies');
+const { dial } = require('../doctor/collect/dial');
 
 /** Short, because writes wait meanwhile; the question is repeated. */
 const ANSWER_MS = 500;
@@ -33,6 +34,23 @@ async function roleOf(node) {
 const replicationOf = async (node) => parseInfo(await ask(node, 'info', 'replication'));
 
 /**
+ * The replicas that a Sentinel knows, the preferred one first, and none with priority 0. `age`: of its knowledge, ms.
+ * @param {Member} sentinel
+ * @param {string} name of the master
+ */
+async function replicasAt(sentinel, name) {
+  return instancesIn(await ask(sentinel, 'sentinel', 'replicas', name))
+    .map((replica) => ({
+      address: addressOf(replica),
+      flags: flagsOf(replica),
+      priority: Number(replica['slave-priority']),
+      age: Number(replica['info-refresh'])
+    }))
+    .filter(({ priority }) => priority > 0)
+    .sort((a, b) => a.priority - b.priority);
+}
+
+/**
  * @param {string} address
  * @param {object} access
  * @returns {Promise<Member>}
@@ -43,4 +61,4 @@ async function connect(address, access) {
   return { address, client, connectMs: reach.ms };
 }
 
-module.exports = { ask, connect, replicationOf, roleOf };
+module.exports = { ask, connect, replicasAt, replicationOf, roleOf };

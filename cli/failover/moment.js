@@ -1,9 +1,8 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { toObject } = require('../doctor/collect/dial');
 const { isLost } = require('../doctor/judge/observed');
-const { ask } = require('./member');
+const { replicasAt } = require('./member');
 
 /** @typedef {import('./member').Member} Member */
 
@@ -24,14 +23,8 @@ const LOOK_MS = 100;
  * @returns {Promise<number[]>} the age of what it knows of each replica that it may choose, ms
  */
 async function agesAt(sentinel, name) {
-  const reply = await ask(sentinel, 'sentinel', 'replicas', name);
-  const replicas = (Array.isArray(reply) ? reply : [])
-    .map(toObject)
-    .filter(({ flags = '' }) => !isLost({ flags: flags.split(',') }))
-    .map((replica) => ({ age: Number(replica['info-refresh']), priority: Number(replica['slave-priority']) }))
-    .filter(({ priority }) => priority > 0);
-  const first = Math.min(...replicas.map(({ priority }) => priority));
-  return replicas.filter(({ priority }) => priority === first).map(({ age }) => age);
+  const replicas = (await replicasAt(sentinel, name)).filter((replica) => !isLost(replica));
+  return replicas.filter(({ priority }) => priority === replicas[0].priority).map(({ age }) => age);
 }
 
 /**

@@ -1,6 +1,6 @@
 'use strict';
 
-const { toText } = require('../doctor/address');
+const { toText } = require('../address');
 
 /** What the Sentinels have published about a master since the failover was requested. */
 class News {

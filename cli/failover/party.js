@@ -1,7 +1,8 @@
 'use strict';
 
-const { toText } = require('../doctor/address');
-const { nodeAccess, sentinelAccess, toObject } = require('../doctor/collect/dial');
+const { toText } = require('../address');
+const { addressOf, toObject } = require('../replies');
+const { nodeAccess, sentinelAccess } = require('../doctor/collect/dial');
 const { ask, connect } = require('./member');
 const { News } = require('./news');
 
@@ -67,7 +68,7 @@ class Party {
    */
   async listed() {
     const replies = await this.#askSentinels('master');
-    return replies.map(toObject).map(({ ip, port }) => toText({ host: ip, port }));
+    return replies.map(toObject).map(addressOf);
   }
 
   /** @param {string} question @returns {Promise<string[][]>} */

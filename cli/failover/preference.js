@@ -3,9 +3,9 @@
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const { readConfiguration } = require('../doctor/collect/configuration');
-const { toText } = require('../doctor/address');
-const { nodeAccess, toObject } = require('../doctor/collect/dial');
-const { ask, connect } = require('./member');
+const { toObject } = require('../replies');
+const { nodeAccess } = require('../doctor/collect/dial');
+const { ask, connect, replicasAt } = require('./member');
 const { until } = require('./until');
 
 /** @typedef {import('./party').Party} Party */
@@ -46,15 +46,7 @@ function changesFor(now, to, isChosen) {
 /** @param {Party} party @param {string} to @returns {Promise<Member | undefined>} a Sentinel that would choose it */
 async function whoWouldChoose({ sentinels, name }, to) {
   for (const sentinel of sentinels) {
-    const reply = await ask(sentinel, 'sentinel', 'replicas', name);
-    const replicas = (Array.isArray(reply) ? reply : []).map(toObject);
-    const [first, second] = replicas
-      .map(({ ip, port, 'slave-priority': priority }) => ({
-        address: toText({ host: ip, port }),
-        priority: Number(priority)
-      }))
-      .filter(({ priority }) => priority > 0)
-      .sort((a, b) => a.priority - b.priority);
+    const [first, second] = await replicasAt(sentinel, name);
     if (first?.address === to && first.priority !== second?.priority) return sentinel;
   }
   return undefined;

@@ -2,8 +2,9 @@
 
 const fs = require('node:fs');
 const { CommandLineError } = require('../command-line-error');
-const { toText } = require('../doctor/address');
-const { dial, toObject } = require('../doctor/collect/dial');
+const { toText } = require('../address');
+const { addressOf, instancesIn, toObject } = require('../replies');
+const { dial } = require('../doctor/collect/dial');
 const { until } = require('../failover/until');
 const { TLS_ABOVE } = require('../setup/addresses');
 const { connectToOld } = require('../setup/old-redis');
@@ -87,11 +88,10 @@ class Deployment {
   async knownTo({ address, client }, mayBePromoted) {
     const knows = async () => {
       const master = toObject(await client.call('sentinel', 'master', NAME));
-      const replicas = /** @type {unknown[]} */ (await client.call('sentinel', 'replicas', NAME))
-        .map(toObject)
+      const replicas = instancesIn(await client.call('sentinel', 'replicas', NAME))
         .filter((replica) => replica['master-link-status'] === 'ok')
         .filter((replica) => (replica['slave-priority'] !== '0') === mayBePromoted);
-      const known = [master, ...replicas].map(({ ip: host, port }) => toText({ host, port }));
+      const known = [master, ...replicas].map(addressOf);
       return (
         Number(master['num-other-sentinels']) >= this.servers.length - 1 &&
         this.servers.every((server) => known.includes(toText(server)))

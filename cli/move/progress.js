@@ -2,7 +2,8 @@
 
 // How far a move from one Redis has come, as `move` and `doctor` read it from the servers.
 
-const { fromText } = require('../doctor/address');
+const { fromText } = require('../address');
+const { parseFields } = require('../replies');
 const { DOCS } = require('../doctor/judge/docs');
 const { counted } = require('../doctor/judge/finding');
 
@@ -19,9 +20,7 @@ async function connectionsOf(client) {
   const lines = String(await client.call('client', 'list'))
     .trim()
     .split('\n');
-  return lines
-    .map((line) => Object.fromEntries(line.split(' ').map((field) => field.split('='))))
-    .filter(({ flags = 'M' }) => !flags.includes('M'));
+  return lines.map((line) => parseFields(line, ' ')).filter(({ flags = 'M' }) => !flags.includes('M'));
 }
 
 /** Each new connection counts as `default` until it has logged in. @param {Connection} connection */

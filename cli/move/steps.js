@@ -2,7 +2,7 @@
 
 // Each step checks before it changes anything, and may be repeated. Its result says what comes next.
 
-const { toText } = require('../doctor/address');
+const { toText } = require('../address');
 const { roleOf } = require('../failover/member');
 const { until } = require('../failover/until');
 const { TLS_ABOVE } = require('../setup/addresses');

@@ -3,7 +3,7 @@
 const { isIP } = require('node:net');
 const { splitAddress } = require('../../lib/options/environment/address');
 const { CommandLineError } = require('../command-line-error');
-const { isLoopback, toText } = require('../doctor/address');
+const { isLoopback, toText } = require('../address');
 
 /** @typedef {import('../doctor/types').Address} Address */
 /** @typedef {Address & {sentinelPort: number, folder: string}} Server `port`: of its data node */

@@ -6,7 +6,7 @@ const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
 const { isIP, isIPv6 } = require('node:net');
 const path = require('node:path');
-const { toText } = require('../doctor/address');
+const { toText } = require('../address');
 const { TLS_ABOVE } = require('./addresses');
 const { makeCertificates } = require('./certificates');
 

@@ -3,7 +3,7 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../command-line-error');
-const { toText } = require('../doctor/address');
+const { toText } = require('../address');
 const { oldAddressOf, serversOf } = require('./addresses');
 const { filesOf } = require('./files');
 const { tellNextSteps } = require('./next-steps');

@@ -1,7 +1,7 @@
 'use strict';
 
 const path = require('node:path');
-const { toText } = require('../doctor/address');
+const { toText } = require('../address');
 const { DOCS } = require('../doctor/judge/docs');
 const { PAGE } = require('../move/progress');
 const { say, sayAsIs, write } = require('../terminal/say');

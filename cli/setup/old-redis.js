@@ -1,9 +1,10 @@
 'use strict';
 
 const { CommandLineError } = require('../command-line-error');
-const { toText } = require('../doctor/address');
+const { toText } = require('../address');
 const { readConfiguration } = require('../doctor/collect/configuration');
-const { dial, parseInfo, toObject } = require('../doctor/collect/dial');
+const { parseInfo, toObject } = require('../replies');
+const { dial } = require('../doctor/collect/dial');
 const { PAGE, USERS } = require('../move/progress');
 
 /** @typedef {import('../doctor/types').Address} Address */

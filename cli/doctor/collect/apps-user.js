@@ -3,7 +3,7 @@
 // operator.env puts the operator's login in the place of the apps'. What the operator may do says nothing about them.
 
 const fs = require('node:fs');
-const { fromText } = require('../address');
+const { fromText } = require('../../address');
 const { withEnvFiles } = require('../running-app');
 const { collect } = require('.');
 const { tryCommandsOf } = require('./canary');

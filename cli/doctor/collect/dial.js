@@ -1,7 +1,7 @@
 'use strict';
 
 const { Redis } = require('../../../lib/client/redis');
-const { toText } = require('../address');
+const { toText } = require('../../address');
 const { holdersOf, sourceFor } = require('./machine');
 
 /** Enough for the name, TCP, TLS and a login over a line of 300 ms. */
@@ -114,39 +114,4 @@ async function ask(client, denied, ...command) {
   }
 }
 
-/**
- * @param {unknown} flat name, value, name, value; anything else of a server that is none
- * @returns {Record<string, string>}
- */
-function toObject(flat) {
-  if (!Array.isArray(flat)) return {};
-  /** @type {Record<string, string>} */
-  const object = {};
-  for (let i = 0; i + 1 < flat.length; i += 2) object[String(flat[i])] = String(flat[i + 1]);
-  return object;
-}
-
-/** @param {unknown} text of INFO @returns {Record<string, string>} */
-function parseInfo(text) {
-  const lines = (typeof text === 'string' ? text : '').split('\r\n').filter((line) => line.includes(':'));
-  return Object.fromEntries(
-    lines.map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 1)])
-  );
-}
-
-/** @param {unknown} reply of ROLE @returns {string | undefined} undefined for what no Redis says */
-const roleIn = (reply) =>
-  Array.isArray(reply) ? ['master', 'slave', 'sentinel'].find((role) => role === reply[0]) : undefined;
-
-module.exports = {
-  LIMIT,
-  ask,
-  dial,
-  nodeAccess,
-  parseInfo,
-  roleIn,
-  roundTrip,
-  sentinelAccess,
-  tally,
-  toObject
-};
+module.exports = { LIMIT, ask, dial, nodeAccess, roundTrip, sentinelAccess, tally };

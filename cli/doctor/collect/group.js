@@ -2,7 +2,7 @@
 
 // Which Sentinels make up the group: the configured list may lack some, repeat some, and name some that do not belong.
 
-const { fromText, toText } = require('../address');
+const { fromText, toText } = require('../../address');
 const { addressesOf } = require('./machine');
 const { collectSentinel } = require('./sentinel');
 

@@ -1,6 +1,6 @@
 'use strict';
 
-const { toText } = require('../address');
+const { toText } = require('../../address');
 const { counted } = require('../judge/finding');
 const { areGone } = require('../judge/reach');
 const { collectClient } = require('./client');

@@ -2,8 +2,9 @@
 
 const net = require('node:net');
 const tls = require('node:tls');
-const { fromText } = require('../address');
-const { LIMIT, parseInfo } = require('./dial');
+const { fromText } = require('../../address');
+const { parseInfo } = require('../../replies');
+const { LIMIT } = require('./dial');
 
 /** @param {string[]} words */
 const encoded = (words) =>

@@ -2,7 +2,7 @@
 
 const { KEY, connectionsOf, hasOldLogin, isPlainApp, whoIs } = require('../../move/progress');
 const { TLS_ABOVE } = require('../../setup/addresses');
-const { fromText } = require('../address');
+const { fromText } = require('../../address');
 
 /**
  * @typedef {object} MoveFacts of a master on the way from one Redis to three

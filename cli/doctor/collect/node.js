@@ -1,9 +1,10 @@
 'use strict';
 
-const { fromText, toText } = require('../address');
+const { fromText, toText } = require('../../address');
 const { isCrowded } = require('../judge/observed');
 const { tryCommands } = require('./canary');
-const { ask, dial, nodeAccess, parseInfo, roleIn, roundTrip, tally, toObject } = require('./dial');
+const { addressOf, parseFields, parseInfo, roleIn, toObject } = require('../../replies');
+const { ask, dial, nodeAccess, roundTrip, tally } = require('./dial');
 const { infoWhileLoading } = require('./loading');
 const { collectMove } = require('./move');
 
@@ -20,9 +21,8 @@ function replicasIn(info) {
   return Object.entries(info)
     .filter(([field]) => /^slave\d+$/.test(field))
     .map(([, text]) => {
-      const replica = Object.fromEntries(text.split(',').map((part) => part.split('=')));
-      const { ip: host, port, state, offset, lag } = replica;
-      return { address: toText({ host, port }), state, offset: Number(offset), lag: Number(lag) };
+      const { state, offset, lag, ...place } = parseFields(text, ',');
+      return { address: addressOf(place), state, offset: Number(offset), lag: Number(lag) };
     });
 }
 

@@ -1,25 +1,20 @@
 'use strict';
 
-const { toText } = require('../address');
-const { ask, dial, parseInfo, roleIn, roundTrip, sentinelAccess, toObject } = require('./dial');
+const { toText } = require('../../address');
+const { addressOf, flagsOf, instancesIn, parseInfo, roleIn, toObject } = require('../../replies');
+const { ask, dial, roundTrip, sentinelAccess } = require('./dial');
 
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 
 /** The patterns that the client subscribes to. */
 const EVENTS = ['+*', '-*'];
 
-/** @param {Record<string, string>} entry of SENTINEL SENTINELS or REPLICAS */
-const addressOf = ({ ip, port }) => toText({ host: ip, port });
-
 /** @param {unknown} port */
 const isPort = (port) => Number.isInteger(Number(port)) && Number(port) >= 1 && Number(port) <= 65535;
 
 /** @param {unknown} list of SENTINEL SENTINELS or REPLICAS */
 const toInstances = (list) =>
-  Array.isArray(list) ? list.map(toObject).filter(({ ip, port }) => ip && isPort(port)) : undefined;
-
-/** @param {string | undefined} text */
-const flagsOf = (text) => (text ?? '').split(',');
+  Array.isArray(list) ? instancesIn(list).filter(({ ip, port }) => ip && isPort(port)) : undefined;
 
 /** How long ago it answered a PING, ms. @param {Record<string, string>} instance */
 const silenceOf = (instance) => Number(instance['last-ok-ping-reply']);
@@ -37,7 +32,7 @@ function masterFacts(reply) {
     otherSentinels: Number(master['num-other-sentinels'])
   };
   if (Object.values(numbers).some(Number.isNaN)) return undefined;
-  return { flags: flagsOf(master.flags), ...numbers };
+  return { flags: flagsOf(master), ...numbers };
 }
 
 /** @param {unknown} reply of get-master-addr-by-name */
@@ -102,23 +97,17 @@ async function groupFacts(client, name, denied) {
     peers: toInstances(peers)?.map((peer) => ({
       address: addressOf(peer),
       id: peer.runid,
-      flags: flagsOf(peer.flags),
+      flags: flagsOf(peer),
       silence: silenceOf(peer)
     })),
     replicas: toInstances(replicas)?.map((replica) => ({
       address: addressOf(replica),
-      flags: flagsOf(replica.flags),
+      flags: flagsOf(replica),
       silence: silenceOf(replica),
       priority: Number(replica['slave-priority']),
       link: replica['master-link-status']
     }))
   };
-}
-
-/** @param {any} client @param {string[]} denied @returns {Promise<string[]>} */
-async function otherNames(client, denied) {
-  const masters = await ask(client, denied, 'sentinel', 'masters');
-  return Array.isArray(masters) ? masters.map((master) => toObject(master).name) : [];
 }
 
 /**
@@ -139,10 +128,12 @@ async function interview(client, name) {
     quorumCheck(client, name, denied),
     ask(client, denied, 'sentinel', 'myid')
   ]);
-  const others = group.names === null ? await otherNames(client, denied) : undefined;
+  const masters =
+    group.names === null ? instancesIn(await ask(client, denied, 'sentinel', 'masters')) : undefined;
+  const otherNames = masters?.map((master) => master.name);
   // Last, because a connection with subscriptions accepts no other commands.
   const subscribed = await maySubscribe(client);
-  return { role, rtt, id, subscribed, ...group, ...info, quorumCheck: check, otherNames: others, denied };
+  return { role, rtt, id, subscribed, ...group, ...info, quorumCheck: check, otherNames, denied };
 }
 
 /**

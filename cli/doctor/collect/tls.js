@@ -3,7 +3,7 @@
 const fs = require('node:fs');
 const net = require('node:net');
 const tls = require('node:tls');
-const { fromText } = require('../address');
+const { fromText } = require('../../address');
 
 const LIMIT = 2000;
 const DAY_MS = 86_400_000;

@@ -1,6 +1,6 @@
 'use strict';
 
-const { fromText, isLoopback } = require('../address');
+const { fromText, isLoopback } = require('../../address');
 const { DOCS } = require('./docs');
 const { findingsAbout } = require('./finding');
 const { isCluster } = require('./observed');

@@ -1,7 +1,7 @@
 'use strict';
 
 const { unknownText } = require('../../../lib/helpers/variables');
-const { toText } = require('../address');
+const { toText } = require('../../address');
 const { counted, findingsAbout } = require('./finding');
 
 const { ok, warning, broken } = findingsAbout('configuration');

@@ -1,6 +1,6 @@
 'use strict';
 
-const { fromText } = require('../address');
+const { fromText } = require('../../address');
 const { DOCS } = require('./docs');
 const { consequenceIf, counted, findingsAbout } = require('./finding');
 const {

@@ -1,6 +1,6 @@
 'use strict';
 
-const { fromText } = require('../address');
+const { fromText } = require('../../address');
 const { DOCS, placeOf } = require('./docs');
 const { withCode } = require('../../../lib/errors');
 

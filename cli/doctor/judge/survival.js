@@ -1,6 +1,6 @@
 'use strict';
 
-const { fromText, isLoopback } = require('../address');
+const { fromText, isLoopback } = require('../../address');
 const { consequenceIf, counted, findingsAbout } = require('./finding');
 const { isSentinel, majorityOf } = require('./majority');
 const { candidateFor, isFailoverNear, isLost } = require('./observed');

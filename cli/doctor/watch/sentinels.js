@@ -1,8 +1,9 @@
 'use strict';
 
 const { Redis } = require('../../../lib/client/redis');
-const { fromText } = require('../address');
-const { sentinelAccess, toObject } = require('../collect/dial');
+const { fromText } = require('../../address');
+const { toObject } = require('../../replies');
+const { sentinelAccess } = require('../collect/dial');
 
 /** Short, because the steps of a failover follow each other within tens of milliseconds. */
 const LOOK_MS = 50;

@@ -5,7 +5,7 @@ const { isIP, isIPv6 } = require('node:net');
 /** @param {{host: string, port: number | string}} address */
 const toText = ({ host, port }) => (isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`);
 
-/** @param {string} text `host:port`, IPv6 in brackets @returns {import('./types').Address} */
+/** @param {string} text `host:port`, IPv6 in brackets @returns {import('./doctor/types').Address} */
 function fromText(text) {
   const at = text.lastIndexOf(':');
   return { host: text.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(text.slice(at + 1)) };
