@@ -1,7 +1,7 @@
 'use strict';
 
 const { Redis } = require('../../../lib/client/redis');
-const { toText } = require('../../address');
+const { toText, translated } = require('../../address');
 const { holdersOf, sourceFor } = require('./machine');
 
 /** Enough for the name, TCP, TLS and a login over a line of 300 ms. */
@@ -52,7 +52,7 @@ async function dial(options) {
     client?.disconnect();
     const { code, message } = /** @type {any} */ (error);
     const reach = { ok: false, ms: performance.now() - start, code, message };
-    const server = options.natMap?.[`${options.host}:${options.port}`] ?? options;
+    const server = translated({ host: options.host, port: options.port }, options.natMap);
     return { reach: { ...reach, ...(await circumstances(server, reach)) } };
   }
 }

@@ -2,7 +2,7 @@
 
 const net = require('node:net');
 const tls = require('node:tls');
-const { fromText } = require('../../address');
+const { fromText, translated } = require('../../address');
 const { parseInfo } = require('../../replies');
 const { LIMIT } = require('./dial');
 
@@ -17,8 +17,7 @@ const encoded = (words) =>
  * @returns {Promise<Record<string, string>>} the fields of INFO, if it answers
  */
 async function infoWhileLoading(address, { username, password, tls: secure, natMap }) {
-  const { host, port } = fromText(address);
-  const place = { ...(natMap?.[`${host}:${port}`] ?? { host, port }), signal: AbortSignal.timeout(LIMIT) };
+  const place = { ...translated(fromText(address), natMap), signal: AbortSignal.timeout(LIMIT) };
   let text = '';
   try {
     const secret = typeof password === 'function' ? await password() : password;

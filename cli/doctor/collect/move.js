@@ -2,7 +2,7 @@
 
 const { KEY, connectionsOf, hasOldLogin, isPlainApp, whoIs } = require('../../move/progress');
 const { TLS_ABOVE } = require('../../setup/addresses');
-const { fromText } = require('../../address');
+const { fromText, translated } = require('../../address');
 
 /**
  * @typedef {object} MoveFacts of a master on the way from one Redis to three
@@ -18,11 +18,11 @@ const { fromText } = require('../../address');
  */
 async function collectMove(client, address, { tls, natMap }) {
   const { host, port } = fromText(address);
-  const mapped = natMap?.[`${host}:${port}`];
+  const mapped = translated({ host, port }, natMap);
   try {
     const from = await client.get(KEY);
     if (from) return { from: String(from), left: whoIs((await connectionsOf(client)).filter(hasOldLogin)) };
-    if (!tls || mapped?.host !== host || mapped.port !== port + TLS_ABOVE) return undefined;
+    if (!tls || mapped.host !== host || mapped.port !== port + TLS_ABOVE) return undefined;
     return { left: whoIs((await connectionsOf(client)).filter(isPlainApp(port))) };
   } catch {
     // The users of a move may ask both.

@@ -3,7 +3,7 @@
 const fs = require('node:fs');
 const net = require('node:net');
 const tls = require('node:tls');
-const { fromText } = require('../../address');
+const { fromText, translated } = require('../../address');
 
 const LIMIT = 2000;
 const DAY_MS = 86_400_000;
@@ -60,8 +60,7 @@ function inspect(socket, host) {
  * @returns {Promise<import('../types').TlsFacts>}
  */
 function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, natMap = {} }) {
-  const announced = fromText(address);
-  const { host, port } = natMap[`${announced.host}:${announced.port}`] ?? announced;
+  const { host, port } = translated(fromText(address), natMap);
   const servername = net.isIP(name ?? host) ? undefined : (name ?? host);
   const options = { host, port, ca, cert, key, servername, rejectUnauthorized: false };
   return new Promise((resolve) => {
