@@ -1,9 +1,8 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { follow } = require('./follow');
 const { lags } = require('./look');
-const { replicationOf, roleOf } = require('./member');
+const { follow, replicationOf, roleOf } = require('./member');
 const { Pause } = require('./pause');
 const { standBy } = require('./stand-by');
 const { until } = require('./until');

@@ -51,6 +51,29 @@ async function replicasAt(sentinel, name) {
 }
 
 /**
+ * Makes a node the replica of another one, and closes its client connections in the same transaction.
+ * Otherwise, a blocked BLPOP would get an error, and writes that a pause holds would get READONLY. The
+ * clients then ask the Sentinels for the new master.
+ * @param {Member} node
+ * @param {Member} master
+ * @returns {Promise<boolean>} true; rejects if it did not happen
+ */
+async function follow({ client }, { address }) {
+  const { host, port } = fromText(address);
+  await client
+    .multi([
+      ['client', 'kill', 'type', 'normal', 'skipme', 'yes'],
+      ['client', 'kill', 'type', 'pubsub'],
+      ['replicaof', host, String(port)],
+      // As Sentinels do: otherwise it would be a master again after a restart. Fails without a
+      // configuration file.
+      ['config', 'rewrite']
+    ])
+    .exec();
+  return true;
+}
+
+/**
  * @param {string} address
  * @param {object} access
  * @returns {Promise<Member>}
@@ -61,4 +84,4 @@ async function connect(address, access) {
   return { address, client, connectMs: reach.ms };
 }
 
-module.exports = { ask, connect, replicasAt, replicationOf, roleOf };
+module.exports = { ask, connect, follow, replicasAt, replicationOf, roleOf };

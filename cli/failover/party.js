@@ -4,9 +4,16 @@ const { toText } = require('../address');
 const { addressOf, toObject } = require('../replies');
 const { nodeAccess, sentinelAccess } = require('../doctor/collect/dial');
 const { ask, connect } = require('./member');
-const { News } = require('./news');
 
 /** @typedef {import('./member').Member} Member */
+
+/**
+ * What the Sentinels have published about the master.
+ * @typedef {object} News
+ * @property {boolean} [choosing] one selects a replica; clients that follow promotions early hold their writes from here on
+ * @property {string} [chosen] address of the replica that will be promoted
+ * @property {string} [aborted] why the failover was given up
+ */
 
 /** The servers that take part in the failover of one master. */
 class Party {
@@ -16,9 +23,10 @@ class Party {
    */
   constructor(name, options) {
     this.name = name;
-    this.news = new News(name);
     this.toNodes = nodeAccess(options);
     this.toSentinels = sentinelAccess(options);
+    /** @type {News} */
+    this.news = {};
     /** @type {Member[]} */
     this.all = [];
     /** @type {Member[]} */
@@ -40,8 +48,24 @@ class Party {
     this.replicas = await join(replicas, this.toNodes);
     this.sentinels = await join(sentinels, this.toSentinels);
     const listeners = await join(sentinels, this.toSentinels);
-    await Promise.all(listeners.map(({ client }) => this.news.listenTo(client)));
+    for (const { client } of listeners) client.on('pmessage', this.#hear);
+    await Promise.all(listeners.map(({ client }) => client.psubscribe('*')));
   }
+
+  /**
+   * @param {string} _pattern
+   * @param {string} channel
+   * @param {string} text `master NAME HOST PORT`, or `slave HOST:PORT HOST PORT @ NAME ...`
+   */
+  #hear = (_pattern, channel, text) => {
+    if (!text.startsWith(`master ${this.name} `) && !text.includes(` @ ${this.name} `)) return;
+    if (channel === '+failover-state-select-slave') this.news.choosing = true;
+    if (channel === '+selected-slave') {
+      const [, , host, port] = text.split(' ');
+      this.news.chosen = toText({ host, port });
+    }
+    if (channel.startsWith('-failover-abort')) this.news.aborted = channel;
+  };
 
   /** @param {string} address @returns {Promise<Member>} */
   joinNode(address) {

@@ -1,8 +1,7 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { follow } = require('./follow');
-const { roleOf } = require('./member');
+const { follow, roleOf } = require('./member');
 const { until } = require('./until');
 
 /** @typedef {import('./party').Party} Party */
