@@ -9,8 +9,7 @@ const { confirmed } = require('../terminal/ask');
 const { startProgress } = require('../terminal/progress');
 const { say, sayJson } = require('../terminal/say');
 const { putBack } = require('./preference');
-const { stayAlive } = require('./stay-alive');
-const { carryOut, prepare } = require('./switch');
+const { carryOut, prepare, stayAlive } = require('./switch');
 const { intention, refusal, startSteps } = require('./words');
 
 const USAGE = `usage: redis-native failover [options]
@@ -73,8 +72,14 @@ function refuse(problems, { json }) {
   return 2;
 }
 
-/** @param {Flags} typed @returns {Promise<number>} the exit code */
-async function failover(typed) {
+/**
+ * @param {Flags & {'put-back'?: boolean}} typed
+ * @param {string[]} positionals
+ * @returns {Promise<number>} the exit code
+ */
+async function run(typed, positionals) {
+  if (typed['put-back']) return putBack();
+  if (positionals.length > 0) throw new CommandLineError(`failover takes no ${positionals[0]}`, USAGE);
   const wanted = addressOf(typed.to);
   const progress = startProgress();
   const { facts, options } = await collect(process.env, progress.tell).finally(progress.end);
@@ -111,17 +116,6 @@ function addressOf(to) {
 function nodeAt({ host, port }, nodes) {
   const there = nodes.filter(({ address }) => fromText(address).host === host);
   return port === undefined && there.length === 1 ? there[0].address : toText({ host, port: port ?? 6379 });
-}
-
-/**
- * @param {Flags & {'put-back'?: boolean}} values
- * @param {string[]} positionals
- * @returns {Promise<number>} the exit code
- */
-async function run(values, positionals) {
-  if (values['put-back']) return putBack();
-  if (positionals.length > 0) throw new CommandLineError(`failover takes no ${positionals[0]}`, USAGE);
-  return failover(values);
 }
 
 module.exports = { OPTIONS, USAGE, run };

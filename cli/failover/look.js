@@ -76,9 +76,8 @@ function obstacles({ configuration, sentinels }, findings) {
     ({ level, topic }) =>
       level === 'failure' && (TOPICS.includes(topic) || (topic === 'access' && !isMasterKnown))
   );
-  const causes = failures.some(({ consequence }) => !consequence)
-    ? failures.filter(({ consequence }) => !consequence)
-    : failures;
+  const roots = failures.filter(({ consequence }) => !consequence);
+  const causes = roots.length > 0 ? roots : failures;
   if (causes.length > 0) return causes.map(({ text, advice }) => `${text.replace(/\.$/, '')}. ${advice}`);
   const busy = sentinels.filter(({ master }) => master && master.flags.join() !== 'master');
   return busy.map(

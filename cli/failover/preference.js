@@ -2,6 +2,7 @@
 
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
+const { json } = require('node:stream/consumers');
 const { readConfiguration } = require('../doctor/collect/configuration');
 const { toObject } = require('../replies');
 const { nodeAccess } = require('../doctor/collect/dial');
@@ -87,11 +88,8 @@ async function putBackAt(address, priority, options) {
 
 /** What the keeper runs. @returns {Promise<number>} the exit code */
 async function putBack() {
-  let text = '';
-  for await (const chunk of process.stdin) text += chunk;
+  const priorities = /** @type {Array<[string, number]>} */ (await json(process.stdin));
   const { options } = readConfiguration(process.env);
-  /** @type {Array<[string, number]>} */
-  const priorities = JSON.parse(text);
   const done = await Promise.all(
     priorities.map(([address, priority]) =>
       until(() => putBackAt(address, priority, options).catch(() => false), PUT_BACK_LIMIT_MS, LOOK_MS)
@@ -104,11 +102,12 @@ async function putBack() {
  * Makes a replica the first choice of a Sentinel during an action, and restores the priorities afterwards.
  * @template T
  * @param {Party} party
- * @param {{to: string, signal: AbortSignal, tell: (step: string) => void}} how
+ * @param {{to: string, signal: AbortSignal, tell: (step: string) => void, notes: string[]}} how
+ *   `notes`: takes what is left to do
  * @param {(leader: Member) => Promise<T>} action `leader`: the Sentinel that would choose it
- * @returns {Promise<{outcome: T, notes: string[]}>}
+ * @returns {Promise<T>}
  */
-async function preferring(party, { to, signal, tell }, action) {
+async function preferring(party, { to, signal, tell, notes }, action) {
   const now = new Map(
     await Promise.all(
       party.replicas.map(async (node) => /** @type {const} */ ([node.address, await priorityOf(node)]))
@@ -117,8 +116,6 @@ async function preferring(party, { to, signal, tell }, action) {
   const changes = changesFor(now, to, Boolean(await whoWouldChoose(party, to)));
   const before = [...now].filter(([address]) => changes.has(address));
   const back = before.length > 0 ? startKeeper(before) : async () => true;
-  /** @type {string[]} */
-  const notes = [];
   try {
     const changed = party.replicas.filter(({ address }) => changes.has(address));
     await Promise.all(changed.map((node) => setPriority(node, Number(changes.get(node.address)))));
@@ -130,7 +127,7 @@ async function preferring(party, { to, signal, tell }, action) {
     );
     if (signal.aborted) throw new Error('Interrupted before anything happened.');
     if (!leader) throw new Error(`no Sentinel would choose ${to}`);
-    return { outcome: await action(leader), notes };
+    return await action(leader);
   } finally {
     if (!(await back())) {
       notes.push(

@@ -1,6 +1,5 @@
 'use strict';
 
-const { bySentinel } = require('./by-sentinel');
 const { handOver } = require('./hand-over');
 const { denials, obstacles, obstaclesOf, planOf } = require('./look');
 const { roleOf } = require('./member');
@@ -42,6 +41,8 @@ const { until } = require('./until');
  * data.
  */
 const SETTLED_LIMIT_MS = 15_000;
+/** With COORDINATED, the old master waits for the replica, at most for the Sentinel's failover-timeout. */
+const BY_SENTINEL_LIMIT_MS = 60_000;
 
 /**
  * Checks whether a failover would lose data. Changes nothing.
@@ -79,27 +80,48 @@ function wayFor({ coordinated }, denied, to) {
 }
 
 /**
+ * Lets the Sentinels do the failover alone. From Valkey 9 on, the old master can hold its writes by itself,
+ * which needs no permissions on the nodes. But blocked commands such as BLPOP get an error, and clients
+ * wait longer.
+ * @param {Party} party
+ * @param {string[]} words behind the name, `COORDINATED` or nothing
+ * @param {import('./hand-over').How} how
+ * @returns {Promise<{to: string}>} rejects if the master has remained the same
+ */
+async function bySentinel(party, words, { leader, tell }) {
+  const { address } = party.master;
+  await leader.client.call('sentinel', 'failover', party.name, ...words);
+  tell(`${leader.address} was asked for a failover`);
+  const to = await until(async () => {
+    if (party.news.aborted) throw new Error(`the Sentinels gave up: ${party.news.aborted}`);
+    const [named, ...others] = await party.named();
+    return named !== address && others.every((other) => other === named) && named;
+  }, BY_SENTINEL_LIMIT_MS);
+  if (!to) throw new Error(`the Sentinels name no other master after ${BY_SENTINEL_LIMIT_MS / 1000} s`);
+  tell(`all Sentinels name ${to}`);
+  return { to };
+}
+
+/**
  * @param {Prepared} prepared
  * @param {How} how
- * @returns {Promise<{outcome: {to: string, waited?: number, loss?: string}, notes: string[]}>}
+ * @param {string[]} notes takes what is left to do
+ * @returns {Promise<{to: string, waited?: number, loss?: string}>}
  */
-async function change({ plan, party, way }, { to, ...how }) {
+async function change({ plan, party, way }, { to, ...how }, notes) {
   const { name, distance } = plan;
   // The best moment lasts a tenth of a second, which nobody hits from a distance.
   const leaderOf = (/** @type {import('./member').Member[]} */ sentinels) =>
     distance > 0 ? sentinels[0] : bestMoment({ name, sentinels }, how);
   if (to !== undefined) {
-    return preferring(party, { ...how, to }, async (leader) => {
+    return preferring(party, { ...how, to, notes }, async (leader) => {
       await leaderOf([leader]);
       return handOver(party, plan, { ...how, to, leader });
     });
   }
   const leader = await leaderOf(party.sentinels);
-  const outcome =
-    way === 'held'
-      ? await handOver(party, plan, { ...how, leader })
-      : await bySentinel(party, way === 'coordinated' ? ['coordinated'] : [], { ...how, leader });
-  return { outcome, notes: [] };
+  if (way === 'held') return handOver(party, plan, { ...how, leader });
+  return bySentinel(party, way === 'coordinated' ? ['coordinated'] : [], { ...how, leader });
 }
 
 /**
@@ -109,10 +131,9 @@ async function change({ plan, party, way }, { to, ...how }) {
  */
 async function carryOut(prepared, how) {
   const { party } = prepared;
-  const {
-    outcome: { loss, ...outcome },
-    notes
-  } = await change(prepared, how);
+  /** @type {string[]} */
+  const notes = [];
+  const { loss, ...outcome } = await change(prepared, how, notes);
   if (loss) notes.push(`Acknowledged writes may be lost: ${loss}.`);
   const { address: from, client } = party.master;
   const isSettled = async () => (await roleOf(party.master)).linked && (await party.isOver());
@@ -126,4 +147,19 @@ async function carryOut(prepared, how) {
   return { from, ...outcome, notes };
 }
 
-module.exports = { carryOut, prepare };
+/**
+ * A failover must not stop halfway, so neither Ctrl-C nor a closed terminal ends this process.
+ * @returns {AbortSignal} aborted by what would have ended this process
+ */
+function stayAlive() {
+  const end = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => end.abort());
+  // Nor does an output that nobody reads.
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.removeAllListeners('error');
+    stream.on('error', () => {});
+  }
+  return end.signal;
+}
+
+module.exports = { carryOut, prepare, stayAlive };
