@@ -8,46 +8,36 @@ const EXPIRY_SECONDS = 600;
 
 /** @typedef {{id: string, settled: number, code: string}} Entry */
 
-/** Appends numbered items to a list at regular times, without waiting for earlier ones. */
-class CanaryWriter {
-  /** @param {any} client */
-  constructor(client) {
-    this.client = client;
-    this.key = `jambonz:doctor:${randomUUID()}`;
-    /** @type {Promise<Entry>[]} */
-    this.entries = [];
-  }
-
-  async start() {
-    await this.write();
-    await this.client.expire(this.key, EXPIRY_SECONDS);
-    this.timer = setInterval(() => void this.write(), INTERVAL_MS);
-  }
-
-  /** @returns {Promise<Entry>} */
-  write() {
-    const id = String(this.entries.length);
+/**
+ * Appends numbered items to a list during an action: at regular times, without waiting for earlier ones.
+ * @template T
+ * @param {any} client
+ * @param {() => Promise<T>} action
+ * @returns {Promise<T & ReturnType<typeof account>>} its result, and what became of the writes
+ */
+async function whileWriting(client, action) {
+  const key = `jambonz:doctor:${randomUUID()}`;
+  /** @type {Promise<Entry>[]} */
+  const writes = [];
+  const write = () => {
+    const id = String(writes.length);
     const settle = (code = '') => ({ id, settled: performance.now(), code });
-    const entry = this.client.rpush(this.key, id).then(
-      () => settle(),
-      (/** @type {any} */ error) => settle(String(error.code))
+    writes.push(
+      client.rpush(key, id).then(
+        () => settle(),
+        (/** @type {any} */ error) => settle(String(error.code))
+      )
     );
-    this.entries.push(entry);
-    return entry;
-  }
-
-  /** @returns {Promise<Entry[]>} when all are settled */
-  stop() {
-    clearInterval(this.timer);
-    return Promise.all(this.entries);
-  }
-
-  /** @param {any} client of the new master @returns {Promise<string[]>} what is there in the end */
-  async collect(client) {
-    const items = await client.lrange(this.key, 0, -1);
-    await client.del(this.key);
-    return items;
-  }
+  };
+  write();
+  await writes[0];
+  await client.expire(key, EXPIRY_SECONDS);
+  const timer = setInterval(write, INTERVAL_MS);
+  const result = await action().finally(() => clearInterval(timer));
+  const entries = await Promise.all(writes);
+  const items = await client.lrange(key, 0, -1);
+  await client.del(key);
+  return { ...result, ...account(entries, items) };
 }
 
 /**
@@ -72,5 +62,4 @@ function account(entries, items) {
   };
 }
 
-exports.CanaryWriter = CanaryWriter;
-exports.account = account;
+module.exports = { whileWriting };

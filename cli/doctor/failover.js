@@ -9,7 +9,7 @@ const { intention, refusal, startSteps } = require('../failover/words');
 const { confirmed } = require('../terminal/ask');
 const { coloursFor } = require('../terminal/colours');
 const { say, sayJson, write } = require('../terminal/say');
-const { CanaryWriter, account } = require('./canary-writer');
+const { whileWriting } = require('./canary-writer');
 const { exitCode } = require('./judge');
 const { judgePlannedFailover } = require('./judge/planned-failover');
 const { linesOf } = require('./show/text');
@@ -25,40 +25,18 @@ const ANSWER_MS = 1000;
 
 /**
  * @param {any} client
- * @returns {{report: Promise<any>, stop: () => void}} `report` of the next failover; undefined when none came
- */
-function nextFailover(client) {
-  const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(), LIMIT_MS);
-  const report = once(client, 'failover', { signal: limit.signal }).then(
-    ([value]) => value,
-    () => undefined
-  );
-  const stop = () => {
-    clearTimeout(timer);
-    limit.abort();
-  };
-  return { report, stop };
-}
-
-/**
- * @param {any} client
- * @param {CanaryWriter} writer
  * @param {() => Promise<import('../failover/switch').Outcome>} change
  */
-async function observe(client, writer, change) {
-  await writer.start();
+async function observe(client, change) {
   await sleep(CALM_MS);
-  const { report, stop } = nextFailover(client);
+  const reported = once(client, 'failover', { signal: AbortSignal.timeout(LIMIT_MS) }).catch(() => []);
   try {
     const outcome = await change();
-    const { early = false, moments = [] } = (await report) ?? {};
+    const [{ early = false, moments = [] } = {}] = await reported;
     await sleep(CALM_MS);
     return { ...outcome, early, moments };
   } catch (error) {
     return { problem: /** @type {Error} */ (error).message, early: false, moments: [] };
-  } finally {
-    stop();
   }
 }
 
@@ -72,16 +50,11 @@ async function measure(facts, options, change) {
   const client = new Redis({ ...options, lazyConnect: true });
   client.on('error', () => {});
   client.on('warning', () => {});
-  const writer = new CanaryWriter(client);
   try {
     await client.connect();
-    const seen = await observe(client, writer, change);
-    const entries = await writer.stop();
-    const items = await writer.collect(client);
     const { minReplicas } = facts.nodes.find(({ role }) => role === 'master') ?? {};
-    return { minReplicas, ...seen, ...account(entries, items) };
+    return { minReplicas, ...(await whileWriting(client, () => observe(client, change))) };
   } finally {
-    await writer.stop();
     await Promise.race([client.quit(), sleep(ANSWER_MS)]);
     client.disconnect();
   }
@@ -89,18 +62,12 @@ async function measure(facts, options, change) {
 
 /**
  * @param {import('./types').Finding[]} findings
- * @param {FailoverFacts | undefined} failover
- * @param {boolean} [json]
+ * @param {{json?: boolean, failover?: FailoverFacts}} more
  */
-function show(findings, failover, json) {
+function show(findings, { json, failover }) {
+  const causes = findings.filter(({ consequence }) => !consequence);
   if (json) sayJson({ exitCode: exitCode(findings), findings, failover });
-  else {
-    const lines = linesOf(
-      findings.filter(({ consequence }) => !consequence),
-      coloursFor(process.stdout)
-    );
-    write(lines.join('\n'));
-  }
+  else write(linesOf(causes, coloursFor(process.stdout)).join('\n'));
 }
 
 /**
@@ -110,11 +77,8 @@ function show(findings, failover, json) {
  */
 async function run({ facts, options, findings: before }, { yes, json }) {
   if (exitCode(before) === 2) {
-    show(
-      before.filter(({ level }) => level !== 'ok'),
-      undefined,
-      json
-    );
+    const complaints = before.filter(({ level }) => level !== 'ok');
+    show(complaints, { json });
     throw new CommandLineError('No failover is triggered while there are failures.');
   }
   const { problems, prepared } = await prepare({ facts, findings: before, options }, { allowPlain: true });
@@ -127,7 +91,7 @@ async function run({ facts, options, findings: before }, { yes, json }) {
     const measured = await measure(facts, options, change);
     const failover = { way: prepared.way, ...measured };
     const findings = judgePlannedFailover(failover);
-    show(findings, failover, json);
+    show(findings, { json, failover });
     return exitCode(findings);
   } finally {
     prepared.party.close();
