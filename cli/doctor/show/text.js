@@ -63,7 +63,7 @@ function linesOf(findings, colours) {
   });
 }
 
-/** @param {Finding} finding @returns {boolean} to be solved by itself */
+/** @param {Finding} finding @returns {boolean} it needs a remedy of its own */
 const isProblem = ({ level, consequence }) => level !== 'ok' && !consequence;
 
 /** Warnings about how a deployment was built. They were as true yesterday, so they are not why somebody asks today. */
@@ -129,4 +129,4 @@ function toText({ findings, variables, verdict }, colours, { verbose } = {}) {
   return lines.join('\n');
 }
 
-module.exports = { linesOf, toText };
+module.exports = { isProblem, linesOf, toText };

@@ -5,8 +5,9 @@ const { Redis } = require('../../../lib/client/redis');
 const { coloursFor } = require('../../terminal/colours');
 const { withCode } = require('../../../lib/errors');
 const { rounded } = require('../judge/reach');
+const { isProblem } = require('../show/text');
 const { Screen } = require('./screen');
-const { tellSentinels } = require('./sentinels');
+const { tellSentinel } = require('./sentinels');
 
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {{facts: import('../types').Facts, findings: Finding[], exitCode: number, options: any}} Report */
@@ -48,17 +49,6 @@ function tellEvents(client, screen) {
 }
 
 /**
- * Shows changes without an event: whether writes are sent, held, or waiting for a connection.
- * @param {any} client
- * @param {Screen} screen
- */
-function tellState(client, screen) {
-  /** @type {Map<string, string>} */
-  const known = new Map();
-  return setInterval(() => screen.changes(known, [['state', client.health().state]]), LOOK_MS);
-}
-
-/**
  * @param {any} client
  * @param {Screen} screen
  */
@@ -66,14 +56,12 @@ function tellStatus(client, screen) {
   let ping = 'not yet';
   const measure = async () => {
     const start = performance.now();
-    const answered = await client
-      .withOptions({ deadline: STATUS_MS })
-      .ping()
-      .then(
-        () => true,
-        () => false
-      );
-    ping = answered ? `${rounded(performance.now() - start)} ms` : 'no answer';
+    try {
+      await client.withOptions({ deadline: STATUS_MS }).ping();
+      ping = `${rounded(performance.now() - start)} ms`;
+    } catch {
+      ping = 'no answer';
+    }
   };
   return setInterval(() => {
     const { state, node = 'no node', epoch, sentinels } = client.health();
@@ -95,9 +83,7 @@ const toLine = ({ level, text, advice }) => `${level}: ${text}${advice ? ` -> ${
  * @param {Screen} screen
  */
 function tellFindings(before, now, screen) {
-  const [old, fresh] = [before, now].map(({ findings }) =>
-    findings.filter(({ level, consequence }) => level !== 'ok' && !consequence).map(toLine)
-  );
+  const [old, fresh] = [before, now].map(({ findings }) => findings.filter(isProblem).map(toLine));
   for (const line of fresh) if (!old.includes(line)) screen.event(line);
   for (const line of old) if (!fresh.includes(line)) screen.event(`over: ${line}`);
 }
@@ -133,17 +119,18 @@ async function run(first, examine) {
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort());
   const client = new Redis({ ...first.options });
   tellEvents(client, screen);
-  const timers = [tellState(client, screen), tellStatus(client, screen)];
+  // No event says whether writes are sent, held, or waiting for a connection.
+  const tellState = () => screen.change('state', client.health().state);
+  const timers = [setInterval(tellState, LOOK_MS), tellStatus(client, screen)];
   // Sentinels may report something that is no address.
-  const addresses = first.facts.sentinels
+  const stops = first.facts.sentinels
     .filter(({ reach }) => reach.code !== 'ERR_REDIS_CONFIGURATION')
-    .map(({ address }) => address);
-  const stop = tellSentinels(addresses, first.options, screen);
+    .map(({ address }) => tellSentinel(address, first.options, screen));
   try {
     return (await keepExamining(first, examine, screen, end.signal)).exitCode;
   } finally {
     for (const timer of timers) clearInterval(timer);
-    stop();
+    for (const stop of stops) stop();
     client.disconnect();
     screen.end();
   }

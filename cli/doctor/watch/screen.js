@@ -7,6 +7,8 @@ class Screen {
   constructor() {
     this.live = Boolean(process.stdout.isTTY);
     this.status = '';
+    /** @type {Map<string, string>} */
+    this.known = new Map();
   }
 
   /** @param {string} text */
@@ -16,16 +18,10 @@ class Screen {
     this.show(this.status);
   }
 
-  /**
-   * Shows the values that have changed.
-   * @param {Map<string, string>} known takes what is new
-   * @param {Iterable<[string, string]>} now what, and how it is
-   */
-  changes(known, now) {
-    for (const [what, value] of now) {
-      if (known.get(what) !== value) this.event(`${what} ${value}`);
-      known.set(what, value);
-    }
+  /** Shows a value unless it is the same as last time. @param {string} what @param {string} value */
+  change(what, value) {
+    if (this.known.get(what) !== value) this.event(`${what} ${value}`);
+    this.known.set(what, value);
   }
 
   /** @param {string} status */

@@ -28,8 +28,14 @@ async function opinion(client, name) {
   }
 }
 
-/** @param {string} address @param {any} options of the app */
-function clientOf(address, options) {
+/**
+ * Shows each change in what a Sentinel reports: the phases of a failover.
+ * @param {string} address
+ * @param {any} options of the app
+ * @param {import('./screen').Screen} screen
+ * @returns {() => void} ends it
+ */
+function tellSentinel(address, options, screen) {
   const client = new Redis({
     ...fromText(address),
     ...sentinelAccess(options),
@@ -37,37 +43,19 @@ function clientOf(address, options) {
     enableOfflineQueue: false
   });
   client.on('error', () => {});
-  return client;
-}
-
-/**
- * Shows each change in what the Sentinels report: the phases of a failover.
- * @param {string[]} addresses
- * @param {any} options of the app
- * @param {import('./screen').Screen} screen
- * @returns {() => void} ends it
- */
-function tellSentinels(addresses, options, screen) {
-  /** @type {Map<string, string>} */
-  const known = new Map();
-  const clients = addresses.map((address) => ({
-    what: `Sentinel ${address}`,
-    client: clientOf(address, options),
-    asking: false
-  }));
-  const look = async (/** @type {typeof clients[number]} */ entry) => {
+  let isAsking = false;
+  const timer = setInterval(async () => {
     // One question at a time, so that the answers arrive in order.
-    if (entry.asking || entry.client.status === 'connecting') return;
-    entry.asking = true;
-    const now = await opinion(entry.client, options.name);
-    entry.asking = false;
-    if (entry.client.status !== 'end') screen.changes(known, [[entry.what, now]]);
-  };
-  const timer = setInterval(() => clients.forEach((entry) => void look(entry)), LOOK_MS);
+    if (isAsking || client.status === 'connecting') return;
+    isAsking = true;
+    const now = await opinion(client, options.name);
+    isAsking = false;
+    if (client.status !== 'end') screen.change(`Sentinel ${address}`, now);
+  }, LOOK_MS);
   return () => {
     clearInterval(timer);
-    for (const { client } of clients) client.disconnect();
+    client.disconnect();
   };
 }
 
-module.exports = { tellSentinels };
+module.exports = { tellSentinel };
