@@ -4,22 +4,18 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const { CommandLineError } = require('../command-line-error');
 
-/** @param {string} text with NUL behind each item */
-const items = (text) => text.split('\0').filter(Boolean);
-
-/** @type {Record<string, string>} */
-const REASONS = {
-  ENOENT: 'there is no process {pid}. `ps -ef | grep node` lists the apps.',
-  EACCES: 'only root and the user of process {pid} may read its environment. Run this with sudo.'
-};
-
 /** @param {string} pid @param {'environ' | 'cmdline'} file @returns {string[]} */
 function read(pid, file) {
   try {
-    return items(fs.readFileSync(`/proc/${pid}/${file}`, 'utf8'));
+    return fs.readFileSync(`/proc/${pid}/${file}`, 'utf8').split('\0').filter(Boolean);
   } catch (error) {
-    const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
-    throw new CommandLineError(`--pid: ${(REASONS[code ?? ''] ?? message).replace('{pid}', pid)}`);
+    const { code = '', message } = /** @type {NodeJS.ErrnoException} */ (error);
+    /** @type {Record<string, string>} */
+    const reasons = {
+      ENOENT: `there is no process ${pid}. \`ps -ef | grep node\` lists the apps.`,
+      EACCES: `only root and the user of process ${pid} may read its environment. Run this with sudo.`
+    };
+    throw new CommandLineError(`--pid: ${reasons[code] ?? message}`);
   }
 }
 

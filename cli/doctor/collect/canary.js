@@ -8,7 +8,7 @@ const WRITTEN = '1';
 
 /**
  * One call of each command that the helpers, their scripts, and other packages of jambonz send.
- * @param {string} key of which only the beginning is used
+ * @param {string} key the beginning of the names of all keys
  * @returns {string[][]}
  */
 function everyCommand(key) {
@@ -62,23 +62,20 @@ const DATABASE = /permissions to access database/;
 /** @typedef {{name: string, reply?: unknown, error?: any}} Outcome */
 
 /**
- * @param {any} error of EXEC, too, which quotes the denial, and comes with that of MULTI
+ * @param {any} error that of EXEC quotes the denial, or has it in `previousErrors`
  * @returns {boolean}
  */
 const isDenied = (error) =>
   [error, ...(error?.previousErrors ?? [])].some((one) => /\bNOPERM\b/.test(one?.message));
 
-/** @param {any} client @returns {Promise<Outcome>} */
-function tryTransaction(client) {
-  const name = 'multi, exec';
-  const tried = client.multi([['ping']]).exec();
-  return tried.then(
-    () => ({ name }),
-    (/** @type {any} */ error) => ({ name, error })
+/** @param {string} name @param {Promise<unknown>} tried @returns {Promise<Outcome>} */
+const outcomeOf = (name, tried) =>
+  tried.then(
+    (reply) => ({ name, reply }),
+    (error) => ({ name, error })
   );
-}
 
-/** Whatever is written, and not always at the first command: memory may become full in between. */
+/** Errors for any write. They may begin after the first command: memory may become full in between. */
 const REFUSES_WRITES = /^(?:OOM|MISCONF|NOREPLICAS|READONLY)$/;
 
 /**
@@ -102,18 +99,11 @@ const namesIn = (outcomes) => [...new Set(outcomes.map(({ name }) => name.toUppe
  * @returns {Promise<Pick<import('../types').NodeFacts, 'databaseDenied' | 'denied' | 'failed' | 'keysDenied' | 'write'>>}
  */
 async function tryCommands(client) {
-  const key = `jambonz:doctor:${randomUUID()}`;
-  const outcomes = /** @type {Outcome[]} */ (
-    await Promise.all(
-      everyCommand(key).map(([name, ...args]) =>
-        client.call(name, ...args).then(
-          (/** @type {unknown} */ reply) => ({ name, reply }),
-          (/** @type {any} */ error) => ({ name, error })
-        )
-      )
-    )
+  const commands = everyCommand(`jambonz:doctor:${randomUUID()}`);
+  const outcomes = await Promise.all(
+    commands.map(([name, ...args]) => outcomeOf(name, client.call(name, ...args)))
   );
-  return factsOf([...outcomes, await tryTransaction(client)]);
+  return factsOf([...outcomes, await outcomeOf('multi, exec', client.multi([['ping']]).exec())]);
 }
 
 /**

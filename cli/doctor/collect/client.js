@@ -1,6 +1,6 @@
 'use strict';
 
-const { once } = require('node:events');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../../lib/client/redis');
 
 /**
@@ -23,12 +23,10 @@ async function collectClient(options, limit) {
     node = address;
   });
   const start = performance.now();
-  const tooLate = AbortSignal.timeout(limit);
+  const late = { code: 'ETIMEDOUT', message: `the client was not ready within ${limit} ms` };
   try {
-    await Promise.race([
-      client.connect(),
-      once(tooLate, 'abort').then(() => Promise.reject(lateness(limit)))
-    ]);
+    if ((await Promise.race([client.connect(), sleep(limit, late, { ref: false })])) === late)
+      return { error: late };
     return { readyAfter: performance.now() - start, node, needless };
   } catch (error) {
     const { code, message } = /** @type {any} */ (error);
@@ -37,8 +35,5 @@ async function collectClient(options, limit) {
     client.disconnect();
   }
 }
-
-const lateness = (/** @type {number} */ limit) =>
-  Object.assign(new Error(`the client was not ready within ${limit} ms`), { code: 'ETIMEDOUT' });
 
 module.exports = { collectClient };

@@ -53,16 +53,6 @@ function nodesNamed(sentinels) {
 }
 
 /**
- * @param {import('../types').Facts} facts
- * @param {NodeNamed[]} nodes
- * @param {any} options of the app
- */
-function collectAllTls({ sentinels }, nodes, options) {
-  const addresses = [...(options.sentinelTLS ? sentinels : []), ...(options.tls ? nodes : [])];
-  return Promise.all(addresses.map(({ address }) => collectTls(address, options)));
-}
-
-/**
  * Sentinels ask a replica every ten seconds whether it is linked to its master. The replica itself was asked just now.
  * @param {import('../types').Facts} facts
  */
@@ -86,8 +76,8 @@ async function findSpeakersOfTls({ sentinels, nodes }, options) {
   const found = await Promise.all(
     suspects.map(({ address }) => collectTls(address, { natMap: options.natMap }))
   );
-  // If the server requires a client certificate, the handshake fails, but with a TLS error. So it does if the
-  // answer is plain text, with an error of its own.
+  // A server that requires a client certificate fails the handshake with a TLS error. WRONG_VERSION_NUMBER
+  // means that the answer was plain text.
   const isTls = /SSL(?!_WRONG_VERSION_NUMBER)|TLS/;
   return found.filter(({ ok, failure }) => ok || isTls.test(failure ?? '')).map(({ address }) => address);
 }
@@ -112,9 +102,10 @@ async function collect(env, tell = () => {}, pid = undefined) {
   /** @type {NodeNamed[]} */
   const nodes = node ? [{ address: toText(node), expected: 'any' }] : nodesNamed(facts.sentinels);
   tell(`examining ${nodes.map(({ address }) => address).join(', ')}`);
+  const withTls = [...(options.sentinelTLS ? facts.sentinels : []), ...(options.tls ? nodes : [])];
   [facts.nodes, facts.tls] = await Promise.all([
     Promise.all(nodes.map(({ address, expected }) => collectNode(address, options, expected))),
-    collectAllTls(facts, nodes, options)
+    Promise.all(withTls.map(({ address }) => collectTls(address, options)))
   ]);
   if (areGone(facts.sentinels))
     facts.nodes = await masterWithoutSentinels(

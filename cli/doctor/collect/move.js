@@ -25,7 +25,7 @@ async function collectMove(client, address, { tls, natMap }) {
     if (!tls || mapped.host !== host || mapped.port !== port + TLS_ABOVE) return undefined;
     return { left: whoIs((await connectionsOf(client)).filter(isPlainApp(port))) };
   } catch {
-    // The users of a move may ask both.
+    // The users that a move sets up are allowed GET and CLIENT LIST, so this is no move.
     return undefined;
   }
 }
