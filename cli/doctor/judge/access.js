@@ -14,8 +14,12 @@ const { ok, warning, broken } = findingsAbout('access');
 /** @param {string} [name] which ACL WHOAMI may not have told */
 const userText = (name) => (name ? `the user ${name}` : 'this user');
 
-/** Permissions that a client needs. */
+/** The one command that a client cannot do without. */
 const REQUIRED = 'SENTINEL GET-MASTER-ADDR-BY-NAME';
+
+/** @param {string} server @param {string[]} commands that only the doctor asks */
+const harmless = (server, commands) =>
+  `${server} denies ${commands.join(', ')}: no harm to the apps, but this report knows less`;
 
 /** @param {SentinelFacts} sentinel @returns {Finding[]} */
 function judgeSentinelAccess({ address, denied, subscribed }) {
@@ -38,14 +42,7 @@ function judgeSentinelAccess({ address, denied, subscribed }) {
       )
     );
   }
-  if (denied.length > 0) {
-    findings.push(
-      ok(
-        'sentinel-denied',
-        `Sentinel ${address} denies ${denied.join(', ')}: no harm to the apps, but this report knows less`
-      )
-    );
-  }
+  if (denied.length > 0) findings.push(ok('sentinel-denied', harmless(`Sentinel ${address}`, denied)));
   return findings;
 }
 
@@ -125,12 +122,7 @@ function judgeNodeAccess({ nodes, configuration }) {
 function judgeSight({ nodes }) {
   return nodes
     .filter(({ unseen }) => unseen.length > 0)
-    .map(({ address, unseen }) =>
-      ok(
-        'node-denied',
-        `${address} denies ${unseen.join(', ')}: no harm to the apps, but this report knows less`
-      )
-    );
+    .map(({ address, unseen }) => ok('node-denied', harmless(address, unseen)));
 }
 
 /** @param {{address: string, reach: import('../types').Reach}} server */
@@ -165,16 +157,10 @@ function judgePasswords({ configuration, nodes, sentinels }) {
 /** @param {Facts} facts @returns {Finding[]} */
 function judgeAccess(facts) {
   const sentinels = facts.sentinels.filter(({ reach }) => reach.ok);
-  const push = sentinels.length > 0 && sentinels.every(({ subscribed }) => subscribed);
+  const isSubscribed = sentinels.length > 0 && sentinels.every(({ subscribed }) => subscribed);
+  const text = 'subscriptions to all Sentinels are allowed: the client hears of a failover as it happens';
   return [
-    ...(push
-      ? [
-          ok(
-            'subscribed',
-            'subscriptions to all Sentinels are allowed: the client hears of a failover as it happens'
-          )
-        ]
-      : []),
+    ...(isSubscribed ? [ok('subscribed', text)] : []),
     ...sentinels.flatMap(judgeSentinelAccess),
     ...judgeNodeAccess(facts),
     ...judgeSight(facts),

@@ -37,22 +37,20 @@ function voices(sentinels, value) {
 /** @param {SentinelFacts[]} sentinels @param {(sentinel: SentinelFacts) => unknown} value */
 const agree = (sentinels, value) => new Set(sentinels.map(value)).size <= 1;
 
-/** @param {SentinelFacts[]} informed @returns {Finding[]} */
+/** @param {SentinelFacts[]} informed @returns {Finding} */
 function judgeMaster(informed) {
   const named = (/** @type {SentinelFacts} */ { names }) => names;
   if (agree(informed, named))
-    return [ok('sentinels-agree', `all Sentinels name the master ${informed[0].names}`)];
+    return ok('sentinels-agree', `all Sentinels name the master ${informed[0].names}`);
   const text = `the Sentinels name different masters: ${voices(informed, named)}`;
   if (isFailoverNear(informed)) {
-    return [warning('sentinels-disagree', text, FAILOVER_NEAR)];
+    return warning('sentinels-disagree', text, FAILOVER_NEAR);
   }
-  return [
-    broken(
-      'sentinels-disagree',
-      text,
-      'If one has the IP address and another the host name of the same server, set "sentinel announce-hostnames" alike on all. Otherwise one is cut off, or watches the wrong server: correct its "sentinel monitor" line.'
-    )
-  ];
+  return broken(
+    'sentinels-disagree',
+    text,
+    'If one has the IP address and another the host name of the same server, set "sentinel announce-hostnames" alike on all. Otherwise one is cut off, or watches the wrong server: correct its "sentinel monitor" line.'
+  );
 }
 
 /** @param {SentinelFacts[]} informed @returns {Finding[]} */
@@ -75,7 +73,7 @@ function judgeSettings(informed) {
 function judgeAgreement({ sentinels }) {
   const informed = sentinels.filter(({ names }) => names);
   if (informed.length < 2) return [];
-  return [...judgeMaster(informed), ...judgeSettings(informed)];
+  return [judgeMaster(informed), ...judgeSettings(informed)];
 }
 
 module.exports = { judgeAgreement };

@@ -17,11 +17,8 @@ const LOGINS = {
 
 /** @param {ConfigurationFacts} facts */
 function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variables, appsUser }) {
-  const encrypted = tls
-    ? sentinelTls || mode === 'standalone'
-      ? 'TLS on'
-      : 'TLS on for the data nodes only'
-    : 'TLS off';
+  const whereOn = sentinelTls || mode === 'standalone' ? 'TLS on' : 'TLS on for the data nodes only';
+  const encrypted = tls ? whereOn : 'TLS off';
   if (mode === 'sentinel') {
     return ok(
       'configuration',

@@ -8,7 +8,7 @@ const { withMove } = require('./move');
 const { judgeNodes } = require('./nodes');
 const { judgeSentinels } = require('./sentinels');
 const { judgeSurvival } = require('./survival');
-const { judgeClient, judgeTime } = require('./time');
+const { judgeClient, judgeClocks, judgeRoundTrips } = require('./time');
 const { judgeTls } = require('./tls');
 
 /** @typedef {import('../types').Facts} Facts */
@@ -29,7 +29,8 @@ function judge(facts) {
     ...judgeNodes(facts),
     ...judgeMemory(facts)
   ];
-  return withMove(facts, [...findings, ...judgeClient(facts, findings), ...judgeTime(facts)]);
+  findings.push(...judgeClient(facts, findings), ...judgeRoundTrips(facts), ...judgeClocks(facts));
+  return withMove(facts, findings);
 }
 
 /** @param {Finding[]} findings @returns {0 | 1 | 2} the worst of them */

@@ -8,7 +8,10 @@ const { warning, fragile } = findingsAbout('failover');
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../collect/move').MoveFacts} MoveFacts */
-/** @typedef {{state: string, next: string, blocks?: boolean, explains?: (finding: Finding) => boolean}} Stage `blocks`: failovers */
+/**
+ * @typedef {{state: string, next: string, blocks?: boolean, explains?: string[]}} Stage
+ *   `blocks`: there can be no failover; `explains`: ids of the findings that the next step ends
+ */
 
 /**
  * @param {{works: boolean, survives: boolean | null}} verdict
@@ -20,12 +23,6 @@ const wayToThree = ({ works, survives }, findings) =>
     ? ['', `From one Redis to three, while calls go on: ${PAGE}`]
     : [];
 
-/** @param {string[]} ids @returns {Stage['explains']} */
-const anyOf =
-  (...ids) =>
-  ({ id }) =>
-    ids.includes(id);
-
 /** @param {Facts} facts @param {MoveFacts} move @returns {Stage} while the old Redis is the master */
 function beforeFailover({ sentinels, nodes }, { from, left }) {
   const replicas = sentinels.flatMap((sentinel) => sentinel.replicas ?? []);
@@ -36,37 +33,28 @@ function beforeFailover({ sentinels, nodes }, { from, left }) {
       next: 'redis-native failover, with operator.env'
     };
   }
-  const locked = {
-    blocks: true,
-    explains: anyOf(
-      'no-candidate',
-      'replica-lost',
-      'replica-lags',
-      'no-persistence',
-      'sentinel-settings-differ'
-    )
-  };
+  const explains = [
+    'no-candidate',
+    'replica-lost',
+    'replica-lags',
+    'no-persistence',
+    'sentinel-settings-differ'
+  ];
+  /** @param {string} state @param {string} next */
+  const locked = (state, next) => ({ state, next, blocks: true, explains });
   const copies = nodes.filter(({ link }) => link === 'up').length;
   if (copies < sentinels.length) {
-    const state = `${copies} of ${sentinels.length} new nodes have the data of ${from}`;
-    return {
-      ...locked,
-      state,
-      next: 'wait, and ask again. If this stays so, the log of a new node says why'
-    };
+    return locked(
+      `${copies} of ${sentinels.length} new nodes have the data of ${from}`,
+      'wait, and ask again. If this stays so, the log of a new node says why'
+    );
   }
   if (left.length === 0)
-    return {
-      ...locked,
-      state: 'all apps have the new variables, but failovers are still off',
-      next: 'redis-native move lock'
-    };
-  const state = `${from} is still used with the old variables by ${left.join(', ')}`;
-  return {
-    ...locked,
-    state,
-    next: 'give these apps app.env. On their host, sudo ss -tnp names the process of a port'
-  };
+    return locked('all apps have the new variables, but failovers are still off', 'redis-native move lock');
+  return locked(
+    `${from} is still used with the old variables by ${left.join(', ')}`,
+    'give these apps app.env. On their host, sudo ss -tnp names the process of a port'
+  );
 }
 
 /** @param {Facts} facts @param {string} from @returns {Stage} */
@@ -79,7 +67,7 @@ function afterFailover({ nodes }, from) {
   }
   const others = nodes.filter(({ address }) => address !== from);
   const isOnlyLoss = others.every(({ role, link }) => role === 'master' || link === 'up');
-  const explains = isOnlyLoss ? anyOf('replica-lost', 'replica-unreachable') : undefined;
+  const explains = isOnlyLoss ? ['replica-lost', 'replica-unreachable'] : [];
   return { state: `the old Redis ${from} is gone`, next: 'redis-native move forget', explains };
 }
 
@@ -87,7 +75,7 @@ function afterFailover({ nodes }, from) {
 function stageOf(facts, { address, replicas = [] }, move) {
   const { from, left } = move;
   if (facts.configuration.mode === 'standalone') {
-    const explains = anyOf('no-password');
+    const explains = ['no-password'];
     return replicas.length === 0
       ? { state: 'no new node follows this Redis yet', next: './servers.sh install', explains }
       : { state: 'these are the old variables', next: 'give this app app.env', explains };
@@ -107,11 +95,11 @@ function stageOf(facts, { address, replicas = [] }, move) {
 function withMove(facts, findings) {
   const master = facts.nodes.find(({ move }) => move);
   if (!master?.move) return findings;
-  const { state, next, blocks, explains } = stageOf(facts, master, master.move);
+  const { state, next, blocks, explains = [] } = stageOf(facts, master, master.move);
   const [text, advice] = [`on the way to three servers: ${state}`, `Next: ${next}. See ${PAGE}`];
   return [
     blocks ? fragile('move-unfinished', text, advice) : warning('move-unfinished', text, advice),
-    ...findings.map((finding) => consequenceIf(explains?.(finding) ?? false, finding))
+    ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
   ];
 }
 

@@ -85,52 +85,36 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advi
   return consequenceIf(isDown, warning('replica-unreachable', text, advice));
 }
 
-/** @param {NodeFacts} node @returns {Finding[]} */
-function judgeRole({
-  address,
-  expected,
-  role,
-  rtt,
-  version = 'of unknown version',
-  flavour,
-  follows,
-  write
-}) {
+/** @param {NodeFacts} node @returns {Finding} */
+function judgeRole(node) {
+  const { address, expected, role, rtt, version = 'of unknown version', flavour, follows, write } = node;
   // A refused write tells what a user without ROLE and INFO is not told.
   if (expected === 'any' && (role === 'replica' || write?.startsWith('READONLY'))) {
-    return [
-      broken(
-        'node-is-replica',
-        `${address} is a replica${follows ? ` of ${follows}` : ''}: it refuses writes`,
-        'Set JAMBONES_REDIS_HOST and JAMBONES_REDIS_PORT to the master, or use Sentinels.'
-      )
-    ];
+    return broken(
+      'node-is-replica',
+      `${address} is a replica${follows ? ` of ${follows}` : ''}: it refuses writes`,
+      'Set JAMBONES_REDIS_HOST and JAMBONES_REDIS_PORT to the master, or use Sentinels.'
+    );
   }
   if (role === undefined) {
-    return [
-      warning(
-        'role-unknown',
-        `${address} does not say whether it is a master: it was asked with ROLE and INFO`,
-        'Allow both to its ACL user. Or is it no Redis?'
-      )
-    ];
+    return warning(
+      'role-unknown',
+      `${address} does not say whether it is a master: it was asked with ROLE and INFO`,
+      'Allow both to its ACL user. Or is it no Redis?'
+    );
   }
   const described = `${address} is a ${role}, ${flavour} ${version}, ${rounded(rtt ?? 0)} ms away`;
   if (role === 'sentinel') {
-    return [
-      broken(
-        'node-is-sentinel',
-        `${address} is a Sentinel, not a Redis`,
-        'Name it in JAMBONES_REDIS_SENTINELS, or correct JAMBONES_REDIS_PORT (6379 by default).'
-      )
-    ];
+    return broken(
+      'node-is-sentinel',
+      `${address} is a Sentinel, not a Redis`,
+      'Name it in JAMBONES_REDIS_SENTINELS, or correct JAMBONES_REDIS_PORT (6379 by default).'
+    );
   }
   if (expected !== 'any' && role !== expected) {
-    return [
-      warning('unexpected-role', `${described}, but Sentinels take it for a ${expected}`, FAILOVER_NEAR)
-    ];
+    return warning('unexpected-role', `${described}, but Sentinels take it for a ${expected}`, FAILOVER_NEAR);
   }
-  return [ok('node', described)];
+  return ok('node', described);
 }
 
 /** @param {NodeFacts} node @returns {Finding[]} */
@@ -284,7 +268,7 @@ function judgeNodes(facts) {
   const each = facts.nodes.flatMap((node) => {
     if (!node.reach.ok) return [node.loading ? judgeLoading(node) : unreachable(node, facts)];
     if (isCluster(node)) return [inClusterMode(node)];
-    return [...judgeRole(node), ...judgeVersion(node), ...judgeWrites(node)];
+    return [judgeRole(node), ...judgeVersion(node), ...judgeWrites(node)];
   });
   // Without the right to INFO, its replicas are unknown.
   const replication =

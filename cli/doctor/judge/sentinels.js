@@ -17,7 +17,7 @@ const SLOW_MS = 400;
 const TRIPS_OF_A_LOGIN = 8;
 
 /**
- * What the loss of a Sentinel means, as the others are.
+ * What it means that a Sentinel cannot be used, given how many others can.
  * @param {SentinelFacts[]} sentinels
  * @returns {{outcome: string, weight: Partial<Finding>}}
  */
@@ -50,16 +50,17 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts) {
         : 'Remove it from the list, or start it if it is a new one.'
     );
   }
+  const isUp = isReachedBySentinels(sentinels, address);
   const by = configured ? '' : ' (known to other Sentinels, not configured)';
   const isBlamed = blamesTls(facts, address);
   const advice = reachAdvice(reach, {
     address,
-    isHostReached: configured && isReachedBySentinels(sentinels, address),
+    isHostReached: configured && isUp,
     credentials: 'server',
     given: configuration.sentinelPassword,
     speaksTls: speaksTls.includes(address),
     isBlamed,
-    announcedBy: !configured && isReachedBySentinels(sentinels, address) ? 'sentinel announce-ip' : undefined
+    announcedBy: !configured && isUp ? 'sentinel announce-ip' : undefined
   });
   const { outcome, weight } = lossOfOne(sentinels);
   const text = `Sentinel ${address}${by} cannot be used: ${reachText(address, reach, speaksTls)}${outcome}`;
@@ -208,16 +209,8 @@ function together({ sentinels, configuration, nodes: [master] }) {
   if (sentinels.length === 0 || sentinels.some(({ names }) => names)) return [];
   const answering = sentinels.filter(isSentinel);
   if (answering.length === 0) {
-    return [
-      consequenceIf(
-        true,
-        broken(
-          'no-sentinel',
-          'no Sentinel can be used, so the master cannot be found',
-          'The findings about each Sentinel say why.'
-        )
-      )
-    ];
+    const text = 'no Sentinel can be used, so the master cannot be found';
+    return [consequenceIf(true, broken('no-sentinel', text, 'The findings about each Sentinel say why.'))];
   }
   // They may know it, and deny the question.
   if (answering.every(({ denied }) => denied.includes('SENTINEL GET-MASTER-ADDR-BY-NAME'))) return [];

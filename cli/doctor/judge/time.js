@@ -96,7 +96,4 @@ function judgeClocks({ nodes, sentinels }) {
   ];
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
-const judgeTime = (facts) => [...judgeRoundTrips(facts), ...judgeClocks(facts)];
-
-module.exports = { judgeClient, judgeTime };
+module.exports = { judgeClient, judgeClocks, judgeRoundTrips };
