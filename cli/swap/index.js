@@ -4,16 +4,15 @@ const { isUtf8 } = require('node:buffer');
 const path = require('node:path');
 const { CommandLineError } = require('../command-line-error');
 const { confirmed } = require('../terminal/ask');
-const { say, sayAsIs, write } = require('../terminal/say');
+const { say, sayAsIs } = require('../terminal/say');
 const { whereItRuns } = require('./image');
 const { findCopies } = require('./installed');
-const { ALIAS, HELPERS, LAST_RANGE } = require('./names');
+const { ALIAS, HELPERS, LAST_RANGE, isSwapped } = require('./names');
 const { ENCODING, changedLines, helperDependencies, readManifest } = require('./package-json');
 const { packageManager } = require('./package-manager');
 const { carryOut, planChange } = require('./plan');
-const { isSwapped } = require('./range-before');
 const { isIgnored, specOf } = require('./vendor');
-const { ADVICE, verify } = require('./verify');
+const { verify } = require('./verify');
 
 const USAGE = `usage: redis-native swap [dir] [options]
 
@@ -79,19 +78,6 @@ function sayNextSteps(dir, undo) {
   if (!undo) say('Then run: node_modules/.bin/redis-native swap. It verifies what was installed.');
 }
 
-/** @param {string} dir @returns {number} the exit code */
-function sayVerdict(dir) {
-  const { installed, ok, report } = verify(dir);
-  if (!installed) {
-    say(`Nothing is installed yet. Run: ${packageManager(dir).install}`);
-    return 1;
-  }
-  sayAsIs(report);
-  if (ok) say(`Every require of ${HELPERS} gets this package.`);
-  else write(`\nRun: ${packageManager(dir).install}\n${ADVICE}`);
-  return ok ? 0 : 1;
-}
-
 /** @param {string} bytes as `readManifest` has them @returns {string} */
 function readable(bytes) {
   const buffer = Buffer.from(bytes, ENCODING);
@@ -120,7 +106,7 @@ function sayPlan(dir, { edits, removed, added, systems }) {
  * @returns {Promise<number>} the exit code
  */
 async function run(values, positionals) {
-  // What the shell makes of a pattern that an older file fits, too.
+  // A pattern such as *.tgz may match an older file, too, which the shell passes as a further word.
   const more = positionals.filter((word) => word.endsWith('.tgz'));
   if (values.vendor && more.length > 0)
     throw new CommandLineError(
@@ -134,7 +120,7 @@ async function run(values, positionals) {
   sayPins(plan.pins, values);
   sayPlan(dir, plan);
   if (!values.undo) for (const line of whereItRuns(dir, plan.systems)) say(line);
-  if (plan.edits.length === 0 && !plan.added) return sayUnchanged(dir, readManifest(dir).file, values.undo);
+  if (plan.edits.length === 0 && !plan.added) return sayUnchanged(dir, values.undo);
   if (values['dry-run']) return 0;
   if (!(await confirmed('Write this?', values))) return 1;
   carryOut(dir, plan);
@@ -144,14 +130,11 @@ async function run(values, positionals) {
   return 0;
 }
 
-/**
- * @param {string} dir
- * @param {string} file
- * @param {boolean} [undo]
- */
-function sayUnchanged(dir, file, undo) {
+/** @param {string} dir @param {boolean} [undo] @returns {number} the exit code */
+function sayUnchanged(dir, undo) {
+  const file = path.join(dir, 'package.json');
   say(`${file} ${undo ? 'does not name this package' : 'names this package already'}: nothing to change.`);
-  if (!undo) return sayVerdict(dir);
+  if (!undo) return verify(dir);
   if (!findCopies(dir).copies.some(({ ours }) => ours)) return 0;
   say('This package is still installed.');
   sayNextSteps(dir, undo);

@@ -10,4 +10,7 @@ const ALIAS = `npm:${OURS}@^0.8.100`;
 /** The last compared version of the helpers; `--undo` uses it if the previous range is unknown. */
 const LAST_RANGE = '^0.8.21';
 
-module.exports = { ALIAS, HELPERS, LAST_RANGE, OURS };
+/** @param {string} spec of which a branch, behind a #, may have any name */
+const isSwapped = (spec) => spec.startsWith(`npm:${OURS}@`) || /\bredis-native\b/.test(spec.split('#')[0]);
+
+module.exports = { ALIAS, HELPERS, LAST_RANGE, OURS, isSwapped };

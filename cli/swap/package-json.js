@@ -5,15 +5,13 @@ const path = require('node:path');
 const { CommandLineError } = require('../command-line-error');
 const { HELPERS } = require('./names');
 
-const SECTIONS = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'];
-
 /**
  * Reads each byte as one character, so that unchanged parts are written back exactly, in any encoding.
  * Names and ranges are ASCII.
  */
 const ENCODING = /** @type {const} */ ('latin1');
 
-/** Where a URL has none. */
+/** The beginning of a comment, but not the // of a URL. */
 const COMMENT = /(?:^|[\s,{[\]}])\/[/*]/m;
 
 /** @param {string} text with the byte-order mark that some editors of Windows leave */
@@ -46,30 +44,21 @@ function readManifest(dir) {
   }
 }
 
-/**
- * @param {any} manifest
- * @returns {{section: string, range: string}[]} where the app asks for the helpers
- */
-function helperDependencies(manifest) {
-  return SECTIONS.flatMap((section) => {
-    const range = manifest[section]?.[HELPERS];
+/** @param {Record<string, any>} sections by name @returns {{section: string, range: string}[]} */
+function helperEntries(sections) {
+  return Object.entries(sections).flatMap(([section, ranges]) => {
+    const range = ranges?.[HELPERS];
     return typeof range === 'string' ? [{ section, range }] : [];
   });
 }
 
-/**
- * The entries that pin a version for the whole tree.
- * @param {any} manifest
- * @returns {{section: string, range: string}[]}
- */
-function helperPins({ overrides, resolutions, pnpm }) {
-  return Object.entries({ overrides, resolutions, 'pnpm.overrides': pnpm?.overrides }).flatMap(
-    ([section, pins]) => {
-      const range = pins?.[HELPERS];
-      return typeof range === 'string' ? [{ section, range }] : [];
-    }
-  );
-}
+/** Where the app asks for the helpers. @param {any} manifest */
+const helperDependencies = ({ dependencies, devDependencies, optionalDependencies, peerDependencies }) =>
+  helperEntries({ dependencies, devDependencies, optionalDependencies, peerDependencies });
+
+/** Where it pins their version for the whole tree. @param {any} manifest */
+const helperPins = ({ overrides, resolutions, pnpm }) =>
+  helperEntries({ overrides, resolutions, 'pnpm.overrides': pnpm?.overrides });
 
 /** @typedef {[RegExp, (groups: string[]) => string]} Way to write something: what is found, and what takes its place */
 

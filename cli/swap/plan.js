@@ -1,15 +1,15 @@
 'use strict';
 
+const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../command-line-error');
 const { dockerfilesIn, withFolder, withoutFolder } = require('./dockerfile');
-const { ALIAS, HELPERS } = require('./names');
+const { ALIAS, HELPERS, LAST_RANGE, isSwapped } = require('./names');
 const { withOverride } = require('./override');
 const { ENCODING, helperDependencies, helperPins, parse, readManifest } = require('./package-json');
 const { withDependency, withResolution } = require('./package-json');
 const { packageManager } = require('./package-manager');
-const { isSwapped, rangeBefore } = require('./range-before');
 const { addFile, holdsOthers, isNew, removeFile, specOf, systemsIn, vendored } = require('./vendor');
 
 /**
@@ -22,17 +22,38 @@ const { addFile, holdsOthers, isNew, removeFile, specOf, systemsIn, vendored } =
  */
 
 /**
- * What lock files have from an override before. yarn would go on to use it, because this package's version is in the range of the
- * helpers, and pnpm refuses a file that no override names.
+ * The entries that an earlier override has left in lock files. They have to go: yarn would keep this package, whose
+ * version is in the range of the helpers, and pnpm refuses a file that no override names.
  */
 const IN_YARN_LOCK = new RegExp(`^"?${HELPERS}@.*\\n(?:[ \\t].*\\n)*\\n?`, 'gm');
 const IN_PNPM_LOCK = new RegExp(`^ {6}'${HELPERS}': .*@file:.*\\n`, 'gm');
 
-/** @param {string} dir @param {string} lockFile @returns {string | undefined} the manager, if this folder is all that it knows */
+/** @param {string} dir @param {string} lockFile @returns {string | undefined} pnpm or yarn, unless the app is part of a workspace */
 const managerOf = (dir, lockFile = '') =>
   path.dirname(lockFile) === path.resolve(dir)
     ? /^(?:pnpm|yarn)/.exec(path.basename(lockFile))?.[0]
     : undefined;
+
+/**
+ * The range before the swap, from the last commit.
+ * @param {string} dir
+ * @param {string} section
+ * @returns {string}
+ */
+function rangeBefore(dir, section) {
+  try {
+    const text = execFileSync('git', ['show', 'HEAD:./package.json'], {
+      cwd: dir,
+      encoding: ENCODING,
+      stdio: ['ignore', 'pipe', 'ignore']
+    });
+    const known = helperDependencies(parse(text)).find((entry) => entry.section === section);
+    if (known && !isSwapped(known.range)) return known.range;
+  } catch {
+    // Without git, a repository or that file, the previous range is unknown.
+  }
+  return LAST_RANGE;
+}
 
 /**
  * @param {string} dir of the app
@@ -56,8 +77,8 @@ function planChange(dir, { undo, spec, vendor }) {
   }
   const manager = managerOf(dir, packageManager(dir).lockFile);
   const edits = edited === text ? [] : [{ file, texts: [text, edited] }];
-  const [{ range }] = helperDependencies(parse(edited));
-  const override = undo ? undefined : range;
+  const ranges = helperDependencies(parse(edited)).map(({ range }) => range);
+  const override = undo ? undefined : ranges[0];
   if (edits.length > 0 && manager === 'yarn') {
     edits[0].texts.push(withResolution(edited, override));
     edits.push(editOf(dir, 'yarn.lock', (lock) => lock.replace(IN_YARN_LOCK, '')));
@@ -66,10 +87,8 @@ function planChange(dir, { undo, spec, vendor }) {
     edits.push(editOf(dir, 'pnpm-workspace.yaml', (text) => withOverride(text, override)));
     edits.push(editOf(dir, 'pnpm-lock.yaml', (lock) => lock.replace(IN_PNPM_LOCK, '')));
   }
-  const kept = new Set(helperDependencies(parse(edited)).map((entry) => vendored(dir, entry.range)));
-  const removed = entries
-    .flatMap((entry) => vendored(dir, entry.range) ?? [])
-    .filter((old) => !kept.has(old));
+  const kept = new Set(ranges.map((range) => vendored(dir, range)));
+  const removed = entries.flatMap(({ range }) => vendored(dir, range) ?? []).filter((old) => !kept.has(old));
   const change = vendor ? withFolder : removed.length > 0 && !holdsOthers(dir, removed) && withoutFolder;
   if (change) for (const name of dockerfilesIn(dir)) edits.push(editOf(dir, name, change));
   return {

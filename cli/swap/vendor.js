@@ -43,19 +43,19 @@ const specOf = (file) => PREFIX + path.basename(file);
 const vendored = (dir, spec) =>
   spec.startsWith(PREFIX) ? path.join(dir, spec.slice('file:'.length)) : undefined;
 
-/**
- * @param {string} dir of the app
- * @param {string} file
- */
+/** @param {string} dir of the app @param {string} file @returns {string} its place in vendor/ */
+const targetOf = (dir, file) => path.join(dir, FOLDER, path.basename(file));
+
+/** @param {string} dir of the app @param {string} file */
 function addFile(dir, file) {
-  const target = path.join(dir, FOLDER, path.basename(file));
+  const target = targetOf(dir, file);
   fs.mkdirSync(path.dirname(target), { recursive: true });
   if (path.resolve(file) !== target) fs.copyFileSync(file, target);
 }
 
 /** @param {string} dir of the app @param {string} file @returns {boolean} whether it has to be copied */
 function isNew(dir, file) {
-  const target = path.join(dir, FOLDER, path.basename(file));
+  const target = targetOf(dir, file);
   if (!fs.existsSync(target)) return true;
   if (fs.readFileSync(target).equals(fs.readFileSync(file))) return false;
   throw new CommandLineError(
@@ -63,7 +63,7 @@ function isNew(dir, file) {
   );
 }
 
-/** @param {string} file in vendor/, which goes with its last file */
+/** Removes vendor/, too, if that leaves it empty. @param {string} file */
 function removeFile(file) {
   fs.rmSync(file, { force: true });
   const folder = path.dirname(file);

@@ -1,32 +1,16 @@
 'use strict';
 
 const path = require('node:path');
+const { say, sayAsIs, write } = require('../terminal/say');
 const { findCopies } = require('./installed');
 const { HELPERS, OURS } = require('./names');
+const { packageManager } = require('./package-manager');
 
-/** @typedef {import('./installed').Copy} Copy */
-
-/**
- * @param {Copy} copy
- * @param {string} root
- */
+/** @param {import('./installed').Copy} copy @param {string} root */
 function line({ dir, name, version, ours, users }, root) {
   const place = path.relative(root, dir) || dir;
   const by = users.length > 0 ? `required by ${users.join(', ')}` : 'required by nobody that says so';
   return `${ours ? 'ok     ' : 'FAILED '} ${place} is ${name} ${version}, ${by}`;
-}
-
-/**
- * Whether every `require` of the helpers in the app gets this package.
- * @param {string} root
- * @returns {{installed: boolean, ok: boolean, report: string[]}}
- */
-function verify(root) {
-  const { copies, unresolved } = findCopies(root);
-  const lines = copies.map((copy) => line(copy, root));
-  for (const user of unresolved) lines.push(`FAILED  ${user}: ${HELPERS} is not installed`);
-  const ok = copies.length > 0 && unresolved.length === 0 && copies.every(({ ours }) => ours);
-  return { installed: copies.length > 0, ok, report: lines };
 }
 
 /** Advice if a package has its own copy. */
@@ -39,4 +23,24 @@ and for pnpm 10 or newer, in pnpm-workspace.yaml:
   overrides: { "${HELPERS}": the same as in "dependencies" }
 pnpm and yarn always need it where another package, such as @jambonz/speech-utils, asks for the helpers.`;
 
-module.exports = { ADVICE, verify };
+/**
+ * Says whether every `require` of the helpers in the app gets this package.
+ * @param {string} root
+ * @returns {number} the exit code
+ */
+function verify(root) {
+  const { copies, unresolved } = findCopies(root);
+  const { install } = packageManager(root);
+  if (copies.length === 0) {
+    say(`Nothing is installed yet. Run: ${install}`);
+    return 1;
+  }
+  const missing = unresolved.map((user) => `FAILED  ${user}: ${HELPERS} is not installed`);
+  sayAsIs([...copies.map((copy) => line(copy, root)), ...missing]);
+  const ok = missing.length === 0 && copies.every(({ ours }) => ours);
+  if (ok) say(`Every require of ${HELPERS} gets this package.`);
+  else write(`\nRun: ${install}\n${ADVICE}`);
+  return ok ? 0 : 1;
+}
+
+module.exports = { verify };
