@@ -34,7 +34,7 @@ async function roleOf(node) {
 const replicationOf = async (node) => parseInfo(await ask(node, 'info', 'replication'));
 
 /**
- * The replicas that a Sentinel knows, the preferred one first, and none with priority 0. `age`: of its knowledge, ms.
+ * The replicas that a Sentinel knows, the preferred one first, and none with priority 0.
  * @param {Member} sentinel
  * @param {string} name of the master
  */
@@ -44,6 +44,7 @@ async function replicasAt(sentinel, name) {
       address: addressOf(replica),
       flags: flagsOf(replica),
       priority: Number(replica['slave-priority']),
+      // How long ago the Sentinel has read its INFO, ms.
       age: Number(replica['info-refresh'])
     }))
     .filter(({ priority }) => priority > 0)

@@ -1,8 +1,8 @@
 'use strict';
 
 const fs = require('node:fs');
-const { CommandLineError } = require('../command-line-error');
 const { toText } = require('../address');
+const { CommandLineError } = require('../command-line-error');
 const { addressOf, instancesIn, toObject } = require('../replies');
 const { dial } = require('../doctor/collect/dial');
 const { until } = require('../failover/until');

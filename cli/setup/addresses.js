@@ -2,8 +2,8 @@
 
 const { isIP } = require('node:net');
 const { splitAddress } = require('../../lib/options/environment/address');
-const { CommandLineError } = require('../command-line-error');
 const { isLoopback, toText } = require('../address');
+const { CommandLineError } = require('../command-line-error');
 
 /** @typedef {import('../doctor/types').Address} Address */
 /** @typedef {Address & {sentinelPort: number, folder: string}} Server `port`: of its data node */

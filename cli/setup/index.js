@@ -2,8 +2,8 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { CommandLineError } = require('../command-line-error');
 const { toText } = require('../address');
+const { CommandLineError } = require('../command-line-error');
 const { oldAddressOf, serversOf } = require('./addresses');
 const { filesOf } = require('./files');
 const { tellNextSteps } = require('./next-steps');

@@ -1,7 +1,7 @@
 'use strict';
 
-const { CommandLineError } = require('../command-line-error');
 const { toText } = require('../address');
+const { CommandLineError } = require('../command-line-error');
 const { readConfiguration } = require('../doctor/collect/configuration');
 const { parseInfo, toObject } = require('../replies');
 const { dial } = require('../doctor/collect/dial');

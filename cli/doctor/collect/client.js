@@ -25,8 +25,8 @@ async function collectClient(options, limit) {
   const start = performance.now();
   const late = { code: 'ETIMEDOUT', message: `the client was not ready within ${limit} ms` };
   try {
-    if ((await Promise.race([client.connect(), sleep(limit, late, { ref: false })])) === late)
-      return { error: late };
+    const first = await Promise.race([client.connect(), sleep(limit, late, { ref: false })]);
+    if (first === late) return { error: late };
     return { readyAfter: performance.now() - start, node, needless };
   } catch (error) {
     const { code, message } = /** @type {any} */ (error);

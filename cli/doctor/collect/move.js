@@ -1,8 +1,8 @@
 'use strict';
 
+const { fromText, translated } = require('../../address');
 const { KEY, connectionsOf, hasOldLogin, isPlainApp, whoIs } = require('../../move/progress');
 const { TLS_ABOVE } = require('../../setup/addresses');
-const { fromText, translated } = require('../../address');
 
 /**
  * @typedef {object} MoveFacts of a master on the way from one Redis to three

@@ -1,9 +1,9 @@
 'use strict';
 
 const { fromText, toText } = require('../../address');
+const { addressOf, parseFields, parseInfo, roleIn, toObject } = require('../../replies');
 const { isCrowded } = require('../judge/observed');
 const { tryCommands } = require('./canary');
-const { addressOf, parseFields, parseInfo, roleIn, toObject } = require('../../replies');
 const { ask, dial, nodeAccess, roundTrip, tally } = require('./dial');
 const { infoWhileLoading } = require('./loading');
 const { collectMove } = require('./move');
