@@ -82,7 +82,7 @@ export interface Native {
   health(): import('../index.js').CoreHealth;
 }
 
-/** What the native half reports about a connection. Created in `src/binding/notices.rs`. */
+/** What the native half reports about a connection. Created in `src/binding/objects.rs`. */
 export type Notice =
   | { kind: 'connecting' }
   /** `message`: the node, `host:port`. */

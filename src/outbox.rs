@@ -4,7 +4,7 @@ mod notice;
 mod report;
 
 pub use notice::{Notice, Server};
-pub use report::{CommandCounts, FailoverReport, Step};
+pub use report::{CommandCounts, FailoverReport, MadeAgain, Step};
 
 use crate::resp::Tape;
 use crate::sync::{AtomicUsize, Mutex, MutexGuard, Ordering};

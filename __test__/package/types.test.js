@@ -111,27 +111,14 @@ describe('the types', () => {
     assert.deepEqual(declared.sort(), Object.keys(helpers).sort());
   });
 
-  const REPORTS = {
-    CoreHealth: ['src/binding/health.rs', 'NativeHealth'],
-    SentinelHealth: ['src/binding/health.rs', 'NativeSentinel'],
-    FailoverReport: ['src/binding/notices.rs', 'NativeFailover'],
-    FailoverMoment: ['src/binding/notices.rs', 'NativeMoment'],
-    FailoverToll: ['src/binding/notices.rs', 'NativeCommandCounts']
-  };
-  for (const [name, [file, struct]] of Object.entries(REPORTS)) {
-    it(`know what there is in a ${name}`, () => {
-      const [, body] = new RegExp(`struct ${struct} \\{([\\s\\S]*?)\\n\\}`).exec(source(file));
-      const fields = [...body.matchAll(/pub (\w+): (Option<)?/g)].map(([, field, optional]) => {
-        const property = field.replace(/_(\w)/g, (_, letter) => letter.toUpperCase());
-        return optional ? `${property}?` : property;
-      });
-      const declared = [
-        ...propertiesOf(name, ''),
-        ...propertiesOf(name, '?').map((property) => `${property}?`)
-      ];
-      assert.deepEqual(declared.sort(), fields.sort());
-    });
-  }
+  it('know the fields of health() and of failover reports', () => {
+    const [, made] = source('src/binding/objects.rs').split('\nfn report');
+    const fields = [...made.matchAll(/,\s+(\w+) =(>?) /g)].map(([, name, maybe]) => name + maybe);
+    const types = ['CoreHealth', 'SentinelHealth', 'FailoverReport', 'FailoverMoment', 'FailoverToll'];
+    const optional = (type) => propertiesOf(type, '?').map((name) => `${name}>`);
+    const declared = types.flatMap((type) => [...propertiesOf(type, ''), ...optional(type)]);
+    assert.deepEqual(fields.sort(), declared.sort());
+  });
 
   it('know all codes', () => {
     const everything = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });

@@ -41,7 +41,7 @@ it('methods of the native client', () => {
 });
 
 it('kinds of notices', () => {
-  const created = Array.from(read('src/binding/notices.rs').matchAll(/of\("(\w+)"\)/g), ([, kind]) => kind);
+  const created = Array.from(read('src/binding/objects.rs').matchAll(/kind = "(\w+)"/g), ([, kind]) => kind);
   const declared = Array.from(types.matchAll(/^\s+\|? ?\{? ?kind: '(\w+)'/gm), ([, kind]) => kind);
   assert.ok(created.length > 10);
   assert.deepEqual(declared.sort(), created.sort());

@@ -2,9 +2,8 @@
 
 use super::event_loop::LoopReader;
 use super::exchange::Exchange;
-use super::health::NativeHealth;
 use super::invalid;
-use super::notices::NativeNotice;
+use super::objects;
 use super::options::{NativeAddress, NativeLogin, NativeOptions};
 use super::runtime;
 use crate::address::Address;
@@ -16,7 +15,7 @@ use crate::nat::Nat;
 use crate::outbox::{Notice, Server};
 use crate::session::{SessionHandle, run};
 use napi::Result;
-use napi::bindgen_prelude::{Array, Env, Function, Uint8Array, Uint32Array, Unknown};
+use napi::bindgen_prelude::{Array, Env, Function, Object, Uint8Array, Uint32Array, Unknown};
 use napi::threadsafe_function::ThreadsafeFunctionCallMode;
 use napi_derive::napi;
 use std::rc::Rc;
@@ -174,7 +173,7 @@ impl NativeClient {
 
     /// Returns new notices.
     #[napi(catch_unwind)]
-    pub fn take_notices(&mut self) -> Vec<NativeNotice> {
+    pub fn take_notices<'env>(&mut self, env: &'env Env) -> Result<Vec<Object<'env>>> {
         let notices = self.exchange.take_notices();
         self.session.client.faults.at("notices");
         if notices.iter().any(|notice| matches!(notice, Notice::Ended)) {
@@ -183,7 +182,7 @@ impl NativeClient {
                 reader.stop();
             }
         }
-        notices.into_iter().map(NativeNotice::from).collect()
+        notices.into_iter().map(|notice| objects::notice(env, notice)).collect()
     }
 
     /// Blocks for at most `limit` milliseconds until everything submitted was answered.
@@ -228,8 +227,8 @@ impl NativeClient {
 
     /// The state of the client.
     #[napi(catch_unwind)]
-    pub fn health(&self) -> NativeHealth {
-        NativeHealth::of(&self.session)
+    pub fn health<'env>(&self, env: &'env Env) -> Result<Object<'env>> {
+        objects::health(env, &self.session)
     }
 }
 

@@ -13,9 +13,8 @@
 mod client;
 mod event_loop;
 mod exchange;
-mod health;
 mod large;
-mod notices;
+mod objects;
 mod options;
 mod runtime;
 mod uv;

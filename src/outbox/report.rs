@@ -46,12 +46,30 @@ pub struct CommandCounts {
     pub expired: u64,
     /// Refused by a node without being executed, and sent again.
     pub refused: u64,
-    /// Acknowledged writes that were repeated on the next master, because it did not have them.
-    pub made_again: u64,
+    /// Acknowledged writes that the next master did not have.
+    pub again: MadeAgain,
+}
+
+/// Acknowledged writes that the next node did not have.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct MadeAgain {
+    /// Repeated there.
+    pub writes: u64,
     /// Those of them with another reply than the first time.
     pub differing: u64,
-    /// Acknowledged writes that it may lack, and that could not be repeated.
-    pub abandoned: u64,
+    /// Possibly lost: refused there, forgotten, or not repeated because the node may have them.
+    pub lost: u64,
+}
+
+impl MadeAgain {
+    /// What was added to earlier totals.
+    pub fn since(self, before: Self) -> Self {
+        Self {
+            writes: self.writes - before.writes,
+            differing: self.differing - before.differing,
+            lost: self.lost - before.lost,
+        }
+    }
 }
 
 /// The report of a failover, complete when Sentinels have confirmed or aborted it.

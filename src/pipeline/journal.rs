@@ -10,6 +10,7 @@ use super::lineage::{Has, Lineage, Place};
 use super::replay::{Scripts, is_worth_repeating, select};
 use super::{Flags, Request};
 use crate::connection::{History, Link, Probe, Replication};
+use crate::outbox::MadeAgain;
 use crate::time::{FAILOVER_TIMEOUT, Millis, PERIOD, TICK};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -33,28 +34,6 @@ pub struct Outlook {
     pub replicas: usize,
     /// How late the client would hear of it.
     pub delay: Millis,
-}
-
-/// Acknowledged writes that the next node did not have. Totals since the client was created.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct MadeAgain {
-    /// Repeated there.
-    pub writes: u64,
-    /// Those of them with another reply than the first time.
-    pub differing: u64,
-    /// Possibly lost: refused there, forgotten, or not repeated because the node may have them.
-    pub lost: u64,
-}
-
-impl MadeAgain {
-    /// What was added to earlier totals.
-    pub fn since(self, before: Self) -> Self {
-        Self {
-            writes: self.writes - before.writes,
-            differing: self.differing - before.differing,
-            lost: self.lost - before.lost,
-        }
-    }
 }
 
 /// An acknowledged write.

@@ -19,7 +19,7 @@ mod watched_keys;
 
 pub use control::Rest;
 pub use gate::Gate;
-pub use journal::{Journal, MadeAgain, Outlook};
+pub use journal::{Journal, Outlook};
 pub use queue::{Flushed, Queue};
 pub use refusal::{Refusal, is_exec_abort, refusal};
 pub use replay::{EMPTY_DIGEST, digest};
@@ -28,7 +28,7 @@ pub use suspects::ask_reply_limit;
 
 use crate::config::QueueLimits;
 use crate::connection::{Link, Probe};
-use crate::outbox::failure;
+use crate::outbox::{MadeAgain, failure};
 use crate::resp::Tape;
 use control::Shortage;
 use deadline::Deadlines;

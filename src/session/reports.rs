@@ -2,8 +2,8 @@
 
 use crate::address::Address;
 use crate::client::Client;
-use crate::outbox::{CommandCounts, FailoverReport, Notice};
-use crate::pipeline::{Counters, MadeAgain};
+use crate::outbox::{CommandCounts, FailoverReport, MadeAgain, Notice};
+use crate::pipeline::Counters;
 use crate::time::{Millis, duration, millis};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -64,7 +64,6 @@ impl Reports {
             ));
         }
         let Some(mut report) = self.failover.take() else { return };
-        let again = now.again.since(before.again);
         report.commands = CommandCounts {
             held: self.held,
             longest_wait: self.longest_wait,
@@ -72,9 +71,7 @@ impl Reports {
             maybe_executed: now.maybe_executed - before.maybe_executed,
             expired: now.expired - before.expired,
             refused: now.refused - before.refused,
-            made_again: again.writes,
-            differing: again.differing,
-            abandoned: again.lost,
+            again: now.again.since(before.again),
         };
         let first = report.moments.first().map_or(0, |moment| moment.at);
         let wall_clock = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();

@@ -1,0 +1,120 @@
+//! Notices, failover reports and the state of a client as plain objects. `Notice` in `lib/types.d.ts`, and
+//! `FailoverReport` and `CoreHealth` in `index.d.ts`, say what their fields mean.
+
+use super::options::NativeAddress;
+use crate::address::Address;
+use crate::outbox::{FailoverReport, Notice, Server};
+use crate::session::SessionHandle;
+use napi::Result;
+use napi::bindgen_prelude::{Env, Object};
+
+/// An object with these fields. Those with `=>` are left out if they are `None`.
+macro_rules! object {
+    ($env:expr, $($name:ident $(= $value:expr)? $(=> $maybe:expr)?),+ $(,)?) => {{
+        let mut object = Object::new($env)?;
+        $(
+            $(object.set(stringify!($name), $value)?;)?
+            $(if let Some(value) = $maybe {
+                object.set(stringify!($name), value)?;
+            })?
+        )+
+        object
+    }};
+}
+
+/// A notice.
+pub(super) fn notice(env: &Env, notice: Notice) -> Result<Object<'_>> {
+    Ok(match notice {
+        Notice::Connecting => object!(env, kind = "connecting"),
+        Notice::Ready(node) => object!(env, kind = "ready", message = node.to_string()),
+        Notice::Disconnected(reason) => object!(env, kind = "disconnected", message = reason),
+        Notice::Reconnecting(delay) => object!(env, kind = "reconnecting", delay = number(delay)),
+        Notice::Retry(failures, sentinels) => {
+            object!(env, kind = "retry", failures = number(failures), sentinels = sentinels)
+        }
+        Notice::Error(error) => object!(
+            env,
+            kind = "error",
+            code = error.code(),
+            message = error.message(),
+            node => error.node().map(NativeAddress::from),
+        ),
+        Notice::Warning(code, what) => object!(env, kind = "warning", code = code, message = what),
+        Notice::Failover(it) => object!(env, kind = "failover", failover = report(env, &it)?),
+        Notice::Translate(it) => object!(env, kind = "translate", node = NativeAddress::from(&it)),
+        Notice::Login(it) => object!(env, kind = "login", sentinels = it == Server::Sentinel),
+        Notice::Ended => object!(env, kind = "ended"),
+    })
+}
+
+fn report<'env>(env: &'env Env, report: &FailoverReport) -> Result<Object<'env>> {
+    let moments = report.moments.iter().map(|moment| {
+        let step = format!("{:?}", moment.step).to_lowercase();
+        Ok(object!(env, step = step, at = number(moment.at), by = moment.by.as_str()))
+    });
+    let counts = report.commands;
+    let commands = object!(
+        env,
+        held = number(counts.held as u64),
+        longestWait = number(counts.longest_wait),
+        retried = number(counts.retried),
+        maybeExecuted = number(counts.maybe_executed),
+        expired = number(counts.expired),
+        refused = number(counts.refused),
+        madeAgain = number(counts.again.writes),
+        differing = number(counts.again.differing),
+        abandoned = number(counts.again.lost),
+    );
+    Ok(object!(
+        env,
+        from => report.from.as_ref().map(Address::to_string),
+        to => report.to.as_ref().map(Address::to_string),
+        epoch => report.epoch.map(number),
+        early = report.early,
+        aborted = report.aborted,
+        moments = moments.collect::<Result<Vec<_>>>()?,
+        startedAt = number(report.started_at),
+        commands = commands,
+    ))
+}
+
+/// The present state of the client of this session.
+pub(super) fn health<'env>(env: &'env Env, session: &SessionHandle) -> Result<Object<'env>> {
+    let (health, load) = (session.health(), session.client.load());
+    let sentinels = health.sentinels.into_iter().map(|(address, reachable, subscribed, names)| {
+        Ok(object!(
+            env,
+            address = address.to_string(),
+            reachable = reachable,
+            subscribed = subscribed,
+            names => names.as_ref().map(Address::to_string),
+        ))
+    });
+    Ok(object!(
+        env,
+        state = health.state,
+        node => health.node.as_ref().map(Address::to_string),
+        epoch = number(health.epoch),
+        sentinels = sentinels.collect::<Result<Vec<_>>>()?,
+        inFlight = number(load.in_flight as u64),
+        waiting = number(load.waiting as u64),
+        waitingBytes = number(load.waiting_bytes as u64),
+        oldest = number(load.oldest_ms),
+        submitted = number(load.counters.submitted),
+        submittedBytes = number(load.counters.submitted_bytes),
+        receivedBytes = number(load.received_bytes),
+        readPauses = number(load.read_pauses),
+        readPausedMs = number(load.read_paused_ms),
+        answered = number(load.counters.answered),
+        retried = number(load.counters.retried),
+        maybeExecuted = number(load.counters.maybe_executed),
+        expired = number(load.counters.expired),
+        overflowed = number(load.counters.overflowed),
+        refused = number(load.counters.refused),
+    ))
+}
+
+#[allow(clippy::cast_precision_loss, reason = "exact up to 2^53, like any number of JavaScript")]
+fn number(value: u64) -> f64 {
+    value as f64
+}
