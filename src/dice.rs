@@ -69,6 +69,11 @@ pub fn says(by: SentinelId, report: impl Into<PeerReport>) -> Input {
     Input::News(Arc::new(news))
 }
 
+/// What an address says once its process is gone.
+pub fn refused() -> Error {
+    Error::io("connect", &std::io::ErrorKind::ConnectionRefused.into())
+}
+
 /// Time has passed, and the node has answered nothing for so long.
 pub fn tick(silent: Millis) -> Input {
     Input::Tick { silent, unanswered: silent }

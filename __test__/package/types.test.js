@@ -112,7 +112,7 @@ describe('the types', () => {
   });
 
   it('know the fields of health() and of failover reports', () => {
-    const [, made] = source('src/binding/objects.rs').split('\nfn report');
+    const [, made] = source('src/binding/objects.rs').split(/^fn report|^#\[allow/m);
     const fields = [...made.matchAll(/,\s+(\w+) =(>?) /g)].map(([, name, maybe]) => name + maybe);
     const types = ['CoreHealth', 'SentinelHealth', 'FailoverReport', 'FailoverMoment', 'FailoverToll'];
     const optional = (type) => propertiesOf(type, '?').map((name) => `${name}>`);

@@ -130,7 +130,7 @@ impl<'a> World<'a> {
             let mut body = vec![b'x'; SIZES[self.dice.index(4)]];
             if is_select {
                 self.database = u32::try_from(self.dice.roll(4)).unwrap();
-                body.extend(format!("\r\n{}\r\n", self.database).into_bytes());
+                body.extend(format!("\r\n$6\r\nselect\r\n$1\r\n{}\r\n", self.database).bytes());
             }
             batch.extend(format!("Q{:08}{:08}", self.promises.len(), body.len()).into_bytes());
             batch.extend(body);

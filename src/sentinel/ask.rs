@@ -300,50 +300,37 @@ pub fn read_answers(value: &Value) {
 mod tests {
     use super::*;
 
-    fn bulk(text: &str) -> Value {
-        Value::BulkString(text.as_bytes().to_vec())
+    fn array(words: &str) -> Value {
+        Value::Array(words.split(' ').map(|word| Value::BulkString(word.into())).collect())
     }
 
     #[test]
     fn reads_an_address_and_nothing_else() {
-        let good = Value::Array(vec![bulk("10.0.0.1"), bulk("6379")]);
-        assert_eq!(pair(&good), Some(Address::new("10.0.0.1", 6379)));
-        assert_eq!(pair(&Value::Nil), None);
-        assert_eq!(pair(&Value::Array(vec![bulk("10.0.0.1"), bulk("99999")])), None);
-        assert_eq!(pair(&Value::Array(vec![bulk("10.0.0.1")])), None);
+        assert_eq!(pair(&array("10.0.0.1 6379")), Some(Address::new("10.0.0.1", 6379)));
+        for other in [Value::Nil, array("10.0.0.1 99999"), array("10.0.0.1")] {
+            assert_eq!(pair(&other), None);
+        }
     }
 
     #[test]
-    fn a_replica_that_is_down_is_not_offered() {
-        let replica = |flags: &str| {
-            fields(&Value::Array(
-                ["ip", "10.0.0.2", "port", "6379", "flags", flags].map(bulk).to_vec(),
-            ))
-        };
-        assert!(healthy_replica(&replica("slave")).is_some());
-        assert!(healthy_replica(&replica("s_down,slave,disconnected")).is_none());
-    }
-
-    #[test]
-    fn a_replica_without_its_master_is_not_offered() {
-        let replica = |status: &str| {
-            let words = ["ip", "10.0.0.2", "port", "6379", "flags", "slave"];
-            let link = ["master-link-status", status];
-            fields(&Value::Array(words.iter().chain(&link).map(|word| bulk(word)).collect()))
-        };
-        assert!(healthy_replica(&replica("ok")).is_some());
-        assert!(healthy_replica(&replica("err")).is_none());
+    fn a_replica_that_is_down_or_without_its_master_is_not_offered() {
+        for (more, is_offered) in [
+            ("slave", true),
+            ("slave master-link-status ok", true),
+            ("slave master-link-status err", false),
+            ("s_down,slave,disconnected", false),
+        ] {
+            let replica = fields(&array(&format!("ip 10.0.0.2 port 6379 flags {more}")));
+            assert_eq!(healthy_replica(&replica).is_some(), is_offered, "{more}");
+        }
     }
 
     #[test]
     fn a_sentinel_that_others_cannot_reach_is_listed_as_down() {
-        let sentinel = |flags: &str| {
-            let words = ["ip", "10.0.0.9", "port", "26379", "runid", "abc", "flags", flags];
-            fields(&Value::Array(words.map(bulk).to_vec()))
-        };
-        let address = Address::new("10.0.0.9", 26379);
-        let there = Listed { address, run_id: Some("abc".into()), is_down: false };
-        assert_eq!(listed(&sentinel("sentinel")), Some(there));
-        assert!(listed(&sentinel("s_down,sentinel,disconnected")).is_some_and(|it| it.is_down));
+        for (flags, is_down) in [("sentinel", false), ("s_down,sentinel,disconnected", true)] {
+            let sentinel = array(&format!("ip 10.0.0.9 port 26379 runid abc flags {flags}"));
+            let (address, run_id) = (Address::new("10.0.0.9", 26379), Some("abc".into()));
+            assert_eq!(listed(&fields(&sentinel)), Some(Listed { address, run_id, is_down }));
+        }
     }
 }

@@ -103,46 +103,40 @@ mod tests {
         }
     }
 
+    const MASTER: &str = "master mymaster 10.0.0.1 6379";
+    const REPLICA: &str = "slave 10.0.0.2:6379 10.0.0.2 6379 @ mymaster 10.0.0.1 6379";
+
     #[test]
     fn reads_the_steps_of_a_failover() {
-        let replica = Address::new("10.0.0.2", 6379);
-        let about = "slave 10.0.0.2:6379 10.0.0.2 6379 @ mymaster 10.0.0.1 6379";
-        assert_eq!(
-            read("+odown", "master mymaster 10.0.0.1 6379 #quorum 2/2"),
-            Some(SentinelEvent::Down)
-        );
-        assert_eq!(
-            read("+failover-state-select-slave", "master mymaster 10.0.0.1 6379"),
-            Some(SentinelEvent::Selecting)
-        );
-        assert_eq!(read("+selected-slave", about), Some(SentinelEvent::Selected(replica.clone())));
-        assert_eq!(
-            read("+failover-state-wait-promotion", about),
-            Some(SentinelEvent::Promoting(replica.clone()))
-        );
-        assert_eq!(read("+promoted-slave", about), Some(SentinelEvent::Promoted(replica.clone())));
-        assert_eq!(
-            read("+switch-master", "mymaster 10.0.0.1 6379 10.0.0.2 6379"),
-            Some(SentinelEvent::Switched { from: Address::new("10.0.0.1", 6379), to: replica })
-        );
-        assert_eq!(
-            read("-failover-abort-no-good-slave", "master mymaster 10.0.0.1 6379"),
-            Some(SentinelEvent::Aborted)
-        );
+        let replica = || Address::new("10.0.0.2", 6379);
+        for (channel, message, event) in [
+            ("+odown", &*format!("{MASTER} #quorum 2/2"), SentinelEvent::Down),
+            ("+failover-state-select-slave", MASTER, SentinelEvent::Selecting),
+            ("+selected-slave", REPLICA, SentinelEvent::Selected(replica())),
+            ("+failover-state-wait-promotion", REPLICA, SentinelEvent::Promoting(replica())),
+            ("+promoted-slave", REPLICA, SentinelEvent::Promoted(replica())),
+            ("-failover-abort-no-good-slave", MASTER, SentinelEvent::Aborted),
+        ] {
+            assert_eq!(read(channel, message), Some(event));
+        }
+    }
+
+    #[test]
+    fn reads_an_announcement_with_any_kind_of_host() {
+        for (old, new) in [("10.0.0.1", "10.0.0.2"), ("redis-0", "redis-1.ns.svc"), ("::1", "::2")]
+        {
+            let (from, to) = (Address::new(old, 6379), Address::new(new, 6380));
+            let event = read("+switch-master", &format!("mymaster {old} 6379 {new} 6380"));
+            assert_eq!(event, Some(SentinelEvent::Switched { from, to }));
+        }
     }
 
     #[test]
     fn ignores_other_groups_and_other_instances() {
         assert_eq!(read("+switch-master", "other 10.0.0.1 6379 10.0.0.2 6379"), None);
-        assert_eq!(read("+odown", "master other 10.0.0.1 6379 #quorum 2/2"), None);
-        assert_eq!(
-            read("+sdown", "slave 10.0.0.2:6379 10.0.0.2 6379 @ mymaster 10.0.0.1 6379"),
-            None
-        );
-        assert_eq!(
-            read("+selected-slave", "slave 10.0.0.2:6379 10.0.0.2 6379 @ other 10.0.0.1 6379"),
-            None
-        );
+        assert_eq!(read("+odown", &MASTER.replace("mymaster", "other")), None);
+        assert_eq!(read("+sdown", REPLICA), None);
+        assert_eq!(read("+selected-slave", &REPLICA.replace("mymaster", "other")), None);
     }
 
     #[test]
@@ -151,23 +145,5 @@ mod tests {
             assert_eq!(read("+switch-master", message), None);
             assert_eq!(read("+selected-slave", message), None);
         }
-    }
-
-    #[test]
-    fn host_names_and_ipv6_are_addresses_too() {
-        assert_eq!(
-            read("+switch-master", "mymaster redis-0 6379 redis-1.ns.svc 6380"),
-            Some(SentinelEvent::Switched {
-                from: Address::new("redis-0", 6379),
-                to: Address::new("redis-1.ns.svc", 6380)
-            })
-        );
-        assert_eq!(
-            read("+switch-master", "mymaster ::1 6379 ::2 6380"),
-            Some(SentinelEvent::Switched {
-                from: Address::new("::1", 6379),
-                to: Address::new("::2", 6380)
-            })
-        );
     }
 }

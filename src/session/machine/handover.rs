@@ -17,7 +17,7 @@ use super::{Machine, Policy};
 use crate::client::{Client, Entry, Generation, Input, Received};
 use crate::config::{Config, Endpoint};
 use crate::connection::{Link, Probe, Replication, Role, Stream};
-use crate::dice::{Dice, hear, names, node, says, seeds, three_sentinels, tick};
+use crate::dice::{Dice, hear, names, node, refused, says, seeds, three_sentinels, tick};
 use crate::error::Error;
 use crate::fuzzing::Walk;
 use crate::pipeline::{Flags, Pipeline};
@@ -25,8 +25,8 @@ use crate::resp::{Reply, Tape, token};
 use crate::sentinel::{Answer, Leading, PeerReport, SentinelEvent, View};
 use crate::session::actions::{Action, Purpose};
 use crate::time::Millis;
-use std::collections::HashMap;
-use std::io::{ErrorKind, Read, Write};
+use std::collections::BTreeMap;
+use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
 use tokio::runtime::{Builder, Runtime};
@@ -141,7 +141,7 @@ struct World<'a> {
     silenced: bool,
     /// Nobody can know what the master has: a connection was closed during a failover, or a master was missed.
     is_excused: bool,
-    dials: HashMap<Generation, (usize, Purpose, Millis)>,
+    dials: BTreeMap<Generation, (usize, Purpose, Millis)>,
     connection: Option<Connection>,
     next: Option<Next>,
     coming: Vec<(Millis, Input)>,
@@ -213,7 +213,7 @@ impl<'a> World<'a> {
             answered: [0; 3],
             silenced: false,
             is_excused: false,
-            dials: HashMap::new(),
+            dials: BTreeMap::new(),
             connection: None,
             next: None,
             coming: Vec::new(),
@@ -289,8 +289,7 @@ impl<'a> World<'a> {
 
     fn answer(&mut self, id: usize) {
         if self.is_dead(id) {
-            let refused = Error::io("connect", &ErrorKind::ConnectionRefused.into());
-            return self.soon(3, says(id, refused));
+            return self.soon(3, says(id, refused()));
         }
         let until = match self.fate {
             Fate::Confirmed(at) => at + 1_000,
@@ -491,14 +490,7 @@ impl<'a> World<'a> {
         if let Some(next) = self.next.as_mut().filter(|next| next.index == index) {
             next.is_lost = true;
         }
-        let mut lost: Vec<Generation> = self
-            .dials
-            .iter()
-            .filter(|(_, (dialled, ..))| *dialled == index)
-            .map(|(&generation, _)| generation)
-            .collect();
-        lost.sort_unstable();
-        for generation in lost {
+        for (generation, _) in self.dials.clone().into_iter().filter(|(_, dial)| dial.0 == index) {
             self.dials.remove(&generation);
             self.tell(Input::DialFailed(generation, Error::timed_out("dial")));
         }
@@ -648,24 +640,16 @@ impl<'a> World<'a> {
     }
 
     fn end_dials(&mut self) {
-        let now = self.now;
-        let mut ready: Vec<(Generation, usize, Purpose)> = self
-            .dials
-            .iter()
-            .filter(|(_, (.., at))| *at <= now && !self.suffers(Hardship::DialsHang))
-            .map(|(&generation, &(index, purpose, _))| (generation, index, purpose))
-            .collect();
-        ready.sort_by_key(|(generation, ..)| *generation);
-        for (generation, index, purpose) in ready {
+        for (generation, (index, purpose, at)) in self.dials.clone() {
             let role = self.role(index);
             let waits = purpose == Purpose::Promote && role != Role::Master;
-            if !self.dials.contains_key(&generation) {
+            let is_due = at <= self.now && !self.suffers(Hardship::DialsHang);
+            if !is_due || !self.dials.contains_key(&generation) {
                 continue;
             }
             if self.nodes[index].dead {
                 self.dials.remove(&generation);
-                let refused = Error::io("connect", &ErrorKind::ConnectionRefused.into());
-                self.tell(Input::DialFailed(generation, refused));
+                self.tell(Input::DialFailed(generation, refused()));
             } else if !waits {
                 self.tell(Input::DialReady(generation, role));
             }

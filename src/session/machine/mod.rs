@@ -4,6 +4,7 @@
 //! `early` follows it before it is announced.
 
 mod answers;
+mod calls;
 mod early;
 mod events;
 mod failover;
@@ -14,7 +15,6 @@ mod report;
 mod retry;
 mod seek;
 mod silence;
-mod time;
 
 #[cfg(test)]
 mod handover;

@@ -32,9 +32,7 @@ fn a_lost_connection_is_sought_anew_from_the_sentinels() {
 fn nobody_is_dialled_before_a_connection_was_asked_for() {
     let mut play = Play::with(|_| {});
     play.hear(Input::Reconnect);
-    for id in 0..3 {
-        play.answer(id, names(1, 5));
-    }
+    play.all_answer(&names(1, 5));
     assert!(play.dialled(1).is_none());
     play.hear(Input::Connect);
     play.answer(0, names(1, 5));
@@ -43,13 +41,9 @@ fn nobody_is_dialled_before_a_connection_was_asked_for() {
 
 #[test]
 fn a_wrong_role_is_given_a_few_hundred_milliseconds_unless_there_is_better_news() {
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
-    for id in 0..3 {
-        play.answer(id, names(1, 5));
-    }
-    let demoted = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(demoted, Role::Replica));
+    let mut play = Play::started();
+    play.all_answer(&names(1, 5));
+    play.finds(1, Role::Replica);
     assert!(
         play.did(|action| matches!(
             action,
@@ -68,8 +62,7 @@ fn nothing_is_sent_to_a_demoted_node_but_its_answers_are_taken() {
     assert!(play.paused());
     assert!(!play.did(|action| matches!(action, Action::Detach(..))));
     play.answer(0, names(2, 6));
-    let generation = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(generation, Role::Master));
+    let generation = play.finds(2, Role::Master);
     assert!(play.attached(generation));
 }
 
@@ -77,8 +70,7 @@ fn nothing_is_sent_to_a_demoted_node_but_its_answers_are_taken() {
 fn inputs_of_connections_that_are_gone_do_nothing() {
     let mut play = Play::serving();
     play.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
-    let generation = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(generation, Role::Master));
+    play.finds(2, Role::Master);
     play.done.clear();
     play.hear(Input::LinkClosed(1, "late".into()));
     play.hear(Input::LinkRole(1, Role::Replica));
@@ -120,8 +112,7 @@ fn one_redis_that_refuses_writes_is_dialled_until_it_takes_them() {
     assert!((25..45).contains(&looks), "{looks} times");
     assert!(!play.paused(), "it is read from");
     play.wait(2000);
-    let moved = play.dialled(1).expect("as long as writes are refused");
-    play.hear(Input::DialReady(moved, Role::Master));
+    let moved = play.finds(1, Role::Master); // As long as writes are refused.
     assert!(play.attached(moved));
 }
 

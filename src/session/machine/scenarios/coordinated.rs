@@ -14,8 +14,7 @@ fn nothing_is_on_its_way_when_the_leader_closes_the_clients_of_the_new_master() 
     play.event(1, SentinelEvent::Promoted(node(2)));
     assert!(play.paused());
     play.hear(Input::LinkClosed(candidate, "reset".into()));
-    let again = play.dialled(2).expect("it is the master all the same");
-    play.hear(Input::DialReady(again, Role::Master));
+    play.finds(2, Role::Master); // It is the master all the same.
     assert!(!play.paused());
 }
 

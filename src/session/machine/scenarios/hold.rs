@@ -12,9 +12,7 @@ use crate::session::actions::Action;
 fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
     let mut play = Play::serving();
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
-    for id in 0..3 {
-        play.answer(id, names(2, 6));
-    }
+    play.all_answer(&names(2, 6));
     for id in 0..3 {
         play.wait(100_000);
         play.hear(says(id, refused()));
@@ -24,8 +22,7 @@ fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
     assert!(
         play.did(|it| matches!(it, Action::Notify(Notice::Warning("REDIS_MASTER_UNREACHABLE", _))))
     );
-    let generation = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(generation, Role::Master));
+    play.finds(2, Role::Master);
     assert!(!play.holds());
 }
 
@@ -35,8 +32,7 @@ fn a_connection_lost_during_a_hold_does_not_end_the_hold() {
     play.event(1, SentinelEvent::Selecting);
     play.hear(Input::LinkClosed(1, "reset".into()));
     play.answer(0, names(1, 5));
-    let again = play.dialled(1).expect("the old master is still named");
-    play.hear(Input::DialReady(again, Role::Master));
+    let again = play.finds(1, Role::Master); // The old master is still named.
     assert!(play.attached(again));
     assert!(play.holds(), "it may serve reads, not writes");
     let last_word =
@@ -44,8 +40,7 @@ fn a_connection_lost_during_a_hold_does_not_end_the_hold() {
     let attached = play.done.iter().position(|action| matches!(action, Action::Attach(..)));
     assert!(last_word(&play) < attached, "and is never let loose in between");
     play.event(1, SentinelEvent::Promoting(node(2)));
-    let candidate = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(candidate, Role::Master));
+    play.finds(2, Role::Master);
     assert!(play.uses(2) && !play.holds());
 }
 
@@ -104,7 +99,6 @@ fn without_progress_writes_go_on_first_those_that_could_be_repeated() {
             assert_eq!(play.machine.gate, gate);
         }
     }
-    let candidate = play.dialled(2).expect("it may be promoted at any time");
-    play.hear(Input::DialReady(candidate, Role::Master));
+    play.finds(2, Role::Master); // It may be promoted at any time.
     assert!(play.uses(2) && !play.holds());
 }

@@ -16,18 +16,12 @@ use crate::address::Address;
 use crate::client::{Generation, Input};
 use crate::config::{RetryRules, WantedRole};
 use crate::connection::Role;
-use crate::dice::{hear, says, three_sentinels, tick};
-use crate::error::Error;
+use crate::dice::{hear, refused, says, three_sentinels, tick};
 use crate::outbox::{FailoverReport, Notice};
 use crate::sentinel::{Answer, Leading, SentinelEvent, View};
 use crate::session::actions::Action;
 use crate::time::Millis;
 use std::sync::Arc;
-
-/// What a Sentinel's address says once its process is gone.
-fn refused() -> Error {
-    Error::io("connect", &std::io::ErrorKind::ConnectionRefused.into())
-}
 
 impl Policy {
     /// A Sentinel client with the default durations.
@@ -76,13 +70,18 @@ impl Play {
         Self { machine, view, now: 100_000, done: Vec::new() }
     }
 
-    /// A client that serves node 1, named by three Sentinels under epoch 5.
-    fn serving() -> Self {
+    /// A client that has just asked its Sentinels.
+    fn started() -> Self {
         let mut play = Self::with(|_| {});
         play.hear(Input::Connect);
+        play
+    }
+
+    /// A client that serves node 1, named by three Sentinels under epoch 5.
+    fn serving() -> Self {
+        let mut play = Self::started();
         play.answer(0, names(1, 5));
-        let generation = play.dialled(1).expect("the named node is dialled");
-        play.hear(Input::DialReady(generation, Role::Master));
+        play.finds(1, Role::Master);
         for id in [1, 2] {
             play.answer(id, names(1, 5));
         }
@@ -94,8 +93,7 @@ impl Play {
     fn serving_one() -> Self {
         let mut play = Self::with(|policy| policy.fixed = Some(node(1)));
         play.hear(Input::Connect);
-        let first = play.dialled(1).expect("the only node is dialled");
-        play.hear(Input::DialReady(first, Role::Master));
+        play.finds(1, Role::Master);
         play.done.clear();
         play
     }
@@ -113,6 +111,18 @@ impl Play {
 
     fn answer(&mut self, id: usize, answer: Answer) {
         self.hear(says(id, answer));
+    }
+
+    fn all_answer(&mut self, answer: &Answer) {
+        (0..3).for_each(|id| self.answer(id, answer.clone()));
+    }
+
+    /// This node must have been dialled, and says that it has this role.
+    #[track_caller]
+    fn finds(&mut self, port: u16, role: Role) -> Generation {
+        let generation = self.dialled(port).expect("it is dialled");
+        self.hear(Input::DialReady(generation, role));
+        generation
     }
 
     fn wait(&mut self, ms: Millis) {
@@ -145,8 +155,7 @@ impl Play {
     fn following() -> (Self, Generation) {
         let mut play = Self::serving();
         play.event(1, SentinelEvent::Promoting(node(2)));
-        let candidate = play.dialled(2).expect("the chosen replica is dialled");
-        play.hear(Input::DialReady(candidate, Role::Master));
+        let candidate = play.finds(2, Role::Master);
         play.done.clear();
         (play, candidate)
     }

@@ -22,10 +22,7 @@ fn a_promotion_is_followed_before_it_is_announced() {
 
 #[test]
 fn followed_early_the_old_master_of_the_other_sentinels_is_no_news() {
-    let mut play = Play::serving();
-    play.event(1, SentinelEvent::Promoting(node(2)));
-    let candidate = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(candidate, Role::Master));
+    let (mut play, _) = Play::following();
     for id in [0, 2] {
         play.answer(id, names(1, 5));
     }
@@ -42,18 +39,13 @@ fn followed_early_the_old_master_of_the_other_sentinels_is_no_news() {
 
 #[test]
 fn a_provisional_master_is_dialled_again_and_not_traded_for_the_old_one() {
-    let mut play = Play::serving();
-    play.event(1, SentinelEvent::Promoting(node(2)));
-    let candidate = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(candidate, Role::Master));
-    play.done.clear();
+    let (mut play, candidate) = Play::following();
     play.hear(Input::LinkClosed(candidate, "reset".into()));
     for id in [0, 2] {
         play.answer(id, names(1, 5));
     }
     assert!(play.dialled(1).is_none());
-    let again = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(again, Role::Master));
+    play.finds(2, Role::Master);
     assert!(play.uses(2));
 }
 
@@ -68,8 +60,7 @@ fn the_announcement_outranks_the_candidate() {
             |action| matches!(action, Action::CancelDial(cancelled) if *cancelled == candidate)
         )
     );
-    let announced = play.dialled(3).unwrap();
-    play.hear(Input::DialReady(announced, Role::Master));
+    play.finds(3, Role::Master);
     assert!(play.uses(3));
 }
 
@@ -78,8 +69,7 @@ fn followed_early_it_stays_reported_as_early_when_the_connection_is_lost_before_
     let (mut play, candidate) = Play::following();
     play.hear(Input::LinkClosed(candidate, "reset".into()));
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
-    let announced = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(announced, Role::Master));
+    play.finds(2, Role::Master);
     assert!(play.reports(|report| report.early && report.to == Some(node(2))));
 }
 
@@ -88,8 +78,7 @@ fn early_is_what_was_followed_early_and_not_what_was_announced_instead() {
     let (mut play, candidate) = Play::following();
     play.hear(Input::LinkClosed(candidate, "reset".into()));
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(3) });
-    let announced = play.dialled(3).unwrap();
-    play.hear(Input::DialReady(announced, Role::Master));
+    play.finds(3, Role::Master);
     assert!(play.reports(|report| !report.early && report.to == Some(node(3))));
 }
 
@@ -102,8 +91,7 @@ fn what_the_others_say_afterwards_does_not_begin_the_report_of_the_next_failover
     play.event(0, SentinelEvent::NotElected);
     assert!(play.reports(|report| report.to == Some(node(2))));
     play.event(1, SentinelEvent::Promoting(node(3)));
-    let next = play.dialled(3).unwrap();
-    play.hear(Input::DialReady(next, Role::Master));
+    play.finds(3, Role::Master);
     play.event(0, SentinelEvent::Switched { from: node(2), to: node(3) });
     assert!(
         play.reports(
@@ -117,8 +105,7 @@ fn announced_mode_neither_holds_nor_follows_early() {
     let mut play = Play::with(|policy| policy.follows_early = false);
     play.hear(Input::Connect);
     play.answer(0, names(1, 5));
-    let generation = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(generation, Role::Master));
+    play.finds(1, Role::Master);
     play.event(1, SentinelEvent::Selecting);
     play.event(1, SentinelEvent::Selected(node(2)));
     assert!(play.dialled(2).is_none());
@@ -134,16 +121,11 @@ fn only_names(port: u16) -> Answer {
 
 #[test]
 fn answers_from_before_the_announcement_do_not_lead_back() {
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
-    for id in 0..3 {
-        play.answer(id, only_names(1));
-    }
-    let first = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(first, Role::Master));
+    let mut play = Play::started();
+    play.all_answer(&only_names(1));
+    play.finds(1, Role::Master);
     play.event(1, SentinelEvent::Promoting(node(2)));
-    let candidate = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(candidate, Role::Master));
+    play.finds(2, Role::Master);
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
     play.done.clear();
     play.answer(2, only_names(1));
@@ -161,10 +143,10 @@ fn a_node_that_is_still_a_master_is_used_after_its_promotion_has_closed_the_conn
     let mut play = Play::serving();
     for step in [SentinelEvent::Selected(node(2)), SentinelEvent::Promoting(node(2))] {
         play.event(1, step);
-        play.hear(Input::DialReady(play.dialled(2).unwrap(), Role::Master));
+        play.finds(2, Role::Master);
         assert!(play.uses(1));
     }
     play.wait(50);
-    play.hear(Input::DialReady(play.dialled(2).unwrap(), Role::Master));
+    play.finds(2, Role::Master);
     assert!(play.uses(2));
 }

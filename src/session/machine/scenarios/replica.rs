@@ -12,8 +12,7 @@ fn reading() -> (Play, Generation) {
     let mut play = Play::with(|policy| policy.wanted = WantedRole::Replica);
     play.hear(Input::Connect);
     play.answer(0, names(2, 5));
-    let generation = play.dialled(2).expect("the named replica is dialled");
-    play.hear(Input::DialReady(generation, Role::Replica));
+    let generation = play.finds(2, Role::Replica); // The named replica is dialled.
     play.done.clear();
     (play, generation)
 }
@@ -23,8 +22,7 @@ fn a_replica_that_goes_away_is_replaced() {
     let (mut play, generation) = reading();
     play.hear(Input::LinkClosed(generation, "reset".into()));
     play.answer(0, names(3, 5));
-    let other = play.dialled(3).expect("the Sentinels offer another one");
-    play.hear(Input::DialReady(other, Role::Replica));
+    play.finds(3, Role::Replica); // The Sentinels offer another one.
     assert!(play.uses(3));
     assert!(!play.reports(|_| true), "that is no failover");
 }
@@ -34,12 +32,10 @@ fn a_replica_that_was_promoted_serves_until_there_is_another() {
     let (mut play, generation) = reading();
     play.hear(Input::LinkRole(generation, Role::Master));
     play.answer(0, names(1, 6));
-    let master = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(master, Role::Master));
+    play.finds(1, Role::Master);
     assert!(play.uses(2), "one master is as good as another");
     play.answer(0, names(3, 6));
-    let replica = play.dialled(3).unwrap();
-    play.hear(Input::DialReady(replica, Role::Replica));
+    play.finds(3, Role::Replica);
     assert!(play.uses(3));
 }
 
@@ -50,12 +46,10 @@ fn a_replica_that_lost_its_master_is_left_for_one_that_has_it() {
     assert!(play.did(|action| matches!(action, Action::AskSentinels)));
     assert!(!play.paused(), "what it has is still good");
     play.answer(0, names(3, 5));
-    let cut_off = play.dialled(3).unwrap();
-    play.hear(Input::DialReady(cut_off, Role::CutOff));
+    play.finds(3, Role::CutOff);
     assert!(play.uses(2), "no better than the present one");
     play.answer(0, names(1, 5));
-    let master = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(master, Role::Master));
+    play.finds(1, Role::Master);
     assert!(play.uses(1), "the master reads as well");
 }
 
@@ -68,8 +62,7 @@ fn nothing_is_read_from_a_node_that_is_given_other_data() {
         }
         assert!(play.paused());
         play.answer(0, names(3, 5));
-        let other = play.dialled(3).unwrap();
-        play.hear(Input::DialReady(other, Role::Replica));
+        play.finds(3, Role::Replica);
         assert!(play.uses(3) && !play.paused());
     }
     let (mut play, generation) = reading();

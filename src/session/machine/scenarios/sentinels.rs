@@ -28,8 +28,7 @@ fn a_leader_that_is_lost_under_one_of_two_addresses_still_leads() {
         play.hear(says(id, known_as("leader")));
     }
     play.event(1, SentinelEvent::Promoting(node(2)));
-    let candidate = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(candidate, Role::Master));
+    play.finds(2, Role::Master);
     play.done.clear();
     play.hear(says(1, refused()));
     play.answer(0, names(1, 5));
@@ -48,19 +47,15 @@ fn another_master_that_all_were_told_to_monitor_is_followed_under_whatever_epoch
         }
         assert!(play.dialled(2).is_none(), "one of them was not told yet");
         play.answer(2, names(2, epoch));
-        let other = play.dialled(2).expect("all of them name it");
-        play.hear(Input::DialReady(other, Role::Master));
+        play.finds(2, Role::Master); // All of them name it.
         assert!(play.uses(2) && !play.holds());
     }
 }
 
 #[test]
 fn a_node_that_does_not_answer_is_named_and_not_the_sentinels() {
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
-    for id in 0..3 {
-        play.answer(id, names(1, 5));
-    }
+    let mut play = Play::started();
+    play.all_answer(&names(1, 5));
     play.wait(9_000);
     assert!(!play.did(|it| matches!(it, Action::Notify(Notice::Error(_)))), "it may be far away");
     let late = Error::timed_out("connecting").reaching(node(1));
@@ -100,8 +95,7 @@ fn a_sentinel_that_stays_away_is_told_once_and_whether_enough_are_left() {
 
 #[test]
 fn a_name_that_no_sentinel_knows_is_told_beside_those_that_they_know() {
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
+    let mut play = Play::started();
     for id in 0..3 {
         let others = vec!["the-right-one".to_owned()];
         play.hear(says(id, UP));
@@ -148,8 +142,7 @@ fn what_others_list_is_met_once_and_forgotten_when_it_is_gone() {
 
 #[test]
 fn of_two_nodes_named_at_once_the_higher_epoch_is_waited_for() {
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
+    let mut play = Play::started();
     play.answer(0, names(1, 5));
     play.answer(1, names(2, 6));
     let (stale, current) = (play.dialled(1).unwrap(), play.dialled(2).unwrap());
@@ -161,14 +154,11 @@ fn of_two_nodes_named_at_once_the_higher_epoch_is_waited_for() {
 
 #[test]
 fn a_zombie_named_by_the_fastest_sentinel_is_left_as_soon_as_another_knows_better() {
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
+    let mut play = Play::started();
     play.answer(0, names(1, 4));
-    let zombie = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(zombie, Role::Master));
+    play.finds(1, Role::Master);
     play.answer(1, names(2, 5));
-    let master = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(master, Role::Master));
+    play.finds(2, Role::Master);
     assert!(play.uses(2));
 }
 
@@ -178,8 +168,7 @@ fn a_stale_sentinel_costs_nothing() {
     play.answer(2, names(3, 4));
     assert!(play.dialled(3).is_none(), "an older epoch is not believed");
     play.answer(2, names(3, 6));
-    let newer = play.dialled(3).expect("a newer one is, and still verified");
-    play.hear(Input::DialReady(newer, Role::Replica));
+    play.finds(3, Role::Replica); // A newer one is, and still verified.
     assert!(play.uses(1));
 }
 
@@ -203,14 +192,12 @@ fn unreachable_sentinels_and_an_unknown_name_are_different_errors() {
             _ => None,
         })
     };
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
+    let mut play = Play::started();
     for id in 0..3 {
         play.hear(says(id, Error::timed_out("connecting")));
     }
     assert_eq!(code(&play), Some("ERR_REDIS_SENTINELS_UNREACHABLE"), "no Sentinel answers");
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
+    let mut play = Play::started();
     for id in 0..3 {
         play.hear(says(id, UP));
         play.answer(id, Answer::default());
@@ -249,8 +236,7 @@ fn a_failover_that_never_began_is_no_part_of_the_next_one() {
     play.wait(86_400_000);
     let since = play.now;
     play.event(1, SentinelEvent::Promoting(node(2)));
-    let candidate = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(candidate, Role::Master));
+    play.finds(2, Role::Master);
     play.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
     assert!(play.reports(|report| report.moments.iter().all(|moment| moment.at >= since)));
 }

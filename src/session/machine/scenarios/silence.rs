@@ -63,8 +63,7 @@ fn a_server_that_is_at_work_for_a_connection_is_not_suspected_however_long_it_ta
 fn a_connection_that_is_proven_to_be_of_no_use_is_replaced() {
     let mut play = Play::serving();
     play.hear(tick(1001));
-    let witness = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(witness, Role::Master));
+    let witness = play.finds(1, Role::Master);
     assert!(play.attached(witness));
 }
 

@@ -10,11 +10,9 @@ use std::sync::Arc;
 
 /// A client whose connection to the old master is ready, before the other two Sentinels have answered.
 fn just_connected() -> Play {
-    let mut play = Play::with(|_| {});
-    play.hear(Input::Connect);
+    let mut play = Play::started();
     play.answer(0, names(1, 5));
-    let old = play.dialled(1).unwrap();
-    play.hear(Input::DialReady(old, Role::Master));
+    play.finds(1, Role::Master);
     play
 }
 
@@ -45,8 +43,7 @@ fn a_promotion_that_the_leader_tells_of_is_followed_as_by_those_who_heard_it() {
         play.answer(2, answer);
         assert!(play.holds(), "{step:?}");
         play.event(2, SentinelEvent::Promoting(node(2)));
-        let promoted = play.dialled(2).expect("the replica that was selected");
-        play.hear(Input::DialReady(promoted, Role::Master));
+        play.finds(2, Role::Master); // The replica that was selected.
         assert!(play.uses(2) && !play.holds());
     }
 }
@@ -71,12 +68,10 @@ fn a_client_that_is_made_later_knows_of_the_promotion_that_others_have_heard_of(
         let mut play = Play::serving();
         play.event(1, step.clone());
         let mut other = made_beside(&play);
-        let old = other.dialled(1).unwrap();
-        other.hear(Input::DialReady(old, Role::Master));
+        other.finds(1, Role::Master);
         assert!(other.holds(), "{step:?}");
         other.event(1, SentinelEvent::Promoting(node(2)));
-        let promoted = other.dialled(2).expect("the replica that was selected");
-        other.hear(Input::DialReady(promoted, Role::Master));
+        other.finds(2, Role::Master); // The replica that was selected.
         assert!(other.uses(2) && !other.holds());
     }
 }
@@ -100,8 +95,7 @@ fn a_sentinel_that_comes_back_tells_of_the_failover_that_it_leads() {
     let step = Some(SentinelEvent::Promoting(node(2)));
     play.answer(1, Answer { step, ..names(1, 5) });
     assert!(play.holds());
-    let promoted = play.dialled(2).expect("the replica that was selected meanwhile");
-    play.hear(Input::DialReady(promoted, Role::Master));
+    play.finds(2, Role::Master); // The replica that was selected meanwhile.
     assert!(play.uses(2) && !play.holds());
 }
 

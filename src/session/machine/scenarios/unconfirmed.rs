@@ -13,16 +13,12 @@ use crate::session::actions::Action;
 
 #[test]
 fn when_the_leader_vanishes_the_remaining_sentinels_decide() {
-    let mut play = Play::serving();
-    play.event(1, SentinelEvent::Promoting(node(2)));
-    let candidate = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(candidate, Role::Master));
+    let (mut play, _) = Play::following();
     play.hear(says(1, refused()));
     assert!(play.did(|action| matches!(action, Action::AskSentinels)));
     play.answer(0, names(1, 5));
     play.answer(2, names(1, 5));
-    let back = play.dialled(1).expect("the majority of those that are left is believed");
-    play.hear(Input::DialReady(back, Role::Master));
+    play.finds(1, Role::Master); // The majority of those that are left is believed.
     assert!(play.uses(1));
 }
 
@@ -38,16 +34,12 @@ fn a_leader_that_dies_before_the_promotion_releases_the_writes() {
 
 #[test]
 fn a_leader_that_dies_after_the_promotion_takes_its_word_with_it() {
-    let mut play = Play::serving();
-    play.event(1, SentinelEvent::Promoting(node(2)));
-    let candidate = play.dialled(2).unwrap();
-    play.hear(Input::DialReady(candidate, Role::Master));
+    let (mut play, _) = Play::following();
     play.answer(1, names(2, 6));
     play.hear(says(1, refused()));
     play.answer(0, names(1, 5));
     play.answer(2, names(1, 5));
-    let back = play.dialled(1).expect("the others never heard of the promotion");
-    play.hear(Input::DialReady(back, Role::Master));
+    play.finds(1, Role::Master); // The others never heard of the promotion.
     assert!(play.uses(1));
     assert!(play.did(|action| matches!(action, Action::Abandon(_))), "what that cost is counted");
     assert!(play.did(|action| matches!(action, Action::Notify(Notice::Failover(report))
@@ -81,8 +73,7 @@ fn a_leader_that_is_busy_for_long_confirms_nothing() {
     play.wait(100);
     the_others_name_the_old_master(&mut play);
     assert!(!play.holds(), "until there is another master this one serves");
-    let back = play.dialled(1).expect("the others decide");
-    play.hear(Input::DialReady(back, Role::Master));
+    play.finds(1, Role::Master); // The others decide.
     assert!(play.uses(1));
 }
 
@@ -111,12 +102,10 @@ fn one_that_was_given_up_may_be_announced_after_all() {
     let (mut play, _) = Play::following();
     play.hear(says(1, refused()));
     the_others_name_the_old_master(&mut play);
-    let back = play.dialled(1).expect("the others decide");
-    play.hear(Input::DialReady(back, Role::Master));
+    play.finds(1, Role::Master); // The others decide.
     play.done.clear();
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
-    let again = play.dialled(2).expect("it is announced");
-    play.hear(Input::DialReady(again, Role::Master));
+    play.finds(2, Role::Master); // It is announced.
     assert!(play.uses(2));
     assert!(play.reports(|report| report.from == Some(node(1))), "what that cost is counted");
 }
@@ -131,8 +120,7 @@ fn where_nobody_reaches_the_old_master_the_promoted_node_goes_on() {
     play.wait(20_000);
     assert!(play.uses(2) && !play.holds() && play.machine.outlook.is_contested);
     play.event(0, SentinelEvent::Promoting(node(3)));
-    let other = play.dialled(3).expect("the new leader chose another replica");
-    play.hear(Input::DialReady(other, Role::Master));
+    play.finds(3, Role::Master); // The new leader chose another replica.
     assert!(play.uses(3) && !play.holds());
     assert!(play.did(|action| matches!(action, Action::Abandon(_))), "what that cost is counted");
 }
@@ -145,8 +133,7 @@ fn one_that_is_promoted_again_is_dialled_again() {
     assert!(play.holds(), "its clients are about to be closed");
     play.done.clear();
     play.hear(Input::LinkClosed(orphan, "reset".into()));
-    let again = play.dialled(2).expect("the promotion closed its clients");
-    play.hear(Input::DialReady(again, Role::Master));
+    play.finds(2, Role::Master); // The promotion closed its clients.
     assert!(play.uses(2) && !play.holds());
     assert!(!play.did(|action| matches!(action, Action::Abandon(_))));
 }
@@ -167,8 +154,7 @@ fn one_whose_process_is_gone_is_left_at_once() {
     let again = play.dialled(2).expect("a promotion closes the clients, too");
     play.hear(Input::DialFailed(again, refused()));
     the_others_name_the_old_master(&mut play);
-    let back = play.dialled(1).expect("nobody can confirm it");
-    play.hear(Input::DialReady(back, Role::Master));
+    play.finds(1, Role::Master); // Nobody can confirm it.
     assert!(play.uses(1) && !play.holds());
 }
 
@@ -177,12 +163,10 @@ fn one_that_takes_no_writes_for_want_of_replicas_waits_for_its_announcement() {
     let (mut play, candidate) = Play::following();
     play.hear(Input::Refused(candidate, Refusal::NoReplicas));
     the_others_name_the_old_master(&mut play);
-    let back = play.dialled(1).expect("the old master has its replicas yet");
-    play.hear(Input::DialReady(back, Role::Master));
+    play.finds(1, Role::Master); // The old master has its replicas yet.
     assert!(play.uses(1));
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
-    let announced = play.dialled(2).expect("now it gets them");
-    play.hear(Input::DialReady(announced, Role::Master));
+    play.finds(2, Role::Master); // Now it gets them.
     assert!(play.uses(2));
 }
 

@@ -2,11 +2,9 @@
 
 use super::{DISCOVERED, World};
 use crate::client::Input;
-use crate::dice::{UP, known_as, knows, node, says, tick};
-use crate::error::Error;
+use crate::dice::{UP, known_as, knows, node, refused, says, tick};
 use crate::pipeline::Refusal;
 use crate::sentinel::{Leading, SentinelEvent};
-use std::io::ErrorKind;
 
 impl World {
     /// One mishap.
@@ -49,7 +47,7 @@ impl World {
             }
             14 => self.tell(Input::Awake),
             12 => self.tell(Input::Reconnect),
-            13 => self.tell(says(id, Error::io("", &ErrorKind::ConnectionRefused.into()))),
+            13 => self.tell(says(id, refused())),
             _ => {
                 let event = self.event(some_node);
                 self.tell(says(id, event.clone()));

@@ -13,14 +13,15 @@ mod mishaps;
 use super::{Gate, Machine, Policy};
 use crate::client::{Generation, Input};
 use crate::connection::Role;
-use crate::dice::{Dice, UP, hear, known_as, names, node, says, seeds, three_sentinels, tick};
+use crate::dice::{
+    Dice, UP, hear, known_as, names, node, refused, says, seeds, three_sentinels, tick,
+};
 use crate::error::Error;
 use crate::pipeline::Refusal;
 use crate::sentinel::{Answer, SentinelId, View};
 use crate::session::actions::{Action, Purpose};
 use crate::time::Millis;
-use std::collections::{HashMap, VecDeque};
-use std::io::ErrorKind;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 const SEEDS: u64 = 1000;
@@ -39,9 +40,9 @@ struct World {
     /// What each Sentinel believes: node and epoch.
     beliefs: [(usize, u64); 3],
     reachable: [bool; 3],
-    dials: HashMap<Generation, (usize, Purpose)>,
+    dials: BTreeMap<Generation, (usize, Purpose)>,
     /// What a dial said of its node.
-    said: HashMap<Generation, Role>,
+    said: BTreeMap<Generation, Role>,
     link: Option<(Generation, usize)>,
     /// The node in use said that it is a replica.
     denied: bool,
@@ -65,8 +66,8 @@ impl World {
             epoch: 1,
             beliefs: [(0, 1); 3],
             reachable: [true; 3],
-            dials: HashMap::new(),
-            said: HashMap::new(),
+            dials: BTreeMap::new(),
+            said: BTreeMap::new(),
             link: None,
             denied: false,
             gate: Gate::default(),
@@ -109,11 +110,7 @@ impl World {
 
     fn obey(&mut self, action: Action) {
         match action {
-            Action::AskSentinels => {
-                for id in 0..3 {
-                    self.answer(id);
-                }
-            }
+            Action::AskSentinels => (0..3).for_each(|id| self.answer(id)),
             Action::Dial { generation, node: address, purpose } => {
                 let index = usize::from(address.port - 7000);
                 self.dials.insert(generation, (index, purpose));
@@ -162,12 +159,7 @@ impl World {
     /// Lets time pass and dials come to their end.
     fn pass(&mut self, ms: Millis, honest: bool) {
         self.now += ms;
-        let dials: Vec<(Generation, usize, Purpose)> = self
-            .dials
-            .iter()
-            .map(|(&generation, &(index, purpose))| (generation, index, purpose))
-            .collect();
-        for (generation, index, purpose) in dials {
+        for (generation, (index, purpose)) in self.dials.clone() {
             let role = self.role(index);
             let fails = !honest && self.dice.roll(4) == 0;
             if fails {
@@ -193,10 +185,9 @@ impl World {
         self.wild = false;
         self.reachable = [true; 3];
         self.beliefs = [(self.master, self.epoch); 3];
-        let gone = || Error::io("", &ErrorKind::ConnectionRefused.into());
-        self.tell(says(DISCOVERED, gone()));
+        self.tell(says(DISCOVERED, refused()));
         self.now += 60_000;
-        self.tell(says(DISCOVERED, gone()));
+        self.tell(says(DISCOVERED, refused()));
         for id in 0..3 {
             self.tell(says(id, UP));
             self.tell(says(id, known_as(format!("run-{id}"))));
@@ -206,9 +197,7 @@ impl World {
         while self.now < until {
             // As the peers do by themselves, once a second.
             if self.now.is_multiple_of(1000) {
-                for id in 0..3 {
-                    self.answer(id);
-                }
+                (0..3).for_each(|id| self.answer(id));
             }
             self.pass(50 - self.now % 50, true);
         }
