@@ -110,15 +110,6 @@ function named(error, name) {
 }
 
 /**
- * @param {any} error
- * @param {string} name of its command, in the application's spelling
- */
-function calledAs(error, name) {
-  if (error?.command) error.command = { name };
-  return error;
-}
-
-/**
  * The message, with the code unless it is already in there.
  * @param {{message?: string, code?: string}} error
  */
@@ -134,5 +125,4 @@ exports.AbortError = AbortError;
 exports.MaxRetriesPerRequestError = MaxRetriesPerRequestError;
 exports.closed = closed;
 exports.named = named;
-exports.calledAs = calledAs;
 exports.withCode = withCode;

@@ -96,6 +96,9 @@ describe('a client', () => {
     'a transaction': [(client) => void client.multi().call('nonsense').exec(), /^EXECABORT/],
     'a script': [(client) => void client.fails(), /broken/],
     'a command that blocks': [(client) => void client.blpop('text', 1), /^WRONGTYPE/],
+    'one that might have blocked': [(client) => void client.xread('STREAMS', 'text', 0), /^WRONGTYPE/],
+    'a scan': [(client) => void client.hscan('text', 0), /^WRONGTYPE/],
+    'a command that is not supported': [(client) => void client.client('REPLY', 'OFF'), /would break/],
     'a command of a closed client': [(client) => client.disconnect() ?? void client.get('k'), /is closed/]
   };
   for (const [name, [call, message]] of Object.entries(UNHEARD)) {

@@ -72,6 +72,14 @@ describe('what packages ask a client for', () => {
       const missing = (object) => theirs.filter((name) => typeof object[name] !== 'function');
       stage.note(known, missing(c), missing(c.pipeline()));
     },
+    'callbacks in the order of the calls': (c, stage) =>
+      Promise.all([
+        c.call('SET', 'k', 'v', stage.callback('by its name')),
+        c.xread('STREAMS', 's', 0, stage.callback('one that might have blocked')),
+        c.client('GETNAME', stage.callback('one about the connection')),
+        c.unwatch(stage.callback('unwatch')),
+        c.get('k', stage.callback('a plain one'))
+      ]),
     'send_command()': (c, stage) =>
       c
         .send_command('SET', 'k', 'v')

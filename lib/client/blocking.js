@@ -155,7 +155,7 @@ function isFree(core) {
 }
 
 /** Runs a blocking command so that no other command waits behind it. @type {import('./routes').Run} */
-async function runBlocking(core, face, name, args, flags) {
+function runBlocking(core, face, name, args, flags) {
   const time = blockingTime(name, args);
   if (time === undefined) return core.way.request(name, args, flags, face.deadline);
   const deadline = deadlineFor(core, face, time);
@@ -165,13 +165,12 @@ async function runBlocking(core, face, name, args, flags) {
   // With a limit of the application, the connection is closed at its end. If there is another one already, each keeps
   // its part.
   if (!isBounded && isFree(core) && !core.lanes.idle.at(-1)?.node)
-    return occupy(core, () => send(core.connection));
-  try {
-    return await core.lanes.run(send, { limit: isBounded ? deadline : undefined });
-  } catch (error) {
+    return core.reportUnhandled(occupy(core, () => send(core.connection)));
+  const reply = core.lanes.run(send, { limit: isBounded ? deadline : undefined }).catch((error) => {
     if (isBounded && error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE') return null;
     throw error;
-  }
+  });
+  return core.reportUnhandled(reply);
 }
 
 // One by one, because TypeScript 7 exports types of classes only in this form.

@@ -73,7 +73,7 @@ function durable(core, way) {
     request(name, args, flags, timeout) {
       if (!(flags & WRITE)) return way.request(name, args, flags, timeout);
       const written = requestGroup(name, [args], flags, timeout).then(([reply]) => {
-        if (reply instanceof ReplyError) throw named(reply, name);
+        if (reply instanceof ReplyError) throw named(reply, String(args[0]));
         return reply;
       });
       return core.reportUnhandled(written);

@@ -5,7 +5,7 @@ const { commandArguments } = require('../commands/arguments');
 const { LOCAL, WRITE, withRetry } = require('../commands/delivery');
 const { checkNode } = require('../connection/native/find-native');
 const { CLOSE_LIMIT } = require('../connection/times');
-const { RedisError, calledAs, closed } = require('../errors');
+const { RedisError, closed } = require('../errors');
 const { SECRETS, hideSecrets } = require('../hidden');
 const { monitor } = require('./monitor');
 const { statsOf } = require('../metrics/stats');
@@ -234,10 +234,7 @@ function command(client, name, given, asBytes, written = name) {
   const callback = takeCallback(given);
   const args = commandArguments(name, transformArguments(name, given), client.options.keyPrefix);
   args[0] = written;
-  let promise = send(client, name, args, asBytes);
-  if (written !== name) {
-    promise = client.core.reportUnhandled(promise.catch((error) => Promise.reject(calledAs(error, written))));
-  }
+  const promise = send(client, name, args, asBytes);
   return callback === undefined ? promise : nodeify(promise, callback);
 }
 

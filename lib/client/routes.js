@@ -21,7 +21,8 @@ const { Command } = require('./command');
 const plain = (core, face, name, args, flags) => core.way.request(name, args, flags, face.deadline);
 
 /** @type {Run} */
-const subscription = (core, { deadline }, name, args) => core.subscriber.run(name, args, deadline);
+const subscription = (core, { deadline }, name, args) =>
+  core.reportUnhandled(core.subscriber.run(name, args, deadline));
 
 /** @type {Run} */
 const scan = (core, face, name, args, flags) =>
@@ -56,7 +57,18 @@ const REFUSED = {
 };
 
 /** @type {Run} */
-const refused = (_, __, name) => Promise.reject(notHere(name.toUpperCase(), REFUSED[name]));
+const refused = (core, _, name) =>
+  core.reportUnhandled(Promise.reject(notHere(name.toUpperCase(), REFUSED[name])));
+
+/**
+ * For routes that make a promise of their own. Those of a connection report their errors themselves.
+ * @param {Run} run
+ * @returns {Run}
+ */
+const reported =
+  (run) =>
+  (core, ...command) =>
+    core.reportUnhandled(run(core, ...command));
 
 /** @type {Record<string, Run>} */
 const ROUTES = {
@@ -65,15 +77,17 @@ const ROUTES = {
     'blpop brpop brpoplpush blmove bzpopmin bzpopmax blmpop bzmpop blmovem bzmove xread xreadgroup'
   ),
   ...ofAll(subscription, 'subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe'),
-  ...ofAll(scan, 'scan hscan sscan zscan'),
-  ...ofAll(waitForReplicas, 'wait waitaof'),
+  ...ofAll(reported(scan), 'scan hscan sscan zscan'),
+  ...ofAll(reported(waitForReplicas), 'wait waitaof'),
   ...ofAll(end, 'exec discard'),
-  watch: (core, { deadline }, _, args, flags) => core.watches.watch(args.slice(1), flags & BYTES, deadline),
+  watch: reported((core, { deadline }, _, args, flags) =>
+    core.watches.watch(args.slice(1), flags & BYTES, deadline)
+  ),
   unwatch: (core, { deadline }, _, __, flags) => core.watches.unwatch(flags & BYTES, deadline),
-  select: selectDatabase,
-  auth: authenticate,
+  select: reported(selectDatabase),
+  auth: reported(authenticate),
   client: runClientCommand,
-  quit,
+  quit: reported(quit),
   ...ofAll(refused, Object.keys(REFUSED).join(' '))
 };
 
@@ -155,7 +169,7 @@ function sendOn(face, name, args, asBytes, given) {
   const reply =
     route.run === undefined
       ? core.way.request(name, args, flags, face.deadline)
-      : core.reportUnhandled(runOn(core, face, name, args, flags));
+      : runOn(core, face, name, args, flags);
   if (!core.hasLegacyShapes && transform === undefined) return reply;
   const shaped = core.hasLegacyShapes ? reply.then((value) => legacyShape(name, value)) : reply;
   return core.reportUnhandled(transform === undefined ? shaped : shaped.then(transform));
@@ -169,7 +183,7 @@ function runOn(core, face, name, args, flags) {
 }
 
 /** Commands that change the connection, which a transaction shares with all others. */
-const NOT_WITHIN = new Set([subscription, quit, ROUTES.select]);
+const NOT_WITHIN = new Set([subscription, ROUTES.quit, ROUTES.select]);
 
 /**
  * @param {string} name

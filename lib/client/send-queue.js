@@ -4,7 +4,7 @@
 
 const { BYTES, IDEMPOTENT, TRANSACTION, WRITE, deliveryFlags, withRetry } = require('../commands/delivery');
 const { changesOfRead, unsafeTogether } = require('../commands/together');
-const { ReplyError, calledAs, named } = require('../errors');
+const { ReplyError, named } = require('../errors');
 const { reconnectFor } = require('./guards');
 const { flagsWithin, send } = require('./routes');
 const { answerCallbacks, replyTransformer } = require('./callbacks');
@@ -52,7 +52,7 @@ async function sendQueue(client, queue) {
 function sendOne(client, queued, unsafe) {
   const { name, args, asBytes, script } = queued;
   /** @param {any} error @returns {Outcome[]} */
-  const failed = (error) => [[script ? error : calledAs(error, /** @type {string} */ (args[0]))]];
+  const failed = (error) => [[error]];
   try {
     const flags = unsafe?.has(queued)
       ? (script?.flags ?? deliveryFlags(name, args)) & ~IDEMPOTENT

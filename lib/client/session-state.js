@@ -86,7 +86,7 @@ const tracked = new Set();
 /** @type {Run} */
 function runClientCommand(core, { deadline }, _, args, flags) {
   const [subcommand, mode] = args.slice(1, 3).map((arg) => String(arg).toLowerCase());
-  if (subcommand === 'reply') return Promise.reject(notHere('CLIENT REPLY', ANSWERED));
+  if (subcommand === 'reply') return core.reportUnhandled(Promise.reject(notHere('CLIENT REPLY', ANSWERED)));
   if (subcommand !== 'tracking') return core.way.request('client', args, flags, deadline);
   const at = args.findIndex((arg) => String(arg).toLowerCase() === 'redirect') + 1;
   const listener = at > 0 ? clientWith(String(args[at])) : undefined;

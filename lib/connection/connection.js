@@ -139,7 +139,7 @@ class Connection {
    */
   request(name, args, flags, timeout, replies = 1, read = undefined) {
     const promise = new Promise(capture);
-    const pending = newPending(this, name, 1, flags, this.isObserved ? [args] : undefined);
+    const pending = newPending(this, name, args[0], 1, flags, this.isObserved ? [args] : undefined);
     if (read !== undefined) {
       const { resolve } = pending;
       pending.resolve = (reply) => {
@@ -179,7 +179,9 @@ class Connection {
    */
   requestGroup(name, commands, flags, timeout) {
     const promise = new Promise(capture);
-    const pending = newPending(this, name, commands.length, flags, this.isObserved ? commands : undefined);
+    const { length } = commands;
+    const spelling = length === 1 ? commands[0][0] : name;
+    const pending = newPending(this, name, spelling, length, flags, this.isObserved ? commands : undefined);
     this.submit(pending, commands, flags, timeout);
     return promise;
   }

@@ -12,7 +12,7 @@ const OWN_FILES = path.join(ROOT, 'lib') + path.sep;
  * @typedef {object} Pending the promise of a request
  * @property {(value: any) => void} resolve
  * @property {(error: any) => void} reject
- * @property {string} name
+ * @property {string} name for errors, in the application's spelling
  * @property {number} replies
  * @property {Error | undefined} origin its stack shows the application's call, with `showFriendlyErrorStack`
  * @property {boolean} isOwn what the client asks for itself: neither counted nor measured nor traced
@@ -94,16 +94,18 @@ function capture(resolve, reject) {
  * What is known about the promise that `capture` has seen last.
  * @param {import('./connection').Connection} connection
  * @param {string} name
+ * @param {any} spelling
  * @param {number} replies
  * @param {number} flags
  * @param {import('./encode').Argument[][]} [observed] the commands, if they are measured or traced
  * @returns {Pending}
  */
-function newPending({ isAsking, observation, showFriendlyErrorStack }, name, replies, flags, observed) {
+function newPending(connection, name, spelling, replies, flags, observed) {
+  const { isAsking, observation, showFriendlyErrorStack } = connection;
   return {
     resolve: captured.resolve,
     reject: captured.reject,
-    name,
+    name: spelling,
     replies,
     origin: showFriendlyErrorStack ? new Error() : undefined,
     isOwn: isAsking,
