@@ -534,6 +534,8 @@ declare namespace createHelpers {
     | 'REDIS_SENTINEL_AWAY'
     /** The Sentinels that answer are too few to replace a master that fails. */
     | 'REDIS_SENTINELS_TOO_FEW'
+    /** The node loads its data, and the client waits for it. */
+    | 'REDIS_NODE_LOADING'
     /** The node does not answer. */
     | 'REDIS_NODE_SILENT'
     /**

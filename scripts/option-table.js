@@ -56,7 +56,7 @@ meaningless | failoverDetector | the client always listens to all Sentinels
 meaningless | sentinelReconnectStrategy | for ioredis' failover detector; connections to Sentinels have their own schedule here
 meaningless | sentinelMaxConnections | for ioredis' failover detector; the client connects to all Sentinels
 meaningless | disconnectTimeout | closing waits for answers for at most two seconds
-meaningless | enableReadyCheck | commands that a loading server refuses (LOADING) are retried until their deadline
+meaningless | enableReadyCheck | a server that loads its data is always waited for
 meaningless | maxLoadingRetryTime | see enableReadyCheck
 meaningless | enableAutoPipelining | commands of one turn of the event loop are always sent together
 meaningless | autoPipeliningIgnoredCommands | see enableAutoPipelining

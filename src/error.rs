@@ -31,6 +31,7 @@ enum Kind {
     Protocol,
     Auth,
     Server,
+    Loading,
     SentinelsUnreachable,
     MasterUnknown,
     WrongRole,
@@ -52,7 +53,7 @@ impl Kind {
             Self::Tls => "ERR_REDIS_TLS",
             Self::Protocol => "ERR_REDIS_PROTOCOL",
             Self::Auth => "ERR_REDIS_AUTH",
-            Self::Server => "ERR_REDIS_HANDSHAKE",
+            Self::Server | Self::Loading => "ERR_REDIS_HANDSHAKE",
             Self::SentinelsUnreachable => "ERR_REDIS_SENTINELS_UNREACHABLE",
             Self::MasterUnknown => "ERR_REDIS_MASTER_UNKNOWN",
             Self::WrongRole => "ERR_REDIS_WRONG_ROLE",
@@ -168,6 +169,7 @@ impl Error {
         let code = text.split(' ').next().unwrap_or_default();
         let kind = match code {
             "NOAUTH" | "WRONGPASS" | "NOPERM" => Kind::Auth,
+            "LOADING" => Kind::Loading,
             // Before Redis 6, the error for a wrong or needless password is a plain ERR.
             _ if text.contains("invalid password") || text.contains("AUTH") => Kind::Auth,
             _ => Kind::Server,
@@ -214,6 +216,11 @@ impl Error {
         self.0.kind == Kind::Refused
     }
 
+    /// True if the server has started, and takes commands once it has read its data.
+    pub fn is_loading(&self) -> bool {
+        self.0.kind == Kind::Loading
+    }
+
     /// True if the peer has closed the connection.
     pub fn is_reset(&self) -> bool {
         self.0.kind == Kind::Reset
@@ -252,6 +259,7 @@ impl Error {
             // What the server says, and names of options.
             Kind::Auth
             | Kind::Server
+            | Kind::Loading
             | Kind::MasterUnknown
             | Kind::Configuration
             | Kind::Internal => return self.without_node().to_owned(),

@@ -1,9 +1,12 @@
 'use strict';
 
+const { randomBytes } = require('node:crypto');
 const { once } = require('node:events');
+const fs = require('node:fs');
 const { before, describe } = require('node:test');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { freePort } = require('../../scripts/servers/free-ports');
+const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 const { startServer } = require('../support/scripted-server');
 const { compareAll } = require('../support/side-by-side');
@@ -180,6 +183,26 @@ describe('a client lives as in ioredis', () => {
       await waiting;
       await stage.outcome('connect', client.connect());
       await stage.outcome('ping', client.ping());
+    },
+    'a server that loads its data is waited for, whatever limits the attempts': async (_, stage) => {
+      const own = await startRedis();
+      try {
+        await own.cli('MSET', ...Array.from({ length: 200 }, () => randomBytes(600).toString('hex')));
+        await own.cli('SAVE');
+        // Redis 6 answers nothing meanwhile.
+        const answers = await own.cli('CONFIG', 'GET', 'loading-process-events-interval-bytes');
+        fs.appendFileSync(
+          own.config,
+          `key-load-delay 5000\n${answers.slice(0, 1).map((name) => `${name} 1024`)}\n`
+        );
+        await own.restart();
+        const limits = { maxRetriesPerRequest: 0, connectTimeout: 400, ...noRetry };
+        const client = recordLife(stage.create({ port: own.port, lazyConnect: true, ...limits }), stage);
+        stage.note(await Promise.all([client.connect(), client.dbsize()]));
+        client.removeAllListeners().disconnect();
+      } finally {
+        await own.stop();
+      }
     },
     'quit() twice': async (_, stage) => {
       const client = stage.create();

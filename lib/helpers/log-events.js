@@ -8,6 +8,7 @@ const LIFECYCLE_EVENTS = ['ready', 'connect', 'reconnecting', 'end'];
 const GRAVE_WARNINGS = new Set([
   'REDIS_IS_SENTINEL',
   'REDIS_NODE_IS_REPLICA',
+  'REDIS_NODE_LOADING',
   'REDIS_MASTER_UNREACHABLE',
   'REDIS_SENTINELS_TOO_FEW'
 ]);

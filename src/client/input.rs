@@ -36,6 +36,8 @@ pub enum Input {
     DialReady(Generation, Role),
     /// The same, but it leads to the server of the connection in use.
     LedBack(Generation, Role),
+    /// A connection attempt waits for a node that loads its data, and has said so.
+    DialWaits(Error),
     /// A connection attempt has failed.
     DialFailed(Generation, Error),
     /// The ending connection has answered commands.

@@ -8,12 +8,12 @@ use crate::connection::{Conversation, Link, Probe, Replication, Role, dial};
 use crate::error::Error;
 use crate::pipeline::ask_reply_limit;
 use crate::session::actions::Purpose;
-use crate::time::{duration, millis, pause_after};
+use crate::time::{TICK, duration, millis, pause_after};
 use std::time::Instant;
 use tokio::time::sleep;
 
-/// Connects to a node. If its promotion is expected, waits until it reports itself as master; if there is a
-/// silent connection to it, until that one is proven to be dead.
+/// Connects to a node. If it loads its data, waits for that; if its promotion is expected, until it reports itself as
+/// master; if there is a silent connection to it, until that one is proven to be dead.
 pub(super) async fn reach(
     config: &Config,
     client: &Client,
@@ -21,8 +21,21 @@ pub(super) async fn reach(
     generation: Generation,
     purpose: Purpose,
 ) -> Result<(Link, Replication), Error> {
-    let database = client.pipeline().database();
-    let (link, mut said) = dial(config, node, database, generation).await?;
+    let mut loading_since = None;
+    let (link, mut said) = loop {
+        let database = client.pipeline().database();
+        match dial(config, node.clone(), database, generation).await {
+            // No failed attempt: `retryStrategy` and `maxRetriesPerRequest` would give up on a server that is well.
+            Err(error) if error.is_loading() && purpose == Purpose::Serve => {
+                let since = loading_since.get_or_insert_with(|| {
+                    client.tell(Input::DialWaits(error));
+                    Instant::now()
+                });
+                sleep(duration(pause_after(millis(since.elapsed())).max(TICK))).await;
+            }
+            dialled => break dialled?,
+        }
+    };
     if let (Some(journal), Some(history)) = (&mut client.pipeline().journal, &said.history) {
         journal.learn(history);
     }

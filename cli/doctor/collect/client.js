@@ -2,6 +2,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../../lib/client/redis');
+const { connectNow } = require('./dial');
 
 /**
  * Connects as an app would with these options, and reports the result.
@@ -25,7 +26,7 @@ async function collectClient(options, limit) {
   const start = performance.now();
   const late = { code: 'ETIMEDOUT', message: `the client was not ready within ${limit} ms` };
   try {
-    const first = await Promise.race([client.connect(), sleep(limit, late, { ref: false })]);
+    const first = await Promise.race([connectNow(client), sleep(limit, late, { ref: false })]);
     if (first === late) return { error: late };
     return { readyAfter: performance.now() - start, node, needless };
   } catch (error) {

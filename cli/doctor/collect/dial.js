@@ -1,6 +1,7 @@
 'use strict';
 
 const { Redis } = require('../../../lib/client/redis');
+const { ConnectionError } = require('../../../lib/errors');
 const { toText, translated } = require('../../address');
 const { holdersOf, sourceFor } = require('./machine');
 
@@ -23,6 +24,15 @@ const nodeAccess = ({ username, password, tls, natMap, family }) => ({
 const sentinelAccess = ({ sentinelUsername, sentinelPassword, sentinelTLS, natMap, family }) =>
   nodeAccess({ username: sentinelUsername, password: sentinelPassword, tls: sentinelTLS, natMap, family });
 
+/** As `connect()`, but a node that loads its data is not waited for. @param {any} client */
+const connectNow = (client) =>
+  new Promise((resolve, reject) => {
+    client.on('warning', (/** @type {any} */ { code, message }) => {
+      if (code === 'REDIS_NODE_LOADING') reject(new ConnectionError(message, 'ERR_REDIS_HANDSHAKE'));
+    });
+    client.connect().then(resolve, reject);
+  });
+
 /**
  * Connects to a node or a Sentinel, without following a failover.
  * @param {Record<string, any>} options of `Redis`
@@ -43,7 +53,7 @@ async function dial(options) {
       reconnectDelayMax: 60_000
     });
     client.on('error', () => {});
-    await client.connect();
+    await connectNow(client);
     return {
       client: client.withOptions({ retry: 'never' }),
       reach: { ok: true, ms: performance.now() - start }
@@ -114,4 +124,4 @@ async function ask(client, denied, ...command) {
   }
 }
 
-module.exports = { LIMIT, ask, dial, nodeAccess, roundTrip, sentinelAccess, tally };
+module.exports = { LIMIT, ask, connectNow, dial, nodeAccess, roundTrip, sentinelAccess, tally };

@@ -135,6 +135,7 @@ impl Machine {
             Input::News(news) => self.on_news(now, &news),
             Input::DialReady(generation, role) => self.on_dial_ready(now, generation, role),
             Input::LedBack(generation, role) => self.on_led_back(now, generation, role),
+            Input::DialWaits(error) => self.on_dial_waits(error),
             Input::DialFailed(generation, error) => self.on_dial_failed(now, generation, error),
             Input::LinkUsed(generation) => self.on_link_used(generation),
             Input::LinkBusy(generation) => self.on_link_busy(generation),

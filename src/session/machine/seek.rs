@@ -249,6 +249,12 @@ impl Machine {
         }
     }
 
+    pub(super) fn on_dial_waits(&mut self, error: Error) {
+        self.warn("REDIS_NODE_LOADING", error.message());
+        self.actions.push(Action::Cause(error.brief()));
+        self.last_error = Some(error);
+    }
+
     pub(super) fn on_dial_failed(&mut self, now: Millis, generation: Generation, error: Error) {
         let Some(dial) = self.take_dial(generation) else { return };
         match dial.purpose {
