@@ -204,6 +204,15 @@ describe('a client lives as in ioredis', () => {
         await own.stop();
       }
     },
+    'a replica that serves no stale data lets in who wants to promote it': async (_, stage) => {
+      const replicaOf = { host: '127.0.0.1', port: await freePort() };
+      const own = await startRedis({ replicaOf, args: ['replica-serve-stale-data no'] });
+      const client = stage.create({ port: own.port, lazyConnect: true, ...noRetry });
+      await stage.outcome('connect', client.connect());
+      await stage.outcome('promote', client.replicaof('NO', 'ONE'));
+      await stage.outcome('set', client.set('k', 'v'));
+      await own.stop();
+    },
     'quit() twice': async (_, stage) => {
       const client = stage.create();
       await nextEvent(client, 'ready');

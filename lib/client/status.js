@@ -4,7 +4,7 @@ const { channel } = require('node:diagnostics_channel');
 const { nextTick } = require('../clock');
 const { ConnectionError } = require('../errors');
 const { answer } = require('./questions');
-const { IDEMPOTENT } = require('../commands/delivery');
+const { IDEMPOTENT, NO_RETRY } = require('../commands/delivery');
 const { trackAgain } = require('./session-state');
 const { ownDelay, retryDelay } = require('../options/retry-strategy');
 
@@ -113,7 +113,7 @@ function approachReady(client, roundTrips) {
   // Replies to commands of the application come after `ready`, also those that wait behind what is delivered now.
   if (roundTrips > 0 && !closing && connection.pending.size === 0 && connection.pushes.isEmpty) {
     const next = () => approachReady(client, roundTrips - 1);
-    connection.ask('ping', ['ping'], IDEMPOTENT, deadline, 1, next).catch(next);
+    connection.ask('ping', ['ping'], IDEMPOTENT | NO_RETRY, deadline, 1, next).catch(next);
     return;
   }
   // In a turn of its own, so that code that awaits `connect` can listen for it, and code that awaits `ready` goes on first.

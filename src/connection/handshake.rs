@@ -203,10 +203,10 @@ fn identity(replies: &[Reply], steps: &[Step]) -> Option<Identity> {
     }
 }
 
-/// True if `PING` was refused for a reason that does not concern other commands: the ACL denies `PING`, or
-/// the server refuses writes because it cannot save.
+/// True if `PING` was refused for a reason that does not concern all commands: the ACL denies `PING`, the server
+/// refuses writes because it cannot save, or it is a replica that serves no data without its master.
 fn is_ready(refusal: &str) -> bool {
-    refusal.starts_with("NOPERM") || refusal.starts_with("MISCONF")
+    ["NOPERM", "MISCONF", "MASTERDOWN"].iter().any(|code| refusal.starts_with(code))
 }
 
 /// What a command of the handshake is for, which decides what a refusal means.
