@@ -114,44 +114,26 @@ describe('TLS', () => {
   pair('JAMBONES_REDIS_TLS_KEY_FILE', 'JAMBONES_REDIS_TLS_CERT_FILE', key);
   pair('JAMBONES_REDIS_TLS_CERT_FILE', 'JAMBONES_REDIS_TLS_KEY_FILE', cert);
 
-  const unreadable = (reason, at) =>
-    `names the file "${at}", which cannot be read: ${reason}. Expected a PEM file that this process may read. ` +
+  const unreadable = (reason) =>
+    `cannot be read: ${reason}. Expected a PEM file that this process may read. ` +
     'Correct the path or the permissions, or unset the variable.';
-  for (const variable of Object.keys(FILES)) {
-    const reason = `ENOENT: no such file or directory, open '${missing}'`;
+  const mixedUp = (name) =>
+    `holds no ${name}. Expected a ${name} (-----BEGIN ...-----). Check that the files are not mixed up, and ` +
+    'convert DER to PEM.';
+  const gone = unreadable(`ENOENT: no such file or directory, open '${missing}'`);
+  for (const [variable, at, fault] of [
+    ...Object.keys(FILES).map((variable) => [variable, missing, gone]),
+    ['JAMBONES_REDIS_TLS_CA_FILE', folder, unreadable('EISDIR: illegal operation on a directory, read')],
+    ['JAMBONES_REDIS_TLS_CA_FILE', key, mixedUp('PEM certificate')],
+    ['JAMBONES_REDIS_TLS_KEY_FILE', cert, mixedUp('PEM private key')],
+    ['JAMBONES_REDIS_TLS_CERT_FILE', key, mixedUp('PEM certificate')]
+  ]) {
+    const env = { ...ON, ...FILES, [variable]: at };
     refuses(
-      `${variable} does not exist`,
-      { ...ON, ...FILES, [variable]: missing },
+      `${variable}=${at.replace(folder, '.')}`,
+      env,
       variable,
-      unreadable(reason, missing)
+      `names the file "${at}", which ${fault}`
     );
   }
-  refuses(
-    'a folder',
-    { ...ON, JAMBONES_REDIS_TLS_CA_FILE: folder },
-    'JAMBONES_REDIS_TLS_CA_FILE',
-    unreadable('EISDIR: illegal operation on a directory, read', folder)
-  );
-
-  const mixedUp = (at, name) =>
-    `names the file "${at}", which holds no ${name}. Expected a ${name} (-----BEGIN ...-----). Check that the ` +
-    'files are not mixed up, and convert DER to PEM.';
-  refuses(
-    'a key for a CA',
-    { ...ON, JAMBONES_REDIS_TLS_CA_FILE: key },
-    'JAMBONES_REDIS_TLS_CA_FILE',
-    mixedUp(key, 'PEM certificate')
-  );
-  refuses(
-    'a certificate for a key',
-    { ...ON, ...FILES, JAMBONES_REDIS_TLS_KEY_FILE: cert },
-    'JAMBONES_REDIS_TLS_KEY_FILE',
-    mixedUp(cert, 'PEM private key')
-  );
-  refuses(
-    'a key for a certificate',
-    { ...ON, ...FILES, JAMBONES_REDIS_TLS_CERT_FILE: key },
-    'JAMBONES_REDIS_TLS_CERT_FILE',
-    mixedUp(key, 'PEM certificate')
-  );
 });

@@ -1,10 +1,19 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
 const { describe, it } = require('node:test');
 const { callLifetimes, optionsFromEnvironment: options } = require('../../lib/options/environment');
 const { refuses } = require('../support/refuses');
 const { VARIABLES } = require('../../lib/helpers/variables');
+
+const SENTINEL_MODE = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'jambonz' };
+
+it('docs/configuration.md has every variable', () => {
+  const text = fs.readFileSync(path.join(__dirname, '../../docs/configuration.md'), 'utf8');
+  for (const name of Object.keys(VARIABLES)) assert.ok(text.includes(`\n| \`${name}\``), name);
+});
 
 describe('one Redis', () => {
   it('is at localhost:6379 if nothing is set, or only empty variables', () => {
@@ -45,6 +54,79 @@ describe('one Redis', () => {
     'JAMBONES_REDIS_HOST',
     'is "***@redis:6379". Expected a host name or an IP address. Give host, port and credentials each in its own variable.'
   );
+});
+
+describe('Sentinels', () => {
+  it('all credentials, those of the data nodes and those of the Sentinels', () => {
+    const read = options({
+      ...SENTINEL_MODE,
+      JAMBONES_REDIS_SENTINEL_MASTER_NAME: ' jambonz ',
+      JAMBONES_REDIS_SENTINEL_USERNAME: ' app ',
+      JAMBONES_REDIS_SENTINEL_PASSWORD: ' data ',
+      JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: ' watcher ',
+      JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: ' sentinel '
+    });
+    assert.deepEqual(read, {
+      sentinels: [{ host: 's1', port: 26379 }],
+      name: 'jambonz',
+      username: 'app',
+      password: ' data ',
+      sentinelUsername: 'watcher',
+      sentinelPassword: ' sentinel '
+    });
+  });
+
+  it('what belongs to one Redis is ignored', () => {
+    const read = options({
+      ...SENTINEL_MODE,
+      JAMBONES_REDIS_HOST: 'a b',
+      JAMBONES_REDIS_PORT: 'x',
+      JAMBONES_REDIS_USERNAME: 'x',
+      JAMBONES_REDIS_PASSWORD: 'x'
+    });
+    assert.deepEqual(read, { sentinels: [{ host: 's1', port: 26379 }], name: 'jambonz' });
+  });
+
+  for (const name of [undefined, '', ' ']) {
+    refuses(
+      `master name ${JSON.stringify(name)}`,
+      {
+        JAMBONES_REDIS_SENTINELS: 's1',
+        ...(name !== undefined && { JAMBONES_REDIS_SENTINEL_MASTER_NAME: name })
+      },
+      'JAMBONES_REDIS_SENTINEL_MASTER_NAME',
+      'is not set, but JAMBONES_REDIS_SENTINELS is. Expected the name the Sentinels monitor the master under. ' +
+        'Set it to the name in their "sentinel monitor <name> ..." line, or unset the list of Sentinels.'
+    );
+  }
+
+  const refusesList = (name, list, message) =>
+    refuses(name, { ...SENTINEL_MODE, JAMBONES_REDIS_SENTINELS: list }, 'JAMBONES_REDIS_SENTINELS', message);
+
+  for (const list of [' ', ',', ' , ,']) {
+    refusesList(
+      `list ${JSON.stringify(list)}`,
+      list,
+      `is "${list}" and names no Sentinel. Expected host[:port], separated by commas. Name at least one, or unset it and set JAMBONES_REDIS_HOST to use one Redis.`
+    );
+  }
+  const separate = 'Separate the Sentinels by commas and leave out schemes, paths and credentials.';
+  for (const [what, list, shown, advice = separate] of [
+    ['no IPv6 in brackets', '[s1]:26379', '[s1]:26379', 'What stands in brackets is not an IPv6 address.'],
+    ['a URL, without its password', 'redis://:hush@s1:26379', '***@s1:26379'],
+    ['a URL whose password has a comma', 'redis://:hu,sh@s1:26379,s2:26379', '***@s1:26379,s2:26379'],
+    ['a URL without an end', 's1,redis://:hush', 'redis://***'],
+    ['no host', ':26379', ':26379']
+  ]) {
+    refusesList(what, list, `has the entry "${shown}". Expected host or host:port. ${advice}`);
+  }
+  for (const entry of ['s1:', 's1:x', 's1:0', 's1:65536', '[::1]:x']) {
+    refusesList(
+      `port in ${entry}`,
+      entry,
+      `has the entry "${entry}". Expected a port from 1 to 65535. Set it to the port that Sentinel listens on.`
+    );
+  }
 });
 
 describe('lifetimes of calls', () => {

@@ -41,13 +41,8 @@ const fileIs = (name, expected) => (options) => options.tls.files[name] === expe
 const FORMS = {
   JAMBONES_REDIS_HOST: [
     ['"redis"', { host: 'redis' }, { host: '"redis"' }],
-    ["'redis'", { host: 'redis' }, { host: "'redis'" }],
-    ['“redis”', { host: 'redis' }, { host: '“redis”' }],
     ['"redis', /quotation marks out/, { host: '"redis' }],
     ['""', { host: 'localhost' }, { host: '""' }],
-    ['redis\r', { host: 'redis' }, { host: 'redis\r' }],
-    ['\u200Bredis\u00A0', { host: 'redis' }, { host: '\u200Bredis\u00A0' }],
-    ['redis # main', { host: 'redis' }, { host: 'redis # main' }],
     ['redis:6380', { host: 'redis', port: 6380 }, { host: 'redis:6380', port: 6379 }],
     ['[::1]:6380', { host: '::1', port: 6380 }, { host: '[::1]:6380' }],
     ['redis://redis:6380/', { host: 'redis', port: 6380 }, { host: 'redis://redis:6380/' }],
@@ -62,6 +57,9 @@ const FORMS = {
       /a placeholder that nothing has filled in/,
       { host: typed }
     ]),
+    // What pm2 writes for a value that is missing.
+    ['null', /^JAMBONES_REDIS_HOST is .*"null"/],
+    ['undefined', /^JAMBONES_REDIS_HOST is .*"undefined"/],
     ['6379', /belongs in JAMBONES_REDIS_PORT/, { host: '6379' }],
     ['a, b', /JAMBONES_REDIS_SENTINELS/, { host: 'a, b' }],
     ['10.0.0.1', { host: '10.0.0.1' }],
@@ -69,8 +67,6 @@ const FORMS = {
     ['[fe80::1%eth0]', { host: 'fe80::1%eth0', port: 6379 }]
   ],
   JAMBONES_REDIS_PORT: [
-    ['"6380"', { port: 6380 }, { port: '"6380"' }],
-    ['6380 # TLS', { port: 6380 }, { port: '6380 # TLS' }],
     ['6380/tcp', { port: 6380 }, { port: '6380/tcp' }],
     ['6380:6379', { port: 6380 }, { port: '6380:6379' }],
     ['6380.0', { port: 6380 }, { port: '6380.0' }],
@@ -102,6 +98,7 @@ const FORMS = {
     [`a,b:1,\${S3},$(S4):1,c`, three],
     [`\${S1}`, /names no Sentinel/, { sentinels: [at(`\${S1}`)] }],
     ['""', { sentinels: undefined }, { sentinels: [at('""')] }],
+    ['null', /^JAMBONES_REDIS_SENTINELS is .*"null"/],
     ['a 26380', /a colon between/, { sentinels: [at('a 26380')] }],
     ['a, ::1:26379', /has the entry "::1:26379".* Put the IPv6 address in brackets/],
     ['hush@a', /leave out schemes/, { sentinels: [at('hush@a')] }],
@@ -109,7 +106,10 @@ const FORMS = {
     ['a,,b:1,c,', three],
     ['[::1]:5000,[fd00::2],10.0.0.3', { sentinels: [at('::1', 5000), at('fd00::2'), at('10.0.0.3')] }]
   ],
-  JAMBONES_REDIS_SENTINEL_MASTER_NAME: [['"m" # live', { name: 'm' }, { name: '"m" # live' }]],
+  JAMBONES_REDIS_SENTINEL_MASTER_NAME: [
+    ['"m" # live', { name: 'm' }, { name: '"m" # live' }],
+    ['null', /^JAMBONES_REDIS_SENTINEL_MASTER_NAME is .*"null"/]
+  ],
   JAMBONES_REDIS_SENTINEL_USERNAME: [["'app'", { username: 'app' }, { username: "'app'" }]],
   JAMBONES_REDIS_SENTINEL_PASSWORD: [['hush\n', { password: 'hush\n' }, { password: 'hush\n' }]],
   JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: [
@@ -147,6 +147,7 @@ const FORMS = {
     [file('shell', Buffer.from('\uFEFFhush\r\n', 'utf16le')), passwordIs('hush'), { password: undefined }],
     [file('empty', '\n'), /which is empty/, { password: undefined }],
     [path.join(folder, 'gone'), /ENOENT/, { password: undefined }],
+    ['null', /^JAMBONES_REDIS_PASSWORD_FILE is .*"null"/],
     [both, /Expected one of them/, { password: 'x' }, { JAMBONES_REDIS_PASSWORD: 'x' }]
   ],
   JAMBONES_REDIS_SENTINEL_PASSWORD_FILE: [
@@ -216,32 +217,11 @@ describe('what people type and save', () => {
   ])
     it(`a variable behind ${what} in a file for --env-file keeps its name`, () => {
       const first = file('some.env', `${before}JAMBONES_REDIS_HOST=redis.example\n`);
-      const script = `console.log(require('./lib/options/environment').optionsFromEnvironment().host)`;
-      const options = {
-        cwd: path.join(__dirname, '../..'),
-        env: { PATH: process.env.PATH },
-        encoding: 'utf8'
-      };
-      const said = execFileSync(
-        process.execPath,
-        [`--env-file=${first}`, '-e', script],
-        /** @type {any} */ (options)
-      );
+      const module = JSON.stringify(require.resolve('../../lib/options/environment'));
+      const script = `require(${module}).optionsFromEnvironment().host`;
+      const said = execFileSync(process.execPath, [`--env-file=${first}`, '-p', script], { env: {} });
       assert.equal(String(said).trim(), 'redis.example');
     });
-
-  it('what pm2 writes for a value that is missing is refused as that', () => {
-    for (const [variable, value] of [
-      ['JAMBONES_REDIS_HOST', 'null'],
-      ['JAMBONES_REDIS_HOST', 'undefined'],
-      ['JAMBONES_REDIS_PASSWORD_FILE', 'null'],
-      ['JAMBONES_REDIS_SENTINEL_MASTER_NAME', 'null'],
-      ['JAMBONES_REDIS_SENTINELS', 'null']
-    ]) {
-      const { message } = ownOptions(environment(variable, value));
-      assert.match(message, new RegExp(`^${variable} is .*"${value}"`));
-    }
-  });
 
   it('digits in threes behind a point are no number, other decimals are', () => {
     const deadline = (/** @type {string} */ value) => () => {

@@ -133,7 +133,7 @@ const DIFFERENCES = [
     theirs: 'a blank after a comma, or `[::1]:26379`, makes an entry unusable',
     ours: 'both work',
     why: 'charts and people write them',
-    test: 'options/environment-sentinels.test.js'
+    test: 'options/environment.test.js'
   },
   {
     id: 'environment-tls-words',
