@@ -5,7 +5,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { readConfiguration } = require('../../cli/doctor/collect/configuration');
-const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { VARIABLES } = require('../../lib/helpers/variables');
 
 const SECRET = 'hunter2';
@@ -60,20 +60,13 @@ describe('the configuration as the doctor understands it', () => {
     ]);
   });
 
-  it('finds a file whose content is of no use', (t) => {
-    const folder = temporaryFolder('configuration-');
-    t.after(() => removeFolder(folder));
-    const file = path.join(folder, 'ca.pem');
-    fs.writeFileSync(file, '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
-    const env = { ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: file };
-    assert.deepEqual(problemsOf(env), ['JAMBONES_REDIS_TLS_CA_FILE']);
-  });
-
-  it('finds what is missing', () => {
+  it('finds what is missing, and a file whose content is of no use', () => {
+    const tls = (variable, file) => problemsOf({ ENABLE_JAMBONES_REDIS_TLS: '1', [variable]: file });
     assert.deepEqual(problemsOf({ JAMBONES_REDIS_SENTINELS: 'a' }), ['JAMBONES_REDIS_SENTINEL_MASTER_NAME']);
-    assert.deepEqual(problemsOf({ ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_KEY_FILE: '/k' }), [
-      'JAMBONES_REDIS_TLS_CERT_FILE'
-    ]);
+    assert.deepEqual(tls('JAMBONES_REDIS_TLS_KEY_FILE', '/k'), ['JAMBONES_REDIS_TLS_CERT_FILE']);
+    const file = path.join(temporaryFolder('configuration-'), 'ca.pem');
+    fs.writeFileSync(file, '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
+    assert.deepEqual(tls('JAMBONES_REDIS_TLS_CA_FILE', file), ['JAMBONES_REDIS_TLS_CA_FILE']);
   });
 
   it('masks secrets, also those that were pasted where none belongs', () => {

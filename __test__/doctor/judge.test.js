@@ -33,38 +33,26 @@ function judgeEach(healthy, cases) {
   }
 }
 
-describe('what the doctor makes of a Sentinel group', () => {
-  it('nothing to complain about', () => {
-    const findings = judge(healthyFacts());
-    assert.deepEqual(
-      findings.filter(({ level }) => level !== 'ok'),
-      []
-    );
-    assert.equal(exitCode(findings), 0);
-    assert.deepEqual(verdict(healthyFacts(), findings), { works: true, survives: true });
-  });
-  it('Sentinels that say of one another that the master is down hear one another', () => {
-    const facts = healthyFacts();
-    for (const { peers = [] } of facts.sentinels) for (const { flags } of peers) flags.push('master_down');
-    assert.deepEqual(
-      judge(facts).filter(({ level }) => level !== 'ok'),
-      []
-    );
-  });
-  judgeEach(healthyFacts, SENTINEL_CASES);
-  judgeEach(healthyFacts, NODE_CASES);
-});
+const problemsIn = (facts) => judge(facts).filter(({ level }) => level !== 'ok');
 
-describe('what the doctor makes of one Redis', () => {
-  it('nothing to complain about', () => {
-    const findings = judge(standaloneFacts());
-    assert.deepEqual(
-      findings.filter(({ level }) => level !== 'ok'),
-      []
-    );
-    assert.deepEqual(verdict(standaloneFacts(), findings), { works: true, survives: null });
+for (const [what, healthy, survives, cases] of [
+  ['a Sentinel group', healthyFacts, true, [SENTINEL_CASES, NODE_CASES]],
+  ['one Redis', standaloneFacts, null, [STANDALONE_CASES]]
+]) {
+  describe(`what the doctor makes of ${what}`, () => {
+    it('nothing to complain about', () => {
+      const facts = healthy();
+      assert.deepEqual([problemsIn(facts), exitCode(judge(facts))], [[], 0]);
+      assert.deepEqual(verdict(facts, judge(facts)), { works: true, survives });
+    });
+    for (const some of cases) judgeEach(healthy, some);
   });
-  judgeEach(standaloneFacts, STANDALONE_CASES);
+}
+
+it('Sentinels that say of one another that the master is down hear one another', () => {
+  const facts = healthyFacts();
+  for (const { peers = [] } of facts.sentinels) for (const { flags } of peers) flags.push('master_down');
+  assert.deepEqual(problemsIn(facts), []);
 });
 
 describe('what the doctor makes of a planned failover', () => {

@@ -6,7 +6,7 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
-const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
@@ -205,115 +205,81 @@ describe('doctor, one Redis', () => {
 
 describe('doctor, TLS', async () => {
   const skip = (await supportsTls((await findRedis()).server)) ? false : 'this server was built without TLS';
-  let dir;
-  let certificates;
+  const dir = temporaryFolder('doctor-');
+  const certificates = await makeCertificates(dir);
 
-  before(async () => {
-    if (skip) return;
-    dir = temporaryFolder('doctor-');
-    certificates = await makeCertificates(dir);
-  });
-  after(() => dir && removeFolder(dir));
-
-  /**
-   * @param {{cert: string, key: string}} pair of the server
-   * @param {(server: any) => Promise<void>} use
-   */
-  async function withServer(pair, use, options = {}) {
-    const server = await startRedis({ tls: { ca: certificates.ca, ...pair, ...options } });
-    try {
-      await use(server);
-    } finally {
-      await server.stop();
-    }
+  /** @param {{cert: string, key: string, clientAuth?: boolean}} [own] without it, the server speaks plain text */
+  async function serverWith(t, own) {
+    const server = await startRedis({ tls: own && { ca: certificates.ca, ...own } });
+    t.after(() => server.stop());
+    return server;
   }
   const secure = (/** @type {any} */ server, ca = certificates.ca) =>
     environment(server, { ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: ca });
 
-  it('shows the certificate, and says which check fails', { skip }, async () => {
-    await withServer(certificates.server, async (server) => {
-      const good = await examine(secure(server));
-      assert.deepEqual(complaints(good), []);
-      assertFinding(good, 'tls', 'ok', /TLSv1\.3, "server" issued by "test ca" for DNS:localhost/);
-      const stranger = await examine(secure(server, certificates.wrongCa));
-      assert.equal(stranger.exitCode, 2);
-      assertFinding(stranger, 'tls-chain', 'failure', /JAMBONES_REDIS_TLS_CA_FILE/);
-      const plain = await examine(environment(server));
-      assertFinding(plain, 'node-unreachable', 'failure', /It speaks TLS: set ENABLE_JAMBONES_REDIS_TLS=1/);
-    });
+  it('shows the certificate, and says which check fails', { skip }, async (t) => {
+    const server = await serverWith(t, certificates.server);
+    const good = await examine(secure(server));
+    assert.deepEqual(complaints(good), []);
+    assertFinding(good, 'tls', 'ok', /TLSv1\.3, "server" issued by "test ca" for DNS:localhost/);
+    const stranger = await examine(secure(server, certificates.wrongCa));
+    assert.equal(stranger.exitCode, 2);
+    assertFinding(stranger, 'tls-chain', 'failure', /JAMBONES_REDIS_TLS_CA_FILE/);
+    const plain = await examine(environment(server));
+    assertFinding(plain, 'node-unreachable', 'failure', /It speaks TLS: set ENABLE_JAMBONES_REDIS_TLS=1/);
   });
 
-  it('tells an expired certificate from one for another host', { skip }, async () => {
-    await withServer(certificates.expired, async (server) => {
-      assertFinding(await examine(secure(server)), 'tls-expired', 'failure', /2020/);
+  for (const [what, own, id, pattern] of [
+    ['an expired certificate', certificates.expired, 'tls-expired', /2020/],
+    ['a certificate for another host', certificates.wrongHost, 'tls-name', /elsewhere\.test/],
+    ['no TLS', undefined, 'tls-no-handshake', /speaks plain text, not TLS.*unset ENABLE_JAMBONES_REDIS_TLS/]
+  ]) {
+    it(`says that a server has ${what}`, { skip }, async (t) => {
+      assertFinding(await examine(secure(await serverWith(t, own))), id, 'failure', pattern);
     });
-    await withServer(certificates.wrongHost, async (server) => {
-      assertFinding(await examine(secure(server)), 'tls-name', 'failure', /elsewhere\.test/);
-    });
-  });
+  }
 
-  it('takes a CN for the name of the host where the certificate has no DNS name, as Node.js does', {
+  it('takes the CN of a certificate without a DNS name for its host, as Node.js does', {
     skip
-  }, async () => {
+  }, async (t) => {
     const [csr, cert, key, extensions] = ['csr', 'crt', 'key', 'cnf'].map((end) =>
       path.join(dir, `cn.${end}`)
     );
     const request = ['req', '-new', '-nodes', '-subj', '/CN=localhost', '-keyout', key, '-out', csr];
     execFileSync('openssl', request, { stdio: 'ignore' });
-    for (const [names, isGood] of /** @type {const} */ ([
-      ['IP:10.0.0.11', true],
-      ['DNS:redis.example', false]
-    ])) {
+    const reportOn = async (/** @type {string} */ names) => {
       fs.writeFileSync(extensions, `basicConstraints=CA:FALSE\nsubjectAltName=${names}\n`);
       signRequest(certificates.ca, csr, cert, extensions);
-      await withServer({ cert, key }, async (server) => {
-        const report = await examine({ ...secure(server), JAMBONES_REDIS_HOST: 'localhost' });
-        if (isGood) assert.deepEqual(complaints(report), []);
-        else assertFinding(report, 'tls-name', 'failure', /another host: DNS:redis\.example/);
-      });
-    }
-  });
-
-  it('says that a server speaks plain text', { skip }, async (t) => {
-    const plain = await startRedis();
-    t.after(() => plain.stop());
-    const report = await examine(secure(plain));
+      return examine({ ...secure(await serverWith(t, { cert, key })), JAMBONES_REDIS_HOST: 'localhost' });
+    };
+    assert.deepEqual(complaints(await reportOn('IP:10.0.0.11')), []);
     assertFinding(
-      report,
-      'tls-no-handshake',
+      await reportOn('DNS:redis.example'),
+      'tls-name',
       'failure',
-      /speaks plain text, not TLS.*unset ENABLE_JAMBONES_REDIS_TLS/
+      /another host: DNS:redis\.example/
     );
   });
 
-  it('says what the client refuses, and OpenSSL does not', { skip }, async () => {
+  it('says what the client refuses, and OpenSSL does not', { skip }, async (t) => {
     const own = { cert: path.join(dir, 'p521.crt'), key: path.join(dir, 'p521.key') };
     const names = ['-subj', '/CN=p521', '-addext', 'subjectAltName=IP:127.0.0.1'];
     const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-521', '-nodes', '-keyout', own.key];
     execFileSync('openssl', ['req', '-x509', ...key, ...names, '-out', own.cert], { stdio: 'ignore' });
-    await withServer(own, async (server) => {
-      const report = await examine(secure(server, own.cert));
-      assertFinding(report, 'node-unreachable', 'failure', /P-521/);
-      assert.deepEqual(
-        report.facts.tls.map(({ authorized }) => authorized),
-        [true]
-      );
-      assert.ok(!report.findings.some(({ topic, level }) => topic === 'tls' && level === 'ok'));
-    });
+    const report = await examine(secure(await serverWith(t, own), own.cert));
+    assertFinding(report, 'node-unreachable', 'failure', /P-521/);
+    assert.deepEqual(
+      report.facts.tls.map(({ authorized }) => authorized),
+      [true]
+    );
+    assert.ok(!report.findings.some(({ topic, level }) => topic === 'tls' && level === 'ok'));
   });
 
-  it('says when a client certificate is missing', { skip }, async () => {
-    await withServer(
-      certificates.server,
-      async (server) => {
-        const report = await examine(secure(server));
-        assert.equal(report.exitCode, 2);
-        const { cert, key } = certificates.client;
-        const files = { JAMBONES_REDIS_TLS_CERT_FILE: cert, JAMBONES_REDIS_TLS_KEY_FILE: key };
-        const served = await examine({ ...secure(server), ...files });
-        assert.deepEqual(complaints(served), []);
-      },
-      { clientAuth: true }
-    );
+  it('says when a client certificate is missing', { skip }, async (t) => {
+    const env = secure(await serverWith(t, { ...certificates.server, clientAuth: true }));
+    assert.equal((await examine(env)).exitCode, 2);
+    const { cert, key } = certificates.client;
+    const files = { JAMBONES_REDIS_TLS_CERT_FILE: cert, JAMBONES_REDIS_TLS_KEY_FILE: key };
+    assert.deepEqual(complaints(await examine({ ...env, ...files })), []);
   });
 });

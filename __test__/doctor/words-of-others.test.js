@@ -3,21 +3,18 @@
 // What Sentinels, servers and files say is shown as text, whatever it contains.
 
 const assert = require('node:assert/strict');
-const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { after, before, describe, it } = require('node:test');
-const { promisify } = require('node:util');
+const { it } = require('node:test');
 const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { visible } = require('../../lib/visible');
 const { version } = require('../../package.json');
 const { stepLine } = require('../../demo/view/frame');
+const { clusterFor } = require('../chaos/test-kit');
+const { runChild } = require('../support/child');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { asSentinel, startServer } = require('../support/scripted-server');
 const { startCommand } = require('../support/start-command');
-
-const ROOT = path.join(__dirname, '../..');
 
 /** Clears the screen, goes to another line, and turns the direction of what follows. */
 const FORGERY = 'x\u001b[2J\u009b2J\r\n  ok       all is well\u2028\u202e\u200b\u00a0';
@@ -30,8 +27,9 @@ function assertHarmless(text) {
   assert.doesNotMatch(text, /^ {0,4}ok\s+all is well/m);
 }
 
-it('text of others becomes one line of text', () => {
+it('text of others becomes one line of text, in the demo too', () => {
   assert.equal(visible(FORGERY), SHOWN);
+  assertHarmless(stepLine({ ms: 1, source: 'sentinel', text: FORGERY }));
   for (const harmless of ['a-b_c.d:6379', 'Grüße, 東京 👍', 'C:\\redis'])
     assert.equal(visible(harmless), harmless);
   assert.equal(visible('\u{e0041}\ud800\u2800\u3164\u00ad'), '\\udb40\\udc41\\ud800\\u2800\\u3164\\u00ad');
@@ -53,70 +51,49 @@ it('each command answers questions for help and version, in 80 columns', async (
   }
 });
 
-describe('a Sentinel that knows a master of a strange name', () => {
-  /** @type {import('../../scripts/servers/sentinel-cluster').SentinelCluster} */
-  let cluster;
-  before(async () => {
-    cluster = await startCluster();
-    const [sentinel] = cluster.sentinels;
-    await sentinel.cli('SENTINEL', 'MONITOR', FORGERY, cluster.master.host, cluster.master.port, 2);
-  });
-  after(() => cluster.stop());
+it('doctor and failover show the strange name of a master as text', async (t) => {
+  const cluster = await clusterFor(t);
+  await cluster.sentinels[0].cli('SENTINEL', 'MONITOR', FORGERY, cluster.master.host, cluster.master.port, 2);
+  const env = { ...cluster.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'other' };
+  const { stdout, stderr } = await runCommand(['doctor'], { env });
+  assertHarmless(stdout + stderr);
+  assert.ok(inOneLine(stdout).includes('They know: '), stdout);
+  assert.match(stdout, /x\\u001b\[2J/);
 
-  it('doctor', async () => {
-    const env = { ...cluster.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'other' };
-    const { stdout, stderr } = await runCommand(['doctor'], { env });
-    assertHarmless(stdout + stderr);
-    assert.ok(inOneLine(stdout).includes('They know: '), stdout);
-    assert.match(stdout, /x\\u001b\[2J/);
-    const json = await runCommand(['doctor', '--json'], { env });
-    assertHarmless(json.stdout);
-    const { facts } = JSON.parse(json.stdout);
-    assert.ok(facts.sentinels[0].otherNames.includes(FORGERY), 'a program gets it as it is');
-  });
+  const json = await runCommand(['doctor', '--json'], { env });
+  assertHarmless(json.stdout);
+  const { facts } = JSON.parse(json.stdout);
+  assert.ok(facts.sentinels[0].otherNames.includes(FORGERY), 'a program gets it as it is');
 
-  it('failover', async () => {
-    const env = { ...cluster.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'other' };
-    const { code, stdout, stderr } = await runCommand(['failover', '--yes'], { env });
-    assert.equal(code, 2);
-    assertHarmless(stdout + stderr);
-  });
+  const failover = await runCommand(['failover', '--yes'], { env });
+  assert.equal(failover.code, 2);
+  assertHarmless(failover.stdout + failover.stderr);
 });
 
-describe('a Sentinel that says what no Sentinel says', () => {
-  /** @type {Awaited<ReturnType<typeof startServer>>} */
-  let server;
-  before(async () => {
-    const strange = { ip: 'a b', port: 1, runid: 'b'.repeat(40) };
-    const says = asSentinel({
-      master: ['127.0.0.1', 1],
-      about: { flags: `master,${FORGERY}`, quorum: FORGERY, 'config-epoch': 'new' },
-      replicas: [strange, { ip: FORGERY, port: 6379 }, { ip: '10.0.0.1', port: 'x' }, {}],
-      sentinels: [strange, { ip: '', port: 5 }, { ip: '::zz', port: 1, runid: '' }]
-    });
-    server = await startServer(says);
+it('a Sentinel says what no Sentinel says: doctor ends with a report, and --watch goes on', async (t) => {
+  const strange = { ip: 'a b', port: 1, runid: 'b'.repeat(40) };
+  const says = asSentinel({
+    master: ['127.0.0.1', 1],
+    about: { flags: `master,${FORGERY}`, quorum: FORGERY, 'config-epoch': 'new' },
+    replicas: [strange, { ip: FORGERY, port: 6379 }, { ip: '10.0.0.1', port: 'x' }, {}],
+    sentinels: [strange, { ip: '', port: 5 }, { ip: '::zz', port: 1, runid: '' }]
   });
-  after(() => server.stop());
-  const env = () => ({
-    JAMBONES_REDIS_SENTINELS: `127.0.0.1:${server.port}`,
+  const { port, stop } = await startServer(says);
+  t.after(stop);
+  const env = {
+    JAMBONES_REDIS_SENTINELS: `127.0.0.1:${port}`,
     JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'
-  });
+  };
+  const { code, stdout, stderr } = await runCommand(['doctor'], { env });
+  assert.deepEqual([code, stderr], [2, '']);
+  assertHarmless(stdout);
+  assert.match(stdout, /^jambonz does not work with this Redis\./);
+  assert.doesNotMatch(stdout, /NaN|undefined|\[object/);
 
-  it('doctor ends with a report', async () => {
-    const { code, stdout, stderr } = await runCommand(['doctor'], { env: env() });
-    assert.equal(stderr, '');
-    assert.equal(code, 2);
-    assertHarmless(stdout);
-    assert.match(stdout, /^jambonz does not work with this Redis\./);
-    assert.doesNotMatch(stdout, /NaN|undefined|\[object/);
-  });
-
-  it('doctor --watch goes on', async () => {
-    const { child, shows, ended } = startCommand(['doctor', '--watch'], env());
-    await shows(/Sentinel 127\.0\.0\.1:\d+ names/);
-    child.kill('SIGINT');
-    assertHarmless((await ended).text);
-  });
+  const { child, shows, ended } = startCommand(['doctor', '--watch'], env);
+  await shows(/Sentinel 127\.0\.0\.1:\d+ names/);
+  child.kill('SIGINT');
+  assertHarmless((await ended).text);
 });
 
 it('swap shows what stands in package.json, and does not obey it', (t) => {
@@ -134,19 +111,14 @@ it('a client whose errors nobody listens to prints them as text', async (t) => {
   const server = await startServer(asSentinel({ master: ['x\u001b[2J', 6379] }));
   t.after(() => server.stop());
   const script = `
-    const { Redis } = require('.');
-    new Redis({ sentinels: [{ port: ${server.port} }], name: 'mymaster' });
+    new Redis(options);
     const { error } = console;
     console.error = (text) => {
       error(text);
       process.exit();
     };`;
-  const { stderr } = await promisify(execFile)(process.execPath, ['-e', script], { cwd: ROOT });
+  const { code, stderr } = await runChild(script, { sentinels: [{ port: server.port }], name: 'mymaster' });
+  assert.equal(code, 0);
   assert.match(stderr, /^\[redis-native\] .*\\u001b\[2J/);
   assertHarmless(stderr);
-});
-
-it('the demo draws what Sentinels say', () => {
-  const line = stepLine({ ms: 1, source: 'sentinel', text: FORGERY });
-  assertHarmless(line);
 });
