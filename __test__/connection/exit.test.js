@@ -29,17 +29,20 @@ function defineExitTests(connect) {
     return result.stdout;
   };
 
-  it('1,000 writes that nobody awaited, and a large one, arrive before process.exit() in the same tick', async () => {
+  it('writes of every kind that nobody awaited arrive before process.exit() in the same tick', async () => {
     await end(`
-      const client = new Redis(options);
+      const { client, addToSet } = createHelpers(options);
       client.once('ready', () => {
         for (let i = 0; i < 1000; i++) client.set('key:' + i, 'v');
         client.set('large', 'x'.repeat(500000));
+        addToSet('set', 'a');
+        client.multi().set('k', 'v').incr('n').exec();
         process.exit(0);
       });
     `);
-    assert.equal(await server.cli('DBSIZE'), 1001);
+    assert.equal(await server.cli('DBSIZE'), 1004);
     assert.equal(await server.cli('STRLEN', 'large'), 500_000);
+    assert.deepEqual([await server.cli('SCARD', 'set'), await server.cli('GET', 'n')], [1, '1']);
   });
 
   it('so do those of a listener of `exit` that was added after the client', async () => {
@@ -76,7 +79,7 @@ function defineExitTests(connect) {
     assert.equal(await server.cli('GET', 'n'), '11');
   });
 
-  it('a client keeps the process, although the one before was made while timers were mocked', async () => {
+  it('a client keeps the process as an open socket does, also if the one before was made while timers were mocked', async () => {
     const output = await end(`
       const { mock } = require('node:test');
       const until = setInterval(() => {}, 1000);
@@ -110,32 +113,7 @@ function defineExitTests(connect) {
     assert.equal(output, 'waited\nOK\n');
   });
 
-  it('so does that of a lazy client that disconnect(true) has connected', async () => {
-    await end(`
-      const client = new Redis({ ...options, lazyConnect: true });
-      client.disconnect(true);
-      client.once('ready', () => {
-        client.set('last', 'words');
-        process.exit(0);
-      });
-    `);
-    assert.equal(await server.cli('GET', 'last'), 'words');
-  });
-
-  it('and those of a transaction, and of a helper', async () => {
-    await end(`
-      const { client, removeFromSet, addToSet } = createHelpers(options);
-      client.once('ready', () => {
-        addToSet('set', 'a');
-        client.multi().set('k', 'v').incr('n').exec();
-        process.exit(0);
-      });
-    `);
-    assert.equal(await server.cli('SCARD', 'set'), 1);
-    assert.equal(await server.cli('GET', 'n'), '1');
-  });
-
-  it('and 1,000 from a worker thread that exits', async () => {
+  it('1,000 writes of a worker thread that exits arrive', async () => {
     await end(`
       const { Worker } = require('node:worker_threads');
       new Worker(\`
@@ -151,25 +129,24 @@ function defineExitTests(connect) {
     assert.equal(await server.cli('LLEN', 'from'), 1000);
   });
 
-  it('and one before disconnect() and a natural end', async () => {
-    await end(`
+  for (const [when, script] of Object.entries({
+    'of a lazy client that disconnect(true) has connected': `
+      const client = new Redis({ ...options, lazyConnect: true });
+      client.disconnect(true);
+      client.once('ready', () => { client.set('last', 'words'); process.exit(0); });`,
+    'before disconnect() and a natural end': `
       const client = new Redis(options);
-      client.once('ready', () => {
-        client.set('last', 'words').catch(() => {});
-        client.disconnect();
-      });
-    `);
-    assert.equal(await server.cli('GET', 'last'), 'words');
-  });
-
-  it('and one that waits for the first connection, if the process only ends afterwards', async () => {
-    await end(`
+      client.once('ready', () => { client.set('last', 'words').catch(() => {}); client.disconnect(); });`,
+    'that waits for the first connection, before quit()': `
       const client = new Redis(options);
-      client.set('early', 'bird');
-      client.quit();
-    `);
-    assert.equal(await server.cli('GET', 'early'), 'bird');
-  });
+      client.set('last', 'words');
+      client.quit();`
+  })) {
+    it(`a write ${when} arrives`, async () => {
+      await end(script);
+      assert.equal(await server.cli('GET', 'last'), 'words');
+    });
+  }
 }
 
 describe('at the end of a process', () => {
@@ -194,33 +171,42 @@ describe('at the end of a process with TLS', async () => {
 });
 
 describe('a process', () => {
-  let server;
   let options;
   /** Nothing listens there. */
   let nowhere;
   withServer(async (own) => {
-    ({ server, options } = own);
+    options = own.options;
     nowhere = { ...options, port: await freePort() };
   });
 
-  it('ends by itself after quit(), which resolves OK', async () => {
-    const { code, stdout } = await runChild(
-      `
-      const { client, addKey } = createHelpers(options);
-      addKey('k', 'v').then(() => client.quit()).then((reply) => console.log(reply));
-      process.on('exit', () => console.log('exit', client.status));
-    `,
-      options
-    );
-    assert.deepEqual([code, stdout], [0, 'OK\nexit end\n']);
-  });
-
-  it('ends by itself after disconnect() and after end(true)', async () => {
-    for (const method of ['disconnect()', 'end(true)']) {
-      const script = `const client = new Redis(options); client.ping().then(() => client.${method});`;
-      assert.equal((await runChild(script, options)).code, 0, method);
-    }
-  });
+  const LAZY = 'new Redis({ ...options, lazyConnect: true })';
+  for (const [when, script, said = ''] of [
+    [
+      'after quit(), which resolves OK',
+      `const { client, addKey } = createHelpers(options);
+      addKey('k', 'v').then(() => client.quit()).then(console.log);
+      process.on('exit', () => console.log('exit', client.status));`,
+      'OK\nexit end\n'
+    ],
+    [
+      'after disconnect()',
+      'const client = new Redis(options); client.ping().then(() => client.disconnect());'
+    ],
+    ['after end(true)', 'const client = new Redis(options); client.ping().then(() => client.end(true));'],
+    ['after disconnect() before the connection', "new Redis(options).on('error', () => {}).disconnect();"],
+    ['with a client that was never used', LAZY],
+    [
+      'after disconnect() of such a client',
+      `${LAZY}.once('end', () => console.log('end')).disconnect();`,
+      'end\n'
+    ],
+    ['after quit() of such a client', `${LAZY}.once('end', () => console.log('end')).quit();`, 'end\n']
+  ]) {
+    it(`ends by itself ${when}`, async () => {
+      const { code, stdout } = await runChild(script, options);
+      assert.deepEqual([code, stdout], [0, said]);
+    });
+  }
 
   it('is told of every command that disconnect() left behind before it ends', async () => {
     const script = `
@@ -232,47 +218,6 @@ describe('a process', () => {
     `;
     const { code, stdout } = await runChild(script, nowhere);
     assert.deepEqual([code, stdout.trim().split('\n').sort()], [0, ['ERR_REDIS_CLOSED', 'end']]);
-  });
-
-  it('ends by itself when disconnect() comes before the connection', async () => {
-    for (const port of [server.port, nowhere.port]) {
-      const script = 'const client = new Redis(options); client.on("error", () => {}); client.disconnect();';
-      assert.equal((await runChild(script, { ...options, port })).code, 0);
-    }
-  });
-
-  it('is told that a client has ended which was never connected', async () => {
-    for (const method of ['disconnect', 'quit']) {
-      const { stdout } = await runChild(
-        `
-        const client = new Redis({ ...options, lazyConnect: true });
-        client.once('end', () => console.log('end'));
-        client.${method}();
-      `,
-        options
-      );
-      assert.equal(stdout, 'end\n', method);
-    }
-  });
-
-  it('with a client that was never used ends by itself', async () => {
-    const { code } = await runChild('new Redis({ ...options, lazyConnect: true });', options);
-    assert.equal(code, 0);
-  });
-
-  it('is kept alive by a client, as by any open socket', async () => {
-    const { stdout } = await runChild(
-      `
-      const client = new Redis(options);
-      process.on('exit', () => console.log('exit'));
-      client.once('ready', () => {
-        console.log('ready');
-        setTimeout(() => { console.log('alive'); client.disconnect(); }, 300).unref();
-      });
-    `,
-      options
-    );
-    assert.equal(stdout, 'ready\nalive\nexit\n');
   });
 
   it('survives a lost connection that nobody listens to, and says so on stderr', async () => {

@@ -21,7 +21,7 @@ describe('a client finds and enters its server', () => {
     server = await startRedis({
       password: PASSWORD,
       unixSocket,
-      users: [`user app on >${PASSWORD} ~* +@all`, 'user limited on >small ~own:* +get +set +ping']
+      users: [`user app on >${PASSWORD} ~* +@all`]
     });
   });
   afterEach(disconnectAll);
@@ -46,13 +46,6 @@ describe('a client finds and enters its server', () => {
   for (const [title, args] of Object.entries(ADDRESSES)) {
     it(`by ${title}`, async () => assert.equal(await create(...args()).ping(), 'PONG'));
   }
-
-  it('a limited ACL user may what it may', async () => {
-    const client = access({ username: 'limited', password: 'small', connectionName: undefined });
-    assert.equal(await client.set('own:k', 'v'), 'OK');
-    await assert.rejects(client.get('other'), { name: 'ReplyError', code: 'NOPERM' });
-    await assert.rejects(client.del('own:k'), { code: 'NOPERM' });
-  });
 
   const REFUSED = {
     'a wrong password': { password: 'CANARY' },

@@ -5,11 +5,11 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
-const { after, afterEach, before, describe, it } = require('node:test');
+const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
 const { optionsFromEnvironment } = require('../../lib/options/environment');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { clientFor, clusterFor } = require('../chaos/test-kit');
 const { clientMaker } = require('../support/client-maker');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
@@ -23,6 +23,7 @@ describe('a courtesy that a server refuses keeps nobody out', () => {
   before(async () => {
     const users = [
       'user narrow on >pw ~* &* +@read +@write',
+      'user limited on >pw ~k +get +set +ping',
       'user harmless on >pw ~* &* +@all -@dangerous',
       'user nameless on >pw ~* &* +@all -client -ping -role -info'
     ];
@@ -36,7 +37,7 @@ describe('a courtesy that a server refuses keeps nobody out', () => {
       assert.equal(await access({ connectionName }).set('k', 'v'), 'OK');
     });
   }
-  for (const username of ['narrow', 'harmless', 'nameless']) {
+  for (const username of ['narrow', 'limited', 'harmless', 'nameless']) {
     it(`the ACL of ${username}`, async () => {
       const client = access({ username, password: 'pw', connectionName: 'app', db: 0 });
       assert.equal(await client.set('k', 'v'), 'OK');
@@ -72,9 +73,9 @@ describe('a password that changes', () => {
     await server.cli('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes');
     await server.cli('CLIENT', 'KILL', 'TYPE', 'pubsub');
   }
+  beforeEach(() => change('old'));
 
   it('in client.options is used by every kind of connection', async () => {
-    await change('old');
     const client = access();
     const heard = [];
     // A connection that waits for the next one that blocks.
@@ -94,7 +95,6 @@ describe('a password that changes', () => {
   });
 
   it('is asked for anew where it is a function, which may take its time', async () => {
-    await change('old');
     let current = 'old';
     const calls = [];
     const password = async () => {
@@ -112,7 +112,6 @@ describe('a password that changes', () => {
   });
 
   it('is asked for again when its function never answered', async () => {
-    await change('old');
     let calls = 0;
     const password = () => (++calls === 1 ? new Promise(() => undefined) : 'old');
     const client = access({ password, connectTimeout: 100 });
@@ -121,7 +120,6 @@ describe('a password that changes', () => {
   });
 
   it('stays in use when its function fails, which is told', async () => {
-    await change('old');
     let works = true;
     const password = () => {
       if (works) return 'old';
@@ -137,7 +135,6 @@ describe('a password that changes', () => {
   });
 
   it('is read anew from the file that a variable names', async () => {
-    await change('old');
     const file = path.join(temporaryFolder('login-'), 'password');
     fs.writeFileSync(file, 'old\n');
     const env = { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) };
@@ -152,7 +149,6 @@ describe('a password that changes', () => {
   });
 
   it('by auth() is used from then on', async () => {
-    await change('old');
     const client = access();
     await client.ping();
     await server.cli('CONFIG', 'SET', 'requirepass', 'newest');
@@ -166,14 +162,10 @@ describe('a password that changes', () => {
 });
 
 it('a password of Sentinels that changes is used, too', async (t) => {
-  const cluster = await startCluster({ sentinelPassword: 'old', replicas: 0 });
-  t.after(() => cluster.stop());
-  const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
-  const options = { sentinels, name: 'mymaster', sentinelPassword: 'old', ...QUICK };
+  const cluster = await clusterFor(t, { sentinelPassword: 'old', replicas: 0 });
   // Both hear the same connections until one of them knows better.
-  const forgotten = create(options);
-  await forgotten.ping();
-  const client = create(options);
+  await clientFor(t, cluster, QUICK).client.ping();
+  const { client } = clientFor(t, cluster, QUICK);
   await client.ping();
   client.options.sentinelPassword = 'new';
   for (const sentinel of cluster.sentinels) {
