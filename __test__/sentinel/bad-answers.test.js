@@ -5,9 +5,9 @@
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
-const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { encodeCommand } = require('../../scripts/servers/resp-parser');
+const { openClient } = require('../chaos/test-kit');
 const { fakeServer, pourOut } = require('../support/fake-server');
 
 const NAME = 'mymaster';
@@ -33,8 +33,11 @@ function honest(_, command) {
 }
 
 /** Honest about everything but one kind of question. */
-const lying = (about, answer) => (socket, command) =>
-  command.join(' ').toLowerCase().includes(about) ? answer(socket, command) : honest(socket, command);
+const lying = (about, answer) => ({
+  onCommand: (socket, command) =>
+    command.join(' ').toLowerCase().includes(about) ? answer(socket, command) : honest(socket, command)
+});
+const naming = (...words) => lying('get-master', () => encodeCommand(words));
 
 const manySentinels = Array.from({ length: 5_000 }, (_, i) =>
   encodeCommand(['ip', `127.1.${Math.floor(i / 250)}.${1 + (i % 250)}`, 'port', 1, 'flags', 'sentinel'])
@@ -42,60 +45,42 @@ const manySentinels = Array.from({ length: 5_000 }, (_, i) =>
 
 /** @type {Record<string, ConstructorParameters<typeof import('../support/fake-server').FakeServer>[0]>} */
 const SENTINELS = {
-  'answers with a number where an address belongs': { onCommand: lying('get-master', () => ':7\r\n') },
-  'answers with a list of the wrong length': {
-    onCommand: lying('get-master', () => encodeCommand(['a', 'b', 'c']))
-  },
-  'answers with a port beyond 65535': {
-    onCommand: lying('get-master', () => encodeCommand(['127.0.0.1', '70000']))
-  },
-  'answers with bytes that are no text': {
-    onCommand: lying('get-master', () => '*2\r\n$2\r\n\xff\xfe\r\n$1\r\n1\r\n')
-  },
-  'answers with maps in maps': { onCommand: lying('sentinel', () => '%1\r\n'.repeat(5_000)) },
-  'answers with an address where nobody is': {
-    onCommand: lying('get-master', () => encodeCommand(['127.0.0.1', 1]))
-  },
-  'answers with a name that cannot be one': {
-    onCommand: lying('get-master', () => encodeCommand([`${'x'.repeat(5_000)}\n\x1b[31m`, 6379]))
-  },
-  'claims an epoch beyond all numbers': {
-    onCommand: lying('sentinel master', () => encodeCommand(['config-epoch', '9'.repeat(40)]))
-  },
-  'knows five thousand others': {
-    onCommand: lying('sentinel sentinels', () => `*${manySentinels.length}\r\n${manySentinels.join('')}`)
-  },
-  'announces a list of 2^62': { onCommand: lying('sentinel', () => '*4611686018427387904\r\n') },
-  'announces a text of 2^62 and sends it': {
-    onCommand: lying('sentinel', (socket) => {
-      socket.write('$4611686018427387904\r\n');
-      pourOut(socket, Buffer.alloc(MB, 'x'));
-    })
-  },
-  'publishes without end': {
-    onCommand: lying('psubscribe', (socket, command) => {
-      socket.write(subscribed(command));
-      socket.write('*4\r\n$8\r\npmessage\r\n$2\r\n+*\r\n$14\r\n+switch-master\r\n$2000000000\r\n');
-      pourOut(socket, Buffer.alloc(MB, 'x'));
-    })
-  },
-  'publishes nonsense': {
-    onCommand: lying('psubscribe', (socket, command) => {
-      socket.write(subscribed(command));
-      for (const text of [
-        '',
-        NAME,
-        `${NAME} a b c d`,
-        `slave @ ${NAME}`,
-        `master ${NAME}`,
-        '\xff'.repeat(99)
-      ]) {
-        for (const channel of ['+switch-master', '+selected-slave', '+odown', '-failover-abort-x', '+', '']) {
-          socket.write(encodeCommand(['pmessage', '+*', channel, text]));
-        }
+  'answers with a number where an address belongs': lying('get-master', () => ':7\r\n'),
+  'answers with a list of the wrong length': naming('a', 'b', 'c'),
+  'answers with a port beyond 65535': naming('127.0.0.1', '70000'),
+  'answers with bytes that are no text': lying('get-master', () => '*2\r\n$2\r\n\xff\xfe\r\n$1\r\n1\r\n'),
+  'answers with maps in maps': lying('sentinel', () => '%1\r\n'.repeat(5_000)),
+  'answers with an address where nobody is': naming('127.0.0.1', 1),
+  'answers with a name that cannot be one': naming(`${'x'.repeat(5_000)}\n\x1b[31m`, 6379),
+  'claims an epoch beyond all numbers': lying('sentinel master', () =>
+    encodeCommand(['config-epoch', '9'.repeat(40)])
+  ),
+  'knows five thousand others': lying('sentinel sentinels', () => `*5000\r\n${manySentinels.join('')}`),
+  'announces a list of 2^62': lying('sentinel', () => '*4611686018427387904\r\n'),
+  'announces a text of 2^62 and sends it': lying('sentinel', (socket) => {
+    socket.write('$4611686018427387904\r\n');
+    pourOut(socket, Buffer.alloc(MB, 'x'));
+  }),
+  'publishes without end': lying('psubscribe', (socket, command) => {
+    socket.write(subscribed(command));
+    socket.write('*4\r\n$8\r\npmessage\r\n$2\r\n+*\r\n$14\r\n+switch-master\r\n$2000000000\r\n');
+    pourOut(socket, Buffer.alloc(MB, 'x'));
+  }),
+  'publishes nonsense': lying('psubscribe', (socket, command) => {
+    socket.write(subscribed(command));
+    for (const text of [
+      '',
+      NAME,
+      `${NAME} a b c d`,
+      `slave @ ${NAME}`,
+      `master ${NAME}`,
+      '\xff'.repeat(99)
+    ]) {
+      for (const channel of ['+switch-master', '+selected-slave', '+odown', '-failover-abort-x', '+', '']) {
+        socket.write(encodeCommand(['pmessage', '+*', channel, text]));
       }
-    })
-  },
+    }
+  }),
   'is a web server': { onConnect: (socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n') },
   'makes noise': { onConnect: (socket) => pourOut(socket, Buffer.alloc(MB, 0xc1)) },
   'nests without end': { onConnect: (socket) => pourOut(socket, '*1\r\n'.repeat(10_000)) },
@@ -108,9 +93,7 @@ describe('next to one that is in its right mind, a Sentinel that', { concurrency
       const before = process.memoryUsage().rss;
       const [bad, good] = [await fakeServer(t, behaviour), await fakeServer(t, { onCommand: honest })];
       const sentinels = [bad, good].map(({ host, port }) => ({ host, port }));
-      const client = new Redis({ sentinels, name: NAME, sentinelTimeout: 200, connectTimeout: 500 });
-      client.on('error', () => undefined);
-      t.after(() => client.disconnect());
+      const { client } = openClient(t, { sentinels, name: NAME, sentinelTimeout: 200, connectTimeout: 500 });
       // Long enough for the bad one to be asked twice, or to fill the memory if it could.
       for (let n = 1; n <= 30; n++) {
         assert.equal(await client.echo(`${n}`), `${n}`);

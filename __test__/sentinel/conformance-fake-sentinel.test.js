@@ -4,14 +4,13 @@
 // and the Sentinel is not.
 
 const assert = require('node:assert/strict');
-const { once } = require('node:events');
-const net = require('node:net');
 const { test } = require('node:test');
 const { clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { RespParser, encodeCommand } = require('../../scripts/servers/resp-parser');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
+const { startServer } = require('../support/scripted-server');
 
 const NAME = 'mymaster';
 /** Data nodes that refuse to be asked for their role. */
@@ -28,23 +27,12 @@ class FakeSentinel {
     this.says = says;
     /** How often it was asked for the master. */
     this.asked = 0;
-    this.sockets = new Set();
     this.listeners = new Set();
-    this.server = net.createServer((socket) => this.serve(socket));
-  }
-
-  async listen() {
-    this.server.listen(0, '127.0.0.1');
-    await once(this.server, 'listening');
-    this.host = '127.0.0.1';
-    this.port = this.server.address().port;
   }
 
   serve(socket) {
     const parser = new RespParser();
-    this.sockets.add(socket);
-    socket.on('error', () => undefined);
-    socket.on('close', () => this.sockets.delete(socket) && this.listeners.delete(socket));
+    socket.on('close', () => this.listeners.delete(socket));
     socket.on('data', (chunk) => {
       for (const { value } of parser.push(chunk)) socket.write(this.answer(socket, value));
     });
@@ -77,11 +65,6 @@ class FakeSentinel {
     const pattern = `${channel[0]}*`;
     for (const socket of this.listeners) socket.write(encodeCommand(['pmessage', pattern, channel, message]));
   }
-
-  stop() {
-    this.server.close();
-    for (const socket of this.sockets) socket.destroy();
-  }
 }
 
 const bulk = (text) => `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
@@ -89,9 +72,9 @@ const asReplica = ({ host, port }) => encodeCommand(['ip', host, 'port', port, '
 
 async function fakeSentinel(t, says) {
   const fake = new FakeSentinel(says);
-  await fake.listen();
-  t.after(() => fake.stop());
-  return fake;
+  const { port, stop } = await startServer((socket) => fake.serve(socket));
+  t.after(stop);
+  return Object.assign(fake, { host: '127.0.0.1', port });
 }
 
 /** A Redis that goes away with its test. */
@@ -112,6 +95,24 @@ async function pairFor(t, options) {
 /** A client that knows `fake` and nobody else. */
 function clientOf(t, fake, options) {
   return openClient(t, { sentinels: [fake], name: NAME, ...options });
+}
+
+/** Such a client, once it is ready and hears what its Sentinel publishes. */
+async function listening(t, master, options) {
+  const fake = await fakeSentinel(t, { master });
+  const { client } = clientOf(t, fake, options);
+  await nextEvent(client, 'ready');
+  await pollUntil(async () => fake.listeners.size > 0);
+  return { fake, client };
+}
+
+/** Such a client in a failover that goes no further, until `abort()`. */
+async function inFailover(t, master, options) {
+  const { fake, client } = await listening(t, master, { ...options, commandDeadline: 2_000 });
+  const about = `master ${NAME} ${addressOf(master).join(' ')}`;
+  fake.publish('+failover-state-select-slave', about);
+  await pollUntil(async () => client.health().state === 'failover');
+  return { client, abort: () => fake.publish('-failover-abort-no-good-slave', about) };
 }
 
 /** Collects the nodes that a client uses. */
@@ -149,28 +150,15 @@ test('S9: where the ACL denies ROLE, INFO tells a replica from the master', asyn
 });
 
 test('S9: where the ACL denies ROLE, a failover that is given up releases the writes', async (t) => {
-  const master = await redisFor(t, NO_ROLE);
-  const fake = await fakeSentinel(t, { master });
-  const { client } = clientOf(t, fake, { ...APP, commandDeadline: 2_000 });
-  await nextEvent(client, 'ready');
-  await pollUntil(async () => fake.listeners.size > 0);
-  const about = `master ${NAME} ${addressOf(master).join(' ')}`;
-  fake.publish('+failover-state-select-slave', about);
-  await pollUntil(async () => client.health().state === 'failover');
+  const { client, abort } = await inFailover(t, await redisFor(t, NO_ROLE), APP);
   const held = client.set('key', 'value');
-  fake.publish('-failover-abort-no-good-slave', about);
+  abort();
   assert.equal(await held, 'OK');
 });
 
 test('while a promotion is on its way, a transaction that only reads is answered, and one that writes is held', async (t) => {
   const master = await redisFor(t);
-  const fake = await fakeSentinel(t, { master });
-  const { client } = clientOf(t, fake, { commandDeadline: 2_000 });
-  await nextEvent(client, 'ready');
-  await pollUntil(async () => fake.listeners.size > 0);
-  const about = `master ${NAME} ${addressOf(master).join(' ')}`;
-  fake.publish('+failover-state-select-slave', about);
-  await pollUntil(async () => client.health().state === 'failover');
+  const { client, abort } = await inFailover(t, master);
   const read = await client.multi().get('key').strlen('key').exec();
   assert.deepEqual(read, [
     [null, null],
@@ -178,7 +166,7 @@ test('while a promotion is on its way, a transaction that only reads is answered
   ]);
   const written = client.multi().get('key').set('key', 'value').exec();
   assert.equal(await master.cli('EXISTS', 'key'), 0);
-  fake.publish('-failover-abort-no-good-slave', about);
+  abort();
   assert.deepEqual(await written, [
     [null, null],
     [null, 'OK']
@@ -272,11 +260,8 @@ test('S13: reads that a replica refuses for want of its master are answered by a
 
 test('S18: an announcement makes the client look, and replaces no looking', async (t) => {
   const { master, replica } = await pairFor(t);
-  const fake = await fakeSentinel(t, { master });
-  const { client } = clientOf(t, fake);
-  await nextEvent(client, 'ready');
+  const { fake, client } = await listening(t, master);
   const nodes = nodesUsed(client);
-  await pollUntil(async () => fake.listeners.size > 0);
   await replica.cli('CONFIG', 'RESETSTAT');
   fake.publish('+switch-master', `${NAME} ${addressOf(master).join(' ')} ${addressOf(replica).join(' ')}`);
   // The replica is dialled because of it; its answer must come before this test goes on.
@@ -290,11 +275,7 @@ test('S18: an announcement makes the client look, and replaces no looking', asyn
 });
 
 test('S25: a Sentinel in TILT mode is reported', async (t) => {
-  const master = await redisFor(t);
-  const fake = await fakeSentinel(t, { master });
-  const { client } = clientOf(t, fake);
-  await nextEvent(client, 'ready');
-  await pollUntil(async () => fake.listeners.size > 0);
+  const { fake, client } = await listening(t, await redisFor(t));
   const warning = nextEvent(client, 'warning');
   fake.publish('+tilt', '#tilt mode entered');
   assert.equal((await warning).code, 'REDIS_SENTINEL_TILT');

@@ -1,18 +1,29 @@
 'use strict';
 
-// Rules S19 to S22 of the Sentinel client specification: names, NAT, credentials and access lists.
+// Rules S19 to S22 of the Sentinel client specification: names, TLS, NAT, credentials and access lists.
 
 const assert = require('node:assert/strict');
+const fs = require('node:fs');
 const { test } = require('node:test');
 const { clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { asSentinel, startServer } = require('../support/scripted-server');
 const { freePort } = require('../../scripts/servers/free-ports');
+const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 
 const nodeOf = ({ host, port }) => `${host}:${port}`;
-const readyAt = (client, wanted) => eventually(client, 'node', (node) => node === wanted);
+
+/** After a failover the client is at the only replica, by this name, and writes there. */
+async function follows(client, cluster, host = '127.0.0.1') {
+  const moved = eventually(client, 'node', (node) => node === `${host}:${cluster.replicas[0].port}`);
+  await cluster.failover();
+  await moved;
+  assert.equal(await client.set('other', 'value'), 'OK');
+}
 
 /** What Redis' documentation recommends to give a client, and no more. */
 const LEAST_PRIVILEGE =
@@ -24,11 +35,29 @@ test('S19: Sentinels may announce host names', async (t) => {
   const { client, errors } = clientFor(t, cluster);
   assert.equal(await client.set('key', 'value'), 'OK');
   assert.equal(client.health().node, `localhost:${cluster.master.port}`);
-  const moved = readyAt(client, `localhost:${cluster.replicas[0].port}`);
-  await cluster.failover();
-  await moved;
-  assert.equal(await client.set('key', 'other'), 'OK');
+  await follows(client, cluster, 'localhost');
   assert.deepEqual(errors, []);
+});
+
+test('TLS to Sentinels and nodes is verified by the names that are announced, also after a failover', async (t) => {
+  if (!(await supportsTls((await findRedis()).server))) return t.skip('this server was built without TLS');
+  const { ca, wrongCa, server } = await makeCertificates(temporaryFolder('sentinel-tls-'));
+  const secure = { tls: { ca, ...server }, password: 'secret', announceHostnames: true };
+  const cluster = await clusterFor(t, { replicas: 1, downAfter: 1000, ...secure });
+  const sentinels = cluster.sentinels.map(({ port }) => ({ host: 'localhost', port }));
+  const trusting = (file) => {
+    const trust = { ca: fs.readFileSync(file, 'utf8') };
+    return clientFor(t, cluster, { sentinels, tls: trust, sentinelTLS: trust }).client;
+  };
+  const client = trusting(ca);
+  assert.equal(await client.set('key', 'value'), 'OK');
+  assert.equal(client.health().node, `localhost:${cluster.master.port}`);
+  await follows(client, cluster, 'localhost');
+  assert.equal(await client.get('key'), 'value');
+
+  const refusal = await nextEvent(trusting(wrongCa), 'error');
+  assert.equal(refusal.code, 'ERR_REDIS_SENTINELS_UNREACHABLE');
+  assert.match(refusal.message, /certificate/i);
 });
 
 test('S20: natMap leads from announced addresses to those that can be reached', async (t) => {
@@ -41,10 +70,7 @@ test('S20: natMap leads from announced addresses to those that can be reached', 
   );
   const { client } = clientFor(t, cluster, { natMap });
   assert.equal(await client.set('key', 'value'), 'OK');
-  const moved = readyAt(client, nodeOf(cluster.replicas[0]));
-  await cluster.failover();
-  await moved;
-  assert.equal(await client.set('key', 'other'), 'OK');
+  await follows(client, cluster);
   // One proxy for each server, and nobody came past them.
   for (const [i, server] of servers.entries()) {
     assert.ok(doors[i].accepted > 0, `${nodeOf(server)} was not reached through its proxy`);
@@ -120,9 +146,6 @@ test('S22: where the ACL forbids to subscribe the client polls, and says so', as
     async () => seen().filter(({ reachable }) => reachable).length === cluster.sentinels.length
   );
   assert.ok(seen().every(({ subscribed }) => subscribed === false));
-  const moved = readyAt(client, nodeOf(cluster.replicas[0]));
-  await cluster.failover();
-  await moved;
-  assert.equal(await client.set('key', 'other'), 'OK');
+  await follows(client, cluster);
   assert.deepEqual(errors, []);
 });

@@ -27,23 +27,13 @@ function rows() {
   return new Map(cells.filter(([rule]) => /^S\d+\b/.test(rule)).map((row) => [row[0].split(':')[0], row]));
 }
 
-test('every rule has a row and a test, and every test is in the row of its rule', () => {
+test('every rule has a row, which names its tests and no others', () => {
   const [table, tests] = [rows(), namedTests()];
   assert.deepEqual([...table.keys()], RULES);
-  for (const { rule, name, file } of tests) {
-    const [, , , files, names] = table.get(rule) ?? [];
-    assert.ok(files?.includes(file), `${rule}: ${file} is not in its row`);
-    assert.ok(names?.split('; ').includes(name), `${rule}: "${name}" is not in its row`);
+  for (const [rule, [, , , files, names]] of table) {
+    const own = tests.filter((found) => found.rule === rule);
+    assert.deepEqual(names.split('; ').sort(), own.map(({ name }) => name).sort(), rule);
+    for (const { file } of own) assert.ok(files.includes(file), `${rule}: ${file} is not in its row`);
   }
-  const untested = RULES.filter((rule) => !tests.some((found) => found.rule === rule));
-  assert.deepEqual(untested, []);
-});
-
-test('the table names no test that does not exist', () => {
-  const existing = new Set(namedTests().map(({ rule, name }) => `${rule}: ${name}`));
-  const named = [...rows()].flatMap(([rule, row]) => row[4].split('; ').map((name) => `${rule}: ${name}`));
-  assert.deepEqual(
-    named.filter((name) => !existing.has(name)),
-    []
-  );
+  for (const { rule } of tests) assert.ok(table.has(rule), rule);
 });

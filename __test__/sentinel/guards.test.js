@@ -3,60 +3,46 @@
 const { after, before, test } = require('node:test');
 const assert = require('node:assert/strict');
 const Registrar = require('@jambonz/mw-registrar');
-const { Redis } = require('../..');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { clientFor } = require('../chaos/test-kit');
+const { nextEvent } = require('../support/next-event');
 const { unrefTimers } = require('../support/packages/unref-timers');
 const { pollUntil } = require('../support/poll-until');
 
 /** @type {any} */
 let cluster;
-const clients = [];
-
 before(async () => {
   cluster = await startCluster({ password: 'secret', downAfter: 500 });
 });
+after(() => cluster.stop());
 
-after(async () => {
-  for (const client of clients) client.disconnect();
-  await cluster.stop();
-});
-
-/** A client of the cluster that the file closes at its end. */
-function connect(options) {
-  const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
-  const client = new Redis({ sentinels, name: cluster.name, password: 'secret', ...options });
-  client.on('error', () => undefined);
-  clients.push(client);
-  return client;
-}
-
-const event = (emitter, name) => new Promise((resolve) => emitter.once(name, resolve));
+const connect = (t, options) => clientFor(t, cluster, options).client;
 
 /** A planned failover, seen by `client` as its next connection. */
 async function failOver(client) {
-  const ready = event(client, 'ready');
+  const ready = nextEvent(client, 'ready');
   await cluster.failover();
   await ready;
 }
 
-test('a replica client reads what the master wrote and refuses writes at once', async () => {
-  const master = connect();
+test('a replica client reads what the master wrote and refuses writes at once', async (t) => {
+  const master = connect(t);
   const replica = master.replica();
-  clients.push(replica);
+  t.after(() => replica.disconnect());
   await master.set('seen', 'by the replica');
   await pollUntil(async () => (await replica.get('seen')) === 'by the replica');
   assert.equal((await replica.call('ROLE'))[0], 'slave');
   await assert.rejects(replica.set('seen', 'x'), { name: 'ReplyError', code: 'READONLY' });
 });
 
-test('waitReplicas reports a write when the replicas have it, and says so when they do not', async () => {
-  const durable = connect({ waitReplicas: 2, waitTimeout: 5000 });
+test('waitReplicas reports a write when the replicas have it, and says so when they do not', async (t) => {
+  const durable = connect(t, { waitReplicas: 2, waitTimeout: 5000 });
   assert.equal(await durable.set('durable', '1'), 'OK');
   assert.deepEqual(await durable.multi().incr('durable').get('durable').exec(), [
     [null, 2],
     [null, '2']
   ]);
-  const demanding = connect({ waitReplicas: 3, waitTimeout: 50 });
+  const demanding = connect(t, { waitReplicas: 3, waitTimeout: 50 });
   await assert.rejects(demanding.incr('durable'), { code: 'ERR_REDIS_NOT_REPLICATED', executed: 'yes' });
   assert.equal(await durable.get('durable'), '3');
 });
@@ -75,8 +61,8 @@ async function countUsers(client, between) {
   return registrar.getCountOfUsers('sip.test');
 }
 
-test('scans find everything at the next master, and a WATCH does not outlive its connection', async () => {
-  const client = connect();
+test('scans find everything at the next master, and a WATCH does not outlive its connection', async (t) => {
+  const client = connect(t);
   await client.mset(Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`scan:${i}`, 'x'])));
   const users = Array.from({ length: 2000 }, (_, i) => [Date.now() + 600_000, `user:${i}@sip.test`]);
   await client.zadd('active-user', ...users.flat());
@@ -94,13 +80,13 @@ test('scans find everything at the next master, and a WATCH does not outlive its
   assert.deepEqual(await client.multi().set('scan:1', 'y').exec(), [[null, 'OK']]);
 });
 
-test('natMap as a function is asked for what Sentinels announce', async () => {
+test('natMap as a function is asked for what Sentinels announce', async (t) => {
   const asked = new Set();
   const translate = (announced) => {
     asked.add(announced);
     return { host: 'localhost', port: Number(announced.split(':')[1]) };
   };
-  const client = connect({ natMap: translate });
+  const client = connect(t, { natMap: translate });
   assert.equal(await client.ping(), 'PONG');
   const master = await cluster.masterPort();
   assert.ok(asked.has(`127.0.0.1:${master}`), [...asked].join());
