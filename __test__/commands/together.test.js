@@ -3,7 +3,7 @@
 // Commands that may each run twice, and what of that is left when they are sent together.
 
 const assert = require('node:assert/strict');
-const { describe, it } = require('node:test');
+const { beforeEach, describe, it } = require('node:test');
 const { IDEMPOTENT, deliveryFlags } = require('../../lib/commands/delivery');
 const { unsafeTogether } = require('../../lib/commands/together');
 const { pollUntil } = require('../support/poll-until');
@@ -122,25 +122,33 @@ describe('of a pipeline, a write is not sent again where a later one on its key 
 describe('the reply is lost after they were executed', () => {
   const place = behindProxy();
   const MAYBE = 'ERR_REDIS_MAYBE_EXECUTED';
-
-  async function connected() {
-    const client = place.viaProxy();
-    client.on('error', () => undefined);
+  let client;
+  beforeEach(async () => {
+    await place.server.cli('RPUSH', 'q', 'a', 'b', 'c');
+    client = place.viaProxy();
     await client.ping();
-    return client;
+  });
+
+  for (const [what, build, left] of [
+    ['reads and takes out', (multi) => multi.lrange('q', 0, -1).del('q'), 0],
+    ['appends', (multi) => multi.rpush('q', 'd').set('k', 'v'), 4]
+  ]) {
+    it(`a transaction that ${what} is executed once, and rejected as a whole`, async () => {
+      // MULTI and both commands are answered; the reply to EXEC is not.
+      place.proxy.cutAfterRequests(3);
+      await assert.rejects(build(client.multi()).exec(), { code: MAYBE, executed: 'maybe' });
+      assert.equal(await place.server.cli('LLEN', 'q'), left);
+    });
   }
 
-  it('a transaction that reads and takes out is not repeated', async () => {
-    await place.server.cli('RPUSH', 'q', 'a', 'b', 'c');
-    const client = await connected();
-    // MULTI, LRANGE and DEL are answered; the reply to EXEC is not.
-    place.proxy.cutAfterRequests(3);
-    await assert.rejects(client.multi().lrange('q', 0, -1).del('q').exec(), { code: MAYBE });
-    assert.equal(await place.server.cli('EXISTS', 'q'), 0);
+  it("retry: 'never' gives up even a read, and only for that call", async () => {
+    place.proxy.cutAfterRequests(0);
+    await assert.rejects(client.withOptions({ retry: 'never' }).llen('q'), { code: MAYBE });
+    place.proxy.cutAfterRequests(0);
+    assert.equal(await client.llen('q'), 3);
   });
 
   it('one that changes nothing when it is repeated is', async () => {
-    const client = await connected();
     place.proxy.cutAfterRequests(4);
     const results = await client.multi().hmset('h', { a: 1 }).expire('h', 60).zadd('z', 1, 'h').exec();
     assert.deepEqual(results.slice(0, 2), [
@@ -150,21 +158,18 @@ describe('the reply is lost after they were executed', () => {
   });
 
   for (const [title, build] of Object.entries({
-    'a pipeline': (client) => client.pipeline().lrange('q', 0, -1).lrange('q', 0, 1).del('q').get('other'),
-    'a transaction within a pipeline': (client) =>
+    'a pipeline': () => client.pipeline().lrange('q', 0, -1).lrange('q', 0, 1).del('q').get('other'),
+    'a transaction within a pipeline': () =>
       client.pipeline().lrange('q', 0, -1).lrange('q', 0, 1).multi().del('q').exec().get('other')
   })) {
     it(`${title}: neither what reads nor what takes out is repeated, all else is`, async () => {
-      await place.server.cli('RPUSH', 'q', 'a', 'b', 'c');
-      const client = await connected();
       place.proxy.cutAfterRequests(0);
-      const outcomes = (await build(client).exec()).map(([error, value]) => error?.code ?? value);
+      const outcomes = (await build().exec()).map(([error, value]) => error?.code ?? value);
       assert.deepEqual(outcomes, [...Array(outcomes.length - 1).fill(MAYBE), null]);
     });
   }
 
   it('a write is not repeated behind a transaction on its key that is not', async () => {
-    const client = await connected();
     place.proxy.cutAfterRequests(0);
     const pipeline = client.pipeline().set('a', 1).multi().set('a', 2).incr('n').exec().set('b', 3);
     const codes = (await pipeline.exec()).map(([error]) => error?.code);
@@ -173,8 +178,6 @@ describe('the reply is lost after they were executed', () => {
   });
 
   it('and what was not executed is still there', async () => {
-    await place.server.cli('RPUSH', 'q', 'a', 'b', 'c');
-    const client = await connected();
     await place.proxy.setMode('swallow');
     const outcome = client.pipeline().lrange('q', 0, -1).del('q').exec();
     await pollUntil(async () => client.health().inFlight > 0);

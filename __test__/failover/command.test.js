@@ -31,24 +31,16 @@ async function writes(cluster) {
   return master;
 }
 
-describe('redis-native failover, with variables that describe no group', () => {
-  const said = async (/** @type {Record<string, string>} */ env) => {
+it('redis-native failover names the variable that is missing or malformed, in whole sentences', async () => {
+  const malformed = { JAMBONES_REDIS_SENTINELS: 'a:x', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
+  for (const [env, reason] of [
+    [{ JAMBONES_REDIS_PORT: 'x' }, /JAMBONES_REDIS_SENTINELS is not set.*environment/],
+    [malformed, /has the entry "a:x".*listens on\. Correct JAMBONES_REDIS_SENTINELS/]
+  ]) {
     const { code, stderr } = await runCommand(['failover', '--dry-run'], { env });
     assert.equal(code, 2);
-    return inOneLine(stderr);
-  };
-
-  it('names the one that is missing', async () => {
-    assert.match(
-      await said({ JAMBONES_REDIS_PORT: 'x' }),
-      /JAMBONES_REDIS_SENTINELS is not set.*environment/
-    );
-  });
-
-  it('names the one that is malformed, in whole sentences', async () => {
-    const text = await said({ JAMBONES_REDIS_SENTINELS: 'a:x', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' });
-    assert.match(text, /has the entry "a:x".*listens on\. Correct JAMBONES_REDIS_SENTINELS/);
-  });
+    assert.match(inOneLine(stderr), reason);
+  }
 });
 
 describe('redis-native failover', () => {
@@ -69,10 +61,10 @@ describe('redis-native failover', () => {
   const change = (/** @type {string[]} */ ...args) =>
     runCommand(['failover', '--yes', ...args], { env: cluster.env });
 
-  /** @param {RegExp} reason */
-  async function isRefused(reason) {
+  /** @param {RegExp} reason @param {string[]} [flags] @param {Record<string, string>} [more] variables */
+  async function isRefused(reason, flags = ['--yes'], more = {}) {
     const master = await cluster.masterPort();
-    const { code, stderr } = await change();
+    const { code, stderr } = await runCommand(['failover', ...flags], { env: { ...cluster.env, ...more } });
     assert.match(inOneLine(stderr), reason);
     assert.equal(code, 2);
     assert.equal(await cluster.masterPort(), master);
@@ -85,12 +77,7 @@ describe('redis-native failover', () => {
     assert.equal(await cluster.masterPort(), cluster.master.port);
   });
 
-  it('does nothing where nobody can be asked', async () => {
-    const { code, stderr } = await runCommand(['failover'], { env: cluster.env });
-    assert.equal(code, 2);
-    assert.match(stderr, /no terminal to ask on: add --yes/);
-    assert.equal(await cluster.masterPort(), cluster.master.port);
-  });
+  it('does nothing where nobody can be asked', () => isRefused(/no terminal to ask on: add --yes/, []));
 
   it('does nothing while a replica lags', async () => {
     const [replica] = cluster.replicas;
@@ -102,16 +89,8 @@ describe('redis-native failover', () => {
   });
 
   it('does nothing without the rights, and names them', async () => {
-    const env = {
-      ...cluster.env,
-      JAMBONES_REDIS_SENTINEL_USERNAME: 'app',
-      JAMBONES_REDIS_SENTINEL_PASSWORD: 'app'
-    };
-    const { code, stderr } = await runCommand(['failover', '--yes'], { env });
-    assert.equal(code, 2);
-    assert.match(inOneLine(stderr), /NOPERM.*client/);
-    assert.match(inOneLine(stderr), /NOPERM.*config.*credentials of an operator/);
-    assert.equal(await cluster.masterPort(), cluster.master.port);
+    const app = { JAMBONES_REDIS_SENTINEL_USERNAME: 'app', JAMBONES_REDIS_SENTINEL_PASSWORD: 'app' };
+    await isRefused(/^(?=.*NOPERM.*client).*NOPERM.*config.*credentials of an operator/, ['--yes'], app);
   });
 
   it('does nothing if no Sentinel may name the master, and says so', async () => {

@@ -4,42 +4,63 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
-const { QUICK } = require('../chaos/test-kit');
+const { QUICK, clientFor, clusterFor } = require('../chaos/test-kit');
 
-/** @param {import('../chaos/types').Outcome} outcome */
-function isSafe({ acknowledged, lost, twice, unsettled, failed }) {
+/** Runs a fault that may leave a command in doubt, and do no more. @returns {Promise<import('../chaos/types').Outcome>} */
+async function survived(id, changes) {
+  const outcome = await runFault(faultById(id), 'native', { cluster: QUICK, tail: 300, ...changes });
+  const { acknowledged, lost, twice, unsettled, failed, firstWrite } = outcome;
   assert.ok(acknowledged > 0);
-  assert.equal(lost, 0, 'acknowledged and not there in the end');
-  assert.equal(twice, 0, 'executed twice');
-  assert.equal(unsettled, 0, 'promises without an answer');
+  assert.deepEqual({ lost, twice, unsettled }, { lost: 0, twice: 0, unsettled: 0 });
   const codes = Object.keys(failed).filter((code) => code !== 'ERR_REDIS_MAYBE_EXECUTED');
   assert.deepEqual(codes, [], 'reasons to fail');
-}
-
-/** @param {import('../chaos/types').Outcome} outcome */
-function isEarly({ firstWrite }) {
   assert.ok(typeof firstWrite === 'number', 'the new master was never written to');
   assert.ok(firstWrite < 0, `the new master was written to ${firstWrite} ms after the announcement`);
+  return outcome;
 }
 
 describe('the master is lost', () => {
-  for (const id of ['kill', 'stop']) {
-    const fault = faultById(id);
-    it(fault.title, async () => {
-      const outcome = await runFault(fault, 'native', { cluster: QUICK, tail: 300 });
-      isSafe(outcome);
-      isEarly(outcome);
-    });
-  }
+  for (const id of ['kill', 'stop']) it(faultById(id).title, () => survived(id));
 
   it('a master that comes back from a hang is fenced off', async () => {
-    const outcome = await runFault(faultById('zombie'), 'native', {
-      cluster: QUICK,
-      limit: 4_000,
-      tail: 300
-    });
-    isSafe(outcome);
-    isEarly(outcome);
-    assert.equal(outcome.stale, 0, 'reads from the old master');
+    assert.equal((await survived('zombie', { limit: 4_000 })).stale, 0, 'reads from the old master');
+  });
+
+  it('none will come: every promise settles by its deadline, and a full queue says why it refuses', async (t) => {
+    const cluster = await clusterFor(t, { replicas: 0 });
+    const { client } = clientFor(t, cluster, { commandDeadline: 700, queueMaxCommands: 200 });
+    await client.set('before', '1');
+    cluster.master.kill();
+    await cluster.master.exited;
+    const reasonsOf = async (calls) => (await Promise.allSettled(calls)).map(({ reason }) => reason);
+    const first = Array.from({ length: 50 }, (_, i) => [
+      client.rpush('list', i),
+      client.get('before'),
+      client.hset('hash', 'field', i),
+      client.multi().incr('counter').exec()
+    ]);
+    const codes = new Set((await reasonsOf(first.flat())).map(({ code }) => code));
+    codes.delete('ERR_REDIS_MAYBE_EXECUTED');
+    assert.deepEqual([...codes], ['ERR_REDIS_DEADLINE']);
+
+    const reasons = await reasonsOf(Array.from({ length: 210 }, () => client.get('before')));
+    const refused = reasons.filter(({ code }) => code === 'ERR_REDIS_QUEUE_FULL');
+    assert.deepEqual([refused.length, refused[0].executed], [10, 'no']);
+    assert.match(refused[0].message, /queue is full/);
+    assert.match(refused[0].message, /refused|127\.0\.0\.1|failover is under way/, 'the cause');
+    assert.equal(reasons.filter(({ code }) => code === 'ERR_REDIS_DEADLINE').length, 200);
+  });
+});
+
+it('only the reply is lost: counting and appending happen once and are rejected, the rest succeeds', async () => {
+  const { extras } = await runFault(faultById('reply-cut'), 'native', { cluster: QUICK });
+  assert.deepEqual(extras, {
+    'INCR executed': 10,
+    'INCR maybe': 10,
+    'RPUSH executed': 10,
+    'RPUSH maybe': 10,
+    'GET succeeded': 10,
+    'HSET succeeded': 10,
+    unsettled: 0
   });
 });
