@@ -4,35 +4,29 @@ const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { afterEach, before, beforeEach, describe, it } = require('node:test');
+const { afterEach, beforeEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { promisify } = require('node:util');
-const { Redis } = require('../..');
 const { measureLatency } = require('../../lib/metrics');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { assertAlerts, watch } = require('../support/alert-rules');
+const { clientMaker } = require('../support/client-maker');
 const { findPrograms } = require('../support/monitored-failover');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
 const FOLDER = path.join(__dirname, '../../docs/monitoring');
 
-describe('the alerts', () => {
-  let programs;
-  let unavailable;
+describe('the alerts', async () => {
+  const programs = await findPrograms().catch((error) => error);
+  const skip = programs instanceof Error && `promtool cannot be had here: ${programs.message}`;
+  const clients = clientMaker();
   let redis;
   let client;
-  let clients;
   /** Some work in which nothing goes wrong. */
   let calm;
-  before(async () => {
-    programs = await findPrograms().catch((error) => {
-      unavailable = `promtool cannot be had here: ${error.message}`;
-    });
-  });
   beforeEach(async () => {
     redis = await startRedis();
-    clients = [];
     client = create();
     measureLatency(client);
     await client.ping();
@@ -41,19 +35,14 @@ describe('the alerts', () => {
     });
   });
   afterEach(async () => {
-    for (const each of clients) each.disconnect();
+    clients.disconnectAll();
     await redis.stop();
   });
 
-  const create = (options = {}) => {
-    const made = new Redis({ host: redis.host, port: redis.port, reconnectDelayMax: 50, ...options });
-    made.on('error', () => undefined);
-    clients.push(made);
-    return made;
-  };
+  const create = (more) =>
+    clients.create({ host: redis.host, port: redis.port, reconnectDelayMax: 50, ...more });
 
-  it('each fire with the data beside them, and with no others', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('each fire with the data beside them, and with no others', { skip }, async () => {
     const [rules, data] = ['alerts.yml', 'alerts_test.yml'].map((name) =>
       fs.readFileSync(path.join(FOLDER, name), 'utf8')
     );
@@ -65,12 +54,10 @@ describe('the alerts', () => {
     });
   });
 
-  it('are silent on an ordinary day', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('are silent on an ordinary day', { skip }, async () => {
     const [waiting, listening, closed] = [create(), create(), create()];
     const unused = create({ lazyConnect: true });
-    const monitor = await client.monitor();
-    clients.push(monitor);
+    const monitor = clients.keep(await client.monitor());
     await listening.subscribe('alerts');
     waiting.blpop('alerts:none', 0).catch(() => undefined);
     await closed.quit();
@@ -85,8 +72,7 @@ describe('the alerts', () => {
     await assertAlerts(programs, [{ seen, minutes: 120 }], { 1: [], 30: [], 110: [] });
   });
 
-  it('RedisCommandsFail: every transaction is refused, because the memory is full', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('RedisCommandsFail: every transaction is refused, because the memory is full', { skip }, async () => {
     await redis.cli('CONFIG', 'SET', 'maxmemory', '1');
     const refused = await watch([client], async () => {
       for (let i = 0; i < 200; i++) await client.get('alerts:count');
@@ -99,8 +85,7 @@ describe('the alerts', () => {
     await assertAlerts(programs, phases, { 9: [], 12: ['RedisCommandsFail'], 34: ['RedisCommandsFail'] });
   });
 
-  it('RedisUnreachable: the server is gone', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('RedisUnreachable: the server is gone', { skip }, async () => {
     const closed = nextEvent(client, 'close');
     redis.kill();
     await closed;
@@ -113,8 +98,7 @@ describe('the alerts', () => {
     await assertAlerts(programs, phases, { 9: [], 12: ['RedisUnreachable'], 22: [] });
   });
 
-  it('RedisOutcomeUnknown: a server went with a command that is not to be repeated', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('RedisOutcomeUnknown: a server went with a command that is not to be repeated', { skip }, async () => {
     redis.pause();
     const outcome = assert.rejects(client.incr('alerts:count'), { code: 'ERR_REDIS_MAYBE_EXECUTED' });
     await pollUntil(async () => client.stats().inFlight === 1);
@@ -129,8 +113,7 @@ describe('the alerts', () => {
     await assertAlerts(programs, phases, { 9: [], 12: ['RedisOutcomeUnknown'], 20: [] });
   });
 
-  it('RedisCommandsFail: Redis was away for longer than commandDeadline', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('RedisCommandsFail: Redis was away for longer than commandDeadline', { skip }, async () => {
     const impatient = create({ commandDeadline: 50 });
     await impatient.ping();
     const before = await watch([impatient], () => impatient.ping());
@@ -146,8 +129,7 @@ describe('the alerts', () => {
     await assertAlerts(programs, phases, { 9: [], 12: ['RedisCommandsFail'], 20: [] });
   });
 
-  it('RedisCommandsWait: the server does not answer', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('RedisCommandsWait: the server does not answer', { skip }, async () => {
     redis.pause();
     const answer = client.get('alerts:count');
     const stuck = await watch([client], () => sleep(200));

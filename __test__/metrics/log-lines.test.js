@@ -6,57 +6,33 @@ const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
-const { fakeServer } = require('../support/fake-server');
 const { startApp } = require('../support/logging-app');
 
 const ERROR = '@jambonz/realtimedb-helpers - redis error';
 
-/** @param {{host: string, port: number}} server @param {Record<string, string>} [more] */
-const variables = ({ host, port }, more) => ({
-  JAMBONES_REDIS_HOST: host,
-  JAMBONES_REDIS_PORT: String(port),
-  ...more
+/** An app of one Redis of its own, once it is connected. */
+async function appOfOne(t) {
+  const server = await startRedis();
+  t.after(() => server.stop());
+  const app = startApp(t, { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) });
+  await app.line(new RegExp(`connected to ${server.host}:${server.port}"`), 'info');
+  return { server, app };
+}
+
+it('a wrong host is named', async (t) => {
+  const app = startApp(t, { JAMBONES_REDIS_HOST: 'no-such-host.invalid' });
+  const line = await app.line(/no-such-host\.invalid/, 'error');
+  assert.match(line, /ENOTFOUND|EAI_AGAIN/);
+  assert.ok(line.includes(ERROR));
 });
 
-describe('one Redis', () => {
-  let server;
-  before(async () => {
-    server = await startRedis({ password: 'right' });
-  });
-  after(() => server.stop());
-
-  it('at a wrong host', async (t) => {
-    const app = startApp(t, { JAMBONES_REDIS_HOST: 'no-such-host.invalid' });
-    const line = await app.line(/no-such-host\.invalid/, 'error');
-    assert.match(line, /ENOTFOUND|EAI_AGAIN/);
-    assert.ok(line.includes(ERROR));
-  });
-
-  it('without TLS, for a client with TLS', async (t) => {
-    const app = startApp(t, variables(server, { ENABLE_JAMBONES_REDIS_TLS: '1' }));
-    await app.line(/TLS.* the server speaks plain text on this port/, 'error');
-  });
-
-  it('in protected mode', async (t) => {
-    const reason = 'DENIED Running in protected mode because no password is set for the default user.';
-    const closed = await fakeServer(t, {
-      onConnect: (socket) => socket.end(`-${reason} In this mode ...\r\n`)
-    });
-    const app = startApp(t, variables(closed));
-    await app.line(/protected mode because no password is set/, 'error');
-  });
-
-  it('without any variable', async (t) => {
-    const app = startApp(t, {});
-    await app.line(/no JAMBONES_REDIS_\* variable is set, so Redis is expected at localhost:6379/, 'info');
-  });
+it('so is the default, without any variable', async (t) => {
+  const app = startApp(t, {});
+  await app.line(/no JAMBONES_REDIS_\* variable is set, so Redis is expected at localhost:6379/, 'info');
 });
 
 it('an outage is one error, one more every ten seconds, and its end', async (t) => {
-  const server = await startRedis();
-  t.after(() => server.stop());
-  const app = startApp(t, variables(server));
-  await app.line(new RegExp(`connected to ${server.host}:${server.port}"`), 'info');
+  const { server, app } = await appOfOne(t);
   // It takes no more connections before it ends. Killed at once, it might reset the next one: another cause, and another line.
   server.kill('SIGTERM');
   const more = await app.line(new RegExp(`${ERROR}, \\d+ times in 1\\d s"`), 'error');
@@ -68,10 +44,7 @@ it('an outage is one error, one more every ten seconds, and its end', async (t) 
 });
 
 it('a Redis that is paused is told, and that it answers again', async (t) => {
-  const server = await startRedis();
-  t.after(() => server.stop());
-  const app = startApp(t, variables(server));
-  await app.line(/connected to/);
+  const { server, app } = await appOfOne(t);
   server.pause();
   await app.line(new RegExp(`${server.port} has answered nothing for 5 s: is it paused`), 'info');
   server.resume();

@@ -5,8 +5,8 @@ const v8 = require('node:v8');
 const { after, before, beforeEach, afterEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { contentType, measureLatency, metricsText } = require('../../lib/metrics');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -36,6 +36,8 @@ before(async () => {
 });
 after(() => redis.stop());
 
+const open = (t, more) => openClient(t, { host: redis.host, port: redis.port, ...more }).client;
+
 describe('the numbers of a client', () => {
   let client;
   beforeEach(async () => {
@@ -58,39 +60,24 @@ describe('the numbers of a client', () => {
     assert.deepEqual(connections, { made: 1, again: 0 });
   });
 
-  it('count errors by their code, those of the server and those of this package', async () => {
+  it('count errors by their code, those of the server and those of this package', async (t) => {
     await client.set('metrics:text', 'x');
     await assert.rejects(client.incr('metrics:text'), { code: 'ERR' });
     await assert.rejects(client.lpush('metrics:text', 'y'), { code: 'WRONGTYPE' });
     await assert.rejects(client.lpush('metrics:text', 'y'), { code: 'WRONGTYPE' });
-    const impatient = new Redis({
-      host: redis.host,
-      port: redis.port,
-      commandDeadline: 1,
-      lazyConnect: true
-    });
+    const impatient = open(t, { commandDeadline: 1, lazyConnect: true });
     await redis.cli('CLIENT', 'PAUSE', '300', 'ALL');
     await assert.rejects(impatient.get('metrics:text'), { code: 'ERR_REDIS_DEADLINE' });
     assert.deepEqual(client.stats().errors, { ERR: 1, WRONGTYPE: 2 });
     assert.deepEqual(impatient.stats().errors, { ERR_REDIS_DEADLINE: 1 });
-    impatient.disconnect();
   });
 
-  it('count what is refused in a transaction, and without a connection', async () => {
+  it('count what is refused in a transaction, and without a connection', async (t) => {
     await assert.rejects(client.multi().call('nonsense').get('metrics:text').exec(), { code: 'EXECABORT' });
     assert.deepEqual(client.stats().errors, { ERR: 1, EXECABORT: 1 });
-    const impatient = new Redis({ host: redis.host, port: redis.port, enableOfflineQueue: false });
+    const impatient = open(t, { enableOfflineQueue: false });
     await assert.rejects(impatient.get('metrics:text'), { code: 'ERR_REDIS_OFFLINE' });
     assert.deepEqual(impatient.stats().errors, { ERR_REDIS_OFFLINE: 1 });
-    impatient.disconnect();
-  });
-
-  it('leave out what the client may not ask for itself', async () => {
-    await redis.cli('ACL', 'SETUSER', 'reader', 'on', '>secret', '~*', '+get');
-    const reader = new Redis({ host: redis.host, port: redis.port, username: 'reader', password: 'secret' });
-    await nextEvent(reader, 'ready');
-    assert.deepEqual(reader.stats().errors, {});
-    reader.disconnect();
   });
 
   it('count the errors of scripts as one, whatever those call them', async () => {
@@ -101,21 +88,14 @@ describe('the numbers of a client', () => {
     assert.deepEqual(client.stats().errors, { _OTHER: 200 });
   });
 
-  it('count connections that were replaced', async () => {
-    const ready = nextEvent(client, 'ready');
-    client.disconnect(true);
-    await ready;
-    assert.deepEqual(client.stats().connections, { made: 2, again: 1 });
-  });
-
-  it('go on after the client was closed and connected again', async () => {
+  it('count connections that were replaced, and go on after the client was closed and opened', async () => {
     await assert.rejects(client.call('nonsense'), { code: 'ERR' });
-    const ended = nextEvent(client, 'end');
-    client.disconnect();
-    await ended;
+    await Promise.all([nextEvent(client, 'ready'), client.disconnect(true)]);
+    assert.deepEqual(client.stats().connections, { made: 2, again: 1 });
+    await Promise.all([nextEvent(client, 'end'), client.disconnect()]);
     await client.connect();
     assert.deepEqual(client.stats().errors, { ERR: 1 });
-    assert.deepEqual(client.stats().connections, { made: 2, again: 1 });
+    assert.deepEqual(client.stats().connections, { made: 3, again: 2 });
   });
 
   it('are those of the client for its views', () => {
@@ -174,19 +154,22 @@ describe('the numbers of a client', () => {
     assert.equal(client.stats().latency, null);
   });
 
-  // The methods on the path of every command are those of a client without any of this.
-  it('leave out what the client asks for itself', async () => {
+  it('leave out what the client asks for itself, and what of that it may not ask', async (t) => {
     const asked = async () =>
       Number(/cmdstat_role:calls=(\d+)/.exec(await redis.cli('INFO', 'commandstats'))?.[1] ?? 0);
     const before = await asked();
-    const idle = new Redis({ host: redis.host, port: redis.port, heartbeatInterval: 50 });
+    const idle = open(t, { heartbeatInterval: 50 });
     await idle.ping();
     await pollUntil(async () => (await asked()) > before + 3);
     const { submitted, answered } = idle.stats().commands;
     assert.deepEqual([submitted, answered], [1, 1]);
-    idle.disconnect();
+    await redis.cli('ACL', 'SETUSER', 'reader', 'on', '>secret', '~*', '+get');
+    const reader = open(t, { username: 'reader', password: 'secret' });
+    await nextEvent(reader, 'ready');
+    assert.deepEqual(reader.stats().errors, {});
   });
 
+  // The methods on the path of every command are those of a client without any of this.
   it('cost nothing while nobody measures', () => {
     const { connection } = client.core;
     assert.equal(connection.isObserved, false);
@@ -198,25 +181,20 @@ describe('the numbers of a client', () => {
   });
 });
 
-describe('the numbers of a client behind Sentinels', () => {
-  it('count a failover and how long it took', async () => {
-    const cluster = await startCluster();
-    const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
-    const client = new Redis({ sentinels, name: cluster.name });
-    await client.set('metrics:before', '1');
-    const reported = nextEvent(client, 'failover');
-    await cluster.failover();
-    const { aborted } = await reported;
-    await client.set('metrics:after', '1');
-    const { failovers, connections, sentinels: counted } = client.stats();
-    assert.equal(counted.known, cluster.sentinels.length);
-    assert.match(metricsText([client]), /^redis_native_sentinels_reached\{.*\} [1-3]$/m);
-    assert.deepEqual([aborted, failovers.followed, failovers.aborted], [false, 1, 0]);
-    assert.ok(
-      failovers.last > 0 && failovers.longest === failovers.last && failovers.seconds === failovers.last
-    );
-    assert.ok(connections.again >= 1);
-    await client.quit();
-    await cluster.stop();
-  });
+it('the numbers of a client behind Sentinels count a failover and how long it took', async (t) => {
+  const cluster = await clusterFor(t, { downAfter: 1000, failoverTimeout: 10_000 });
+  const { client } = clientFor(t, cluster);
+  await client.set('metrics:before', '1');
+  const reported = nextEvent(client, 'failover');
+  await cluster.failover();
+  const { aborted } = await reported;
+  await client.set('metrics:after', '1');
+  const { failovers, connections, sentinels: counted } = client.stats();
+  assert.equal(counted.known, cluster.sentinels.length);
+  assert.match(metricsText([client]), /^redis_native_sentinels_reached\{.*\} [1-3]$/m);
+  assert.deepEqual([aborted, failovers.followed, failovers.aborted], [false, 1, 0]);
+  assert.ok(
+    failovers.last > 0 && failovers.longest === failovers.last && failovers.seconds === failovers.last
+  );
+  assert.ok(connections.again >= 1);
 });

@@ -18,21 +18,17 @@ const queriesOf = (source) =>
     targets.map(({ expr, query }) => expr ?? query)
   );
 
-describe('docs/monitoring', () => {
-  it('has the dashboards that the generator makes', () => {
-    for (const source of ['influxdb', 'prometheus'])
-      assert.equal(fs.readFileSync(fileOf(source), 'utf8'), dashboard(source));
-  });
+it('docs/monitoring has the dashboards that the generator makes', () => {
+  for (const source of ['influxdb', 'prometheus'])
+    assert.equal(fs.readFileSync(fileOf(source), 'utf8'), dashboard(source));
 });
 
-describe('after a failover under an app that only calls the factory', () => {
-  let unavailable;
+describe('after a failover under an app that only calls the factory', async () => {
+  const programs = await findPrograms().catch((error) => error);
+  const skip = programs instanceof Error && `Prometheus and InfluxDB cannot be had here: ${programs.message}`;
   let stage;
   before(async () => {
-    const programs = await findPrograms().catch((error) => {
-      unavailable = `Prometheus and InfluxDB cannot be had here: ${error.message}`;
-    });
-    if (programs) stage = await monitoredFailover(programs, (cluster) => cluster.failover());
+    if (!skip) stage = await monitoredFailover(programs, (cluster) => cluster.failover());
   });
   after(() => stage?.stop());
 
@@ -43,16 +39,14 @@ describe('after a failover under an app that only calls the factory', () => {
     return results[0].series;
   }
 
-  it('the collector has understood every line', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('the collector has understood every line', { skip }, async () => {
     assert.deepEqual(
       stage.lines.filter((line) => !/^redis\.[a-z.\d_]+:[\d.]+\|(?:c|g|ms)\|#app:teller,/.test(line)),
       []
     );
   });
 
-  it('InfluxDB has it: how long it took, what it did to commands, and both masters', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('InfluxDB has it: how long it took, what it did to commands, and both masters', { skip }, async () => {
     const [{ tags, values }] = await influx('SELECT upper, count FROM redis_failover_duration GROUP BY app');
     const [[, milliseconds, count]] = values;
     assert.deepEqual([tags, values.length, count], [{ app: 'teller' }, 1, 1]);
@@ -67,8 +61,7 @@ describe('after a failover under an app that only calls the factory', () => {
     assert.ok(reached.values[0][1] >= 1);
   });
 
-  it('every query for InfluxDB has an answer', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('every query for InfluxDB has an answer', { skip }, async () => {
     for (const query of queriesOf('influxdb')) {
       const text = query
         .replaceAll('$timeFilter', 'time > now() - 1h')
@@ -78,8 +71,7 @@ describe('after a failover under an app that only calls the factory', () => {
     }
   });
 
-  it('every query for Prometheus has an answer', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('every query for Prometheus has an answer', { skip }, async () => {
     const now = Date.now() / 1000;
     for (const query of queriesOf('prometheus')) {
       const text = encodeURIComponent(query.replaceAll('$__rate_interval', '2s'));
@@ -89,18 +81,16 @@ describe('after a failover under an app that only calls the factory', () => {
     }
   });
 
-  it('Prometheus takes the configuration of the page', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('Prometheus takes the configuration of the page', { skip }, async () => {
     const [, yaml] = /^```yaml\n(.*?)^```/ms.exec(fs.readFileSync(PAGE, 'utf8'));
     const folder = temporaryFolder('prometheus-');
     fs.copyFileSync(path.join(path.dirname(PAGE), 'alerts.yml'), path.join(folder, 'alerts.yml'));
     fs.writeFileSync(path.join(folder, 'prometheus.yml'), yaml);
-    const promtool = path.join(await findPrograms(), 'promtool');
+    const promtool = path.join(programs, 'promtool');
     await promisify(execFile)(promtool, ['check', 'config', path.join(folder, 'prometheus.yml')]);
   });
 
-  it('the alert rules are sound, and each has its paragraph', async (t) => {
-    if (unavailable) return t.skip(unavailable);
+  it('the alert rules are sound, and each has its paragraph', { skip }, async () => {
     const { data } = await ask(`${stage.prometheus}/rules`);
     const rules = data.groups.flatMap((group) => group.rules);
     const page = fs.readFileSync(PAGE, 'utf8');

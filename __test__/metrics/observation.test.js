@@ -5,9 +5,9 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
-const { Redis } = require('../..');
 const { measureLatency } = require('../../lib/metrics');
 const { instrument } = require('../../lib/telemetry');
+const { openClient } = require('../chaos/test-kit');
 const { withServer } = require('../support/one-server');
 
 /** Each returns a function that switches it off. */
@@ -23,6 +23,7 @@ describe('an error that nobody waits for is told', () => {
   let options;
   withServer((own) => {
     options = own.options;
+    return own.server.cli('SET', 'text', 'v');
   });
 
   const isTold = async (client) => {
@@ -33,21 +34,14 @@ describe('an error that nobody waits for is told', () => {
   };
 
   for (const [name, observe] of Object.entries(OBSERVERS)) {
-    it(`while ${name}, and afterwards`, async () => {
-      const client = new Redis(options);
-      await client.set('text', 'v');
+    it(`while ${name}, and afterwards`, async (t) => {
+      const { client } = openClient(t, options);
       const stop = observe(client);
       await isTold(client);
       stop();
       await isTold(client);
-      client.disconnect();
     });
   }
 
-  it('with slowCommand', async () => {
-    const client = new Redis({ ...options, slowCommand: 1 });
-    await client.set('text', 'v');
-    await isTold(client);
-    client.disconnect();
-  });
+  it('with slowCommand', (t) => isTold(openClient(t, { ...options, slowCommand: 1 }).client));
 });

@@ -156,8 +156,8 @@ describe('an app with the variables of jambonz', () => {
   });
 });
 
-describe('a collector that does not read', () => {
-  it('is said to be too slow, and gets nothing new', async () => {
+describe('a collector', () => {
+  it('that does not read is said to be too slow, and gets nothing new', async () => {
     const server = net.createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { port } = server.address();
@@ -175,10 +175,8 @@ describe('a collector that does not read', () => {
     socket.destroy();
     server.close();
   });
-});
 
-describe('a collector that has only an IPv6 address', () => {
-  it('is found by its name', async (t) => {
+  it('that has only an IPv6 address is found by its name', async (t) => {
     const socket = dgram.createSocket('udp6').bind(0, '::1');
     await once(socket, 'listening');
     const { port } = socket.address();
@@ -191,10 +189,8 @@ describe('a collector that has only an IPv6 address', () => {
     assert.equal(String((await arrived)[0]), 'redis.ready:1|g');
     socket.close();
   });
-});
 
-describe('a collector whose name server does not answer', () => {
-  it('holds one thread of the process, and gets what came first as soon as it is found', async (t) => {
+  it('whose name server is silent holds one thread, and gets what came first once it is found', async (t) => {
     const socket = dgram.createSocket('udp4').bind(0, '127.0.0.1');
     await once(socket, 'listening');
     const { port } = socket.address();

@@ -14,7 +14,7 @@ const { instrument } = require('../../lib/telemetry');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -70,6 +70,8 @@ beforeEach(async () => {
 });
 afterEach(() => client.quit());
 
+const another = (t) => openClient(t, { host: redis.host, port: redis.port }).client;
+
 describe('OpenTelemetry gets', () => {
   let tracer;
   let meter;
@@ -90,20 +92,20 @@ describe('OpenTelemetry gets', () => {
     'network.peer.port': redis.port
   });
 
-  it('a span for each command, without its arguments', async () => {
+  it('a span for each command, without its arguments, also before there is a connection', async (t) => {
     await client.set('telemetry:secret', 'hunter2');
-    assert.deepEqual(tracer.spans, [
-      {
-        name: `SET ${redis.host}:${redis.port}`,
-        kind: SpanKind.CLIENT,
-        attributes: { ...target(), 'db.operation.name': 'SET' },
-        status: undefined,
-        ended: true
-      }
-    ]);
+    await another(t).set('telemetry:secret', 'hunter2');
+    const span = {
+      name: `SET ${redis.host}:${redis.port}`,
+      kind: SpanKind.CLIENT,
+      attributes: { ...target(), 'db.operation.name': 'SET' },
+      status: undefined,
+      ended: true
+    };
+    assert.deepEqual(tracer.spans, [span, span]);
   });
 
-  it('one span for a transaction; its size in spans only, and none if it has one command', async () => {
+  it('one span for a transaction, named by commands that are equal; its size in spans only, from 2 on', async () => {
     await client.multi().set('telemetry:a', '1').exec();
     await client.multi().set('telemetry:a', '1').incr('telemetry:a').exec();
     const sizes = tracer.spans.map(({ attributes }) => attributes['db.operation.batch.size']);
@@ -117,34 +119,18 @@ describe('OpenTelemetry gets', () => {
         { ...target(), 'db.system.name': 'redis', 'db.operation.name': 'MULTI' }
       ]
     );
-  });
-
-  it('the name of the commands, if those of a transaction are equal', async () => {
     await client.multi().set('telemetry:a', '1').call('SET', 'telemetry:b', '2').exec();
-    assert.equal(tracer.spans[0].name, `MULTI SET ${redis.host}:${redis.port}`);
-  });
-
-  it('the configured address, also before there is a connection, and the node', async () => {
-    const other = new Redis({ host: redis.host, port: redis.port });
-    await other.get('telemetry:none');
-    other.disconnect();
-    const [{ name, attributes }] = tracer.spans;
-    assert.equal(name, `GET ${redis.host}:${redis.port}`);
-    assert.deepEqual(attributes, { ...target(), 'db.operation.name': 'GET' });
+    assert.equal(tracer.spans[2].name, `MULTI SET ${redis.host}:${redis.port}`);
   });
 
   it('of a Sentinel group the Sentinels and its name, and the node, also where dashboards expect it', async (t) => {
-    const cluster = await startCluster({ replicas: 0, sentinels: 2, quorum: 1 });
-    t.after(() => cluster.stop());
-    const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
+    const cluster = await clusterFor(t, { replicas: 0, sentinels: 2, quorum: 1 });
     const [former, current] = [recordingTracer(), recordingMeter()];
     t.after(instrument({ tracerProvider: former, metrics: false, formerAttributes: true }));
     t.after(instrument({ meterProvider: current, spans: false, formerAttributes: false }));
-    const other = new Redis({ sentinels, name: cluster.name });
-    await other.get('telemetry:none');
-    other.disconnect();
+    await clientFor(t, cluster).client.get('telemetry:none');
     const { 'server.port': port, ...attributes } = tracer.spans[0].attributes;
-    const list = sentinels.map(({ host, port }) => `${host}:${port}`).sort();
+    const list = cluster.sentinels.map(({ host, port }) => `${host}:${port}`).sort();
     assert.deepEqual([attributes['server.address'], port], [`${list}/${cluster.name}`, undefined]);
     const node = `${attributes['network.peer.address']}:${attributes['network.peer.port']}`;
     assert.equal(node, `127.0.0.1:${await cluster.masterPort()}`);
@@ -214,39 +200,29 @@ describe('OpenTelemetry gets', () => {
 });
 
 describe('diagnostics_channel', () => {
-  it('tells subscribers of commands, of clients that connect afterwards', async () => {
-    const seen = [];
-    const channel = tracingChannel('jambonz:redis-native:command');
-    const handlers = {
+  function subscribe(t, name, handlers) {
+    tracingChannel(name).subscribe(handlers);
+    t.after(() => tracingChannel(name).unsubscribe(handlers));
+  }
+
+  it('tells of the commands of clients that connect afterwards, and of none that those ask for themselves', async (t) => {
+    const [seen, asIoredis] = [[], []];
+    subscribe(t, 'jambonz:redis-native:command', {
       start: ({ command }) => seen.push(['start', command]),
       asyncEnd: ({ command, error, result }) => seen.push(['asyncEnd', command, error?.code ?? result])
-    };
-    channel.subscribe(handlers);
-    const other = new Redis({ host: redis.host, port: redis.port });
+    });
+    subscribe(t, 'ioredis:command', { start: ({ command }) => asIoredis.push(command) });
+    const other = another(t);
     await other.set('telemetry:list', 'x');
     await assert.rejects(other.lpush('telemetry:list', 'y'));
-    channel.unsubscribe(handlers);
-    other.disconnect();
-    await nextEvent(other, 'end');
+    await Promise.all([nextEvent(other, 'end'), other.disconnect()]);
+    assert.deepEqual(asIoredis, ['set', 'lpush']);
     assert.deepEqual(seen, [
       ['start', 'set'],
       ['asyncEnd', 'set', 'OK'],
       ['start', 'lpush'],
       ['asyncEnd', 'lpush', 'WRONGTYPE']
     ]);
-  });
-
-  it('tells nothing of what the client asks for itself', async () => {
-    const seen = [];
-    const channel = tracingChannel('ioredis:command');
-    const handlers = { start: ({ command }) => seen.push(command) };
-    channel.subscribe(handlers);
-    const other = new Redis({ host: redis.host, port: redis.port });
-    await nextEvent(other, 'ready');
-    await other.get('telemetry:none');
-    channel.unsubscribe(handlers);
-    other.disconnect();
-    assert.deepEqual(seen, ['get']);
   });
 
   it('tells subscribers of ioredis the same, with keys and without values', async () => {
