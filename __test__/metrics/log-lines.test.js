@@ -11,10 +11,14 @@ const { startApp } = require('../support/logging-app');
 const ERROR = '@jambonz/realtimedb-helpers - redis error';
 
 /** An app of one Redis of its own, once it is connected. */
-async function appOfOne(t) {
+async function appOfOne(t, more) {
   const server = await startRedis();
   t.after(() => server.stop());
-  const app = startApp(t, { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) });
+  const app = startApp(t, {
+    JAMBONES_REDIS_HOST: server.host,
+    JAMBONES_REDIS_PORT: String(server.port),
+    ...more
+  });
   await app.line(new RegExp(`connected to ${server.host}:${server.port}"`), 'info');
   return { server, app };
 }
@@ -44,7 +48,8 @@ it('an outage is one error, one more every ten seconds, and its end', async (t) 
 });
 
 it('a Redis that is paused is told, and that it answers again', async (t) => {
-  const { server, app } = await appOfOne(t);
+  // An app that is held up for a moment sends nothing, and would also be told of the silence after 1.5 s.
+  const { server, app } = await appOfOne(t, { JAMBONES_REDIS_SUSPECT_AFTER: '20000' });
   server.pause();
   await app.line(new RegExp(`${server.port} has answered nothing for 5 s: is it paused`), 'info');
   server.resume();
