@@ -6,6 +6,8 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { withServer } = require('../support/one-server');
 const { clientMaker } = require('../support/client-maker');
 
+const LATE = { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' };
+
 describe('a server that is connected and does not answer', () => {
   let server;
   const { create, disconnectAll } = clientMaker();
@@ -29,18 +31,35 @@ describe('a server that is connected and does not answer', () => {
     assert.deepEqual(await answers, [1, [[null, 2]], '2']);
   });
 
-  it('is not waited for without end', async () => {
-    const client = await connected({ commandDeadline: 100, answerDeadline: 300 });
+  it('has no more time than the application names', async () => {
+    const limits = [{ commandDeadline: 100, answerDeadline: 300 }, { commandTimeout: 200 }];
+    const clients = await Promise.all(limits.map(connected));
     server.pause();
-    await assert.rejects(client.incr('n'), { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' });
+    for (const client of clients) await assert.rejects(client.incr('n'), LATE);
   });
 
-  it('has no more time than the application names', async () => {
-    const client = await connected({ commandTimeout: 200 });
-    const patient = await connected();
+  it('gives its late replies to nobody else, and leaves hashes of the same fields whole', async () => {
+    const client = await connected();
+    const hasty = client.withOptions({ deadline: 300 });
+    const hash = (sid) => ({ sid, from: `from ${sid}`, note: 'grün' });
+    await client.mset({ a: 'AAA', b: 'BBB' });
+    for (const sid of ['x', 'y']) await client.hset(sid, hash(sid));
+    // From the second on, hashes travel without the names of their fields.
+    for (let i = 0; i < 3; i++) assert.deepEqual(await client.hgetall('x'), hash('x'));
     server.pause();
-    await assert.rejects(client.get('n'), { code: 'ERR_REDIS_DEADLINE' });
-    await assert.rejects(patient.withOptions({ deadline: 100 }).get('n'), { code: 'ERR_REDIS_DEADLINE' });
+    const late = [hasty.get('a'), hasty.multi().get('a').get('a').exec(), hasty.strlen('a')];
+    late.push(hasty.hgetall('x'), hasty.hgetall('none'));
+    const piped = hasty.pipeline().hgetall('x').hgetall('x').exec();
+    const hashes = Array.from({ length: 20 }, () => client.hgetall('y'));
+    await Promise.all([piped, ...late.map((promise) => assert.rejects(promise, LATE))]);
+    const texts = Array.from({ length: 50 }, () => client.get('b'));
+    server.resume();
+    for (const read of hashes) assert.deepEqual(await read, hash('y'));
+    for (const read of texts) assert.equal(await read, 'BBB');
+    assert.deepEqual(await client.multi().get('a').get('b').exec(), [
+      [null, 'AAA'],
+      [null, 'BBB']
+    ]);
   });
 
   it('is judged by a clock that fake timers do not move', async (t) => {

@@ -28,6 +28,7 @@ describe('a refusal', () => {
   after(() => Promise.all([server.stop(), replica.stop()]));
 
   const connect = (options) => create({ host: server.host, port: server.port, ...options });
+  const demandReplicas = (count) => server.cli('CONFIG', 'SET', 'min-replicas-to-write', count);
   const follow = async () => {
     await replica.cli('REPLICAOF', server.host, `${server.port}`);
     await pollUntil(async () => /state=online/.test(await server.cli('INFO', 'replication')));
@@ -70,7 +71,7 @@ describe('a refusal', () => {
   });
 
   it('for want of replicas holds writes, in their order, and nothing else', async () => {
-    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '1');
+    await demandReplicas(1);
     const client = connect();
     const writes = [
       client.rpush('l', 1),
@@ -90,15 +91,43 @@ describe('a refusal', () => {
     assert.deepEqual(await client.lrange('l', 0, -1), ['1', '2', '3', '4', '5', '6']);
   });
 
+  it('of writes one by one has them sent again in their order', async () => {
+    await demandReplicas(1);
+    const client = connect();
+    const writes = [];
+    for (let value = 1; value <= 3; value++) {
+      writes.push(client.set('a', value));
+      // A reply in between: each write is refused in a read of its own.
+      await client.get('b');
+    }
+    await demandReplicas(0);
+    await Promise.all(writes);
+    assert.equal(await client.get('a'), '3');
+  });
+
+  it('is not what is told of a command that was sent again since', async () => {
+    await demandReplicas(1);
+    const client = connect({ suspectAfter: 60_000 });
+    const written = client.withOptions({ deadline: 3000 }).incr('n');
+    written.catch(() => undefined);
+    await pollUntil(async () => client.stats().commands.refused > 0);
+    // A write waits for the pause to end once nothing else speaks against it.
+    await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
+    await demandReplicas(0);
+    await assert.rejects(written, { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' });
+    await server.cli('CLIENT', 'UNPAUSE');
+    await pollUntil(async () => (await client.get('n')) === '1');
+  });
+
   it('for want of replicas is told at the deadline', async () => {
-    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '1');
+    await demandReplicas(1);
     const client = connect({ commandDeadline: 300 });
     const writes = [client.incr('n'), client.multi().incr('n').exec(), client.set('k', 'v')];
     assert.equal(await client.get('n'), null);
     for (const { reason } of await Promise.allSettled(writes)) {
       assert.deepEqual([reason.name, reason.code], ['ReplyError', 'NOREPLICAS']);
     }
-    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '0');
+    await demandReplicas(0);
     assert.equal(await client.incr('n'), 1);
   });
 });

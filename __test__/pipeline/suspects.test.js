@@ -6,8 +6,8 @@
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { proxiedRedis } = require('../chaos/test-kit');
 const { clientMaker } = require('../support/client-maker');
 
 const { create, disconnectAll } = clientMaker();
@@ -28,6 +28,7 @@ after(async () => {
 });
 
 const connect = (options) => create({ host: server.host, port: server.port, ...options });
+const reads = (client, count) => Array.from({ length: count }, () => client.get('small'));
 const timesAsked = async () => {
   const [, calls] = /cmdstat_lrange:calls=(\d+)/.exec(String(await server.cli('INFO', 'commandstats'))) ?? [];
   return Number(calls ?? 0);
@@ -45,10 +46,9 @@ describe('a reply that the server does not send, because it is beyond its limit'
       const client = connect({ protocol });
       await client.del('n');
       await client.ping();
-      const reads = (count) => Array.from({ length: count }, () => client.get('small'));
-      const neighbours = reads(5);
+      const neighbours = reads(client, 5);
       const big = refused(client.lrange('big', 0, -1));
-      neighbours.push(...reads(5));
+      neighbours.push(...reads(client, 5));
       const written = new Promise((resolve, reject) => {
         client.once('close', () => Promise.all([client.incr('n'), client.incr('n')]).then(resolve, reject));
       });
@@ -61,10 +61,9 @@ describe('a reply that the server does not send, because it is beyond its limit'
   it('is found among a thousand others', async () => {
     const client = connect();
     await client.ping();
-    const reads = (count) => Array.from({ length: count }, () => client.get('small'));
-    const before = reads(500);
+    const before = reads(client, 500);
     const big = refused(client.lrange('big', 0, -1));
-    const all = await Promise.all([...before, ...reads(500)]);
+    const all = await Promise.all([...before, ...reads(client, 500)]);
     assert.deepEqual(new Set(all), new Set(['value']));
     await big;
     assert.ok((await timesAsked()) <= 3);
@@ -79,28 +78,22 @@ describe('a reply that the server does not send, because it is beyond its limit'
   });
 });
 
-describe('a server without a limit, whose connections are closed again and again', () => {
-  it('no read is rejected', async (t) => {
-    const place = await startRedis();
-    t.after(() => place.stop());
-    const proxy = await startProxy({ target: place });
-    t.after(() => proxy.stop());
-    await place.cli('SET', 'small', 'value');
-    await proxy.setMode('delay');
-    proxy.delay = 10;
-    const client = create({ host: proxy.host, port: proxy.port });
-    let closed = 0;
-    client.on('close', () => closed++);
-    const lane = async () => {
-      while (closed < 20) assert.equal(await client.get('small'), 'value');
-    };
-    const lanes = Promise.all([lane(), lane(), lane()]);
-    while (closed < 20) {
-      await place.cli('CLIENT', 'KILL', 'TYPE', 'normal');
-      await Promise.race([lanes, sleep(5 * (closed % 12))]);
-    }
-    await lanes;
-  });
+it('a server without a limit closes connections again and again: no read is rejected', async (t) => {
+  const { redis: place, proxy } = await proxiedRedis(t);
+  await place.cli('SET', 'small', 'value');
+  await proxy.setMode('delay', 10);
+  const client = create({ host: proxy.host, port: proxy.port });
+  let closed = 0;
+  client.on('close', () => closed++);
+  const lane = async () => {
+    while (closed < 20) assert.equal(await client.get('small'), 'value');
+  };
+  const lanes = Promise.all([lane(), lane(), lane()]);
+  while (closed < 20) {
+    await place.cli('CLIENT', 'KILL', 'TYPE', 'normal');
+    await Promise.race([lanes, sleep(5 * (closed % 12))]);
+  }
+  await lanes;
 });
 
 it('replies that exceed maxmemory-clients together are all received', async (t) => {

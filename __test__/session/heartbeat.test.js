@@ -10,7 +10,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis: IoRedis } = require('ioredis');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { clientFor, clusterFor } = require('../chaos/test-kit');
 const { pollUntil } = require('../support/poll-until');
 
 const MANY = 60;
@@ -107,43 +107,17 @@ it('without Sentinels an idle client asks nothing, until a command comes after a
   await pollUntil(async () => (await callsOf(server, 'role')) === before + 1);
 });
 
-describe('clients of the same Sentinels', () => {
-  /** @type {import('../../scripts/servers/sentinel-cluster').SentinelCluster} */
-  let cluster;
-  /** @type {any[]} */
-  let clients;
-  before(async () => {
-    cluster = await startCluster({ downAfter: 500, failoverTimeout: 3_000 });
-    const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
-    clients = await connected(() => new Redis({ sentinels, name: cluster.name }));
-  });
-  after(async () => {
-    for (const client of clients) client.disconnect();
-    await cluster.stop();
-  });
+it('clients of the same Sentinels share what is heard from them, as lanes do, and all follow a failover', async (t) => {
+  const cluster = await clusterFor(t);
+  const clients = await connected(() => clientFor(t, cluster).client);
+  const waiting = Array.from({ length: 50 }, (_, i) => clients[0].blpop(`list${i}`, 0));
+  await pollUntil(async () => /blocked_clients:50/.test(await cluster.master.cli('INFO', 'clients')));
+  const isOurs = (line) => /cmd=(psubscribe|sentinel)/.test(line) && !/name=sentinel/.test(line);
+  for (const sentinel of cluster.sentinels)
+    assert.ok((await sentinel.cli('CLIENT', 'LIST')).split('\n').filter(isOurs).length <= 4);
+  for (let i = 0; i < 50; i++) await clients[1].rpush(`list${i}`, 'x');
+  await Promise.all(waiting);
 
-  const connectionsTo = async (/** @type {any} */ sentinel) =>
-    String(await sentinel.cli('CLIENT', 'LIST'))
-      .split('\n')
-      .filter((line) => /cmd=(psubscribe|sentinel)/.test(line) && !/name=sentinel/.test(line)).length;
-
-  it('share what is heard from them, and so do lanes', async () => {
-    const [client] = clients;
-    const waiting = Array.from({ length: 50 }, (_, i) => client.blpop(`list${i}`, 0));
-    await pollUntil(async () =>
-      /blocked_clients:50/.test(String(await cluster.master.cli('INFO', 'clients')))
-    );
-    for (const sentinel of cluster.sentinels) assert.ok((await connectionsTo(sentinel)) <= 4);
-    for (let i = 0; i < 50; i++) await clients[1].rpush(`list${i}`, 'x');
-    await Promise.all(waiting);
-  });
-
-  it('all follow a failover', async () => {
-    const followed = clients.map((client) => once(client, 'failover'));
-    const old = await cluster.masterPort();
-    await cluster.sentinels[0].cli('SENTINEL', 'FAILOVER', cluster.name);
-    await cluster.waitForMasterChange(old);
-    await Promise.all(followed);
-    await Promise.all(clients.map((client) => client.set('written', 'there')));
-  });
+  await Promise.all([...clients.map((client) => once(client, 'failover')), cluster.failover()]);
+  await Promise.all(clients.map((client) => client.set('written', 'there')));
 });

@@ -5,10 +5,10 @@
 
 const assert = require('node:assert/strict');
 const net = require('node:net');
-const { once } = require('node:events');
 const { after, before, beforeEach, describe, it } = require('node:test');
-const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { openClient } = require('../chaos/test-kit');
+const { startServer } = require('../support/scripted-server');
 
 let server;
 before(async () => {
@@ -23,48 +23,34 @@ after(() => server.stop());
  * @param {(chunk: Buffer, nth: number, client: net.Socket, upstream: net.Socket) => void} toServer
  */
 async function wayTo(t, toServer) {
-  const sockets = new Set();
   let made = 0;
-  const listener = net.createServer((client) => {
+  const { port, stop } = await startServer((client) => {
     const nth = ++made;
-    const upstream = net.connect(server.port, server.host);
-    for (const socket of [client, upstream]) sockets.add(socket.on('error', () => undefined));
+    const upstream = net.connect(server.port, server.host).on('error', () => undefined);
     client
       .on('data', (chunk) => toServer(chunk, nth, client, upstream))
       .on('close', () => upstream.destroy());
     upstream.on('data', (chunk) => client.write(chunk)).on('close', () => client.destroy());
   });
-  await once(listener.listen(0, '127.0.0.1'), 'listening');
-  t.after(() => {
-    listener.close();
-    for (const socket of sockets) socket.destroy();
-  });
-  const { port } = /** @type {net.AddressInfo} */ (listener.address());
+  t.after(stop);
   return { port, made: () => made };
 }
 
 /** @param {import('node:test').TestContext} t */
 function open(t, options) {
-  const client = new Redis({ host: '127.0.0.1', port: server.port, ...options });
-  const said = [];
-  client.on('error', (error) => said.push(error)).on('warning', (warning) => said.push(warning));
-  t.after(() => client.disconnect());
+  const { client, errors: said } = openClient(t, { host: '127.0.0.1', port: server.port, ...options });
+  client.on('warning', (warning) => said.push(warning));
   return { client, said };
 }
 
 describe('on one connection', () => {
   it('a write that the server postpones is executed once, and answered', async (t) => {
-    const way = await wayTo(t, (chunk, _nth, _client, upstream) => upstream.write(chunk));
-    const { client, said } = open(t, { port: way.port });
-    await client.ping();
+    const { client, said } = open(t);
+    const id = await client.client('ID');
     await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
     const writes = [client.incr('n'), client.rpush('l', 'a', 'b'), client.incr('n')];
     assert.deepEqual(await Promise.all(writes), [1, 2, 2]);
-    const id = await client.client('ID');
-    assert.equal(
-      (await client.client('LIST')).split('\n').filter((line) => line.includes(`id=${id} `)).length,
-      1
-    );
+    assert.equal(await client.client('ID'), id);
     assert.deepEqual(said, []);
   });
 
