@@ -100,6 +100,7 @@ it('decrKeyIfExists never brings a deleted counter back', async () => {
 describe('the lock of purgeCalls', () => {
   /** Runs `meanwhile` once, in the middle of the purge. */
   async function purgeWhile(meanwhile) {
+    await db.command('ZADD', 'active-call-sids', 1, 'call:acct:gone');
     const helpers = ours({ host: server.host, port: server.port });
     const run = helpers.client.eval.bind(helpers.client);
     let waited;
@@ -113,27 +114,16 @@ describe('the lock of purgeCalls', () => {
     return purged;
   }
 
-  it('is held during the purge, expires, and is released', async () => {
-    await db.command('ZADD', 'active-call-sids', 1, 'call:acct:gone');
-    let ttl;
-    await purgeWhile(async () => {
-      ttl = await db.command('TTL', LOCK);
-    });
-    assert.ok(ttl > 50 && ttl <= 60);
-    assert.equal(await db.command('EXISTS', LOCK), 0);
-  });
-
-  it('keeps the others out', async () => {
-    await db.command('ZADD', 'active-call-sids', 1, 'call:acct:gone');
-    let result;
+  it('is held during the purge, keeps the others out, expires, and is released', async () => {
+    let seen;
     const purged = await purgeWhile(async () => {
-      result = await rivals[0].purgeCalls();
+      seen = { ttl: await db.command('TTL', LOCK), rival: await rivals[0].purgeCalls() };
     });
-    assert.deepEqual([result, purged], [undefined, 1]);
+    assert.ok(seen.ttl > 50 && seen.ttl <= 60);
+    assert.deepEqual([seen.rival, purged, await db.command('EXISTS', LOCK)], [undefined, 1, 0]);
   });
 
   it('is left alone when it is another process that holds it by now', async () => {
-    await db.command('ZADD', 'active-call-sids', 1, 'call:acct:gone');
     await purgeWhile(() => db.command('SET', LOCK, 'of another process', 'EX', 60));
     assert.equal(await db.command('GET', LOCK), 'of another process');
   });

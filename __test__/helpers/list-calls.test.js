@@ -56,24 +56,13 @@ async function seed(count, timeOf, account) {
 async function listed(query, meanwhile = async () => {}) {
   const logger = new RecordingLogger();
   let pages = 0;
-  const interrupted = Object.create(client, {
-    multi: {
-      value() {
-        const transaction = client.multi();
-        const exec = async () => {
-          const answers = await transaction.exec();
-          if (++pages === 1) await meanwhile();
-          return answers;
-        };
-        const zrangebyscore = (...args) => {
-          transaction.zrangebyscore(...args);
-          return batch;
-        };
-        const batch = { exec, zrangebyscore };
-        return batch;
-      }
-    }
-  });
+  const multi = () => {
+    const transaction = client.multi();
+    const exec = transaction.exec.bind(transaction);
+    transaction.exec = () => exec().finally(() => ++pages === 1 && meanwhile());
+    return transaction;
+  };
+  const interrupted = Object.create(client, { multi: { value: multi } });
   const calls = await bindHelpers(interrupted, logger, LIFETIMES).listCalls(query);
   assert.deepEqual(logger.lines.error, []);
   return calls.map(({ callSid }) => callSid);

@@ -21,7 +21,8 @@ function setup(members) {
   };
   const logger = new RecordingLogger();
   const { monitorSet } = bindHelpers({ smembers }, logger, { ringing: 1, final: 1 });
-  return { state, logger, start: (seconds = 10) => monitorSet('set', seconds, (m) => state.calls.push(m)) };
+  const start = (seconds = 10) => monitorSet('set', seconds, (m) => state.calls.push(m));
+  return { state, logger, monitorSet, start };
 }
 
 describe('monitorSet', () => {
@@ -43,85 +44,59 @@ describe('monitorSet', () => {
     await turn();
   }
 
-  it('calls back at once, and again only after a change', async () => {
-    const { state, start } = setup(['a', 'b']);
-    await start();
-    await tick(10_000);
-    state.members = ['b', 'a'];
-    await tick(10_000);
-    assert.deepEqual(state.calls, [['a', 'b']]);
-    for (const members of [['a'], ['c'], []]) {
+  /** Lets an interval pass for each of these answers. */
+  async function readInTurn(state, ...answers) {
+    for (const members of answers) {
       state.members = members;
       await tick(10_000);
     }
+  }
+
+  it('calls back at once, and again only after a change', async () => {
+    const { state, start } = setup(['a', 'b']);
+    await start();
+    await readInTurn(state, ['a', 'b'], ['b', 'a']);
+    assert.deepEqual(state.calls, [['a', 'b']]);
+    await readInTurn(state, ['a'], ['c'], []);
     assert.deepEqual(state.calls, [['a', 'b'], ['a'], ['c'], []]);
   });
 
-  it('reads every 10 seconds at the most', async () => {
-    const { state, start } = setup([]);
-    await start(1);
-    await tick(9_999);
-    assert.equal(state.reads, 1);
-    await tick(1);
-    assert.equal(state.reads, 2);
-  });
+  for (const [what, seconds, ms, mode] of [
+    ['every 10 seconds at the most', 1, 10_000],
+    ['at longer intervals', 30, 30_000],
+    ['as often as it is asked to in tests', 1, 1_000, 'test']
+  ]) {
+    it(`reads ${what}`, async () => {
+      if (mode) process.env.NODE_ENV = mode;
+      const { state, start } = setup([]);
+      await start(seconds);
+      await tick(ms - 1);
+      assert.equal(state.reads, 1);
+      await tick(1);
+      assert.equal(state.reads, 2);
+    });
+  }
 
-  it('reads at longer intervals', async () => {
-    const { state, start } = setup([]);
-    await start(30);
-    await tick(29_999);
-    assert.equal(state.reads, 1);
-    await tick(1);
-    assert.equal(state.reads, 2);
-  });
-
-  it('reads as often as it is asked to in tests', async () => {
-    process.env.NODE_ENV = 'test';
-    const { state, start } = setup([]);
-    await start(1);
-    await tick(1_000);
-    assert.equal(state.reads, 2);
-  });
-
-  it('survives a failed first read', async () => {
+  it('survives reads that fail, the first one and later ones', async () => {
     const { state, logger, start } = setup(failure);
     await start();
     assert.deepEqual([state.calls.length, logger.lines.error.length], [0, 1]);
-    state.members = [];
-    await tick(10_000);
-    assert.deepEqual(state.calls, [[]]);
-  });
-
-  it('survives later failures', async () => {
-    const { state, logger, start } = setup(['a']);
-    await start();
-    state.members = failure;
-    await tick(10_000);
-    await tick(10_000);
+    await readInTurn(state, [], ['a'], failure, failure, ['a'], ['b']);
+    assert.deepEqual(state.calls, [[], ['a'], ['b']]);
     assert.deepEqual(
       logger.lines.error.map(([err]) => err),
-      [failure, failure]
+      [failure, failure, failure]
     );
-    state.members = ['a'];
-    await tick(10_000);
-    state.members = ['b'];
-    await tick(10_000);
-    assert.deepEqual(state.calls, [['a'], ['b']]);
   });
 
   it('survives a callback that throws', async () => {
-    const { state, logger } = setup(['a']);
-    const seen = [];
-    const smembers = async () => state.members;
-    const { monitorSet } = bindHelpers({ smembers }, logger, { ringing: 1, final: 1 });
+    const { state, logger, monitorSet } = setup(['a']);
     await monitorSet('set', 10, (members) => {
-      seen.push(members);
+      state.calls.push(members);
       throw failure;
     });
-    state.members = ['b'];
-    await tick(10_000);
-    assert.deepEqual(seen, [['a'], ['b']]);
-    assert.equal(logger.lines.error.length, 2);
+    await readInTurn(state, ['b']);
+    assert.deepEqual([state.calls, logger.lines.error.length], [[['a'], ['b']], 2]);
   });
 
   it('does not pile up reads on a slow server', async () => {
@@ -136,8 +111,7 @@ describe('monitorSet', () => {
     assert.equal(state.reads, 2);
     answer(['b']);
     await turn();
-    state.members = ['c'];
-    await tick(10_000);
+    await readInTurn(state, ['c']);
     assert.deepEqual(state.calls, [['a'], ['b'], ['c']]);
   });
 
@@ -164,7 +138,7 @@ describe('monitorSet', () => {
   });
 
   it('rejects an interval that is no integer and a callback that is no function', async () => {
-    const { monitorSet } = bindHelpers({}, new RecordingLogger(), { ringing: 1, final: 1 });
+    const { monitorSet } = setup([]);
     const refused = { name: 'AssertionError', code: 'ERR_ASSERTION' };
     for (const interval of ['10', 1.5, undefined, null, NaN]) {
       await assert.rejects(

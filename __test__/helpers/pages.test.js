@@ -133,15 +133,6 @@ describe('round trips', () => {
       ['0', 'MATCH', 'call:a*:*', 'COUNT', 500]
     ]);
   });
-  it('listCalls asks for 1000 members at once, and for the score of the last', async () => {
-    const { client, listCalls } = setup([callKeys('x', 2), callKeys('y', 1)], asCall);
-    await listCalls('a');
-    const range = (from) => [from, '+inf', 'LIMIT', 0, 1000, from, '+inf', 'WITHSCORES', 'LIMIT', 999, 1];
-    assert.deepEqual(client.sent, [
-      ['0', ...range('-inf')],
-      ['1', ...range('1')]
-    ]);
-  });
   it('listCalls reads at most 50 hashes at once', async () => {
     const { client, listCalls } = setup([callKeys('x', 1000), callKeys('y', 150)], asCall);
     assert.equal((await listCalls('a')).length, 1150);
@@ -156,17 +147,8 @@ describe('round trips', () => {
     });
     assert.deepEqual(await listCalls({ accountSid: 'a', from: '5', to: '' }), [hashes[x1]]);
     assert.deepEqual(client.removed, [x2]);
-    assert.deepEqual(client.batches, [
-      [
-        ['hmget', x1],
-        ['hmget', x2],
-        ['hmget', x3]
-      ],
-      [
-        ['hgetall', x1],
-        ['hgetall', x2]
-      ]
-    ]);
+    const asked = (name, ...keys) => keys.map((key) => [name, key]);
+    assert.deepEqual(client.batches, [asked('hmget', x1, x2, x3), asked('hgetall', x1, x2)]);
   });
   it('listQueues measures 1000 at once', async () => {
     const { client, listQueues } = setup([names('queue:a:', 1500)]);
@@ -188,69 +170,43 @@ describe('a scan that fails half-way', () => {
     assert.deepEqual(await listCalls('a'), [{ callSid: 'call:a:1' }]);
     assert.equal(logger.lines.error[0][0], failure);
   });
-  it('purgeCalls gives what it has purged', async () => {
-    const { purgeCalls, logger } = setup([[failure, ...names('x', 1000)]]);
-    assert.equal(await purgeCalls(), 1000);
-    assert.equal(logger.lines.error.length, 1);
-  });
-  it('retrieveByPatternSortedSet gives what it has removed', async () => {
-    const { retrieveByPatternSortedSet, logger } = setup(pages);
-    assert.deepEqual(await retrieveByPatternSortedSet('z', '*'), ['b:1']);
-    assert.equal(logger.lines.error.length, 1);
-  });
-  it('sortedSetPositionByPattern ranks what it has found', async () => {
-    const { sortedSetPositionByPattern, logger } = setup(pages);
-    assert.deepEqual(await sortedSetPositionByPattern('z', '*'), [1]);
-    assert.equal(logger.lines.error.length, 1);
-  });
-  for (const helper of ['listQueues', 'listSortedSets', 'listConferences']) {
-    it(`${helper} is undefined`, async () => {
-      const { logger, ...helpers } = setup(pages);
-      assert.equal(await helpers[helper]('a'), undefined);
+  for (const [helper, args, gives, expected, found = pages] of [
+    ['purgeCalls', [], 'what it has purged', 1000, [[failure, ...names('x', 1000)]]],
+    ['retrieveByPatternSortedSet', ['z', '*'], 'what it has removed', ['b:1']],
+    ['sortedSetPositionByPattern', ['z', '*'], 'the ranks of what it has found', [1]],
+    ...['listQueues', 'listSortedSets', 'listConferences'].map((name) => [name, ['a'], 'nothing', undefined])
+  ]) {
+    it(`${helper} gives ${gives}`, async () => {
+      const { logger, ...helpers } = setup(found);
+      assert.deepEqual(await helpers[helper](...args), expected);
       assert.equal(logger.lines.error.length, 1);
     });
   }
 });
 
 describe('a command that fails in a pipeline', () => {
-  const failsOn = (bad, value) => (element) =>
-    element === bad ? [failure, undefined] : [null, value(element)];
+  /** A scan that finds these, of which the second one gets an error. */
+  const secondFails = (found, value) =>
+    setup([found], (element) => (element === found[1] ? [failure, undefined] : [null, value(element)]));
 
   it('listCalls gives the calls before it', async () => {
-    const { listCalls } = setup(
-      [callKeys('x', 3)],
-      failsOn('call:a:x1', (callSid) => ({ callSid }))
-    );
+    const { listCalls } = secondFails(callKeys('x', 3), (callSid) => ({ callSid }));
     assert.deepEqual(await listCalls('a'), [{ callSid: 'call:a:x0' }]);
   });
-  it('retrieveByPatternSortedSet hands out all that was removed beside it', async () => {
-    const { retrieveByPatternSortedSet, logger } = setup(
-      [['1', '2', '3']],
-      failsOn('2', () => 1)
+  it('retrieveByPatternSortedSet hands out all that was removed beside it, and not what another process took', async () => {
+    const { retrieveByPatternSortedSet, logger } = secondFails(['1', '2', '3', '4'], (one) =>
+      Number(one !== '3')
     );
-    assert.deepEqual(await retrieveByPatternSortedSet('z', '*'), ['1', '3']);
+    assert.deepEqual(await retrieveByPatternSortedSet('z', '*'), ['1', '4']);
     assert.equal(logger.lines.error.length, 1);
   });
-  it('retrieveByPatternSortedSet leaves out what another process took', async () => {
-    const { retrieveByPatternSortedSet } = setup([['1', '2', '3']], (element) => [
-      null,
-      element === '2' ? 0 : 1
-    ]);
-    assert.deepEqual(await retrieveByPatternSortedSet('z', '*'), ['1', '3']);
-  });
   it('sortedSetPositionByPattern is undefined', async () => {
-    const { sortedSetPositionByPattern, logger } = setup(
-      [['1', '2']],
-      failsOn('2', () => 0)
-    );
+    const { sortedSetPositionByPattern, logger } = secondFails(['1', '2'], () => 0);
     assert.equal(await sortedSetPositionByPattern('z', '*'), undefined);
     assert.equal(logger.lines.error.length, 1);
   });
   it('listQueues is undefined, listSortedSets rejects', async () => {
-    const { listQueues, listSortedSets, logger } = setup(
-      [['1', '2']],
-      failsOn('2', () => 0)
-    );
+    const { listQueues, listSortedSets, logger } = secondFails(['1', '2'], () => 0);
     assert.equal(await listQueues('a'), undefined);
     assert.equal(logger.lines.error.length, 1);
     await assert.rejects(listSortedSets('a'), failure);

@@ -30,14 +30,16 @@ beforeEach(() => db.command('FLUSHALL'));
 /**
  * @param {string[]} alive
  * @param {object} [options] of the client
+ * @param {string[]} [left] the entries that must stay
  */
-async function purge(alive, { keyPrefix = '', ...options } = {}) {
+async function purge(alive, { keyPrefix = '', ...options } = {}, left = alive) {
   for (const [at, key] of ALL.entries()) await db.command('ZADD', `${keyPrefix}${CALLS}`, at, key);
   for (const key of alive) await db.command('HSET', `${keyPrefix}${key}`, 'callSid', key);
   const { client, purgeCalls } = ours({ host: server.host, port: server.port, keyPrefix, ...options });
   const purged = await purgeCalls();
   client.disconnect();
-  return { purged, left: await db.command('ZRANGE', `${keyPrefix}${CALLS}`, 0, -1) };
+  assert.equal(purged, COUNT - left.length);
+  assert.deepEqual(await db.command('ZRANGE', `${keyPrefix}${CALLS}`, 0, -1), left);
 }
 
 describe('purgeCalls', () => {
@@ -52,26 +54,16 @@ describe('purgeCalls', () => {
     'all calls but two in the middle': ALL.filter((_, i) => i !== 250 && i !== 370)
   };
   for (const [name, alive] of Object.entries(cases)) {
-    it(`leaves the entries where ${name} lives`, async () => {
-      assert.deepEqual(await purge(alive), { purged: COUNT - alive.length, left: alive });
-    });
+    it(`leaves the entries where ${name} lives`, () => purge(alive));
   }
 
-  it('looks for the calls under the prefix of the keys', async () => {
-    const alive = ALL.slice(100, 200);
-    assert.deepEqual(await purge(alive, { keyPrefix: 'jambonz:' }), {
-      purged: COUNT - alive.length,
-      left: alive
-    });
-  });
+  it('looks for the calls under the prefix of the keys', () =>
+    purge(ALL.slice(100, 200), { keyPrefix: 'jambonz:' }));
 
   it('takes for alive what the server does not tell about', async () => {
     const mayAsk = (key) => key.startsWith('call:acct:1');
     const alive = [ALL[5], ALL[100]];
     const left = ALL.filter((key) => !mayAsk(key) || alive.includes(key));
-    assert.deepEqual(await purge(alive, { username: 'limited', password: 'small' }), {
-      purged: COUNT - left.length,
-      left
-    });
+    await purge(alive, { username: 'limited', password: 'small' }, left);
   });
 });

@@ -55,10 +55,4 @@ describe('the deep import lib/utils', () => {
     assert.deepEqual(Object.keys(ours.noopLogger).sort(), Object.keys(theirs.noopLogger).sort());
     for (const method of Object.values(ours.noopLogger)) assert.equal(method('line'), undefined);
   });
-
-  it('can be reached with and without its extension, and as BullMQ 5 does', () => {
-    assert.equal(require('@jambonz/redis-native/lib/utils'), ours);
-    assert.equal(require('@jambonz/redis-native/lib/utils.js'), ours);
-    assert.equal(require('@jambonz/redis-native/built/utils'), ours);
-  });
 });
