@@ -54,7 +54,7 @@ describe('a process with a thousand writes that nobody awaited', () => {
   });
 });
 
-describe('worker threads', { concurrency: true }, () => {
+describe('worker threads', () => {
   const WORKER = `
     const { workerData, parentPort } = require('node:worker_threads');
     const { Redis } = require(${ROOT});
@@ -67,7 +67,7 @@ describe('worker threads', { concurrency: true }, () => {
     client.get('k').then(() => { parentPort.postMessage('running'); push(); });
   `;
 
-  it('may be terminated with traffic in flight, a hundred of them', async () => {
+  it('may be terminated with traffic in flight, a hundred of them, and give their connections back', async () => {
     const { code, stdout, stderr } = await run(
       `
       const { Worker } = require('node:worker_threads');
@@ -80,6 +80,8 @@ describe('worker threads', { concurrency: true }, () => {
       (async () => {
         const client = new Redis(options);
         for (let round = 0; round < 20; round++) await Promise.all(Array.from({ length: 5 }, one));
+        while (/cmd=incr/.test(await client.client('LIST', 'TYPE', 'normal')))
+          await new Promise((resolve) => setTimeout(resolve, 20));
         console.log(await client.echo('well'));
         client.disconnect();
       })();
@@ -87,27 +89,6 @@ describe('worker threads', { concurrency: true }, () => {
       { limit: 2 * LIMIT }
     );
     assert.deepEqual([code, stdout], [0, 'well\n'], stderr);
-  });
-
-  it('give their connections back', async () => {
-    const { code, stdout } = await run(`
-      const { Worker } = require('node:worker_threads');
-      const { once } = require('node:events');
-      (async () => {
-        const client = new Redis(options);
-        const worker = new Worker(${JSON.stringify(WORKER)}, { eval: true, workerData: options });
-        await once(worker, 'message');
-        await worker.terminate();
-        for (;;) {
-          const connections = (await client.client('LIST', 'TYPE', 'normal')).split('\\n').filter((line) => /name=.*cmd=incr/.test(line));
-          if (connections.length === 0) break;
-          await new Promise((resolve) => setTimeout(resolve, 20));
-        }
-        console.log('none left');
-        client.disconnect();
-      })();
-    `);
-    assert.deepEqual([code, stdout], [0, 'none left\n']);
   });
 });
 

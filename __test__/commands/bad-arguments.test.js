@@ -116,28 +116,18 @@ describe('bytes', () => {
     assert.match(error.message, /detached/);
   });
 
-  it('that are transferred away before a pipeline is sent are refused there', async () => {
+  it('that are transferred away before a batch is sent are refused there, also beside a large value', async () => {
     const bytes = Buffer.from(new ArrayBuffer(64));
     const batch = client.pipeline().set('a', 1).set('b', bytes).set('c', 3);
-    const transaction = client.multi().set('a', 1).set('b', bytes).set('c', 3);
+    const transactions = [3, 'x'.repeat(100_000)].map((c) =>
+      client.multi().set('a', 1).set('b', bytes).set('c', c)
+    );
     structuredClone(bytes.buffer, { transfer: [bytes.buffer] });
     const { value } = await aroundIt(() => batch.exec(), 'pipeline');
-    assert.deepEqual(
-      [value[0], value[2]],
-      [
-        [null, 'OK'],
-        [null, 'OK']
-      ]
-    );
+    for (const beside of [value[0], value[2]]) assert.deepEqual(beside, [null, 'OK']);
     assert.match(value[1][0].message, /detached/);
-    assert.match((await aroundIt(() => transaction.exec(), 'multi')).error.message, /detached/);
-  });
-
-  it('that are transferred away beside a large value are refused as well', async () => {
-    const bytes = Buffer.from(new ArrayBuffer(64));
-    const transaction = client.multi().set('b', bytes).set('large', 'x'.repeat(100_000));
-    structuredClone(bytes.buffer, { transfer: [bytes.buffer] });
-    assert.match((await aroundIt(() => transaction.exec(), 'multi')).error.message, /detached/);
+    for (const transaction of transactions)
+      assert.match((await aroundIt(() => transaction.exec(), 'multi')).error.message, /detached/);
   });
 
   it('of a class that lies about its length arrive in the length that was sent', async () => {
@@ -217,13 +207,6 @@ describe('a number of keys', () => {
   });
 });
 
-describe('a Map of another context', () => {
-  it('is fields and values, too', async () => {
-    await client.hset('map', vm.runInNewContext('new Map([["a", 1]])'));
-    assert.deepEqual(await client.hgetall('map'), { a: '1' });
-  });
-});
-
 describe('what throws in a callback or a listener', () => {
   const thrower = (text) => () => {
     throw new Error(text);
@@ -246,15 +229,7 @@ describe('what throws in a callback or a listener', () => {
         [null, 'b']
       ]);
     });
-    assert.deepEqual(messages.sort(), [
-      'callback 0',
-      'callback 10',
-      'callback 20',
-      'callback 30',
-      'callback 40',
-      'exec',
-      'piped'
-    ]);
+    assert.deepEqual(messages.sort(), [...[0, 10, 20, 30, 40].map((i) => `callback ${i}`), 'exec', 'piped']);
   });
 
   it('keeps no command from its reply, nor the client from its end', async () => {

@@ -127,24 +127,18 @@ describe('a server that answers a command with', () => {
     assert.deepEqual([asked, server.accepted], [['lrange', 'incr'], 1]);
   });
 
-  it('a long text, announced and not sent, costs no memory until it is there', async (t) => {
-    const server = await fakeServer(t, { onCommand: () => '$536870912\r\nx' });
-    const { client } = victimOf(t, server, { suspectAfter: 600_000 });
-    await leavesOthersAlone(() =>
-      assert.rejects(client.withOptions({ deadline: 300 }).get('k'), { code: 'ERR_REDIS_DEADLINE' })
-    );
-  });
-
-  it('half a reply, and then says nothing, is given up at the deadline', async (t) => {
-    const server = await fakeServer(t, { onCommand: () => '*2\r\n$5\r\nhello\r\n$5\r\nwo' });
-    const { client } = victimOf(t, server);
-    await leavesOthersAlone(() =>
-      assert.rejects(client.withOptions({ deadline: 400 }).mget('a', 'b'), {
-        code: 'ERR_REDIS_DEADLINE',
-        executed: 'maybe'
-      })
-    );
-  });
+  for (const [what, answer, options] of [
+    ['the start of a long text', '$536870912\r\nx', { suspectAfter: 600_000 }],
+    ['half a reply', '*2\r\n$5\r\nhello\r\n$5\r\nwo']
+  ]) {
+    it(`${what}, and then says nothing, costs no memory and is given up at the deadline`, async (t) => {
+      const { client } = victimOf(t, await fakeServer(t, { onCommand: () => answer }), options);
+      const late = { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' };
+      await leavesOthersAlone(() =>
+        assert.rejects(client.withOptions({ deadline: 400 }).mget('a', 'b'), late)
+      );
+    });
+  }
 
   it('two replies answers the command with the first, and loses its client', async (t) => {
     const server = await fakeServer(t, { onCommand: () => ':1\r\n:2\r\n' });
@@ -178,13 +172,7 @@ describe('an answer of the wrong shape', () => {
     const server = await fakeServer(t, { onCommand: (_, [name]) => answers[name.toLowerCase()] });
     const { client } = victimOf(t, server);
     for (let round = 0; round < 3; round++) {
-      const all = [
-        client.hgetall('h'),
-        client.get('k'),
-        client.smembers('s'),
-        client.exists('e'),
-        client.echo('x')
-      ];
+      const all = Object.keys(answers).map((name) => client[name]('k'));
       assert.deepEqual(await Promise.all(all), [['field', 'value', 'left over'], ['list'], 7, null, 'plain']);
     }
   });
@@ -206,15 +194,16 @@ const GREETINGS = {
   'more replies than questions': [(socket) => socket.write('+OK\r\n'.repeat(50)), 'ERR_REDIS_PROTOCOL'],
   'an end': [(socket) => socket.end(), 'ECONNRESET'],
   'a reset': [(socket) => socket.resetAndDestroy(), 'ECONNRESET'],
-  'nothing at all': [() => undefined, 'ETIMEDOUT']
+  'nothing at all': [() => undefined, 'ETIMEDOUT'],
+  'plain text where TLS is expected': [(socket) => socket.write('-ERR not TLS\r\n'), 'ERR_REDIS_TLS', {}]
 };
 
 describe('a server that greets with', () => {
-  for (const [greeting, [onConnect, code]] of Object.entries(GREETINGS)) {
+  for (const [greeting, [onConnect, code, tls]] of Object.entries(GREETINGS)) {
     it(`${greeting} is told from a Redis`, async (t) => {
       const server = await fakeServer(t, { onConnect: (socket) => socket.resume() && onConnect(socket) });
       await leavesOthersAlone(async () => {
-        const { client } = victimOf(t, server, { connectTimeout: 300 });
+        const { client } = victimOf(t, server, { connectTimeout: 300, tls });
         const error = await nextEvent(client, 'error');
         assert.equal(error.code, code, error.message);
         assert.match(error.message, new RegExp(`127\\.0\\.0\\.1:${server.port}`));
@@ -222,14 +211,6 @@ describe('a server that greets with', () => {
       });
     });
   }
-
-  it('plain text where TLS is expected is told from a Redis with TLS', async (t) => {
-    const server = await fakeServer(t, { onConnect: (socket) => socket.write('-ERR not TLS\r\n') });
-    const { client } = victimOf(t, server, { tls: {} });
-    const error = await nextEvent(client, 'error');
-    assert.equal(error.code, 'ERR_REDIS_TLS');
-    assert.match(error.message, /127\.0\.0\.1/);
-  });
 
   it('one byte at a time is understood', async (t) => {
     const upstream = { host: redis.host, port: redis.port };

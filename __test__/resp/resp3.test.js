@@ -7,8 +7,7 @@ const Ioredis6 = require('ioredis-6');
 const { Redis } = require('../..');
 const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
-
-const nextPush = (client) => new Promise((resolve) => client.once('push', (...push) => resolve(push)));
+const { openClient } = require('../chaos/test-kit');
 
 describe('protocol: 3', () => {
   let server;
@@ -21,6 +20,7 @@ describe('protocol: 3', () => {
     options = { host: server.host, port: server.port, protocol: 3 };
   });
   after(() => server.stop());
+  const open = (t, more) => openClient(t, { ...options, ...more }).client;
 
   const SNIPPETS = {
     maps: (c) => c.config('GET', 'maxmemory'),
@@ -86,33 +86,25 @@ describe('protocol: 3', () => {
     }
   }
 
-  it('attributes are dropped, and what they describe is not', async () => {
-    const client = new Redis(options);
+  it('attributes are dropped, and what they describe is not', async (t) => {
+    const client = open(t);
     assert.match(String(await client.debug('PROTOCOL', 'attrib')), /Some real reply/);
     assert.equal(await client.ping(), 'PONG');
-    client.disconnect();
   });
 
-  it('pushes are events', async () => {
-    const client = new Redis(options);
-    const other = client.duplicate();
+  it('pushes are events', async (t) => {
+    const client = open(t);
     await client.client('TRACKING', 'ON');
     await client.get('tracked');
-    const push = nextPush(client);
-    await other.set('tracked', 'v');
-    assert.deepEqual(await push, ['invalidate', ['tracked']]);
+    const [push] = await Promise.all([once(client, 'push'), server.cli('SET', 'tracked', 'v')]);
+    assert.deepEqual(push, ['invalidate', ['tracked']]);
     assert.equal(await client.get('tracked'), 'v');
-    client.disconnect();
-    other.disconnect();
   });
 
   it('a server that refuses HELLO is talked to in RESP2', async (t) => {
     const old = await startRedis({ args: ['rename-command HELLO ""'] });
-    const client = new Redis({ ...options, port: old.port });
-    t.after(() => {
-      client.disconnect();
-      return old.stop();
-    });
+    const client = open(t, { port: old.port });
+    t.after(() => old.stop());
     await client.hset('h', 'f', 'v');
     assert.deepEqual(await client.hgetall('h'), { f: 'v' });
     assert.deepEqual(await client.config('GET', 'maxmemory'), ['maxmemory', '0']);
