@@ -36,15 +36,17 @@ function project() {
 }
 
 /**
- * @param {string} folder of a project
- * @param {string} name of a platform
- * @param {{binary?: Buffer, manifest?: object}} content
+ * Such a project, with the package of a platform.
+ * @param {Buffer | undefined} binary
+ * @param {string} [name] of the platform
  */
-function addPlatform(folder, name, { binary, manifest = { version } }) {
+function projectWith(binary, name = abi, manifest = { version }) {
+  const folder = project();
   const target = path.join(folder, `node_modules/@jambonz/redis-native-${name}`);
   fs.mkdirSync(target, { recursive: true });
   fs.writeFileSync(path.join(target, 'package.json'), JSON.stringify(manifest));
   if (binary) fs.writeFileSync(path.join(target, `redis-native.${name}.node`), binary);
+  return folder;
 }
 
 /**
@@ -103,11 +105,8 @@ function assertError(error, reason, headline) {
 }
 
 describe('a package whose native half cannot be had says so when', () => {
-  let bytes;
-  before(async () => {
-    bytes = fs.readFileSync(BINARY);
-    await stageRoot(published);
-  });
+  const bytes = fs.readFileSync(BINARY);
+  before(() => stageRoot(published));
 
   it('its platform package is not installed', async () => {
     const error = await errorOf(project());
@@ -127,25 +126,17 @@ describe('a package whose native half cannot be had says so when', () => {
   });
 
   it('only the package for the other C library is installed', onLinux, async () => {
-    const folder = project();
-    addPlatform(folder, OTHER[1], { binary: bytes });
     const own = OTHER[0] === 'musl' ? 'glibc' : 'musl';
-    const error = await errorOf(folder);
-    assertError(
-      error,
-      'libc',
-      new RegExp(`this Node.js runs on ${own}, and the binary that is installed is for ${OTHER[0]}$`)
-    );
-    assert.ok(
-      error.lines.some((line) => line.includes(`@jambonz/redis-native-${OTHER[1]}: version ${version}`))
-    );
+    const error = await errorOf(projectWith(bytes, OTHER[1]));
+    const headline = `this Node.js runs on ${own}, and the binary that is installed is for ${OTHER[0]}$`;
+    assertError(error, 'libc', new RegExp(headline));
+    assert.ok(error.message.includes(`@jambonz/redis-native-${OTHER[1]}: version ${version}`));
   });
 
   it('only the package for another system is installed', async () => {
-    const folder = project();
     const other = process.platform === 'darwin' ? 'linux-x64-gnu' : 'darwin-arm64';
-    addPlatform(folder, other, { binary: bytes });
-    assertError(await errorOf(folder), 'foreign', new RegExp(`this is ${abi}, .* is for ${other}$`));
+    const error = await errorOf(projectWith(bytes, other));
+    assertError(error, 'foreign', new RegExp(`this is ${abi}, .* is for ${other}$`));
   });
 
   it('there is no package for this platform at all', async () => {
@@ -156,69 +147,55 @@ describe('a package whose native half cannot be had says so when', () => {
   });
 
   it('the binary needs a newer glibc', { skip: OTHER[0] !== 'musl' && 'needs glibc' }, async () => {
-    const folder = project();
     const names = bytes.toString('latin1').match(/GLIBC_2\.\d\d\0/g);
     const newest = names.sort().at(-1);
     // As long as the name it replaces, so that nothing else in the file moves.
     const binary = Buffer.from(bytes.toString('latin1').replaceAll(newest, 'GLIBC_2.99\0'), 'latin1');
-    addPlatform(folder, abi, { binary });
     const present = process.report.getReport().header.glibcVersionRuntime;
+    const error = await errorOf(projectWith(binary));
     assertError(
-      await errorOf(folder),
+      error,
       'glibc',
       new RegExp(`its binary needs glibc 2\\.99, and this system has glibc ${present}$`)
     );
   });
 
   it('the two halves have different versions', async () => {
-    const folder = project();
-    addPlatform(folder, abi, { binary: bytes, manifest: { version: '0.8.99' } });
+    const error = await errorOf(projectWith(bytes, abi, { version: '0.8.99' }));
     assertError(
-      await errorOf(folder),
+      error,
       'version',
       new RegExp(`its binary has version 0\\.8\\.99, and its JavaScript ${version}$`)
     );
   });
 
-  // Loading such a file would end the process with a bus error.
-  it('the binary was cut short', onLinux, async () => {
-    const folder = project();
-    addPlatform(folder, abi, { binary: bytes.subarray(0, bytes.length / 2) });
-    assertError(await errorOf(folder), 'corrupt', /ends too early, after \d+ bytes$/);
-  });
-
   it('the binary is something else, as what a proxy answered', async () => {
-    const folder = project();
-    addPlatform(folder, abi, { binary: Buffer.from('<html>403 Forbidden</html>') });
-    const error = await errorOf(folder);
+    const error = await errorOf(projectWith(Buffer.from('<html>403 Forbidden</html>')));
     if (process.platform === 'linux') assertError(error, 'corrupt', /is not a binary \(26 bytes\)$/);
     else assert.equal(error.code, 'ERR_REDIS_NATIVE_LOAD');
   });
 
   it('the binary is not in its package', async () => {
-    const folder = project();
-    addPlatform(folder, abi, {});
-    assertError(await errorOf(folder), 'corrupt', /its package is there, but without .*\.node$/);
+    assertError(await errorOf(projectWith()), 'corrupt', /its package is there, but without .*\.node$/);
+  });
+
+  // Loading such a file would end the process with a bus error.
+  it('the binary was cut short', onLinux, async () => {
+    const error = await errorOf(projectWith(bytes.subarray(0, bytes.length / 2)));
+    assertError(error, 'corrupt', /ends too early, after \d+ bytes$/);
   });
 
   it('the binary is for another processor', onLinux, async () => {
-    const folder = project();
     const binary = Buffer.from(bytes);
     const E_MACHINE = 18;
     binary.writeUInt16LE(process.arch === 'x64' ? 183 : 62, E_MACHINE);
-    addPlatform(folder, abi, { binary });
-    assertError(
-      await errorOf(folder),
-      'foreign',
-      new RegExp(`is for (?:x64|arm64), and this Node.js for ${process.arch}$`)
-    );
+    const error = await errorOf(projectWith(binary));
+    assertError(error, 'foreign', new RegExp(`is for (?:x64|arm64), and this Node.js for ${process.arch}$`));
   });
 
   it('the dynamic loader refuses the binary for a reason of its own', onLinux, async () => {
-    const folder = project();
     // A program is an ELF file for this machine, too, but not one that can be loaded into another.
-    addPlatform(folder, abi, { binary: fs.readFileSync('/bin/sh') });
-    assertError(await errorOf(folder), 'refused', /./);
+    assertError(await errorOf(projectWith(fs.readFileSync('/bin/sh'))), 'refused', /./);
   });
 
   it('the file in vendor/ was made for other systems', async () => {
@@ -244,9 +221,7 @@ describe('a package whose native half cannot be had says so when', () => {
   });
 
   it('Node.js may load no addons', async () => {
-    const folder = project();
-    addPlatform(folder, abi, { binary: bytes });
-    const error = await errorOf(folder, '', [process.execPath, '--no-addons']);
+    const error = await errorOf(projectWith(bytes), '', [process.execPath, '--no-addons']);
     assertError(error, 'addons', /told to load no addons$/);
     assert.match(error.message, /without --no-addons/);
   });
@@ -258,16 +233,13 @@ describe('a package whose native half cannot be had says so when', () => {
     if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'noexec', 'tmpfs', volume]).status !== 0)
       return t.skip('this container may mount nothing');
     t.after(() => execFileSync('umount', [volume]));
-    const folder = project();
-    addPlatform(folder, abi, { binary: bytes });
-    fs.cpSync(folder, volume, { recursive: true });
+    fs.cpSync(projectWith(bytes), volume, { recursive: true });
     const error = await errorOf(volume);
     assertError(error, 'noexec', new RegExp(`its binary is on ${volume}, which is mounted with noexec$`));
   });
 
   it('the process may start no thread', { skip: onLinux.skip || notRoot }, async () => {
-    const folder = project();
-    addPlatform(folder, abi, { binary: bytes });
+    const folder = projectWith(bytes);
     // That of these tests may be in a folder which only its user can enter.
     const program = path.join(folder, 'node');
     fs.copyFileSync(process.execPath, program, fs.constants.COPYFILE_FICLONE);

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { before, describe, it } = require('node:test');
+const { describe, it } = require('node:test');
 const { PLATFORMS } = require('../../lib/connection/native/platforms');
 const { binaryName } = require('../../lib/connection/native/find-native');
 const { check } = require('../../scripts/gates');
@@ -30,7 +30,16 @@ function outline(exported) {
   return [typeof exported, exported.name, ...members];
 }
 
-const failures = (findings) => findings.filter(({ ok }) => !ok);
+/** @param {string} tarball @returns {Promise<object[]>} the gates that it does not pass */
+const failures = async (tarball) => (await check(tarball)).filter(({ ok }) => !ok);
+
+/** @param {(folder: string) => Promise<string>} pack makes a tarball there */
+async function opened(pack) {
+  const folder = temporaryFolder('packages-');
+  const [tarball, unpacked] = [await pack(folder), path.join(folder, 'unpacked')];
+  await unpack(tarball, unpacked);
+  return { tarball, unpacked, fields: require(path.join(unpacked, 'package.json')) };
+}
 
 describe('the packages', () => {
   it('have one version, in Cargo.toml and the lock files, too', () => {
@@ -71,19 +80,12 @@ describe('the packages', () => {
   });
 });
 
-describe('the tarball of the package itself', () => {
-  const folder = temporaryFolder('packages-');
-  const unpacked = path.join(folder, 'unpacked');
-  let tarball;
-  before(async () => {
-    tarball = await packRoot(folder);
-    await unpack(tarball, unpacked);
-  });
+describe('the tarball of the package itself', async () => {
+  const { tarball, unpacked, fields } = await opened(packRoot);
 
   it('asks for every platform package at exactly its own version', () => {
-    const { optionalDependencies } = JSON.parse(fs.readFileSync(path.join(unpacked, 'package.json'), 'utf8'));
     const expected = PLATFORMS.map(({ abi }) => [`@jambonz/redis-native-${abi}`, manifest.version]);
-    assert.deepEqual(optionalDependencies, Object.fromEntries(expected));
+    assert.deepEqual(fields.optionalDependencies, Object.fromEntries(expected));
   });
 
   it('has the JavaScript in few files, its declarations, and nothing else', () => {
@@ -123,57 +125,36 @@ describe('the tarball of the package itself', () => {
     );
   });
 
-  it('is small', async () => assert.deepEqual(failures(await check(tarball)), []));
+  it('is small', async () => assert.deepEqual(await failures(tarball), []));
 });
 
-describe('the tarball of a platform', () => {
-  it('has the binary, and the licences of what is compiled into it', async () => {
-    const folder = temporaryFolder('packages-platform-');
-    const tarball = await packPlatform(host().abi, folder);
-    const unpacked = path.join(folder, 'unpacked');
-    await unpack(tarball, unpacked);
-    const expected = ['LICENSE', 'README.md', 'THIRD_PARTY.md', 'package.json', binaryName()];
-    assert.deepEqual(filesIn(unpacked), expected.sort());
-    assert.deepEqual(failures(await check(tarball)), []);
-  });
+it('the tarball of a platform has the binary, and the licences of what is compiled into it', async () => {
+  const { tarball, unpacked } = await opened((folder) => packPlatform(host().abi, folder));
+  const expected = ['LICENSE', 'README.md', 'THIRD_PARTY.md', 'package.json', binaryName()];
+  assert.deepEqual(filesIn(unpacked), expected.sort());
+  assert.deepEqual(await failures(tarball), []);
 });
 
-describe('the tarball for machines without a registry', () => {
-  it('has the binary in it, and installs on no other system', async () => {
-    const folder = temporaryFolder('packages-one-');
-    const { abi } = host();
-    const tarball = await packWithBinary(abi, folder);
-    assert.equal(path.basename(tarball), `jambonz-redis-native-${manifest.version}-${abi}.tgz`);
-    const unpacked = path.join(folder, 'unpacked');
-    await unpack(tarball, unpacked);
-    const { os, cpu, optionalDependencies, scripts } = JSON.parse(
-      fs.readFileSync(path.join(unpacked, 'package.json'), 'utf8')
-    );
-    assert.deepEqual([os, cpu], [[process.platform], [process.arch]]);
-    assert.deepEqual([optionalDependencies, scripts], [undefined, undefined]);
-    assert.ok(filesIn(unpacked).includes('docs/THIRD_PARTY.md'));
-    const { Redis } = require(unpacked);
-    new Redis({ lazyConnect: true }).disconnect();
-    assert.deepEqual(failures(await check(tarball)), []);
-  });
+it('the tarball for machines without a registry has the binary in it, and installs on no other system', async () => {
+  const { abi } = host();
+  const { tarball, unpacked, fields } = await opened((folder) => packWithBinary(abi, folder));
+  assert.equal(path.basename(tarball), `jambonz-redis-native-${manifest.version}-${abi}.tgz`);
+  assert.deepEqual([fields.os, fields.cpu], [[process.platform], [process.arch]]);
+  assert.deepEqual([fields.optionalDependencies, fields.scripts], [undefined, undefined]);
+  assert.ok(filesIn(unpacked).includes('docs/THIRD_PARTY.md'));
+  const { Redis } = require(unpacked);
+  new Redis({ lazyConnect: true }).disconnect();
+  assert.deepEqual(await failures(tarball), []);
 });
 
-describe('the tarball for the folder vendor/ of an app', () => {
-  const folder = temporaryFolder('packages-vendor-');
+describe('the tarball for the folder vendor/ of an app', async () => {
   const binary = path.join(ROOT, binaryName());
-  const unpacked = path.join(folder, 'unpacked');
-  let tarball;
-  before(async () => {
-    tarball = await packVendor(Object.fromEntries(PLATFORMS.map(({ abi }) => [abi, binary])), folder);
-    await unpack(tarball, unpacked);
-  });
+  const binaries = Object.fromEntries(PLATFORMS.map(({ abi }) => [abi, binary]));
+  const { tarball, unpacked, fields } = await opened((folder) => packVendor(binaries, folder));
 
   it('has the binaries of all systems, asks for no package, runs no script, and installs anywhere', () => {
     for (const { abi } of PLATFORMS) assert.ok(filesIn(unpacked).includes(`redis-native.${abi}.node`), abi);
-    const { name, version, ...fields } = JSON.parse(
-      fs.readFileSync(path.join(unpacked, 'package.json'), 'utf8')
-    );
-    assert.deepEqual([name, version], [manifest.name, manifest.version]);
+    assert.deepEqual([fields.name, fields.version], [manifest.name, manifest.version]);
     for (const field of ['os', 'cpu', 'libc', 'optionalDependencies', 'dependencies', 'scripts'])
       assert.ok(!(field in fields), field);
     const { Redis } = require(unpacked);
@@ -185,7 +166,7 @@ describe('the tarball for the folder vendor/ of an app', () => {
     const head = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: ROOT, encoding: 'utf8' });
     assert.ok(path.basename(tarball).includes(`-${manifest.version}-`));
     assert.equal(commit, head.slice(0, 7));
-    const smaller = await packVendor({ [host().abi]: binary }, folder);
+    const smaller = await packVendor({ [host().abi]: binary }, path.dirname(tarball));
     assert.notEqual(path.basename(smaller), path.basename(tarball));
   });
 });

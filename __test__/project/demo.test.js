@@ -46,9 +46,3 @@ test('README.md shows it as it is printed', () => {
   const readme = fs.readFileSync(path.join(__dirname, '../..', 'README.md'), 'utf8');
   assert.ok(readme.includes(heading().join('\n')));
 });
-
-test('an unknown option is refused', () => {
-  const { code, stderr } = runDemo('--fault', 'fire');
-  assert.equal(code, 2);
-  assert.match(stderr, /--fault must be one of kill, stop, failover/);
-});

@@ -9,6 +9,7 @@ const { it } = require('node:test');
 const { createLinter } = require('actionlint');
 const { ROOT } = require('../../scripts/lib');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { SERVERS } = require('../../scripts/servers/conda-forge');
 const { packAll } = require('../consumers');
 const { textOf } = require('../consumers/pages');
 const { onlyRegistry, run } = require('../consumers/project');
@@ -41,4 +42,11 @@ it('the workflows are sound, and the GitHub release does not wait for the regist
   }
   assert.match(textOf('.github/workflows/release.yml'), /^ {2}github:\n.*\n {4}needs: artifacts$/m);
   assert.doesNotMatch(textOf('.github/workflows/artifacts.yml'), /publish\.js/);
+});
+
+it('the servers for tests are those that README names, and each runs nightly', () => {
+  const [, redis, valkey] = /Tested servers: Redis (.+), Valkey (\S+)\.$/m.exec(textOf('README.md')) ?? [];
+  const named = [...redis.split(/, | and /).map((line) => `redis-${line}`), `valkey-${valkey}`];
+  assert.deepEqual(SERVERS, named);
+  assert.ok(textOf('.github/workflows/nightly.yml').includes(`server: [${named.join(', ')}]`));
 });
