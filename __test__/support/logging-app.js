@@ -6,7 +6,7 @@ const { pollUntilNo } = require('../../scripts/servers/poll');
 
 const ROOT = path.join(__dirname, '..', '..');
 
-/** An app that writes to Redis every 200 ms, and its log as pino prints it. */
+/** An app that writes every 200 ms, and its log as pino prints it. Not without variables: that Redis is the developer's. */
 const APP = `
   const print = (level) => (first, text) => {
     const fields = typeof first === 'string' ? { msg: first } : { ...first, message: first.message, msg: text };
@@ -14,7 +14,8 @@ const APP = `
   };
   const logger = { debug() {}, info: print('info'), error: print('error') };
   const { addKey } = require(${JSON.stringify(ROOT)})({}, logger);
-  setInterval(() => addKey('key', 'value'), 200);
+  const isTold = Object.keys(process.env).some((name) => name.includes('JAMBONES'));
+  setInterval(() => isTold && addKey('key', 'value'), 200);
 `;
 
 class LoggingApp {
