@@ -75,6 +75,27 @@ describe('a process that does not run for a while', () => {
     await stopped;
     judge(result);
   });
+
+  it('takes the reply that came meanwhile, also if it was busy before', async () => {
+    const script = `
+      const client = new Redis({ ...options, commandDeadline: 700 });
+      client.ping().then(async () => {
+        const paused = client.client('PAUSE', 400, 'WRITE');
+        await new Promise(setImmediate);
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+        await paused;
+        const reply = client.set('k', 'v');
+        await new Promise(setImmediate);
+        require('node:fs').writeSync(1, 'stopped ');
+        process.kill(process.pid, 'SIGSTOP');
+        console.log(await reply.catch(({ code }) => code));
+        client.disconnect();
+      });`;
+    const onOutput = (text, child) =>
+      text.includes('stopped') && setTimeout(() => child.kill('SIGCONT'), 1000);
+    const { stdout } = await runChild(script, { port: server.port }, { limit: 30_000, onOutput });
+    assert.equal(stdout, 'stopped OK\n');
+  });
 });
 
 describe('a clock on the wall that is set', () => {
@@ -107,7 +128,7 @@ describe('a clock on the wall that is set', () => {
       'lib/helpers/calls.js',
       'lib/helpers/ephemeral-gateways.js',
       'lib/helpers/sorted-sets.js',
-      'src/session/failover_counters.rs'
+      'src/session/reports.rs'
     ]);
   });
 });

@@ -141,7 +141,6 @@ impl NativeClient {
     /// Rejects commands at their deadline, in case the runtime's thread gets no CPU.
     #[napi(catch_unwind)]
     pub fn expire(&self) {
-        self.session.client.catch_up();
         self.session.client.expire();
     }
 

@@ -148,10 +148,11 @@ impl Client {
         });
     }
 
-    /// Rejects requests at their deadline, and retries refused ones.
+    /// Rejects requests that have no reply at their deadline, and retries refused ones.
     pub fn expire(&self) {
-        let mut tape = Tape::default();
         let now = self.now();
+        self.catch_up();
+        let mut tape = Tape::default();
         // With both locks, no reply is on its way from one to the other.
         let mut inbox = self.inbox();
         let mut pipeline = self.pipeline();

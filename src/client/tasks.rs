@@ -149,15 +149,12 @@ impl Client {
         }
     }
 
-    /// Receives data that the event loop did not read because JavaScript is busy: these replies arrived in
-    /// time. If there were any, the runtime reads until JavaScript has collected them.
+    /// Receives what nobody has read yet, because JavaScript is busy or the process has stood still: these replies
+    /// arrived in time. If there were any, the runtime reads until JavaScript has collected them.
     pub fn catch_up(&self) {
-        let link = self.pipeline().link().cloned();
-        if let Some(link) = link.filter(|link| link.stream().poller.is_by_loop()) {
-            self.receive();
-            if !self.outbox.is_collected() {
-                hand_to_runtime(&link);
-            }
+        self.receive();
+        if !self.outbox.is_collected() {
+            self.move_to_runtime();
         }
     }
 

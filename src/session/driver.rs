@@ -136,7 +136,6 @@ impl Driver {
     }
 
     fn tick(&mut self) -> Input {
-        self.client.catch_up();
         self.client.expire();
         self.client.check_delivery();
         self.report();
