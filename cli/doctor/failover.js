@@ -1,6 +1,5 @@
 'use strict';
 
-const { once } = require('node:events');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../lib/client/redis');
 const { CommandLineError } = require('../command-line-error');
@@ -29,10 +28,12 @@ const ANSWER_MS = 1000;
  */
 async function observe(client, change) {
   await sleep(CALM_MS);
-  const reported = once(client, 'failover', { signal: AbortSignal.timeout(LIMIT_MS) }).catch(() => []);
+  // Not `events.once`, which gives up at the first `error`.
+  const report = new Promise((resolve) => client.once('failover', resolve));
+  const reported = Promise.race([report, sleep(LIMIT_MS, {}, { ref: false })]);
   try {
     const outcome = await change();
-    const [{ early = false, moments = [] } = {}] = await reported;
+    const { early = false, moments = [] } = await reported;
     await sleep(CALM_MS);
     return { ...outcome, early, moments };
   } catch (error) {

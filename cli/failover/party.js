@@ -42,8 +42,12 @@ class Party {
 
   /** @param {{master: string, replicas: string[], sentinels: string[]}} addresses */
   async connect({ master, replicas, sentinels }) {
-    const join = (/** @type {string[]} */ addresses, /** @type {object} */ access) =>
-      Promise.all(addresses.map((address) => this.#join(address, access)));
+    const join = async (/** @type {string[]} */ addresses, /** @type {object} */ access) => {
+      const members = addresses.map((address) => this.#join(address, access));
+      // If one fails, `close()` must find the others.
+      await Promise.allSettled(members);
+      return Promise.all(members);
+    };
     await join([master], this.toNodes);
     this.replicas = await join(replicas, this.toNodes);
     this.sentinels = await join(sentinels, this.toSentinels);

@@ -133,7 +133,9 @@ async function carryOut(prepared, how) {
   const { party } = prepared;
   /** @type {string[]} */
   const notes = [];
-  const { loss, ...outcome } = await change(prepared, how, notes);
+  const { loss, ...outcome } = await change(prepared, how, notes).catch((error) => {
+    throw new Error([error.message, ...notes].join('\n'));
+  });
   if (loss) notes.push(`Acknowledged writes may be lost: ${loss}.`);
   const { address: from, client } = party.master;
   const isSettled = async () => (await roleOf(party.master)).linked && (await party.isOver());
