@@ -80,11 +80,11 @@ describe('scripts', () => {
     const cut = client.duplicate({ retry: 'idempotent' });
     cut.on('error', () => undefined);
     await cut.set('k', 'v');
-    await Promise.all([cut.read('k'), cut.count('n', 1)]);
-    await server.cli('CLIENT', 'PAUSE', '300', 'ALL');
+    const [id] = await Promise.all([cut.client('ID'), cut.read('k'), cut.count('n', 1)]);
+    await server.cli('CLIENT', 'PAUSE', '1000', 'WRITE');
     const outcomes = Promise.allSettled([cut.read('k'), cut.count('n', 1), cut.read('k')]);
     await pollUntil(async () => cut.health().inFlight >= 3);
-    cut.disconnect(true);
+    await server.cli('CLIENT', 'KILL', 'ID', id);
     const [first, written, last] = await outcomes;
     assert.deepEqual([first.value, last.value], ['v', 'v']);
     assert.equal(written.reason.code, 'ERR_REDIS_MAYBE_EXECUTED');

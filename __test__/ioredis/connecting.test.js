@@ -237,6 +237,23 @@ describe('a client lives as in ioredis', () => {
       await back;
       await stage.outcome('ping', client.ping());
     },
+    'disconnect(true) lets earlier commands finish, and keeps later ones for the next connection': async (
+      _,
+      stage
+    ) => {
+      const client = stage.create();
+      await client.ping();
+      const before = [client.incr('n'), client.client('ID')];
+      await new Promise(process.nextTick);
+      before.push(client.incr('n'));
+      client.disconnect(true);
+      const [one, id, two, three, nextId] = await Promise.all([
+        ...before,
+        client.incr('n'),
+        client.client('ID')
+      ]);
+      return [one, two, three, nextId > id];
+    },
     'comes back when the server closes the connection': async (_, stage) => {
       const client = stage.create({ retryStrategy: () => 20 });
       await nextEvent(client, 'ready');

@@ -201,10 +201,10 @@ describe('options of the connection', () => {
   it('autoResendUnfulfilledCommands: false sends nothing twice', async (t) => {
     const client = await connected(t, { autoResendUnfulfilledCommands: false });
     client.on('error', () => undefined);
-    await server.cli('CLIENT', 'PAUSE', '200', 'ALL');
-    const answer = client.get('k');
-    await new Promise((resolve) => setImmediate(resolve));
-    client.disconnect(true);
-    await assert.rejects(answer, { code: 'ERR_REDIS_MAYBE_EXECUTED' });
+    const id = await client.client('ID');
+    await server.cli('CLIENT', 'PAUSE', '1000', 'WRITE');
+    const rejected = assert.rejects(client.set('k', 'v'), { code: 'ERR_REDIS_MAYBE_EXECUTED' });
+    await server.cli('CLIENT', 'KILL', 'ID', id);
+    await rejected;
   });
 });

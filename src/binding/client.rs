@@ -13,7 +13,7 @@ use crate::error::Error;
 use crate::login::Login;
 use crate::nat::Nat;
 use crate::outbox::{Notice, Server};
-use crate::session::{SessionHandle, run};
+use crate::session::{SessionHandle, reconnect, run};
 use napi::Result;
 use napi::bindgen_prelude::{Array, Env, Function, Object, Uint8Array, Uint32Array, Unknown};
 use napi::threadsafe_function::ThreadsafeFunctionCallMode;
@@ -114,10 +114,11 @@ impl NativeClient {
         self.session.client.tell(Input::Connect);
     }
 
-    /// Reconnects.
+    /// Reconnects, when the commands in flight are answered.
     #[napi(catch_unwind)]
-    pub fn reconnect(&self) {
-        self.session.client.reconnect();
+    pub fn reconnect(&self) -> Result<()> {
+        runtime::handle()?.spawn(reconnect(Arc::clone(&self.session.client)));
+        Ok(())
     }
 
     /// From now on `retry` notices ask for each delay.

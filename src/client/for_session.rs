@@ -115,16 +115,6 @@ impl Client {
         self.outbox.push(&mut tape);
     }
 
-    /// Makes the session reconnect. Detaches the present connection here, so that new commands cannot be
-    /// written to it before the session does.
-    pub fn reconnect(&self) {
-        let generation = self.pipeline().link().map(|link| link.generation);
-        self.tell(Input::Reconnect);
-        if let Some(generation) = generation {
-            self.detach(generation, "disconnect() was called");
-        }
-    }
-
     /// Changes what may be sent, and sends what now may.
     pub fn regulate(&self, change: impl FnOnce(&mut Pipeline)) {
         let mut pipeline = self.pipeline();

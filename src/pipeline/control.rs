@@ -92,6 +92,12 @@ impl Pipeline {
         self.queue.sent().iter().any(|request| !request.flags.has(settled))
     }
 
+    /// True if the application waits for a reply that no blocking command holds up.
+    pub fn awaits_replies(&self) -> bool {
+        let flags = self.queue.sent().iter().map(|request| request.flags);
+        flags.take_while(|flags| !flags.has(Flags::BLOCKING)).any(|flags| !flags.is_settled())
+    }
+
     /// True while the next transaction is under a `WATCH`.
     pub fn is_watching(&self) -> bool {
         self.watched.is_active()

@@ -13,3 +13,4 @@ mod reach;
 mod reports;
 
 pub use driver::{SessionHandle, run};
+pub use parting::reconnect;

@@ -4,9 +4,10 @@
 //! PAUSE ... WRITE`). These were not executed, and never will be after their connection is closed. A second
 //! connection checks this and closes the first one in a single transaction.
 
-use crate::client::Client;
+use crate::client::{Client, Input};
 use crate::config::Config;
 use crate::connection::{Link, close_postponed, dial};
+use crate::pipeline::Pipeline;
 use crate::time::{MOMENT, Millis, SLOW, TICK, duration, millis, patience};
 use std::sync::Arc;
 use std::time::Instant;
@@ -44,7 +45,7 @@ impl Parting {
         let wait = sign_of_life.max(busy.saturating_sub(client.unanswered_for()));
         let work = async {
             tokio::select! {
-                () = answered(client) => false,
+                () = wait_while(client, Pipeline::has_unrepeatable) => false,
                 nothing_ran = self.close(client, wait) => nothing_ran,
             }
         };
@@ -81,9 +82,22 @@ impl Drop for Parting {
     }
 }
 
-/// Returns once no command is in flight that is not safe to repeat.
-async fn answered(client: &Client) {
-    while client.unsettled_link().is_some() {
+/// For `disconnect(true)`: from now on nothing is sent on the connection. The future has it replaced when its replies
+/// are there, or after as long as ioredis waits for them.
+pub fn reconnect(client: Arc<Client>) -> impl Future<Output = ()> {
+    let used = |client: &Client| client.pipeline().link().map(|link| link.generation);
+    client.pipeline().retire();
+    let before = used(&client);
+    async move {
+        let _ = timeout(duration(2 * SLOW), wait_while(&client, Pipeline::awaits_replies)).await;
+        if used(&client) == before {
+            client.tell(Input::Reconnect);
+        }
+    }
+}
+
+async fn wait_while(client: &Client, is_unanswered: fn(&Pipeline) -> bool) {
+    while is_unanswered(&client.pipeline()) {
         sleep(duration(MOMENT)).await;
         client.catch_up();
     }
