@@ -1,27 +1,63 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { after, before, describe, it } = require('node:test');
+const { describe, it } = require('node:test');
 const own = require('../..');
-const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
+const { withServer } = require('../support/one-server');
 const { compareAll } = require('../support/side-by-side');
 
-const { Redis, Cluster, Command } = own;
-
-/** The class that a client is of brings along what its users import beside it. */
-const classOf = (client) => client.constructor;
+const { Redis, Cluster } = own;
 
 describe('what packages ask a client for', () => {
+  const MEMBERS = [
+    'pipeline multi exec call callBuffer send_command connect disconnect end quit duplicate monitor',
+    'defineCommand scanStream sscanStream hscanStream zscanStream scanBufferStream',
+    'getBuiltinCommands createBuiltinCommand addBuiltinCommand sendCommand',
+    'subscribe psubscribe ssubscribe on once off emit'
+  ];
+
   compareAll({
     'what it is': async (c) => {
       await c.ping();
       return [c.isCluster ?? false, c.mode, c.status, typeof c.options.keyPrefix, c.options.db];
     },
-    'its commands': (c) => {
-      const names = c.getBuiltinCommands();
-      return ['get', 'xadd', 'subscribe', 'hgetall'].map((name) => names.includes(name));
+    'its methods': (c) => MEMBERS.flatMap((line) => line.split(' ')).map((name) => [name, typeof c[name]]),
+    'the class of errors': async (c, { Redis }) => {
+      const error = await c.set('k').catch((caught) => caught);
+      return [error instanceof Redis.ReplyError, error instanceof Error, error.constructor.name];
     },
+    'what is inside of it': {
+      run: async (_, stage) => {
+        const client = stage.create();
+        const waiting = client.ping();
+        const { offlineQueue, commandQueue, connector, condition } = client;
+        stage.note([offlineQueue, commandQueue, connector, condition].map((inner) => typeof inner));
+        await waiting;
+      },
+      differs: 'internals-hidden',
+      ours: [[Array(4).fill('undefined')], ['end', undefined]]
+    },
+    createClient: (_, stage) =>
+      stage.keep(stage.Redis.createClient(stage.server.port, stage.server.host)).ping(),
+    'every command that ioredis has': (c, stage) => {
+      const known = stage.Redis.prototype.getBuiltinCommands.call(c).includes('hset');
+      const theirs = require('ioredis').prototype.getBuiltinCommands();
+      const missing = (object) => theirs.filter((name) => typeof object[name] !== 'function');
+      stage.note(known, missing(c), missing(c.pipeline()));
+    },
+    'callbacks in the order of the calls': (c, stage) =>
+      Promise.all([
+        c.call('SET', 'k', 'v', stage.callback('by its name')),
+        c.xread('STREAMS', 's', 0, stage.callback('one that might have blocked')),
+        c.client('GETNAME', stage.callback('one about the connection')),
+        c.unwatch(stage.callback('unwatch')),
+        c.get('k', stage.callback('a plain one'))
+      ]),
+    'send_command()': (c, stage) =>
+      c
+        .send_command('SET', 'k', 'v')
+        .then(() => c.pipeline().send_command('get', 'k').exec(stage.callback('exec'))),
     'a command that it does not know': async (c) => {
       c.addBuiltinCommand('json.get');
       await c.set('k', 'v');
@@ -34,15 +70,14 @@ describe('what packages ask a client for', () => {
         await buffer.call(c, 'k')
       ];
     },
-    'to send a command that is an object': async (c) => {
-      const Sent = classOf(c) === Redis ? Command : require('ioredis').Command;
+    'to send a command that is an object': async (c, { Redis: { Command } }) => {
       const replies = [];
-      replies.push(await c.sendCommand(new Sent('SET', ['k', 'v'], { replyEncoding: 'utf8' })));
+      replies.push(await c.sendCommand(new Command('SET', ['k', 'v'], { replyEncoding: 'utf8' })));
       const noted = new Promise((resolve) => {
-        c.sendCommand(new Sent('get', [['k']], {}, (error, reply) => resolve([error, reply])));
+        c.sendCommand(new Command('get', [['k']], {}, (error, reply) => resolve([error, reply])));
       });
-      replies.push(await noted, await c.sendCommand(new Sent('get', [['k']])));
-      const command = new Sent('get', ['k'], { replyEncoding: 'utf8', keyPrefix: 'p:' });
+      replies.push(await noted, await c.sendCommand(new Command('get', [['k']], { replyEncoding: null })));
+      const command = new Command('get', ['k'], { replyEncoding: 'utf8', keyPrefix: 'p:' });
       replies.push(await c.sendCommand(command), await command.promise);
       return replies;
     },
@@ -56,15 +91,12 @@ describe('what packages ask a client for', () => {
         console.log = log;
       }
     },
-    'the keys of a command that is an object': (c) => {
-      const Sent = classOf(c) === Redis ? Command : require('ioredis').Command;
-      return [
-        new Sent('mget', ['a', 'b']).getKeys(),
-        new Sent('eval', ['return 1', 1, 'a', 'b']).getKeys(),
-        new Sent('mset', ['a', 1, 'b', 2], { keyPrefix: 'p:' }).getKeys(),
-        new Sent('ping').getKeys()
-      ];
-    },
+    'the keys of a command that is an object': (_, { Redis: { Command } }) => [
+      new Command('mget', ['a', 'b']).getKeys(),
+      new Command('eval', ['return 1', 1, 'a', 'b']).getKeys(),
+      new Command('mset', ['a', 1, 'b', 2], { keyPrefix: 'p:' }).getKeys(),
+      new Command('ping').getKeys()
+    ],
     'to answer in place of the server, with bytes': async (_, stage) => {
       const c = stage.create();
       await c.ping();
@@ -73,19 +105,16 @@ describe('what packages ask a client for', () => {
       };
       return c.pipeline().get('k').getBuffer('k').exec();
     },
-    'the error of a command that is an object': (c) => {
-      const Sent = classOf(c) === Redis ? Command : require('ioredis').Command;
-      return c.sendCommand(new Sent('incr', ['k', 'l']));
-    }
+    'the error of a command that is an object': (c, { Redis: { Command } }) =>
+      c.sendCommand(new Command('incr', ['k', 'l']))
   });
 });
 
 describe('a client', () => {
   let server;
-  before(async () => {
-    server = await startRedis();
+  withServer((started) => {
+    server = started.server;
   });
-  after(() => server.stop());
 
   it('is disposed of by quit() at the end of an asynchronous scope', async () => {
     const client = new Redis(server.port, server.host);

@@ -167,11 +167,6 @@ describe('the life of a client', () => {
   }
 
   describe('lazyConnect', () => {
-    it('waits for the first command otherwise', async () => {
-      assert.equal(await connected({ lazyConnect: true }).ping(), 'PONG');
-      assert.deepEqual(await connected({ lazyConnect: true }).multi().ping().exec(), [[null, 'PONG']]);
-    });
-
     it('connect() answers a callback, and rejects when the client connects already', async () => {
       const client = connected({ lazyConnect: true });
       assert.equal(await new Promise((resolve) => client.connect(resolve)), null);

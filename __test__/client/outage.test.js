@@ -139,12 +139,6 @@ describe('while the server is away', () => {
     await assert.rejects(client.multi().get('k').exec(), { code: 'ERR_REDIS_OFFLINE' });
   });
 
-  it('enableOfflineQueue: false changes nothing once connected', async () => {
-    const client = place.create({ port: place.server.port, enableOfflineQueue: false, lazyConnect: true });
-    await client.connect();
-    assert.equal(await client.set('k', 'v'), 'OK');
-  });
-
   it('quit() does not wait for it longer than two seconds', async () => {
     const client = await toNobody();
     const waiting = client.set('k', 'v');

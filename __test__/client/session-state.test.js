@@ -117,12 +117,14 @@ describe('after the end of a client', () => {
 describe('enableOfflineQueue: false', () => {
   /** @type {Record<string, (c: any) => Promise<any>>} */
   const KINDS = {
+    'plain commands': (c) => c.echo('x'),
     'blocking commands': (c) => c.blpop('none', 0.01),
     subscriptions: async (c) => [await c.subscribe('news'), await c.unsubscribe('news')],
     WAIT: (c) => c.wait(0, 10),
     'WATCH and its transaction': async (c) => [await c.watch('k'), await c.multi().get('k').exec()]
   };
   const EXPECTED = {
+    'plain commands': 'x',
     'blocking commands': null,
     subscriptions: [1, 0],
     WAIT: 0,

@@ -53,22 +53,6 @@ function killSubscribed({ connection, pid }, channel) {
   execFileSync(process.execPath, ['-e', script], { timeout: 10_000 });
 }
 
-/** Everything that the six events said. */
-function record(client) {
-  const heard = [];
-  for (const event of [
-    'message',
-    'messageBuffer',
-    'pmessage',
-    'pmessageBuffer',
-    'smessage',
-    'smessageBuffer'
-  ]) {
-    client.on(event, (...args) => heard.push([event, ...args]));
-  }
-  return heard;
-}
-
 describe('subscriptions', () => {
   let server;
   let client;
@@ -98,18 +82,17 @@ describe('subscriptions', () => {
     assert.equal(code, 'REDIS_MESSAGES_MISSED');
     assert.match(message, /2 of 2 subscriptions are back/);
     assert.deepEqual((await client.pubsub('CHANNELS')).sort(), ['a']);
-    const heard = record(subscriber);
+    const heard = [];
+    for (const event of ['message', 'pmessage'])
+      subscriber.on(event, (...args) => heard.push([event, ...args]));
     await client.publish('a', '1');
     await client.publish('b', '2');
     await client.publish('p', '3');
-    await pollUntil(async () => heard.length >= 4);
-    assert.deepEqual(
-      heard.filter(([event]) => !event.endsWith('Buffer')),
-      [
-        ['message', 'a', '1'],
-        ['pmessage', 'p*', 'p', '3']
-      ]
-    );
+    await pollUntil(async () => heard.length >= 2);
+    assert.deepEqual(heard, [
+      ['message', 'a', '1'],
+      ['pmessage', 'p*', 'p', '3']
+    ]);
     assert.equal(await subscriber.subscribe('c'), 3);
   });
 
@@ -239,14 +222,6 @@ describe('subscriptions', () => {
     await Promise.all(sizes.map((size) => client.publish('bulk', 'x'.repeat(size))));
     await all;
     assert.deepEqual(seen, sizes);
-  });
-
-  it('end with the client', async () => {
-    const subscriber = connect();
-    await subscriber.subscribe('last');
-    await subscriber.quit();
-    await pollUntil(async () => (await client.pubsub('CHANNELS', 'last')).length === 0);
-    await assert.rejects(subscriber.subscribe('more'), { code: 'ERR_REDIS_CLOSED' });
   });
 });
 

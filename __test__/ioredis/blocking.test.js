@@ -127,10 +127,6 @@ describe('blocking commands', () => {
         await stage.server.cli('RPUSH', 'l', 1);
       });
     },
-    'disconnect() ends the wait': async (_, stage) => {
-      const client = stage.create();
-      await meanwhile(stage, client.blpop('l', 0), () => client.disconnect());
-    },
     'quit() that waits for one closes no connection that connect() has made since': async (_, stage) => {
       const client = stage.create();
       await client.ping();

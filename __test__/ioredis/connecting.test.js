@@ -72,10 +72,11 @@ describe('a client lives as in ioredis', () => {
       stage.note('then', client.status);
       await stage.outcome('connect again', client.connect());
     },
-    'lazily, until the first command': async (_, stage) => {
-      const client = recordLife(stage.create({ lazyConnect: true }), stage);
-      await stage.outcome('ping', client.ping());
-      stage.note('then', client.status);
+    'lazily, until the first command or transaction': async (_, stage) => {
+      for (const use of [(c) => c.ping(), (c) => c.multi().ping().exec()]) {
+        const client = recordLife(stage.create({ lazyConnect: true }), stage);
+        stage.note(await use(client), client.status);
+      }
     },
     'lazily, never': async (_, stage) => {
       const client = recordLife(stage.create({ lazyConnect: true }), stage);
@@ -385,22 +386,15 @@ describe('a server that is not there', () => {
       ]);
       return client.status;
     },
-    'maxRetriesPerRequest gives up': async (_, stage) => {
-      const client = nowhere(stage, { maxRetriesPerRequest: 1, retryStrategy: () => 5 });
-      const error = await client.get('k').catch((caught) => caught);
-      const [[inBatch]] = await client.pipeline().get('k').exec();
-      return [error.name, inBatch.name];
-    },
-    'maxRetriesPerRequest, in words': {
+    'maxRetriesPerRequest gives up': {
       run: async (_, stage) => {
-        const client = nowhere(stage, { maxRetriesPerRequest: 0, retryStrategy: () => 5 });
-        await client.get('k').catch(({ name, message }) => stage.note(name, message.split(':')[0]));
+        const client = nowhere(stage, { maxRetriesPerRequest: 1, retryStrategy: () => 5 });
+        const { name, message } = await client.get('k').catch((caught) => caught);
+        const [[inBatch]] = await client.pipeline().get('k').exec();
+        return [name, inBatch.name, message.split(':')[0]];
       },
       differs: 'errors-own-words',
-      ours: [
-        ['MaxRetriesPerRequestError', 'GET was not sent'],
-        ['end', undefined]
-      ]
+      ours: [['end', ['MaxRetriesPerRequestError', 'MaxRetriesPerRequestError', 'GET was not sent']]]
     },
     'no offline queue, in words': {
       run: async (_, stage) => {
@@ -428,10 +422,11 @@ describe('a server that is not there', () => {
       await ended;
       stage.note('status', client.status);
     },
-    'the error says what and where': async (_, stage) => {
-      const client = nowhere(stage, noRetry);
-      const { code, message } = await nextEvent(client, 'error');
-      return [code, message];
+    'the error says what and where, also if its name does not exist': async (_, stage) => {
+      for (const host of ['127.0.0.1', 'no-such-host.invalid']) {
+        const { code, message } = await nextEvent(nowhere(stage, { host, ...noRetry }), 'error');
+        stage.note(code, message);
+      }
     },
     'an address that is assigned meanwhile is used by the next attempt': async (_, stage) => {
       const client = nowhere(stage, { retryStrategy: () => 5 });
@@ -451,11 +446,6 @@ describe('a server that is not there', () => {
       client.disconnect(true);
       await back;
       return [await described(client), client.duplicate({ lazyConnect: true }).options.connectionName];
-    },
-    'nor does its name exist': async (_, stage) => {
-      const client = nowhere(stage, { host: 'no-such-host.invalid', ...noRetry });
-      const { code, message } = await nextEvent(client, 'error');
-      return [code, message];
     }
   });
 });

@@ -110,7 +110,7 @@ describe('subscriber mode', () => {
     'refuses other commands': async (_, stage) => {
       const client = subscriber(stage);
       await client.subscribe('a');
-      await stage.outcome('get', client.get('k'));
+      await stage.outcome(client.status, client.get('k'));
       await stage.outcome('pipeline', () => client.pipeline().get('k').exec());
     },
     'but not PING': {
@@ -131,17 +131,14 @@ describe('subscriber mode', () => {
       await client.punsubscribe();
       await stage.outcome('afterwards', client.get('k'));
     },
-    'quit() leaves it': async (_, stage) => {
+    'quit() leaves it': async (c, stage) => {
       const client = subscriber(stage);
       await client.subscribe('a');
       const ended = nextEvent(client, 'end');
       stage.note('quit', await client.quit());
       await ended;
-    },
-    'status stays ready': async (_, stage) => {
-      const client = subscriber(stage);
-      await client.subscribe('a');
-      return client.status;
+      await pollUntil(async () => (await c.pubsub('CHANNELS')).length === 0);
+      return client.subscribe('more');
     }
   });
 });
