@@ -802,7 +802,10 @@ declare namespace createHelpers {
      * if it is called again.
      */
     quit(callback?: Callback<'OK'>): Promise<'OK'>;
-    /** Closes at once and rejects unfinished commands. `true`: reconnects instead. */
+    /**
+     * Closes when the commands that were sent are answered, after two seconds at the latest, and rejects the
+     * others. `true`: reconnects instead, and keeps the others for the new connection.
+     */
     disconnect(reconnect?: boolean): void;
     /** node_redis' name for `disconnect()`. */
     end(flush?: boolean): void;
