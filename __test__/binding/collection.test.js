@@ -52,7 +52,7 @@ const SCRIPT = `
       gc();
       await new Promise((resolve) => setTimeout(resolve, 10));
     }
-    console.log(JSON.stringify({ kept, descriptors: count() - before }));
+    console.log(JSON.stringify({ kept, descriptors: count() - before, listed: require('node:v8').queryObjects(WeakRef) }));
     clearInterval(awake);
   })();
 `;
@@ -74,7 +74,10 @@ describe('a client that nobody holds', {
     );
     assert.equal(code, 0, stderr);
     // Conservative: the last ones may still be on a stack.
-    const { kept, descriptors } = JSON.parse(stdout);
-    assert.ok(kept <= 10 && descriptors <= 10, `of ${3 * CLIENTS} clients are left: ${stdout}`);
+    const { kept, descriptors, listed } = JSON.parse(stdout);
+    assert.ok(
+      kept <= 10 && descriptors <= 10 && listed < CLIENTS,
+      `of ${3 * CLIENTS} clients are left: ${stdout}`
+    );
   });
 });

@@ -5,23 +5,18 @@
  * @type {Map<number, WeakRef<import('../client/redis').Redis>>}
  */
 const clients = new Map();
+const collected = new FinalizationRegistry((/** @type {number} */ number) => clients.delete(number));
 let made = 0;
 
 /** @param {import('../client/redis').Redis} client @returns {number} its number in this thread */
 function register(client) {
   clients.set(++made, new WeakRef(client));
+  collected.register(client, made);
   return made;
 }
 
 /** @returns {import('../client/redis').Redis[]} those that have not ended */
-function openClients() {
-  const found = [];
-  for (const [number, reference] of clients) {
-    const client = reference.deref();
-    if (client === undefined) clients.delete(number);
-    else if (client.status !== 'end') found.push(client);
-  }
-  return found;
-}
+const openClients = () =>
+  [...clients.values()].flatMap((one) => one.deref() ?? []).filter(({ status }) => status !== 'end');
 
 module.exports = { openClients, register };
