@@ -62,18 +62,10 @@ const CURSOR_AT = { scan: 1, hscan: 2, sscan: 2, zscan: 2 };
 
 /** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
 
-/** @type {Map<string, Contract>} */
-const known = new Map();
-
 /** @param {string} name lower case @returns {Contract} */
 function contractOf(name) {
-  let contract = known.get(name);
-  if (contract === undefined) {
-    const unsafeWith = Object.hasOwn(UNSAFE_WITH, name) ? UNSAFE_WITH[name] : undefined;
-    contract = { flags: classify(name), unsafeWith, reads: readerOf(name) };
-    known.set(name, contract);
-  }
-  return contract;
+  const unsafeWith = Object.hasOwn(UNSAFE_WITH, name) ? UNSAFE_WITH[name] : undefined;
+  return { flags: classify(name), unsafeWith, reads: readerOf(name) };
 }
 
 /** @param {string} name */
