@@ -30,8 +30,12 @@ function describe() {
  * binary on musl is not safe: musl accepts glibc's file names, so it may load and fail later.
  */
 function runsOnMusl() {
-  const interpreter = readElf(process.execPath)?.interpreter;
-  if (interpreter !== undefined) return interpreter.includes('ld-musl');
+  try {
+    const interpreter = readElf(process.execPath)?.interpreter;
+    if (interpreter !== undefined) return interpreter.includes('ld-musl');
+  } catch {
+    // A process may run an executable that it cannot read.
+  }
   // If Node was started through the dynamic loader, `execPath` is that loader.
   return glibcVersion() === undefined;
 }
