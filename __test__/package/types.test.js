@@ -133,23 +133,8 @@ describe('the types', () => {
       unionNamed('ConnectionErrorCode'),
       quotedIn(source('src/error.rs'), /fn code\(([\s\S]*?)\n {4}\}/)
     );
-    assert.deepEqual(
-      unionNamed('FailoverStep'),
-      quotedIn(source('src/outbox/report.rs'), /struct Moment \{([\s\S]*?)pub step/)
-    );
-    const folder = 'src/session/machine';
-    const machine = fs.readdirSync(path.join(ROOT, folder), { encoding: 'utf8', recursive: true });
-    const noted = machine
-      .filter((file) => file.endsWith('.rs'))
-      .flatMap((file) =>
-        [...source(`${folder}/${file}`).matchAll(/\.note\((?:now, )?"(\w+)"/g)].map(([, step]) => step)
-      );
-    assert.ok(noted.length > 5);
-    const steps = unionNamed('FailoverStep');
-    assert.deepEqual(
-      noted.filter((step) => !steps.includes(step)),
-      []
-    );
+    const [, steps] = /enum Step \{([^}]*)/.exec(source('src/outbox/report.rs'));
+    assert.deepEqual(unionNamed('FailoverStep'), steps.toLowerCase().match(/\w+/g).sort());
   });
 
   it('say of every command what it does, wherever it is called', () => {

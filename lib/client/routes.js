@@ -142,7 +142,7 @@ const flagsOf = new WeakMap();
  * @returns {Promise<any>}
  */
 function sendCommand(command) {
-  const args = commandArguments(command.name, [command.args], command.keyPrefix ?? '');
+  const args = commandArguments(command.name, [[...command.args]], command.keyPrefix ?? '');
   const asBytes = (command.replyEncoding ?? null) === null;
   const reply = sendOn(this, command.name, args, asBytes, flagsOf.get(command));
   reply.then(command.resolve, command.reject);
