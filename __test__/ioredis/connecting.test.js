@@ -230,11 +230,12 @@ describe('a client lives as in ioredis', () => {
       return [...(await Promise.all(before)), await goodbye, await after];
     },
     'disconnect(true) comes back': async (_, stage) => {
-      const client = stage.create();
+      const client = stage.create({ enableOfflineQueue: false });
       await nextEvent(client, 'ready');
       recordLife(client, stage);
       const back = nextEvent(client, 'ready');
       client.disconnect(true);
+      stage.note(await client.ping().catch(() => 'no offline queue'));
       await back;
       await stage.outcome('ping', client.ping());
     },

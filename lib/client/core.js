@@ -182,6 +182,13 @@ class Core {
     return this.status === 'ready' || this.status === 'connect';
   }
 
+  /** Later commands are for a new connection, and there is none until the status says so. */
+  reconnect() {
+    this.connection.batch.flush();
+    this.connection.native.reconnect();
+    if (!this.options.enableOfflineQueue && !this.closing) this.way = refusing(this, 'offline');
+  }
+
   /** Closes when everything is answered. */
   disconnect() {
     this.beginClosing();

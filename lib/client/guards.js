@@ -90,7 +90,7 @@ function reconnectFor(core, error) {
   if (!(error instanceof ReplyError)) return false;
   const verdict = core.options.reconnectOnError?.(error);
   if (verdict !== true && verdict !== 1 && verdict !== AGAIN) return false;
-  core.connection.reconnect();
+  core.reconnect();
   return verdict === AGAIN;
 }
 

@@ -153,7 +153,7 @@ class Redis extends Face {
     if (!reconnect || core.closing) core.disconnect();
     // As in ioredis, this also connects a client for the first time.
     else if (core.status === 'wait') core.open();
-    else core.connection.reconnect();
+    else core.reconnect();
   }
 
   /** The name of `disconnect()` in node_redis. */

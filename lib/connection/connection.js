@@ -108,12 +108,6 @@ class Connection {
     if (this.batch !== CLOSED) this.wait(() => this.release());
   }
 
-  /** Later commands are sent on a new connection. */
-  reconnect() {
-    this.batch.flush();
-    this.native.reconnect();
-  }
-
   /** The commands of this turn are not sent, and rejected at the end. */
   dropBatch() {
     for (const pending of this.batch.end().flatMap((id) => this.pending.take(id) ?? []))
