@@ -2,7 +2,6 @@
 'use strict';
 
 const { Redis } = require('./lib/client/redis');
-const { Cluster, Command, print } = require('./lib/client/ioredis-members');
 const { ConfigurationError } = require('./lib/options/configuration-error');
 const { createHelpers } = require('./lib/helpers/create-helpers');
 const errors = require('./lib/errors');
@@ -12,9 +11,9 @@ module.exports = createHelpers;
 module.exports.default = createHelpers;
 module.exports.createHelpers = createHelpers;
 module.exports.Redis = Redis;
-module.exports.Cluster = Cluster;
-module.exports.Command = Command;
-module.exports.print = print;
+module.exports.Cluster = Redis.Cluster;
+module.exports.Command = Redis.Command;
+module.exports.print = Redis.print;
 module.exports.RedisError = errors.RedisError;
 module.exports.ReplyError = errors.ReplyError;
 module.exports.CommandError = errors.CommandError;

@@ -84,7 +84,4 @@ function addIoredisMembers(Class) {
   });
 }
 
-exports.Cluster = Cluster;
-exports.Command = Command;
 exports.addIoredisMembers = addIoredisMembers;
-exports.print = print;

@@ -60,11 +60,7 @@ const REFUSED = {
 const refused = (core, _, name) =>
   core.reportUnhandled(Promise.reject(notHere(name.toUpperCase(), REFUSED[name])));
 
-/**
- * For routes that make a promise of their own. Those of a connection report their errors themselves.
- * @param {Run} run
- * @returns {Run}
- */
+/** For routes with a promise of their own; those of a connection report themselves. @type {(run: Run) => Run} */
 const reported =
   (run) =>
   (core, ...command) =>
