@@ -38,6 +38,7 @@ describe('disconnect(), as in ioredis', () => {
     'sends nothing of a client that was not ready': async (_, stage) => {
       const client = stage.create().on('error', () => undefined);
       const written = client.set('k', 'v').catch((error) => error.message);
+      client.disconnect(true);
       // Time for another thread to connect.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
       client.disconnect();

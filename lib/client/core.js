@@ -184,7 +184,7 @@ class Core {
 
   /** Later commands are for a new connection, and there is none until the status says so. */
   reconnect() {
-    this.connection.batch.flush();
+    if (this.isConnected) this.connection.batch.flush();
     this.connection.native.reconnect();
     if (!this.options.enableOfflineQueue && !this.closing) this.way = refusing(this, 'offline');
   }
