@@ -12,6 +12,7 @@ const { it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 const ROOT = path.join(__dirname, '../..');
+const SEED = 7;
 
 /** Made of characters one by one: read from a file or a pipe, a password lies in the buffers of Node.js, too. */
 const canary = `(seed) => Array.from({ length: 48 }, (_, i) => String.fromCharCode(65 + ((seed * (i + 3) * (i + 7)) % 53) % 26)).join('')`;
@@ -58,15 +59,16 @@ function inHeap(pid, needle) {
 
 it('a password is once in the native heap while it is needed, and not at all afterwards', {
   skip: process.platform !== 'linux'
-}, async () => {
-  const seed = process.pid;
-  const password = canaryOf(seed);
+}, async (t) => {
+  const password = canaryOf(SEED);
   const redis = await startRedis({ password });
+  t.after(() => redis.stop());
   const env = { ...process.env, MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: String(2 ** 25) };
-  const child = spawn(process.execPath, ['--expose-gc', '-e', SCRIPT, String(redis.port), String(seed)], {
+  const child = spawn(process.execPath, ['--expose-gc', '-e', SCRIPT, String(redis.port), String(SEED)], {
     env,
     stdio: ['pipe', 'pipe', 'inherit']
   });
+  t.after(() => child.kill('SIGKILL'));
   // What the allocator itself writes into memory that is free covers the beginning.
   const needle = password.slice(24);
   assert.equal(String((await once(child.stdout, 'data'))[0]), 'connected');
@@ -74,7 +76,4 @@ it('a password is once in the native heap while it is needed, and not at all aft
   child.stdin.write('go on');
   assert.equal(String((await once(child.stdout, 'data'))[0]), 'closed');
   assert.equal(inHeap(child.pid, needle), 0);
-  child.kill('SIGKILL');
-  await once(child, 'close');
-  await redis.stop();
 });
