@@ -14,15 +14,16 @@ const ROOT = path.resolve(__dirname, '..');
  * Runs a program at the root of the repository, its output going through.
  * @param {string} command
  * @param {string[]} args
- * @param {{capture?: boolean, aside?: boolean, env?: NodeJS.ProcessEnv}} [options] capture: keep a copy of its standard
- *   output; aside: it goes to standard error
+ * @param {{capture?: boolean, aside?: boolean, env?: NodeJS.ProcessEnv, timeout?: number}} [options] capture: keep a copy
+ *   of its standard output; aside: it goes to standard error; timeout: ms until it is told to end
  * @returns {Promise<Outcome>}
  */
-function run(command, args, { capture = false, aside = false, env = process.env } = {}) {
+function run(command, args, { capture = false, aside = false, env = process.env, timeout } = {}) {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       cwd: ROOT,
       env,
+      timeout,
       stdio: ['ignore', capture ? 'pipe' : aside ? 2 : 'inherit', 'inherit']
     });
     /** @type {Buffer[]} */

@@ -13,8 +13,10 @@ const { nodeProgram } = require('./other-node');
  */
 /** @typedef {{name: string, group: 'lint' | 'rust' | 'js', execute: () => Promise<Counts>}} Step */
 
-/** For a single test, and for a test file as a whole: long enough for failovers, short enough to notice. */
+/** For a single test: long enough for failovers, short enough to notice. */
 const TEST_LIMIT_MS = 10 * 60_000;
+/** For all files of a step, which take a few minutes. Node.js 24 waits forever for a file that leaves something running. */
+const STEP_LIMIT_MS = 15 * 60_000;
 
 /**
  * @param {boolean} success
@@ -128,7 +130,8 @@ async function runFiles(files, concurrency, version) {
     PATH: `${path.dirname(program)}${path.delimiter}${process.env.PATH}`,
     ...(process.stdout.isTTY && { FORCE_COLOR: '1' })
   };
-  const { code, output } = await run(program, [...flags, ...files], { capture: true, env });
+  const how = { capture: true, env, timeout: STEP_LIMIT_MS };
+  const { code, output } = await run(program, [...flags, ...files], how);
   const text = stripVTControlCharacters(output);
   const counts = truthful(code, {
     passed: sum(text, /^ℹ pass (\d+)$/gm),
