@@ -180,10 +180,11 @@ describe('redis-native failover, when something goes wrong on the way', { concur
     const { shows, ended } = startCommand(['failover', '--yes'], cluster.env);
     if (typeof moment === 'string') {
       const { sentinel } = await watch.first(({ channel }) => channel === moment);
-      fault(
-        cluster,
-        cluster.sentinels.find(({ port }) => port === sentinel)
-      );
+      const leader = cluster.sentinels.find(({ port }) => port === sentinel);
+      // It may publish a moment before its command to the replica leaves.
+      const isMaster = async (node) => (await node.cli('ROLE').catch(() => []))[0] === 'master';
+      await pollUntil(async () => (await Promise.all(cluster.replicas.map(isMaster))).includes(true));
+      fault(cluster, leader);
     } else {
       await shows(moment);
       fault(cluster, undefined);
