@@ -45,6 +45,16 @@ describe('disconnect(), as in ioredis', () => {
       await once(client, 'connecting');
       return written;
     },
+    'ends a client once, also one that was never used': async (_, stage) => {
+      const client = stage.create({ lazyConnect: true });
+      let ends = 0;
+      client.on('end', () => ends++);
+      client.disconnect();
+      await once(client, 'end');
+      client.disconnect();
+      await stage.create().ping();
+      return ends;
+    },
     'ends what blocks': async (_, stage) => {
       const client = stage.create();
       await client.ping();

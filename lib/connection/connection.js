@@ -102,10 +102,11 @@ class Connection {
    */
   close() {
     this.isFinishing = false;
+    if (this.batch === CLOSED) return;
     this.batch.flush();
     this.listen();
     this.native.close();
-    if (this.batch !== CLOSED) this.wait(() => this.release());
+    this.wait(() => this.release());
   }
 
   /** The commands of this turn are not sent, and rejected at the end. */
