@@ -6,6 +6,7 @@ const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { promisify } = require('node:util');
 const createHelpers = require('../..');
 const { Redis } = createHelpers;
@@ -55,6 +56,14 @@ describe('disconnect(), as in ioredis', () => {
       await stage.create().ping();
       return ends;
     },
+    'with true does not cut short a quit() that waits for the next connection': async (_, stage) => {
+      const client = stage.create();
+      await client.ping();
+      client.disconnect(true);
+      const answers = [client.incr('n'), client.quit()];
+      client.disconnect(true);
+      return Promise.all(answers);
+    },
     'ends what blocks': async (_, stage) => {
       const client = stage.create();
       await client.ping();
@@ -98,6 +107,14 @@ describe('a client', () => {
     const answers = [1, 2, 3].flatMap(() => [client.client('PAUSE', 1500), client.set('k', 'v')]);
     assert.equal(await client.quit(), 'OK');
     assert.deepEqual(await Promise.all(answers), Array(6).fill('OK'));
+  });
+
+  it('that quits ends at once when retryStrategy wants no next connection', async () => {
+    const client = new Redis({ ...options, retryStrategy: () => null });
+    await client.ping();
+    client.disconnect(true);
+    const first = Promise.race([client.quit(), sleep(1500, 'it waits for answers', { ref: false })]);
+    assert.equal(await first, 'OK');
   });
 
   /** What nobody waits for, and the error that is told. */

@@ -189,14 +189,14 @@ class Core {
     if (!this.options.enableOfflineQueue && !this.closing) this.way = refusing(this, 'offline');
   }
 
-  /** Closes when everything is answered. */
-  disconnect() {
+  /** Closes when everything is answered. During `quit()`, the status does not tell of a lost connection. */
+  disconnect({ isConnected } = { isConnected: this.isConnected }) {
     this.beginClosing();
     if (this.status === 'wait') return endUnused(this);
     this.lanes.finish();
     // The native half may have connected already, and would execute what is rejected.
-    if (!this.isConnected) this.connection.dropBatch();
-    if (this.isConnected && this.detour === undefined) this.connection.finish();
+    if (!isConnected) this.connection.dropBatch();
+    if (isConnected && this.detour === undefined) this.connection.finish();
     else this.connection.close();
   }
 

@@ -150,10 +150,10 @@ class Redis extends Face {
   /** @param {boolean} [reconnect] connect again instead of closing */
   disconnect(reconnect = false) {
     const { core } = this;
-    if (!reconnect || core.closing) core.disconnect();
+    if (!reconnect) core.disconnect();
     // As in ioredis, this also connects a client for the first time.
     else if (core.status === 'wait') core.open();
-    else core.reconnect();
+    else if (!core.closing) core.reconnect();
   }
 
   /** The name of `disconnect()` in node_redis. */

@@ -67,7 +67,7 @@ const HANDLERS = {
   retry(client, { failures, sentinels = false }) {
     const isReported = !client.closing;
     const delay = client.hurried ? 0 : delayFor(client, failures, sentinels);
-    if (delay === undefined) return client.disconnect();
+    if (delay === undefined) return client.disconnect({ isConnected: false });
     if (isReported && client.status === 'connecting') becomeClosed(client);
     if (isReported) become(client, 'reconnecting', delay);
     client.connection.native.retryIn(delay);
