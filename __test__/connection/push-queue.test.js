@@ -12,14 +12,14 @@ function slow() {
 }
 
 describe('what a server said unasked', () => {
-  it('is handed on in order, with what was answered in between', () => {
+  it('is handed on in order, with what was answered in between', async () => {
     const order = [];
     const told = new PushQueue(() => order.push('rested'));
     told.onFrame = (frame) => order.push(frame);
     told.push('first');
     told.push(() => order.push('answer'));
     told.push('second');
-    while (!told.deliver());
+    while (!told.deliver()) await new Promise(setImmediate);
     assert.deepEqual(order.slice(0, 3), ['first', 'answer', 'second']);
   });
 
