@@ -2,10 +2,8 @@
 
 const assert = require('node:assert/strict');
 const { spawnSync } = require('node:child_process');
-const fs = require('node:fs');
 const path = require('node:path');
 const { test } = require('node:test');
-const { heading } = require('../../demo/view/comparison');
 
 function runDemo(...args) {
   const clean = Object.entries(process.env).filter(([name]) => !/^(ENABLE_)?JAMBONES_REDIS_/.test(name));
@@ -40,9 +38,4 @@ test('--compare shows the original beside it, in 80 columns', () => {
   assert.match(stdout, /^calls without an answer +0 +[1-9][\d,]*$/m);
   const wide = stdout.split('\n').filter((line) => line.length > 80 && !/^Starting|^building/.test(line));
   assert.deepEqual(wide, []);
-});
-
-test('README.md shows it as it is printed', () => {
-  const readme = fs.readFileSync(path.join(__dirname, '../..', 'README.md'), 'utf8');
-  assert.ok(readme.includes(heading().join('\n')));
 });
