@@ -2,7 +2,7 @@
 
 const { parseArgs } = require('node:util');
 const { version } = require('../package.json');
-const { CommandLineError } = require('./command-line-error');
+const { CommandLineError } = require('./shared/command-line-error');
 const { write } = require('./terminal/say');
 const { visible } = require('../lib/visible');
 

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { judge, verdict } = require('../../cli/doctor/judge');
+const { runChecks, verdict } = require('../../cli/shared/checks');
 const { toText } = require('../../cli/doctor/show/text');
 const { coloursFor } = require('../../cli/terminal/colours');
 const { healthyFacts } = require('../support/doctor-facts');
@@ -16,11 +16,11 @@ const read = (/** @type {string[]} */ ...parts) => fs.readFileSync(path.join(ROO
 const all = (text, pattern) => [...new Set([...text.matchAll(pattern)].map(([, id]) => id))].sort();
 
 describe('docs/doctor.md', () => {
-  const folder = path.join(ROOT, 'cli', 'doctor', 'judge');
-  const source = fs
-    .readdirSync(folder)
-    .map((name) => read('cli/doctor/judge', name))
-    .join('\n');
+  const sources = [
+    ...fs.readdirSync(path.join(ROOT, 'cli/shared/checks')).map((name) => read('cli/shared/checks', name)),
+    read('cli/doctor/failover-findings.js')
+  ];
+  const source = sources.join('\n');
   const ids = all(source, /\b(?:ok|warning|broken|fragile)\)?\(\s*'([a-z-]+)'/g);
 
   it('has every finding, and none that does not exist', () => {
@@ -42,7 +42,7 @@ describe('docs/doctor.md', () => {
     facts.tls = [];
     Object.assign(facts.configuration, { tls: false, tlsFiles: false });
     facts.client = { error: reach };
-    const findings = judge(facts);
+    const findings = runChecks(facts);
     const text = toText({ findings, variables: {}, verdict: verdict(facts, findings) }, coloursFor({}, {}));
     const [, shown] =
       read('docs', 'doctor.md')
@@ -52,14 +52,13 @@ describe('docs/doctor.md', () => {
   });
 
   it('names pages that somebody who has only the package can open', () => {
-    const sources = fs.readdirSync(folder).map((name) => read('cli/doctor/judge', name));
     const pages = sources.flatMap((text) => [...text.matchAll(/(DOCS\}|docs)\/([\w-]+\.md)/g)]);
     assert.ok(pages.length > 5);
     for (const [text, where, page] of pages) {
       assert.equal(where, 'DOCS}', text);
       assert.ok(fs.existsSync(path.join(ROOT, 'docs', page)), page);
     }
-    const { DOCS } = require('../../cli/doctor/judge/docs');
+    const { DOCS } = require('../../cli/shared/docs');
     const { homepage } = JSON.parse(read('package.json'));
     assert.equal(DOCS, `${homepage.replace('#readme', '')}/blob/main/docs`);
   });

@@ -2,8 +2,8 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { exitCode, judge, verdict } = require('../../cli/doctor/judge');
-const { judgePlannedFailover } = require('../../cli/doctor/judge/planned-failover');
+const { exitCode, runChecks, verdict } = require('../../cli/shared/checks');
+const { judgePlannedFailover } = require('../../cli/doctor/failover-findings');
 const { toText } = require('../../cli/doctor/show/text');
 const { coloursFor } = require('../../cli/terminal/colours');
 const { healthyFacts, standaloneFacts } = require('../support/doctor-facts');
@@ -11,7 +11,7 @@ const { NODE_CASES, STANDALONE_CASES } = require('../support/doctor-node-cases')
 const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');
 
 /**
- * @param {() => import('../../cli/doctor/types').Facts} healthy
+ * @param {() => import('../../cli/shared/types').Facts} healthy
  * @param {Record<string, any[]>} cases
  */
 function judgeEach(healthy, cases) {
@@ -19,7 +19,7 @@ function judgeEach(healthy, cases) {
     it(title, () => {
       const facts = healthy();
       change(facts);
-      const findings = judge(facts);
+      const findings = runChecks(facts);
       for (const [id, level, pattern] of expected) {
         const found = findings.find((finding) => finding.id === id && finding.level === level);
         assert.ok(
@@ -33,7 +33,7 @@ function judgeEach(healthy, cases) {
   }
 }
 
-const problemsIn = (facts) => judge(facts).filter(({ level }) => level !== 'ok');
+const problemsIn = (facts) => runChecks(facts).filter(({ level }) => level !== 'ok');
 
 for (const [what, healthy, survives, cases] of [
   ['a Sentinel group', healthyFacts, true, [SENTINEL_CASES, NODE_CASES]],
@@ -42,8 +42,8 @@ for (const [what, healthy, survives, cases] of [
   describe(`what the doctor makes of ${what}`, () => {
     it('nothing to complain about', () => {
       const facts = healthy();
-      assert.deepEqual([problemsIn(facts), exitCode(judge(facts))], [[], 0]);
-      assert.deepEqual(verdict(facts, judge(facts)), { works: true, survives });
+      assert.deepEqual([problemsIn(facts), exitCode(runChecks(facts))], [[], 0]);
+      assert.deepEqual(verdict(facts, runChecks(facts)), { works: true, survives });
     });
     for (const some of cases) judgeEach(healthy, some);
   });
@@ -102,15 +102,15 @@ describe('what the doctor makes of a planned failover', () => {
 describe('the report', () => {
   const facts = healthyFacts();
   facts.sentinels[0].tilt = true;
-  /** @param {import('../../cli/doctor/types').Facts} about */
+  /** @param {import('../../cli/shared/types').Facts} about */
   const reportOn = (about) => {
-    const findings = judge(about);
+    const findings = runChecks(about);
     const variables = { JAMBONES_REDIS_SENTINELS: 'a' };
     return { findings, variables, verdict: verdict(about, findings) };
   };
   const report = reportOn(facts);
   const plain = coloursFor({}, {});
-  const textOn = (/** @type {import('../../cli/doctor/types').Facts} */ about) =>
+  const textOn = (/** @type {import('../../cli/shared/types').Facts} */ about) =>
     toText(reportOn(about), plain);
 
   it('says what to do once, below all that it is about, in lines of at most 80 columns', () => {
@@ -236,7 +236,7 @@ describe('the report', () => {
       const text = textOn(facts);
       assert.match(text.replace(/\s+/g, ' '), pattern);
       assert.deepEqual(text.match(/^(?:FAILURE|WARNING)/gm)?.length, 1, text);
-      assert.notEqual(exitCode(judge(facts)), 0);
+      assert.notEqual(exitCode(runChecks(facts)), 0);
     });
   }
 });

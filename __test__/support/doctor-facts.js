@@ -1,13 +1,13 @@
 'use strict';
 
-/** @typedef {import('../../cli/doctor/types').Facts} Facts */
+/** @typedef {import('../../cli/shared/types').Facts} Facts */
 
 const MASTER = '10.0.0.1:6379';
 const REPLICAS = ['10.0.0.2:6379', '10.0.0.3:6379'];
 const SENTINELS = ['10.0.0.1:26379', '10.0.0.2:26379', '10.0.0.3:26379'];
 const REACHED = { ok: true, ms: 2 };
 
-/** @param {string} address @returns {import('../../cli/doctor/types').SentinelFacts} */
+/** @param {string} address @returns {import('../../cli/shared/types').SentinelFacts} */
 function sentinel(address) {
   return {
     address,
@@ -49,7 +49,7 @@ function sentinel(address) {
   };
 }
 
-/** @param {string} address @returns {import('../../cli/doctor/types').NodeFacts} */
+/** @param {string} address @returns {import('../../cli/shared/types').NodeFacts} */
 function node(address) {
   const isMaster = address === MASTER;
   return {
@@ -84,7 +84,7 @@ function node(address) {
   };
 }
 
-/** @param {string} address @returns {import('../../cli/doctor/types').TlsFacts} */
+/** @param {string} address @returns {import('../../cli/shared/types').TlsFacts} */
 function tls(address) {
   return {
     address,

@@ -1,7 +1,7 @@
 'use strict';
 
-const { collect } = require('../../cli/doctor/collect');
-const { exitCode, judge, verdict } = require('../../cli/doctor/judge');
+const { collect } = require('../../cli/shared/collect');
+const { exitCode, runChecks, verdict } = require('../../cli/shared/checks');
 
 /**
  * The doctor without its command line: starting a process for each question would take longer than the answer.
@@ -9,7 +9,7 @@ const { exitCode, judge, verdict } = require('../../cli/doctor/judge');
  */
 async function examine(env) {
   const { facts } = await collect(env);
-  const findings = judge(facts);
+  const findings = runChecks(facts);
   const report = { ...verdict(facts, findings), findings, facts, exitCode: exitCode(findings) };
   return { ...report, text: JSON.stringify(report, null, 1) };
 }
@@ -17,7 +17,7 @@ async function examine(env) {
 /** Findings that a busy machine provokes. */
 const TIMING = ['round-trip', 'sentinel-slow'];
 
-/** @param {{findings: import('../../cli/doctor/types').Finding[]}} report @returns {string[]} what is not well */
+/** @param {{findings: import('../../cli/shared/types').Finding[]}} report @returns {string[]} what is not well */
 const complaints = ({ findings }) =>
   findings
     .filter(({ id, level }) => level !== 'ok' && !TIMING.includes(id))

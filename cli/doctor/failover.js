@@ -2,19 +2,19 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../lib/client/redis');
-const { CommandLineError } = require('../command-line-error');
+const { CommandLineError } = require('../shared/command-line-error');
 const { carryOut, prepare, stayAlive } = require('../failover/switch');
 const { intention, refusal, startSteps } = require('../failover/words');
 const { confirmed } = require('../terminal/ask');
 const { coloursFor } = require('../terminal/colours');
 const { say, sayJson, write } = require('../terminal/say');
 const { whileWriting } = require('./canary-writer');
-const { exitCode } = require('./judge');
-const { judgePlannedFailover } = require('./judge/planned-failover');
+const { exitCode } = require('../shared/checks');
+const { judgePlannedFailover } = require('./failover-findings');
 const { linesOf } = require('./show/text');
 
-/** @typedef {import('./types').Facts} Facts */
-/** @typedef {import('./types').FailoverFacts} FailoverFacts */
+/** @typedef {import('../shared/types').Facts} Facts */
+/** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
 
 /** Time of writing before the failover, and after it. */
 const CALM_MS = 500;
@@ -62,7 +62,7 @@ async function measure(facts, options, change) {
 }
 
 /**
- * @param {import('./types').Finding[]} findings
+ * @param {import('../shared/types').Finding[]} findings
  * @param {{json?: boolean, failover?: FailoverFacts}} more
  */
 function show(findings, { json, failover }) {
@@ -72,7 +72,7 @@ function show(findings, { json, failover }) {
 }
 
 /**
- * @param {{facts: Facts, options: any, findings: import('./types').Finding[]}} report of the examination before
+ * @param {{facts: Facts, options: any, findings: import('../shared/types').Finding[]}} report of the examination before
  * @param {{yes?: boolean, json?: boolean}} flags
  * @returns {Promise<number>} the exit code
  */

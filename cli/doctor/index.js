@@ -1,12 +1,12 @@
 'use strict';
 
-const { CommandLineError } = require('../command-line-error');
+const { CommandLineError } = require('../shared/command-line-error');
 const { coloursFor } = require('../terminal/colours');
 const { startProgress } = require('../terminal/progress');
 const { sayJson, write } = require('../terminal/say');
-const { collect } = require('./collect');
-const { collectForApps } = require('./collect/apps-user');
-const { exitCode, judge, verdict } = require('./judge');
+const { collect } = require('../shared/collect');
+const { collectForApps } = require('./apps-user');
+const { exitCode, runChecks, verdict } = require('../shared/checks');
 const { takeItsPlace } = require('./running-app');
 const { toText } = require('./show/text');
 
@@ -44,7 +44,7 @@ const OPTIONS = /** @type {const} */ ({
 /** @param {Flags} flags @param {(step: string) => void} [tell] */
 async function examine({ failover, pid }, tell) {
   const { facts, options } = await (failover ? collect : collectForApps)(process.env, tell, pid);
-  const findings = judge(facts);
+  const findings = runChecks(facts);
   return { facts, options, findings, verdict: verdict(facts, findings), exitCode: exitCode(findings) };
 }
 

@@ -2,7 +2,7 @@
 
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
-const { CommandLineError } = require('../command-line-error');
+const { CommandLineError } = require('../shared/command-line-error');
 
 /** @param {string} pid @param {'environ' | 'cmdline'} file @returns {string[]} */
 function read(pid, file) {

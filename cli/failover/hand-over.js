@@ -2,13 +2,13 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { lags } = require('./look');
-const { follow, replicationOf, roleOf } = require('./member');
+const { follow, replicationOf, roleOf } = require('../shared/member');
 const { Pause } = require('./pause');
 const { standBy } = require('./stand-by');
-const { until } = require('./until');
+const { until } = require('../shared/until');
 
 /** @typedef {import('./party').Party} Party */
-/** @typedef {import('./member').Member} Member */
+/** @typedef {import('../shared/member').Member} Member */
 
 /** A Sentinel begins the failover at the next tick of its timer, every 100 ms. */
 const CHOICE_LIMIT_MS = 2000;

@@ -1,10 +1,10 @@
 'use strict';
 
-const { CommandLineError } = require('../command-line-error');
+const { CommandLineError } = require('../shared/command-line-error');
 const { splitAddress } = require('../../lib/options/environment/address');
-const { fromText, toText } = require('../address');
-const { collect } = require('../doctor/collect');
-const { judge } = require('../doctor/judge');
+const { fromText, toText } = require('../shared/address');
+const { collect } = require('../shared/collect');
+const { runChecks } = require('../shared/checks');
 const { confirmed } = require('../terminal/ask');
 const { startProgress } = require('../terminal/progress');
 const { say, sayJson } = require('../terminal/say');
@@ -84,7 +84,7 @@ async function run(typed, positionals) {
   const progress = startProgress();
   const { facts, options } = await collect(process.env, progress.tell).finally(progress.end);
   const flags = { ...typed, to: wanted && nodeAt(wanted, facts.nodes) };
-  const { problems, prepared } = await prepare({ facts, findings: judge(facts), options }, flags);
+  const { problems, prepared } = await prepare({ facts, findings: runChecks(facts), options }, flags);
   if (!prepared) return refuse(problems, flags);
   try {
     const text = intention(prepared, flags.to);

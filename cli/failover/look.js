@@ -1,17 +1,17 @@
 'use strict';
 
 const { randomUUID } = require('node:crypto');
-const { fromText } = require('../address');
-const { counted } = require('../doctor/judge/finding');
-const { candidateFor } = require('../doctor/judge/observed');
-const { FAILOVER_NEAR } = require('../doctor/judge/reach');
-const { roleOf } = require('./member');
-const { until } = require('./until');
+const { fromText } = require('../shared/address');
+const { counted } = require('../shared/finding');
+const { candidateFor } = require('../shared/observed');
+const { FAILOVER_NEAR } = require('../shared/checks/reach');
+const { roleOf } = require('../shared/member');
+const { until } = require('../shared/until');
 
-/** @typedef {import('../doctor/types').Facts} Facts */
-/** @typedef {import('../doctor/types').Finding} Finding */
+/** @typedef {import('../shared/types').Facts} Facts */
+/** @typedef {import('../shared/types').Finding} Finding */
 /** @typedef {import('./party').Party} Party */
-/** @typedef {import('./member').Member} Member */
+/** @typedef {import('../shared/member').Member} Member */
 
 /** A replica is promoted about 150 ms after it was selected, and must have all data by then. */
 const LEVEL_MS = 100;

@@ -1,10 +1,10 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { isLost } = require('../doctor/judge/observed');
-const { replicasAt } = require('./member');
+const { isLost } = require('../shared/observed');
+const { replicasAt } = require('../shared/member');
 
-/** @typedef {import('./member').Member} Member */
+/** @typedef {import('../shared/member').Member} Member */
 
 /** A Sentinel asks replicas for their role every ten seconds (INFO), and every second during a failover. */
 const PERIOD_MS = 10_000;

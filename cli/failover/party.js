@@ -1,11 +1,11 @@
 'use strict';
 
-const { toText } = require('../address');
-const { addressOf, toObject } = require('../replies');
-const { nodeAccess, sentinelAccess } = require('../doctor/collect/dial');
-const { ask, connect } = require('./member');
+const { toText } = require('../shared/address');
+const { addressOf, toObject } = require('../shared/replies');
+const { nodeAccess, sentinelAccess } = require('../shared/dial');
+const { ask, connect } = require('../shared/member');
 
-/** @typedef {import('./member').Member} Member */
+/** @typedef {import('../shared/member').Member} Member */
 
 /**
  * What the Sentinels have published about the master.

@@ -1,6 +1,6 @@
 'use strict';
 
-const { ask } = require('./member');
+const { ask } = require('../shared/member');
 
 /** How long writes stay blocked if this process ends. Long enough for a delayed renewal on a busy machine. */
 const PAUSE_MS = 3000;
@@ -15,7 +15,7 @@ const BLOCKED_SENTINEL = /^id=(\d+) .* name=sentinel-\S+-cmd .* flags=\S*b/;
  * that the node accepts writes within seconds if this process ends.
  */
 class Pause {
-  /** @param {import('./member').Member} node */
+  /** @param {import('../shared/member').Member} node */
   constructor(node) {
     this.node = node;
     /** How long writes have waited, in milliseconds. */

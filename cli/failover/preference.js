@@ -3,14 +3,14 @@
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const { json } = require('node:stream/consumers');
-const { readConfiguration } = require('../doctor/collect/configuration');
-const { toObject } = require('../replies');
-const { nodeAccess } = require('../doctor/collect/dial');
-const { ask, connect, replicasAt } = require('./member');
-const { until } = require('./until');
+const { readConfiguration } = require('../shared/configuration');
+const { toObject } = require('../shared/replies');
+const { nodeAccess } = require('../shared/dial');
+const { ask, connect, replicasAt } = require('../shared/member');
+const { until } = require('../shared/until');
 
 /** @typedef {import('./party').Party} Party */
-/** @typedef {import('./member').Member} Member */
+/** @typedef {import('../shared/member').Member} Member */
 
 /** Sentinels read the priorities of replicas every ten seconds. */
 const SEEN_LIMIT_MS = 15_000;

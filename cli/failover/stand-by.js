@@ -1,11 +1,11 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { follow, roleOf } = require('./member');
-const { until } = require('./until');
+const { follow, roleOf } = require('../shared/member');
+const { until } = require('../shared/until');
 
 /** @typedef {import('./party').Party} Party */
-/** @typedef {import('./member').Member} Member */
+/** @typedef {import('../shared/member').Member} Member */
 
 const LOOK_MS = 50;
 /** Commands of a Sentinel that has ended may still arrive. */

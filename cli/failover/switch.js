@@ -2,14 +2,14 @@
 
 const { handOver } = require('./hand-over');
 const { denials, obstacles, obstaclesOf, planOf } = require('./look');
-const { roleOf } = require('./member');
+const { roleOf } = require('../shared/member');
 const { bestMoment } = require('./moment');
 const { Party } = require('./party');
 const { preferring } = require('./preference');
-const { until } = require('./until');
+const { until } = require('../shared/until');
 
-/** @typedef {import('../doctor/types').Facts} Facts */
-/** @typedef {import('../doctor/types').Finding} Finding */
+/** @typedef {import('../shared/types').Facts} Facts */
+/** @typedef {import('../shared/types').Finding} Finding */
 
 /**
  * - `held`: this process holds the writes, and none is lost
@@ -111,7 +111,7 @@ async function bySentinel(party, words, { leader, tell }) {
 async function change({ plan, party, way }, { to, ...how }, notes) {
   const { name, distance } = plan;
   // The best moment lasts a tenth of a second, which nobody hits from a distance.
-  const leaderOf = (/** @type {import('./member').Member[]} */ sentinels) =>
+  const leaderOf = (/** @type {import('../shared/member').Member[]} */ sentinels) =>
     distance > 0 ? sentinels[0] : bestMoment({ name, sentinels }, how);
   if (to !== undefined) {
     return preferring(party, { ...how, to, notes }, async (leader) => {

@@ -1,6 +1,6 @@
 'use strict';
 
-const { DOCS } = require('../doctor/judge/docs');
+const { DOCS } = require('../shared/docs');
 
 /** What a plain SENTINEL FAILOVER means for clients other than this package. */
 const PLAIN_COST =

@@ -1,16 +1,16 @@
 'use strict';
 
 const fs = require('node:fs');
-const { toText } = require('../address');
-const { CommandLineError } = require('../command-line-error');
-const { addressOf, instancesIn, toObject } = require('../replies');
-const { dial } = require('../doctor/collect/dial');
-const { until } = require('../failover/until');
-const { TLS_ABOVE } = require('../setup/addresses');
-const { connectToOld } = require('../setup/old-redis');
+const { toText } = require('../shared/address');
+const { CommandLineError } = require('../shared/command-line-error');
+const { addressOf, instancesIn, toObject } = require('../shared/replies');
+const { dial } = require('../shared/dial');
+const { until } = require('../shared/until');
+const { TLS_ABOVE } = require('../shared/migration');
+const { connectToOld } = require('../shared/old-redis');
 
-/** @typedef {import('../doctor/types').Address} Address */
-/** @typedef {import('../failover/member').Member & Address} Member with the port for plain text */
+/** @typedef {import('../shared/types').Address} Address */
+/** @typedef {import('../shared/member').Member & Address} Member with the port for plain text */
 
 const NAME = 'mymaster';
 /** A Sentinel asks the master for its replicas every ten seconds, and those for their state. */
@@ -28,7 +28,7 @@ class Deployment {
         'There is no move.json here. Run this in the folder that setup --from wrote.'
       );
     }
-    /** @type {{old: import('../setup/old-redis').Old, servers: import('../setup/addresses').Server[]}} */
+    /** @type {{old: import('../shared/old-redis').Old, servers: import('../setup/addresses').Server[]}} */
     const { old, servers } = JSON.parse(fs.readFileSync('move.json', 'utf8'));
     this.old = old;
     this.servers = servers;

@@ -1,9 +1,9 @@
 'use strict';
 
-const { CommandLineError } = require('../command-line-error');
+const { CommandLineError } = require('../shared/command-line-error');
 const { say } = require('../terminal/say');
 const { Deployment } = require('./deployment');
-const { PAGE } = require('./progress');
+const { PAGE } = require('../shared/migration');
 const { STEPS } = require('./steps');
 
 const USAGE = `usage: redis-native move STEP [--back]

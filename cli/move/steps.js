@@ -2,13 +2,20 @@
 
 // Each step checks before it changes anything, and may be repeated. Its result says what comes next.
 
-const { toText } = require('../address');
-const { roleOf } = require('../failover/member');
-const { until } = require('../failover/until');
-const { TLS_ABOVE } = require('../setup/addresses');
+const { toText } = require('../shared/address');
+const { roleOf } = require('../shared/member');
+const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 const { NAME, refuseIf } = require('./deployment');
-const { KEY, USERS, connectionsOf, hasOldLogin, isPlainApp, whoIs } = require('./progress');
+const {
+  KEY,
+  TLS_ABOVE,
+  USERS,
+  connectionsOf,
+  hasOldLogin,
+  isPlainApp,
+  whoIs
+} = require('../shared/migration');
 
 /** @typedef {import('./deployment').Member} Member */
 /** @typedef {(deployment: import('./deployment').Deployment) => Promise<string>} Step */

@@ -2,16 +2,15 @@
 
 const { isIP } = require('node:net');
 const { splitAddress } = require('../../lib/options/environment/address');
-const { isLoopback, toText } = require('../address');
-const { CommandLineError } = require('../command-line-error');
+const { isLoopback, toText } = require('../shared/address');
+const { CommandLineError } = require('../shared/command-line-error');
+const { TLS_ABOVE } = require('../shared/migration');
 
-/** @typedef {import('../doctor/types').Address} Address */
+/** @typedef {import('../shared/types').Address} Address */
 /** @typedef {Address & {sentinelPort: number, folder: string}} Server `port`: of its data node */
 
 const PORT = 6379;
 const SENTINEL_ABOVE = 20_000;
-/** Where servers begin in plain text, they offer TLS this far above each port. */
-const TLS_ABOVE = 100;
 /** It becomes part of file names, scripts and certificates. */
 const NAME = /^(?![\d.]+$)[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?$/;
 
@@ -66,4 +65,4 @@ function serversOf(typed, old) {
   return servers;
 }
 
-module.exports = { TLS_ABOVE, oldAddressOf, portsOf, serversOf };
+module.exports = { oldAddressOf, portsOf, serversOf };

@@ -6,7 +6,7 @@ const fs = require('node:fs');
 const { isIP } = require('node:net');
 const os = require('node:os');
 const path = require('node:path');
-const { CommandLineError } = require('../command-line-error');
+const { CommandLineError } = require('../shared/command-line-error');
 
 /** @typedef {{key: string, crt: string}} Pair as PEM */
 

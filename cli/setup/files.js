@@ -6,12 +6,12 @@ const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
 const { isIP, isIPv6 } = require('node:net');
 const path = require('node:path');
-const { toText } = require('../address');
-const { TLS_ABOVE } = require('./addresses');
+const { toText } = require('../shared/address');
+const { TLS_ABOVE } = require('../shared/migration');
 const { makeCertificates } = require('./certificates');
 
 /** @typedef {import('./addresses').Server} Server */
-/** @typedef {{servers: Server[], old?: import('./old-redis').Old, compose?: boolean, memory?: string}} Deployment */
+/** @typedef {{servers: Server[], old?: import('../shared/old-redis').Old, compose?: boolean, memory?: string}} Deployment */
 /** @typedef {Record<string, string>} Files texts by path */
 
 // The published command is one file, in another folder than this one.
@@ -115,7 +115,7 @@ function serverFiles(deployment, server) {
   return files;
 }
 
-/** @param {import('../doctor/types').Address} address for plain text */
+/** @param {import('../shared/types').Address} address for plain text */
 const tlsAddressOf = ({ host, port }) => toText({ host, port: port + TLS_ABOVE });
 
 /** @param {Deployment} deployment @returns {Files} */

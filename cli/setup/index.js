@@ -2,12 +2,12 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { toText } = require('../address');
-const { CommandLineError } = require('../command-line-error');
+const { toText } = require('../shared/address');
+const { CommandLineError } = require('../shared/command-line-error');
 const { oldAddressOf, serversOf } = require('./addresses');
 const { filesOf } = require('./files');
 const { tellNextSteps } = require('./next-steps');
-const { describeOld, oldOptions } = require('./old-redis');
+const { describeOld, oldOptions } = require('../shared/old-redis');
 
 const USAGE = `usage: redis-native setup SERVER SERVER SERVER [options]
 

@@ -1,9 +1,9 @@
 'use strict';
 
 const path = require('node:path');
-const { toText } = require('../address');
-const { DOCS } = require('../doctor/judge/docs');
-const { PAGE } = require('../move/progress');
+const { toText } = require('../shared/address');
+const { DOCS } = require('../shared/docs');
+const { PAGE } = require('../shared/migration');
 const { say, sayAsIs, write } = require('../terminal/say');
 const { portsOf } = require('./addresses');
 const { CA_FILE } = require('./files');

@@ -3,7 +3,7 @@
 // pnpm and yarn would install the original beside this package, for the packages that ask for it themselves. An override
 // prevents that: yarn's is in package.json, pnpm's in a file of its own.
 
-const { CommandLineError } = require('../command-line-error');
+const { CommandLineError } = require('../shared/command-line-error');
 const { HELPERS } = require('./names');
 
 const ENTRY = new RegExp(`^[ \\t]+["']?${HELPERS}["']?[ \\t]*:.*(?:\\r?\\n|$)`, 'm');

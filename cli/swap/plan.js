@@ -3,7 +3,7 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { CommandLineError } = require('../command-line-error');
+const { CommandLineError } = require('../shared/command-line-error');
 const { dockerfilesIn, withFolder, withoutFolder } = require('./dockerfile');
 const { ALIAS, HELPERS, LAST_RANGE, isSwapped } = require('./names');
 const { withOverride } = require('./override');

@@ -1,7 +1,7 @@
 'use strict';
 
-/** @typedef {import('../types').Finding} Finding */
-/** @typedef {{words: string[], level: import('../types').Level, at?: number, others: string[]}} Statement */
+/** @typedef {import('../../shared/types').Finding} Finding */
+/** @typedef {{words: string[], level: import('../../shared/types').Level, at?: number, others: string[]}} Statement */
 
 /**
  * @param {Statement} statement
@@ -17,7 +17,7 @@ function difference({ words: own, at }, words) {
 /**
  * Says once what holds for several servers or variables.
  * @param {Finding[]} findings
- * @returns {{text: string, level: import('../types').Level}[]}
+ * @returns {{text: string, level: import('../../shared/types').Level}[]}
  */
 function statementsOf(findings) {
   /** @type {Statement[]} */

@@ -2,15 +2,15 @@
 
 const { visible } = require('../../../lib/visible');
 const { paragraph } = require('../../terminal/text');
-const { counted } = require('../judge/finding');
-const { wayToThree } = require('../judge/move');
+const { counted } = require('../../shared/finding');
+const { wayToThree } = require('../../shared/checks/move');
 const { statementsOf } = require('./statements');
 
-/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../shared/types').Finding} Finding */
 /** @typedef {import('../../terminal/colours').Colours} Colours */
 /** @typedef {{works: boolean, survives: boolean | null}} Verdict */
 
-/** @type {Record<import('../types').Topic, string>} */
+/** @type {Record<import('../../shared/types').Topic, string>} */
 const TITLES = {
   configuration: 'Configuration',
   sentinels: 'Sentinels',
@@ -22,7 +22,7 @@ const TITLES = {
   time: 'Client, round trips, clocks'
 };
 
-/** @type {Record<import('../types').Level, {label: string, colour: 'green' | 'yellow' | 'red'}>} */
+/** @type {Record<import('../../shared/types').Level, {label: string, colour: 'green' | 'yellow' | 'red'}>} */
 const LEVELS = {
   failure: { label: 'FAILURE', colour: 'red' },
   warning: { label: 'WARNING', colour: 'yellow' },
@@ -31,7 +31,7 @@ const LEVELS = {
 
 const LABEL_WIDTH = 'WARNING  '.length;
 
-/** @param {string} text @param {import('../types').Level} level @param {Colours} colours @returns {string} */
+/** @param {string} text @param {import('../../shared/types').Level} level @param {Colours} colours @returns {string} */
 function stated(text, level, colours) {
   const { label, colour } = LEVELS[level];
   return paragraph(text, label.padEnd(LABEL_WIDTH)).replace(label, colours[colour](label));

@@ -4,13 +4,13 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../../lib/client/redis');
 const { coloursFor } = require('../../terminal/colours');
 const { withCode } = require('../../../lib/errors');
-const { rounded } = require('../judge/reach');
+const { rounded } = require('../../shared/checks/reach');
 const { isProblem } = require('../show/text');
 const { Screen } = require('./screen');
 const { tellSentinel } = require('./sentinels');
 
-/** @typedef {import('../types').Finding} Finding */
-/** @typedef {{facts: import('../types').Facts, findings: Finding[], exitCode: number, options: any}} Report */
+/** @typedef {import('../../shared/types').Finding} Finding */
+/** @typedef {{facts: import('../../shared/types').Facts, findings: Finding[], exitCode: number, options: any}} Report */
 
 const LOOK_MS = 50;
 const STATUS_MS = 1000;

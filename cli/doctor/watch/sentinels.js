@@ -1,9 +1,9 @@
 'use strict';
 
 const { Redis } = require('../../../lib/client/redis');
-const { fromText } = require('../../address');
-const { toObject } = require('../../replies');
-const { sentinelAccess } = require('../collect/dial');
+const { fromText } = require('../../shared/address');
+const { toObject } = require('../../shared/replies');
+const { sentinelAccess } = require('../../shared/dial');
 
 /** Short, because the steps of a failover follow each other within tens of milliseconds. */
 const LOOK_MS = 50;

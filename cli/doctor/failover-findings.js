@@ -1,0 +1,94 @@
+'use strict';
+
+const { PLAIN_COST } = require('../failover/words');
+const { DOCS } = require('../shared/docs');
+const { findingsAbout } = require('../shared/finding');
+const { rounded } = require('../shared/checks/reach');
+
+const { ok, warning, broken, fragile } = findingsAbout('failover');
+
+/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
+
+/** SIP repeats a request after half a second, so shorter delays are not noticed. */
+const NOTICED_MS = 500;
+
+/** @param {FailoverFacts} facts @returns {Finding[]} */
+function judgeWrites({ written, acknowledged, lost, repeated, uncertain, failed }) {
+  const findings = [];
+  if (lost > 0) {
+    findings.push(
+      warning(
+        'writes-lost',
+        `${lost} of ${acknowledged} acknowledged writes are not in the new master`,
+        'Redis acknowledges writes before it replicates them. min-replicas-to-write limits the loss, the option waitReplicas prevents it.'
+      )
+    );
+  }
+  if (repeated > 0) {
+    findings.push(
+      broken(
+        'writes-repeated',
+        `${repeated} writes were executed twice`,
+        'This must not happen: please report it.'
+      )
+    );
+  }
+  const others = Object.entries(failed).map(([code, count]) => `${count} ${code}`);
+  if (others.length > 0) {
+    findings.push(
+      warning(
+        'writes-failed',
+        `of ${written} writes were rejected: ${others.join(', ')} (${uncertain} of them executed all the same)`,
+        `What the codes mean: ${DOCS}/troubleshooting.md`
+      )
+    );
+  }
+  if (findings.length === 0)
+    findings.push(ok('writes-kept', `${written} writes, none lost, none repeated, none failed`));
+  return findings;
+}
+
+/** @param {FailoverFacts} facts @returns {Finding} what other clients than this one had of it */
+function judgeWay({ way, waited }) {
+  if (way === 'plain') {
+    return warning(
+      'writes-not-held',
+      `writes did not wait: ${PLAIN_COST}`,
+      'Run this with credentials of a user who may CLIENT PAUSE, CLIENT KILL and REPLICAOF on the nodes.'
+    );
+  }
+  const lasted = waited === undefined ? '' : ` for ${(waited / 1000).toFixed(1)} s`;
+  return ok(
+    'writes-held',
+    `writes waited at the old master${lasted}, so that no client lost one. With SENTINEL FAILOVER alone, ${PLAIN_COST}`
+  );
+}
+
+/** @param {FailoverFacts} facts */
+function outageAdvice({ early, minReplicas }) {
+  if (!early)
+    return 'The client went to the new master only when it was announced: let the client subscribe to all Sentinels.';
+  if (minReplicas)
+    return `min-replicas-to-write ${minReplicas}: the new master refuses writes until a replica follows it.`;
+  return 'Look at the load of the machines.';
+}
+
+/** @param {FailoverFacts} facts @returns {Finding[]} */
+function judgePlannedFailover(facts) {
+  const { problem, from, to, outage, notes = [] } = facts;
+  if (problem)
+    return [
+      fragile(
+        'failover-failed',
+        `the failover did not happen: ${problem}`,
+        'The log of the Sentinels says more.'
+      )
+    ];
+  const text = `${from} handed over to ${to}; the longest pause between two acknowledged writes was ${rounded(outage)} ms`;
+  const pause = outage > NOTICED_MS ? warning('outage', text, outageAdvice(facts)) : ok('outage', text);
+  const unfinished = notes.map((note) => warning('failover-unfinished', 'something is left to do', note));
+  return [pause, ...judgeWrites(facts), judgeWay(facts), ...unfinished];
+}
+
+module.exports = { judgePlannedFailover };

@@ -1,0 +1,117 @@
+'use strict';
+
+const { unknownText } = require('../../../lib/helpers/variables');
+const { toText } = require('../address');
+const { counted, findingsAbout } = require('../finding');
+
+const { ok, warning, broken } = findingsAbout('configuration');
+
+/** @typedef {import('../types').ConfigurationFacts} ConfigurationFacts */
+/** @typedef {import('../types').Finding} Finding */
+
+/** @type {Record<string, string>} */
+const LOGINS = {
+  login: ", with the apps' login of ./app.env",
+  rights: ', with the rights of the user app (its password is only tried in the folder of app.env)'
+};
+
+/** @param {ConfigurationFacts} facts */
+function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variables, appsUser }) {
+  const whereOn = sentinelTls || mode === 'standalone' ? 'TLS on' : 'TLS on for the data nodes only';
+  const encrypted = tls ? whereOn : 'TLS off';
+  if (mode === 'sentinel') {
+    return ok(
+      'configuration',
+      `${counted(sentinels.length, 'Sentinel')}, master "${masterName}", ${encrypted}${LOGINS[appsUser ?? ''] ?? ''}`
+    );
+  }
+  const where = `one Redis at ${toText(/** @type {import('../types').Address} */ (node))}, ${encrypted}`;
+  if (Object.keys(variables).length > 0) return ok('configuration', where);
+  return warning(
+    'nothing-configured',
+    `no JAMBONES_REDIS_* variable is set: ${where}`,
+    'Run this with the environment of the app: --pid takes it from its process.'
+  );
+}
+
+/** @param {ConfigurationFacts} facts @returns {Finding[]} */
+function judgeAppsUser({ appsUser }) {
+  if (appsUser === 'disabled')
+    return [
+      broken(
+        'apps-user',
+        "the apps' user app is disabled",
+        'ACL SETUSER app on, on each node and in its redis.conf.'
+      )
+    ];
+  if (appsUser !== 'untested') return [];
+  return [
+    warning(
+      'apps-user',
+      "this is the operator's login: whether the apps' user works was not tested",
+      'Run this in the folder of app.env, in a shell without operator.env, or with --pid of an app.'
+    )
+  ];
+}
+
+/** Variables that decide where and how an app logs in. */
+const FOR_CONNECTING = /HOST|PORT|SENTINELS|MASTER_NAME|USERNAME|PASSWORD|TLS|NAT_MAP/;
+
+/**
+ * @param {ConfigurationFacts} facts
+ * @param {boolean} isLockedOut no app gets a connection
+ * @returns {Finding[]} a failure for a misspelling that explains this
+ */
+function judgeNames({ unknown, variables }, isLockedOut) {
+  return unknown.map(({ variable, meant }) => {
+    const isMissing = meant !== undefined && !(meant in variables);
+    const isCause = isLockedOut && isMissing && FOR_CONNECTING.test(meant);
+    const advice = isMissing
+      ? `Rename it to ${meant}, and restart the app.`
+      : 'Remove it, or correct its name.';
+    return (isCause ? broken : warning)('unknown-variable', unknownText({ variable, meant }), advice);
+  });
+}
+
+/** @param {ConfigurationFacts} facts @returns {Finding[]} */
+function withoutEffect({ unused, mode }) {
+  if (unused.length === 0) return [];
+  const because =
+    mode === 'sentinel' ? 'JAMBONES_REDIS_SENTINELS is set' : 'JAMBONES_REDIS_SENTINELS is not set';
+  const advice =
+    mode === 'sentinel'
+      ? 'Remove them. With Sentinels, the data nodes take JAMBONES_REDIS_SENTINEL_PASSWORD.'
+      : 'Remove them, or set JAMBONES_REDIS_SENTINELS.';
+  return [warning('unused-variables', `${unused.join(', ')}: without effect, because ${because}`, advice)];
+}
+
+/** @param {ConfigurationFacts} facts @returns {Finding[]} */
+function tlsOff({ tls, tlsFiles }) {
+  if (tls || !tlsFiles) return [];
+  return [
+    warning(
+      'tls-switched-off',
+      'JAMBONES_REDIS_TLS_* files are named, but ENABLE_JAMBONES_REDIS_TLS is off: everything goes in plain text',
+      'Set ENABLE_JAMBONES_REDIS_TLS=1, or remove the files.'
+    )
+  ];
+}
+
+/** @param {import('../types').Facts} facts @returns {Finding[]} */
+function judgeConfiguration({ configuration: facts, client }) {
+  const problems = facts.problems.map(({ variable, message }) =>
+    broken('invalid-variable', message, `Correct ${variable}: an app with this environment does not start.`)
+  );
+  const understood = facts.node || facts.masterName ? [summary(facts)] : [];
+  const names = judgeNames(facts, client?.readyAfter === undefined);
+  return [
+    ...names,
+    ...problems,
+    ...understood,
+    ...judgeAppsUser(facts),
+    ...withoutEffect(facts),
+    ...tlsOff(facts)
+  ];
+}
+
+module.exports = { judgeConfiguration };

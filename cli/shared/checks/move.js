@@ -1,0 +1,106 @@
+'use strict';
+
+const { PAGE } = require('../migration');
+const { consequenceIf, findingsAbout } = require('../finding');
+
+const { warning, fragile } = findingsAbout('failover');
+
+/** @typedef {import('../types').Facts} Facts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../collect/move').MoveFacts} MoveFacts */
+/**
+ * @typedef {{state: string, next: string, blocks?: boolean, explains?: string[]}} Stage
+ *   `blocks`: there can be no failover; `explains`: ids of the findings that the next step ends
+ */
+
+/**
+ * @param {{works: boolean, survives: boolean | null}} verdict
+ * @param {Finding[]} findings
+ * @returns {string[]} lines for the report on one Redis that works
+ */
+const wayToThree = ({ works, survives }, findings) =>
+  works && survives === null && !findings.some(({ id }) => id === 'move-unfinished')
+    ? ['', `From one Redis to three, while calls go on: ${PAGE}`]
+    : [];
+
+/** @param {Facts} facts @param {MoveFacts} move @returns {Stage} while the old Redis is the master */
+function beforeFailover({ sentinels, nodes }, { from, left }) {
+  const replicas = sentinels.flatMap((sentinel) => sentinel.replicas ?? []);
+  // Until a Sentinel has heard from a replica, it assumes the usual priority.
+  if (left.length === 0 && replicas.some(({ priority, link }) => priority > 0 && link === 'ok')) {
+    return {
+      state: `the old Redis ${from} is still the master`,
+      next: 'redis-native failover, with operator.env'
+    };
+  }
+  const explains = [
+    'no-candidate',
+    'replica-lost',
+    'replica-lags',
+    'no-persistence',
+    'sentinel-settings-differ'
+  ];
+  /** @param {string} state @param {string} next */
+  const locked = (state, next) => ({ state, next, blocks: true, explains });
+  const copies = nodes.filter(({ link }) => link === 'up').length;
+  if (copies < sentinels.length) {
+    return locked(
+      `${copies} of ${sentinels.length} new nodes have the data of ${from}`,
+      'wait, and ask again. If this stays so, the log of a new node says why'
+    );
+  }
+  if (left.length === 0)
+    return locked('all apps have the new variables, but failovers are still off', 'redis-native move lock');
+  return locked(
+    `${from} is still used with the old variables by ${left.join(', ')}`,
+    'give these apps app.env. On their host, sudo ss -tnp names the process of a port'
+  );
+}
+
+/** @param {Facts} facts @param {string} from @returns {Stage} */
+function afterFailover({ nodes }, from) {
+  if (nodes.find(({ address }) => address === from)?.reach.ok) {
+    return {
+      state: `the old Redis ${from} is only a replica now`,
+      next: 'stop it for good, then redis-native move forget'
+    };
+  }
+  const others = nodes.filter(({ address }) => address !== from);
+  const isOnlyLoss = others.every(({ role, link }) => role === 'master' || link === 'up');
+  const explains = isOnlyLoss ? ['replica-lost', 'replica-unreachable'] : [];
+  return { state: `the old Redis ${from} is gone`, next: 'redis-native move forget', explains };
+}
+
+/** @param {Facts} facts @param {import('../types').NodeFacts} master @param {MoveFacts} move @returns {Stage} */
+function stageOf(facts, { address, replicas = [] }, move) {
+  const { from, left } = move;
+  if (facts.configuration.mode === 'standalone') {
+    const explains = ['no-password'];
+    return replicas.length === 0
+      ? { state: 'no new node follows this Redis yet', next: './servers.sh install', explains }
+      : { state: 'these are the old variables', next: 'give this app app.env', explains };
+  }
+  if (from) return from === address ? beforeFailover(facts, move) : afterFailover(facts, from);
+  return left.length > 0
+    ? { state: `plain text is still used by ${left.join(', ')}`, next: 'give these apps tls.env' }
+    : { state: 'all apps use TLS, the servers do not', next: 'stop the Sentinels for redis-native move tls' };
+}
+
+/**
+ * Half way from one Redis to three, the next step stands in the place of the faults that it will end.
+ * @param {Facts} facts
+ * @param {Finding[]} findings
+ * @returns {Finding[]}
+ */
+function withMove(facts, findings) {
+  const master = facts.nodes.find(({ move }) => move);
+  if (!master?.move) return findings;
+  const { state, next, blocks, explains = [] } = stageOf(facts, master, master.move);
+  const [text, advice] = [`on the way to three servers: ${state}`, `Next: ${next}. See ${PAGE}`];
+  return [
+    blocks ? fragile('move-unfinished', text, advice) : warning('move-unfinished', text, advice),
+    ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
+  ];
+}
+
+module.exports = { wayToThree, withMove };

@@ -1,0 +1,40 @@
+'use strict';
+
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Redis } = require('../../../lib/client/redis');
+const { connectNow } = require('../dial');
+
+/**
+ * Connects as an app would with these options, and reports the result.
+ * @param {any} options of the app
+ * @param {number} limit ms
+ * @returns {Promise<import('../types').ClientFacts>}
+ */
+async function collectClient(options, limit) {
+  const client = new Redis({ ...options, lazyConnect: true });
+  client.on('error', () => {});
+  /** @type {string[]} */
+  const needless = [];
+  client.on('warning', (/** @type {any} */ { code, message }) => {
+    if (code === 'REDIS_PASSWORD_NOT_NEEDED') needless.push(message);
+  });
+  /** @type {string | undefined} */
+  let node;
+  client.on('node', (/** @type {string} */ address) => {
+    node = address;
+  });
+  const start = performance.now();
+  const late = { code: 'ETIMEDOUT', message: `the client was not ready within ${limit} ms` };
+  try {
+    const first = await Promise.race([connectNow(client), sleep(limit, late, { ref: false })]);
+    if (first === late) return { error: late };
+    return { readyAfter: performance.now() - start, node, needless };
+  } catch (error) {
+    const { code, message } = /** @type {any} */ (error);
+    return { error: { code, message } };
+  } finally {
+    client.disconnect();
+  }
+}
+
+module.exports = { collectClient };

@@ -1,0 +1,76 @@
+'use strict';
+
+// Which Sentinels make up the group: the configured list may lack some, repeat some, and name some that do not belong.
+
+const { fromText, toText } = require('../address');
+const { addressesOf } = require('../local-sockets');
+const { collectSentinel } = require('./sentinel');
+
+/** @typedef {import('../types').SentinelFacts} SentinelFacts */
+
+/**
+ * Several addresses may lead to one Sentinel, which has one vote. Its run id shows that.
+ * @param {SentinelFacts[]} sentinels
+ * @returns {SentinelFacts[]}
+ */
+function distinct(sentinels) {
+  /** @type {SentinelFacts[]} */
+  const found = [];
+  for (const sentinel of sentinels) {
+    const { id, address } = sentinel;
+    const same = found.find((other) => other.address === address || (id !== undefined && other.id === id));
+    if (same) same.repeated = [...(same.repeated ?? []), address];
+    else found.push(sentinel);
+  }
+  return found;
+}
+
+/**
+ * Sentinels know each other by id and IP address, but configurations may use host names.
+ * @param {SentinelFacts} sentinel
+ * @returns {Promise<(peer: import('../types').PeerFacts) => boolean>} whether a peer is this Sentinel
+ */
+async function recogniser({ address, id }) {
+  const { host, port } = fromText(address);
+  const addresses = [host, ...(await addressesOf(host))].map((one) => toText({ host: one, port }));
+  return (peer) => peer.id === id || addresses.includes(peer.address);
+}
+
+/**
+ * A stranger names another master than most, and neither knows them nor is known by them.
+ * @param {SentinelFacts[]} named
+ * @param {(one: SentinelFacts, other: SentinelFacts) => boolean} knows
+ */
+function strangersAmong(named, knows) {
+  const informed = named.filter(({ names, peers }) => names && peers);
+  const groups = informed.map((one) =>
+    named.filter((other) => other.names === one.names || knows(one, other) || knows(other, one))
+  );
+  const [largest] = groups.toSorted((a, b) => b.length - a.length);
+  return informed.filter((one, i) => !largest.includes(one) && groups[i].length < largest.length);
+}
+
+/**
+ * @param {any} options of the app
+ * @returns {Promise<{sentinels: SentinelFacts[], strangers: SentinelFacts[]}>}
+ */
+async function collectGroup(options) {
+  const ask = (/** @type {boolean} */ configured) => (/** @type {import('../types').Address} */ address) =>
+    collectSentinel(address, options, configured);
+  const named = distinct(await Promise.all(options.sentinels.map(ask(true))));
+  const recognisers = await Promise.all(named.map(recogniser));
+  const is = (/** @type {SentinelFacts} */ one) => recognisers[named.indexOf(one)];
+  const strangers = strangersAmong(named, ({ peers = [] }, other) => peers.some(is(other)));
+  const members = named.filter((one) => !strangers.includes(one));
+  const peers = members.flatMap(({ peers = [] }) => peers);
+  const unnamed = peers
+    .filter((peer) => !recognisers.some((isIt) => isIt(peer)))
+    .map(({ address }) => address);
+  const others = await Promise.all([...new Set(unnamed)].map(fromText).map(ask(false)));
+  // If one of their peers is down, too, it may be the same one under another name.
+  if (peers.length > 0 && others.every(({ reach }) => reach.ok))
+    for (const one of members) if (!one.reach.ok && !peers.some(is(one))) one.unknownToOthers = true;
+  return { sentinels: [...members, ...others], strangers };
+}
+
+module.exports = { collectGroup };

@@ -1,0 +1,175 @@
+'use strict';
+
+const { fromText, toText } = require('../address');
+const { addressOf, parseFields, parseInfo, roleIn, toObject } = require('../replies');
+const { isCrowded } = require('../observed');
+const { tryCommands } = require('./canary');
+const { ask, dial, nodeAccess, roundTrip, tally } = require('../dial');
+const { infoWhileLoading } = require('./loading');
+const { collectMove } = require('./move');
+
+/** @typedef {import('../types').NodeFacts} NodeFacts */
+
+/** @param {string | undefined} value */
+const number = (value) => (value === undefined || value === '' ? undefined : Number(value));
+
+/** @param {string | undefined} value */
+const yes = (value) => (value === undefined ? undefined : value === 'yes' || value === '1');
+
+/** @param {Record<string, string>} info @returns {NodeFacts['replicas']} */
+function replicasIn(info) {
+  return Object.entries(info)
+    .filter(([field]) => /^slave\d+$/.test(field))
+    .map(([, text]) => {
+      const { state, offset, lag, ...place } = parseFields(text, ',');
+      return { address: addressOf(place), state, offset: Number(offset), lag: Number(lag) };
+    });
+}
+
+/**
+ * @param {Record<string, string>} info
+ * @returns {Partial<NodeFacts>}
+ */
+function factsOfInfo(info) {
+  return {
+    version: info.valkey_version ?? info.redis_version,
+    flavour: info.valkey_version ? 'Valkey' : 'Redis',
+    follows: info.master_host && toText({ host: info.master_host, port: info.master_port }),
+    link: info.master_link_status,
+    offset: number(info.slave_repl_offset ?? info.master_repl_offset),
+    replicas: info.role === 'master' ? replicasIn(info) : undefined,
+    loading: yes(info.loading),
+    loadingLeft: number(info.loading_eta_seconds),
+    loadedPercent: number(info.loading_loaded_perc),
+    syncing: yes(info.master_sync_in_progress),
+    cluster: yes(info.cluster_enabled),
+    maxmemory: number(info.maxmemory),
+    usedMemory: number(info.used_memory),
+    policy: info.maxmemory_policy,
+    evicted: number(info.evicted_keys),
+    appendOnly: yes(info.aof_enabled),
+    lastSave: info.rdb_last_bgsave_status,
+    lastAppend: info.aof_last_write_status,
+    clients: number(info.connected_clients),
+    maxClients: number(info.maxclients)
+  };
+}
+
+/**
+ * INFO only reports good replicas if `min-replicas-to-write` is set.
+ * @param {Record<string, string>} config
+ * @param {Record<string, string>} info
+ */
+function minReplicas(config, info) {
+  const configured = number(config['min-replicas-to-write'] ?? config['min-slaves-to-write']);
+  if (configured !== undefined) return configured;
+  return info.role === 'master' && info.min_slaves_good_slaves === undefined ? 0 : undefined;
+}
+
+/**
+ * @param {any} client
+ * @param {string[]} unseen
+ * @returns {Promise<Record<string, string>>}
+ */
+async function readConfig(client, unseen) {
+  /** @type {Record<string, string>} */
+  const config = {};
+  // Separate questions, because servers before 7.0 accept one pattern each.
+  for (const pattern of ['min-*-to-write', 'save']) {
+    Object.assign(config, toObject(await ask(client, unseen, 'config', 'get', pattern)));
+  }
+  return config;
+}
+
+/** @param {any} client @param {string[]} unseen @returns {Promise<Partial<NodeFacts>>} */
+async function readClock(client, unseen) {
+  const before = Date.now();
+  const time = await ask(client, unseen, 'time');
+  const after = Date.now();
+  if (!Array.isArray(time)) return {};
+  const clock = Number(time[0]) * 1000 + Number(time[1]) / 1000;
+  return { clockOffset: clock - (before + after) / 2, clockError: (after - before) / 2 };
+}
+
+/** @param {any} client @param {string[]} unseen */
+async function readHolders(client, unseen) {
+  const list = String(await ask(client, unseen, 'client', 'list'));
+  const clients = [...list.matchAll(/ addr=(\S+):\d+ .*? name=(\S*)/g)];
+  return tally(clients.map(([, host, name]) => (name ? `${host} (${name})` : host)));
+}
+
+/** The id of no connection. */
+const NOBODY = String(Number.MAX_SAFE_INTEGER);
+
+/**
+ * The client asks a replaced master about unanswered commands, and needs these permissions for that.
+ * @param {any} client
+ * @returns {Promise<string[]>} what the ACL denies of that
+ */
+async function deniedAtParting(client) {
+  /** @type {string[]} */
+  const denied = [];
+  for (const action of ['list', 'kill']) await ask(client, denied, 'client', action, 'id', NOBODY);
+  return denied;
+}
+
+/**
+ * @param {any} client
+ * @param {boolean} canWrite the node is taken for a master
+ * @returns {Promise<Partial<NodeFacts> & {denied: string[], unseen: string[]}>}
+ */
+async function examine(client, canWrite) {
+  /** @type {string[]} */
+  const unseen = [];
+  const rtt = await roundTrip(client).catch(() => undefined);
+  const [clock, config, said, user, text] = await Promise.all([
+    readClock(client, unseen),
+    readConfig(client, unseen),
+    ask(client, unseen, 'role'),
+    ask(client, unseen, 'acl', 'whoami'),
+    ask(client, unseen, 'info')
+  ]);
+  const info = parseInfo(text);
+  const role = roleIn(said) ?? info.role;
+  // If the ACL denies both ROLE and INFO, a write shows whether the node is a master.
+  const isTried = canWrite && (role === 'master' || role === undefined);
+  const tried = isTried ? await tryCommands(client) : { denied: [] };
+  return {
+    ...factsOfInfo(info),
+    rtt,
+    ...clock,
+    role: role === 'slave' ? 'replica' : role,
+    user,
+    minReplicas: minReplicas(config, info),
+    snapshots: config.save === undefined ? undefined : config.save !== '',
+    ...tried,
+    deniedAtParting: isTried ? await deniedAtParting(client) : undefined,
+    holders: isCrowded(factsOfInfo(info)) ? await readHolders(client, unseen) : undefined,
+    unseen: [...new Set(unseen)]
+  };
+}
+
+/**
+ * @param {string} address
+ * @param {any} options of the app
+ * @param {'master' | 'replica' | 'any'} expected
+ * @returns {Promise<NodeFacts>}
+ */
+async function collectNode(address, options, expected) {
+  const { client, reach } = await dial({ ...fromText(address), ...nodeAccess(options) });
+  const known = { address, expected, reach };
+  if (/\bLOADING\b/.test(reach.message ?? '')) {
+    const { loadingLeft, loadedPercent } = factsOfInfo(await infoWhileLoading(address, options));
+    return { ...known, loading: true, loadingLeft, loadedPercent, denied: [], unseen: [] };
+  }
+  if (!client) return { ...known, denied: [], unseen: [] };
+  try {
+    const facts = await examine(client, expected !== 'replica');
+    const move = facts.write === 'OK' ? await collectMove(client, address, options) : undefined;
+    return { ...known, ...facts, move };
+  } finally {
+    client.disconnect();
+  }
+}
+
+module.exports = { collectNode };

@@ -1,0 +1,156 @@
+'use strict';
+
+const { toText } = require('../address');
+const { addressOf, flagsOf, instancesIn, parseInfo, roleIn, toObject } = require('../replies');
+const { ask, dial, roundTrip, sentinelAccess } = require('../dial');
+
+/** @typedef {import('../types').SentinelFacts} SentinelFacts */
+
+/** The patterns that the client subscribes to. */
+const EVENTS = ['+*', '-*'];
+
+/** @param {unknown} port */
+const isPort = (port) => Number.isInteger(Number(port)) && Number(port) >= 1 && Number(port) <= 65535;
+
+/** @param {unknown} list of SENTINEL SENTINELS or REPLICAS */
+const toInstances = (list) =>
+  Array.isArray(list) ? instancesIn(list).filter(({ ip, port }) => ip && isPort(port)) : undefined;
+
+/** How long ago it answered a PING, ms. @param {Record<string, string>} instance */
+const silenceOf = (instance) => Number(instance['last-ok-ping-reply']);
+
+/** @param {unknown} reply of SENTINEL MASTER @returns {SentinelFacts['master']} undefined for what no Sentinel says */
+function masterFacts(reply) {
+  const master = toObject(reply);
+  const numbers = {
+    silence: silenceOf(master),
+    epoch: Number(master['config-epoch']),
+    quorum: Number(master.quorum),
+    downAfter: Number(master['down-after-milliseconds']),
+    failoverTimeout: Number(master['failover-timeout']),
+    replicas: Number(master['num-slaves']),
+    otherSentinels: Number(master['num-other-sentinels'])
+  };
+  if (Object.values(numbers).some(Number.isNaN)) return undefined;
+  return { flags: flagsOf(master), ...numbers };
+}
+
+/** @param {unknown} reply of get-master-addr-by-name */
+const namedAddress = (reply) =>
+  Array.isArray(reply) && reply[0] && isPort(reply[1])
+    ? toText({ host: String(reply[0]), port: reply[1] })
+    : undefined;
+
+/**
+ * @param {any} client
+ * @param {string} name
+ * @param {string[]} denied
+ */
+async function quorumCheck(client, name, denied) {
+  try {
+    return { ok: true, message: String(await client.call('sentinel', 'ckquorum', name)) };
+  } catch (error) {
+    const { code, message } = /** @type {any} */ (error);
+    if (code === 'NOQUORUM') return { ok: false, message: message.replace(/^NOQUORUM /, '') };
+    if (code === 'NOPERM') denied.push('SENTINEL CKQUORUM');
+    return undefined;
+  }
+}
+
+/** @param {any} client @returns {Promise<boolean | undefined>} whether its ACL lets the client follow failovers as they happen */
+const maySubscribe = (client) =>
+  client.psubscribe(...EVENTS).then(
+    () => true,
+    (/** @type {any} */ { code }) => (code === 'NOPERM' ? false : undefined)
+  );
+
+/** @param {any} client @param {string[]} denied */
+async function infoFacts(client, denied) {
+  const before = Date.now();
+  const text = await ask(client, denied, 'info');
+  const middle = (before + Date.now()) / 2;
+  if (!text) return {};
+  const info = parseInfo(text);
+  // In microseconds since Redis 7.0.
+  const clock = info.server_time_usec === undefined ? undefined : Number(info.server_time_usec) / 1000;
+  return {
+    version: info.valkey_version ?? info.redis_version,
+    tilt: info.sentinel_tilt === '1',
+    clockOffset: clock === undefined ? undefined : clock - middle
+  };
+}
+
+/**
+ * @param {any} client
+ * @param {string} name
+ * @param {string[]} denied
+ * @returns {Promise<Partial<SentinelFacts>>}
+ */
+async function groupFacts(client, name, denied) {
+  const about = (/** @type {string} */ question) => ask(client, denied, 'sentinel', question, name);
+  const [names, master, peers, replicas] = await Promise.all(
+    ['get-master-addr-by-name', 'master', 'sentinels', 'replicas'].map(about)
+  );
+  return {
+    names: names === null ? null : namedAddress(names),
+    master: masterFacts(master),
+    peers: toInstances(peers)?.map((peer) => ({
+      address: addressOf(peer),
+      id: peer.runid,
+      flags: flagsOf(peer),
+      silence: silenceOf(peer)
+    })),
+    replicas: toInstances(replicas)?.map((replica) => ({
+      address: addressOf(replica),
+      flags: flagsOf(replica),
+      silence: silenceOf(replica),
+      priority: Number(replica['slave-priority']),
+      link: replica['master-link-status']
+    }))
+  };
+}
+
+/**
+ * @param {any} client
+ * @param {string} name
+ * @returns {Promise<Partial<SentinelFacts> & {denied: string[]}>}
+ */
+async function interview(client, name) {
+  /** @type {string[]} */
+  const denied = [];
+  const role = roleIn(await ask(client, denied, 'role'));
+  const rtt = await roundTrip(client).catch(() => undefined);
+  // A data node does not know SENTINEL.
+  if (role !== undefined && role !== 'sentinel') return { role, rtt, denied };
+  const [group, info, check, id] = await Promise.all([
+    groupFacts(client, name, denied),
+    infoFacts(client, denied),
+    quorumCheck(client, name, denied),
+    ask(client, denied, 'sentinel', 'myid')
+  ]);
+  const masters =
+    group.names === null ? instancesIn(await ask(client, denied, 'sentinel', 'masters')) : undefined;
+  const otherNames = masters?.map((master) => master.name);
+  // Last, because a connection with subscriptions accepts no other commands.
+  const subscribed = await maySubscribe(client);
+  return { role, rtt, id, subscribed, ...group, ...info, quorumCheck: check, otherNames, denied };
+}
+
+/**
+ * @param {import('../types').Address} address
+ * @param {any} options of the app
+ * @param {boolean} configured
+ * @returns {Promise<SentinelFacts>}
+ */
+async function collectSentinel(address, options, configured) {
+  const { client, reach } = await dial({ ...address, ...sentinelAccess(options) });
+  const known = { address: toText(address), configured, reach };
+  if (!client) return { ...known, denied: [] };
+  try {
+    return { ...known, ...(await interview(client, options.name)) };
+  } finally {
+    client.disconnect();
+  }
+}
+
+module.exports = { collectSentinel };

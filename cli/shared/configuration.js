@@ -1,0 +1,104 @@
+'use strict';
+
+const { ConfigurationError, maskedPath } = require('../../lib/options/configuration-error');
+const { Redis } = require('../../lib/client/redis');
+const { blamingVariables, callLifetimes, optionsFromEnvironment } = require('../../lib/options/environment');
+const { clean, flag, shown, withPlainNames } = require('../../lib/options/environment/read');
+const { CERT_FILE, KEY_FILE } = require('../../lib/options/environment/tls');
+const { VARIABLES, unknownVariables } = require('../../lib/helpers/variables');
+
+/** @typedef {Record<string, string | undefined>} Environment */
+
+const MASK = '********';
+
+/** Values that replace wrong ones, so that the other variables are still read in the same mode. */
+const STAND_INS = /** @type {Environment} */ ({
+  JAMBONES_REDIS_SENTINELS: 'localhost',
+  JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'
+});
+/** Each is only read together with the other. */
+const PAIRS = /** @type {Record<string, string>} */ ({ [CERT_FILE]: KEY_FILE, [KEY_FILE]: CERT_FILE });
+
+/**
+ * Finds all mistakes, not only the first: each wrong variable is removed, and the others are read again.
+ * @param {Environment} env
+ * @param {(env: Environment) => any} read
+ */
+function readAll(env, read) {
+  const rest = { ...env };
+  /** @type {import('./types').ConfigurationFacts['problems']} */
+  const problems = [];
+  for (;;) {
+    try {
+      return { value: read(rest), problems };
+    } catch (error) {
+      if (!(error instanceof ConfigurationError)) throw error;
+      const { variable, message } = error;
+      if (problems.some((problem) => problem.variable === variable)) return { value: undefined, problems };
+      problems.push({ variable, message });
+      rest[variable] = STAND_INS[variable];
+      if (variable in PAIRS) delete rest[PAIRS[variable]];
+    }
+  }
+}
+
+/** @param {string} variable @param {string} value */
+const harmless = (variable, value) =>
+  variable.endsWith('_FILE') ? maskedPath(clean(value)) : shown(value).slice(1, -1);
+
+/** @param {Environment} env */
+function maskedVariables(env) {
+  return Object.fromEntries(
+    Object.entries(VARIABLES)
+      .filter(([name]) => env[name])
+      .map(([name, { secret }]) => [name, secret ? MASK : harmless(name, String(env[name]))])
+  );
+}
+
+/**
+ * @param {Environment} env
+ * @param {'sentinel' | 'standalone'} mode
+ */
+function unusedVariables(env, mode) {
+  return Object.entries(VARIABLES)
+    .filter(([name, variable]) => env[name] && variable.mode !== 'both' && variable.mode !== mode)
+    .map(([name]) => name);
+}
+
+/** @param {Environment} env @returns {any} options that a client can be made of */
+function usableOptions(env) {
+  const options = optionsFromEnvironment(env);
+  blamingVariables(() => new Redis(options, { lazyConnect: true })).disconnect();
+  return options;
+}
+
+/**
+ * The environment as an app reads it. The options contain secrets, the facts do not.
+ * @param {Environment} given
+ * @returns {{facts: import('./types').ConfigurationFacts, options: any}} options undefined where no app would start
+ */
+function readConfiguration(given) {
+  const env = withPlainNames(given);
+  const connection = readAll(env, usableOptions);
+  const lifetimes = readAll(env, callLifetimes);
+  const options = connection.problems.length > 0 ? undefined : connection.value;
+  const mode = env.JAMBONES_REDIS_SENTINELS ? 'sentinel' : 'standalone';
+  const facts = /** @type {import('./types').ConfigurationFacts} */ ({
+    mode,
+    variables: maskedVariables(env),
+    problems: [...connection.problems, ...lifetimes.problems],
+    unknown: unknownVariables(env),
+    unused: unusedVariables(env, mode),
+    sentinels: options?.sentinels ?? [],
+    masterName: options?.name,
+    node: mode === 'standalone' && options ? { host: options.host, port: options.port } : undefined,
+    tls: Boolean(flag(env, 'ENABLE_JAMBONES_REDIS_TLS')),
+    sentinelTls: Boolean(options?.sentinelTLS),
+    tlsFiles: Object.keys(env).some((name) => /^JAMBONES_REDIS_TLS_/.test(name) && env[name]),
+    password: Boolean(options?.password),
+    sentinelPassword: Boolean(options?.sentinelPassword)
+  });
+  return { facts, options };
+}
+
+module.exports = { readConfiguration };

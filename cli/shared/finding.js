@@ -1,0 +1,37 @@
+'use strict';
+
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('./types').Topic} Topic */
+
+/** @param {Topic} topic */
+function findingsAbout(topic) {
+  return {
+    /** @param {string} id @param {string} text @returns {Finding} */
+    ok: (id, text) => ({ id, level: 'ok', topic, text }),
+    /** @param {string} id @param {string} text @param {string} advice @returns {Finding} */
+    warning: (id, text, advice) => ({ id, level: 'warning', topic, text, advice }),
+    /**
+     * Jambonz does not work with this, or not reliably.
+     * @param {string} id @param {string} text @param {string} advice @returns {Finding}
+     */
+    broken: (id, text, advice) => ({ id, level: 'failure', topic, concerns: 'work', text, advice }),
+    /**
+     * It works now, but not after a failure of the master.
+     * @param {string} id @param {string} text @param {string} advice @returns {Finding}
+     */
+    fragile: (id, text, advice) => ({ id, level: 'failure', topic, concerns: 'failover', text, advice })
+  };
+}
+
+/**
+ * @param {boolean} isConsequence another finding names the cause
+ * @param {Finding} finding
+ * @returns {Finding}
+ */
+const consequenceIf = (isConsequence, finding) =>
+  isConsequence ? { ...finding, consequence: true } : finding;
+
+/** @param {number} count @param {string} noun */
+const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+module.exports = { consequenceIf, counted, findingsAbout };
