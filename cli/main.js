@@ -4,7 +4,7 @@ const { parseArgs } = require('node:util');
 const { version } = require('../package.json');
 const { CommandLineError } = require('./shared/command-line-error');
 const { write } = require('./terminal/say');
-const { visible } = require('../lib/visible');
+const { visible } = require('../lib/escape-control-chars');
 
 const USAGE = `usage: redis-native <command> [options]
 

@@ -5,7 +5,7 @@
 const { channel } = require('node:diagnostics_channel');
 const { performance } = require('./clock');
 const { RedisError } = require('./errors');
-const { errorCode } = require('./metrics/bounded');
+const { errorCode } = require('./metrics/bounded-names');
 const { openClients } = require('./metrics/registry');
 const { connected } = require('./metrics/stats');
 const { commands } = require('./metrics/trace');

@@ -4,7 +4,7 @@ const { spawn } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { parseArgs } = require('node:util');
-const { visible } = require('../lib/visible');
+const { visible } = require('../lib/escape-control-chars');
 
 const ROOT = path.resolve(__dirname, '..');
 

@@ -4,7 +4,7 @@ const { before, test } = require('node:test');
 const assert = require('node:assert/strict');
 const delivery = require('../../lib/commands/delivery');
 const table = require('../../lib/commands/command-table');
-const { readerOf } = require('../../lib/commands/reads');
+const { readerOf } = require('../../lib/commands/read-only');
 const { CAN_UNPACK, condaServer } = require('../../scripts/servers/conda-forge');
 const { startRedis } = require('../../scripts/servers/redis-server');
 

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { metricsText } = require('../../lib/metrics');
-const { SlowCommands } = require('../../lib/metrics/slow');
+const { SlowCommands } = require('../../lib/metrics/slow-commands');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 

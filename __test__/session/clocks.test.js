@@ -124,7 +124,7 @@ describe('a clock on the wall that is set', () => {
         /Date\.now|new Date\(|SystemTime::now/.test(fs.readFileSync(path.join(ROOT, file), 'utf8'))
       );
     assert.deepEqual(readers, [
-      'lib/commands/conditions.js',
+      'lib/commands/unsafe-arguments.js',
       'lib/helpers/calls.js',
       'lib/helpers/ephemeral-gateways.js',
       'lib/helpers/sorted-sets.js',

@@ -4,7 +4,7 @@
 // sent again is. Both must come to the same.
 
 const { IDEMPOTENT, deliveryFlags } = require('../../lib/commands/delivery');
-const { unsafeTogether } = require('../../lib/commands/together');
+const { unsafeTogether } = require('../../lib/commands/pipeline-safety');
 
 /** @typedef {{name: string, args: string[]}} Command the name in front of its arguments */
 

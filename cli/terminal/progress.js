@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../lib/visible');
+const { visible } = require('../../lib/escape-control-chars');
 
 /** Shorter steps are not shown. */
 const PATIENCE_MS = 500;

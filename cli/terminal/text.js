@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../lib/visible');
+const { visible } = require('../../lib/escape-control-chars');
 
 const WIDTH = 80;
 

@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../lib/visible');
+const { visible } = require('../../lib/escape-control-chars');
 const { clientName, milliseconds, number, table, title } = require('./format');
 
 /** @typedef {import('../run').Picture} Picture */

@@ -1,7 +1,7 @@
 'use strict';
 
 const { paragraph } = require('../../cli/terminal/text');
-const { visible } = require('../../lib/visible');
+const { visible } = require('../../lib/escape-control-chars');
 const { DOWN_AFTER_MS } = require('../deployment');
 const { clientName, duration, number, painterFor, table, title } = require('./format');
 

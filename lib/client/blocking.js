@@ -7,7 +7,7 @@ const { flushAtExit, forgetAtExit } = require('../connection/exit');
 
 /** @typedef {import('../connection/encode').Argument} Argument */
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./face').Face} Face */
+/** @typedef {import('./handle').Face} Face */
 /** @typedef {import('../connection/connection').Connection} Connection */
 
 /** Where commands have their timeout in seconds, unless it is the last argument. @type {Record<string, number>} */
@@ -57,7 +57,7 @@ class Detour {
     this.core = core;
     this.earlier = earlier;
     this.isBlocked = true;
-    /** @type {import('./lane').Lane | undefined} */
+    /** @type {import('./aux-connection').Lane | undefined} */
     this.lane = undefined;
   }
 
@@ -107,7 +107,7 @@ class Detour {
   /**
    * During a failover, both connections may have to repeat writes at the next master. If commands had changed from
    * one to the other meanwhile, older values could come last.
-   * @param {import('./lane').Lane} lane
+   * @param {import('./aux-connection').Lane} lane
    */
   canReturn(lane) {
     const { connection, node, watches } = this.core;

@@ -7,23 +7,23 @@ const { flushAtExit, forgetAtExit } = require('../connection/exit');
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
 const { startMonitoring } = require('./monitor');
-const { followOptions } = require('./follow-options');
-const { LanePool } = require('./lanes');
+const { followOptions } = require('./live-options');
+const { LanePool } = require('./aux-pool');
 const { Subscriber } = require('./subscriber');
 const { reportUnhandled } = require('../connection/unhandled');
 const { Watches } = require('./watches');
 const { WAITS } = require('../options');
-const { Observation } = require('../metrics/observation');
+const { Observation } = require('../metrics/client-metrics');
 const { register } = require('../metrics/registry');
 const { ConnectionError, withCode } = require('../errors');
-const { visible } = require('../visible');
+const { visible } = require('../escape-control-chars');
 const { Cursors } = require('./cursors');
-const { guarded } = require('./guards');
+const { guarded } = require('./middleware');
 const { Scripts } = require('./scripts');
 const { endUnused, handleNotice } = require('./status');
-const { refusing, subscribed, unopened } = require('./ways');
+const { refusing, subscribed, unopened } = require('./sinks');
 
-/** @typedef {import('./ways').Way} Way */
+/** @typedef {import('./sinks').Way} Way */
 
 /** Before Node.js 24, a store that a listener enters (`AsyncLocalStorage.enterWith`) stays with the resource. */
 const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
@@ -78,9 +78,9 @@ class Core {
     this.detour = undefined;
     /** The own connection may not have carried the last write. */
     this.hasMoved = false;
-    /** Collects commands since `multi({ pipeline: false })`. @type {ReturnType<typeof import('./ways').collecting> | undefined} */
+    /** Collects commands since `multi({ pipeline: false })`. @type {ReturnType<typeof import('./sinks').collecting> | undefined} */
     this.transaction = undefined;
-    /** Its CLIENT TRACKING. @type {import('./session-state').Tracking | undefined} */
+    /** Its CLIENT TRACKING. @type {import('./connection-state').Tracking | undefined} */
     this.tracking = undefined;
     /** Where commands go. @type {Way} */
     this.way = this.connection;

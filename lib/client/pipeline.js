@@ -3,7 +3,7 @@
 const { commandArguments, refuseLongList } = require('../commands/arguments');
 const { addCommandMethods } = require('./command-methods');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
-const { sendQueue, sendTransaction } = require('./send-queue');
+const { sendQueue, sendTransaction } = require('./pipeline-exec');
 
 /**
  * @typedef {object} Queued

@@ -4,9 +4,9 @@ const { nextTick, setTimeout } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const { LOCAL, WRITE, withRetry } = require('../commands/delivery');
 const { checkNode } = require('../connection/native/find-native');
-const { CLOSE_LIMIT } = require('../connection/times');
+const { CLOSE_LIMIT } = require('../connection/durations');
 const { RedisError, closed } = require('../errors');
-const { SECRETS, hideSecrets } = require('../hidden');
+const { SECRETS, hideSecrets } = require('../non-enumerable');
 const { monitor } = require('./monitor');
 const { statsOf } = require('../metrics/stats');
 const { readOptions } = require('../options');
@@ -14,13 +14,13 @@ const { parseArguments } = require('../options/connection-string');
 const { addIoredisMembers } = require('./ioredis-members');
 const { addCommandMethods } = require('./command-methods');
 const { Core } = require('./core');
-const { Face } = require('./face');
+const { Face } = require('./handle');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
 const { Pipeline } = require('./pipeline');
 const { send } = require('./routes');
 const { addScanStreams } = require('./scan-streams');
 const { defineScript } = require('./scripts');
-const { beginTransaction } = require('./ways');
+const { beginTransaction } = require('./sinks');
 
 /**
  * The client, with the methods of ioredis. Each command is a method that returns a promise and accepts a

@@ -5,7 +5,7 @@
 const { commandArguments } = require('../commands/arguments');
 const { BYTES, OBJECT, contractOf, flagsUnder, wantedAs, withRetry } = require('../commands/delivery');
 const { runBlocking } = require('./blocking');
-const { ANSWERED, authenticate, notHere, runClientCommand, selectDatabase } = require('./session-state');
+const { ANSWERED, authenticate, notHere, runClientCommand, selectDatabase } = require('./connection-state');
 const { waitForReplicas } = require('./wait');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { RedisError } = require('../errors');
@@ -13,7 +13,7 @@ const { replyTransformer } = require('./callbacks');
 const { Command } = require('./command');
 
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./face').Face} Face */
+/** @typedef {import('./handle').Face} Face */
 /** @typedef {import('../connection/encode').Argument} Argument */
 /** @typedef {(core: Core, face: Face, name: string, args: Argument[], flags: number) => Promise<any>} Run */
 

@@ -3,9 +3,9 @@
 const { channel } = require('node:diagnostics_channel');
 const { nextTick } = require('../clock');
 const { ConnectionError } = require('../errors');
-const { answer } = require('./questions');
+const { answer } = require('./native-callbacks');
 const { IDEMPOTENT, NO_RETRY } = require('../commands/delivery');
-const { trackAgain } = require('./session-state');
+const { trackAgain } = require('./connection-state');
 const { ownDelay, retryDelay } = require('../options/retry-strategy');
 
 /** @typedef {import('./core').Core} Client */

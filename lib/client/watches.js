@@ -4,7 +4,7 @@ const { clearTimeout, performance, setTimeout } = require('../clock');
 const { WATCH, IDEMPOTENT, UNWATCH } = require('../commands/delivery');
 const { keyPositions } = require('../commands/key-positions');
 const { bytesOf } = require('../connection/encode');
-const { WATCH_LIMIT } = require('../connection/times');
+const { WATCH_LIMIT } = require('../connection/durations');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../connection/encode').Argument} Argument */

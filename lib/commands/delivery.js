@@ -5,8 +5,8 @@
 
 const { FLAGS } = require('../connection/native/shared');
 const table = require('./command-table');
-const { UNSAFE_WITH } = require('./conditions');
-const { readerOf } = require('./reads');
+const { UNSAFE_WITH } = require('./unsafe-arguments');
+const { readerOf } = require('./read-only');
 
 /** The longest deadline of a request, in milliseconds: 49 days. */
 const FOR_EVER = 2 ** 32 - 1;
@@ -15,8 +15,8 @@ const { BYTES, CODE, IDEMPOTENT, LOCAL, NO_RETRY, OBJECT, UNWATCH, WATCH, WRITE 
 
 /**
  * Writes that have the same result and the same reply if they run twice in a row. Only the number of changes
- * may differ (SADD, HSET, DEL: 0 instead of 1), which is better than a failure. `conditions.js` has arguments
- * that make them unsafe, `together.js` combinations of several commands. SORT and similar ones only read
+ * may differ (SADD, HSET, DEL: 0 instead of 1), which is better than a failure. `unsafe-arguments.js` has arguments
+ * that make them unsafe, `pipeline-safety.js` combinations of several commands. SORT and similar ones only read
  * unless they store, but replicas refuse them, so they count as writes.
  *
  * Left out on purpose, because the second run would change data again or have a wrong reply: commands that

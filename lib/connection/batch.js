@@ -3,7 +3,7 @@
 const { nextTick } = require('../clock');
 const { closed } = require('../errors');
 const { Encoder, refuseTooLarge, sizeBound } = require('./encode');
-const { inParts } = require('./parts');
+const { inParts } = require('./large-request');
 
 /** Room for the commands of one turn. If there are more, they are sent in several batches. */
 const ARENA_BYTES = 64 * 1024;

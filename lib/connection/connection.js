@@ -13,7 +13,7 @@ const { commandError } = require('./replies/failures');
 const { Undelivered } = require('./replies/tape');
 const { createReader } = require('./replies/tape-variants');
 const { PushQueue } = require('./replies/push-queue');
-const { CLOSE_LIMIT } = require('./times');
+const { CLOSE_LIMIT } = require('./durations');
 const { rejectOrReport } = require('./unhandled');
 
 /**
@@ -32,7 +32,7 @@ class Connection {
    * @param {import('../types').Options} options
    * @param {(notice: import('../types').Notice) => void} onNotice
    * @param {(error: any) => void} onUnhandled receives errors of promises that nobody handles
-   * @param {import('../metrics/observation').Observation} observation
+   * @param {import('../metrics/client-metrics').Observation} observation
    */
   constructor(options, onNotice, onUnhandled, observation) {
     this.pending = new PendingTable();

@@ -5,7 +5,7 @@
 // the exit waits for them.
 
 const { nextTick, performance } = require('../clock');
-const { EXIT_LIMIT } = require('./times');
+const { EXIT_LIMIT } = require('./durations');
 
 /** @typedef {import('./connection').Connection} Connection */
 

@@ -1,7 +1,7 @@
 'use strict';
 
 const { clearInterval, setInterval } = require('../clock');
-const { SWEEP_INTERVAL } = require('./times');
+const { SWEEP_INTERVAL } = require('./durations');
 
 /** @typedef {import('./connection').Connection} Connection */
 

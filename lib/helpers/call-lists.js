@@ -1,9 +1,9 @@
 'use strict';
 
 const { randomUUID } = require('node:crypto');
-const { swallowing } = require('./swallowing');
-const { readCalls } = require('./programs/read-calls');
-const { purgeDeadCalls } = require('./programs/purge-dead-calls');
+const { swallowing } = require('./catch-and-log');
+const { readCalls } = require('./multi-step/read-calls');
+const { purgeDeadCalls } = require('./multi-step/purge-dead-calls');
 const { PURGE_CALLS_LOCK_KEY } = require('../utils');
 
 /**
@@ -11,7 +11,7 @@ const { PURGE_CALLS_LOCK_KEY } = require('../utils');
  *
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
- * @param {string | import('./programs/read-calls').CallQuery} query the sid of an account, or a filter
+ * @param {string | import('./multi-step/read-calls').CallQuery} query the sid of an account, or a filter
  * @returns {Promise<Record<string, string>[]>}
  */
 async function listCalls(client, logger, query) {

@@ -1,9 +1,9 @@
 'use strict';
 
 const { assertThat } = require('./assertion');
-const { firstError, isEmpty } = require('./answers');
+const { firstError, isEmpty } = require('./results');
 const { storableFields } = require('./storable');
-const { swallowing } = require('./swallowing');
+const { swallowing } = require('./catch-and-log');
 const { CALL_SET, makeCallKey } = require('../utils');
 
 const CALL_STATUSES = new Set([

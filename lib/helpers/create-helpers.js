@@ -1,6 +1,6 @@
 'use strict';
 
-const { faceOf } = require('../client/face');
+const { faceOf } = require('../client/handle');
 const { Redis } = require('../client/redis');
 const { checkNode } = require('../connection/native/find-native');
 const {

@@ -1,6 +1,6 @@
 'use strict';
 
-const { firstError } = require('./answers');
+const { firstError } = require('./results');
 
 /** Seconds after which the whole entry of a gateway expires, whatever its carriers requested. */
 const ENTRY_LIFETIME = 7200;

@@ -1,7 +1,7 @@
 'use strict';
 
-const { swallowing } = require('./swallowing');
-const { isEmpty } = require('./answers');
+const { swallowing } = require('./catch-and-log');
+const { isEmpty } = require('./results');
 
 // One step, so that two writers cannot mix their fields. A later writer only renews the expiry: sbc-outbound
 // then finds the Call-ID of its first attempt. EXPIRE runs first, so that a malformed expiry fails before

@@ -1,7 +1,7 @@
 'use strict';
 
-const { swallowing } = require('./swallowing');
-const { firstError } = require('./answers');
+const { swallowing } = require('./catch-and-log');
+const { firstError } = require('./results');
 
 /** @typedef {string} Key */
 /** @typedef {number | string} Seconds as strings, if they come from configuration */

@@ -1,9 +1,9 @@
 'use strict';
 
-const { unwrap } = require('./answers');
-const { PAGE, keyPages } = require('./programs/pages');
-const { pipelined } = require('./programs/pipelined');
-const { swallowing } = require('./swallowing');
+const { unwrap } = require('./results');
+const { PAGE, keyPages } = require('./multi-step/pages');
+const { pipelined } = require('./multi-step/pipelined');
+const { swallowing } = require('./catch-and-log');
 const { makePatternForConferenceScan, makePatternForQueueScan } = require('../utils');
 
 /** @typedef {string} AccountSid */

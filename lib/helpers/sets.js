@@ -1,6 +1,6 @@
 'use strict';
 
-const { swallowing } = require('./swallowing');
+const { swallowing } = require('./catch-and-log');
 
 /** @typedef {string} SetName */
 

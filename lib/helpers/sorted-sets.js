@@ -1,10 +1,10 @@
 'use strict';
 
-const { unwrap } = require('./answers');
-const { PAGE, memberPages } = require('./programs/pages');
-const { pipelined } = require('./programs/pipelined');
-const { swallowing } = require('./swallowing');
-const { takeMatching } = require('./programs/take-matching');
+const { unwrap } = require('./results');
+const { PAGE, memberPages } = require('./multi-step/pages');
+const { pipelined } = require('./multi-step/pipelined');
+const { swallowing } = require('./catch-and-log');
+const { takeMatching } = require('./multi-step/take-matching');
 
 /** @typedef {string} SetName */
 

@@ -4,7 +4,7 @@
 const { tracingChannel = () => /** @type {never} */ ({}) } = require('node:diagnostics_channel');
 const { performance } = require('../clock');
 
-/** @typedef {import('./observation').Observation} Observation */
+/** @typedef {import('./client-metrics').Observation} Observation */
 /** @typedef {(error: unknown, reply?: unknown) => void} Conclude called with what became of a request */
 
 /** For tracers: `tracing:jambonz:redis-native:command:start` and the others of its kind. */

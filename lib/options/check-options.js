@@ -3,7 +3,7 @@
 // Options are never ignored silently.
 
 const { ConfigurationError } = require('./configuration-error');
-const { warnOnce } = require('./leniently');
+const { warnOnce } = require('./lenient-option');
 const { CLIENT } = require('./option-names');
 
 /** Names that differ in more letters are not suggested as corrections. */

@@ -2,7 +2,7 @@
 
 const { checkOptions } = require('./check-options');
 const { parseArguments } = require('./connection-string');
-const { leniently } = require('./leniently');
+const { leniently } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
 const {
   oneOf,

@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../../lib/visible');
+const { visible } = require('../../../lib/escape-control-chars');
 const { paragraph } = require('../../terminal/text');
 const { counted } = require('../../shared/finding');
 const { wayToThree } = require('../../shared/checks/move');

@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../../lib/visible');
+const { visible } = require('../../../lib/escape-control-chars');
 
 /** Prints a line for each event and, on a terminal, keeps a status line at the end. */
 class Screen {

@@ -1,7 +1,7 @@
 'use strict';
 
 const { arena, entries } = require('../batch');
-const { KEEP_ALIVE } = require('../times');
+const { KEEP_ALIVE } = require('../durations');
 const { WAITS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
 const { isDefaultStrategy } = require('../../options/retry-strategy');

@@ -2,7 +2,7 @@
 
 const { checkOptions } = require('../../options/check-options');
 const { ConfigurationError, masked } = require('../../options/configuration-error');
-const { authorities } = require('../../options/authorities');
+const { authorities } = require('../../options/ca-certificates');
 const { TLS } = require('../../options/option-names');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');

@@ -1,7 +1,7 @@
 'use strict';
 
 const { nextTick, performance, setImmediate } = require('../../clock');
-const { SLICE } = require('../times');
+const { SLICE } = require('../durations');
 
 /** Messages of a server, and the replies that arrived after them, in their order. */
 class PushQueue {

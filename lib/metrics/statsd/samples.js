@@ -1,6 +1,6 @@
 'use strict';
 
-const { failoverTime } = require('../observation');
+const { failoverTime } = require('../client-metrics');
 const { connected } = require('../stats');
 
 /** @typedef {ReturnType<typeof import('../stats').statsOf>} Stats */

@@ -5,7 +5,7 @@ const { BLOCKING, FOR_EVER, IDEMPOTENT, SELECT, STRICT, TAKING } = require('../c
 const { Connection } = require('../connection/connection');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
-const { answer } = require('./questions');
+const { answer } = require('./native-callbacks');
 const { WAITS } = require('../options');
 
 /**

@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../visible');
+const { visible } = require('../escape-control-chars');
 const { ConfigurationError } = require('./configuration-error');
 
 /** Warnings that were already given. @type {Set<string>} */

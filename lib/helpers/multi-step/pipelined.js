@@ -1,6 +1,6 @@
 'use strict';
 
-const { ahead } = require('./ahead');
+const { ahead } = require('./run-ahead');
 
 /** @typedef {import('../types').Answer} Answer */
 /** @typedef {import('../types').Batch} Batch */

@@ -2,7 +2,7 @@
 
 const { EventEmitter } = require('node:events');
 const { STRICT } = require('../commands/delivery');
-const { hide } = require('../hidden');
+const { hide } = require('../non-enumerable');
 
 /** Methods of an EventEmitter that change its listeners. */
 const LISTENER_METHODS = /** @type {const} */ ([

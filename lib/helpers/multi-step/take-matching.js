@@ -2,7 +2,7 @@
 
 const { PAGE, memberPages } = require('./pages');
 const { pipelined } = require('./pipelined');
-const { unwrap } = require('../answers');
+const { unwrap } = require('../results');
 
 /**
  * Removes matching members from a sorted set and returns those that this process has removed. If ZREM returns

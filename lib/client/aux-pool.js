@@ -2,9 +2,9 @@
 
 const { clearTimeout, setTimeout } = require('../clock');
 const { STRICT } = require('../commands/delivery');
-const { IDLE_LIMIT } = require('../connection/times');
+const { IDLE_LIMIT } = require('../connection/durations');
 const { ReplyError } = require('../errors');
-const { Lane } = require('./lane');
+const { Lane } = require('./aux-connection');
 
 /** Idle connections that are kept. A worker that calls a blocking command in a loop needs one. */
 const MOST_IDLE = 4;

@@ -1,7 +1,7 @@
 'use strict';
 
-const { early } = require('./ahead');
-const { unwrap } = require('../answers');
+const { early } = require('./run-ahead');
+const { unwrap } = require('../results');
 
 /** @typedef {import('../types').Client} Client */
 /**

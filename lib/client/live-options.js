@@ -5,7 +5,7 @@
 const { readHost, readRange } = require('../options/values');
 const { NODE, SENTINEL } = require('../connection/native/login');
 const { addressOf } = require('../connection/native/native-tls');
-const { changeLogin } = require('./questions');
+const { changeLogin } = require('./native-callbacks');
 
 /** @typedef {import('./core').Core} Client */
 

@@ -3,15 +3,15 @@
 // Sends the commands of a pipeline, and assigns the replies.
 
 const { BYTES, IDEMPOTENT, TRANSACTION, WRITE, deliveryFlags, withRetry } = require('../commands/delivery');
-const { changesOfRead, unsafeTogether } = require('../commands/together');
+const { changesOfRead, unsafeTogether } = require('../commands/pipeline-safety');
 const { ReplyError, named } = require('../errors');
-const { reconnectFor } = require('./guards');
+const { reconnectFor } = require('./middleware');
 const { flagsWithin, send } = require('./routes');
 const { answerCallbacks, replyTransformer } = require('./callbacks');
 const { toObject } = require('../connection/replies/hash-object');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
-const { endOfRun, sendRun } = require('./read-runs');
+const { endOfRun, sendRun } = require('./read-coalescing');
 
 /** @typedef {import('./redis').Redis} Redis */
 /** @typedef {import('./pipeline').Queued} Queued */

@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { beforeEach, describe, it } = require('node:test');
 const { IDEMPOTENT, deliveryFlags } = require('../../lib/commands/delivery');
-const { unsafeTogether } = require('../../lib/commands/together');
+const { unsafeTogether } = require('../../lib/commands/pipeline-safety');
 const { pollUntil } = require('../support/poll-until');
 const { behindProxy } = require('../support/behind-proxy');
 

@@ -5,10 +5,10 @@
 // EXPIRE on a missing key, then HSET: now the key would expire.
 
 const table = require('./command-table');
-const { LOOKS_BY } = require('./conditions');
+const { LOOKS_BY } = require('./unsafe-arguments');
 const { IDEMPOTENT, deliveryFlags } = require('./delivery');
 const { keyPositions } = require('./key-positions');
-const { keyOfSubcommand, readerOf } = require('./reads');
+const { keyOfSubcommand, readerOf } = require('./read-only');
 
 /** Writes that are safe to repeat, but whose effect or reply depends on the data that they find. */
 const LOOKING = new Set(

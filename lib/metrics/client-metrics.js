@@ -1,8 +1,8 @@
 'use strict';
 
 const { keyPositions } = require('../commands/key-positions');
-const { commandName, errorCode } = require('./bounded');
-const { SlowCommands } = require('./slow');
+const { commandName, errorCode } = require('./bounded-names');
+const { SlowCommands } = require('./slow-commands');
 
 /** @typedef {import('../connection/encode').Argument} Argument */
 
@@ -59,7 +59,7 @@ class Observation {
     /** @type {Histogram | undefined} while latency is measured */
     this.latency = undefined;
     const { slowCommand } = client.options;
-    /** @type {import('./slow').SlowCommands | undefined} */
+    /** @type {import('./slow-commands').SlowCommands | undefined} */
     this.slow = slowCommand > 0 ? new SlowCommands(client, slowCommand) : undefined;
     /** Where commands go, for traces. */
     this.target = targetOf(client.options);

@@ -2,7 +2,7 @@
 
 const { PAGE, memberPages, scorePages } = require('./pages');
 const { pipelined } = require('./pipelined');
-const { isEmpty, unwrap } = require('../answers');
+const { isEmpty, unwrap } = require('../results');
 const { CALL_SET, makeCallKey, makePatternForCallScan } = require('../../utils');
 
 /** @typedef {Record<string, string>} Call */

@@ -8,7 +8,7 @@ const { TAKE_OFFSET } = require('./wait');
 const { CommandError, ReplyError, named } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./ways').Way} Way */
+/** @typedef {import('./sinks').Way} Way */
 
 /** `reconnectOnError` returns this to reconnect and send the command again. */
 const AGAIN = 2;

@@ -1,6 +1,6 @@
 'use strict';
 
-const { ahead } = require('./ahead');
+const { ahead } = require('./run-ahead');
 const { CALL_SET } = require('../../utils');
 
 /** Entries per script, so that it occupies the server for less than a millisecond or so. */
