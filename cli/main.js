@@ -4,7 +4,7 @@ const { parseArgs } = require('node:util');
 const { version } = require('../package.json');
 const { CommandLineError } = require('./shared/command-line-error');
 const { write } = require('./terminal/say');
-const { visible } = require('../lib/escape-control-chars');
+const { escapeControlChars } = require('../lib/escape-control-chars');
 
 const USAGE = `usage: redis-native <command> [options]
 
@@ -74,6 +74,8 @@ async function main(args) {
 
 /** @param {Error} error @returns {string} for a terminal */
 const textOf = (error) =>
-  error instanceof CommandLineError ? error.message : error.message.split('\n').map(visible).join('\n');
+  error instanceof CommandLineError
+    ? error.message
+    : error.message.split('\n').map(escapeControlChars).join('\n');
 
 module.exports = { main, textOf };

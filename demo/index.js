@@ -3,7 +3,7 @@ const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const path = require('node:path');
 const { visibleJson } = require('../cli/terminal/text');
-const { visible } = require('../lib/escape-control-chars');
+const { escapeControlChars } = require('../lib/escape-control-chars');
 const { compare } = require('./compare');
 const { findDeployment } = require('./deployment');
 const { readOptions } = require('./options');
@@ -52,7 +52,7 @@ function onInterrupt(say, abort) {
 /** @param {Options} options */
 async function main(options) {
   const out = options.json ? process.stderr : process.stdout;
-  const say = (/** @type {string} */ line) => void out.write(`${visible(line)}\n`);
+  const say = (/** @type {string} */ line) => void out.write(`${escapeControlChars(line)}\n`);
   // Letters and digits only: it also stands in patterns.
   const name = `demo${Date.now().toString(36)}`;
   /** @type {Run[]} */
@@ -83,7 +83,7 @@ async function main(options) {
 /** @param {unknown} error */
 function fail(error) {
   const text = String(error instanceof Error ? error.message : error);
-  process.stderr.write(`${text.split('\n').map(visible).join('\n')}\n`);
+  process.stderr.write(`${text.split('\n').map(escapeControlChars).join('\n')}\n`);
   process.exit(2);
 }
 

@@ -8,7 +8,7 @@ const timers = require('node:timers');
 const { runInThisContext } = require('node:vm');
 
 /** The real `process`; modules that Jest loads get a copy. @type {NodeJS.Process} */
-const host = runInThisContext('process');
+const realProcess = runInThisContext('process');
 
 /**
  * The package may have been loaded in such a test. Sinon's functions know what they replace.
@@ -18,14 +18,14 @@ const host = runInThisContext('process');
  * @param {Name} name
  * @returns {Owner[Name]}
  */
-const genuine = (owner, name) => /** @type {any} */ (owner[name]).clock?.[`_${name}`] ?? owner[name];
+const unfaked = (owner, name) => /** @type {any} */ (owner[name]).clock?.[`_${name}`] ?? owner[name];
 
-exports.clearInterval = genuine(timers, 'clearInterval');
-exports.clearTimeout = genuine(timers, 'clearTimeout');
-exports.host = host;
-exports.nextTick = genuine(host, 'nextTick');
+exports.clearInterval = unfaked(timers, 'clearInterval');
+exports.clearTimeout = unfaked(timers, 'clearTimeout');
+exports.realProcess = realProcess;
+exports.nextTick = unfaked(realProcess, 'nextTick');
 /** @type {{now: () => number}} */
 exports.performance = { now: Object.getPrototypeOf(performance).now.bind(performance) };
-exports.setImmediate = genuine(timers, 'setImmediate');
-exports.setInterval = genuine(timers, 'setInterval');
-exports.setTimeout = genuine(timers, 'setTimeout');
+exports.setImmediate = unfaked(timers, 'setImmediate');
+exports.setInterval = unfaked(timers, 'setInterval');
+exports.setTimeout = unfaked(timers, 'setTimeout');

@@ -98,13 +98,13 @@ const SYSCALLS = {
 };
 
 /** For calls on a closed client. */
-const closed = () => new RedisError('Connection is closed.', 'ERR_REDIS_CLOSED');
+const closedError = () => new RedisError('Connection is closed.', 'ERR_REDIS_CLOSED');
 
 /**
  * @param {ReplyError} error
  * @param {string} name of the command that it answers
  */
-function named(error, name) {
+function withCommandName(error, name) {
   error.command = { name };
   return error;
 }
@@ -113,7 +113,7 @@ function named(error, name) {
  * The message, with the code unless it is already in there.
  * @param {{message?: string, code?: string}} error
  */
-const withCode = ({ message = '', code }) =>
+const messageWithCode = ({ message = '', code }) =>
   code === undefined || message.includes(code) ? message : `${message} (${code})`;
 
 // One by one, because TypeScript 7 exports types of classes only in this form.
@@ -123,6 +123,6 @@ exports.CommandError = CommandError;
 exports.ConnectionError = ConnectionError;
 exports.AbortError = AbortError;
 exports.MaxRetriesPerRequestError = MaxRetriesPerRequestError;
-exports.closed = closed;
-exports.named = named;
-exports.withCode = withCode;
+exports.closedError = closedError;
+exports.withCommandName = withCommandName;
+exports.messageWithCode = messageWithCode;

@@ -4,14 +4,14 @@
  * Control and format characters, characters without width, and all blanks except for the ordinary one. A
  * terminal interprets or hides them.
  */
-const UNSEEN = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu;
+const INVISIBLE = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu;
 
 /** @type {Record<string, string>} */
-const SHORT = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+const SHORT_ESCAPES = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
 /** @param {string} character one or two UTF-16 units */
-const escaped = (character) =>
-  SHORT[character] ??
+const escapeCharacter = (character) =>
+  SHORT_ESCAPES[character] ??
   character
     .split('')
     .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
@@ -23,6 +23,6 @@ const escaped = (character) =>
  * @param {unknown} text
  * @returns {string}
  */
-const visible = (text) => String(text).replace(UNSEEN, escaped);
+const escapeControlChars = (text) => String(text).replace(INVISIBLE, escapeCharacter);
 
-module.exports = { visible };
+module.exports = { escapeControlChars };

@@ -16,10 +16,10 @@ const { connected, statsOf } = require('./metrics/stats');
 const contentType = 'text/plain; version=0.0.4; charset=utf-8';
 
 /** @param {number} value @returns {Sample[]} */
-const one = (value) => [{ value }];
+const singleSample = (value) => [{ value }];
 
 /** @param {string} label @param {Record<string, number>} values @returns {Sample[]} */
-const each = (label, values) =>
+const samplesByLabel = (label, values) =>
   Object.entries(values).map(([name, value]) => ({ labels: { [label]: name }, value }));
 
 /** @param {Stats} stats @returns {Sample[]} */
@@ -48,16 +48,17 @@ function latencySamples({ latency }) {
 const metric = (name, type, help, of) => ({ name: `redis_native_${name}`, type, help, of });
 
 /** @param {string} name @param {string} help @param {(stats: Stats) => number} of */
-const counter = (name, help, of) => metric(`${name}_total`, 'counter', help, (stats) => one(of(stats)));
+const counter = (name, help, of) =>
+  metric(`${name}_total`, 'counter', help, (stats) => singleSample(of(stats)));
 
 /** @param {string} name @param {string} help @param {(stats: Stats) => number} of */
-const gauge = (name, help, of) => metric(name, 'gauge', help, (stats) => one(of(stats)));
+const gauge = (name, help, of) => metric(name, 'gauge', help, (stats) => singleSample(of(stats)));
 
 /**
  * What may happen to many commands at once. These start at 0, because Prometheus sees no increase in a series that
  * begins with its first errors.
  */
-const AWAITED = Object.fromEntries(
+const PRESET_ERROR_COUNTS = Object.fromEntries(
   (
     'ERR_REDIS_MAYBE_EXECUTED ERR_REDIS_DEADLINE ERR_REDIS_OFFLINE ERR_REDIS_QUEUE_FULL ERR_REDIS_MAX_RETRIES ' +
     'MISCONF NOPERM NOREPLICAS OOM READONLY'
@@ -71,10 +72,10 @@ const METRICS = [
   metric('state', 'gauge', 'What the connection is at.', ({ state }) => [{ labels: { state }, value: 1 }]),
   metric('node', 'gauge', 'The node in use.', ({ node }) => (node ? [{ labels: { node }, value: 1 }] : [])),
   metric('sentinels_known', 'gauge', 'Sentinels of the group.', ({ sentinels: { known } }) =>
-    known > 0 ? one(known) : []
+    known > 0 ? singleSample(known) : []
   ),
   metric('sentinels_reached', 'gauge', 'Sentinels that answer.', ({ sentinels: { known, reached } }) =>
-    known > 0 ? one(reached) : []
+    known > 0 ? singleSample(reached) : []
   ),
   counter('commands', 'Commands the application submitted.', ({ commands }) => commands.submitted),
   counter(
@@ -89,7 +90,7 @@ const METRICS = [
   ),
   counter('commands_refused', 'Commands a server refused, unexecuted.', ({ commands }) => commands.refused),
   metric('errors_total', 'counter', 'Rejected commands.', ({ errors }) =>
-    each('code', { ...AWAITED, ...errors })
+    samplesByLabel('code', { ...PRESET_ERROR_COUNTS, ...errors })
   ),
   gauge('commands_in_flight', 'Commands sent and unanswered.', ({ inFlight }) => inFlight),
   gauge('queue_commands', 'Commands that wait for a connection.', ({ queue }) => queue.commands),
@@ -102,7 +103,7 @@ const METRICS = [
   counter('connections', 'Connections that were put to use.', ({ connections }) => connections.made),
   counter('reconnects', 'Connections that replaced another.', ({ connections }) => connections.again),
   metric('failovers_total', 'counter', 'Failovers by what became of them.', ({ failovers }) =>
-    each('outcome', { followed: failovers.followed, aborted: failovers.aborted })
+    samplesByLabel('outcome', { followed: failovers.followed, aborted: failovers.aborted })
   ),
   counter(
     'failover_seconds',
@@ -122,13 +123,13 @@ const METRICS = [
 ];
 
 /** @param {string | number} value */
-const escaped = (value) =>
+const escapeLabel = (value) =>
   String(value).replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('"', '\\"');
 
 /** @param {Labels} labels */
 function labelText(labels) {
   return Object.entries(labels)
-    .map(([name, value]) => `${name}="${escaped(value)}"`)
+    .map(([name, value]) => `${name}="${escapeLabel(value)}"`)
     .join(',');
 }
 
@@ -152,7 +153,7 @@ function metricsText(clients = openClients()) {
 
 /** @param {any} client @param {boolean} [on] */
 function measureLatency({ core }, on = true) {
-  core.observation.measureLatency(on, core.connection);
+  core.metrics.measureLatency(on, core.connection);
 }
 
 exports.contentType = contentType;

@@ -8,16 +8,16 @@ const SECRETS = /** @type {const} */ (['password', 'sentinelPassword', 'tls', 's
  * @param {object} object
  * @param {string} property
  */
-function hide(object, property) {
+function makeNonEnumerable(object, property) {
   Object.defineProperty(object, property, { enumerable: false });
 }
 
 /** @param {any} options */
 function hideSecrets(options) {
   for (const secret of SECRETS) {
-    if (options[secret] !== undefined) hide(options, secret);
+    if (options[secret] !== undefined) makeNonEnumerable(options, secret);
   }
   return options;
 }
 
-module.exports = { SECRETS, hide, hideSecrets };
+module.exports = { SECRETS, makeNonEnumerable, hideSecrets };

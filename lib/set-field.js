@@ -9,11 +9,11 @@ function setField(object, field, value) {
   if (!(field in object)) object[field] = value;
   // Assigning `__proto__` would change the prototype, and inherited properties may be frozen or have a
   // setter.
-  else Object.defineProperty(object, field, own(value));
+  else Object.defineProperty(object, field, dataDescriptor(value));
 }
 
 /** @param {unknown} value @returns {PropertyDescriptor} without a prototype, which may have a `get` of somebody else */
-const own = (value) =>
+const dataDescriptor = (value) =>
   Object.assign(Object.create(null), { value, configurable: true, enumerable: true, writable: true });
 
 exports.setField = setField;

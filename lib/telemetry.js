@@ -51,7 +51,7 @@ function spanName(attributes) {
  * @param {Attributes} attributes
  * @returns {Attributes}
  */
-function former(attributes) {
+function withFormerAttributes(attributes) {
   const copy = { ...attributes };
   copy['db.system.name'] = 'redis';
   if (copy['network.peer.address']) {
@@ -66,18 +66,18 @@ function former(attributes) {
 /**
  * @param {typeof import('@opentelemetry/api')} api
  * @param {import('@opentelemetry/api').Tracer} tracer
- * @param {(attributes: Attributes) => Attributes} named
+ * @param {(attributes: Attributes) => Attributes} mapAttributes
  * @returns {Observer}
  */
-const spans =
-  ({ SpanKind, SpanStatusCode }, tracer, named) =>
+const spanObserver =
+  ({ SpanKind, SpanStatusCode }, tracer, mapAttributes) =>
   (command) => {
     const { attributes: first } = command;
-    const attributes = named(first);
+    const attributes = mapAttributes(first);
     const span = tracer.startSpan(spanName(attributes), { kind: SpanKind.CLIENT, attributes });
     return () => {
       // The node was not known yet, or another one has taken its place.
-      if (command.attributes !== first) span.setAttributes(named(command.attributes));
+      if (command.attributes !== first) span.setAttributes(mapAttributes(command.attributes));
       if (command.error) {
         const failure = errorAttributes(command.error);
         span.setAttributes(failure);
@@ -90,10 +90,10 @@ const spans =
 
 /**
  * @param {import('@opentelemetry/api').Meter} meter
- * @param {(attributes: Attributes) => Attributes} named
+ * @param {(attributes: Attributes) => Attributes} mapAttributes
  * @returns {Observer}
  */
-function durations(meter, named) {
+function durationObserver(meter, mapAttributes) {
   const histogram = meter.createHistogram('db.client.operation.duration', {
     unit: 's',
     description: 'Duration of database client operations.',
@@ -102,7 +102,7 @@ function durations(meter, named) {
   return (command) => {
     const start = performance.now();
     return () => {
-      const attributes = { ...named(command.attributes) };
+      const attributes = { ...mapAttributes(command.attributes) };
       if (command.error) Object.assign(attributes, errorAttributes(command.error));
       // As in the conventions, without the batch size, because each size would create separate series.
       delete attributes['db.operation.batch.size'];
@@ -140,7 +140,7 @@ function failoverMetrics(meter, isCurrent) {
     advice: { explicitBucketBoundaries: DURATION_BOUNDS }
   });
   const record = (/** @type {any} */ { client, report }) => {
-    const { failovers, target } = client.core.observation;
+    const { failovers, target } = client.core.metrics;
     const system = isCurrent ? target['db.system.name'] : 'redis';
     if (!report.aborted)
       histogram.record(failovers.last, {
@@ -187,22 +187,23 @@ function instrument({
 } = {}) {
   const api = loadApi();
   const current = (/** @type {Attributes} */ attributes) => attributes;
-  const named = formerAttributes ? former : current;
+  const mapAttributes = formerAttributes ? withFormerAttributes : current;
   const observers = [];
   /** @type {Array<() => void>} */
   const stops = [];
-  if (wantsSpans) observers.push(spans(api, (tracerProvider ?? api.trace).getTracer(NAME, version), named));
+  if (wantsSpans)
+    observers.push(spanObserver(api, (tracerProvider ?? api.trace).getTracer(NAME, version), mapAttributes));
   if (wantsMetrics) {
     const meter = (meterProvider ?? api.metrics).getMeter(NAME, version);
     // Dashboards select their series by these values, so they change only on request.
-    observers.push(durations(meter, formerAttributes === false ? current : former));
+    observers.push(durationObserver(meter, formerAttributes === false ? current : withFormerAttributes));
     stops.push(poolMetrics(meter), failoverMetrics(meter, formerAttributes === false));
   }
   stops.push(subscribe(observers));
-  for (const { core } of openClients()) core.connection.lookForObservers();
+  for (const { core } of openClients()) core.connection.refreshObservers();
   return () => {
     for (const stop of stops) stop();
-    for (const { core } of openClients()) core.connection.lookForObservers();
+    for (const { core } of openClients()) core.connection.refreshObservers();
   };
 }
 

@@ -3,7 +3,7 @@
 // Apps require this file by its path (`require('@jambonz/.../lib/utils').noopLogger`), so its exports must
 // not change.
 
-const { closed } = require('./errors');
+const { closedError } = require('./errors');
 const { assertThat } = require('./helpers/assertion');
 const { isStorable } = require('./helpers/storable');
 const { setField } = require('./set-field');
@@ -58,7 +58,7 @@ function filterNullsAndObjects(obj) {
 module.exports = {
   CALL_SET,
   /** What BullMQ 5 takes from `ioredis/built/utils`, also when this package has that name. */
-  CONNECTION_CLOSED_ERROR_MSG: closed().message,
+  CONNECTION_CLOSED_ERROR_MSG: closedError().message,
   PURGE_CALLS_LOCK_KEY,
   filterNullsAndObjects,
   makeBasicAuthHeader,

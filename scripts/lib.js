@@ -4,7 +4,7 @@ const { spawn } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { parseArgs } = require('node:util');
-const { visible } = require('../lib/escape-control-chars');
+const { escapeControlChars } = require('../lib/escape-control-chars');
 
 const ROOT = path.resolve(__dirname, '..');
 
@@ -93,7 +93,7 @@ async function ensureDependencies(wanted) {
  * @returns {never}
  */
 function refuse(usage, problem) {
-  process.stderr.write(`${visible(problem)}\n${usage}\n`);
+  process.stderr.write(`${escapeControlChars(problem)}\n${usage}\n`);
   process.exit(2);
 }
 

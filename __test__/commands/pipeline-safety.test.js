@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { beforeEach, describe, it } = require('node:test');
 const { IDEMPOTENT, deliveryFlags } = require('../../lib/commands/delivery');
-const { unsafeTogether } = require('../../lib/commands/pipeline-safety');
+const { unsafeToRetry } = require('../../lib/commands/pipeline-safety');
 const { pollUntil } = require('../support/poll-until');
 const { behindProxy } = require('../support/behind-proxy');
 
@@ -18,7 +18,7 @@ const queueOf = (text) =>
 
 /** Those of a pipeline that are rejected if the connection is lost behind them. */
 function rejected(queue) {
-  const unsafe = unsafeTogether(queue);
+  const unsafe = unsafeToRetry(queue);
   const isRepeated = (sent) => deliveryFlags(sent.name, sent.args) & IDEMPOTENT && !unsafe?.has(sent);
   return queue.filter((sent) => !isRepeated(sent)).map(({ name }) => name);
 }
@@ -48,7 +48,7 @@ describe('sent again together, these do what they did', () => {
     'zadd a 7 gt, zrem a m',
     'set ab 1, get a, set b 1'
   ]) {
-    it(text, () => assert.equal(unsafeTogether(queueOf(text)), undefined));
+    it(text, () => assert.equal(unsafeToRetry(queueOf(text)), undefined));
   }
 });
 
@@ -88,19 +88,19 @@ describe('sent again together, these would not', () => {
   it('keys as Buffers', () => {
     const [read, write] = queueOf('lrange q 0 -1, del q');
     write.args[1] = Buffer.from('q');
-    assert.equal(unsafeTogether([read, write])?.size, 2);
+    assert.equal(unsafeToRetry([read, write])?.size, 2);
   });
 
   it('many reads of one key, and many writes behind them, take no time', () => {
     const reads = Array.from({ length: 20_000 }, () => queueOf('get a')[0]);
     const writes = Array.from({ length: 20_000 }, (_, i) => queueOf(`${i % 2 ? 'set' : 'del'} a`)[0]);
-    assert.equal(unsafeTogether([...reads, ...writes])?.size, 40_000);
+    assert.equal(unsafeToRetry([...reads, ...writes])?.size, 40_000);
   });
 
   it('nor do reads with a script behind each of them, which may change anything', () => {
     const reads = Array.from({ length: 40_000 }, (_, i) => queueOf(i % 2 ? 'eval code 0' : `get ${i}`)[0]);
     const start = performance.now();
-    assert.equal(unsafeTogether(reads)?.size, 40_000);
+    assert.equal(unsafeToRetry(reads)?.size, 40_000);
     assert.ok(performance.now() - start < 5000);
   });
 });

@@ -49,7 +49,7 @@ describe('what a server said unasked', () => {
       told.onFrame = (frame) => order.push(frame);
       told.push(() => {
         order.push('answer');
-        told.first(() => order.push('ready'));
+        told.unshift(() => order.push('ready'));
       });
       told.push('message');
       told.deliver();

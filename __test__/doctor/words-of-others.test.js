@@ -7,7 +7,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
 const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
-const { visible } = require('../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../lib/escape-control-chars');
 const { version } = require('../../package.json');
 const { stepLine } = require('../../demo/view/frame');
 const { clusterFor } = require('../chaos/test-kit');
@@ -28,11 +28,14 @@ function assertHarmless(text) {
 }
 
 it('text of others becomes one line of text, in the demo too', () => {
-  assert.equal(visible(FORGERY), SHOWN);
+  assert.equal(escapeControlChars(FORGERY), SHOWN);
   assertHarmless(stepLine({ ms: 1, source: 'sentinel', text: FORGERY }));
   for (const harmless of ['a-b_c.d:6379', 'Grüße, 東京 👍', 'C:\\redis'])
-    assert.equal(visible(harmless), harmless);
-  assert.equal(visible('\u{e0041}\ud800\u2800\u3164\u00ad'), '\\udb40\\udc41\\ud800\\u2800\\u3164\\u00ad');
+    assert.equal(escapeControlChars(harmless), harmless);
+  assert.equal(
+    escapeControlChars('\u{e0041}\ud800\u2800\u3164\u00ad'),
+    '\\udb40\\udc41\\ud800\\u2800\\u3164\\u00ad'
+  );
 });
 
 it('each command answers questions for help and version, in 80 columns', async () => {

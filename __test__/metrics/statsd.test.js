@@ -8,7 +8,7 @@ const net = require('node:net');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { Histogram } = require('../../lib/metrics/client-metrics');
-const { happened } = require('../../lib/metrics/statsd/samples');
+const { counterSamples } = require('../../lib/metrics/statsd/samples');
 const { TRANSPORTS } = require('../../lib/metrics/statsd/transport');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
@@ -216,7 +216,7 @@ describe('latency', () => {
     const histogram = new Histogram();
     for (const seconds of [0.0002, 0.0002, 0.0002, 15.01, 15.02]) histogram.record(seconds);
     const stats = { ...new Redis({ lazyConnect: true }).stats(), latency: histogram.snapshot() };
-    const samples = new Map(happened(stats).map(({ name, value }) => [name, value]));
+    const samples = new Map(counterSamples(stats).map(({ name, value }) => [name, value]));
     assert.ok(samples.get('redis.latency.p50') < 1);
     assert.equal(samples.get('redis.latency.p99'), 15_000);
   });

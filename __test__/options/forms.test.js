@@ -353,10 +353,10 @@ describe('what is put around a value changes nothing, whatever the variable is',
 });
 
 describe('what an operator may change without a release', () => {
-  const { blamingVariables } = require('../../lib/options/environment');
+  const { withVariableErrors } = require('../../lib/options/environment');
   const { TUNING: options } = require('../../lib/options/environment/tuning');
   const make = (/** @type {Record<string, string>} */ env) =>
-    blamingVariables(() => new Redis(optionsFromEnvironment(env), { lazyConnect: true }));
+    withVariableErrors(() => new Redis(optionsFromEnvironment(env), { lazyConnect: true }));
 
   for (const [variable, [typed, expected, wrong]] of Object.entries(TUNING)) {
     it(variable, () => {

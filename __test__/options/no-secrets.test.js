@@ -8,7 +8,11 @@ const { describe, it } = require('node:test');
 const { inspect } = require('node:util');
 const { Redis } = require('../..');
 const { VARIABLES } = require('../../lib/helpers/variables');
-const { blamingVariables, callLifetimes, optionsFromEnvironment } = require('../../lib/options/environment');
+const {
+  withVariableErrors,
+  callLifetimes,
+  optionsFromEnvironment
+} = require('../../lib/options/environment');
 const { runCommand } = require('../support/run-command');
 const { environment } = require('../support/refuses');
 
@@ -44,7 +48,7 @@ function isClean(text, secret, where) {
 /** @param {Record<string, string>} env @returns {string} all that an error shows, if there is one */
 function complaint(env) {
   try {
-    blamingVariables(() => new Redis(optionsFromEnvironment(env), { lazyConnect: true })).disconnect();
+    withVariableErrors(() => new Redis(optionsFromEnvironment(env), { lazyConnect: true })).disconnect();
     callLifetimes(env);
     return '';
   } catch (error) {

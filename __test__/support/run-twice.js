@@ -4,7 +4,7 @@
 // sent again is. Both must come to the same.
 
 const { IDEMPOTENT, deliveryFlags } = require('../../lib/commands/delivery');
-const { unsafeTogether } = require('../../lib/commands/pipeline-safety');
+const { unsafeToRetry } = require('../../lib/commands/pipeline-safety');
 
 /** @typedef {{name: string, args: string[]}} Command the name in front of its arguments */
 
@@ -109,7 +109,7 @@ const isSameReply = ({ name }, reply, again) =>
  * @returns {Promise<{repeated: Command[], wrong?: string}>}
  */
 async function compare(client, before, commands, executed) {
-  const unsafe = unsafeTogether(commands);
+  const unsafe = unsafeToRetry(commands);
   const isRepeated = (/** @type {Command} */ one) =>
     Boolean(deliveryFlags(one.name, one.args) & IDEMPOTENT) && !unsafe?.has(one);
   const repeated = commands.filter(isRepeated);

@@ -2,8 +2,12 @@
 
 const { ConfigurationError, maskedPath } = require('../../lib/options/configuration-error');
 const { Redis } = require('../../lib/client/redis');
-const { blamingVariables, callLifetimes, optionsFromEnvironment } = require('../../lib/options/environment');
-const { clean, flag, shown, withPlainNames } = require('../../lib/options/environment/read');
+const {
+  withVariableErrors,
+  callLifetimes,
+  optionsFromEnvironment
+} = require('../../lib/options/environment');
+const { cleanValue, readFlag, quoteMasked, normalizeNames } = require('../../lib/options/environment/read');
 const { CERT_FILE, KEY_FILE } = require('../../lib/options/environment/tls');
 const { VARIABLES, unknownVariables } = require('../../lib/helpers/variables');
 
@@ -44,7 +48,7 @@ function readAll(env, read) {
 
 /** @param {string} variable @param {string} value */
 const harmless = (variable, value) =>
-  variable.endsWith('_FILE') ? maskedPath(clean(value)) : shown(value).slice(1, -1);
+  variable.endsWith('_FILE') ? maskedPath(cleanValue(value)) : quoteMasked(value).slice(1, -1);
 
 /** @param {Environment} env */
 function maskedVariables(env) {
@@ -68,7 +72,7 @@ function unusedVariables(env, mode) {
 /** @param {Environment} env @returns {any} options that a client can be made of */
 function usableOptions(env) {
   const options = optionsFromEnvironment(env);
-  blamingVariables(() => new Redis(options, { lazyConnect: true })).disconnect();
+  withVariableErrors(() => new Redis(options, { lazyConnect: true })).disconnect();
   return options;
 }
 
@@ -78,7 +82,7 @@ function usableOptions(env) {
  * @returns {{facts: import('./types').ConfigurationFacts, options: any}} options undefined where no app would start
  */
 function readConfiguration(given) {
-  const env = withPlainNames(given);
+  const env = normalizeNames(given);
   const connection = readAll(env, usableOptions);
   const lifetimes = readAll(env, callLifetimes);
   const options = connection.problems.length > 0 ? undefined : connection.value;
@@ -92,7 +96,7 @@ function readConfiguration(given) {
     sentinels: options?.sentinels ?? [],
     masterName: options?.name,
     node: mode === 'standalone' && options ? { host: options.host, port: options.port } : undefined,
-    tls: Boolean(flag(env, 'ENABLE_JAMBONES_REDIS_TLS')),
+    tls: Boolean(readFlag(env, 'ENABLE_JAMBONES_REDIS_TLS')),
     sentinelTls: Boolean(options?.sentinelTLS),
     tlsFiles: Object.keys(env).some((name) => /^JAMBONES_REDIS_TLS_/.test(name) && env[name]),
     password: Boolean(options?.password),

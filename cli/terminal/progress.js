@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../lib/escape-control-chars');
 
 /** Shorter steps are not shown. */
 const PATIENCE_MS = 500;
@@ -12,7 +12,7 @@ function startProgress() {
   let isShown = false;
   const show = () => {
     isShown = true;
-    stderr.write(`\r\u001b[K${visible(`${step} ...`).slice(0, (stderr.columns || 80) - 1)}`);
+    stderr.write(`\r\u001b[K${escapeControlChars(`${step} ...`).slice(0, (stderr.columns || 80) - 1)}`);
   };
   const timer = stderr.isTTY ? setTimeout(show, PATIENCE_MS) : undefined;
   return {

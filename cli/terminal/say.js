@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../lib/escape-control-chars');
 const { paragraph, visibleJson } = require('./text');
 
 /** @param {string} text */
@@ -10,7 +10,7 @@ const write = (text) => process.stdout.write(`${text}\n`);
 const say = (text, head) => write(paragraph(text, head));
 
 /** @param {string[]} lines in which blanks and line breaks mean something: code, tables */
-const sayAsIs = (lines) => write(lines.map(visible).join('\n'));
+const sayAsIs = (lines) => write(lines.map(escapeControlChars).join('\n'));
 
 /** @param {unknown} value for programs */
 const sayJson = (value) => write(visibleJson(value));

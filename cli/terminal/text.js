@@ -1,11 +1,11 @@
 'use strict';
 
-const { visible } = require('../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../lib/escape-control-chars');
 
 const WIDTH = 80;
 
 /** @param {unknown} value @returns {string} JSON that does nothing to a terminal, and is the same to a program */
-const visibleJson = (value) => JSON.stringify(value, null, 2).split('\n').map(visible).join('\n');
+const visibleJson = (value) => JSON.stringify(value, null, 2).split('\n').map(escapeControlChars).join('\n');
 
 /**
  * Text for people: with escaped control characters, and wrapped between words. Long words are not broken,
@@ -19,7 +19,7 @@ function paragraph(text, head = '') {
   const width = isTTY && columns ? Math.min(columns, WIDTH) : WIDTH;
   const margin = ' '.repeat(head.length);
   // Text from a server could otherwise use spaces to look like a separate line.
-  const [first, ...words] = visible(text).trim().split(/ +/);
+  const [first, ...words] = escapeControlChars(text).trim().split(/ +/);
   const lines = [head + first];
   for (const word of words) {
     const longer = `${lines.at(-1)} ${word}`;

@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../lib/escape-control-chars');
 const { clientName, milliseconds, number, table, title } = require('./format');
 
 /** @typedef {import('../run').Picture} Picture */
@@ -22,7 +22,7 @@ function cellsOf(reports) {
 }
 
 /** @param {Step} step */
-const stepLine = ({ ms, text }) => `${String(ms).padStart(7)}  ${visible(text)}`;
+const stepLine = ({ ms, text }) => `${String(ms).padStart(7)}  ${escapeControlChars(text)}`;
 
 /**
  * @param {Picture} picture
@@ -35,7 +35,7 @@ function frame({ client, elapsed, seconds, master, state, apps, steps }, paint) 
   const progress = `${Math.min(elapsed, seconds).toFixed(0)} of ${seconds} s`;
   const lines = [
     `${paint('bold', `jambonz on ${clientName(client)}`)}   ${progress}`,
-    `master ${paint('bold', visible(master))}   ${visible(state)}`,
+    `master ${paint('bold', escapeControlChars(master))}   ${escapeControlChars(state)}`,
     '',
     paint('dim', head),
     ...body
@@ -49,7 +49,7 @@ function frame({ client, elapsed, seconds, master, state, apps, steps }, paint) 
 function plainLine({ elapsed, master, state, apps }) {
   const [calls, helperCalls, p50, p99, max, waiting] = cellsOf(apps);
   return (
-    `${elapsed.toFixed(0).padStart(4)} s  master ${visible(master)}  ${visible(state)}  ${calls} calls/s  ` +
+    `${elapsed.toFixed(0).padStart(4)} s  master ${escapeControlChars(master)}  ${escapeControlChars(state)}  ${calls} calls/s  ` +
     `${helperCalls} helper calls/s  p50 ${p50} p99 ${p99} max ${max} ms  ${waiting} waiting`
   );
 }

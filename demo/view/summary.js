@@ -1,7 +1,7 @@
 'use strict';
 
 const { paragraph } = require('../../cli/terminal/text');
-const { visible } = require('../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../lib/escape-control-chars');
 const { DOWN_AFTER_MS } = require('../deployment');
 const { clientName, duration, number, painterFor, table, title } = require('./format');
 
@@ -70,7 +70,10 @@ function summary(outcome, stream) {
   const [head, ...body] = table([HEAD, ...rowsOf(outcome)], WIDTHS);
   const lines = [
     '',
-    paint('bold', `What became of the writes, read back from ${visible(outcome.failover.masterAfter)}`),
+    paint(
+      'bold',
+      `What became of the writes, read back from ${escapeControlChars(outcome.failover.masterAfter)}`
+    ),
     '',
     paint('dim', head),
     ...body,

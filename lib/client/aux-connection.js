@@ -5,7 +5,7 @@ const { BLOCKING, FOR_EVER, IDEMPOTENT, SELECT, STRICT, TAKING } = require('../c
 const { Connection } = require('../connection/connection');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
-const { answer } = require('./native-callbacks');
+const { handleNativeRequest } = require('./native-callbacks');
 const { WAITS } = require('../options');
 
 /**
@@ -15,20 +15,20 @@ const { WAITS } = require('../options');
  */
 
 /** Errors of requests that have waited for a connection in vain. */
-const UNCONNECTED = new Set(['ERR_REDIS_AUTH', 'ERR_REDIS_MAX_RETRIES']);
+const CONNECT_FAILURES = new Set(['ERR_REDIS_AUTH', 'ERR_REDIS_MAX_RETRIES']);
 
 /**
  * A connection beside the client's own one. It finds its node and follows a failover by itself. It is a convenience:
  * if it cannot connect while the own connection works, that one gets its requests.
  */
-class Lane extends Connection {
+class AuxConnection extends Connection {
   /** @param {import('./core').Core} core @param {number} database */
   constructor(core, database) {
-    // Inherited, because secret options are not enumerable. `Core.steer` has applied `enableOfflineQueue`.
+    // Inherited, because secret options are not enumerable. `Core.updateSink` has applied `enableOfflineQueue`.
     const options = Object.assign(Object.create(core.options), { enableOfflineQueue: true, db: database });
     // Only the own connection has the client's own name: Bull and BullMQ count workers by it in CLIENT LIST.
     if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
-    super(options, (notice) => this.hear(notice), core.onUnhandled, core.observation);
+    super(options, (notice) => this.onAuxNotice(notice), core.onUnhandled, core.metrics);
     this.core = core;
     this.database = database;
     /** It was given a SELECT, and has had the client's database since. */
@@ -40,7 +40,7 @@ class Lane extends Connection {
      */
     this.state = 'new';
     /** @type {Set<Request>} */
-    this.kept = new Set();
+    this.held = new Set();
     /** @type {Request[]} */
     this.returned = [];
     this.now = 0;
@@ -55,9 +55,9 @@ class Lane extends Connection {
   }
 
   /** @override */
-  get isAnswering() {
-    if (this.state === 'failed') return this.core.connection.isAnswering;
-    return this.pending.size + this.kept.size + this.returned.length > 0;
+  get hasPendingRequests() {
+    if (this.state === 'failed') return this.core.connection.hasPendingRequests;
+    return this.pending.size + this.held.size + this.returned.length > 0;
   }
 
   /** @override @type {Connection['request']} */
@@ -76,25 +76,25 @@ class Lane extends Connection {
     const request = { pending, commands, flags, timeout, database, since: this.now };
     pending.request = request;
     if (state === 'open' || state === 'closed') return super.submit(pending, commands, flags, timeout);
-    this.kept.add(request);
-    if (state === 'failed') return this.handOver();
+    this.held.add(request);
+    if (state === 'failed') return this.moveRequestsToMain();
     const limit = flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline ?? WAITS.answer);
     request.timer = setTimeout(() => this.expire(request), Math.min(limit, 2 ** 31 - 1)).unref();
   }
 
   /** @param {Request} request was kept until its deadline */
   expire(request) {
-    if (this.blocking && this.core.isConnected) return this.giveUp();
-    this.kept.delete(request);
+    if (this.blocking && this.core.isConnected) return this.fallBackToMain();
+    this.held.delete(request);
     const cause = 'the client waits in a blocking command, and has no second connection';
     this.fail(request.pending, commandError(FAILURES.DEADLINE, cause, request.pending.name));
   }
 
   /** @returns {Request[]} those that are with no native half, in order, with the time that remains */
-  take() {
-    const requests = [...this.returned.splice(0), ...this.kept];
+  takeRequests() {
+    const requests = [...this.returned.splice(0), ...this.held];
     const now = performance.now();
-    this.kept.clear();
+    this.held.clear();
     for (const request of requests) {
       clearTimeout(request.timer);
       // The server counts the time of a blocking command from its arrival.
@@ -106,23 +106,23 @@ class Lane extends Connection {
   }
 
   /** From now on the native half gets the requests. @param {'open' | 'closed'} state */
-  become(state) {
+  submitHeld(state) {
     this.state = state;
-    for (const one of this.take()) super.submit(one.pending, one.commands, one.flags, one.timeout);
+    for (const one of this.takeRequests()) super.submit(one.pending, one.commands, one.flags, one.timeout);
   }
 
   /** Passes the kept requests to the own connection, each in the database that it was called for. */
-  handOver() {
+  moveRequestsToMain() {
     const { connection, database: present } = this.core;
     let selected = present;
     const select = (/** @type {number} */ database) => {
       if (database === selected) return;
       selected = database;
       connection
-        .ask('select', ['select', `${database}`], IDEMPOTENT | SELECT, FOR_EVER)
+        .requestInternal('select', ['select', `${database}`], IDEMPOTENT | SELECT, FOR_EVER)
         .catch(() => undefined);
     };
-    for (const one of this.take()) {
+    for (const one of this.takeRequests()) {
       select(one.database);
       connection.submit(one.pending, one.commands, one.flags, one.timeout);
     }
@@ -130,7 +130,7 @@ class Lane extends Connection {
   }
 
   /** Ends the native half, unless that has connected meanwhile or must repeat writes at the next master. */
-  giveUp() {
+  fallBackToMain() {
     const isStuck = this.state === 'open' && !this.native.health().node && !this.native.remembersWrites();
     if (this.state !== 'new' && !isStuck) return;
     this.state = 'failing';
@@ -141,8 +141,8 @@ class Lane extends Connection {
   /** @override @param {any} pending @param {any} error */
   fail(pending, error) {
     const { request } = pending;
-    const isUnconnected = UNCONNECTED.has(error.code);
-    if (isUnconnected && this.core.connection.native.health().node) this.giveUp();
+    const isUnconnected = CONNECT_FAILURES.has(error.code);
+    if (isUnconnected && this.core.connection.native.health().node) this.fallBackToMain();
     const isReturned = this.state === 'failing' && (isUnconnected || error.code === 'ERR_REDIS_CLOSED');
     if (isReturned && (error.executed === 'no' || request.flags & (IDEMPOTENT | TAKING)))
       this.returned.push(request);
@@ -152,30 +152,30 @@ class Lane extends Connection {
   /** @override */
   close() {
     if (this.state === 'closed' || this.state === 'failed') return;
-    this.become('closed');
+    this.submitHeld('closed');
     super.close();
   }
 
   /** @param {import('../types').Notice} notice */
-  hear(notice) {
+  onAuxNotice(notice) {
     const { core, state } = this;
     const { kind } = notice;
-    if (kind === 'login' || kind === 'translate') answer(core, notice, this);
+    if (kind === 'login' || kind === 'translate') handleNativeRequest(core, notice, this);
     else if (kind === 'ready') {
       this.node = notice.message;
       this.failures = 0;
-      core.lanes.hasWarned = false;
-      if (state === 'new') this.become('open');
+      core.auxPool.hasWarned = false;
+      if (state === 'new') this.submitHeld('open');
     } else if (kind === 'ended' && state === 'failing') {
       this.state = 'failed';
       this.node = core.node;
-      this.handOver();
+      this.moveRequestsToMain();
     } else if (kind === 'error') this.attemptFailed(notice);
     // The own connection reports all other warnings.
     else if (kind === 'warning' && notice.code === 'REDIS_READING_PAUSED')
       core.warn(notice.code, notice.message);
-    if ((kind === 'error' || kind === 'disconnected') && core.lanes.idle.includes(this))
-      core.lanes.discard(this);
+    if ((kind === 'error' || kind === 'disconnected') && core.auxPool.idle.includes(this))
+      core.auxPool.discard(this);
   }
 
   /** @param {{code: string, message: string}} error */
@@ -184,10 +184,10 @@ class Lane extends Connection {
     this.failures = core.isConnected ? this.failures + 1 : 0;
     // When a server stops or starts, one connection notices it before the other.
     if (this.failures < (state === 'new' || code === 'ETIMEDOUT' ? 1 : 2) || state === 'closed') return;
-    core.lanes.warn(message);
+    core.auxPool.warn(message);
     // Ordinary commands that are kept take whichever connection is first to be free.
-    if (state !== 'new' || this.blocking) this.giveUp();
+    if (state !== 'new' || this.blocking) this.fallBackToMain();
   }
 }
 
-exports.Lane = Lane;
+exports.AuxConnection = AuxConnection;

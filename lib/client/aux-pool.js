@@ -2,21 +2,21 @@
 
 const { clearTimeout, setTimeout } = require('../clock');
 const { STRICT } = require('../commands/delivery');
-const { IDLE_LIMIT } = require('../connection/durations');
+const { AUX_IDLE_TIMEOUT_MS } = require('../connection/durations');
 const { ReplyError } = require('../errors');
-const { Lane } = require('./aux-connection');
+const { AuxConnection } = require('./aux-connection');
 
 /** Idle connections that are kept. A worker that calls a blocking command in a loop needs one. */
-const MOST_IDLE = 4;
+const MAX_IDLE_CONNECTIONS = 4;
 
 /** The connections of a client beside its own one. Each is used for one thing at a time. */
-class LanePool {
+class AuxPool {
   /** @param {import('./core').Core} core */
   constructor(core) {
     this.core = core;
-    /** @type {Set<Lane>} */
+    /** @type {Set<AuxConnection>} */
     this.all = new Set();
-    /** @type {Lane[]} */
+    /** @type {AuxConnection[]} */
     this.idle = [];
     /** Since one has last connected. */
     this.hasWarned = false;
@@ -25,72 +25,73 @@ class LanePool {
   /**
    * @param {number} database
    * @param {Promise<unknown>} [after] what its commands must not overtake
-   * @returns {Lane} used only by the caller, until `release` or `discard`
+   * @returns {AuxConnection} used only by the caller, until `release` or `discard`
    */
   acquire(database, after) {
     const mayReuse = after === undefined && database === this.core.database;
-    const lane = (mayReuse && this.idle.pop()) || new Lane(this.core, database);
-    clearTimeout(lane.timer);
-    this.all.add(lane);
-    if (after === undefined) lane.open();
-    else after.then(() => lane.state === 'closed' || lane.open());
-    return lane;
+    const aux = (mayReuse && this.idle.pop()) || new AuxConnection(this.core, database);
+    clearTimeout(aux.timer);
+    this.all.add(aux);
+    if (after === undefined) aux.open();
+    else after.then(() => aux.state === 'closed' || aux.open());
+    return aux;
   }
 
   /**
    * Runs a command on a connection of its own, behind everything that the client was called for before.
    * @template T
-   * @param {(lane: Lane) => Promise<T>} send
+   * @param {(aux: AuxConnection) => Promise<T>} send
    * @param {{limit?: number, database?: number}} [options] `limit`: milliseconds that the application has set
    * @returns {Promise<T>}
    */
   async run(send, { limit, database = this.core.database } = {}) {
-    const { connection, deadline, ordinary } = this.core;
-    const lane = this.acquire(database);
+    const { connection, deadline, activeConnection } = this.core;
+    const aux = this.acquire(database);
     try {
       const flags = limit === undefined ? 0 : STRICT;
-      const earlier = ordinary?.isAnswering && ordinary.answered(limit ?? deadline, flags);
-      lane.blocking = earlier ? earlier.then(() => send(lane)) : send(lane);
-      const reply = await lane.blocking;
-      this.release(lane);
+      const earlier =
+        activeConnection?.hasPendingRequests && activeConnection.waitForPending(limit ?? deadline, flags);
+      aux.blocking = earlier ? earlier.then(() => send(aux)) : send(aux);
+      const reply = await aux.blocking;
+      this.release(aux);
       return reply;
     } catch (/** @type {any} */ error) {
       // Without a reply, the command may still block on the server, and would take an element that nobody gets.
-      if (lane.state === 'failed' && error.code === 'ERR_REDIS_DEADLINE') connection.native.reconnect();
-      if (error instanceof ReplyError) this.release(lane);
-      else this.discard(lane);
+      if (aux.state === 'failed' && error.code === 'ERR_REDIS_DEADLINE') connection.native.reconnect();
+      if (error instanceof ReplyError) this.release(aux);
+      else this.discard(aux);
       throw error;
     }
   }
 
-  /** @param {Lane} lane has no unanswered commands */
-  release(lane) {
-    lane.blocking = undefined;
-    const isUsable = ['new', 'open'].includes(lane.state) && lane.failures === 0 && !this.core.closing;
-    const isHere = !lane.hasSelected && lane.database === this.core.database;
-    if (!isUsable || !isHere || this.idle.length >= MOST_IDLE) return this.discard(lane);
+  /** @param {AuxConnection} aux has no unanswered commands */
+  release(aux) {
+    aux.blocking = undefined;
+    const isUsable = ['new', 'open'].includes(aux.state) && aux.failures === 0 && !this.core.closing;
+    const isHere = !aux.hasSelected && aux.database === this.core.database;
+    if (!isUsable || !isHere || this.idle.length >= MAX_IDLE_CONNECTIONS) return this.discard(aux);
     // An idle one does not keep the process alive.
-    lane.release();
-    lane.timer = setTimeout(() => this.discard(lane), IDLE_LIMIT).unref();
-    this.idle.push(lane);
+    aux.release();
+    aux.timer = setTimeout(() => this.discard(aux), AUX_IDLE_TIMEOUT_MS).unref();
+    this.idle.push(aux);
   }
 
-  /** @param {Lane} lane is closed, whatever it is doing */
-  discard(lane) {
-    clearTimeout(lane.timer);
-    this.idle = this.idle.filter((one) => one !== lane);
-    this.all.delete(lane);
-    lane.close();
+  /** @param {AuxConnection} aux is closed, whatever it is doing */
+  discard(aux) {
+    clearTimeout(aux.timer);
+    this.idle = this.idle.filter((one) => one !== aux);
+    this.all.delete(aux);
+    aux.close();
   }
 
   /** Idle connections have the previous database or login. */
   discardIdle() {
-    for (const lane of this.idle) this.discard(lane);
+    for (const aux of this.idle) this.discard(aux);
   }
 
   /** The own connection is down, too: requests wait in the native half, with its deadlines and limits. */
-  awaitServer() {
-    for (const lane of this.all) if (lane.state === 'new') lane.become('open');
+  queueInAddon() {
+    for (const aux of this.all) if (aux.state === 'new') aux.submitHeld('open');
   }
 
   /** @param {string} cause why one cannot connect */
@@ -102,21 +103,21 @@ class LanePool {
   }
 
   /** @returns {Promise<unknown>[]} settle when all requests are answered */
-  unanswered() {
+  pendingReplies() {
     return [...this.all].flatMap(
-      (lane) => lane.blocking ?? (lane.isAnswering ? lane.answered(this.core.deadline) : [])
+      (aux) => aux.blocking ?? (aux.hasPendingRequests ? aux.waitForPending(this.core.deadline) : [])
     );
   }
 
   /** The client has ended: rejects unanswered commands. */
   close() {
-    for (const lane of this.all) this.discard(lane);
+    for (const aux of this.all) this.discard(aux);
   }
 
   /** The client is closing: lets commands finish that were sent, unless they block. */
   finish() {
-    for (const lane of this.all) lane.blocking ? lane.close() : lane.finish();
+    for (const aux of this.all) aux.blocking ? aux.close() : aux.finish();
   }
 }
 
-exports.LanePool = LanePool;
+exports.AuxPool = AuxPool;

@@ -7,19 +7,19 @@ const { flushAtExit, forgetAtExit } = require('../connection/exit');
 
 /** @typedef {import('../connection/encode').Argument} Argument */
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./handle').Face} Face */
+/** @typedef {import('./handle').ClientHandle} ClientHandle */
 /** @typedef {import('../connection/connection').Connection} Connection */
 
 /** Where commands have their timeout in seconds, unless it is the last argument. @type {Record<string, number>} */
-const SECONDS_AT = { blmpop: 1, bzmpop: 1, blmovem: 5, bzmove: 4 };
+const TIMEOUT_POSITION = { blmpop: 1, bzmpop: 1, blmovem: 5, bzmove: 4 };
 
 /**
  * @param {string} name
  * @param {Argument[]} args with the name first
  * @returns {number | undefined} milliseconds, 0 without a limit; undefined if it does not block
  */
-function blockingTime(name, args) {
-  if (!name.startsWith('xread')) return Number(String(args.at(SECONDS_AT[name] ?? -1))) * 1000;
+function blockingTimeoutOf(name, args) {
+  if (!name.startsWith('xread')) return Number(String(args.at(TIMEOUT_POSITION[name] ?? -1))) * 1000;
   const at = streamOption(args, 'block');
   return at === undefined ? undefined : Number(String(args[at]));
 }
@@ -28,18 +28,18 @@ function blockingTime(name, args) {
  * The deadline of a blocking command: its own timeout, plus the time that any command has.
  * `blockingTimeout` is the application's limit, as in ioredis.
  * @param {Core} core
- * @param {Face} face
+ * @param {ClientHandle} handle
  * @param {number} time
  * @param {Pick<import('../types').Options, 'blockingTimeout' | 'blockingTimeoutGrace'>} [bounds]
  */
-function deadlineFor(core, face, time, bounds = core.options) {
+function blockingDeadline(core, handle, time, bounds = core.options) {
   const { blockingTimeout = 0, blockingTimeoutGrace = 100 } = bounds;
   // Not a valid timeout: the server rejects it at once.
-  if (Number.isNaN(time) || time < 0) return face.deadline;
+  if (Number.isNaN(time) || time < 0) return handle.deadline;
   if (time === 0) return blockingTimeout > 0 ? blockingTimeout : FOR_EVER;
   // Without a connection, there is no server that would end the command after its own timeout.
   if (blockingTimeout > 0 && core.status !== 'ready') return blockingTimeout;
-  const grace = blockingTimeout > 0 ? blockingTimeoutGrace : face.deadline;
+  const grace = blockingTimeout > 0 ? blockingTimeoutGrace : handle.deadline;
   return Math.min(Math.ceil(time) + grace, FOR_EVER);
 }
 
@@ -48,7 +48,7 @@ function deadlineFor(core, face, time, bounds = core.options) {
  * connection. They return when both have answered everything, so that the order of the calls is kept; or when the own
  * one is free before the other has connected.
  */
-class Detour {
+class BlockingRedirect {
   /**
    * @param {Core} core
    * @param {Promise<unknown> | undefined} earlier settles when commands before the blocking one are answered
@@ -57,8 +57,8 @@ class Detour {
     this.core = core;
     this.earlier = earlier;
     this.isBlocked = true;
-    /** @type {import('./aux-connection').Lane | undefined} */
-    this.lane = undefined;
+    /** @type {import('./aux-connection').AuxConnection | undefined} */
+    this.aux = undefined;
   }
 
   /** @type {Connection['request']} */
@@ -73,33 +73,33 @@ class Detour {
 
   /** @returns {Connection} that for the next ordinary command */
   connection() {
-    if (this.end()) return this.core.connection;
-    if (this.lane === undefined) {
-      this.lane = this.core.lanes.acquire(this.core.database, this.earlier);
-      flushAtExit(this.lane);
+    if (this.tryEnd()) return this.core.connection;
+    if (this.aux === undefined) {
+      this.aux = this.core.auxPool.acquire(this.core.database, this.earlier);
+      flushAtExit(this.aux);
     }
-    return this.lane;
+    return this.aux;
   }
 
   /** The blocking command is answered. */
-  free() {
+  unblock() {
     this.isBlocked = false;
-    this.end();
+    this.tryEnd();
   }
 
   /** @returns {boolean} whether ordinary commands use the client's own connection again */
-  end() {
-    const { core, lane } = this;
-    if (this.isBlocked || (lane !== undefined && !this.canReturn(lane))) return false;
-    if (core.detour === this) {
-      core.detour = undefined;
-      if (lane !== undefined) {
-        if (lane.state === 'new') lane.handOver();
-        else core.hasMoved = true;
-        forgetAtExit(lane);
-        core.lanes.release(lane);
+  tryEnd() {
+    const { core, aux } = this;
+    if (this.isBlocked || (aux !== undefined && !this.canReturnToMain(aux))) return false;
+    if (core.redirect === this) {
+      core.redirect = undefined;
+      if (aux !== undefined) {
+        if (aux.state === 'new') aux.moveRequestsToMain();
+        else core.lastWriteMayBeOnAux = true;
+        forgetAtExit(aux);
+        core.auxPool.release(aux);
       }
-      core.steer();
+      core.updateSink();
     }
     return true;
   }
@@ -107,13 +107,13 @@ class Detour {
   /**
    * During a failover, both connections may have to repeat writes at the next master. If commands had changed from
    * one to the other meanwhile, older values could come last.
-   * @param {import('./aux-connection').Lane} lane
+   * @param {import('./aux-connection').AuxConnection} aux
    */
-  canReturn(lane) {
+  canReturnToMain(aux) {
     const { connection, node, watches } = this.core;
-    if (lane.state === 'new' || lane.state === 'failed') return true;
-    if (lane.isAnswering || connection.isAnswering || watches.isActive) return false;
-    return lane.node === node && !lane.native.remembersWrites() && !connection.native.remembersWrites();
+    if (aux.state === 'new' || aux.state === 'failed') return true;
+    if (aux.hasPendingRequests || connection.hasPendingRequests || watches.isActive) return false;
+    return aux.node === node && !aux.native.remembersWrites() && !connection.native.remembersWrites();
   }
 }
 
@@ -124,21 +124,23 @@ class Detour {
  * @param {() => Promise<T>} send
  * @returns {Promise<T>}
  */
-function occupy(core, send) {
+function sendBlocking(core, send) {
   const { connection } = core;
-  const earlier = connection.isAnswering ? connection.answered(FOR_EVER).catch(() => undefined) : undefined;
+  const earlier = connection.hasPendingRequests
+    ? connection.waitForPending(FOR_EVER).catch(() => undefined)
+    : undefined;
   const reply = send();
   // Not at the end of this turn: what others add to a stream meanwhile would be missed.
   connection.batch.flush();
-  const detour = new Detour(core, earlier);
-  core.detour = detour;
-  core.steer();
+  const redirect = new BlockingRedirect(core, earlier);
+  core.redirect = redirect;
+  core.updateSink();
   reply.then(
-    () => detour.free(),
+    () => redirect.unblock(),
     (error) => {
       // Given up: the server would still execute it, and take an element that nobody gets.
       if (error.code === 'ERR_REDIS_DEADLINE') connection.native.reconnect();
-      detour.free();
+      redirect.unblock();
     }
   );
   return reply;
@@ -148,25 +150,25 @@ function occupy(core, send) {
  * Whether the own connection can take a command that blocks: not if its state matters to the commands that come next.
  * @param {Core} core
  */
-function isFree(core) {
-  core.detour?.end();
+function canBlockMain(core) {
+  core.redirect?.tryEnd();
   const isBound = core.watches.isActive || core.tracking !== undefined || core.subscriber.size > 0;
-  return core.detour === undefined && !isBound && !core.connection.native.remembersWrites();
+  return core.redirect === undefined && !isBound && !core.connection.native.remembersWrites();
 }
 
-/** Runs a blocking command so that no other command waits behind it. @type {import('./routes').Run} */
-function runBlocking(core, face, name, args, flags) {
-  const time = blockingTime(name, args);
-  if (time === undefined) return core.way.request(name, args, flags, face.deadline);
-  const deadline = deadlineFor(core, face, time);
+/** Runs a blocking command so that no other command waits behind it. @type {import('./routes').Handler} */
+function runBlocking(core, handle, name, args, flags) {
+  const time = blockingTimeoutOf(name, args);
+  if (time === undefined) return core.sink.request(name, args, flags, handle.deadline);
+  const deadline = blockingDeadline(core, handle, time);
   const isBounded = (core.options.blockingTimeout ?? 0) > 0;
   const own = flags | BLOCKING | TAKING | (isBounded ? STRICT : 0);
   const send = (/** @type {Connection} */ connection) => connection.request(name, args, own, deadline);
   // With a limit of the application, the connection is closed at its end. If there is another one already, each keeps
   // its part.
-  if (!isBounded && isFree(core) && !core.lanes.idle.at(-1)?.node)
-    return core.reportUnhandled(occupy(core, () => send(core.connection)));
-  const reply = core.lanes.run(send, { limit: isBounded ? deadline : undefined }).catch((error) => {
+  if (!isBounded && canBlockMain(core) && !core.auxPool.idle.at(-1)?.node)
+    return core.reportUnhandled(sendBlocking(core, () => send(core.connection)));
+  const reply = core.auxPool.run(send, { limit: isBounded ? deadline : undefined }).catch((error) => {
     if (isBounded && error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE') return null;
     throw error;
   });
@@ -174,8 +176,8 @@ function runBlocking(core, face, name, args, flags) {
 }
 
 // One by one, because TypeScript 7 exports types of classes only in this form.
-exports.Detour = Detour;
-exports.deadlineFor = deadlineFor;
-exports.isFree = isFree;
-exports.occupy = occupy;
+exports.BlockingRedirect = BlockingRedirect;
+exports.blockingDeadline = blockingDeadline;
+exports.canBlockMain = canBlockMain;
+exports.sendBlocking = sendBlocking;
 exports.runBlocking = runBlocking;

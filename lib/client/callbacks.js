@@ -15,8 +15,8 @@ const { nextTick } = require('../clock');
 function nodeify(promise, callback) {
   if (typeof callback !== 'function') return promise;
   promise.then(
-    (value) => answer(callback, null, value),
-    (error) => answer(callback, error)
+    (value) => invokeCallback(callback, null, value),
+    (error) => invokeCallback(callback, error)
   );
   return promise;
 }
@@ -28,7 +28,7 @@ function nodeify(promise, callback) {
  * @param {unknown} error
  * @param {unknown} [value]
  */
-function answer(callback, error, value) {
+function invokeCallback(callback, error, value) {
   try {
     callback(error, value);
   } catch (thrown) {
@@ -48,16 +48,16 @@ function takeCallback(given) {
 }
 
 /** Those of `Command.setArgumentTransformer`, for all clients of the process. @type {Map<string, (args: any[]) => any[]>} */
-const ofArguments = new Map();
+const argumentTransformers = new Map();
 /** Those of `Command.setReplyTransformer`. @type {Map<string, (reply: any) => any>} */
-const ofReplies = new Map();
+const replyTransformers = new Map();
 
 /**
  * @param {string} name of a command
  * @param {(args: any[]) => any[]} transform receives the flat list of arguments and returns those to send
  */
 function setArgumentTransformer(name, transform) {
-  ofArguments.set(name.toLowerCase(), transform);
+  argumentTransformers.set(name.toLowerCase(), transform);
 }
 
 /**
@@ -65,7 +65,7 @@ function setArgumentTransformer(name, transform) {
  * @param {(reply: any) => any} transform receives the server's reply and returns the value for the caller
  */
 function setReplyTransformer(name, transform) {
-  ofReplies.set(name.toLowerCase(), transform);
+  replyTransformers.set(name.toLowerCase(), transform);
 }
 
 /**
@@ -73,29 +73,29 @@ function setReplyTransformer(name, transform) {
  * @param {any[]} given
  */
 function transformArguments(name, given) {
-  const transform = ofArguments.size > 0 ? ofArguments.get(name) : undefined;
+  const transform = argumentTransformers.size > 0 ? argumentTransformers.get(name) : undefined;
   // As one list, so that lists in it are not flattened again.
   return transform === undefined ? given : [transform(given.flat())];
 }
 
 /** @param {string} name @returns {((reply: any) => any) | undefined} */
-const replyTransformer = (name) => (ofReplies.size > 0 ? ofReplies.get(name) : undefined);
+const replyTransformer = (name) => (replyTransformers.size > 0 ? replyTransformers.get(name) : undefined);
 
 /**
- * @param {import('./pipeline').Queued[]} queue
- * @param {import('./pipeline').Outcome[]} outcomes
+ * @param {import('./pipeline').QueuedCommand[]} queue
+ * @param {import('./pipeline').Result[]} results
  * @param {number} first position of the command that the first outcome belongs to
  */
-function answerCallbacks(queue, outcomes, first) {
-  for (let i = 0; i < outcomes.length; i++) {
+function invokeCallbacks(queue, results, first) {
+  for (let i = 0; i < results.length; i++) {
     const { callback } = queue[first + i];
-    if (callback) answer(callback, outcomes[i][0], outcomes[i][1]);
+    if (callback) invokeCallback(callback, results[i][0], results[i][1]);
   }
-  return outcomes;
+  return results;
 }
 
 module.exports = {
-  answerCallbacks,
+  invokeCallbacks,
   nodeify,
   replyTransformer,
   setArgumentTransformer,

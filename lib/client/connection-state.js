@@ -7,11 +7,11 @@ const { RedisError } = require('../errors');
 const { openClients } = require('../metrics/registry');
 
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./routes').Run} Run */
+/** @typedef {import('./routes').Handler} Handler */
 /** @typedef {import('../connection/encode').Argument} Argument */
 
 /** Why CLIENT REPLY is refused. */
-const ANSWERED = 'every command here is answered';
+const CLIENT_REPLY_ADVICE = 'every command here is answered';
 
 /**
  * Sends a command that changes the state of the connection where ordinary commands go, and also behind the blocking
@@ -22,17 +22,17 @@ const ANSWERED = 'every command here is answered';
  * @param {number} flags
  * @param {number} deadline
  */
-function change(core, name, args, flags, deadline) {
-  const { connection, detour } = core;
-  if (detour === undefined) return connection.request(name, args, flags, deadline);
+function sendStateChange(core, name, args, flags, deadline) {
+  const { connection, redirect } = core;
+  if (redirect === undefined) return connection.request(name, args, flags, deadline);
   // As late as the blocking command is answered.
   connection.request(name, args, flags, FOR_EVER).catch(() => undefined);
-  return detour.connection().request(name, args, flags, deadline);
+  return redirect.connection().request(name, args, flags, deadline);
 }
 
 /**
  * The native half repeats SELECT on each new connection. Further connections use the database at once.
- * @type {Run}
+ * @type {Handler}
  */
 async function selectDatabase(core, { deadline }, _, args, flags) {
   const { database: before } = core;
@@ -40,9 +40,9 @@ async function selectDatabase(core, { deadline }, _, args, flags) {
   const use = (/** @type {number} */ database) => {
     if (core.database === database || Number.isNaN(database)) return;
     core.database = database;
-    core.lanes.discardIdle();
+    core.auxPool.discardIdle();
   };
-  const answered = change(core, 'select', args, flags | SELECT, deadline);
+  const answered = sendStateChange(core, 'select', args, flags | SELECT, deadline);
   use(chosen);
   try {
     const reply = await answered;
@@ -58,14 +58,14 @@ async function selectDatabase(core, { deadline }, _, args, flags) {
 /**
  * For tokens that expire while the connection is open. Later connections log in with the credentials that the server
  * has accepted.
- * @type {Run}
+ * @type {Handler}
  */
 async function authenticate(core, { deadline }, _, args, flags) {
-  const reply = await change(core, 'auth', args, IDEMPOTENT | (flags & BYTES), deadline);
+  const reply = await sendStateChange(core, 'auth', args, IDEMPOTENT | (flags & BYTES), deadline);
   const [username, password] = args.length > 2 ? args.slice(1, 3).map(asText) : [undefined, asText(args[1])];
   core.options.username = username;
   core.options.password = password;
-  core.lanes.discardIdle();
+  core.auxPool.discardIdle();
   return reply;
 }
 
@@ -83,45 +83,53 @@ const asText = (arg) => (typeof arg === 'string' ? arg : Buffer.from(arg).toStri
 /** Clients whose reads are tracked. @type {Set<Core>} */
 const tracked = new Set();
 
-/** @type {Run} */
+/** @type {Handler} */
 function runClientCommand(core, { deadline }, _, args, flags) {
   const [subcommand, mode] = args.slice(1, 3).map((arg) => String(arg).toLowerCase());
-  if (subcommand === 'reply') return core.reportUnhandled(Promise.reject(notHere('CLIENT REPLY', ANSWERED)));
-  if (subcommand !== 'tracking') return core.way.request('client', args, flags, deadline);
+  if (subcommand === 'reply')
+    return core.reportUnhandled(Promise.reject(unsupportedCommand('CLIENT REPLY', CLIENT_REPLY_ADVICE)));
+  if (subcommand !== 'tracking') return core.sink.request('client', args, flags, deadline);
   const at = args.findIndex((arg) => String(arg).toLowerCase() === 'redirect') + 1;
-  const listener = at > 0 ? clientWith(String(args[at])) : undefined;
+  const listener = at > 0 ? findByClientId(String(args[at])) : undefined;
   core.tracking = mode === 'on' ? { args, at, listener } : undefined;
   if (mode === 'on') tracked.add(core);
   else tracked.delete(core);
-  return change(core, 'client', args, flags, deadline);
+  return sendStateChange(core, 'client', args, flags, deadline);
 }
 
 /** A connection is new: the server has forgotten who tracks on it, or listens there. @param {Core} core */
-function trackAgain(core) {
+function restoreTracking(core) {
   for (const one of tracked) {
     if (one.closing) tracked.delete(one);
     const { args, at, listener } = one.tracking ?? {};
     if (args === undefined || (one !== core && listener !== core)) continue;
-    const number = listener && numberOf(listener);
+    const number = listener && clientIdOf(listener);
     const again = number ? args.with(/** @type {number} */ (at), number) : args;
-    one.connection.request('client', again, 0, one.deadline).catch((error) => one.tellError(error));
+    one.connection.request('client', again, 0, one.deadline).catch((error) => one.emitError(error));
   }
 }
 
 /** @param {string} number @returns {Core | undefined} the client of this process with that number */
-const clientWith = (number) => openClients().find(({ core }) => numberOf(core) === number)?.core;
+const findByClientId = (number) => openClients().find(({ core }) => clientIdOf(core) === number)?.core;
 
 /** @param {Core} core @returns {string | undefined} what CLIENT ID says there */
-const numberOf = ({ connection }) => connection.native.identity()?.[1];
+const clientIdOf = ({ connection }) => connection.native.identity()?.[1];
 
 /**
  * @param {string} command
  * @param {string} advice
  */
-const notHere = (command, advice) =>
+const unsupportedCommand = (command, advice) =>
   new RedisError(
     `${command} would break the connection that all commands of this client share: ${advice}`,
     'ERR_REDIS_NOT_SUPPORTED'
   );
 
-module.exports = { ANSWERED, authenticate, notHere, runClientCommand, selectDatabase, trackAgain };
+module.exports = {
+  CLIENT_REPLY_ADVICE,
+  authenticate,
+  unsupportedCommand,
+  runClientCommand,
+  selectDatabase,
+  restoreTracking
+};

@@ -7,23 +7,23 @@ const { flushAtExit, forgetAtExit } = require('../connection/exit');
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
 const { startMonitoring } = require('./monitor');
-const { followOptions } = require('./live-options');
-const { LanePool } = require('./aux-pool');
+const { applyOptionChanges } = require('./live-options');
+const { AuxPool } = require('./aux-pool');
 const { Subscriber } = require('./subscriber');
 const { reportUnhandled } = require('../connection/unhandled');
 const { Watches } = require('./watches');
 const { WAITS } = require('../options');
-const { Observation } = require('../metrics/client-metrics');
+const { ClientMetrics } = require('../metrics/client-metrics');
 const { register } = require('../metrics/registry');
-const { ConnectionError, withCode } = require('../errors');
-const { visible } = require('../escape-control-chars');
+const { ConnectionError, messageWithCode } = require('../errors');
+const { escapeControlChars } = require('../escape-control-chars');
 const { Cursors } = require('./cursors');
-const { guarded } = require('./middleware');
+const { withMiddleware } = require('./middleware');
 const { Scripts } = require('./scripts');
 const { endUnused, handleNotice } = require('./status');
-const { refusing, subscribed, unopened } = require('./sinks');
+const { rejectingSink, subscriberSink, lazyConnectSink } = require('./sinks');
 
-/** @typedef {import('./sinks').Way} Way */
+/** @typedef {import('./sinks').CommandSink} CommandSink */
 
 /** Before Node.js 24, a store that a listener enters (`AsyncLocalStorage.enterWith`) stays with the resource. */
 const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
@@ -50,10 +50,10 @@ class Core {
     /** `quit()` was called. */
     this.quitting = false;
     /** Called with errors of promises that nobody handles. @type {(error: any) => void} */
-    this.onUnhandled = (error) => this.tellError(error);
+    this.onUnhandled = (error) => this.emitError(error);
     /** Listeners are called in the async context in which the client was opened. @type {AsyncResource | undefined} */
     this.context = undefined;
-    this.observation = new Observation(this);
+    this.metrics = new ClientMetrics(this);
     /** Its number among the clients of this thread, for metrics. */
     this.number = register(client);
     /** The selected database. */
@@ -63,29 +63,29 @@ class Core {
     /** Why the last attempt to connect failed. @type {Error | undefined} */
     this.lastError = undefined;
     /** `connect()` was called since the last attempt, and the next one does not wait. */
-    this.hurried = false;
+    this.skipRetryDelay = false;
     /** The report of the last failover. @type {import('../..').FailoverReport | undefined} */
     this.lastFailover = undefined;
     /** The node that the own connection leads to. */
     this.node = '';
     /** Further connections. */
-    this.lanes = new LanePool(this);
+    this.auxPool = new AuxPool(this);
     this.subscriber = new Subscriber(this);
     this.watches = new Watches(this);
     this.cursors = new Cursors(this);
     this.scripts = new Scripts();
-    /** Takes commands while the own connection waits for a blocking one. @type {import('./blocking').Detour | undefined} */
-    this.detour = undefined;
+    /** Takes commands while the own connection waits for a blocking one. @type {import('./blocking').BlockingRedirect | undefined} */
+    this.redirect = undefined;
     /** The own connection may not have carried the last write. */
-    this.hasMoved = false;
-    /** Collects commands since `multi({ pipeline: false })`. @type {ReturnType<typeof import('./sinks').collecting> | undefined} */
+    this.lastWriteMayBeOnAux = false;
+    /** Collects commands since `multi({ pipeline: false })`. @type {ReturnType<typeof import('./sinks').transactionSink> | undefined} */
     this.transaction = undefined;
     /** Its CLIENT TRACKING. @type {import('./connection-state').Tracking | undefined} */
     this.tracking = undefined;
-    /** Where commands go. @type {Way} */
-    this.way = this.connection;
-    this.steer();
-    followOptions(this);
+    /** Where commands go. @type {CommandSink} */
+    this.sink = this.connection;
+    this.updateSink();
+    applyOptionChanges(this);
   }
 
   get status() {
@@ -94,25 +94,25 @@ class Core {
 
   set status(status) {
     this.client.status = status;
-    this.steer();
+    this.updateSink();
   }
 
   /** Takes no more commands. */
   beginClosing() {
     this.closing = true;
-    this.steer();
+    this.updateSink();
   }
 
   /** Decides where commands go. Called when something has changed, so that no command has to ask. */
-  steer() {
+  updateSink() {
     const { options } = this;
-    if (this.status === 'wait') this.way = unopened(this);
+    if (this.status === 'wait') this.sink = lazyConnectSink(this);
     // As in ioredis, not before the end: who has awaited a command that fails can connect again.
-    else if (this.closing) this.way = refusing(this, 'closed', this.connection.ended);
-    else if (options.monitor) this.way = refusing(this, 'monitoring');
-    else if (!options.enableOfflineQueue && !this.isConnected) this.way = refusing(this, 'offline');
-    else if (this.subscriber.isExclusive) this.way = subscribed(this);
-    else this.way = guarded(this, this.transaction ?? this.detour ?? this.connection);
+    else if (this.closing) this.sink = rejectingSink(this, 'closed', this.connection.ended);
+    else if (options.monitor) this.sink = rejectingSink(this, 'monitoring');
+    else if (!options.enableOfflineQueue && !this.isConnected) this.sink = rejectingSink(this, 'offline');
+    else if (this.subscriber.isSubscriberMode) this.sink = subscriberSink(this);
+    else this.sink = withMiddleware(this, this.transaction ?? this.redirect ?? this.connection);
   }
 
   open() {
@@ -128,24 +128,24 @@ class Core {
   }
 
   /** Makes the next attempt at once. */
-  hurry() {
-    this.hurried = true;
+  retryNow() {
+    this.skipRetryDelay = true;
     this.connection.native.retryIn(0);
   }
 
   createConnection() {
-    const { observation, options, database } = this;
+    const { metrics, options, database } = this;
     const onNotice = (/** @type {import('../types').Notice} */ notice) => {
       if (notice.kind === 'ended') forgetAtExit(connection);
       // `connect()` was called while it was being closed.
       if (connection !== this.connection) return;
-      observation.notice(notice);
+      metrics.notice(notice);
       handleNotice(this, notice);
       if (notice.kind === 'ready' && this.options.monitor) startMonitoring(this);
     };
     // Inherited, not copied, because secret options are not enumerable.
     const own = database === options.db ? options : Object.assign(Object.create(options), { db: database });
-    const connection = new Connection(own, onNotice, this.onUnhandled, observation);
+    const connection = new Connection(own, onNotice, this.onUnhandled, metrics);
     connection.pushes.onFrame = (frame) => {
       if (!this.subscriber.deliver(frame)) this.emit('push', ...toText(frame));
     };
@@ -156,25 +156,25 @@ class Core {
    * For `connect()` after `disconnect()`, which ends the native half of the connection. As in ioredis, the new one has
    * the same database and subscriptions.
    */
-  revive() {
-    this.lanes.close();
+  reset() {
+    this.auxPool.close();
     this.connection = this.createConnection();
-    this.lanes = new LanePool(this);
+    this.auxPool = new AuxPool(this);
     this.watches = new Watches(this);
     this.subscriber.loss = null;
-    this.detour = undefined;
+    this.redirect = undefined;
     this.transaction = undefined;
     this.quitting = false;
     this.closing = false;
   }
 
   /** The connection that takes ordinary commands; undefined if that would have to be opened. */
-  get ordinary() {
-    return this.detour === undefined ? this.connection : this.detour.lane;
+  get activeConnection() {
+    return this.redirect === undefined ? this.connection : this.redirect.aux;
   }
 
   get connections() {
-    return [this.connection, ...this.lanes.all];
+    return [this.connection, ...this.auxPool.all];
   }
 
   /** At the event `connect`, too, the server is ready. */
@@ -186,17 +186,17 @@ class Core {
   reconnect() {
     if (this.isConnected) this.connection.batch.flush();
     this.connection.native.reconnect();
-    if (!this.options.enableOfflineQueue && !this.closing) this.way = refusing(this, 'offline');
+    if (!this.options.enableOfflineQueue && !this.closing) this.sink = rejectingSink(this, 'offline');
   }
 
   /** Closes when everything is answered. During `quit()`, the status does not tell of a lost connection. */
   disconnect({ isConnected } = { isConnected: this.isConnected }) {
     this.beginClosing();
     if (this.status === 'wait') return endUnused(this);
-    this.lanes.finish();
+    this.auxPool.finish();
     // The native half may have connected already, and would execute what is rejected.
-    if (!isConnected) this.connection.dropBatch();
-    if (isConnected && this.detour === undefined) this.connection.finish();
+    if (!isConnected) this.connection.rejectUnsentBatch();
+    if (isConnected && this.redirect === undefined) this.connection.finish();
     else this.connection.close();
   }
 
@@ -211,10 +211,10 @@ class Core {
   }
 
   /** Prints the error if nobody listens, where an `error` event would end the process. @param {any} thrown */
-  tellError(thrown) {
+  emitError(thrown) {
     const error = thrown instanceof Error ? thrown : new ConnectionError(thrown.message, thrown.code);
     if (this.client.listenerCount('error') > 0) this.emit('error', error);
-    else console.error(visible(`[redis-native] ${error.name}: ${withCode(error)}`));
+    else console.error(escapeControlChars(`[redis-native] ${error.name}: ${messageWithCode(error)}`));
   }
 
   /**

@@ -3,11 +3,11 @@
 const { CURSOR_AT, IDEMPOTENT } = require('../commands/delivery');
 
 /** How many cursors are remembered, because some scans are never finished. */
-const MOST = 10_000;
+const MAX_CURSORS = 10_000;
 
 /** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
 
-/** @typedef {{runId: string}} Process a server process by its run id; empty if unknown */
+/** @typedef {{runId: string}} ServerProcess a server process by its run id; empty if unknown */
 
 /**
  * The scans of a client. A cursor is only valid for one server process: another one, after a restart or
@@ -19,12 +19,12 @@ class Cursors {
   /** @param {import('./core').Core} core */
   constructor(core) {
     this.core = core;
-    /** The server process of this connection, once a scan has asked. @type {Promise<Process> | undefined} */
+    /** The server process of this connection, once a scan has asked. @type {Promise<ServerProcess> | undefined} */
     this.process = undefined;
-    /** That of the previous connection. @type {Promise<Process> | undefined} */
-    this.before = undefined;
+    /** That of the previous connection. @type {Promise<ServerProcess> | undefined} */
+    this.previousProcess = undefined;
     /** How often the connection was replaced. */
-    this.connections = 0;
+    this.reconnectCount = 0;
     /** Cursors from this process. @type {Set<string>} */
     this.own = new Set();
     /** Cursors from earlier processes. @type {Set<string>} */
@@ -33,8 +33,8 @@ class Cursors {
 
   /** The next scan checks whether this connection leads to the same process. */
   connected() {
-    this.connections++;
-    this.before = this.process ?? this.before;
+    this.reconnectCount++;
+    this.previousProcess = this.process ?? this.previousProcess;
     this.process = undefined;
   }
 
@@ -46,52 +46,52 @@ class Cursors {
    */
   async page(name, args, send) {
     const at = CURSOR_AT[name];
-    const place = at === 1 ? name : `${name} ${args[1]}`;
+    const scanId = at === 1 ? name : `${name} ${args[1]}`;
     let cursor = String(args[at]);
     /** @type {any[][]} */
-    let found = [];
+    let pages = [];
     for (;;) {
       const isKnown = this.process !== undefined;
-      const asked = this.identify();
+      const processAtSend = this.identify();
       // In other cases the scan is sent at once, so that later commands cannot overtake it.
-      if (!isKnown && cursor !== '0' && this.own.size > 0) await asked;
-      if (found.length === 0 && this.stale.has(`${place} ${cursor}`)) cursor = '0';
+      if (!isKnown && cursor !== '0' && this.own.size > 0) await processAtSend;
+      if (pages.length === 0 && this.stale.has(`${scanId} ${cursor}`)) cursor = '0';
       const reply = await send(args.with(at, cursor));
       // The connection was replaced meanwhile, so it is unknown which process has answered.
-      if ((await asked) !== (await this.identify())) {
+      if ((await processAtSend) !== (await this.identify())) {
         cursor = '0';
-        found = [];
+        pages = [];
         continue;
       }
       cursor = String(reply[0]);
-      found.push(reply[1]);
+      pages.push(reply[1]);
       // An older scan may still use the same cursor from an earlier process, so this one must not be
       // returned.
-      if (this.stale.has(`${place} ${cursor}`)) continue;
-      if (cursor !== '0') remember(this.own, `${place} ${cursor}`);
-      return [reply[0], found.length > 1 ? found.flat() : reply[1]];
+      if (this.stale.has(`${scanId} ${cursor}`)) continue;
+      if (cursor !== '0') remember(this.own, `${scanId} ${cursor}`);
+      return [reply[0], pages.length > 1 ? pages.flat() : reply[1]];
     }
   }
 
   /** Asks once per connection. */
   identify() {
-    this.process ??= this.compare(this.before);
+    this.process ??= this.compare(this.previousProcess);
     return this.process;
   }
 
   /**
-   * @param {Promise<Process> | undefined} before
-   * @returns {Promise<Process>} the same object for the same process
+   * @param {Promise<ServerProcess> | undefined} previousProcess
+   * @returns {Promise<ServerProcess>} the same object for the same process
    */
-  async compare(before) {
-    const { connections } = this;
-    const { deadline, way } = this.core;
-    const info = await way
+  async compare(previousProcess) {
+    const { reconnectCount } = this;
+    const { deadline, sink } = this.core;
+    const info = await sink
       .request('info', ['info', 'server'], IDEMPOTENT, deadline)
       // If the ACL denies INFO, each connection may lead to another process.
       .catch(() => '');
-    const runId = (connections === this.connections && /^run_id:(\w+)/m.exec(info)?.[1]) || '';
-    const known = await before;
+    const runId = (reconnectCount === this.reconnectCount && /^run_id:(\w+)/m.exec(info)?.[1]) || '';
+    const known = await previousProcess;
     if (known !== undefined && runId !== '' && known.runId === runId) return known;
     for (const cursor of this.own) remember(this.stale, cursor);
     this.own.clear();
@@ -106,7 +106,7 @@ class Cursors {
 function remember(cursors, cursor) {
   cursors.delete(cursor);
   cursors.add(cursor);
-  if (cursors.size > MOST) cursors.delete(/** @type {string} */ (cursors.values().next().value));
+  if (cursors.size > MAX_CURSORS) cursors.delete(/** @type {string} */ (cursors.values().next().value));
 }
 
 exports.Cursors = Cursors;

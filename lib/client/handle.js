@@ -2,7 +2,7 @@
 
 const { EventEmitter } = require('node:events');
 const { STRICT } = require('../commands/delivery');
-const { hide } = require('../non-enumerable');
+const { makeNonEnumerable } = require('../non-enumerable');
 
 /** Methods of an EventEmitter that change its listeners. */
 const LISTENER_METHODS = /** @type {const} */ ([
@@ -21,7 +21,7 @@ const LISTENER_METHODS = /** @type {const} */ ([
  * What an application holds: a core, and how commands are delivered that are called here. `withOptions()` makes another
  * face of the same core. That inherits from the client, so that it has all of its methods, also those that are added later.
  */
-class Face extends EventEmitter {
+class ClientHandle extends EventEmitter {
   constructor() {
     super();
     /** @type {import('./core').Core} */
@@ -31,10 +31,10 @@ class Face extends EventEmitter {
     /** Milliseconds that a command may take. */
     this.deadline = 0;
     /** Flags of every command: `STRICT` if the application has named the deadline. */
-    this.strict = 0;
+    this.deadlineFlags = 0;
     /** Of the helper functions, whose transactions are none of the application's. */
-    this.isOwn = false;
-    for (const property of ['core', 'strict', 'isOwn']) hide(this, property);
+    this.isHelper = false;
+    for (const property of ['core', 'strict', 'isOwn']) makeNonEnumerable(this, property);
   }
 
   /**
@@ -46,33 +46,36 @@ class Face extends EventEmitter {
     if (!['idempotent', 'always', 'never'].includes(retry)) {
       throw new RangeError(`retry is ${String(retry)}, but idempotent, always or never is expected`);
     }
-    if (deadline === undefined) return faceOf(this, { retry });
+    if (deadline === undefined) return deriveHandle(this, { retry });
     if (!Number.isInteger(deadline) || deadline < 1 || deadline > 2 ** 31) {
       throw new RangeError(
         `deadline is ${String(deadline)}, but an integer from 1 to ${2 ** 31} is expected`
       );
     }
-    return faceOf(this, { retry, deadline, strict: STRICT });
+    return deriveHandle(this, { retry, deadline, deadlineFlags: STRICT });
   }
 }
 
 /**
- * @template {Face} T
+ * @template {ClientHandle} T
  * @param {T} client
- * @param {Partial<Pick<Face, 'retry' | 'deadline' | 'strict' | 'isOwn'>>} changes
+ * @param {Partial<Pick<ClientHandle, 'retry' | 'deadline' | 'deadlineFlags' | 'isHelper'>>} changes
  * @returns {T}
  */
-function faceOf(client, { strict, isOwn = client.isOwn, ...changes }) {
-  const face = Object.assign(Object.create(client), changes);
-  Object.defineProperties(face, { strict: { value: strict ?? client.strict }, isOwn: { value: isOwn } });
-  return face;
+function deriveHandle(client, { deadlineFlags, isHelper = client.isHelper, ...changes }) {
+  const handle = Object.assign(Object.create(client), changes);
+  Object.defineProperties(handle, {
+    deadlineFlags: { value: deadlineFlags ?? client.deadlineFlags },
+    isHelper: { value: isHelper }
+  });
+  return handle;
 }
 
 for (const name of LISTENER_METHODS) {
   /** @type {Function} */
   const method = EventEmitter.prototype[name];
-  Object.defineProperty(Face.prototype, name, {
-    /** @this {Face} @param {...unknown} args */
+  Object.defineProperty(ClientHandle.prototype, name, {
+    /** @this {ClientHandle} @param {...unknown} args */
     value(...args) {
       // All faces have the same listeners. The constructor of EventEmitter runs before there is a core.
       method.apply(this.core?.client ?? this, args);
@@ -84,5 +87,5 @@ for (const name of LISTENER_METHODS) {
 }
 
 // One by one, because TypeScript 7 exports types of classes only in this form.
-exports.Face = Face;
-exports.faceOf = faceOf;
+exports.ClientHandle = ClientHandle;
+exports.deriveHandle = deriveHandle;

@@ -29,7 +29,7 @@ const MEMBERS = {
   sendCommand,
   get mode() {
     if (this.options.monitor) return 'monitor';
-    return this.core.subscriber.isExclusive ? 'subscriber' : 'normal';
+    return this.core.subscriber.isSubscriberMode ? 'subscriber' : 'normal';
   },
   /** Commands are always sent together; ioredis counts them only with this option. */
   get autoPipelineQueueSize() {

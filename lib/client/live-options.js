@@ -5,7 +5,7 @@
 const { readHost, readRange } = require('../options/values');
 const { NODE, SENTINEL } = require('../connection/native/login');
 const { addressOf } = require('../connection/native/native-tls');
-const { changeLogin } = require('./native-callbacks');
+const { updateCredentials } = require('./native-callbacks');
 
 /** @typedef {import('./core').Core} Client */
 
@@ -14,7 +14,7 @@ const { changeLogin } = require('./native-callbacks');
  * @param {string} name of an option
  * @param {() => void} changed
  */
-function follow(options, name, changed) {
+function onAssignment(options, name, changed) {
   let value = options[name];
   Object.defineProperty(options, name, {
     configurable: true,
@@ -35,13 +35,14 @@ function follow(options, name, changed) {
 }
 
 /** @param {Client} client */
-function followOptions(client) {
+function applyOptionChanges(client) {
   const { options } = client;
   for (const names of [NODE, SENTINEL])
-    for (const name of Object.values(names)) follow(options, name, () => changeLogin(client, names));
+    for (const name of Object.values(names))
+      onAssignment(options, name, () => updateCredentials(client, names));
   for (const name of ['retryStrategy', 'sentinelRetryStrategy'])
-    follow(options, name, () => client.connection.native.askRetry());
-  follow(options, 'reconnectOnError', () => client.steer());
+    onAssignment(options, name, () => client.connection.native.askRetry());
+  onAssignment(options, 'reconnectOnError', () => client.updateSink());
   if (options.sentinels || options.path) return;
   // A connection keeps the address with which it was created, and is told where that leads now.
   const used = new Map();
@@ -54,7 +55,7 @@ function followOptions(client) {
     use(next);
     for (const { native } of client.connections) for (const one of used.values()) native.translate(one, next);
   };
-  for (const name of ['host', 'port']) follow(options, name, move);
+  for (const name of ['host', 'port']) onAssignment(options, name, move);
 }
 
-module.exports = { followOptions };
+module.exports = { applyOptionChanges };

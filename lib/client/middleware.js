@@ -5,35 +5,36 @@
 const { performance } = require('../clock');
 const { NO_RETRY, TRANSACTION, WAITED, WRITE } = require('../commands/delivery');
 const { TAKE_OFFSET } = require('./wait');
-const { CommandError, ReplyError, named } = require('../errors');
+const { CommandError, ReplyError, withCommandName } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./sinks').Way} Way */
+/** @typedef {import('./sinks').CommandSink} CommandSink */
 
 /** `reconnectOnError` returns this to reconnect and send the command again. */
-const AGAIN = 2;
+const RECONNECT_AND_RESEND = 2;
 
 /**
  * @param {Core} core
- * @param {Way} way
- * @returns {Way} the same if no option concerns it
+ * @param {CommandSink} sink
+ * @returns {CommandSink} the same if no option concerns it
  */
-function guarded(core, way) {
+function withMiddleware(core, sink) {
   const { role, waitReplicas, reconnectOnError } = core.options;
-  let guard = way;
-  if (waitReplicas > 0) guard = durable(core, guard);
+  let wrapped = sink;
+  if (waitReplicas > 0) wrapped = withReplicaWait(core, wrapped);
   // When reading from a replica, its refusal to write is final: another node would refuse, too.
-  if (role !== 'master') guard = readOnly(guard);
-  return reconnectOnError ? reconnecting(core, guard) : guard;
+  if (role !== 'master') wrapped = withoutWriteRetry(wrapped);
+  return reconnectOnError ? withReconnectOnError(core, wrapped) : wrapped;
 }
 
-/** @param {Way} way @returns {Way} */
-function readOnly(way) {
-  const final = (/** @type {number} */ flags) => (flags & WRITE ? flags | NO_RETRY : flags);
+/** @param {CommandSink} sink @returns {CommandSink} */
+function withoutWriteRetry(sink) {
+  const adjustFlags = (/** @type {number} */ flags) => (flags & WRITE ? flags | NO_RETRY : flags);
   return {
-    passes: way.passes,
-    request: (name, args, flags, timeout) => way.request(name, args, final(flags), timeout),
-    requestGroup: (name, commands, flags, timeout) => way.requestGroup(name, commands, final(flags), timeout)
+    allowedCommands: sink.allowedCommands,
+    request: (name, args, flags, timeout) => sink.request(name, args, adjustFlags(flags), timeout),
+    requestGroup: (name, commands, flags, timeout) =>
+      sink.requestGroup(name, commands, adjustFlags(flags), timeout)
   };
 }
 
@@ -41,25 +42,27 @@ function readOnly(way) {
  * Sends WAIT after a write on the same connection, and resolves when enough replicas have the write. Other commands of
  * the connection wait meanwhile, for the replication delay or, without replicas, `waitTimeout`.
  * @param {Core} core
- * @param {Way} way
- * @returns {Way}
+ * @param {CommandSink} sink
+ * @returns {CommandSink}
  */
-function durable(core, way) {
+function withReplicaWait(core, sink) {
   const { waitReplicas, waitTimeout } = core.options;
   const wait = ['wait', String(waitReplicas), String(waitTimeout)];
-  /** @type {Way['requestGroup']} */
+  /** @type {CommandSink['requestGroup']} */
   const requestGroup = async (name, commands, flags, timeout) => {
-    if (!(flags & WRITE)) return way.requestGroup(name, commands, flags, timeout);
+    if (!(flags & WRITE)) return sink.requestGroup(name, commands, flags, timeout);
     const isTransaction = (flags & TRANSACTION) !== 0;
     const all = isTransaction ? flags | WAITED : flags;
-    const replies = await way.requestGroup(name, [...commands, TAKE_OFFSET, wait], all, timeout);
-    const [, reached] = replies.splice(-2);
+    const replies = await sink.requestGroup(name, [...commands, TAKE_OFFSET, wait], all, timeout);
+    const [, replicaCount] = replies.splice(-2);
     const last = replies[replies.length - 1];
     // EXEC returns nil if a watched key has changed.
     const wasExecuted = !(last instanceof ReplyError || (isTransaction && last === null));
-    if (!wasExecuted || reached >= waitReplicas) return replies;
+    if (!wasExecuted || replicaCount >= waitReplicas) return replies;
     const found =
-      reached instanceof ReplyError ? reached.message : `${reached} of ${waitReplicas} replicas have it`;
+      replicaCount instanceof ReplyError
+        ? replicaCount.message
+        : `${replicaCount} of ${waitReplicas} replicas have it`;
     throw new CommandError(
       `${name.toUpperCase()} was executed, but ${found} after ${waitTimeout} ms`,
       'ERR_REDIS_NOT_REPLICATED',
@@ -68,15 +71,15 @@ function durable(core, way) {
     );
   };
   return {
-    passes: way.passes,
+    allowedCommands: sink.allowedCommands,
     requestGroup: (...commands) => core.reportUnhandled(requestGroup(...commands)),
     request(name, args, flags, timeout) {
-      if (!(flags & WRITE)) return way.request(name, args, flags, timeout);
-      const written = requestGroup(name, [args], flags, timeout).then(([reply]) => {
-        if (reply instanceof ReplyError) throw named(reply, String(args[0]));
+      if (!(flags & WRITE)) return sink.request(name, args, flags, timeout);
+      const spelling = requestGroup(name, [args], flags, timeout).then(([reply]) => {
+        if (reply instanceof ReplyError) throw withCommandName(reply, String(args[0]));
         return reply;
       });
-      return core.reportUnhandled(written);
+      return core.reportUnhandled(spelling);
     }
   };
 }
@@ -86,43 +89,43 @@ function durable(core, way) {
  * @param {unknown} error
  * @returns {boolean} whether the command is to be sent again
  */
-function reconnectFor(core, error) {
+function applyReconnectOnError(core, error) {
   if (!(error instanceof ReplyError)) return false;
-  const verdict = core.options.reconnectOnError?.(error);
-  if (verdict !== true && verdict !== 1 && verdict !== AGAIN) return false;
+  const decision = core.options.reconnectOnError?.(error);
+  if (decision !== true && decision !== 1 && decision !== RECONNECT_AND_RESEND) return false;
   core.reconnect();
-  return verdict === AGAIN;
+  return decision === RECONNECT_AND_RESEND;
 }
 
 /**
  * Sends a command again until its deadline, as often as the application wants.
  * @param {Core} core
- * @param {Way} way
- * @returns {Way}
+ * @param {CommandSink} sink
+ * @returns {CommandSink}
  */
-function reconnecting(core, way) {
-  /** @type {Way['request']} */
+function withReconnectOnError(core, sink) {
+  /** @type {CommandSink['request']} */
   const request = async (name, args, flags, timeout) => {
     const { database } = core;
     const end = performance.now() + timeout;
-    let send = () => way.request(name, args, flags, timeout);
+    let send = () => sink.request(name, args, flags, timeout);
     for (;;) {
       try {
         return await send();
       } catch (error) {
         const left = Math.ceil(end - performance.now());
-        if (!reconnectFor(core, error) || left < 1) throw error;
+        if (!applyReconnectOnError(core, error) || left < 1) throw error;
         // On another connection, because the database of this one may have changed meanwhile.
         send = () =>
-          core.lanes.run((lane) => lane.request(name, args, flags, left), { limit: left, database });
+          core.auxPool.run((aux) => aux.request(name, args, flags, left), { limit: left, database });
       }
     }
   };
   return {
-    passes: way.passes,
-    requestGroup: (...commands) => way.requestGroup(...commands),
+    allowedCommands: sink.allowedCommands,
+    requestGroup: (...commands) => sink.requestGroup(...commands),
     request: (...command) => core.reportUnhandled(request(...command))
   };
 }
 
-module.exports = { guarded, reconnectFor };
+module.exports = { withMiddleware, applyReconnectOnError };

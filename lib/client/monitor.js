@@ -2,7 +2,7 @@
 
 const { constants } = require('node:buffer');
 const { IDEMPOTENT } = require('../commands/delivery');
-const { closed } = require('../errors');
+const { closedError } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 
@@ -18,7 +18,7 @@ async function startMonitoring(core) {
     core.status = 'monitoring';
     core.emit('monitoring');
   } catch (error) {
-    core.tellError(error);
+    core.emitError(error);
   }
 }
 
@@ -29,18 +29,19 @@ async function startMonitoring(core) {
 function monitor(client) {
   const second = client.duplicate({ monitor: true, lazyConnect: false });
   return new Promise((resolve, reject) => {
-    const forget = () => second.off('monitoring', begun).off('end', ended).off('error', refused);
-    const begun = () => {
-      forget();
+    const removeListeners = () =>
+      second.off('monitoring', onMonitoring).off('end', onEnd).off('error', onError);
+    const onMonitoring = () => {
+      removeListeners();
       resolve(second);
     };
-    const ended = () => refused(closed());
-    const refused = (/** @type {unknown} */ error) => {
-      forget();
+    const onEnd = () => onError(closedError());
+    const onError = (/** @type {unknown} */ error) => {
+      removeListeners();
       second.disconnect();
       reject(error);
     };
-    second.on('monitoring', begun).on('end', ended).on('error', refused);
+    second.on('monitoring', onMonitoring).on('end', onEnd).on('error', onError);
   });
 }
 

@@ -28,31 +28,31 @@ const answers = new WeakMap();
 function currentPassword(client, names) {
   const known = answers.get(client) ?? new Map();
   answers.set(client, known);
-  const answer = /** @type {Answer} */ (known.get(names) ?? {});
-  known.set(names, answer);
-  if (answer.next) return answer.next;
-  const next = callFunction(client.options, names)
+  const handleNativeRequest = /** @type {Answer} */ (known.get(names) ?? {});
+  known.set(names, handleNativeRequest);
+  if (handleNativeRequest.next) return handleNativeRequest.next;
+  const next = callPasswordFunction(client.options, names)
     .then((password) => {
-      answer.last = password;
+      handleNativeRequest.last = password;
     })
-    .catch((error) => client.tellError(error))
+    .catch((error) => client.emitError(error))
     .then(() => {
       forget();
-      return answer.last;
+      return handleNativeRequest.last;
     });
   const forget = () => {
     clearTimeout(timer);
-    if (answer.next === next) answer.next = undefined;
+    if (handleNativeRequest.next === next) handleNativeRequest.next = undefined;
   };
   // By then the connection that asked has given up, and the next one calls again.
   const timer = setTimeout(forget, client.options.connectTimeout || DEFAULTS.connectTimeout);
   timer.unref();
-  answer.next = next;
+  handleNativeRequest.next = next;
   return next;
 }
 
 /** @param {Options} options @param {Names} names */
-async function callFunction(options, names) {
+async function callPasswordFunction(options, names) {
   const { [names.password]: password } = options;
   try {
     // A plain password may have been assigned meanwhile.
@@ -73,9 +73,9 @@ async function callFunction(options, names) {
  * @param {import('../types').NoticeOf<'login' | 'translate'>} question
  * @param {import('../connection/connection').Connection} [connection] that asks
  */
-async function answer(client, question, { native } = client.connection) {
+async function handleNativeRequest(client, question, { native } = client.connection) {
   if (question.kind === 'translate')
-    return native.translate(question.node, translated(client, question.node));
+    return native.translate(question.node, mapAddress(client, question.node));
   const names = question.sentinels ? SENTINEL : NODE;
   const password = await currentPassword(client, names);
   native.setLogin(names === SENTINEL, loginAs(client.options, names, password));
@@ -86,7 +86,7 @@ async function answer(client, question, { native } = client.connection) {
  * @param {Client} client
  * @param {import('../..').Address} announced
  */
-function translated(client, announced) {
+function mapAddress(client, announced) {
   const { options } = client;
   // The native half looks up addresses in an object by itself.
   if (typeof options.natMap !== 'function') return announced;
@@ -94,7 +94,7 @@ function translated(client, announced) {
     const found = options.natMap(`${announced.host}:${announced.port}`);
     return found?.host ? { host: String(found.host), port: Number(found.port) } : announced;
   } catch (error) {
-    client.tellError(error);
+    client.emitError(error);
     return announced;
   }
 }
@@ -104,10 +104,10 @@ function translated(client, announced) {
  * @param {Client} client
  * @param {Names} names
  */
-function changeLogin(client, names) {
+function updateCredentials(client, names) {
   answers.get(client)?.delete(names);
   const login = loginOf(client.options, names);
   for (const { native } of client.connections) native.setLogin(names === SENTINEL, login);
 }
 
-module.exports = { answer, changeLogin };
+module.exports = { handleNativeRequest, updateCredentials };

@@ -3,55 +3,55 @@
 // Sends the commands of a pipeline, and assigns the replies.
 
 const { BYTES, IDEMPOTENT, TRANSACTION, WRITE, deliveryFlags, withRetry } = require('../commands/delivery');
-const { changesOfRead, unsafeTogether } = require('../commands/pipeline-safety');
-const { ReplyError, named } = require('../errors');
-const { reconnectFor } = require('./middleware');
-const { flagsWithin, send } = require('./routes');
-const { answerCallbacks, replyTransformer } = require('./callbacks');
+const { writesAfterReads, unsafeToRetry } = require('../commands/pipeline-safety');
+const { ReplyError, withCommandName } = require('../errors');
+const { applyReconnectOnError } = require('./middleware');
+const { flagsInTransaction, send } = require('./routes');
+const { invokeCallbacks, replyTransformer } = require('./callbacks');
 const { toObject } = require('../connection/replies/hash-object');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
-const { endOfRun, sendRun } = require('./read-coalescing');
+const { endOfReadGroup, sendReadGroup } = require('./read-coalescing');
 
 /** @typedef {import('./redis').Redis} Redis */
-/** @typedef {import('./pipeline').Queued} Queued */
-/** @typedef {import('./pipeline').Outcome} Outcome */
+/** @typedef {import('./pipeline').QueuedCommand} QueuedCommand */
+/** @typedef {import('./pipeline').Result} Result */
 
 /**
  * Sends the commands of `pipeline()` in order, each as a request that is retried by itself. A transaction is
  * one request, and so are equal reads in a row.
  * @param {Redis} client
- * @param {Queued[]} queue
- * @returns {Promise<Outcome[]>}
+ * @param {QueuedCommand[]} queue
+ * @returns {Promise<Result[]>}
  */
-async function sendQueue(client, queue) {
-  /** @type {Array<Promise<Outcome[]>>} */
+async function execPipeline(client, queue) {
+  /** @type {Array<Promise<Result[]>>} */
   const sent = [];
-  const unsafe = unsafeTogether(queue);
+  const unsafe = unsafeToRetry(queue);
   const lastExec = queue.findLastIndex(({ name }) => name === 'exec');
   for (let at = 0; at < queue.length; ) {
     const isTransaction = queue[at].name === 'multi' && at < lastExec;
-    let end = endOfRun(client, queue, at, unsafe);
+    let end = endOfReadGroup(client, queue, at, unsafe);
     while (isTransaction && queue[end - 1].name !== 'exec') end++;
-    if (isTransaction) sent.push(sendInner(client, queue.slice(at, end), unsafe));
-    else if (end > at + 1) sent.push(sendRun(client, queue.slice(at, end), unsafe));
+    if (isTransaction) sent.push(sendNestedTransaction(client, queue.slice(at, end), unsafe));
+    else if (end > at + 1) sent.push(sendReadGroup(client, queue.slice(at, end), unsafe));
     else sent.push(sendOne(client, queue[at], unsafe));
     at = end;
   }
   const [first, ...others] = await Promise.all(sent);
-  for (const outcomes of others) for (const one of outcomes) first.push(one);
-  return answerCallbacks(queue, first, 0);
+  for (const results of others) for (const one of results) first.push(one);
+  return invokeCallbacks(queue, first, 0);
 }
 
 /**
  * @param {Redis} client
- * @param {Queued} queued
- * @param {Set<Queued> | undefined} unsafe
- * @returns {Promise<Outcome[]>}
+ * @param {QueuedCommand} queued
+ * @param {Set<QueuedCommand> | undefined} unsafe
+ * @returns {Promise<Result[]>}
  */
 function sendOne(client, queued, unsafe) {
   const { name, args, asBytes, script } = queued;
-  /** @param {any} error @returns {Outcome[]} */
+  /** @param {any} error @returns {Result[]} */
   const failed = (error) => [[error]];
   try {
     const flags = unsafe?.has(queued)
@@ -70,18 +70,21 @@ function sendOne(client, queued, unsafe) {
  * Sends a transaction that is a part of a pipeline. The results are those of the server: `QUEUED` for its
  * commands, and an array for EXEC.
  * @param {Redis} client
- * @param {Queued[]} queue
- * @param {Set<Queued> | undefined} unsafe
- * @returns {Promise<Outcome[]>}
+ * @param {QueuedCommand[]} queue
+ * @param {Set<QueuedCommand> | undefined} unsafe
+ * @returns {Promise<Result[]>}
  */
-async function sendInner(client, queue, unsafe) {
+async function sendNestedTransaction(client, queue, unsafe) {
   try {
-    const replies = signed(client, queue, await request(client, queue, unsafe));
+    const replies = inspectErrors(client, queue, await requestTransaction(client, queue, unsafe));
     const executed = replies.pop();
-    const outcomes = replies.map((reply, i) =>
-      outcome(Buffer.isBuffer(reply) && !queue[i].asBytes ? String(reply) : reply)
+    const results = replies.map((reply, i) =>
+      toResult(Buffer.isBuffer(reply) && !queue[i].asBytes ? String(reply) : reply)
     );
-    return [...outcomes, outcome(Array.isArray(executed) ? values(client, queue, executed) : executed)];
+    return [
+      ...results,
+      toResult(Array.isArray(executed) ? convertExecReply(client, queue, executed) : executed)
+    ];
   } catch (error) {
     return queue.map(() => [error]);
   }
@@ -91,15 +94,15 @@ async function sendInner(client, queue, unsafe) {
  * Sends the commands of `multi()` as one request, from MULTI to EXEC. No other command of this client gets
  * between them, and after a lost connection either all are sent again or none.
  * @param {Redis} client
- * @param {Queued[]} queue
- * @returns {Promise<Outcome[] | null>} null if a watched key has changed
+ * @param {QueuedCommand[]} queue
+ * @returns {Promise<Result[] | null>} null if a watched key has changed
  */
-function sendTransaction(client, queue) {
+function execTransaction(client, queue) {
   // Not `async`, which would create more promises for each transaction.
-  return request(client, queue, changesOfRead(queue)).then(
-    (replies) => conclude(client, queue, signed(client, queue, replies)),
+  return requestTransaction(client, queue, writesAfterReads(queue)).then(
+    (replies) => settleTransaction(client, queue, inspectErrors(client, queue, replies)),
     (error) => {
-      answerCallbacks(queue, Array(queue.length).fill([error]), 0);
+      invokeCallbacks(queue, Array(queue.length).fill([error]), 0);
       throw error;
     }
   );
@@ -107,43 +110,43 @@ function sendTransaction(client, queue) {
 
 /**
  * @param {Redis} client
- * @param {Queued[]} queue
+ * @param {QueuedCommand[]} queue
  * @param {any[]} replies
- * @returns {Outcome[] | null}
+ * @returns {Result[] | null}
  */
-function conclude(client, queue, replies) {
+function settleTransaction(client, queue, replies) {
   const executed = replies.pop();
   if (Array.isArray(executed)) {
-    const outcomes = values(client, queue, executed);
-    for (let i = 0; i < outcomes.length; i++) outcomes[i] = outcome(outcomes[i]);
-    return answerCallbacks(queue, outcomes, 1);
+    const results = convertExecReply(client, queue, executed);
+    for (let i = 0; i < results.length; i++) results[i] = toResult(results[i]);
+    return invokeCallbacks(queue, results, 1);
   }
   // Not executed: each command has only the reply that it got when it was queued.
   const queued = queue.map((_, i) =>
     replies[i] instanceof Error ? replies[i] : String(replies[i] ?? 'QUEUED')
   );
-  answerCallbacks(queue, queued.map(outcome), 0);
+  invokeCallbacks(queue, queued.map(toResult), 0);
   if (executed === null) return null;
   const previousErrors = replies.filter((reply) => reply instanceof ReplyError);
   throw Object.assign(executed, { previousErrors });
 }
 
-/** @param {unknown} reply @returns {Outcome} */
-const outcome = (reply) => (reply instanceof Error ? [reply] : [null, reply]);
+/** @param {unknown} reply @returns {Result} */
+const toResult = (reply) => (reply instanceof Error ? [reply] : [null, reply]);
 
 /**
  * @param {Redis} client
- * @param {Queued[]} queue with MULTI in front and EXEC at its end
- * @param {Set<Queued> | undefined} unsafe
+ * @param {QueuedCommand[]} queue with MULTI in front and EXEC at its end
+ * @param {Set<QueuedCommand> | undefined} unsafe
  * @returns {Promise<any[]>} the replies, errors among them
  */
-function request(client, queue, unsafe) {
+function requestTransaction(client, queue, unsafe) {
   try {
-    const { commands, flags, asBytes } = inOnePiece(queue, unsafe);
+    const { commands, flags, asBytes } = toTransactionRequest(queue, unsafe);
     const { core } = client;
-    const all = withRetry(asBytes ? flags | BYTES : flags, client.retry) | client.strict;
-    const execute = () => core.way.requestGroup('exec', commands, all, client.deadline);
-    return core.watches.execute(commands, execute, client.isOwn);
+    const all = withRetry(asBytes ? flags | BYTES : flags, client.retry) | client.deadlineFlags;
+    const execute = () => core.sink.requestGroup('exec', commands, all, client.deadline);
+    return core.watches.execute(commands, execute, client.isHelper);
   } catch (error) {
     return Promise.reject(error);
   }
@@ -151,25 +154,26 @@ function request(client, queue, unsafe) {
 
 /**
  * @param {Redis} client
- * @param {Queued[]} queue
+ * @param {QueuedCommand[]} queue
  * @param {any[]} replies
  */
-function signed(client, queue, replies) {
-  for (let i = 0; i < replies.length; i++) sign(replies[i], queue[i]);
-  if (client.options.reconnectOnError) replies.flat().some((reply) => reconnectFor(client.core, reply));
+function inspectErrors(client, queue, replies) {
+  for (let i = 0; i < replies.length; i++) tagError(replies[i], queue[i]);
+  if (client.options.reconnectOnError)
+    replies.flat().some((reply) => applyReconnectOnError(client.core, reply));
   return replies;
 }
 
-/** @param {Queued[]} queue */
+/** @param {QueuedCommand[]} queue */
 const wantsBytes = (queue) => queue.some(({ asBytes }) => asBytes);
 
 /**
  * A transaction as one request. It is safe to repeat only if each command is, and if no command changes what an
  * earlier one has read. It is a write if one of its commands is.
- * @param {Queued[]} queue with MULTI in front and EXEC at its end
- * @param {Set<Queued> | undefined} unsafe
+ * @param {QueuedCommand[]} queue with MULTI in front and EXEC at its end
+ * @param {Set<QueuedCommand> | undefined} unsafe
  */
-function inOnePiece(queue, unsafe) {
+function toTransactionRequest(queue, unsafe) {
   /** @type {import('../connection/encode').Argument[][]} */
   const commands = [];
   let flags = TRANSACTION;
@@ -181,7 +185,7 @@ function inOnePiece(queue, unsafe) {
     const { name, args, script } = queue[i];
     let own = args;
     if (i > 0 && i < last) {
-      const within = script ? script.flags : flagsWithin(name, args);
+      const within = script ? script.flags : flagsInTransaction(name, args);
       flags = (flags & (within | ~IDEMPOTENT)) | (within & WRITE);
     }
     if (script && !withText?.has(script.sha)) {
@@ -198,25 +202,25 @@ function inOnePiece(queue, unsafe) {
 /**
  * Adds the name of the command to an error.
  * @param {unknown} reply
- * @param {Queued} queued
+ * @param {QueuedCommand} queued
  */
-function sign(reply, { args }) {
-  if (reply instanceof ReplyError) named(reply, /** @type {string} */ (args[0]));
+function tagError(reply, { args }) {
+  if (reply instanceof ReplyError) withCommandName(reply, /** @type {string} */ (args[0]));
 }
 
 /**
  * Converts the reply to EXEC: each part as its command wants it.
  * @param {Redis} client
- * @param {Queued[]} queue with MULTI in front and EXEC at its end
+ * @param {QueuedCommand[]} queue with MULTI in front and EXEC at its end
  * @param {any[]} executed
  */
-function values(client, queue, executed) {
+function convertExecReply(client, queue, executed) {
   const legacy = client.core.hasLegacyShapes;
   const asBytes = wantsBytes(queue);
   return executed.map((reply, i) => {
     const queued = queue[i + 1];
     if (reply instanceof Error) {
-      sign(reply, queued);
+      tagError(reply, queued);
       return reply;
     }
     // If one command wants Buffers, the whole reply to EXEC has Buffers.
@@ -233,4 +237,4 @@ function values(client, queue, executed) {
   });
 }
 
-module.exports = { sendQueue, sendTransaction };
+module.exports = { execPipeline, execTransaction };

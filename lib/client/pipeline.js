@@ -1,26 +1,26 @@
 'use strict';
 
-const { commandArguments, refuseLongList } = require('../commands/arguments');
+const { commandArguments, checkListLength } = require('../commands/arguments');
 const { addCommandMethods } = require('./command-methods');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
-const { sendQueue, sendTransaction } = require('./pipeline-exec');
+const { execPipeline, execTransaction } = require('./pipeline-exec');
 
 /**
- * @typedef {object} Queued
+ * @typedef {object} QueuedCommand
  * @property {string} name
  * @property {import('../connection/encode').Argument[]} args
  * @property {boolean} asBytes
  * @property {((error: any, value?: any) => void) | undefined} callback
- * @property {AddedScript} [script]
+ * @property {DefinedScript} [script]
  */
 
-/** @typedef {import('./scripts').AddedScript} AddedScript */
-/** @typedef {[error: unknown, value?: unknown]} Outcome of one command */
+/** @typedef {import('./scripts').DefinedScript} DefinedScript */
+/** @typedef {[error: unknown, value?: unknown]} Result of one command */
 
-/** MULTI and EXEC are the same objects in all transactions. @param {string} name @returns {Queued} */
-const bracket = (name) => ({ name, args: [name], asBytes: false, callback: undefined });
-const MULTI = bracket('multi');
-const EXEC = bracket('exec');
+/** MULTI and EXEC are the same objects in all transactions. @param {string} name @returns {QueuedCommand} */
+const sharedCommand = (name) => ({ name, args: [name], asBytes: false, callback: undefined });
+const MULTI = sharedCommand('multi');
+const EXEC = sharedCommand('exec');
 
 /**
  * Commands collected by `pipeline()` or `multi()`. Every command is a method that returns the
@@ -35,24 +35,24 @@ class Pipeline {
   constructor(client, atomic) {
     this.redis = client;
     this._atomic = atomic;
-    /** @type {Queued[]} */
+    /** @type {QueuedCommand[]} */
     this._queue = [];
     /** Commands that `exec()` has sent. */
     this._sent = 0;
     /** What `exec()` returned last. @type {Promise<unknown> | undefined} */
-    this._answer = undefined;
+    this._result = undefined;
     /** Set if code has asked for `promise` before `exec()`. @type {Promise<any> | undefined} */
-    this._announced = undefined;
-    /** @type {((answer: Promise<unknown>) => void) | undefined} */
-    this._announce = undefined;
+    this._earlyPromise = undefined;
+    /** @type {((result: Promise<unknown>) => void) | undefined} */
+    this._resolveEarlyPromise = undefined;
     /** Transactions that `multi()` began and no `exec()` has ended. */
-    this._open = 0;
+    this._openTransactions = 0;
     // Scripts of this client are methods, too.
-    const own = client.core?.scripts.pipelineMethods;
-    if (own) Object.setPrototypeOf(this, own);
+    const scriptMethods = client.core?.scripts.pipelineMethods;
+    if (scriptMethods) Object.setPrototypeOf(this, scriptMethods);
     // As in ioredis, `length` includes MULTI.
     if (atomic) {
-      this._open = 1;
+      this._openTransactions = 1;
       this._queue.push(MULTI);
     }
   }
@@ -71,33 +71,33 @@ class Pipeline {
 
   /** What `exec()` returns, also for code that is called before it. @returns {Promise<any>} */
   get promise() {
-    if (this._answer !== undefined) return this._answer;
-    this._announced ??= this.redis.core.reportUnhandled(
+    if (this._result !== undefined) return this._result;
+    this._earlyPromise ??= this.redis.core.reportUnhandled(
       new Promise((resolve) => {
-        this._announce = resolve;
+        this._resolveEarlyPromise = resolve;
       })
     );
-    return this._announced;
+    return this._earlyPromise;
   }
 
   /**
    * @param {string} name
    * @param {any[]} given
    * @param {boolean} [asBytes]
-   * @param {string} [written] the name as it is sent
+   * @param {string} [spelling] the name as it is sent
    */
-  _add(name, given, asBytes = false, written = name) {
+  _add(name, given, asBytes = false, spelling = name) {
     const callback = takeCallback(given);
     const args = commandArguments(name, transformArguments(name, given), this.redis.options.keyPrefix);
-    args[0] = written;
+    args[0] = spelling;
     return this._enqueue({ name, args, asBytes, callback });
   }
 
-  /** @param {Queued} queued */
+  /** @param {QueuedCommand} queued */
   _enqueue(queued) {
     // After `exec()` another transaction begins.
-    if (this._atomic && this._open === 0) {
-      this._open = 1;
+    if (this._atomic && this._openTransactions === 0) {
+      this._openTransactions = 1;
       this._queue.push(MULTI);
     }
     this._queue.push(queued);
@@ -121,15 +121,15 @@ class Pipeline {
 
   /** Begins a transaction, which the next `exec()` ends. */
   multi() {
-    this._open++;
+    this._openTransactions++;
     return this._add('multi', []);
   }
 
   /** @param {any[][]} commands name, arguments and perhaps a callback */
   addBatch(commands) {
-    refuseLongList(commands);
+    checkListLength(commands);
     for (const command of commands) {
-      refuseLongList(command);
+      checkListLength(command);
       const [given, ...args] = command;
       const name = String(given);
       const method = Reflect.get(this, name);
@@ -146,19 +146,19 @@ class Pipeline {
    * @returns {any}
    */
   exec(callback) {
-    if (this._open > 0) {
-      this._open--;
+    if (this._openTransactions > 0) {
+      this._openTransactions--;
       if (!this._atomic) return this._add('exec', callback ? [callback] : []);
       this._queue.push(EXEC);
     }
     const queue = this._queue;
-    if (queue.length > 0 || this._answer === undefined) {
+    if (queue.length > 0 || this._result === undefined) {
       this._queue = [];
       this._sent += queue.length;
-      this._answer = this.redis.core.reportUnhandled(this._run(queue));
-      this._announce?.(this._answer);
+      this._result = this.redis.core.reportUnhandled(this._run(queue));
+      this._resolveEarlyPromise?.(this._result);
     }
-    return nodeify(this._answer, callback);
+    return nodeify(this._result, callback);
   }
 
   /** The same as `exec()`: each command has its own kind of reply. @param {(error: any, results?: any) => void} [callback] */
@@ -166,10 +166,10 @@ class Pipeline {
     return this.exec(callback);
   }
 
-  /** @param {Queued[]} queue @returns {Promise<Outcome[] | null>} */
+  /** @param {QueuedCommand[]} queue @returns {Promise<Result[] | null>} */
   _run(queue) {
     if (queue.length === 0) return Promise.resolve([]);
-    return (this._atomic ? sendTransaction : sendQueue)(this.redis, queue);
+    return (this._atomic ? execTransaction : execPipeline)(this.redis, queue);
   }
 }
 

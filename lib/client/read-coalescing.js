@@ -2,15 +2,15 @@
 
 const table = require('../commands/command-table');
 const { CURSOR_AT, IDEMPOTENT, wantedAs, withRetry } = require('../commands/delivery');
-const { ReplyError, named } = require('../errors');
+const { ReplyError, withCommandName } = require('../errors');
 const { replyTransformer } = require('./callbacks');
 const { sendCommand } = require('./routes');
 
 /** All replies of a run are decoded without a turn of the event loop, so it must not be too long. */
-const LONGEST_RUN = 128;
+const MAX_COALESCED_READS = 128;
 
 /** @typedef {import('./redis').Redis} Redis */
-/** @typedef {import('./pipeline').Queued} Queued */
+/** @typedef {import('./pipeline').QueuedCommand} QueuedCommand */
 
 /**
  * Plain reads can share one request and one promise, because it is safe to repeat them together. Not scans,
@@ -24,8 +24,8 @@ const isPlainRead = (name) => table[name] !== undefined && table[name][0] === 'r
  * handles each command or reply.
  * @param {Redis & {sendCommand?: Function}} client
  */
-const mayShare = ({ core, sendCommand: own }) =>
-  own === sendCommand &&
+const canCoalesce = ({ core, sendCommand: ownSendCommand }) =>
+  ownSendCommand === sendCommand &&
   core.transaction === undefined &&
   core.options.reconnectOnError === undefined &&
   !core.hasLegacyShapes;
@@ -33,15 +33,15 @@ const mayShare = ({ core, sendCommand: own }) =>
 /**
  * The end of the run of equal reads that begins at `start`. Other commands are runs of one.
  * @param {Redis & {sendCommand?: Function}} client
- * @param {Queued[]} queue
+ * @param {QueuedCommand[]} queue
  * @param {number} start
- * @param {Set<Queued> | undefined} unsafe
+ * @param {Set<QueuedCommand> | undefined} unsafe
  */
-function endOfRun(client, queue, start, unsafe) {
+function endOfReadGroup(client, queue, start, unsafe) {
   const { name, asBytes } = queue[start];
   let end = start + 1;
-  if (!isPlainRead(name) || !mayShare(client) || replyTransformer(name)) return end;
-  const limit = Math.min(queue.length, start + LONGEST_RUN);
+  if (!isPlainRead(name) || !canCoalesce(client) || replyTransformer(name)) return end;
+  const limit = Math.min(queue.length, start + MAX_COALESCED_READS);
   const isUnsafe = unsafe?.has(queue[start]);
   while (
     end < limit &&
@@ -56,27 +56,29 @@ function endOfRun(client, queue, start, unsafe) {
 /**
  * Sends the same read with different arguments.
  * @param {Redis & {sendCommand?: Function}} client
- * @param {Queued[]} run
- * @param {Set<Queued> | undefined} unsafe contains the whole run or none of it
- * @returns {Promise<import('./pipeline').Outcome[]>}
+ * @param {QueuedCommand[]} reads
+ * @param {Set<QueuedCommand> | undefined} unsafe contains the whole run or none of it
+ * @returns {Promise<import('./pipeline').Result[]>}
  */
-async function sendRun(client, run, unsafe) {
-  const [{ name, asBytes }] = run;
+async function sendReadGroup(client, reads, unsafe) {
+  const [{ name, asBytes }] = reads;
   try {
     const { core } = client;
-    const flags = withRetry(unsafe?.has(run[0]) ? 0 : IDEMPOTENT, client.retry);
-    const replies = await core.way.requestGroup(
+    const flags = withRetry(unsafe?.has(reads[0]) ? 0 : IDEMPOTENT, client.retry);
+    const replies = await core.sink.requestGroup(
       name,
-      run.map(({ args }) => args),
-      flags | wantedAs(name, asBytes) | client.strict,
+      reads.map(({ args }) => args),
+      flags | wantedAs(name, asBytes) | client.deadlineFlags,
       client.deadline
     );
     return replies.map((reply, i) =>
-      reply instanceof ReplyError ? [named(reply, /** @type {string} */ (run[i].args[0]))] : [null, reply]
+      reply instanceof ReplyError
+        ? [withCommandName(reply, /** @type {string} */ (reads[i].args[0]))]
+        : [null, reply]
     );
   } catch (error) {
-    return run.map(() => [error]);
+    return reads.map(() => [error]);
   }
 }
 
-module.exports = { endOfRun, sendRun };
+module.exports = { endOfReadGroup, sendReadGroup };

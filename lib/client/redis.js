@@ -4,8 +4,8 @@ const { nextTick, setTimeout } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const { LOCAL, WRITE, withRetry } = require('../commands/delivery');
 const { checkNode } = require('../connection/native/find-native');
-const { CLOSE_LIMIT } = require('../connection/durations');
-const { RedisError, closed } = require('../errors');
+const { CLOSE_TIMEOUT_MS } = require('../connection/durations');
+const { RedisError, closedError } = require('../errors');
 const { SECRETS, hideSecrets } = require('../non-enumerable');
 const { monitor } = require('./monitor');
 const { statsOf } = require('../metrics/stats');
@@ -14,7 +14,7 @@ const { parseArguments } = require('../options/connection-string');
 const { addIoredisMembers } = require('./ioredis-members');
 const { addCommandMethods } = require('./command-methods');
 const { Core } = require('./core');
-const { Face } = require('./handle');
+const { ClientHandle } = require('./handle');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
 const { Pipeline } = require('./pipeline');
 const { send } = require('./routes');
@@ -26,7 +26,7 @@ const { beginTransaction } = require('./sinks');
  * The client, with the methods of ioredis. Each command is a method that returns a promise and accepts a
  * callback. Strings are returned as strings, hashes as objects, missing keys as `null`.
  */
-class Redis extends Face {
+class Redis extends ClientHandle {
   /** @param {...any} args as ioredis: port, host and options, a URL, a socket path, or options */
   constructor(...args) {
     super();
@@ -55,9 +55,9 @@ class Redis extends Face {
       return nodeify(core.reportUnhandled(Promise.reject(busy)), callback);
     }
     const isOver = core.closing;
-    if (isOver) core.revive();
-    const attempt = nextAttempt(core);
-    if (core.status === 'reconnecting' && !isOver) core.hurry();
+    if (isOver) core.reset();
+    const attempt = waitForNextAttempt(core);
+    if (core.status === 'reconnecting' && !isOver) core.retryNow();
     else core.open();
     return nodeify(core.reportUnhandled(attempt), callback);
   }
@@ -73,7 +73,7 @@ class Redis extends Face {
 
   /** Any command by its name. @param {string} name @param {...any} args */
   call(name, ...args) {
-    return command(this, String(name).toLowerCase(), args, false, String(name));
+    return runCommand(this, String(name).toLowerCase(), args, false, String(name));
   }
 
   /** The name of `call()` in node_redis. @param {string} name @param {...any} args */
@@ -83,7 +83,7 @@ class Redis extends Face {
 
   /** Any command by its name, with Buffers instead of strings in the reply. @param {string} name @param {...any} args */
   callBuffer(name, ...args) {
-    return command(this, String(name).toLowerCase(), args, true, String(name));
+    return runCommand(this, String(name).toLowerCase(), args, true, String(name));
   }
 
   /**
@@ -143,8 +143,10 @@ class Redis extends Face {
     const { core } = this;
     const isOver = core.quitting || core.status === 'end';
     core.quitting = true;
-    const goodbye = isOver ? core.connection.ended.then(() => Promise.reject(closed())) : sayGoodbye(core);
-    return nodeify(core.reportUnhandled(goodbye), callback);
+    const result = isOver
+      ? core.connection.ended.then(() => Promise.reject(closedError()))
+      : quitGracefully(core);
+    return nodeify(core.reportUnhandled(result), callback);
   }
 
   /** @param {boolean} [reconnect] connect again instead of closing */
@@ -167,7 +169,7 @@ class Redis extends Face {
  * @param {import('./core').Core} client
  * @returns {Promise<void>}
  */
-function nextAttempt(client) {
+function waitForNextAttempt(client) {
   const events = ['connecting', 'ready', 'reconnecting', 'end'];
   const { lastError: earlier } = client;
   let hasBegun = false;
@@ -182,22 +184,22 @@ function nextAttempt(client) {
       for (const event of events) client.client.off(event, settle);
       if (client.status === 'ready') resolve();
       else if (client.lastError !== earlier) reject(client.lastError);
-      else reject(closed());
+      else reject(closedError());
     };
     for (const event of events) client.client.on(event, settle);
   });
 }
 
 /** @param {Core} core @returns {Promise<'OK'>} */
-async function sayGoodbye(core) {
-  const { connection, deadline, lanes } = core;
-  const others = lanes.unanswered();
+async function quitGracefully(core) {
+  const { connection, deadline, auxPool } = core;
+  const others = auxPool.pendingReplies();
   // QUIT is sent after commands that still wait for a connection, and those of other connections may need this one.
-  if (core.status === 'ready' || connection.isAnswering || others.length > 0) {
+  if (core.status === 'ready' || connection.hasPendingRequests || others.length > 0) {
     const quit = () => connection.request('quit', ['quit'], withRetry(WRITE | LOCAL, 'never'), deadline);
     const last = others.length > 0 ? Promise.allSettled(others).then(quit) : quit();
     core.beginClosing();
-    await whileAnswered(core, last);
+    await waitWhileProgressing(core, last);
   }
   // Not after `disconnect()` and `connect()`, which Bull calls when this takes long.
   if (core.connection === connection) core.disconnect();
@@ -210,7 +212,7 @@ async function sayGoodbye(core) {
  * @param {Core} core
  * @param {Promise<unknown>} last
  */
-async function whileAnswered(core, last) {
+async function waitWhileProgressing(core, last) {
   const isOver = () => true;
   const over = last.then(isOver, isOver);
   const progress = () =>
@@ -218,7 +220,7 @@ async function whileAnswered(core, last) {
   for (let before = ''; before !== progress() || !(core.node || core.lastError); ) {
     before = progress();
     // The connection keeps the process alive, and this must not do so after its end.
-    const limit = new Promise((resolve) => setTimeout(resolve, CLOSE_LIMIT).unref());
+    const limit = new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref());
     if (await Promise.race([over, limit])) return;
   }
 }
@@ -228,12 +230,12 @@ async function whileAnswered(core, last) {
  * @param {string} name
  * @param {any[]} given
  * @param {boolean} asBytes
- * @param {string} [written] the name as it is sent
+ * @param {string} [spelling] the name as it is sent
  */
-function command(client, name, given, asBytes, written = name) {
+function runCommand(client, name, given, asBytes, spelling = name) {
   const callback = takeCallback(given);
   const args = commandArguments(name, transformArguments(name, given), client.options.keyPrefix);
-  args[0] = written;
+  args[0] = spelling;
   const promise = send(client, name, args, asBytes);
   return callback === undefined ? promise : nodeify(promise, callback);
 }
@@ -243,7 +245,7 @@ addCommandMethods(
   (name, asBytes) =>
     /** @this {Redis} @param {...any} args */
     function (...args) {
-      return command(this, name, args, asBytes);
+      return runCommand(this, name, args, asBytes);
     }
 );
 

@@ -51,7 +51,7 @@ class Script {
   }
 }
 
-/** @typedef {Script} AddedScript */
+/** @typedef {Script} DefinedScript */
 
 /** The scripts of one client. */
 class Scripts {
@@ -89,8 +89,8 @@ class Scripts {
     } catch (error) {
       if (!isUnknownScript(error)) throw error;
       const deadline = Math.max(1, Math.ceil(client.deadline - (performance.now() - start)));
-      const rest = client.withOptions({ deadline });
-      return send(rest, 'eval', script.eval(evalsha), asBytes, flags);
+      const withRemainingTime = client.withOptions({ deadline });
+      return send(withRemainingTime, 'eval', script.eval(evalsha), asBytes, flags);
     }
   }
 
@@ -101,8 +101,8 @@ class Scripts {
   load(client, { sha, lua }) {
     if (this.loaded.has(sha)) return;
     this.loaded.add(sha);
-    const { deadline, way } = client.core;
-    const loading = way.request('script', ['script', 'load', lua], IDEMPOTENT, deadline);
+    const { deadline, sink } = client.core;
+    const loading = sink.request('script', ['script', 'load', lua], IDEMPOTENT, deadline);
     loading.catch(() => this.loaded.delete(sha));
   }
 }
@@ -119,16 +119,17 @@ const isUnknownScript = (error) =>
  * @param {any} definition
  * @returns {Definition}
  */
-function checked(client, name, definition) {
-  const wrong = (/** @type {string} */ what) => new ConfigurationError(`script '${name}'`, what);
+function checkDefinition(client, name, definition) {
+  const invalid = (/** @type {string} */ what) => new ConfigurationError(`script '${name}'`, what);
   const { lua, numberOfKeys: keys } = definition ?? {};
-  if (typeof lua !== 'string') throw wrong(`has ${typeof lua} as its lua; the text of a script is expected`);
+  if (typeof lua !== 'string')
+    throw invalid(`has ${typeof lua} as its lua; the text of a script is expected`);
   if (keys !== undefined && keys !== null && !(Number.isInteger(keys) && keys >= 0)) {
-    throw wrong(`has the numberOfKeys ${keys}; an integer from 0 on, or nothing, is expected`);
+    throw invalid(`has the numberOfKeys ${keys}; an integer from 0 on, or nothing, is expected`);
   }
   const isOwnMember = name in client && !Object.hasOwn(table, name);
   if (isOwnMember && !Object.hasOwn(client.options.scripts, name)) {
-    throw wrong('has the name of a member of the client; another name is expected');
+    throw invalid('has the name of a member of the client; another name is expected');
   }
   return definition;
 }
@@ -140,7 +141,7 @@ function checked(client, name, definition) {
  * @param {Definition} given
  */
 function defineScript(client, name, given) {
-  const script = new Script(checked(client, name, given));
+  const script = new Script(checkDefinition(client, name, given));
   addMethods(client, name, scriptMethod(script, false), scriptMethod(script, true));
   // `duplicate()` copies the options.
   client.options.scripts[name] = given;
@@ -160,11 +161,11 @@ function addMethods(client, name, method, bufferMethod) {
       'is not the name of a command, which begins with a letter'
     );
   }
-  const ofPipelines = scripts.pipelineMethods ?? Object.create(Pipeline.prototype);
-  scripts.pipelineMethods = ofPipelines;
+  const pipelinePrototype = scripts.pipelineMethods ?? Object.create(Pipeline.prototype);
+  scripts.pipelineMethods = pipelinePrototype;
   const methods = { [name]: method, [`${name}Buffer`]: bufferMethod };
   Object.assign(client, methods);
-  Object.assign(ofPipelines, methods);
+  Object.assign(pipelinePrototype, methods);
 }
 
 /**

@@ -5,20 +5,20 @@
 const { BYTES, IDEMPOTENT } = require('../commands/delivery');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
-const { RedisError, ReplyError, closed } = require('../errors');
+const { RedisError, ReplyError, closedError } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 /**
- * @typedef {object} Way
+ * @typedef {object} CommandSink
  * @property {(name: string, args: Argument[], flags: number, timeout: number) => Promise<any>} request
  * @property {(name: string, commands: Argument[][], flags: number, timeout: number) => Promise<any[]>} requestGroup
- * @property {Set<string>} [passes] commands that take their own route nevertheless; all, if it is missing
+ * @property {Set<string>} [allowedCommands] commands that take their own route nevertheless; all, if it is missing
  */
 /** @typedef {import('../connection/encode').Argument} Argument */
 
 /** @type {Record<string, (name: string) => Error>} */
-const REFUSALS = {
-  closed,
+const REJECTIONS = {
+  closed: closedError,
   offline: (name) => commandError(FAILURES.OFFLINE, 'no connection and enableOfflineQueue is false', name),
   monitoring: () =>
     new RedisError("Connection is in monitoring mode, can't process commands.", 'ERR_REDIS_MONITORING'),
@@ -45,22 +45,22 @@ const NOT_QUEUED = {
  * @param {Core} core
  * @param {'closed' | 'offline' | 'monitoring' | 'subscriber'} why
  * @param {Promise<void>} [when]
- * @returns {Way} refuses every command
+ * @returns {CommandSink} refuses every command
  */
-function refusing(core, why, when = Promise.resolve()) {
+function rejectingSink(core, why, when = Promise.resolve()) {
   const refuse = (/** @type {string} */ name) => {
-    const error = REFUSALS[why](name);
-    core.observation.failed(error);
+    const error = REJECTIONS[why](name);
+    core.metrics.failed(error);
     return core.reportUnhandled(when.then(() => Promise.reject(error)));
   };
-  return { request: refuse, requestGroup: refuse, passes: QUIT };
+  return { request: refuse, requestGroup: refuse, allowedCommands: QUIT };
 }
 
-/** @param {Core} core @returns {Way} opens the client with the first command */
-function unopened(core) {
+/** @param {Core} core @returns {CommandSink} opens the client with the first command */
+function lazyConnectSink(core) {
   const opened = () => {
     core.open();
-    return core.way;
+    return core.sink;
   };
   return {
     request: (...one) => opened().request(...one),
@@ -68,18 +68,18 @@ function unopened(core) {
   };
 }
 
-/** @param {Core} core @returns {Way} while the client has subscriptions */
-function subscribed(core) {
-  const refused = refusing(core, 'subscriber');
+/** @param {Core} core @returns {CommandSink} while the client has subscriptions */
+function subscriberSink(core) {
+  const refused = rejectingSink(core, 'subscriber');
   return {
     ...refused,
-    passes: SUBSCRIPTIONS,
+    allowedCommands: SUBSCRIPTIONS,
     request(name, args, flags, timeout) {
       if (name !== 'ping') return refused.request(name, args, flags, timeout);
       const reply = core.connection.request(name, args, flags | IDEMPOTENT, timeout);
       // In RESP2, a subscriber gets an array: `pong`, and the argument.
       const pong = reply
-        .then((said) => (Array.isArray(said) ? said[1] : said))
+        .then((value) => (Array.isArray(value) ? value[1] : value))
         .then((text) => (text.length > 0 ? text : 'PONG'));
       return core.reportUnhandled(pong.then((text) => (flags & BYTES ? Buffer.from(text) : String(text))));
     }
@@ -92,22 +92,22 @@ function subscribed(core) {
  * @param {import('./pipeline').Pipeline} pipeline an empty `multi()`
  * @param {Promise<unknown>} begun
  */
-const collecting = (core, pipeline, begun) => ({
+const transactionSink = (core, pipeline, begun) => ({
   pipeline,
-  passes: BESIDE,
-  /** @type {(name: string, args: Argument[], asBytes: boolean, script?: import('./scripts').AddedScript) => Promise<any>} */
+  allowedCommands: BESIDE,
+  /** @type {(name: string, args: Argument[], asBytes: boolean, script?: import('./scripts').DefinedScript) => Promise<any>} */
   add(name, args, asBytes, script) {
     pipeline._enqueue({ name, args, asBytes, callback: undefined, script });
     return begun.then(() => (asBytes ? Buffer.from('QUEUED') : 'QUEUED'));
   },
-  /** @type {Way['request']} */
+  /** @type {CommandSink['request']} */
   request(name, args, flags) {
     if (Object.hasOwn(NOT_QUEUED, name))
       return core.reportUnhandled(begun.then(() => Promise.reject(new ReplyError(NOT_QUEUED[name], name))));
     return this.add(name, args, (flags & BYTES) !== 0);
   },
-  /** @type {Way['requestGroup']} */
-  requestGroup: (...commands) => (core.detour ?? core.connection).requestGroup(...commands)
+  /** @type {CommandSink['requestGroup']} */
+  requestGroup: (...commands) => (core.redirect ?? core.connection).requestGroup(...commands)
 });
 
 /**
@@ -118,13 +118,15 @@ const collecting = (core, pipeline, begun) => ({
  */
 function beginTransaction(core, pipeline) {
   if (core.status === 'wait') core.open();
-  const { deadline, way } = core;
-  if (way.passes !== undefined) return way.request('multi', ['multi'], 0, deadline);
+  const { deadline, sink } = core;
+  if (sink.allowedCommands !== undefined) return sink.request('multi', ['multi'], 0, deadline);
   // If there is no answer, `exec()` tells.
-  const begun = (core.detour?.connection() ?? core.connection).answered(deadline).catch(() => undefined);
-  core.transaction = collecting(core, pipeline, begun);
-  core.steer();
+  const begun = (core.redirect?.connection() ?? core.connection)
+    .waitForPending(deadline)
+    .catch(() => undefined);
+  core.transaction = transactionSink(core, pipeline, begun);
+  core.updateSink();
   return begun.then(() => 'OK');
 }
 
-module.exports = { beginTransaction, collecting, refusing, subscribed, unopened };
+module.exports = { beginTransaction, transactionSink, rejectingSink, subscriberSink, lazyConnectSink };

@@ -3,10 +3,10 @@
 const { channel } = require('node:diagnostics_channel');
 const { nextTick } = require('../clock');
 const { ConnectionError } = require('../errors');
-const { answer } = require('./native-callbacks');
+const { handleNativeRequest } = require('./native-callbacks');
 const { IDEMPOTENT, NO_RETRY } = require('../commands/delivery');
-const { trackAgain } = require('./connection-state');
-const { ownDelay, retryDelay } = require('../options/retry-strategy');
+const { restoreTracking } = require('./connection-state');
+const { defaultRetryDelay, retryDelay } = require('../options/retry-strategy');
 
 /** @typedef {import('./core').Core} Client */
 /** @typedef {import('../types').Notice} Notice */
@@ -22,13 +22,13 @@ const failovers = channel('jambonz:redis-native:failover');
 function handleNotice(client, notice) {
   if (notice.kind === 'error')
     client.lastError = new ConnectionError(notice.message, notice.code, notice.node);
-  if (client.closing && !countsWhileClosing(client, notice)) return;
+  if (client.closing && !isHandledWhileClosing(client, notice)) return;
   const handle = /** @type {(client: Client, notice: Notice) => void} */ (HANDLERS[notice.kind]);
   handle(client, notice);
 }
 
 /** After `disconnect()` only the end is reported. But `quit()` may wait for a connection. @param {Client} client @param {Notice} notice */
-function countsWhileClosing({ lastError, quitting, status }, { kind }) {
+function isHandledWhileClosing({ lastError, quitting, status }, { kind }) {
   // The status is set by the call that opens the client, and the event follows.
   if (kind === 'ended' || (kind === 'connecting' && status === 'connecting' && !lastError)) return true;
   return (
@@ -40,43 +40,43 @@ function countsWhileClosing({ lastError, quitting, status }, { kind }) {
 /** @type {{[K in Notice['kind']]: (client: Client, notice: import('../types').NoticeOf<K>) => void}} */
 const HANDLERS = {
   connecting(client) {
-    client.hurried = false;
-    become(client, 'connecting');
+    client.skipRetryDelay = false;
+    setStatus(client, 'connecting');
   },
   ready(client, { message }) {
     if (client.node !== '') client.cursors.connected();
     client.node = message;
     client.scripts.forget();
-    if (client.options.connectionName !== client.connection.name) tellName(client);
-    trackAgain(client);
+    if (client.options.connectionName !== client.connection.name) sendConnectionName(client);
+    restoreTracking(client);
     client.subscriber.connected();
     client.emit('node', message);
-    become(client, 'connect');
-    approachReady(client, ROUND_TRIPS);
+    setStatus(client, 'connect');
+    emitReadyAfter(client, ROUND_TRIPS_BEFORE_READY);
   },
   disconnected(client, { message }) {
     client.subscriber.lost(message);
     client.emit('lost', message);
-    becomeClosed(client);
+    emitClose(client);
   },
   reconnecting(client, { delay }) {
     // As in ioredis, a failed attempt emits `close`, too.
-    if (client.status === 'connecting') becomeClosed(client);
-    become(client, 'reconnecting', delay);
+    if (client.status === 'connecting') emitClose(client);
+    setStatus(client, 'reconnecting', delay);
   },
   retry(client, { failures, sentinels = false }) {
     const isReported = !client.closing;
-    const delay = client.hurried ? 0 : delayFor(client, failures, sentinels);
+    const delay = client.skipRetryDelay ? 0 : nextRetryDelay(client, failures, sentinels);
     if (delay === undefined) return client.disconnect({ isConnected: false });
-    if (isReported && client.status === 'connecting') becomeClosed(client);
-    if (isReported) become(client, 'reconnecting', delay);
+    if (isReported && client.status === 'connecting') emitClose(client);
+    if (isReported) setStatus(client, 'reconnecting', delay);
     client.connection.native.retryIn(delay);
   },
   ended(client) {
     client.context?.emitDestroy();
     // After a panic of the native half, the client ends although nobody has closed it.
     client.beginClosing();
-    client.lanes.close();
+    client.auxPool.close();
     // While reconnecting, `close` was already emitted.
     const isTold = client.status === 'reconnecting';
     client.status = 'end';
@@ -85,13 +85,13 @@ const HANDLERS = {
     client.emit('end');
   },
   error(client) {
-    client.tellError(client.lastError);
+    client.emitError(client.lastError);
   },
   warning(client, { code, message }) {
     client.warn(code, message);
   },
-  login: answer,
-  translate: answer,
+  login: handleNativeRequest,
+  translate: handleNativeRequest,
   failover(client, { failover }) {
     client.lastFailover = failover;
     failovers.publish({ client: client.client, report: failover });
@@ -100,7 +100,7 @@ const HANDLERS = {
 };
 
 /** Between `connect` and `ready`: ioredis tells its name, and then asks for the state of the server. */
-const ROUND_TRIPS = 2;
+const ROUND_TRIPS_BEFORE_READY = 2;
 
 /**
  * BullMQ asks at `ready` whether a job has ended, and listens for its end a moment later. If `ready` came
@@ -108,25 +108,25 @@ const ROUND_TRIPS = 2;
  * @param {Client} client
  * @param {number} roundTrips that are left
  */
-function approachReady(client, roundTrips) {
+function emitReadyAfter(client, roundTrips) {
   const { closing, connection, deadline } = client;
   // Replies to commands of the application come after `ready`, also those that wait behind what is delivered now.
   if (roundTrips > 0 && !closing && connection.pending.size === 0 && connection.pushes.isEmpty) {
-    const next = () => approachReady(client, roundTrips - 1);
-    connection.ask('ping', ['ping'], IDEMPOTENT | NO_RETRY, deadline, 1, next).catch(next);
+    const next = () => emitReadyAfter(client, roundTrips - 1);
+    connection.requestInternal('ping', ['ping'], IDEMPOTENT | NO_RETRY, deadline, 1, next).catch(next);
     return;
   }
   // In a turn of its own, so that code that awaits `connect` can listen for it, and code that awaits `ready` goes on first.
-  connection.pushes.first(() => {
-    if (client.status === 'connect' && (client.quitting || !client.closing)) become(client, 'ready');
-    connection.pushes.rest();
+  connection.pushes.unshift(() => {
+    if (client.status === 'connect' && (client.quitting || !client.closing)) setStatus(client, 'ready');
+    connection.pushes.pause();
   });
 }
 
 /** Another name was assigned to the options. As in the handshake, a server may refuse it. @param {Client} client */
-function tellName({ connection, deadline, options }) {
+function sendConnectionName({ connection, deadline, options }) {
   const args = ['client', 'setname', String(options.connectionName ?? '')];
-  connection.ask('client', args, 0, deadline).catch(() => undefined);
+  connection.requestInternal('client', args, 0, deadline).catch(() => undefined);
 }
 
 /**
@@ -135,12 +135,12 @@ function tellName({ connection, deadline, options }) {
  * @param {number} failures
  * @param {boolean} bySentinels
  */
-function delayFor(client, failures, bySentinels) {
+function nextRetryDelay(client, failures, bySentinels) {
   try {
     return retryDelay(client.options, failures, bySentinels);
   } catch (error) {
-    client.tellError(error);
-    return ownDelay(client.options, failures);
+    client.emitError(error);
+    return defaultRetryDelay(client.options, failures);
   }
 }
 
@@ -149,7 +149,7 @@ function delayFor(client, failures, bySentinels) {
  * @param {Client} client
  */
 function endUnused(client) {
-  client.connection.refuse();
+  client.connection.markEnded();
   client.status = 'end';
   nextTick(() => {
     client.emit('close');
@@ -158,14 +158,14 @@ function endUnused(client) {
 }
 
 /** As in ioredis, the status already has its next value at the event `close`. @param {Client} client */
-function becomeClosed(client) {
+function emitClose(client) {
   client.status = 'reconnecting';
-  client.lanes.awaitServer();
+  client.auxPool.queueInAddon();
   client.emit('close');
 }
 
 /** @param {Client} client @param {string} status @param {...unknown} details */
-function become(client, status, ...details) {
+function setStatus(client, status, ...details) {
   client.status = status;
   client.emit(status, ...details);
 }

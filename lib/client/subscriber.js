@@ -8,9 +8,13 @@ const { bytesOf } = require('../connection/encode');
 /** @typedef {import('../connection/encode').Argument} Argument */
 
 /** Each kind of subscription, and the command that ends it. */
-const ENDS = { subscribe: 'unsubscribe', psubscribe: 'punsubscribe', ssubscribe: 'sunsubscribe' };
-/** @typedef {keyof typeof ENDS} Kind */
-const KINDS = /** @type {Kind[]} */ (Object.keys(ENDS));
+const UNSUBSCRIBE_COMMANDS = {
+  subscribe: 'unsubscribe',
+  psubscribe: 'punsubscribe',
+  ssubscribe: 'sunsubscribe'
+};
+/** @typedef {keyof typeof UNSUBSCRIBE_COMMANDS} Kind */
+const KINDS = /** @type {Kind[]} */ (Object.keys(UNSUBSCRIBE_COMMANDS));
 
 /** What the server says unasked. */
 const MESSAGE = /^[ps]?message$/;
@@ -24,18 +28,18 @@ class Subscriber {
   constructor(core) {
     this.core = core;
     /** What the application wants, by the bytes of the name. @type {Record<Kind, Map<string, Argument>>} */
-    this.wanted = { subscribe: new Map(), psubscribe: new Map(), ssubscribe: new Map() };
+    this.desired = { subscribe: new Map(), psubscribe: new Map(), ssubscribe: new Map() };
     /** As the server counts them: channels with patterns, and channels of shards. */
     this.counts = { shared: 0, sharded: 0 };
     /**
      * When and why the connection was lost, until all subscriptions are back; null if the application has closed it.
-     * @type {{at: number, because: string} | null | undefined}
+     * @type {{at: number, reason: string} | null | undefined}
      */
     this.loss = undefined;
   }
 
   /** Subscriber mode, as ioredis calls it: in RESP2, a connection with subscriptions takes no other commands. */
-  get isExclusive() {
+  get isSubscriberMode() {
     return this.size > 0 && this.core.options.protocol === 2;
   }
 
@@ -50,13 +54,13 @@ class Subscriber {
    * @returns {Promise<number>} subscriptions that the server counts now
    */
   async run(name, args, deadline) {
-    const kind = KINDS.find((one) => ENDS[one] === name);
-    if (kind === undefined) return this.begin(/** @type {Kind} */ (name), args, deadline);
-    const wanted = this.wanted[kind];
-    const channels = args.length > 1 ? args.slice(1) : [...wanted.values()];
+    const kind = KINDS.find((one) => UNSUBSCRIBE_COMMANDS[one] === name);
+    if (kind === undefined) return this.subscribe(/** @type {Kind} */ (name), args, deadline);
+    const desired = this.desired[kind];
+    const channels = args.length > 1 ? args.slice(1) : [...desired.values()];
     // At once, so that they are not made again if the connection is lost now.
-    const ended = channels.filter((channel) => wanted.delete(bytesOf(channel)));
-    return ended.length === 0 ? this.size : this.ask(name, ended, deadline);
+    const ended = channels.filter((channel) => desired.delete(bytesOf(channel)));
+    return ended.length === 0 ? this.size : this.send(name, ended, deadline);
   }
 
   /**
@@ -64,14 +68,14 @@ class Subscriber {
    * @param {Argument[]} args
    * @param {number} deadline
    */
-  async begin(kind, [, ...channels], deadline) {
-    const wanted = this.wanted[kind];
-    const added = channels.filter((channel) => !wanted.has(bytesOf(channel)));
-    for (const channel of added) wanted.set(bytesOf(channel), channel);
+  async subscribe(kind, [, ...channels], deadline) {
+    const desired = this.desired[kind];
+    const added = channels.filter((channel) => !desired.has(bytesOf(channel)));
+    for (const channel of added) desired.set(bytesOf(channel), channel);
     try {
-      return await this.ask(kind, channels, deadline);
+      return await this.send(kind, channels, deadline);
     } catch (error) {
-      for (const channel of added) wanted.delete(bytesOf(channel));
+      for (const channel of added) desired.delete(bytesOf(channel));
       throw error;
     }
   }
@@ -82,7 +86,7 @@ class Subscriber {
    * @param {number} deadline
    * @returns {Promise<number>}
    */
-  ask(name, channels, deadline) {
+  send(name, channels, deadline) {
     const { core, counts } = this;
     const flags = IDEMPOTENT | SUBSCRIPTION;
     // The server confirms each channel, and counts.
@@ -92,7 +96,7 @@ class Subscriber {
       }
       const [, , count] = reply;
       counts[/^s(?:s|un)/.test(name) ? 'sharded' : 'shared'] = count;
-      core.steer();
+      core.updateSink();
       return count;
     };
     const { connection } = core;
@@ -102,16 +106,16 @@ class Subscriber {
     return reply;
   }
 
-  /** The connection is lost. @param {string} because */
-  lost(because) {
+  /** The connection is lost. @param {string} reason */
+  lost(reason) {
     if (this.size === 0) return;
     if (this.core.options.autoResubscribe !== false) {
-      this.loss ??= { at: performance.now(), because };
+      this.loss ??= { at: performance.now(), reason };
       return;
     }
-    for (const kind of KINDS) this.wanted[kind].clear();
+    for (const kind of KINDS) this.desired[kind].clear();
     this.counts = { shared: 0, sharded: 0 };
-    this.core.steer();
+    this.core.updateSink();
   }
 
   /** A new connection is ready. */
@@ -121,31 +125,31 @@ class Subscriber {
     // In a failover, a connection may be replaced without a notice that the old one is lost.
     if (this.loss === undefined) this.lost('another server is used now');
     const { loss } = this;
-    let [made, refused] = [0, 0];
-    const again = async (/** @type {Kind} */ kind, /** @type {Argument[]} */ channels) => {
+    let [restored, failed] = [0, 0];
+    const resubscribe = async (/** @type {Kind} */ kind, /** @type {Argument[]} */ channels) => {
       try {
-        await this.ask(kind, channels, core.deadline);
-        made += channels.length;
+        await this.send(kind, channels, core.deadline);
+        restored += channels.length;
       } catch (error) {
         // One that is forbidden now forbids the whole command.
         if (error instanceof ReplyError && channels.length > 1) {
-          await Promise.all(channels.map((channel) => again(kind, [channel])));
+          await Promise.all(channels.map((channel) => resubscribe(kind, [channel])));
           return;
         }
-        refused++;
-        core.tellError(error);
+        failed++;
+        core.emitError(error);
       }
     };
-    const kinds = KINDS.filter((kind) => this.wanted[kind].size > 0);
-    await Promise.all(kinds.map((kind) => again(kind, [...this.wanted[kind].values()])));
+    const kinds = KINDS.filter((kind) => this.desired[kind].size > 0);
+    await Promise.all(kinds.map((kind) => resubscribe(kind, [...this.desired[kind].values()])));
     if (this.loss !== loss) return;
     this.loss = undefined;
     if (!loss) return;
     core.warn(
       'REDIS_MESSAGES_MISSED',
-      `messages were missed: all that the server had not sent when the connection ended (${loss.because}), ` +
+      `messages were missed: all that the server had not sent when the connection ended (${loss.reason}), ` +
         `and what was published in ${Math.round(performance.now() - loss.at)} ms without one; ` +
-        `${made} of ${made + refused} subscriptions are back`
+        `${restored} of ${restored + failed} subscriptions are back`
     );
   }
 

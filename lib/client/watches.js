@@ -4,7 +4,7 @@ const { clearTimeout, performance, setTimeout } = require('../clock');
 const { WATCH, IDEMPOTENT, UNWATCH } = require('../commands/delivery');
 const { keyPositions } = require('../commands/key-positions');
 const { bytesOf } = require('../connection/encode');
-const { WATCH_LIMIT } = require('../connection/durations');
+const { MIN_WATCH_TIMEOUT_MS } = require('../connection/durations');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../connection/encode').Argument} Argument */
@@ -17,20 +17,20 @@ const ROUND_TRIPS = 10;
  * A key, and the functions that have watched it and have not sent their transaction yet. Nobody knows which function a
  * call comes from, so they are only counted.
  */
-class Watched {
+class WatchedKey {
   /** @param {Argument} key */
   constructor(key) {
     this.key = key;
     /** When each of them has watched it. @type {number[]} */
     this.users = [];
     /** Keys that were watched together. */
-    this.together = '';
+    this.keyGroup = '';
     /** A transaction without the key came behind the last WATCH, and may have been that of the function. */
-    this.mayBeOver = false;
+    this.maybeConsumed = false;
     /** It was watched again behind a transaction, whose result tells whether it had changed before. */
-    this.isRenewed = false;
+    this.isRewatched = false;
     /** Set when the key may have changed; settles when none is left who read it before. @type {Promise<void> | undefined} */
-    this.spoilt = undefined;
+    this.invalidated = undefined;
     /** @type {() => void} */
     this.end = () => undefined;
   }
@@ -45,14 +45,14 @@ class Watches {
   /** @param {Core} core */
   constructor(core) {
     this.core = core;
-    /** By the bytes of the key. @type {Map<string, Watched>} */
+    /** By the bytes of the key. @type {Map<string, WatchedKey>} */
     this.keys = new Map();
     /** Something was watched since the last transaction. */
-    this.isFresh = false;
+    this.watchedSinceExec = false;
     /** The last transaction, until its result is known. @type {Promise<unknown> | undefined} */
     this.running = undefined;
     /** Milliseconds that others wait for a function that has watched the same key and never sends a transaction. */
-    this.limit = WATCH_LIMIT;
+    this.limit = MIN_WATCH_TIMEOUT_MS;
     /** The connection that watched was given up. */
     this.isLost = false;
   }
@@ -76,18 +76,21 @@ class Watches {
     const start = performance.now();
     const names = keys.map(bytesOf);
     const watched = names.map((name, i) => {
-      const one = this.keys.get(name) ?? new Watched(keys[i]);
+      const one = this.keys.get(name) ?? new WatchedKey(keys[i]);
       this.keys.set(name, one);
       one.users.push(start);
-      one.together = names.join();
-      one.mayBeOver = false;
+      one.keyGroup = names.join();
+      one.maybeConsumed = false;
       return one;
     });
-    this.isFresh = true;
+    this.watchedSinceExec = true;
     try {
-      const reply = await this.core.way.request('watch', ['watch', ...keys], WATCH | flags, deadline);
+      const reply = await this.core.sink.request('watch', ['watch', ...keys], WATCH | flags, deadline);
       // What takes longer than a second is an outage, and no round trip.
-      this.limit = Math.max(WATCH_LIMIT, ROUND_TRIPS * Math.min(performance.now() - start, WATCH_LIMIT));
+      this.limit = Math.max(
+        MIN_WATCH_TIMEOUT_MS,
+        ROUND_TRIPS * Math.min(performance.now() - start, MIN_WATCH_TIMEOUT_MS)
+      );
       return reply;
     } catch (error) {
       for (const one of watched) this.dropUser(one);
@@ -97,56 +100,56 @@ class Watches {
 
   /** @param {number} flags of the reply @param {number} deadline */
   unwatch(flags, deadline) {
-    const reply = this.core.way.request('unwatch', ['unwatch'], IDEMPOTENT | UNWATCH | flags, deadline);
-    const open = [...this.keys.values()].filter(({ mayBeOver }) => !mayBeOver);
+    const reply = this.core.sink.request('unwatch', ['unwatch'], IDEMPOTENT | UNWATCH | flags, deadline);
+    const open = [...this.keys.values()].filter(({ maybeConsumed }) => !maybeConsumed);
     // Whose it is can only be told if all have watched the same.
-    if (open.every(({ together }) => together === open[0].together))
+    if (open.every(({ keyGroup }) => keyGroup === open[0].keyGroup))
       for (const one of open) this.dropUser(one);
-    this.isFresh = false;
+    this.watchedSinceExec = false;
     this.isLost &&= this.isActive;
-    this.watchAgain();
+    this.rewatch();
     return reply;
   }
 
   /**
    * @param {Argument[][]} commands of a transaction
    * @param {Send} send
-   * @param {boolean} isOwn of the helpers, which know of no WATCH
+   * @param {boolean} isHelper of the helpers, which know of no WATCH
    * @returns {Promise<any[]>} the replies; the last one is null if a key has changed
    */
-  execute(commands, send, isOwn) {
-    return this.isActive ? this.executeInTurn(commands, send, isOwn) : send();
+  execute(commands, send, isHelper) {
+    return this.isActive ? this.executeInTurn(commands, send, isHelper) : send();
   }
 
   /** @type {Watches['execute']} */
-  async executeInTurn(commands, send, isOwn) {
+  async executeInTurn(commands, send, isHelper) {
     // A WATCH is forgotten some time after a transaction, which would have ended it in ioredis.
     const recently = performance.now() - 3 * this.limit;
-    for (const [name, { mayBeOver, spoilt, users }] of this.keys)
-      if (mayBeOver && !spoilt && users[users.length - 1] < recently) this.keys.delete(name);
-    const used = () => (isOwn ? [] : this.usedBy(commands));
+    for (const [name, { maybeConsumed, invalidated, users }] of this.keys)
+      if (maybeConsumed && !invalidated && users[users.length - 1] < recently) this.keys.delete(name);
+    const used = () => (isHelper ? [] : this.usedBy(commands));
     // What the one before finds decides about those that use the same keys.
-    while (this.running !== undefined && used().some((one) => one.isRenewed && !one.spoilt))
+    while (this.running !== undefined && used().some((one) => one.isRewatched && !one.invalidated))
       await this.running;
-    return this.executeWith(used(), send, isOwn);
+    return this.executeWith(used(), send, isHelper);
   }
 
   /**
-   * @param {Watched[]} used keys of the transaction that are watched
+   * @param {WatchedKey[]} used keys of the transaction that are watched
    * @param {Send} send
-   * @param {boolean} isOwn
+   * @param {boolean} isHelper
    * @returns {Promise<any[]>}
    */
-  async executeWith(used, send, isOwn) {
-    const isSpoilt = used.some(({ spoilt }) => spoilt !== undefined);
-    const isProtected = used.length > 0 || (this.isFresh && !isOwn);
+  async executeWith(used, send, isHelper) {
+    const isSpoilt = used.some(({ invalidated }) => invalidated !== undefined);
+    const isProtected = used.length > 0 || (this.watchedSinceExec && !isHelper);
     // First, because commands may change to another connection as soon as nothing is watched.
     const answered = isSpoilt ? undefined : this.isLost ? Promise.resolve([null]) : send();
     this.isLost &&= isSpoilt;
     for (const one of used) this.dropUser(one);
-    if (!isOwn) {
-      this.isFresh = false;
-      for (const one of this.keys.values()) one.mayBeOver = true;
+    if (!isHelper) {
+      this.watchedSinceExec = false;
+      for (const one of this.keys.values()) one.maybeConsumed = true;
     }
     if (answered !== undefined) {
       const decided = this.decide(answered);
@@ -159,29 +162,29 @@ class Watches {
       const replies = await decided;
       if (replies.at(-1) !== null) return replies;
       // The WATCH of others stops nobody.
-      if (!isProtected) return this.executeWith([], send, isOwn);
+      if (!isProtected) return this.executeWith([], send, isHelper);
     }
-    await Promise.all(used.map((one) => one.spoilt));
+    await Promise.all(used.map((one) => one.invalidated));
     return [null];
   }
 
   /** The server decides whether a transaction is executed. @param {ReturnType<Send>} answered */
   async decide(answered) {
-    const others = this.watchAgain();
+    const others = this.rewatch();
     const replies = await answered;
     if (replies.at(-1) !== null) return replies;
     // What is known to have changed must not stop those that begin now. Unless another key was watched since then.
-    const areAll = [...this.keys.values()].every((one) => one.spoilt || others.includes(one));
-    if (areAll && !this.isFresh) this.send('unwatch', [], IDEMPOTENT | UNWATCH);
+    const areAll = [...this.keys.values()].every((one) => one.invalidated || others.includes(one));
+    if (areAll && !this.watchedSinceExec) this.send('unwatch', [], IDEMPOTENT | UNWATCH);
     // Which key has changed is not said.
-    for (const one of others) this.review(one);
+    for (const one of others) this.invalidate(one);
     return replies;
   }
 
-  /** Watches on the server what functions still need. @returns {Watched[]} */
-  watchAgain() {
-    const others = [...this.keys.values()].filter(({ spoilt }) => spoilt === undefined);
-    for (const one of others) one.isRenewed = true;
+  /** Watches on the server what functions still need. @returns {WatchedKey[]} */
+  rewatch() {
+    const others = [...this.keys.values()].filter(({ invalidated }) => invalidated === undefined);
+    for (const one of others) one.isRewatched = true;
     const keys = others.map(({ key }) => key);
     if (keys.length > 0) this.send('watch', keys, WATCH);
     return others;
@@ -189,12 +192,12 @@ class Watches {
 
   /** @param {string} name @param {Argument[]} keys @param {number} flags */
   send(name, keys, flags) {
-    const { deadline, way } = this.core;
+    const { deadline, sink } = this.core;
     // As a group, which an open transaction does not collect.
-    way.requestGroup(name, [[name, ...keys]], flags, deadline).catch(() => undefined);
+    sink.requestGroup(name, [[name, ...keys]], flags, deadline).catch(() => undefined);
   }
 
-  /** @param {Argument[][]} commands @returns {Watched[]} */
+  /** @param {Argument[][]} commands @returns {WatchedKey[]} */
   usedBy(commands) {
     const names = new Set(
       commands.flatMap((args) =>
@@ -204,14 +207,14 @@ class Watches {
     return [...names].flatMap((name) => this.keys.get(name) ?? []);
   }
 
-  /** One of its users has sent a transaction with the key, or does not need it any more. @param {Watched} one */
+  /** One of its users has sent a transaction with the key, or does not need it any more. @param {WatchedKey} one */
   dropUser(one) {
     one.users.shift();
-    this.review(one);
+    this.invalidate(one);
   }
 
-  /** The key may have changed since its users read it. @param {Watched} one */
-  review(one) {
+  /** The key may have changed since its users read it. @param {WatchedKey} one */
+  invalidate(one) {
     const name = bytesOf(one.key);
     // Forgotten; another one may be in its place.
     if (this.keys.get(name) !== one) return;
@@ -221,15 +224,15 @@ class Watches {
     if (one.users.length === 0) {
       this.keys.delete(name);
       one.end();
-    } else if (one.spoilt === undefined) {
-      one.spoilt = new Promise((resolve) => {
+    } else if (one.invalidated === undefined) {
+      one.invalidated = new Promise((resolve) => {
         const timer = setTimeout(() => {
           one.end();
-          this.review(one);
+          this.invalidate(one);
         }, this.limit).unref();
         one.end = () => {
           clearTimeout(timer);
-          one.spoilt = undefined;
+          one.invalidated = undefined;
           resolve();
         };
       });

@@ -4,7 +4,7 @@ const { types } = require('node:util');
 const { keyPositions } = require('./key-positions');
 
 /** Commands that accept an object or a Map of fields and values, and its position. */
-const TAKES_OBJECT = new Map([
+const OBJECT_POSITION = new Map([
   ['hset', 1],
   ['hmset', 1],
   ['mset', 0],
@@ -12,7 +12,7 @@ const TAKES_OBJECT = new Map([
 ]);
 
 /** Items in one list. Redis 6 accepts no more than a million arguments. */
-const MOST_ITEMS = 2 ** 24;
+const MAX_LIST_ITEMS = 2 ** 24;
 
 /** @param {unknown} value */
 const isPlainObject = (value) =>
@@ -72,15 +72,15 @@ function flatArguments(name, given) {
  * @param {any[]} items a getter or `toString()` may add items meanwhile; these are ignored
  */
 function pushItems(args, items) {
-  refuseLongList(items);
+  checkListLength(items);
   const { length } = items;
   for (let i = 0; i < length; i++) args.push(toArgument(items[i]));
 }
 
 /** @param {any[]} items */
-function refuseLongList({ length }) {
-  if (length <= MOST_ITEMS) return;
-  const error = new RangeError(`a list has ${length} arguments, but at most ${MOST_ITEMS} are allowed`);
+function checkListLength({ length }) {
+  if (length <= MAX_LIST_ITEMS) return;
+  const error = new RangeError(`a list has ${length} arguments, but at most ${MAX_LIST_ITEMS} are allowed`);
   throw Object.assign(error, { code: 'ERR_OUT_OF_RANGE' });
 }
 
@@ -91,7 +91,7 @@ function refuseLongList({ length }) {
  * @returns {import('../connection/encode').Argument[] | undefined} undefined if there is no object to expand
  */
 function expandObject(name, given) {
-  const at = TAKES_OBJECT.get(name);
+  const at = OBJECT_POSITION.get(name);
   if (at === undefined || given.length > at + 1) return undefined;
   // Arrays are for `flatArguments`, except for one around all arguments: hset(['key', {}]).
   if (given.some((value) => Array.isArray(value) && value.length > at + 1)) return undefined;
@@ -137,4 +137,4 @@ function toArgument(value) {
   return String(value);
 }
 
-module.exports = { commandArguments, refuseLongList };
+module.exports = { commandArguments, checkListLength };

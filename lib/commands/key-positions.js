@@ -19,11 +19,11 @@ const COUNTED_KEYS = new Map([
  * @type {Map<string, (args: Arguments) => number[]>}
  */
 const KEYS_AFTER_WORDS = new Map([
-  ['georadius', (args) => [1, ...behind(args, 6, /^store(?:dist)?$/i)]],
-  ['georadiusbymember', (args) => [1, ...behind(args, 5, /^store(?:dist)?$/i)]],
+  ['georadius', (args) => [1, ...positionsAfter(args, 6, /^store(?:dist)?$/i)]],
+  ['georadiusbymember', (args) => [1, ...positionsAfter(args, 5, /^store(?:dist)?$/i)]],
   // Patterns of keys, except for GET #, which means the element itself.
-  ['sort', (args) => [1, ...behind(args, 2, /^(?:by|get|store)$/i).filter((at) => args[at] !== '#')]],
-  ['sort_ro', (args) => [1, ...behind(args, 2, /^(?:by|get)$/i).filter((at) => args[at] !== '#')]],
+  ['sort', (args) => [1, ...positionsAfter(args, 2, /^(?:by|get|store)$/i).filter((at) => args[at] !== '#')]],
+  ['sort_ro', (args) => [1, ...positionsAfter(args, 2, /^(?:by|get)$/i).filter((at) => args[at] !== '#')]],
   ['himport', (args) => (/^set$/i.test(String(args[1])) ? [2] : [])],
   ['bless', (args) => (/^scan$/i.test(String(args[1])) ? [] : [2])],
   ['xread', keysOfStreams],
@@ -39,7 +39,7 @@ const KEYS_AFTER_WORDS = new Map([
  * @param {RegExp} words
  * @returns {number[]} positions of the arguments that follow one of the words
  */
-function behind(args, start, words) {
+function positionsAfter(args, start, words) {
   const found = [];
   for (let at = start; at < args.length - 1; at++) {
     if (words.test(String(args[at]))) found.push(++at);

@@ -36,7 +36,7 @@ const SUBCOMMANDS = Object.fromEntries(
 );
 
 /** Their subcommands are followed by a key. */
-const ABOUT_KEY = new Set(['memory', 'object', 'xinfo']);
+const TAKES_KEY = new Set(['memory', 'object', 'xinfo']);
 
 /** @param {import('../connection/encode').Argument | undefined} word */
 const lower = (word) => String(word ?? '').toLowerCase();
@@ -45,7 +45,7 @@ const lower = (word) => String(word ?? '').toLowerCase();
  * Not with `$`, which means entries after this command: repeated, it would miss those in between.
  * @param {Arguments} args
  */
-function readsFromKnownPlace(args) {
+function readsFromFixedId(args) {
   const keys = keyPositions('xread', args).length;
   return keys > 0 && !args.slice(-keys).some((id) => String(id) === '$');
 }
@@ -56,13 +56,13 @@ function readsFromKnownPlace(args) {
  *   if that does not depend on its arguments
  */
 function readerOf(name) {
-  if (name === 'xread') return readsFromKnownPlace;
+  if (name === 'xread') return readsFromFixedId;
   const words = Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
   // COMMAND without a subcommand also only reads.
   return words && ((args) => words.has(lower(args[1])) || (name === 'command' && args.length === 1));
 }
 
 /** The key that a subcommand is about. @param {string} name @param {Arguments} args @returns {string[]} */
-const keyOfSubcommand = (name, args) => (ABOUT_KEY.has(name) && args.length > 2 ? [String(args[2])] : []);
+const keyOfSubcommand = (name, args) => (TAKES_KEY.has(name) && args.length > 2 ? [String(args[2])] : []);
 
 module.exports = { keyOfSubcommand, readerOf };

@@ -5,7 +5,7 @@
 /** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
 
 /** Milliseconds. A value that expires earlier may be gone when the command is repeated. */
-const SOON = 60_000;
+const MIN_SAFE_TTL_MS = 60_000;
 
 /** @param {import('../connection/encode').Argument | undefined} arg a string or bytes @param {RegExp} words */
 const isWord = (arg, words) =>
@@ -18,7 +18,7 @@ const isWord = (arg, words) =>
  * @param {number} from
  * @returns {(args: Arguments) => boolean} whether one of them is at this position or later
  */
-const anywhere = (words, from) => (args) => {
+const hasOption = (words, from) => (args) => {
   for (let at = from; at < args.length; at++) if (isWord(args[at], words)) return true;
   return false;
 };
@@ -30,13 +30,13 @@ const ZADD_OPTIONS = /^(?:nx|xx|gt|lt|ch|incr)$/i;
  * @param {RegExp} words
  * @returns {(args: Arguments) => boolean}
  */
-const inFront = (words) => (args) => {
+const hasLeadingOption = (words) => (args) => {
   for (let at = 2; isWord(args[at], ZADD_OPTIONS); at++) if (isWord(args[at], words)) return true;
   return false;
 };
 
 /** Milliseconds from now, by the unit of the option. @type {Record<string, (value: number) => number>} */
-const AHEAD = {
+const TTL_MS_BY_UNIT = {
   ex: (value) => value * 1000,
   px: (value) => value,
   exat: (value) => value * 1000 - Date.now(),
@@ -52,7 +52,9 @@ const numberOf = (arg) => Number(String(arg));
  */
 function expiresSoon(args) {
   const at = args.findIndex((word, i) => i > 1 && isWord(word, /^(?:px|ex)(?:at)?$/i));
-  return at > 0 && !(AHEAD[String(args[at]).toLowerCase()](numberOf(args[at + 1])) >= SOON);
+  return (
+    at > 0 && !(TTL_MS_BY_UNIT[String(args[at]).toLowerCase()](numberOf(args[at + 1])) >= MIN_SAFE_TTL_MS)
+  );
 }
 
 /** @param {Arguments} args of HEXPIRE and similar: whether only fields follow the time */
@@ -64,7 +66,8 @@ const isPlainHashExpiry = (args) => isWord(args[3], /^fields$/i) && args.length 
  * @param {(args: Arguments) => boolean} isPlain whether there is no condition
  * @returns {(args: Arguments) => boolean}
  */
-const expiry = (unit, isPlain) => (args) => !isPlain(args) || !(AHEAD[unit](numberOf(args[2])) > 0);
+const isUnsafeExpiry = (unit, isPlain) => (args) =>
+  !isPlain(args) || !(TTL_MS_BY_UNIT[unit](numberOf(args[2])) > 0);
 
 const isPlainExpiry = (/** @type {Arguments} */ args) => args.length === 3;
 
@@ -74,34 +77,34 @@ const isPlainExpiry = (/** @type {Arguments} */ args) => args.length === 3;
  * @type {Record<string, (args: Arguments) => boolean>}
  */
 const UNSAFE_WITH = {
-  set: anywhere(/^(?:nx|xx|get|ifeq|ifne|ifdeq|ifdne)$/i, 3),
+  set: hasOption(/^(?:nx|xx|get|ifeq|ifne|ifdeq|ifdne)$/i, 3),
   // CH asks for the number of changes.
-  zadd: inFront(/^(?:incr|nx|ch)$/i),
-  geoadd: inFront(/^(?:nx|ch)$/i),
-  bitfield: anywhere(/^(?:set|incrby)$/i, 2),
-  georadius: anywhere(/^store(?:dist)?$/i, 6),
-  georadiusbymember: anywhere(/^store(?:dist)?$/i, 5),
-  sort: anywhere(/^store$/i, 2),
-  hsetex: anywhere(/^f?(?:nx|xx)$/i, 2),
+  zadd: hasLeadingOption(/^(?:incr|nx|ch)$/i),
+  geoadd: hasLeadingOption(/^(?:nx|ch)$/i),
+  bitfield: hasOption(/^(?:set|incrby)$/i, 2),
+  georadius: hasOption(/^store(?:dist)?$/i, 6),
+  georadiusbymember: hasOption(/^store(?:dist)?$/i, 5),
+  sort: hasOption(/^store$/i, 2),
+  hsetex: hasOption(/^f?(?:nx|xx)$/i, 2),
   getex: expiresSoon,
   hgetex: expiresSoon,
-  expire: expiry('ex', isPlainExpiry),
-  pexpire: expiry('px', isPlainExpiry),
-  expireat: expiry('exat', isPlainExpiry),
-  pexpireat: expiry('pxat', isPlainExpiry),
-  hexpire: expiry('ex', isPlainHashExpiry),
-  hpexpire: expiry('px', isPlainHashExpiry),
-  hexpireat: expiry('exat', isPlainHashExpiry),
-  hpexpireat: expiry('pxat', isPlainHashExpiry)
+  expire: isUnsafeExpiry('ex', isPlainExpiry),
+  pexpire: isUnsafeExpiry('px', isPlainExpiry),
+  expireat: isUnsafeExpiry('exat', isPlainExpiry),
+  pexpireat: isUnsafeExpiry('pxat', isPlainExpiry),
+  hexpire: isUnsafeExpiry('ex', isPlainHashExpiry),
+  hpexpire: isUnsafeExpiry('px', isPlainHashExpiry),
+  hexpireat: isUnsafeExpiry('exat', isPlainHashExpiry),
+  hpexpireat: isUnsafeExpiry('pxat', isPlainHashExpiry)
 };
 
 /**
  * Whether the effect depends on existing data, which a later command of the same pipeline may have changed.
  * @type {Record<string, (args: Arguments) => boolean>}
  */
-const LOOKS_BY = {
-  zadd: inFront(/^(?:xx|gt|lt)$/i),
-  geoadd: inFront(/^xx$/i)
+const READS_DATA_WITH = {
+  zadd: hasLeadingOption(/^(?:xx|gt|lt)$/i),
+  geoadd: hasLeadingOption(/^xx$/i)
 };
 
-module.exports = { LOOKS_BY, UNSAFE_WITH };
+module.exports = { READS_DATA_WITH, UNSAFE_WITH };

@@ -1,19 +1,19 @@
 'use strict';
 
-const { Batch, CLOSED } = require('./batch');
+const { Batch, CLOSED_BATCH } = require('./batch');
 const { clearTimeout, setTimeout } = require('../clock');
 const { IDEMPOTENT } = require('../commands/delivery');
-const { RedisError, ReplyError, closed, named } = require('../errors');
+const { RedisError, ReplyError, closedError, withCommandName } = require('../errors');
 const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
 const { FAILURES } = require('./native/shared');
-const { PendingTable, capture, newPending, withOrigin } = require('./pending');
+const { PendingTable, capture, newPending, applyCallerStack } = require('./pending');
 const { sweepRegularly } = require('./sweeper');
 const { commandError } = require('./replies/failures');
-const { Undelivered } = require('./replies/tape');
+const { NativeFailure } = require('./replies/tape');
 const { createReader } = require('./replies/tape-variants');
 const { PushQueue } = require('./replies/push-queue');
-const { CLOSE_LIMIT } = require('./durations');
+const { CLOSE_TIMEOUT_MS } = require('./durations');
 const { rejectOrReport } = require('./unhandled');
 
 /**
@@ -22,7 +22,7 @@ const { rejectOrReport } = require('./unhandled');
  */
 const tape = new Uint32Array(16 * 1024);
 /** The id of messages that answer no request; `src/client/messages.rs` writes it. */
-const UNASKED = 2 ** 32 - 1;
+const PUSH_MESSAGE_ID = 2 ** 32 - 1;
 
 /** @typedef {import('./pending').Pending} Pending */
 
@@ -32,22 +32,22 @@ class Connection {
    * @param {import('../types').Options} options
    * @param {(notice: import('../types').Notice) => void} onNotice
    * @param {(error: any) => void} onUnhandled receives errors of promises that nobody handles
-   * @param {import('../metrics/client-metrics').Observation} observation
+   * @param {import('../metrics/client-metrics').ClientMetrics} metrics
    */
-  constructor(options, onNotice, onUnhandled, observation) {
+  constructor(options, onNotice, onUnhandled, metrics) {
     this.pending = new PendingTable();
     this.batch = new Batch((error) => this.abort(error));
     this.onNotice = onNotice;
     this.onUnhandled = onUnhandled;
     /** No new commands are accepted, and it closes when all are answered. */
     this.isFinishing = false;
-    this.observation = observation;
+    this.metrics = metrics;
     /** What the native half has reported and `onNotice` was not told yet. @type {import('../types').Notice[]} */
     this.notices = [];
     /** Each command is measured or traced. */
     this.isObserved = false;
     /** The client asks for itself. */
-    this.isAsking = false;
+    this.isSendingInternal = false;
     /** What the native half calls every new connection. */
     this.name = options.connectionName;
     this.showFriendlyErrorStack = Boolean(options.showFriendlyErrorStack);
@@ -59,7 +59,7 @@ class Connection {
     this.pushes = new PushQueue(() => this.resume());
     /** Lets the process exit. @type {(() => void) | undefined} */
     this.allowExit = undefined;
-    /** Settles when `refuse` was called. @type {Promise<void>} */
+    /** Settles when `markEnded` was called. @type {Promise<void>} */
     this.ended = new Promise((resolve) => {
       this.end = resolve;
     });
@@ -68,14 +68,14 @@ class Connection {
   /** Starts to connect. */
   open() {
     this.allowExit ??= sweepRegularly(this);
-    this.lookForObservers();
+    this.refreshObservers();
     this.listen();
     this.native.connect();
   }
 
   /** Begins or ends to measure and trace commands, as needed. */
-  lookForObservers() {
-    this.isObserved = isObserved(this.observation);
+  refreshObservers() {
+    this.isObserved = isObserved(this.metrics);
   }
 
   /**
@@ -93,7 +93,7 @@ class Connection {
     this.batch.flush();
     if (this.pending.size === 0 || this.allowExit === undefined) return this.close();
     this.isFinishing = true;
-    this.wait(() => this.close());
+    this.keepAliveUntilTimeout(() => this.close());
   }
 
   /**
@@ -102,23 +102,23 @@ class Connection {
    */
   close() {
     this.isFinishing = false;
-    if (this.batch === CLOSED) return;
+    if (this.batch === CLOSED_BATCH) return;
     this.batch.flush();
     this.listen();
     this.native.close();
-    this.wait(() => this.release());
+    this.keepAliveUntilTimeout(() => this.release());
   }
 
   /** The commands of this turn are not sent, and rejected at the end. */
-  dropBatch() {
+  rejectUnsentBatch() {
     for (const pending of this.batch.end().flatMap((id) => this.pending.take(id) ?? []))
-      this.fail(pending, commandError(FAILURES.CLOSED, closed().message, pending.name));
+      this.fail(pending, commandError(FAILURES.CLOSED, closedError().message, pending.name));
   }
 
   /** Keeps the process alive for a limited time. @param {() => void} then */
-  wait(then) {
+  keepAliveUntilTimeout(then) {
     this.release();
-    const timer = setTimeout(then, CLOSE_LIMIT);
+    const timer = setTimeout(then, CLOSE_TIMEOUT_MS);
     this.allowExit = () => clearTimeout(timer);
   }
 
@@ -161,12 +161,12 @@ class Connection {
   }
 
   /** As `request`, for what the client asks for itself. @type {Connection['request']} */
-  ask(...question) {
-    this.isAsking = true;
+  requestInternal(...args) {
+    this.isSendingInternal = true;
     try {
-      return this.request(...question);
+      return this.request(...args);
     } finally {
-      this.isAsking = false;
+      this.isSendingInternal = false;
     }
   }
 
@@ -198,13 +198,13 @@ class Connection {
   }
 
   /** Whether it has unanswered requests. */
-  get isAnswering() {
+  get hasPendingRequests() {
     return this.pending.size > 0;
   }
 
   /** Resolves when all earlier requests are answered. @param {number} timeout */
-  answered(timeout, flags = 0) {
-    return this.ask('ping', ['ping'], IDEMPOTENT | flags, timeout).catch((error) => {
+  waitForPending(timeout, flags = 0) {
+    return this.requestInternal('ping', ['ping'], IDEMPOTENT | flags, timeout).catch((error) => {
       // Replies come in order, and an error is a reply, too.
       if (!(error instanceof ReplyError)) throw error;
     });
@@ -225,18 +225,18 @@ class Connection {
     } catch (error) {
       this.abort(/** @type {Error} */ (error));
     }
-    if (reader.hasMore) this.batch.answered(this.pending.size);
+    if (reader.hasMore) this.batch.onReplies(this.pending.size);
     // The application is told of a new connection before it gets the replies of that.
-    const isNew = reader.notices > 0 && this.notices.some(({ kind }) => kind === 'ready');
-    if (isNew) this.pushes.rest();
+    const isNewConnection = reader.notices > 0 && this.notices.some(({ kind }) => kind === 'ready');
+    if (isNewConnection) this.pushes.pause();
     try {
-      while (reader.hasMore) this.settle(reader.nextId());
+      while (reader.hasMore) this.readReply(reader.nextId());
     } catch (error) {
-      this.lose(/** @type {Error} */ (error));
+      this.rejectAllAsInternal(/** @type {Error} */ (error));
     }
     reader.release();
     // Only now: a listener may call any method here, and the reader is not re-entrant.
-    if (isNew || this.pushes.deliver()) this.handleNotices();
+    if (isNewConnection || this.pushes.deliver()) this.handleNotices();
     if (this.isFinishing && this.pending.size === 0) this.close();
   }
 
@@ -249,7 +249,7 @@ class Connection {
   handleNotices() {
     if (this.notices.length === 0) return;
     for (const notice of this.notices.splice(0)) {
-      if (notice.kind === 'ended') this.refuse();
+      if (notice.kind === 'ended') this.markEnded();
       // Nobody is left who could answer.
       if (this.isFinishing && notice.kind === 'disconnected') this.close();
       this.onNotice(notice);
@@ -257,12 +257,12 @@ class Connection {
   }
 
   /** The native half has ended and settled all its requests. Rejects commands that were called since then. */
-  refuse() {
+  markEnded() {
     this.batch.end();
-    this.batch = CLOSED;
+    this.batch = CLOSED_BATCH;
     this.release();
     this.end();
-    for (const id of this.pending.ids()) this.reject(this.pending.retire(id), closed());
+    for (const id of this.pending.ids()) this.reject(this.pending.retire(id), closedError());
   }
 
   /**
@@ -271,53 +271,54 @@ class Connection {
    */
   abort(cause) {
     this.close();
-    this.lose(cause);
+    this.rejectAllAsInternal(cause);
   }
 
   /**
    * A reply cannot be decoded, so the beginning of the next one is unknown: rejects all pending promises.
    * @param {Error} cause
    */
-  lose(cause) {
+  rejectAllAsInternal(cause) {
     const error = new RedisError(`internal error, please report it: ${cause.message}`, 'ERR_REDIS_INTERNAL');
     for (const id of this.pending.ids()) this.reject(this.pending.retire(id), error);
     this.reader.at = this.reader.end;
   }
 
   /** @param {number} id */
-  settle(id) {
+  readReply(id) {
     const { reader } = this;
     const pending = this.pending.get(id);
     const value = reader.value();
     if (pending === undefined) {
-      if (id === UNASKED) this.pushes.push(value);
+      if (id === PUSH_MESSAGE_ID) this.pushes.push(value);
       return;
     }
-    const isGroup = pending.replies > 1 && !(value instanceof Undelivered);
-    const values = isGroup ? this.group(value, pending) : undefined;
-    // Only now: if the reply cannot be decoded, `lose` must still find its promise.
+    const isGroup = pending.replies > 1 && !(value instanceof NativeFailure);
+    const values = isGroup ? this.readGroup(value, pending) : undefined;
+    // Only now: if the reply cannot be decoded, `rejectAllAsInternal` must still find its promise.
     this.pending.take(id);
-    if (this.pushes.isBusy) this.pushes.push(() => this.conclude(pending, values ?? value));
-    else this.conclude(pending, values ?? value);
+    if (this.pushes.isBusy) this.pushes.push(() => this.settle(pending, values ?? value));
+    else this.settle(pending, values ?? value);
   }
 
   /**
    * @param {Pending} pending
    * @param {unknown} value
    */
-  conclude(pending, value) {
-    if (value instanceof Undelivered) this.fail(pending, commandError(value.code, value.cause, pending.name));
-    else if (value instanceof ReplyError) this.fail(pending, named(value, pending.name));
+  settle(pending, value) {
+    if (value instanceof NativeFailure)
+      this.fail(pending, commandError(value.code, value.cause, pending.name));
+    else if (value instanceof ReplyError) this.fail(pending, withCommandName(value, pending.name));
     else {
-      pending.onConcluded?.(undefined, value);
+      pending.onSettled?.(undefined, value);
       pending.resolve(value);
     }
   }
 
   /** @param {Pending} pending @param {Error & {code?: string}} error @param {Promise<void>} [ended] the end of its client */
   fail(pending, error, ended = this.ended) {
-    if (!pending.isOwn) this.observation.failed(error);
-    withOrigin(pending, error);
+    if (!pending.isInternal) this.metrics.failed(error);
+    applyCallerStack(pending, error);
     // As in ioredis, not before the end: who has awaited a command that fails can connect again.
     if (error.code === 'ERR_REDIS_CLOSED') ended.then(() => this.reject(pending, error));
     else this.reject(pending, error);
@@ -329,7 +330,7 @@ class Connection {
    */
   reject(pending, error) {
     if (pending === undefined) return;
-    pending.onConcluded?.(error);
+    pending.onSettled?.(error);
     rejectOrReport(pending.reject, error, this.onUnhandled);
   }
 
@@ -337,10 +338,10 @@ class Connection {
    * @param {unknown} first
    * @param {Pending} pending
    */
-  group(first, { replies }) {
+  readGroup(first, { replies }) {
     const values = [first];
     for (let i = 1; i < replies; i++) values.push(this.reader.value());
-    for (const value of values) if (value instanceof ReplyError) this.observation.failed(value);
+    for (const value of values) if (value instanceof ReplyError) this.metrics.failed(value);
     return values;
   }
 }

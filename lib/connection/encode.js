@@ -7,20 +7,20 @@ const STAR = 42;
 const ZERO = 48;
 
 /** For shorter strings a loop in JavaScript is faster than a call into C++. */
-const LOOP_LIMIT = 48;
+const MAX_LOOP_LENGTH = 48;
 /** `$`, up to 10 digits, and twice CR LF around an argument. */
-const FRAME = 15;
+const MAX_FRAMING_BYTES = 15;
 
-const BEYOND_ASCII = /[\u0080-\uffff]/;
+const NON_ASCII = /[\u0080-\uffff]/;
 
 /** The limit of Redis (`proto-max-bulk-len`), and of `src/resp/decode/limits.rs`. */
-const MOST_BYTES = 512 * 1024 * 1024;
+const MAX_ARGUMENT_BYTES = 512 * 1024 * 1024;
 
 /** @typedef {string | Uint8Array} Argument of a command in RESP */
 
 /** @param {Argument} arg @returns {string} the same text for the same bytes */
 const bytesOf = (arg) =>
-  typeof arg === 'string' && !BEYOND_ASCII.test(arg)
+  typeof arg === 'string' && !NON_ASCII.test(arg)
     ? arg
     : Buffer.from(/** @type {string} */ (arg)).toString('latin1');
 
@@ -29,9 +29,9 @@ const bytesOf = (arg) =>
  * @param {Argument[]} args
  */
 function sizeBound(args) {
-  let size = FRAME;
+  let size = MAX_FRAMING_BYTES;
   // UTF-8 needs at most three bytes for each UTF-16 unit.
-  for (const arg of args) size += FRAME + (typeof arg === 'string' ? arg.length * 3 : arg.length);
+  for (const arg of args) size += MAX_FRAMING_BYTES + (typeof arg === 'string' ? arg.length * 3 : arg.length);
   return size;
 }
 
@@ -51,7 +51,7 @@ class Encoder {
    */
   command(args) {
     const { buffer, at: start } = this;
-    let at = header(buffer, start, STAR, args.length);
+    let at = writeHeader(buffer, start, STAR, args.length);
     for (let i = 0; i < args.length; i++) {
       const arg = args[i];
       at = typeof arg === 'string' ? text(buffer, at, arg) : bytes(buffer, at, arg);
@@ -71,7 +71,7 @@ class Encoder {
  * @param {number} mark
  * @param {number} value
  */
-function header(buffer, at, mark, value) {
+function writeHeader(buffer, at, mark, value) {
   buffer[at++] = mark;
   if (value < 10) {
     buffer[at++] = ZERO + value;
@@ -94,11 +94,11 @@ function header(buffer, at, mark, value) {
  */
 function text(buffer, start, text) {
   const { length } = text;
-  if (length > LOOP_LIMIT) return longText(buffer, start, text);
-  let at = header(buffer, start, DOLLAR, length);
+  if (length > MAX_LOOP_LENGTH) return writeLongText(buffer, start, text);
+  let at = writeHeader(buffer, start, DOLLAR, length);
   for (let i = 0; i < length; i++) {
     const code = text.charCodeAt(i);
-    if (code > 127) return longText(buffer, start, text);
+    if (code > 127) return writeLongText(buffer, start, text);
     buffer[at++] = code;
   }
   return at;
@@ -109,14 +109,14 @@ function text(buffer, start, text) {
  * @param {number} start
  * @param {string} text
  */
-function longText(buffer, start, text) {
+function writeLongText(buffer, start, text) {
   // First as if it were ASCII, which most strings are: one call into C++ instead of two.
-  const begin = header(buffer, start, DOLLAR, text.length);
+  const begin = writeHeader(buffer, start, DOLLAR, text.length);
   const size = buffer.write(text, begin);
   if (size === text.length) return begin + size;
-  const more = String(size).length - String(text.length).length;
-  if (more > 0) buffer.copyWithin(begin + more, begin, begin + size);
-  return header(buffer, start, DOLLAR, size) + size;
+  const extraDigits = String(size).length - String(text.length).length;
+  if (extraDigits > 0) buffer.copyWithin(begin + extraDigits, begin, begin + size);
+  return writeHeader(buffer, start, DOLLAR, size) + size;
 }
 
 /**
@@ -125,7 +125,7 @@ function longText(buffer, start, text) {
  * @param {Uint8Array} bytes
  */
 function bytes(buffer, at, bytes) {
-  const begin = header(buffer, at, DOLLAR, bytes.length);
+  const begin = writeHeader(buffer, at, DOLLAR, bytes.length);
   buffer.set(bytes, begin);
   return begin + bytes.length;
 }
@@ -135,14 +135,14 @@ function bytes(buffer, at, bytes) {
  * @throws {RangeError} if an argument is too large: the server would close the connection with all commands
  *   in flight
  */
-function refuseTooLarge(commands) {
+function checkArgumentSizes(commands) {
   for (const [name, ...args] of commands) {
-    const at = args.findIndex((arg) => Buffer.byteLength(arg) > MOST_BYTES);
+    const at = args.findIndex((arg) => Buffer.byteLength(arg) > MAX_ARGUMENT_BYTES);
     if (at === -1) continue;
     const size = Buffer.byteLength(args[at]);
     throw Object.assign(
       new RangeError(
-        `argument ${at + 1} of ${name} has ${size} bytes, but Redis takes ${MOST_BYTES} at most`
+        `argument ${at + 1} of ${name} has ${size} bytes, but Redis takes ${MAX_ARGUMENT_BYTES} at most`
       ),
       { code: 'ERR_OUT_OF_RANGE' }
     );
@@ -151,5 +151,5 @@ function refuseTooLarge(commands) {
 
 exports.Encoder = Encoder;
 exports.bytesOf = bytesOf;
-exports.refuseTooLarge = refuseTooLarge;
+exports.checkArgumentSizes = checkArgumentSizes;
 exports.sizeBound = sizeBound;

@@ -5,7 +5,7 @@
 // the exit waits for them.
 
 const { nextTick, performance } = require('../clock');
-const { EXIT_LIMIT } = require('./durations');
+const { EXIT_FLUSH_TIMEOUT_MS } = require('./durations');
 
 /** @typedef {import('./connection').Connection} Connection */
 
@@ -25,7 +25,7 @@ function flushAtExit(connection) {
   const connections = new Set([connection]);
   const settleAll = () => {
     // For all connections together: hundreds of clients of a hung server must not delay the exit for minutes.
-    const until = performance.now() + EXIT_LIMIT;
+    const until = performance.now() + EXIT_FLUSH_TIMEOUT_MS;
     for (const one of connections) settleBeforeExit(one, until);
   };
   process.on('exit', Object.assign(settleAll, { [CONNECTIONS]: connections }));

@@ -3,14 +3,14 @@
 /**
  * Strings up to this length are joined with the text around them. Longer ones would cost too much to copy.
  */
-const SHORT = 1024;
+const MAX_INLINE_BYTES = 1024;
 
 /**
  * A large request in RESP, as a list of ASCII strings and bytes that the native half joins. So a large value
  * is copied only once.
  * @param {import('./encode').Argument[][]} commands
  */
-function inParts(commands) {
+function encodeInParts(commands) {
   /** @type {Array<string | Uint8Array>} */
   const list = [];
   let text = '';
@@ -21,9 +21,9 @@ function inParts(commands) {
       const size = isText ? Buffer.byteLength(arg) : arg.length;
       const isAscii = isText && size === arg.length;
       text += `$${size}\r\n`;
-      if (isAscii && size <= SHORT) text += `${arg}\r\n`;
+      if (isAscii && size <= MAX_INLINE_BYTES) text += `${arg}\r\n`;
       else {
-        list.push(text, isAscii ? arg : isText ? Buffer.from(arg) : whole(arg));
+        list.push(text, isAscii ? arg : isText ? Buffer.from(arg) : checkedView(arg));
         text = '\r\n';
       }
     }
@@ -36,6 +36,6 @@ function inParts(commands) {
  * Throws if the bytes were transferred to another thread: their length would be 0.
  * @param {Uint8Array} bytes
  */
-const whole = ({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength);
+const checkedView = ({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength);
 
-module.exports = { inParts };
+module.exports = { encodeInParts };

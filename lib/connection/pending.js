@@ -6,7 +6,7 @@ const { observe } = require('../metrics/trace');
 const { ROOT } = require('../root');
 
 /** Of the package, in a checkout and when published. */
-const OWN_FILES = path.join(ROOT, 'lib') + path.sep;
+const LIB_FOLDER = path.join(ROOT, 'lib') + path.sep;
 
 /**
  * @typedef {object} Pending the promise of a request
@@ -15,8 +15,8 @@ const OWN_FILES = path.join(ROOT, 'lib') + path.sep;
  * @property {string} name for errors, in the application's spelling
  * @property {number} replies
  * @property {Error | undefined} origin its stack shows the application's call, with `showFriendlyErrorStack`
- * @property {boolean} isOwn what the client asks for itself: neither counted nor measured nor traced
- * @property {import('../metrics/trace').Conclude | undefined} onConcluded called before the promise is settled
+ * @property {boolean} isInternal what the client asks for itself: neither counted nor measured nor traced
+ * @property {import('../metrics/trace').OnSettled | undefined} onSettled called before the promise is settled
  * @property {unknown} [request] on a second connection: what is needed to send it elsewhere
  */
 
@@ -68,7 +68,7 @@ class PendingTable {
   retire(id) {
     const pending = this.slots[id];
     if (pending === undefined) return undefined;
-    this.slots[id] = { ...pending, resolve: ignore, reject: ignore, onConcluded: undefined };
+    this.slots[id] = { ...pending, resolve: ignore, reject: ignore, onSettled: undefined };
     return pending;
   }
 
@@ -101,17 +101,17 @@ function capture(resolve, reject) {
  * @returns {Pending}
  */
 function newPending(connection, name, spelling, replies, flags, observed) {
-  const { isAsking, observation, showFriendlyErrorStack } = connection;
+  const { isSendingInternal, metrics, showFriendlyErrorStack } = connection;
   return {
     resolve: captured.resolve,
     reject: captured.reject,
     name: spelling,
     replies,
     origin: showFriendlyErrorStack ? new Error() : undefined,
-    isOwn: isAsking,
+    isInternal: isSendingInternal,
     // Last: subscribers may send commands, and `captured` is theirs then.
-    onConcluded:
-      observed && !isAsking ? observe(observation, name, observed, (flags & BLOCKING) !== 0) : undefined
+    onSettled:
+      observed && !isSendingInternal ? observe(metrics, name, observed, (flags & BLOCKING) !== 0) : undefined
   };
 }
 
@@ -119,11 +119,11 @@ function newPending(connection, name, spelling, replies, flags, observed) {
  * @param {Pending} pending
  * @param {Error} error
  */
-function withOrigin({ origin }, error) {
+function applyCallerStack({ origin }, error) {
   if (origin) {
     const frames = String(origin.stack).split('\n').slice(1);
     // Without this package's own frames, so that the application's call comes first.
-    const outside = frames.filter((frame) => !frame.includes(OWN_FILES));
+    const outside = frames.filter((frame) => !frame.includes(LIB_FOLDER));
     error.stack = [`${error.name}: ${error.message}`, ...outside].join('\n');
   }
   return error;
@@ -132,4 +132,4 @@ function withOrigin({ origin }, error) {
 exports.PendingTable = PendingTable;
 exports.capture = capture;
 exports.newPending = newPending;
-exports.withOrigin = withOrigin;
+exports.applyCallerStack = applyCallerStack;

@@ -1,7 +1,7 @@
 'use strict';
 
 const { clearInterval, setInterval } = require('../clock');
-const { SWEEP_INTERVAL } = require('./durations');
+const { DEADLINE_SWEEP_INTERVAL_MS } = require('./durations');
 
 /** @typedef {import('./connection').Connection} Connection */
 
@@ -13,7 +13,7 @@ let timer;
 
 function sweepAll() {
   for (const connection of connections) {
-    connection.lookForObservers();
+    connection.refreshObservers();
     if (connection.pending.size === 0) continue;
     // If a callback runs the event loop while it waits for a reply, nothing else would send the command.
     connection.batch.flush();
@@ -24,7 +24,7 @@ function sweepAll() {
 
 /** @param {Connection} connection @returns {() => void} stops it */
 function sweepRegularly(connection) {
-  timer ??= setInterval(sweepAll, SWEEP_INTERVAL);
+  timer ??= setInterval(sweepAll, DEADLINE_SWEEP_INTERVAL_MS);
   connections.add(connection);
   return () => {
     connections.delete(connection);

@@ -4,22 +4,22 @@
 // domain in which it happened, if there is one. Nothing that Node.js documents does this for single promises, so this is
 // tried when the module is loaded. Where it does not work, Node's default holds.
 
-const { host } = require('../clock');
+const { realProcess } = require('../clock');
 
-const works = hasDomains();
+const supportsDomains = hasDomains();
 
 /** @returns {boolean} whether Node.js looks for a domain when a promise is rejected */
 function hasDomains() {
-  const own = Object.getOwnPropertyDescriptor(host, 'domain');
+  const own = Object.getOwnPropertyDescriptor(realProcess, 'domain');
   // Without the property there are none. It cannot be replaced if the module `domain` is in use.
   if (!own?.configurable) return own !== undefined;
   let isAsked = false;
   const get = () => {
     isAsked = true;
   };
-  Object.defineProperty(host, 'domain', { configurable: true, get });
+  Object.defineProperty(realProcess, 'domain', { configurable: true, get });
   Promise.reject(isAsked).catch(() => undefined);
-  Object.defineProperty(host, 'domain', own);
+  Object.defineProperty(realProcess, 'domain', own);
   return isAsked;
 }
 
@@ -30,17 +30,17 @@ function hasDomains() {
  * @param {(error: any) => void} report called if nobody handles the rejection
  */
 function rejectOrReport(reject, error, report) {
-  if (!works) return reject(error);
+  if (!supportsDomains) return reject(error);
   const listener = {
     emit(/** @type {string} */ _event, /** @type {unknown} */ unhandled) {
       report(unhandled);
       return true;
     }
   };
-  const { domain } = /** @type {any} */ (host);
-  Reflect.set(host, 'domain', listener);
+  const { domain } = /** @type {any} */ (realProcess);
+  Reflect.set(realProcess, 'domain', listener);
   reject(error);
-  Reflect.set(host, 'domain', domain);
+  Reflect.set(realProcess, 'domain', domain);
 }
 
 /**

@@ -1,7 +1,7 @@
 'use strict';
 
 const { randomUUID } = require('node:crypto');
-const { swallowing } = require('./catch-and-log');
+const { catchAndLog } = require('./catch-and-log');
 const { readCalls } = require('./multi-step/read-calls');
 const { purgeDeadCalls } = require('./multi-step/purge-dead-calls');
 const { PURGE_CALLS_LOCK_KEY } = require('../utils');
@@ -27,10 +27,10 @@ async function listCalls(client, logger, query) {
  * Every worker of api-server purges at startup and every 10 minutes. After a crash, the others wait this
  * long.
  */
-const LOCK_SECONDS = 60;
+const LOCK_TTL_SECONDS = 60;
 
 // A purge that took longer than its lock must not release the lock of the next process.
-const RELEASE = `
+const RELEASE_LOCK = `
 if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
 return redis.call('DEL', KEYS[1])`;
 
@@ -43,11 +43,11 @@ async function purgeCalls(client, logger) {
   const token = randomUUID();
   let count = 0;
   try {
-    if (!(await client.set(PURGE_CALLS_LOCK_KEY, token, 'EX', LOCK_SECONDS, 'NX'))) return undefined;
+    if (!(await client.set(PURGE_CALLS_LOCK_KEY, token, 'EX', LOCK_TTL_SECONDS, 'NX'))) return undefined;
     const { purged, error } = await purgeDeadCalls(client);
     count = purged;
     if (error) logger.error(error, 'purgeCalls: error scanning the set of calls');
-    await client.eval(RELEASE, 1, PURGE_CALLS_LOCK_KEY, token);
+    await client.eval(RELEASE_LOCK, 1, PURGE_CALLS_LOCK_KEY, token);
   } catch (err) {
     logger.error(err, 'purgeCalls: error taking or releasing the lock');
   }
@@ -56,7 +56,7 @@ async function purgeCalls(client, logger) {
 }
 
 // An existing counter is a string, as Redis stores it; a missing one is the number 0. Callers convert both.
-const getCallCount = swallowing(
+const getCallCount = catchAndLog(
   async (client, _logger, /** @type {string} */ accountSid) => {
     const [inbound, outbound] = await Promise.all([
       client.get(`incalls:account:${accountSid}`),

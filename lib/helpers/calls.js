@@ -3,7 +3,7 @@
 const { assertThat } = require('./assertion');
 const { firstError, isEmpty } = require('./results');
 const { storableFields } = require('./storable');
-const { swallowing } = require('./catch-and-log');
+const { catchAndLog } = require('./catch-and-log');
 const { CALL_SET, makeCallKey } = require('../utils');
 
 const CALL_STATUSES = new Set([
@@ -60,10 +60,10 @@ async function updateCallStatus(client, logger, lifetimes, callInfo, serviceUrl)
   const { callSid } = callInfo;
   try {
     assertIsCallInfo(callInfo);
-    const answers = await writeCall(client, lifetimes, callInfo, serviceUrl);
-    const stored = answers?.[0][1] === 'OK';
+    const results = await writeCall(client, lifetimes, callInfo, serviceUrl);
+    const stored = results?.[0][1] === 'OK';
     if (!stored)
-      logger.info({ err: firstError(answers) }, `updateCallStatus: call ${callSid} was not stored`);
+      logger.info({ err: firstError(results) }, `updateCallStatus: call ${callSid} was not stored`);
     return stored;
   } catch (err) {
     logger.error(err, `updateCallStatus: error writing call ${callSid}`);
@@ -71,7 +71,7 @@ async function updateCallStatus(client, logger, lifetimes, callInfo, serviceUrl)
   }
 }
 
-const retrieveCall = swallowing(
+const retrieveCall = catchAndLog(
   async (client, logger, /** @type {string} */ accountSid, /** @type {string} */ callSid) => {
     const call = await client.hgetall(makeCallKey(accountSid, callSid));
     const found = !isEmpty(call);
@@ -81,13 +81,13 @@ const retrieveCall = swallowing(
   (accountSid, callSid) => `retrieveCall: error reading call ${callSid} of account ${accountSid}`
 );
 
-const deleteCall = swallowing(
+const deleteCall = catchAndLog(
   async (client, logger, /** @type {string} */ accountSid, /** @type {string} */ callSid) => {
     const key = makeCallKey(accountSid, callSid);
-    const answers = await client.multi().del(key).zrem(CALL_SET, key).exec();
-    const error = firstError(answers);
+    const results = await client.multi().del(key).zrem(CALL_SET, key).exec();
+    const error = firstError(results);
     if (error) logger.error(error, `deleteCall: error in the transaction on ${key}`);
-    const deleted = answers?.[0][1] === 1;
+    const deleted = results?.[0][1] === 1;
     logger.info(`deleteCall: ${key} ${deleted ? 'deleted' : 'not found'}`);
     return deleted;
   },

@@ -27,7 +27,7 @@
  * @returns {(client: import('./types').Client, logger: import('./types').Logger, ...args: A) => Promise<R |
  *   F>}
  */
-function swallowing(work, describe, fallback) {
+function catchAndLog(work, describe, fallback) {
   return async (client, logger, ...args) => {
     try {
       return await work(client, logger, ...args);
@@ -38,4 +38,4 @@ function swallowing(work, describe, fallback) {
   };
 }
 
-module.exports = { swallowing };
+module.exports = { catchAndLog };

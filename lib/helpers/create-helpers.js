@@ -1,17 +1,17 @@
 'use strict';
 
-const { faceOf } = require('../client/handle');
+const { deriveHandle } = require('../client/handle');
 const { Redis } = require('../client/redis');
 const { checkNode } = require('../connection/native/find-native');
 const {
-  blamingVariables,
+  withVariableErrors,
   callLifetimes,
-  notesOnEnvironment,
+  environmentNotes,
   optionsFromEnvironment
 } = require('../options/environment');
 const { deleteCall, retrieveCall, updateCallStatus } = require('./calls');
 const { explaining, logEvents } = require('./log-events');
-const { unknownText, unknownVariables } = require('./variables');
+const { describeUnknownVariable, unknownVariables } = require('./variables');
 
 const HELPERS = {
   deleteCall,
@@ -28,7 +28,7 @@ const HELPERS = {
 };
 
 /** Helpers that reject; the others resolve to a value on an error. */
-const REJECTING = [
+const REJECTING_HELPERS = [
   'createHash',
   'createEphemeralGateway',
   'deleteEphemeralGateway',
@@ -71,7 +71,7 @@ function tolerantLogger(logger) {
 }
 
 /** @param {any} opts */
-const isGiven = (opts) => Boolean(opts) && Object.keys(opts).length > 0;
+const hasOptions = (opts) => Boolean(opts) && Object.keys(opts).length > 0;
 
 /**
  * Creates a client and the helper functions. Any options replace all connection variables of the environment;
@@ -89,20 +89,21 @@ function createHelpers(opts, logger, ...rest) {
   // First, so that a malformed variable does not leave an open client.
   const lifetimes = callLifetimes();
   const log = explaining(tolerantLogger(logger));
-  if (!isGiven(opts)) for (const one of unknownVariables(process.env)) log.info(`redis: ${unknownText(one)}`);
-  const client = isGiven(opts)
+  if (!hasOptions(opts))
+    for (const one of unknownVariables(process.env)) log.info(`redis: ${describeUnknownVariable(one)}`);
+  const client = hasOptions(opts)
     ? new Redis(typeof opts === 'string' ? opts : { ...opts })
-    : blamingVariables(() => new Redis(optionsFromEnvironment()));
-  if (!isGiven(opts)) for (const note of notesOnEnvironment()) log.info(`redis: ${note}`);
+    : withVariableErrors(() => new Redis(optionsFromEnvironment()));
+  if (!hasOptions(opts)) for (const note of environmentNotes()) log.info(`redis: ${note}`);
   logEvents(client, log);
   // Parsed as in @jambonz/stats-collector, which the apps use for their own metrics.
   if (Number.parseInt(process.env.ENABLE_METRICS ?? '', 10) === 1)
     require('../metrics/statsd').sendMetrics(client, log);
   // An application's WATCH must not affect transactions of the helpers. The cast is needed because the
   // command methods are generated from a table.
-  const commands = /** @type {any} */ (faceOf(client, { isOwn: true }));
+  const commands = /** @type {any} */ (deriveHandle(client, { isHelper: true }));
   const helpers = bindHelpers(commands, log, lifetimes);
-  for (const name of REJECTING) {
+  for (const name of REJECTING_HELPERS) {
     const helper = helpers[name];
     // Its errors must not end the process if nobody handles them.
     helpers[name] = (...args) => client.core.reportUnhandled(helper(...args));

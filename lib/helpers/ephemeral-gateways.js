@@ -3,7 +3,7 @@
 const { firstError } = require('./results');
 
 /** Seconds after which the whole entry of a gateway expires, whatever its carriers requested. */
-const ENTRY_LIFETIME = 7200;
+const ENTRY_TTL_SECONDS = 7200;
 
 /** @param {string} ipAddress */
 const keyOf = (ipAddress) => `eph-gw-ip:${ipAddress}`;
@@ -15,14 +15,14 @@ const nowInSeconds = () => Math.floor(Date.now() / 1000);
  *
  * @template T
  * @param {import('./types').Logger} logger
- * @param {string} text
+ * @param {string} message
  * @param {() => Promise<T>} work
  */
-async function logAndRethrow(logger, text, work) {
+async function logAndRethrow(logger, message, work) {
   try {
     return await work();
   } catch (err) {
-    logger.error(err, text);
+    logger.error(err, message);
     throw err;
   }
 }
@@ -37,15 +37,15 @@ async function logAndRethrow(logger, text, work) {
  */
 async function createEphemeralGateway(client, logger, ipAddress, voipCarrierSid, ttlSeconds) {
   const key = keyOf(ipAddress);
-  const text = `createEphemeralGateway: error writing ${key}`;
-  return logAndRethrow(logger, text, async () => {
-    const answers = await client
+  const message = `createEphemeralGateway: error writing ${key}`;
+  return logAndRethrow(logger, message, async () => {
+    const results = await client
       .multi()
       .hset(key, voipCarrierSid, nowInSeconds() + ttlSeconds)
-      .expire(key, ENTRY_LIFETIME)
+      .expire(key, ENTRY_TTL_SECONDS)
       .exec();
-    const error = firstError(answers);
-    if (error) logger.error(error, text);
+    const error = firstError(results);
+    if (error) logger.error(error, message);
     return true;
   });
 }

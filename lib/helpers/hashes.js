@@ -1,6 +1,6 @@
 'use strict';
 
-const { swallowing } = require('./catch-and-log');
+const { catchAndLog } = require('./catch-and-log');
 const { isEmpty } = require('./results');
 
 // One step, so that two writers cannot mix their fields. A later writer only renews the expiry: sbc-outbound
@@ -60,7 +60,7 @@ async function claim(client, logger, key, expiry, fields) {
   }
 }
 
-const retrieveHash = swallowing(
+const retrieveHash = catchAndLog(
   async (client, logger, /** @type {string} */ key) => {
     const hash = await client.hgetall(key);
     const found = !isEmpty(hash);

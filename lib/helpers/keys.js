@@ -1,6 +1,6 @@
 'use strict';
 
-const { swallowing } = require('./catch-and-log');
+const { catchAndLog } = require('./catch-and-log');
 const { firstError } = require('./results');
 
 /** @typedef {string} Key */
@@ -11,12 +11,12 @@ const DECREMENT_IF_EXISTS = `
 if redis.call('EXISTS', KEYS[1]) == 0 then return 0 end
 return redis.pcall('DECR', KEYS[1])`;
 
-const retrieveKey = swallowing(
+const retrieveKey = catchAndLog(
   (client, _logger, /** @type {Key} */ key) => client.get(key),
   (key) => `retrieveKey: error reading ${key}`
 );
 
-const addKey = swallowing(
+const addKey = catchAndLog(
   (client, _logger, /** @type {Key} */ key, /** @type {any} */ value, /** @type {Seconds} */ expires = 0) =>
     expires ? client.set(key, value, 'EX', expires) : client.set(key, value),
   (key) => `addKey: error writing ${key}`
@@ -24,35 +24,35 @@ const addKey = swallowing(
 
 // Value and expiry in one command: after a crash in between, `regbot-token` would stay for ever, and no SBC
 // would register its trunks again.
-const addKeyNx = swallowing(
+const addKeyNx = catchAndLog(
   (client, _logger, /** @type {Key} */ key, /** @type {any} */ value, /** @type {Seconds} */ expires = 0) =>
     expires ? client.set(key, value, 'EX', expires, 'NX') : client.set(key, value, 'NX'),
   (key) => `addKeyNx: error writing ${key}`
 );
 
-const deleteKey = swallowing(
+const deleteKey = catchAndLog(
   async (client, _logger, /** @type {Key} */ key) => (await client.del(key)) === 1,
   (key) => `deleteKey: error deleting ${key}`,
   false
 );
 
-const incrKey = swallowing(
+const incrKey = catchAndLog(
   async (client, logger, /** @type {Key} */ key, /** @type {Seconds} */ expires = 0) => {
     if (!expires) return client.incr(key);
-    const answers = await client.multi().incr(key).expire(key, expires).exec();
-    const error = firstError(answers);
+    const results = await client.multi().incr(key).expire(key, expires).exec();
+    const error = firstError(results);
     if (error) logger.error(error, `incrKey: error in the transaction on ${key}`);
-    return answers?.[0][1];
+    return results?.[0][1];
   },
   (key) => `incrKey: error incrementing ${key}`
 );
 
-const decrKey = swallowing(
+const decrKey = catchAndLog(
   (client, _logger, /** @type {Key} */ key) => client.decr(key),
   (key) => `decrKey: error decrementing ${key}`
 );
 
-const decrKeyIfExists = swallowing(
+const decrKeyIfExists = catchAndLog(
   (client, _logger, /** @type {Key} */ key) => client.eval(DECREMENT_IF_EXISTS, 1, key),
   (key) => `decrKeyIfExists: error decrementing ${key}`
 );

@@ -1,31 +1,31 @@
 'use strict';
 
-const { swallowing } = require('./catch-and-log');
+const { catchAndLog } = require('./catch-and-log');
 
 /** @typedef {string} ListName */
 
-const pushBack = swallowing(
+const pushBack = catchAndLog(
   (client, _logger, /** @type {ListName} */ name, /** @type {any} */ item) => client.rpush(name, item),
   (name) => `pushBack: error appending to list ${name}`
 );
 
-const popFront = swallowing(
+const popFront = catchAndLog(
   (client, _logger, /** @type {ListName} */ name) => client.lpop(name),
   (name) => `popFront: error popping from list ${name}`
 );
 
-const lengthOfList = swallowing(
+const lengthOfList = catchAndLog(
   (client, _logger, /** @type {ListName} */ name) => client.llen(name),
   (name) => `lengthOfList: error measuring list ${name}`
 );
 
-const removeFromList = swallowing(
+const removeFromList = catchAndLog(
   (client, _logger, /** @type {ListName} */ name, /** @type {any} */ item) => client.lrem(name, 0, item),
   (name) => `removeFromList: error removing from list ${name}`
 );
 
 // LPOS would do this on the server, but needs Redis 6.0.6. Redis 5 is supported.
-const getListPosition = swallowing(
+const getListPosition = catchAndLog(
   async (client, _logger, /** @type {ListName} */ name, /** @type {string} */ item) =>
     (await client.lrange(name, 0, -1)).indexOf(item),
   (name) => `getListPosition: error reading list ${name}`

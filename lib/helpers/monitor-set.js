@@ -3,11 +3,11 @@
 const { assertThat } = require('./assertion');
 
 /** Seconds. The monitored sets only change when a server starts or stops. */
-const SHORTEST_INTERVAL = 10;
+const MIN_INTERVAL_SECONDS = 10;
 
 /** @param {number} seconds */
 const periodInMs = (seconds) =>
-  1000 * (process.env.NODE_ENV === 'test' ? seconds : Math.max(SHORTEST_INTERVAL, seconds));
+  1000 * (process.env.NODE_ENV === 'test' ? seconds : Math.max(MIN_INTERVAL_SECONDS, seconds));
 
 /**
  * @param {string[]} a

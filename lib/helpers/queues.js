@@ -1,9 +1,9 @@
 'use strict';
 
 const { unwrap } = require('./results');
-const { PAGE, keyPages } = require('./multi-step/pages');
+const { PIPELINE_SIZE, keyPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
-const { swallowing } = require('./catch-and-log');
+const { catchAndLog } = require('./catch-and-log');
 const { makePatternForConferenceScan, makePatternForQueueScan } = require('../utils');
 
 /** @typedef {string} AccountSid */
@@ -31,8 +31,10 @@ async function scanKeys(client, pattern) {
  */
 async function measureKeys(client, command, keys) {
   const lengths = [];
-  for await (const { answers } of pipelined(client, [keys], PAGE, (batch, key) => batch[command](key))) {
-    lengths.push(...answers.map(unwrap));
+  for await (const { results } of pipelined(client, [keys], PIPELINE_SIZE, (batch, key) =>
+    batch[command](key)
+  )) {
+    lengths.push(...results.map(unwrap));
   }
   return lengths;
 }
@@ -48,7 +50,7 @@ async function withLengths(client, command, keys) {
   return keys.map((key, i) => ({ name: lastSegment(key), length: lengths[i] }));
 }
 
-const scanQueues = swallowing(
+const scanQueues = catchAndLog(
   async (
     client,
     logger,
@@ -63,7 +65,7 @@ const scanQueues = swallowing(
   (helper, accountSid) => `${helper}: error scanning the queues of account ${accountSid}`
 );
 
-const listQueues = swallowing(
+const listQueues = catchAndLog(
   async (client, logger, /** @type {AccountSid} */ accountSid, /** @type {Glob} */ glob) => {
     const keys = await scanQueues(client, logger, 'listQueues', accountSid, glob);
     return keys && withLengths(client, 'llen', keys);
@@ -87,7 +89,7 @@ async function listSortedSets(client, logger, accountSid, glob) {
 
 // Returns whole keys, also those of waiting lists (`conf:<account>:<name>:waitlist`): callers extract the
 // names.
-const listConferences = swallowing(
+const listConferences = catchAndLog(
   async (client, logger, /** @type {AccountSid} */ accountSid, /** @type {Glob} */ glob) => {
     const keys = await scanKeys(client, makePatternForConferenceScan(accountSid, glob));
     logger.debug(`listConferences: ${keys.length} conferences of account ${accountSid}`);

@@ -1,17 +1,17 @@
 'use strict';
 
-/** @typedef {import('./types').Answer} Answer */
+/** @typedef {import('./types').Result} Result */
 
 /**
  * EXEC succeeds even if one of its commands fails, for example on a key of the wrong type.
  *
- * @param {Answer[] | null} answers
+ * @param {Result[] | null} results
  * @returns {Error | null | undefined}
  */
-const firstError = (answers) => answers?.find(([err]) => err)?.[0];
+const firstError = (results) => results?.find(([err]) => err)?.[0];
 
 /**
- * @param {Answer} answer
+ * @param {Result} answer
  * @returns {any}
  */
 function unwrap([err, value]) {

@@ -1,6 +1,6 @@
 'use strict';
 
-const { swallowing } = require('./catch-and-log');
+const { catchAndLog } = require('./catch-and-log');
 
 /** @typedef {string} SetName */
 
@@ -11,33 +11,33 @@ const asArray = (members) => {
   return members instanceof Set ? [...members] : [members];
 };
 
-const createSet = swallowing(
+const createSet = catchAndLog(
   async (client, logger, /** @type {SetName} */ name, /** @type {Iterable<any>} */ members) => {
-    const answers = await client
+    const results = await client
       .multi()
       .del(name)
       .sadd(name, Array.isArray(members) ? members : [...members])
       .exec();
-    const added = answers?.[1][1];
+    const added = results?.[1][1];
     logger.debug(`createSet: ${name} has ${added} members`);
     return added;
   },
   (name) => `createSet: error creating set ${name}`
 );
 
-const addToSet = swallowing(
+const addToSet = catchAndLog(
   (client, _logger, /** @type {SetName} */ name, /** @type {any} */ members) =>
     client.sadd(name, asArray(members)),
   (name) => `addToSet: error adding to set ${name}`
 );
 
-const removeFromSet = swallowing(
+const removeFromSet = catchAndLog(
   (client, _logger, /** @type {SetName} */ name, /** @type {any} */ members) =>
     client.srem(name, asArray(members)),
   (name) => `removeFromSet: error removing from set ${name}`
 );
 
-const retrieveSet = swallowing(
+const retrieveSet = catchAndLog(
   async (client, logger, /** @type {SetName} */ name) => {
     const members = await client.smembers(name);
     logger.debug(`retrieveSet: ${name} has ${members.length} members`);
@@ -46,7 +46,7 @@ const retrieveSet = swallowing(
   (name) => `retrieveSet: error reading set ${name}`
 );
 
-const isMemberOfSet = swallowing(
+const isMemberOfSet = catchAndLog(
   (client, _logger, /** @type {SetName} */ name, /** @type {any} */ member) => client.sismember(name, member),
   (name) => `isMemberOfSet: error searching set ${name}`
 );

@@ -1,22 +1,22 @@
 'use strict';
 
 const { unwrap } = require('./results');
-const { PAGE, memberPages } = require('./multi-step/pages');
+const { PIPELINE_SIZE, memberPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
-const { swallowing } = require('./catch-and-log');
+const { catchAndLog } = require('./catch-and-log');
 const { takeMatching } = require('./multi-step/take-matching');
 
 /** @typedef {string} SetName */
 
 /** After every priority that an app assigns. */
-const LAST = 999;
+const LOWEST_PRIORITY = 999;
 
 // Members with equal priority are sorted by name, so they begin with the time: first in, first out.
 /** @param {unknown} item */
-const stamped = (item) => `${Date.now()}:${item}`;
+const withTimestamp = (item) => `${Date.now()}:${item}`;
 
 /** @param {string} member */
-function unstamped(member) {
+function withoutTimestamp(member) {
   const colon = member.indexOf(':');
   return colon > 0 ? member.slice(colon + 1) : member;
 }
@@ -27,7 +27,7 @@ function unstamped(member) {
  * @param {string} pattern
  * @returns {Promise<{ members: string[], error?: unknown }>}
  */
-async function matching(client, sortedSet, pattern) {
+async function findMatching(client, sortedSet, pattern) {
   /** @type {string[]} */
   const members = [];
   try {
@@ -48,37 +48,37 @@ async function matching(client, sortedSet, pattern) {
  * @returns {Promise<{ ranks: (number | null)[], error?: unknown }>} after an error, those found before it
  */
 async function rankMatching(client, sortedSet, pattern) {
-  const { members, error } = await matching(client, sortedSet, pattern);
+  const { members, error } = await findMatching(client, sortedSet, pattern);
   const ranks = [];
-  for await (const { answers } of pipelined(client, [members], PAGE, (batch, m) =>
+  for await (const { results } of pipelined(client, [members], PIPELINE_SIZE, (batch, m) =>
     batch.zrank(sortedSet, m)
   )) {
-    ranks.push(...answers.map(unwrap));
+    ranks.push(...results.map(unwrap));
   }
   return { ranks, error };
 }
 
-const addToSortedSet = swallowing(
+const addToSortedSet = catchAndLog(
   (
     client,
     _logger,
     /** @type {SetName} */ name,
     /** @type {any} */ item,
-    /** @type {any} */ priority = LAST
-  ) => client.zadd(name, priority >= 0 ? priority : LAST, stamped(item)),
+    /** @type {any} */ priority = LOWEST_PRIORITY
+  ) => client.zadd(name, priority >= 0 ? priority : LOWEST_PRIORITY, withTimestamp(item)),
   (name) => `addToSortedSet: error adding to sorted set ${name}`
 );
 
 // ZPOPMIN instead of ZRANGE and ZREM, so that two processes never get the same caller.
-const retrieveFromSortedSet = swallowing(
+const retrieveFromSortedSet = catchAndLog(
   async (client, _logger, /** @type {SetName} */ name) => {
     const [member] = await client.zpopmin(name);
-    return member === undefined ? undefined : unstamped(member);
+    return member === undefined ? undefined : withoutTimestamp(member);
   },
   (name) => `retrieveFromSortedSet: error popping from sorted set ${name}`
 );
 
-const sortedSetLength = swallowing(
+const sortedSetLength = catchAndLog(
   (client, _logger, /** @type {SetName} */ name) => client.zcard(name),
   (name) => `sortedSetLength: error measuring sorted set ${name}`
 );
@@ -94,10 +94,10 @@ const sortedSetLength = swallowing(
 async function retrieveByPatternSortedSet(client, logger, name, pattern) {
   const { members, error } = await takeMatching(client, name, pattern);
   if (error) logger.error(error, `retrieveByPatternSortedSet: error taking from sorted set ${name}`);
-  return members.map(unstamped);
+  return members.map(withoutTimestamp);
 }
 
-const sortedSetPositionByPattern = swallowing(
+const sortedSetPositionByPattern = catchAndLog(
   async (client, logger, /** @type {SetName} */ name, /** @type {string} */ pattern) => {
     const { ranks, error } = await rankMatching(client, name, pattern);
     if (error) logger.error(error, `sortedSetPositionByPattern: error scanning sorted set ${name}`);

@@ -6,7 +6,7 @@ type Hash = Record<string, string>;
 
 /** One answer of a pipeline or a transaction; the command it belongs to decides what the value is. */
 // biome-ignore lint/suspicious/noExplicitAny: see above
-export type Answer = [error: Error | null, value: any];
+export type Result = [error: Error | null, value: any];
 
 export interface Logger {
   debug(...args: Args): void;
@@ -29,7 +29,7 @@ export interface Batch {
   zrangebyscore(...args: Args): Batch;
   zrank(...args: Args): Batch;
   zrem(...args: Args): Batch;
-  exec(): Promise<Answer[] | null>;
+  exec(): Promise<Result[] | null>;
 }
 
 export interface Client {

@@ -1,7 +1,7 @@
 'use strict';
 
-const { distance } = require('../options/check-options');
-const { withPlainNames } = require('../options/environment/read');
+const { editDistance } = require('../options/check-options');
+const { normalizeNames } = require('../options/environment/read');
 const { TUNING } = require('../options/environment/tuning');
 
 /**
@@ -38,32 +38,32 @@ const VARIABLES = {
 };
 
 /** Names that older versions and other programs of jambonz use. @type {Record<string, string>} */
-const FORMER = {
+const OTHER_SPELLINGS = {
   JAMBONES_REDIS_SENTINEL_SENTINAL_PASSWORD: 'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD',
   JAMBONES_REDIS_USE_TLS: 'ENABLE_JAMBONES_REDIS_TLS',
   JAMBONES_REDIS_TLS: 'ENABLE_JAMBONES_REDIS_TLS'
 };
 
 /** @param {string} variable @returns {string | undefined} the nearest name, up to two typing errors away */
-function resembled(variable) {
-  const known = Object.keys(VARIABLES).map((name) => ({ name, edits: distance(variable, name) }));
+function closestVariable(variable) {
+  const known = Object.keys(VARIABLES).map((name) => ({ name, edits: editDistance(variable, name) }));
   const [best] = known.sort((a, b) => a.edits - b.edits);
-  return FORMER[variable] ?? (best.edits <= 2 ? best.name : undefined);
+  return OTHER_SPELLINGS[variable] ?? (best.edits <= 2 ? best.name : undefined);
 }
 
 /** Kubernetes sets variables for each service, for example JAMBONES_REDIS_SERVICE_HOST. */
-const OF_KUBERNETES = /_SERVICE_(?:HOST|PORT)|_PORT_\d+_/;
+const KUBERNETES_SERVICE_VARIABLE = /_SERVICE_(?:HOST|PORT)|_PORT_\d+_/;
 
 /** Variables that look like those of the apps, and that nobody reads. @param {NodeJS.ProcessEnv} env */
 const unknownVariables = (env) =>
-  Object.keys(withPlainNames(env))
+  Object.keys(normalizeNames(env))
     .filter((name) => /^\w*(?:REDIS|JAMBON\w*_(?:R|ER|MAX_CALL))\w*$/i.test(name))
-    .filter((name) => !(name in VARIABLES) && !OF_KUBERNETES.test(name))
-    .map((variable) => ({ variable, meant: resembled(variable.toUpperCase()) }))
+    .filter((name) => !(name in VARIABLES) && !KUBERNETES_SERVICE_VARIABLE.test(name))
+    .map((variable) => ({ variable, meant: closestVariable(variable.toUpperCase()) }))
     .filter(({ variable, meant }) => meant || /JAMBON[A-Z]*_(?:REDIS|MAX_CALL_LIFETIME)/.test(variable));
 
 /** @param {{variable: string, meant?: string}} unknown */
-const unknownText = ({ variable, meant }) =>
+const describeUnknownVariable = ({ variable, meant }) =>
   `${variable} is set, and the apps do not read it${meant ? `: a misspelling of ${meant}?` : ''}`;
 
-module.exports = { VARIABLES, unknownText, unknownVariables };
+module.exports = { VARIABLES, describeUnknownVariable, unknownVariables };

@@ -9,7 +9,7 @@ const { SlowCommands } = require('./slow-commands');
 /**
  * Upper bounds in seconds: a local Redis answers within the first ones, and a failover takes up to the last ones.
  */
-const BOUNDS = Object.freeze([
+const BUCKET_BOUNDS_SECONDS = Object.freeze([
   0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 15
 ]);
 
@@ -17,7 +17,7 @@ const BOUNDS = Object.freeze([
 class Histogram {
   constructor() {
     /** One more than there are bounds: what took longer than the last. */
-    this.buckets = new Float64Array(BOUNDS.length + 1);
+    this.buckets = new Float64Array(BUCKET_BOUNDS_SECONDS.length + 1);
     this.count = 0;
     this.sum = 0;
   }
@@ -25,7 +25,7 @@ class Histogram {
   /** @param {number} seconds */
   record(seconds) {
     let bucket = 0;
-    while (bucket < BOUNDS.length && seconds > BOUNDS[bucket]) bucket++;
+    while (bucket < BUCKET_BOUNDS_SECONDS.length && seconds > BUCKET_BOUNDS_SECONDS[bucket]) bucket++;
     this.buckets[bucket]++;
     this.count++;
     this.sum += seconds;
@@ -33,10 +33,10 @@ class Histogram {
 
   /** @returns {{count: number, sum: number, buckets: Array<{upTo: number, count: number}>}} `count`s are cumulative */
   snapshot() {
-    let below = 0;
-    const buckets = BOUNDS.map((upTo, i) => {
-      below += this.buckets[i];
-      return { upTo, count: below };
+    let cumulative = 0;
+    const buckets = BUCKET_BOUNDS_SECONDS.map((upTo, i) => {
+      cumulative += this.buckets[i];
+      return { upTo, count: cumulative };
     });
     return { count: this.count, sum: this.sum, buckets };
   }
@@ -46,10 +46,10 @@ class Histogram {
  * Counts errors, connections and failovers of one client. The native half counts commands, so this costs nothing
  * while commands succeed.
  */
-class Observation {
-  /** @param {import('../client/core').Core} client */
-  constructor(client) {
-    this.client = client;
+class ClientMetrics {
+  /** @param {import('../client/core').Core} core */
+  constructor(core) {
+    this.core = core;
     /** @type {Map<string, number>} */
     this.errors = new Map();
     this.connections = 0;
@@ -58,11 +58,11 @@ class Observation {
     this.node = undefined;
     /** @type {Histogram | undefined} while latency is measured */
     this.latency = undefined;
-    const { slowCommand } = client.options;
+    const { slowCommand } = core.options;
     /** @type {import('./slow-commands').SlowCommands | undefined} */
-    this.slow = slowCommand > 0 ? new SlowCommands(client, slowCommand) : undefined;
+    this.slow = slowCommand > 0 ? new SlowCommands(core, slowCommand) : undefined;
     /** Where commands go, for traces. */
-    this.target = targetOf(client.options);
+    this.target = targetOf(core.options);
   }
 
   /** @param {import('../types').Notice} notice */
@@ -70,7 +70,7 @@ class Observation {
     if (notice.kind === 'ready') {
       this.connections++;
       this.node = notice.message;
-      const { connection, options } = this.client;
+      const { connection, options } = this.core;
       this.target = targetOf(options, this.node, connection.native.identity()?.[2]);
     } else if (notice.kind === 'failover') this.countFailover(notice.failover);
   }
@@ -97,7 +97,7 @@ class Observation {
   /** @param {boolean} on @param {import('../connection/connection').Connection} connection */
   measureLatency(on, connection) {
     this.latency = on ? (this.latency ?? new Histogram()) : undefined;
-    connection.lookForObservers();
+    connection.refreshObservers();
   }
 
   /**
@@ -117,7 +117,7 @@ class Observation {
       attributes: {
         ...this.target,
         'db.operation.name': operation.toUpperCase(),
-        'db.namespace': String(this.client.database),
+        'db.namespace': String(this.core.database),
         // OpenTelemetry counts a batch from two commands on.
         ...(inTransaction.length > 1 && { 'db.operation.batch.size': inTransaction.length })
       }
@@ -126,7 +126,7 @@ class Observation {
 
   /** The same for subscribers of ioredis' channel, with the keys. @param {Argument[]} command with its name first */
   ioredisContextOf(command) {
-    const { options, database } = this.client;
+    const { options, database } = this.core;
     const [serverAddress, serverPort] = splitNode(this.node ?? `${options.host}:${options.port}`);
     const name = String(command[0]).toLowerCase();
     const keys = keyPositions(name, command);
@@ -175,5 +175,5 @@ function splitNode(node) {
 }
 
 exports.Histogram = Histogram;
-exports.Observation = Observation;
+exports.ClientMetrics = ClientMetrics;
 exports.failoverTime = failoverTime;

@@ -6,13 +6,13 @@
  */
 const clients = new Map();
 const collected = new FinalizationRegistry((/** @type {number} */ number) => clients.delete(number));
-let made = 0;
+let clientCount = 0;
 
 /** @param {import('../client/redis').Redis} client @returns {number} its number in this thread */
 function register(client) {
-  clients.set(++made, new WeakRef(client));
-  collected.register(client, made);
-  return made;
+  clients.set(++clientCount, new WeakRef(client));
+  collected.register(client, clientCount);
+  return clientCount;
 }
 
 /** @returns {import('../client/redis').Redis[]} those that have not ended */

@@ -4,12 +4,12 @@
  * The counters of a client. Durations are in seconds.
  * @param {import('../client/core').Core} client
  */
-function statsOf({ connections: all, observation, number, options, status }) {
+function statsOf({ connections: all, metrics, number, options, status }) {
   const healths = all.map(({ native }) => native.health());
   const [health] = healths;
   const sum = (/** @type {'readPauses' | 'readPausedMs'} */ what) =>
     healths.reduce((n, one) => n + one[what], 0);
-  const { errors, connections, failovers, latency } = observation;
+  const { errors, connections, failovers, latency } = metrics;
   const { submitted, answered, retried, refused, maybeExecuted, expired, overflowed } = health;
   return {
     client: number,
@@ -30,7 +30,7 @@ function statsOf({ connections: all, observation, number, options, status }) {
     connections: { made: connections, again: Math.max(0, connections - 1) },
     failovers: { ...failovers },
     latency: latency?.snapshot() ?? null,
-    slow: [...(observation.slow?.found.values() ?? [])].map((slow) => ({ ...slow }))
+    slow: [...(metrics.slow?.found.values() ?? [])].map((slow) => ({ ...slow }))
   };
 }
 

@@ -10,7 +10,7 @@ const FILES = ['/etc/ssl/cert.pem', '/usr/lib/ssl/cert.pem', '/etc/pki/tls/cert.
 const FOLDERS = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
 
 /** In such a folder, OpenSSL reads files whose name is the hash of a subject. */
-const HASH = /^[0-9a-f]{8}\.\d+$/;
+const HASHED_NAME = /^[0-9a-f]{8}\.\d+$/;
 
 /** @param {string} flag */
 function hasFlag(flag) {
@@ -39,14 +39,14 @@ function readFolder(folder) {
   try {
     return fs
       .readdirSync(folder)
-      .filter((name) => HASH.test(name))
+      .filter((name) => HASHED_NAME.test(name))
       .flatMap((name) => read(path.join(folder, name)));
   } catch {
     return [];
   }
 }
 
-function opensslAuthorities() {
+function opensslCaCertificates() {
   const { SSL_CERT_FILE, SSL_CERT_DIR } = process.env;
   const files = SSL_CERT_FILE ? [SSL_CERT_FILE] : FILES;
   const folders = SSL_CERT_DIR ? SSL_CERT_DIR.split(path.delimiter) : FOLDERS;
@@ -54,26 +54,26 @@ function opensslAuthorities() {
 }
 
 /** @type {readonly string[] | undefined} */
-let known;
+let cached;
 
 /**
  * Certificates in PEM. Like Node.js, this reads them only once; Node.js warns about unreadable files when it
  * starts.
  */
-function authorities() {
-  known ??= readAuthorities();
-  return [...known];
+function defaultCaCertificates() {
+  cached ??= readCaCertificates();
+  return [...cached];
 }
 
 /** @returns {string[]} */
-function readAuthorities() {
+function readCaCertificates() {
   const tls = /** @type {any} */ (require('node:tls'));
   const extra = () => read(process.env.NODE_EXTRA_CA_CERTS);
   if (usesOpenssl())
-    return [...opensslAuthorities(), ...extra()].filter((pem) => pem.includes('CERTIFICATE'));
+    return [...opensslCaCertificates(), ...extra()].filter((pem) => pem.includes('CERTIFICATE'));
   // Since Node.js 22.15. Includes --use-system-ca.
   if (tls.getCACertificates) return tls.getCACertificates('default');
   return [...tls.rootCertificates, ...extra().filter((pem) => pem.includes('CERTIFICATE'))];
 }
 
-exports.authorities = authorities;
+exports.defaultCaCertificates = defaultCaCertificates;

@@ -7,40 +7,41 @@ const { warnOnce } = require('./lenient-option');
 const { CLIENT } = require('./option-names');
 
 /** Names that differ in more letters are not suggested as corrections. */
-const MOST_EDITS = 2;
+const MAX_EDIT_DISTANCE = 2;
 
 /**
  * Throws for refused options. Unknown options only cause a warning, because ioredis ignores them, and some
  * libraries pass on options that are not for the client.
  * @param {Record<string, any>} given
  * @param {import('./option-names').Known} [known]
- * @param {string} [within] the option that contains them, with a dot
+ * @param {string} [prefix] the option that contains them, with a dot
  */
-function checkOptions(given, known = CLIENT, within = '') {
+function checkOptions(given, known = CLIENT, prefix = '') {
   for (const [name, value] of Object.entries(given)) {
     if (known.taken.has(name)) continue;
     const reason = known.refused.get(name);
-    if (reason === undefined) complain(name, known, within);
-    else if (!asksForNothing(value))
-      throw new ConfigurationError(`option ${within}${name}`, `cannot be honoured: ${reason}`);
+    if (reason === undefined) reportUnknown(name, known, prefix);
+    else if (!isUnset(value))
+      throw new ConfigurationError(`option ${prefix}${name}`, `cannot be honoured: ${reason}`);
   }
 }
 
 /** @param {unknown} value */
-const asksForNothing = (value) => !value || (Array.isArray(value) && value.length === 0);
+const isUnset = (value) => !value || (Array.isArray(value) && value.length === 0);
 
 /**
  * @param {string} name of an unknown option
  * @param {import('./option-names').Known} known
- * @param {string} within
+ * @param {string} prefix
  */
-function complain(name, known, within) {
-  const meant = nearest(name, known);
-  const question = meant ? `; is ${meant} meant?` : '';
+function reportUnknown(name, known, prefix) {
+  const suggestion = closestOption(name, known);
+  const question = suggestion ? `; is ${suggestion} meant?` : '';
   // In `tls`, the misspelt option may be important for security.
-  if (meant && within) throw new ConfigurationError(`option ${within}${name}`, `does not exist${question}`);
+  if (suggestion && prefix)
+    throw new ConfigurationError(`option ${prefix}${name}`, `does not exist${question}`);
   warnOnce(
-    `${within}${name} is no option of a Redis client and has no effect${question}`,
+    `${prefix}${name} is no option of a Redis client and has no effect${question}`,
     'REDIS_UNKNOWN_OPTION'
   );
 }
@@ -50,14 +51,14 @@ function complain(name, known, within) {
  * @param {import('./option-names').Known} known
  * @returns {string | undefined} the most similar option
  */
-function nearest(name, { taken, refused }) {
+function closestOption(name, { taken, refused }) {
   const lower = name.toLowerCase();
   /** @type {string | undefined} */
   let best;
-  let least = Math.min(MOST_EDITS, Math.floor(name.length / 3)) + 1;
+  let least = Math.min(MAX_EDIT_DISTANCE, Math.floor(name.length / 3)) + 1;
   for (const option of [...taken, ...refused.keys()]) {
     if (Math.abs(option.length - name.length) >= least) continue;
-    const edits = distance(lower, option.toLowerCase());
+    const edits = editDistance(lower, option.toLowerCase());
     if (edits < least) {
       least = edits;
       best = option;
@@ -71,7 +72,7 @@ function nearest(name, { taken, refused }) {
  * @param {string} a
  * @param {string} b
  */
-function distance(a, b) {
+function editDistance(a, b) {
   /** @type {number[]} */
   let beforeLast = [];
   let last = Array.from({ length: b.length + 1 }, (_, i) => i);
@@ -89,4 +90,4 @@ function distance(a, b) {
   return last[b.length];
 }
 
-module.exports = { checkOptions, distance };
+module.exports = { checkOptions, editDistance };

@@ -22,11 +22,11 @@ class ConfigurationError extends Error {
 }
 
 /** A certificate or key: PEM, or PEM or DER encoded as base64, hexadecimal or decimal numbers. */
-const CONTENT =
+const KEY_MATERIAL =
   /-----|^(?:LS0t|MI|MC|30[0-9a-fA-F]{2})[\w+/=\\]{30}|[\w+/=\\]{60}|(?:(?:0x)?[\da-fA-F]{1,3}[:,]){12}/;
 
 /** @param {string} value @returns {boolean} whether it may be a private key, which must not be shown */
-const isContent = (value) => CONTENT.test(value.replace(/\s/g, ''));
+const looksLikeKeyMaterial = (value) => KEY_MATERIAL.test(value.replace(/\s/g, ''));
 
 /** Two folders or more, from the root, the home or the present folder, also as in Windows; or the name of a PEM file. */
 const PATH =
@@ -40,7 +40,7 @@ const PATH =
 function maskedPath(file) {
   const folder = path.dirname(file);
   const isKnown = !['/', '.'].includes(folder) && fs.existsSync(folder);
-  return !isContent(file) && (isKnown || PATH.test(file)) ? file : '***';
+  return !looksLikeKeyMaterial(file) && (isKnown || PATH.test(file)) ? file : '***';
 }
 
 /**
@@ -51,9 +51,9 @@ function maskedPath(file) {
  * @returns {string}
  */
 function masked(value) {
-  if (isContent(value)) return '***';
+  if (looksLikeKeyMaterial(value)) return '***';
   const at = value.lastIndexOf('@');
   return at < 0 ? value.replace(/:\/\/(?![\w.-]*(?::\d+)?$).*/s, '://***') : `***${value.slice(at)}`;
 }
 
-module.exports = { ConfigurationError, isContent, masked, maskedPath };
+module.exports = { ConfigurationError, looksLikeKeyMaterial, masked, maskedPath };

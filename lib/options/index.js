@@ -2,19 +2,19 @@
 
 const { checkOptions } = require('./check-options');
 const { parseArguments } = require('./connection-string');
-const { leniently } = require('./lenient-option');
+const { readOrIgnore } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
 const {
   oneOf,
-  readAmount,
+  readDuration,
   readFunction,
   readHost,
   readLimit,
   readNatMap,
   readRange,
-  readSwitch,
+  readBoolean,
   readText,
-  refuse
+  invalidOption
 } = require('./values');
 
 /** `index.d.ts` and `docs/options.md` describe the options. Durations are milliseconds. */
@@ -66,7 +66,7 @@ const WAITS = {
 };
 
 /** Between heartbeats with Sentinels, which look at a node once a second. Without them an idle client asks nothing. */
-const HEARTBEAT = 500;
+const SENTINEL_HEARTBEAT_MS = 500;
 
 /** Smallest and largest value. */
 const RANGES = /** @type {const} */ ([
@@ -96,20 +96,20 @@ const ALIASES = {
   sentinelTimeout: 'sentinelCommandTimeout'
 };
 
-const SWITCHES =
+const BOOLEAN_OPTIONS =
   `autoResendUnfulfilledCommands autoResubscribe disableClientInfo enableOfflineQueue lazyConnect
   noDelay readOnly showFriendlyErrorStack stringNumbers updateSentinels`.split(/\s+/);
 
 /** Limits that may be absent. */
-const OPTIONAL = ['maxRetriesPerRequest', 'blockingTimeout', 'blockingTimeoutGrace'];
+const OPTIONAL_LIMITS = ['maxRetriesPerRequest', 'blockingTimeout', 'blockingTimeoutGrace'];
 
-const FUNCTIONS = ['retryStrategy', 'sentinelRetryStrategy', 'reconnectOnError'];
+const FUNCTION_OPTIONS = ['retryStrategy', 'sentinelRetryStrategy', 'reconnectOnError'];
 
-const NAMES = ['connectionName', 'clientInfoTag'];
+const NAME_OPTIONS = ['connectionName', 'clientInfoTag'];
 
 /** For these, ioredis treats 0, false and NaN as absent. */
-const NEVER_FALSE = new Set([
-  ...['host', 'path', 'name', 'sentinels', 'natMap', ...NAMES],
+const FALSY_MEANS_UNSET = new Set([
+  ...['host', 'path', 'name', 'sentinels', 'natMap', ...NAME_OPTIONS],
   ...['username', 'password', 'sentinelUsername', 'sentinelPassword']
 ]);
 
@@ -123,7 +123,7 @@ const FAMILIES = { ipv4: 4, ipv6: 6 };
  */
 function readOptions(args) {
   const raw = parseArguments(args);
-  const given = withoutNothing(raw);
+  const given = withoutEmptyValues(raw);
   // From `duplicate()`: the delays may differ here.
   if (isDefaultStrategy(given.retryStrategy)) delete given.retryStrategy;
   checkOptions(given);
@@ -133,14 +133,14 @@ function readOptions(args) {
   if (origins) Object.defineProperty(options, 'origins', { value: origins });
   if (options.path === undefined) options.host = readHost('host', options.host);
   options.sentinels = readSentinels(options);
-  if (options.sentinels) options.heartbeatInterval ??= HEARTBEAT;
+  if (options.sentinels) options.heartbeatInterval ??= SENTINEL_HEARTBEAT_MS;
   readNumbers(options);
-  const namesDeadline = Boolean(given.commandDeadline || given.commandTimeout);
-  if (namesDeadline && given.answerDeadline === undefined) options.answerDeadline = options.commandDeadline;
-  for (const option of SWITCHES) options[option] = readSwitch(options[option]);
-  for (const option of FUNCTIONS) options[option] = leniently(options, option, readFunction);
-  for (const option of NAMES) options[option] = leniently(options, option, readText);
-  options.natMap = leniently(options, 'natMap', readNatMap);
+  const hasDeadline = Boolean(given.commandDeadline || given.commandTimeout);
+  if (hasDeadline && given.answerDeadline === undefined) options.answerDeadline = options.commandDeadline;
+  for (const option of BOOLEAN_OPTIONS) options[option] = readBoolean(options[option]);
+  for (const option of FUNCTION_OPTIONS) options[option] = readOrIgnore(options, option, readFunction);
+  for (const option of NAME_OPTIONS) options[option] = readOrIgnore(options, option, readText);
+  options.natMap = readOrIgnore(options, 'natMap', readNatMap);
   readOptional(options, raw);
   readChoices(options);
   return options;
@@ -148,15 +148,15 @@ function readOptions(args) {
 
 /** @param {any} options afterwards without aliases, so that `duplicate()` can override them */
 function readNumbers(options) {
-  for (const [option, least, most] of RANGES) {
-    const isTheirs = option === 'connectTimeout' || option === 'keepAlive';
+  for (const [option, min, max] of RANGES) {
+    const isIoredisOption = option === 'connectTimeout' || option === 'keepAlive';
     const readAny = (/** @type {string} */ name, /** @type {any} */ value) =>
-      readAmount(name, value, least, most);
-    if (isTheirs) options[option] = leniently(options, option, readAny) ?? DEFAULTS[option];
-    else if (options[option] !== undefined) options[option] = readRange(option, options[option], least, most);
+      readDuration(name, value, min, max);
+    if (isIoredisOption) options[option] = readOrIgnore(options, option, readAny) ?? DEFAULTS[option];
+    else if (options[option] !== undefined) options[option] = readRange(option, options[option], min, max);
     const alias = ALIASES[option];
     // As in Node.js, 0 means the default.
-    if (alias) options[option] = leniently(options, alias, readAny) || options[option];
+    if (alias) options[option] = readOrIgnore(options, alias, readAny) || options[option];
     delete options[alias];
   }
 }
@@ -170,8 +170,8 @@ function readOptional(options, raw) {
   const isOff = (/** @type {string} */ strategy) => raw[strategy] === null || raw[strategy] === false;
   options.retryStrategy ??= isOff('retryStrategy') ? null : defaultStrategy(options);
   if (isOff('sentinelRetryStrategy')) options.sentinelRetryStrategy = null;
-  for (const option of OPTIONAL) {
-    options[option] = leniently(options, option, readLimit);
+  for (const option of OPTIONAL_LIMITS) {
+    options[option] = readOrIgnore(options, option, readLimit);
     if (options[option] === undefined) delete options[option];
   }
   // Some packages check that there is no limit.
@@ -188,7 +188,7 @@ function readChoices(options) {
     /** @type {any[]} */ allowed
   ) => {
     const read = (/** @type {string} */ _, /** @type {any} */ value) => oneOf(option, value, allowed);
-    options[option] = leniently(options, option, read) ?? DEFAULTS[option];
+    options[option] = readOrIgnore(options, option, read) ?? DEFAULTS[option];
   };
   const roles = ['master', 'slave', 'replica', 'slave-master'];
   // Without Sentinels a wrong value has no effect.
@@ -207,24 +207,28 @@ function readChoices(options) {
  * Removes empty values. An empty string, or NaN from `Number()`, comes from a variable that is not set.
  * @param {Record<string, any>} object
  */
-function withoutNothing(object) {
-  const isNothing = (/** @type {string} */ name, /** @type {any} */ value) =>
+function withoutEmptyValues(object) {
+  const isEmpty = (/** @type {string} */ name, /** @type {any} */ value) =>
     value === undefined ||
     value === null ||
     value === '' ||
     (name === 'db' && Number.isNaN(value)) ||
-    (NEVER_FALSE.has(name) && !value);
-  return Object.fromEntries(Object.entries(object).filter(([name, value]) => !isNothing(name, value)));
+    (FALSY_MEANS_UNSET.has(name) && !value);
+  return Object.fromEntries(Object.entries(object).filter(([name, value]) => !isEmpty(name, value)));
 }
 
 /** @param {any} options @returns {Array<{host: string, port: number}> | null} */
 function readSentinels({ sentinels, name }) {
   if (sentinels === undefined) return null;
   if (!Array.isArray(sentinels) || sentinels.length === 0) {
-    throw refuse('sentinels', sentinels, 'a list of {host, port} with at least one entry is expected');
+    throw invalidOption('sentinels', sentinels, 'a list of {host, port} with at least one entry is expected');
   }
   if (typeof name !== 'string') {
-    throw refuse('name', name, 'with sentinels the master name is required (`sentinel monitor NAME ...`)');
+    throw invalidOption(
+      'name',
+      name,
+      'with sentinels the master name is required (`sentinel monitor NAME ...`)'
+    );
   }
   return sentinels.map((sentinel, i) => {
     const { host, port } = typeof sentinel === 'string' ? parseArguments([sentinel]) : (sentinel ?? {});

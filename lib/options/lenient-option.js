@@ -1,10 +1,10 @@
 'use strict';
 
-const { visible } = require('../escape-control-chars');
+const { escapeControlChars } = require('../escape-control-chars');
 const { ConfigurationError } = require('./configuration-error');
 
 /** Warnings that were already given. @type {Set<string>} */
-const said = new Set();
+const emitted = new Set();
 
 /**
  * A warning of the process, which Node.js prints.
@@ -12,9 +12,9 @@ const said = new Set();
  * @param {string} code
  */
 function warnOnce(message, code) {
-  if (said.has(message)) return;
-  said.add(message);
-  process.emitWarning(visible(message), { type: 'RedisOptionWarning', code });
+  if (emitted.has(message)) return;
+  emitted.add(message);
+  process.emitWarning(escapeControlChars(message), { type: 'RedisOptionWarning', code });
 }
 
 /**
@@ -26,7 +26,7 @@ function warnOnce(message, code) {
  * @param {(option: string, value: any) => T} read throws for an invalid value
  * @returns {T | undefined}
  */
-function leniently(options, option, read) {
+function readOrIgnore(options, option, read) {
   if (options[option] === undefined) return undefined;
   try {
     return read(option, options[option]);
@@ -37,4 +37,4 @@ function leniently(options, option, read) {
   }
 }
 
-module.exports = { leniently, warnOnce };
+module.exports = { readOrIgnore, warnOnce };

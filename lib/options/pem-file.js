@@ -1,7 +1,7 @@
 'use strict';
 
 const fs = require('node:fs');
-const { ConfigurationError, isContent, maskedPath } = require('./configuration-error');
+const { ConfigurationError, looksLikeKeyMaterial, maskedPath } = require('./configuration-error');
 
 /**
  * @param {string} source the variable or the option that names the file
@@ -14,7 +14,7 @@ function readPemFile(source, file, kind) {
     return fs.readFileSync(file);
   } catch (cause) {
     // The file system's error quotes the path, which may be a key by mistake.
-    if (isContent(String(file))) {
+    if (looksLikeKeyMaterial(String(file))) {
       throw new ConfigurationError(
         source,
         'holds a certificate or a key itself. Expected the path of a PEM file. Write it to a file that this process ' +

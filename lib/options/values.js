@@ -13,7 +13,7 @@ const FALSE_WORDS = new Set('0 false f no n off none null nil undefined disabled
  * @param {unknown} value
  * @param {string} expected
  */
-function refuse(option, value, expected) {
+function invalidOption(option, value, expected) {
   const shown =
     typeof value === 'string' ? `'${masked(value)}'` : Object(value) === value ? 'an object' : String(value);
   return new ConfigurationError(`option ${option}`, `is ${shown}, but ${expected}`);
@@ -24,7 +24,7 @@ function refuse(option, value, expected) {
  * @param {unknown} value
  * @returns {boolean}
  */
-const readSwitch = (value) =>
+const readBoolean = (value) =>
   typeof value === 'string' ? !FALSE_WORDS.has(value.toLowerCase()) : Boolean(value);
 
 /**
@@ -34,7 +34,7 @@ const readSwitch = (value) =>
  */
 function readFunction(option, value) {
   if (value === false) return undefined;
-  if (typeof value !== 'function') throw refuse(option, typeof value, 'a function is expected');
+  if (typeof value !== 'function') throw invalidOption(option, typeof value, 'a function is expected');
   return value;
 }
 
@@ -45,7 +45,7 @@ function readFunction(option, value) {
  */
 function readText(option, value) {
   if (Object(value) === value || typeof value === 'symbol')
-    throw refuse(option, value, 'a string is expected');
+    throw invalidOption(option, value, 'a string is expected');
   return String(value);
 }
 
@@ -55,7 +55,11 @@ function readText(option, value) {
  */
 function readNatMap(option, value) {
   if (Object(value) !== value)
-    throw refuse(option, value, "an object from 'host:port' to {host, port} or a function is expected");
+    throw invalidOption(
+      option,
+      value,
+      "an object from 'host:port' to {host, port} or a function is expected"
+    );
   return value;
 }
 
@@ -74,32 +78,32 @@ function numberOf(value) {
 }
 
 /** These are not rounded: decimals are a mistake. */
-const EXACT = /port$|^db$/;
+const INTEGER_OPTION = /port$|^db$/;
 
 /**
  * @param {string} option
  * @param {unknown} value
- * @param {number} least
- * @param {number} most
+ * @param {number} min
+ * @param {number} max
  */
-function readRange(option, value, least, most) {
-  const number = EXACT.test(option) ? numberOf(value) : Math.ceil(numberOf(value));
-  if (Number.isInteger(number) && number >= least && number <= most) return number;
-  throw refuse(option, value, `an integer from ${least} to ${most} is expected`);
+function readRange(option, value, min, max) {
+  const number = INTEGER_OPTION.test(option) ? numberOf(value) : Math.ceil(numberOf(value));
+  if (Number.isInteger(number) && number >= min && number <= max) return number;
+  throw invalidOption(option, value, `an integer from ${min} to ${max} is expected`);
 }
 
 /**
  * A duration. As in ioredis, a value outside the range becomes the nearest one in it.
  * @param {string} option
  * @param {unknown} value
- * @param {number} least
- * @param {number} most
+ * @param {number} min
+ * @param {number} max
  */
-function readAmount(option, value, least, most) {
+function readDuration(option, value, min, max) {
   const number = numberOf(value);
   if (number === 0) return 0;
-  if (number > 0) return Math.min(Math.max(Math.ceil(number), least), most);
-  throw refuse(option, value, 'a number above 0 is expected');
+  if (number > 0) return Math.min(Math.max(Math.ceil(number), min), max);
+  throw invalidOption(option, value, 'a number above 0 is expected');
 }
 
 /**
@@ -109,7 +113,7 @@ function readAmount(option, value, least, most) {
  */
 function readLimit(option, value) {
   const number = numberOf(value);
-  if (Number.isNaN(number)) throw refuse(option, value, 'a number is expected');
+  if (Number.isNaN(number)) throw invalidOption(option, value, 'a number is expected');
   return value === false || number < 0 || number > 2 ** 31 ? undefined : Math.ceil(number);
 }
 
@@ -120,7 +124,7 @@ function readLimit(option, value) {
  */
 function readHost(option, value) {
   if (typeof value !== 'string' || value === '')
-    throw refuse(option, value, 'a host name or an IP address is expected');
+    throw invalidOption(option, value, 'a host name or an IP address is expected');
   // Not quoted: it may be a part of a URL, with a password.
   if (/[@\s]/.test(value)) {
     throw new ConfigurationError(
@@ -141,19 +145,19 @@ function readHost(option, value) {
  */
 function oneOf(option, value, allowed) {
   const found = allowed.find((one) => one === value || (typeof value === 'string' && String(one) === value));
-  if (found === undefined) throw refuse(option, value, `one of ${allowed.join(', ')} is expected`);
+  if (found === undefined) throw invalidOption(option, value, `one of ${allowed.join(', ')} is expected`);
   return found;
 }
 
 module.exports = {
   oneOf,
-  readAmount,
+  readDuration,
   readFunction,
   readHost,
   readLimit,
   readNatMap,
   readRange,
-  readSwitch,
+  readBoolean,
   readText,
-  refuse
+  invalidOption
 };

@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../../lib/escape-control-chars');
 const { paragraph } = require('../../terminal/text');
 const { counted } = require('../../shared/finding');
 const { wayToThree } = require('../../shared/checks/move');
@@ -102,7 +102,7 @@ function details(findings, variables, colours) {
     const settings = topic === 'configuration' ? Object.entries(variables) : [];
     if (own.length + settings.length === 0) continue;
     lines.push('', colours.bold(title));
-    for (const [name, value] of settings) lines.push(colours.dim(visible(`${name}=${value}`)));
+    for (const [name, value] of settings) lines.push(colours.dim(escapeControlChars(`${name}=${value}`)));
     lines.push(...linesOf(own, colours));
   }
   return lines;

@@ -3,7 +3,7 @@
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../../lib/client/redis');
 const { coloursFor } = require('../../terminal/colours');
-const { withCode } = require('../../../lib/errors');
+const { messageWithCode } = require('../../../lib/errors');
 const { rounded } = require('../../shared/checks/reach');
 const { isProblem } = require('../show/text');
 const { Screen } = require('./screen');
@@ -39,10 +39,10 @@ function tellEvents(client, screen) {
   });
   client.on('lost', (/** @type {string} */ reason) => screen.event(`connection lost: ${reason}`));
   client.on('error', (/** @type {any} */ error) => {
-    if (error.message !== lastError) screen.event(`error: ${withCode(error)}`);
+    if (error.message !== lastError) screen.event(`error: ${messageWithCode(error)}`);
     lastError = error.message;
   });
-  client.on('warning', (/** @type {any} */ warning) => screen.event(`warning: ${withCode(warning)}`));
+  client.on('warning', (/** @type {any} */ warning) => screen.event(`warning: ${messageWithCode(warning)}`));
   client.on('failover', (/** @type {any} */ report) => {
     for (const line of failoverLines(report)) screen.event(line);
   });

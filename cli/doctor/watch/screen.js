@@ -1,6 +1,6 @@
 'use strict';
 
-const { visible } = require('../../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../../lib/escape-control-chars');
 
 /** Prints a line for each event and, on a terminal, keeps a status line at the end. */
 class Screen {
@@ -14,7 +14,7 @@ class Screen {
   /** @param {string} text */
   event(text) {
     const clear = this.live ? '\r\u001b[K' : '';
-    process.stdout.write(`${clear}${new Date().toISOString()} ${visible(text)}\n`);
+    process.stdout.write(`${clear}${new Date().toISOString()} ${escapeControlChars(text)}\n`);
     this.show(this.status);
   }
 
@@ -26,7 +26,7 @@ class Screen {
 
   /** @param {string} status */
   show(status) {
-    this.status = visible(status);
+    this.status = escapeControlChars(status);
     if (this.live)
       process.stdout.write(`\r\u001b[K${this.status.slice(0, (process.stdout.columns || 80) - 1)}`);
   }

@@ -1,6 +1,6 @@
 'use strict';
 
-const { unknownText } = require('../../../lib/helpers/variables');
+const { describeUnknownVariable } = require('../../../lib/helpers/variables');
 const { toText } = require('../address');
 const { counted, findingsAbout } = require('../finding');
 
@@ -69,7 +69,11 @@ function judgeNames({ unknown, variables }, isLockedOut) {
     const advice = isMissing
       ? `Rename it to ${meant}, and restart the app.`
       : 'Remove it, or correct its name.';
-    return (isCause ? broken : warning)('unknown-variable', unknownText({ variable, meant }), advice);
+    return (isCause ? broken : warning)(
+      'unknown-variable',
+      describeUnknownVariable({ variable, meant }),
+      advice
+    );
   });
 }
 

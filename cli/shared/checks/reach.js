@@ -2,7 +2,7 @@
 
 const { fromText } = require('../address');
 const { DOCS, placeOf } = require('../docs');
-const { withCode } = require('../../../lib/errors');
+const { messageWithCode } = require('../../../lib/errors');
 
 /** @typedef {import('../types').Reach} Reach */
 
@@ -169,7 +169,7 @@ function reachText(address, { message = '', code, dropped, holders }, speaksTls)
     .replace(`${address}: `, '')
     .replace(` ${address}`, '')
     .replace(/^(?:AUTH|PING): /, '');
-  return withCode({ message: reason, code });
+  return messageWithCode({ message: reason, code });
 }
 
 /** @param {number} ms */

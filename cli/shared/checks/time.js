@@ -2,7 +2,7 @@
 
 const { placeOf } = require('../docs');
 const { consequenceIf, findingsAbout } = require('../finding');
-const { withCode } = require('../../../lib/errors');
+const { messageWithCode } = require('../../../lib/errors');
 const { areGone, rounded } = require('./reach');
 
 const { ok, warning, broken, fragile } = findingsAbout('time');
@@ -31,7 +31,7 @@ function judgeClient({ client, sentinels }, others) {
         isAlone || others.some(({ concerns }) => concerns === 'work'),
         (isAlone ? fragile : broken)(
           'client',
-          `a client with these settings does not become ready: ${withCode(error)}`,
+          `a client with these settings does not become ready: ${messageWithCode(error)}`,
           `What ${error.code} means: ${placeOf(error.code)}`
         )
       )

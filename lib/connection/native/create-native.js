@@ -1,7 +1,7 @@
 'use strict';
 
 const { arena, entries } = require('../batch');
-const { KEEP_ALIVE } = require('../durations');
+const { TCP_KEEP_ALIVE_MS } = require('../durations');
 const { WAITS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
@@ -72,7 +72,7 @@ function nativeOptions(options) {
     version,
     tls: nativeTls('tls', options.tls),
     sentinelTls: options.sentinels === null ? undefined : nativeTls('sentinelTLS', options.sentinelTLS),
-    keepAlive: wholeSeconds(options.keepAlive || KEEP_ALIVE),
+    keepAlive: wholeSeconds(options.keepAlive || TCP_KEEP_ALIVE_MS),
     natMap: nativeNat(options.natMap),
     natFunction: typeof options.natMap === 'function',
     // As in ioredis, 0 means no limit.

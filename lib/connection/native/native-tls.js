@@ -2,7 +2,7 @@
 
 const { checkOptions } = require('../../options/check-options');
 const { ConfigurationError, masked } = require('../../options/configuration-error');
-const { authorities } = require('../../options/ca-certificates');
+const { defaultCaCertificates } = require('../../options/ca-certificates');
 const { TLS } = require('../../options/option-names');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');
@@ -138,7 +138,7 @@ function nativeTls(option, given) {
   const ca = contentOf(option, tls, 'ca');
   const cert = contentOf(option, tls, 'cert');
   return {
-    ca: ca === undefined ? authorities() : list(ca).map(pem),
+    ca: ca === undefined ? defaultCaCertificates() : list(ca).map(pem),
     cert: cert === undefined ? undefined : list(cert).map(pem).join('\n'),
     key: privateKey(option, tls),
     caFile: text(`${option}.files.ca`, files.ca),

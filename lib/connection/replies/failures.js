@@ -3,7 +3,7 @@
 const { AbortError, CommandError, MaxRetriesPerRequestError } = require('../../errors');
 const { FAILURES } = require('../native/shared');
 
-const NOT_SAFE = '. It is not retried, because repeating it is not safe';
+const NOT_IDEMPOTENT = '. It is not retried, because repeating it is not safe';
 const TOO_LARGE = ', repeatedly. The reply probably exceeds its client-output-buffer-limit normal';
 
 /**
@@ -16,7 +16,7 @@ const ERRORS = {
   CLOSED_IN_FLIGHT: ['ERR_REDIS_CLOSED', 'maybe'],
   DEADLINE: ['ERR_REDIS_DEADLINE', 'no', 'was not sent'],
   DEADLINE_SENT: ['ERR_REDIS_DEADLINE', 'maybe', 'was sent and may have been executed'],
-  MAYBE_EXECUTED: ['ERR_REDIS_MAYBE_EXECUTED', 'maybe', 'may have been executed', NOT_SAFE],
+  MAYBE_EXECUTED: ['ERR_REDIS_MAYBE_EXECUTED', 'maybe', 'may have been executed', NOT_IDEMPOTENT],
   QUEUE_FULL: ['ERR_REDIS_QUEUE_FULL', 'no', 'was not taken'],
   OFFLINE: ['ERR_REDIS_OFFLINE', 'no', 'was not taken'],
   AUTH: ['ERR_REDIS_AUTH', 'no', 'was not sent'],

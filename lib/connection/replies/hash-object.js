@@ -5,9 +5,9 @@
 const { setField } = require('../../set-field');
 
 /**
- * The fields of similar hashes, in order. `blank` is an object that has them, to be copied and filled: V8
+ * The fields of similar hashes, in order. `template` is an object that has them, to be copied and filled: V8
  * turns an object that grows property by property into a dictionary, which is slow to fill and to read.
- * @typedef {{ names: string[], blank?: Record<string, any> }} Shape
+ * @typedef {{ names: string[], template?: Record<string, any> }} Shape
  */
 
 /**
@@ -17,10 +17,10 @@ const { setField } = require('../../set-field');
 function shapeOf(names) {
   // JSON.parse creates objects with the layout of literals. Repeated names disappear, and numbers come first
   // in any object: then the keys differ from the names.
-  const blank = JSON.parse(`{${names.map((name) => `${JSON.stringify(name)}:""`).join(',')}}`);
-  const keys = Object.keys(blank);
-  const isFaithful = keys.length === names.length && keys.every((key, i) => key === names[i]);
-  return isFaithful && !names.includes('__proto__') ? { names: keys, blank } : { names };
+  const template = JSON.parse(`{${names.map((name) => `${JSON.stringify(name)}:""`).join(',')}}`);
+  const keys = Object.keys(template);
+  const keepsOrder = keys.length === names.length && keys.every((key, i) => key === names[i]);
+  return keepsOrder && !names.includes('__proto__') ? { names: keys, template } : { names };
 }
 
 /** @param {any[]} flat */

@@ -1,13 +1,13 @@
 'use strict';
 
 const { nextTick, performance, setImmediate } = require('../../clock');
-const { SLICE } = require('../durations');
+const { PUSH_DELIVERY_BUDGET_MS } = require('../durations');
 
 /** Messages of a server, and the replies that arrived after them, in their order. */
 class PushQueue {
-  /** @param {() => void} onRested called when everything was delivered, unless `deliver` has returned true */
-  constructor(onRested) {
-    this.onRested = onRested;
+  /** @param {() => void} onDrained called when everything was delivered, unless `deliver` has returned true */
+  constructor(onDrained) {
+    this.onDrained = onDrained;
     /** Receives each message. @type {(frame: any) => void} */
     this.onFrame = () => undefined;
     /** Messages, and functions that settle a reply. @type {any[]} */
@@ -15,7 +15,7 @@ class PushQueue {
     /** How many of them were delivered in this turn. */
     this.delivered = 0;
     /** True until the event loop has turned. */
-    this.resting = false;
+    this.isPaused = false;
   }
 
   get isEmpty() {
@@ -24,7 +24,7 @@ class PushQueue {
 
   /** No more messages must be fetched for now. */
   get isBusy() {
-    return this.resting || !this.isEmpty;
+    return this.isPaused || !this.isEmpty;
   }
 
   /** @param {unknown} item a message, or a function that settles a reply */
@@ -33,39 +33,39 @@ class PushQueue {
   }
 
   /** @param {() => void} item comes before all that were not delivered yet, in the next turn of the event loop */
-  first(item) {
+  unshift(item) {
     this.waiting.splice(this.delivered, 0, item);
-    this.rest();
+    this.pause();
   }
 
   /** Delivers nothing until the event loop has turned. */
-  rest() {
-    if (this.resting) return;
-    this.resting = true;
+  pause() {
+    if (this.isPaused) return;
+    this.isPaused = true;
     setImmediate(() => this.#resume());
   }
 
   /** @returns {boolean} whether everything was delivered at once */
   deliver() {
-    if (this.resting) return false;
+    if (this.isPaused) return false;
     if (this.isEmpty) return true;
     const start = performance.now();
     let elapsed = 0;
     do {
       this.#deliverOne(this.waiting[this.delivered++]);
       elapsed = performance.now() - start;
-    } while (!this.isEmpty && elapsed < SLICE && !this.resting);
+    } while (!this.isEmpty && elapsed < PUSH_DELIVERY_BUDGET_MS && !this.isPaused);
     this.waiting.splice(0, this.delivered);
     this.delivered = 0;
     // After a longer batch the event loop gets a turn, because the next batch may already be there.
-    if (this.isEmpty && elapsed < SLICE / 10) return true;
-    this.rest();
+    if (this.isEmpty && elapsed < PUSH_DELIVERY_BUDGET_MS / 10) return true;
+    this.pause();
     return false;
   }
 
   #resume() {
-    this.resting = false;
-    if (this.deliver()) this.onRested();
+    this.isPaused = false;
+    if (this.deliver()) this.onDrained();
   }
 
   /** @param {unknown} item */

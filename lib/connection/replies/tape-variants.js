@@ -35,7 +35,7 @@ const toDouble = (text) => Number(text.replace(/^(-?)inf.*$/i, '$1Infinity'));
  * Returns numbers as strings (`stringNumbers`).
  * @param {typeof TapeReader} Base
  */
-const textual = (Base) =>
+const withStringNumbers = (Base) =>
   class extends Base {
     /** @override */
     value() {
@@ -53,7 +53,7 @@ const textual = (Base) =>
  */
 function createReader({ stringNumbers, replyMapping }, memory, fieldsOfShape) {
   const Typed = replyMapping === 'resp3' ? TypedTapeReader : TapeReader;
-  const Reader = stringNumbers ? textual(Typed) : Typed;
+  const Reader = stringNumbers ? withStringNumbers(Typed) : Typed;
   return new Reader(memory, fieldsOfShape);
 }
 

@@ -29,12 +29,12 @@ const {
 
 const KIND_MASK = 2 ** KIND_BITS - 1;
 const PAYLOAD_ESCAPE = 2 ** 27 - 1;
-const HEAD = 2;
+const HEADER_WORDS = 2;
 /** More deeply nested arrays are read without recursion. */
-const DEEP = 256;
+const MAX_RECURSION_DEPTH = 256;
 
 /** The native half rejects a command; this is not a reply of the server. */
-class Undelivered {
+class NativeFailure {
   /**
    * @param {number} code
    * @param {string} cause
@@ -48,9 +48,9 @@ class Undelivered {
 /** @typedef {{chunks: any[], index: number, chunk: any, at: number}} Cursor */
 
 /** In the place of chunks that a batch does not have: nothing on its tape refers to them. @type {any[]} */
-const NONE = [];
+const NO_CHUNKS = [];
 /** @type {Cursor} */
-const NOWHERE = { chunks: NONE, index: 0, chunk: '', at: 0 };
+const EMPTY_CURSOR = { chunks: NO_CHUNKS, index: 0, chunk: '', at: 0 };
 
 /**
  * Reads replies from the tape of the native half: tokens in a typed array, strings in a few large chunks.
@@ -75,12 +75,12 @@ class TapeReader {
     this.text = '';
     this.textAt = 0;
     /** @type {string[]} */
-    this.moreTexts = NONE;
+    this.moreTexts = NO_CHUNKS;
     this.nextText = 0;
-    this.wide = NOWHERE;
-    this.bytes = NOWHERE;
+    this.wide = EMPTY_CURSOR;
+    this.bytes = EMPTY_CURSOR;
     /** Values with their own memory. @type {Array<string | Buffer>} */
-    this.large = NONE;
+    this.large = NO_CHUNKS;
     this.nextLarge = 0;
   }
 
@@ -88,8 +88,8 @@ class TapeReader {
   load(texts) {
     this.depth = 0;
     this.words = this.memory;
-    this.at = HEAD;
-    this.end = HEAD + this.memory[0];
+    this.at = HEADER_WORDS;
+    this.end = HEADER_WORDS + this.memory[0];
     this.notices = this.memory[1];
     this.textAt = 0;
     if (typeof texts === 'string') this.text = texts;
@@ -114,10 +114,10 @@ class TapeReader {
   /** Releases the memory of the strings before the next batch. */
   release() {
     this.text = '';
-    this.moreTexts = NONE;
-    this.wide = NOWHERE;
-    this.bytes = NOWHERE;
-    this.large = NONE;
+    this.moreTexts = NO_CHUNKS;
+    this.wide = EMPTY_CURSOR;
+    this.bytes = EMPTY_CURSOR;
+    this.large = NO_CHUNKS;
     this.words = this.memory;
   }
 
@@ -170,7 +170,7 @@ class TapeReader {
       case BOOLEAN:
         return payload;
       case FAILURE:
-        return new Undelivered(payload, this.value());
+        return new NativeFailure(payload, this.value());
       case BIG_NUMBER:
       case STATUS:
       case DOUBLE:
@@ -184,9 +184,9 @@ class TapeReader {
   shaped() {
     const number = this.words[this.at++];
     this.shapes[number] ??= shapeOf(this.fieldsOfShape(number));
-    const { names, blank } = this.shapes[number];
-    const object = blank === undefined ? {} : { ...blank };
-    if (blank === undefined) for (const name of names) setField(object, name, this.value());
+    const { names, template } = this.shapes[number];
+    const object = template === undefined ? {} : { ...template };
+    if (template === undefined) for (const name of names) setField(object, name, this.value());
     else for (let i = 0; i < names.length; i++) object[names[i]] = this.value();
     return object;
   }
@@ -241,7 +241,7 @@ class TapeReader {
 
   /** @param {number} length @returns {any[]} */
   array(length) {
-    if (this.depth === DEEP) return readDeepArray(this, length);
+    if (this.depth === MAX_RECURSION_DEPTH) return readDeepArray(this, length);
     this.depth++;
     const items = [];
     for (let i = 0; i < length; i++) items.push(this.value());
@@ -314,4 +314,4 @@ function readDeepArray(reader, length) {
 
 exports.KIND_MASK = KIND_MASK;
 exports.TapeReader = TapeReader;
-exports.Undelivered = Undelivered;
+exports.NativeFailure = NativeFailure;

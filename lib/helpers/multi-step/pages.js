@@ -1,6 +1,6 @@
 'use strict';
 
-const { early } = require('./run-ahead');
+const { markHandled } = require('./run-ahead');
 const { unwrap } = require('../results');
 
 /** @typedef {import('../types').Client} Client */
@@ -10,14 +10,14 @@ const { unwrap } = require('../results');
  */
 
 /** Elements per pipeline, for fast commands. */
-const PAGE = 1000;
+const PIPELINE_SIZE = 1000;
 /**
  * Keys per page of a scan. Each page needs a round trip, so large ones are faster, but no command may occupy
  * the server for 2 ms. `npm run bench -- --only listConferences` checks both.
  */
-const KEYS = 1500;
+const SCAN_COUNT = 1500;
 /** Members per page of a sorted set. They take longer than keys, because the reply contains their scores. */
-const MEMBERS = 500;
+const ZSCAN_COUNT = 500;
 
 /**
  * Yields pages without repeated elements: a scan may return one twice, if the table is resized or the scan
@@ -31,19 +31,19 @@ const MEMBERS = 500;
  */
 async function* pages(read, first) {
   const seen = new Set();
-  let coming = read(first);
+  let nextPage = read(first);
   for (;;) {
-    const { found, next } = await coming;
-    if (next !== undefined) coming = early(read(next));
+    const { found, next } = await nextPage;
+    if (next !== undefined) nextPage = markHandled(read(next));
     const isOnly = next === undefined && seen.size === 0;
-    const fresh = isOnly ? found : found.filter((element) => !seen.has(element) && seen.add(element));
-    if (fresh.length) yield fresh;
+    const unseen = isOnly ? found : found.filter((element) => !seen.has(element) && seen.add(element));
+    if (unseen.length) yield unseen;
     if (next === undefined) return;
   }
 }
 
 /** @param {(cursor: string) => Promise<[next: string, found: string[]]>} read */
-function scanned(read) {
+function scanPages(read) {
   return pages(async (/** @type {string} */ cursor) => {
     const [next, found] = await read(cursor);
     return { found, next: next === '0' ? undefined : next };
@@ -55,7 +55,7 @@ function scanned(read) {
  * @param {string} pattern
  */
 const keyPages = (client, pattern) =>
-  scanned((cursor) => client.scan(cursor, 'MATCH', pattern, 'COUNT', KEYS));
+  scanPages((cursor) => client.scan(cursor, 'MATCH', pattern, 'COUNT', SCAN_COUNT));
 
 /**
  * @param {Client} client
@@ -63,8 +63,8 @@ const keyPages = (client, pattern) =>
  * @param {string} pattern
  */
 const memberPages = (client, sortedSet, pattern) =>
-  scanned(async (cursor) => {
-    const [next, found] = await client.zscan(sortedSet, cursor, 'MATCH', pattern, 'COUNT', MEMBERS);
+  scanPages(async (cursor) => {
+    const [next, found] = await client.zscan(sortedSet, cursor, 'MATCH', pattern, 'COUNT', ZSCAN_COUNT);
     // Alternating members and scores.
     return [next, found.filter((_, i) => i % 2 === 0)];
   });
@@ -95,9 +95,9 @@ function scorePages(client, sortedSet, wanted) {
     const last = String(end.flat()[1]);
     // If all members of a page have the same score, the next page must be larger, or it would be the same
     // one.
-    return { found, next: { from: last, size: last === from ? 2 * size : PAGE } };
+    return { found, next: { from: last, size: last === from ? 2 * size : PIPELINE_SIZE } };
   };
-  return pages(read, { from: '-inf', size: PAGE });
+  return pages(read, { from: '-inf', size: PIPELINE_SIZE });
 }
 
-module.exports = { PAGE, keyPages, memberPages, scorePages };
+module.exports = { PIPELINE_SIZE, keyPages, memberPages, scorePages };

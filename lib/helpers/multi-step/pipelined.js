@@ -1,8 +1,8 @@
 'use strict';
 
-const { ahead } = require('./run-ahead');
+const { runAhead } = require('./run-ahead');
 
-/** @typedef {import('../types').Answer} Answer */
+/** @typedef {import('../types').Result} Result */
 /** @typedef {import('../types').Batch} Batch */
 /**
  * Lists of elements, such as the pages of a scan.
@@ -32,13 +32,13 @@ async function* slices(lists, size) {
  * @param {number} size
  * @param {(batch: Batch, element: T) => unknown} queue
  * @param {number} [inFlight] pipelines at a time; one if no reply may be lost when the caller stops early
- * @returns {AsyncGenerator<{ slice: T[], answers: Answer[] }>}
+ * @returns {AsyncGenerator<{ slice: T[], results: Result[] }>}
  */
 function pipelined(client, lists, size, queue, inFlight = 1) {
-  return ahead(slices(lists, size), inFlight, async (slice) => {
+  return runAhead(slices(lists, size), inFlight, async (slice) => {
     const batch = client.pipeline();
     for (const element of slice) queue(batch, element);
-    return { slice, answers: (await batch.exec()) ?? [] };
+    return { slice, results: (await batch.exec()) ?? [] };
   });
 }
 

@@ -1,15 +1,15 @@
 'use strict';
 
-const { ahead } = require('./run-ahead');
+const { runAhead } = require('./run-ahead');
 const { CALL_SET } = require('../../utils');
 
 /** Entries per script, so that it occupies the server for less than a millisecond or so. */
-const ENTRIES = 250;
+const ENTRIES_PER_SCRIPT = 250;
 /**
  * Scripts in flight, so that the server does not wait for the next one (`npm run bench -- --only
  * purgeCalls`).
  */
-const IN_FLIGHT = 40;
+const SCRIPTS_IN_FLIGHT = 40;
 
 // Removes entries from rank ARGV[2] to ARGV[3] whose keys do not exist. The set is ordered by time, so most
 // groups of 50 are completely alive or dead: one EXISTS is enough for these. Dead ones are removed by rank
@@ -49,7 +49,7 @@ async function purgeDeadCalls(client) {
     /** @type {Promise<number>} */ (client.eval(PURGE, 1, CALL_SET, CALL_SET, ...ranks));
   try {
     const pages = pagesFromTheEnd(await client.zcard(CALL_SET));
-    for await (const removed of ahead(pages, IN_FLIGHT, purge)) purged += removed;
+    for await (const removed of runAhead(pages, SCRIPTS_IN_FLIGHT, purge)) purged += removed;
     return { purged };
   } catch (error) {
     return { purged, error };
@@ -64,7 +64,8 @@ async function purgeDeadCalls(client) {
  * @returns {Generator<[first: number, last: number]>}
  */
 function* pagesFromTheEnd(size) {
-  for (let end = size; end > 0; end -= ENTRIES) yield [Math.max(0, end - ENTRIES), end - 1];
+  for (let end = size; end > 0; end -= ENTRIES_PER_SCRIPT)
+    yield [Math.max(0, end - ENTRIES_PER_SCRIPT), end - 1];
 }
 
 module.exports = { purgeDeadCalls };

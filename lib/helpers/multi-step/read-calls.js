@@ -1,6 +1,6 @@
 'use strict';
 
-const { PAGE, memberPages, scorePages } = require('./pages');
+const { PIPELINE_SIZE, memberPages, scorePages } = require('./pages');
 const { pipelined } = require('./pipelined');
 const { isEmpty, unwrap } = require('../results');
 const { CALL_SET, makeCallKey, makePatternForCallScan } = require('../../utils');
@@ -12,12 +12,12 @@ const { CALL_SET, makeCallKey, makePatternForCallScan } = require('../../utils')
  */
 
 /** Hashes per pipeline. All replies that are ready are decoded in one turn of the event loop. */
-const HASHES = 50;
+const HASHES_PER_PIPELINE = 50;
 /**
  * Pipelines in flight. With one, server and client would wait for each other; with many, their replies could
  * arrive at once and block the event loop.
  */
-const IN_FLIGHT = 3;
+const PIPELINES_IN_FLIGHT = 3;
 
 const FILTERS = /** @type {const} */ (['direction', 'from', 'to', 'callStatus']);
 
@@ -58,9 +58,15 @@ async function* candidates(client, query, pages) {
   if (names.length === 0) return yield* pages;
   const queue = (/** @type {import('../types').Batch} */ batch, /** @type {string} */ key) =>
     batch.hmget(key, 'callSid', ...names);
-  for await (const { slice, answers } of pipelined(client, pages, PAGE, queue, IN_FLIGHT)) {
+  for await (const { slice, results } of pipelined(
+    client,
+    pages,
+    PIPELINE_SIZE,
+    queue,
+    PIPELINES_IN_FLIGHT
+  )) {
     yield slice.filter((_, i) => {
-      const [error, values] = answers[i];
+      const [error, values] = results[i];
       return error || values[0] === null || names.every((name, n) => values[n + 1] === query[name]);
     });
   }
@@ -79,9 +85,15 @@ async function readCalls(client, query) {
   const calls = [];
   try {
     const keys = candidates(client, query, callPages(client, query.accountSid));
-    const read = pipelined(client, keys, HASHES, (batch, key) => batch.hgetall(key), IN_FLIGHT);
-    for await (const { slice, answers } of read) {
-      const dead = collect(calls, query, slice, answers);
+    const read = pipelined(
+      client,
+      keys,
+      HASHES_PER_PIPELINE,
+      (batch, key) => batch.hgetall(key),
+      PIPELINES_IN_FLIGHT
+    );
+    for await (const { slice, results } of read) {
+      const dead = collect(calls, query, slice, results);
       if (dead.length) await client.zrem(CALL_SET, dead);
     }
     return { calls };
@@ -94,13 +106,13 @@ async function readCalls(client, query) {
  * @param {Call[]} calls
  * @param {CallQuery} query
  * @param {string[]} keys
- * @param {import('../types').Answer[]} answers
+ * @param {import('../types').Result[]} results
  * @returns {string[]} the keys of expired calls
  */
-function collect(calls, query, keys, answers) {
+function collect(calls, query, keys, results) {
   const dead = [];
   for (let i = 0; i < keys.length; i++) {
-    const call = unwrap(answers[i]);
+    const call = unwrap(results[i]);
     if (isEmpty(call)) dead.push(keys[i]);
     else if (matches(call, query)) calls.push(call);
   }

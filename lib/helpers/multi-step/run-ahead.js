@@ -6,7 +6,7 @@
  * @template T
  * @param {Promise<T>} promise
  */
-function early(promise) {
+function markHandled(promise) {
   promise.catch(() => undefined);
   return promise;
 }
@@ -36,14 +36,14 @@ async function* untilFailure(steps, onFailure) {
  * @param {(step: S) => Promise<T>} work
  * @returns {AsyncGenerator<T>}
  */
-async function* ahead(steps, inFlight, work) {
+async function* runAhead(steps, inFlight, work) {
   /** @type {Promise<T>[]} */
   const running = [];
   /** @type {unknown[]} */
   const failures = [];
   try {
     for await (const step of untilFailure(steps, (error) => failures.push(error))) {
-      running.push(early(work(step)));
+      running.push(markHandled(work(step)));
       if (running.length >= inFlight) yield await /** @type {Promise<T>} */ (running.shift());
     }
     while (running.length > 0) yield await /** @type {Promise<T>} */ (running.shift());
@@ -53,4 +53,4 @@ async function* ahead(steps, inFlight, work) {
   }
 }
 
-module.exports = { ahead, early };
+module.exports = { runAhead, markHandled };

@@ -1,6 +1,6 @@
 'use strict';
 
-const { PAGE, memberPages } = require('./pages');
+const { PIPELINE_SIZE, memberPages } = require('./pages');
 const { pipelined } = require('./pipelined');
 const { unwrap } = require('../results');
 
@@ -17,14 +17,14 @@ const { unwrap } = require('../results');
 async function takeMatching(client, sortedSet, pattern) {
   /** @type {string[]} */
   const members = [];
-  const once = client.withOptions({ retry: 'never' });
+  const withoutRetry = client.withOptions({ retry: 'never' });
   try {
     for await (const page of memberPages(client, sortedSet, pattern)) {
-      for await (const { slice, answers } of pipelined(once, [page], PAGE, (batch, m) =>
+      for await (const { slice, results } of pipelined(withoutRetry, [page], PIPELINE_SIZE, (batch, m) =>
         batch.zrem(sortedSet, m)
       )) {
-        members.push(...(await removed(client, sortedSet, slice, answers)));
-        answers.forEach(unwrap);
+        members.push(...(await removedMembers(client, sortedSet, slice, results)));
+        results.forEach(unwrap);
       }
     }
     return { members };
@@ -34,7 +34,7 @@ async function takeMatching(client, sortedSet, pattern) {
 }
 
 /** @param {any} error */
-const isUnsure = (error) => error?.executed === 'maybe';
+const mayHaveExecuted = (error) => error?.executed === 'maybe';
 
 /**
  * Checks all replies of a slice before an error ends the scan, because a removed member that is not returned
@@ -43,15 +43,16 @@ const isUnsure = (error) => error?.executed === 'maybe';
  * @param {import('../types').Client} client
  * @param {string} sortedSet
  * @param {string[]} slice
- * @param {import('../types').Answer[]} answers
+ * @param {import('../types').Result[]} results
  */
-async function removed(client, sortedSet, slice, answers) {
+async function removedMembers(client, sortedSet, slice, results) {
   const members = [];
   for (let i = 0; i < slice.length; i++) {
-    const [error, count] = answers[i];
+    const [error, count] = results[i];
     if (count === 1) members.push(slice[i]);
     // No reply arrived: if the member is gone, this process has removed it.
-    else if (isUnsure(error) && (await client.zscore(sortedSet, slice[i])) === null) members.push(slice[i]);
+    else if (mayHaveExecuted(error) && (await client.zscore(sortedSet, slice[i])) === null)
+      members.push(slice[i]);
   }
   return members;
 }

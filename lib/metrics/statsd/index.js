@@ -3,13 +3,13 @@
 // Sends the metrics of a client to the collector of jambonz' apps, if the variable ENABLE_METRICS is set.
 
 const { clearInterval, setInterval } = require('../../clock');
-const { clean, flag } = require('../../options/environment/read');
+const { cleanValue, readFlag } = require('../../options/environment/read');
 const { statsOf } = require('../stats');
 const { lineOf, tagsOf } = require('./lines');
-const { failoverSamples, happened, present } = require('./samples');
+const { failoverSamples, counterSamples, gaugeSamples } = require('./samples');
 const { TRANSPORTS } = require('./transport');
 
-const INTERVAL_MS = 10_000;
+const REPORT_INTERVAL_MS = 10_000;
 
 /** @typedef {import('./lines').Sample} Sample */
 
@@ -23,25 +23,25 @@ const INTERVAL_MS = 10_000;
  */
 
 /** @param {NodeJS.ProcessEnv} env @returns {boolean} whether these metrics are wanted beside those of the app */
-const isWanted = (env) => flag(env, 'REDIS_NATIVE_METRICS') !== false;
+const isEnabled = (env) => readFlag(env, 'REDIS_NATIVE_METRICS') !== false;
 
 /** @param {string} tag without what would end it, or its line */
-const wholeTag = (tag) => tag.trim().replace(/[|\s]/g, '_');
+const sanitizeTag = (tag) => tag.trim().replace(/[|\s]/g, '_');
 
 /** The variables of @jambonz/stats-collector, with its defaults. @param {NodeJS.ProcessEnv} env @returns {Settings} */
 function readSettings(env) {
-  const read = (/** @type {string} */ name) => clean(env[name] ?? '');
+  const read = (/** @type {string} */ name) => cleanValue(env[name] ?? '');
   return {
     host: read('STATS_HOST') || '127.0.0.1',
     port: read('STATS_PORT') || '8125',
     protocol: read('STATS_PROTOCOL').toLowerCase() || 'udp',
     prefix: read('STATS_PREFIX'),
-    tags: read('STATS_TAGS').split(',').map(wholeTag).filter(Boolean)
+    tags: read('STATS_TAGS').split(',').map(sanitizeTag).filter(Boolean)
   };
 }
 
 /** @param {Settings} settings @returns {string | undefined} what to correct */
-function faultOf({ port, protocol }) {
+function settingsError({ port, protocol }) {
   if (!Object.hasOwn(TRANSPORTS, protocol)) return 'STATS_PROTOCOL is neither udp nor tcp';
   return /^\d+$/.test(port) && Number(port) > 0 && Number(port) < 65536 ? undefined : 'STATS_PORT is no port';
 }
@@ -54,7 +54,7 @@ const reported = new Set();
  * @param {Settings} settings
  * @returns {(error: Error) => void}
  */
-function complaint(log, { host, port, protocol }) {
+function errorLogger(log, { host, port, protocol }) {
   const collector = `${host}:${port} by ${protocol}`;
   return ({ message }) => {
     if (reported.has(collector)) return;
@@ -69,11 +69,11 @@ function complaint(log, { host, port, protocol }) {
  * @param {NodeJS.ProcessEnv} [env]
  */
 function sendMetrics(client, log, env = process.env) {
-  if (!isWanted(env)) return;
+  if (!isEnabled(env)) return;
   const settings = readSettings(env);
-  const failed = complaint(log, settings);
-  const fault = faultOf(settings);
-  if (fault) return failed(new Error(fault));
+  const failed = errorLogger(log, settings);
+  const problem = settingsError(settings);
+  if (problem) return failed(new Error(problem));
   const { core } = client;
   const common = { prefix: settings.prefix, tags: tagsOf(core, settings.tags) };
   /** @type {import('./transport').Transport | undefined} */
@@ -87,14 +87,14 @@ function sendMetrics(client, log, env = process.env) {
   const report = () => {
     const now = statsOf(core);
     // Not for a closed client, which would look like one that has lost its connection.
-    const state = timer ? present(now) : [];
-    send([...happened(now, before), ...state]);
+    const state = timer ? gaugeSamples(now) : [];
+    send([...counterSamples(now, before), ...state]);
     before = now;
   };
   const start = () => {
     if (timer) return;
     transport = TRANSPORTS[settings.protocol]({ ...settings, port: Number(settings.port), failed });
-    timer = setInterval(report, INTERVAL_MS).unref();
+    timer = setInterval(report, REPORT_INTERVAL_MS).unref();
   };
   const stop = () => {
     if (!timer) return;
@@ -104,7 +104,7 @@ function sendMetrics(client, log, env = process.env) {
     transport?.close();
     transport = undefined;
   };
-  core.observation.measureLatency(true, core.connection);
+  core.metrics.measureLatency(true, core.connection);
   start();
   client.on('ready', () => {
     start();

@@ -10,7 +10,7 @@ const path = require('node:path');
 /** @typedef {{name: string, type: 'c' | 'g' | 'ms', value: number, tags?: Tags}} Sample */
 
 /** Without the characters that separate the parts of a line. @param {string | number} value */
-const plain = (value) => String(value).replace(/[:|@,\s]/g, '_');
+const sanitize = (value) => String(value).replace(/[:|@,\s]/g, '_');
 
 /** To three decimal places. @param {number} value */
 const rounded = (value) => Math.round(value * 1000) / 1000;
@@ -22,7 +22,7 @@ const rounded = (value) => Math.round(value * 1000) / 1000;
  */
 function lineOf({ name, type, value, tags = {} }, common) {
   const kept = common.tags.filter((tag) => !(tag.split(':')[0] in tags));
-  const own = Object.entries(tags).map(([tag, text]) => `${plain(tag)}:${plain(text)}`);
+  const own = Object.entries(tags).map(([tag, text]) => `${sanitize(tag)}:${sanitize(text)}`);
   const all = [...kept, ...own];
   return `${common.prefix}${name}:${rounded(value)}|${type}${all.length > 0 ? `|#${all.join(',')}` : ''}`;
 }
@@ -55,7 +55,7 @@ function tagsOf({ number, options }, given) {
   const own = { app: appName(), hostname: os.hostname(), client: options.connectionName ?? number };
   const names = given.map((tag) => tag.split(':')[0]);
   const missing = Object.entries(own).filter(([name]) => !names.includes(name));
-  return [...given, ...missing.map(([name, value]) => `${name}:${plain(value)}`)];
+  return [...given, ...missing.map(([name, value]) => `${name}:${sanitize(value)}`)];
 }
 
 module.exports = { lineOf, tagsOf };

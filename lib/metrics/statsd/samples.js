@@ -14,7 +14,7 @@ const gauge = (name, value, tags) => ({ name, type: 'g', value, tags });
 const counter = (name, value, tags) => ({ name, type: 'c', value, tags });
 
 /** Counters of the native half start again at 0 if a closed client is connected again. @param {number} now @param {number} [before] */
-const since = (now, before = 0) => (now >= before ? now - before : now);
+const increase = (now, before = 0) => (now >= before ? now - before : now);
 
 /**
  * @param {string} name
@@ -22,9 +22,9 @@ const since = (now, before = 0) => (now >= before ? now - before : now);
  * @param {Record<string, number>} now
  * @param {Record<string, number>} [before]
  */
-const each = (name, tag, now, before = {}) =>
+const countersByTag = (name, tag, now, before = {}) =>
   Object.entries(now)
-    .map(([key, total]) => counter(name, since(total, before[key]), { [tag]: key }))
+    .map(([key, total]) => counter(name, increase(total, before[key]), { [tag]: key }))
     .filter(({ value }) => value > 0);
 
 /**
@@ -53,7 +53,7 @@ const slowCommands = (now, before) =>
   now.slow
     .map(({ command, keys, count }) => {
       const last = before?.slow.find((slow) => slow.command === command && slow.keys === keys);
-      return counter('redis.slow.count', since(count, last?.count), { command, ...(keys && { keys }) });
+      return counter('redis.slow.count', increase(count, last?.count), { command, ...(keys && { keys }) });
     })
     .filter(({ value }) => value > 0);
 
@@ -63,12 +63,12 @@ const slowCommands = (now, before) =>
  * @param {Stats} [before]
  * @returns {Sample[]}
  */
-const happened = (now, before) => [
-  counter('redis.commands.count', since(now.commands.submitted, before?.commands.submitted)),
-  counter('redis.retries.count', since(now.commands.retried, before?.commands.retried)),
-  counter('redis.reconnects.count', since(now.connections.again, before?.connections.again)),
-  ...each('redis.errors.count', 'code', now.errors, before?.errors),
-  ...each('redis.failovers.count', 'outcome', outcomesOf(now), before && outcomesOf(before)),
+const counterSamples = (now, before) => [
+  counter('redis.commands.count', increase(now.commands.submitted, before?.commands.submitted)),
+  counter('redis.retries.count', increase(now.commands.retried, before?.commands.retried)),
+  counter('redis.reconnects.count', increase(now.connections.again, before?.connections.again)),
+  ...countersByTag('redis.errors.count', 'code', now.errors, before?.errors),
+  ...countersByTag('redis.failovers.count', 'outcome', outcomesOf(now), before && outcomesOf(before)),
   ...slowCommands(now, before),
   ...(now.latency ? percentiles(now.latency, before?.latency) : [])
 ];
@@ -81,7 +81,7 @@ const outcomesOf = ({ failovers: { followed, aborted } }) => ({ followed, aborte
  * @param {Stats} now
  * @returns {Sample[]}
  */
-function present(now) {
+function gaugeSamples(now) {
   const { inFlight, queue, sentinels, status, state, node } = now;
   return [
     gauge('redis.commands.in_flight', inFlight),
@@ -116,4 +116,4 @@ function failoverSamples(report) {
   ];
 }
 
-module.exports = { failoverSamples, happened, present };
+module.exports = { failoverSamples, counterSamples, gaugeSamples };

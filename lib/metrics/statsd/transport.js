@@ -6,12 +6,12 @@ const net = require('node:net');
 const { setTimeout } = require('../../clock');
 
 /** Fits into one Ethernet frame. */
-const PACKET_BYTES = 1400;
+const MAX_PACKET_BYTES = 1400;
 /** Data that may wait for a slow collector. Beyond that, new data are dropped. */
-const BACKLOG_BYTES = 64 * 1024;
-const BACKLOG_PACKETS = 16;
+const MAX_BACKLOG_BYTES = 64 * 1024;
+const MAX_BACKLOG_PACKETS = 16;
 /** Milliseconds for the ICMP error that nobody listens on the port. */
-const LINGER_MS = 1000;
+const ICMP_WAIT_MS = 1000;
 
 /** @typedef {{send: (lines: string[]) => void, close: () => void}} Transport */
 /** @typedef {{host: string, port: number, failed: (error: Error) => void}} Target */
@@ -22,7 +22,7 @@ function packets(lines) {
   const all = [];
   for (const line of lines) {
     const last = all.at(-1);
-    if (last !== undefined && last.length + line.length < PACKET_BYTES)
+    if (last !== undefined && last.length + line.length < MAX_PACKET_BYTES)
       all[all.length - 1] = `${last}\n${line}`;
     else all.push(line);
   }
@@ -44,13 +44,13 @@ function overUdp({ host, port, failed }) {
       for (const packet of ready) socket.send(packet, (error) => error && failed(error));
     });
     socket.connect(port, address);
-    setTimeout(() => socket.close(), LINGER_MS).unref();
+    setTimeout(() => socket.close(), ICMP_WAIT_MS).unref();
   };
 
   return {
     send(lines) {
       const isLookingUp = waiting.length > 0;
-      if (waiting.length > BACKLOG_PACKETS) return failed(new Error(`looking up ${host} takes too long`));
+      if (waiting.length > MAX_BACKLOG_PACKETS) return failed(new Error(`looking up ${host} takes too long`));
       waiting.push(...packets(lines));
       // One lookup at a time, because each occupies one of the few threads of the process until the name server
       // answers. The address is not kept, because the collector may move.
@@ -71,20 +71,20 @@ function overTcp({ host, port, failed }) {
   /** @type {net.Socket | undefined} */
   let socket;
   const connect = () => {
-    const made = net.connect(port, host);
-    made.unref();
-    made.on('error', failed);
-    made.on('close', () => {
-      if (socket === made) socket = undefined;
+    const newSocket = net.connect(port, host);
+    newSocket.unref();
+    newSocket.on('error', failed);
+    newSocket.on('close', () => {
+      if (socket === newSocket) socket = undefined;
     });
     // Reads and ignores data, because otherwise the end of the connection would not be noticed.
-    made.resume();
-    return made;
+    newSocket.resume();
+    return newSocket;
   };
   return {
     send(lines) {
       socket ??= connect();
-      if (socket.writableLength < BACKLOG_BYTES) socket.write(`${lines.join('\n')}\n`);
+      if (socket.writableLength < MAX_BACKLOG_BYTES) socket.write(`${lines.join('\n')}\n`);
       else failed(new Error('it does not take them as fast as they come'));
     },
     close: () => void socket?.end()

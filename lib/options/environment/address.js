@@ -1,8 +1,8 @@
 'use strict';
 
 const { isIPv6 } = require('node:net');
-const { ConfigurationError, isContent } = require('../configuration-error');
-const { shown } = require('./read');
+const { ConfigurationError, looksLikeKeyMaterial } = require('../configuration-error');
+const { quoteMasked } = require('./read');
 
 /** @typedef {{host: string, port?: number}} Address */
 
@@ -24,7 +24,7 @@ const BARE_IPV6 = /^[\da-f.]*:[\da-f.]*:[\da-f:.]*$/i;
 function parsePort(variable, value, { within, meaning }) {
   const port = Number(/^\+?(\d{1,5})(?![\w,]|\.(?:\d{3}|\d*[1-9]))/.exec(value)?.[1]);
   if (port >= 1 && port <= 65535) return port;
-  const read = within === undefined ? `is ${shown(value)}` : `has the entry ${shown(within)}`;
+  const read = within === undefined ? `is ${quoteMasked(value)}` : `has the entry ${quoteMasked(within)}`;
   // Kubernetes sets <SERVICE>_PORT in every pod, and a service may well be called jambones-redis.
   const advice = value.startsWith('tcp://')
     ? 'This is what Kubernetes sets for a service of that name: set the variable in the pod, or enableServiceLinks: false.'
@@ -55,11 +55,11 @@ function splitAddress(value) {
  * @returns {Address}
  */
 function parseAddress(variable, value) {
-  const address = isContent(value) ? undefined : splitAddress(value);
+  const address = looksLikeKeyMaterial(value) ? undefined : splitAddress(value);
   if (address === undefined) {
     throw new ConfigurationError(
       variable,
-      `is ${shown(value)}. Expected a host name or an IP address. ${adviceFor(value)}`
+      `is ${quoteMasked(value)}. Expected a host name or an IP address. ${adviceFor(value)}`
     );
   }
   const { host, port } = address;

@@ -3,7 +3,7 @@
 const { ConfigurationError } = require('../configuration-error');
 const { parseAddress, parsePort } = require('./address');
 const { readPassword } = require('./password');
-const { onlySet, seconds, shown, text, withPlainNames, word } = require('./read');
+const { omitUndefined, readSeconds, quoteMasked, text, normalizeNames, word } = require('./read');
 const { SENTINELS, sentinelOptions } = require('./sentinels');
 const { CA_FILE, CERT_FILE, KEY_FILE, tlsOptions } = require('./tls');
 const { TUNING, tuningOptions } = require('./tuning');
@@ -17,16 +17,16 @@ const PORT = 'JAMBONES_REDIS_PORT';
 function standaloneOptions(env) {
   const address = parseAddress(HOST, word(env, HOST) ?? 'localhost');
   const port = text(env, PORT);
-  const own = port && parsePort(PORT, port, { meaning: 'Redis listens on, or unset it for 6379' });
-  if (own && address.port && own !== address.port) {
+  const explicitPort = port && parsePort(PORT, port, { meaning: 'Redis listens on, or unset it for 6379' });
+  if (explicitPort && address.port && explicitPort !== address.port) {
     throw new ConfigurationError(
       PORT,
-      `is ${own}, but ${HOST} is ${shown(String(text(env, HOST)))}. Expected one port. Leave one of them out.`
+      `is ${explicitPort}, but ${HOST} is ${quoteMasked(String(text(env, HOST)))}. Expected one port. Leave one of them out.`
     );
   }
-  return onlySet({
+  return omitUndefined({
     host: address.host,
-    port: own || address.port || 6379,
+    port: explicitPort || address.port || 6379,
     username: word(env, 'JAMBONES_REDIS_USERNAME'),
     password: readPassword(env, 'JAMBONES_REDIS_PASSWORD', 'JAMBONES_REDIS_PASSWORD_FILE')
   });
@@ -40,7 +40,7 @@ function standaloneOptions(env) {
  * @returns {Record<string, any>} throws ConfigurationError for missing or malformed variables
  */
 function optionsFromEnvironment(given = process.env) {
-  const env = withPlainNames(given);
+  const env = normalizeNames(given);
   // Only blanks: probably a template without its value, so this must not mean a single local Redis.
   const list = /^\s*(""|'')\s*$/.test(env[SENTINELS] ?? '') ? undefined : env[SENTINELS];
   const connection = list ? sentinelOptions(env, list) : standaloneOptions(env);
@@ -55,18 +55,18 @@ function optionsFromEnvironment(given = process.env) {
  * @returns {import('../../helpers/types').CallLifetimes} throws ConfigurationError for malformed variables
  */
 function callLifetimes(given = process.env) {
-  const env = withPlainNames(given);
+  const env = normalizeNames(given);
   return {
-    ringing: seconds(env, 'JAMBONES_MAX_CALL_LIFETIME', 12 * 60 * 60),
-    final: seconds(env, 'JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED', 60 * 60)
+    ringing: readSeconds(env, 'JAMBONES_MAX_CALL_LIFETIME', 12 * 60 * 60),
+    final: readSeconds(env, 'JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED', 60 * 60)
   };
 }
 
 /** Errors name the operator's variables, not the options that are read from them. @type {Record<string, string>} */
-const FILES = { 'option tls.ca': CA_FILE, 'option tls.key': KEY_FILE, 'option tls.cert': CERT_FILE };
+const FILE_VARIABLES = { 'option tls.ca': CA_FILE, 'option tls.key': KEY_FILE, 'option tls.cert': CERT_FILE };
 
 /** @type {Record<string, string>} */
-const TUNED = Object.fromEntries(
+const TUNING_VARIABLES = Object.fromEntries(
   Object.entries(TUNING).map(([variable, option]) => [`option ${option}`, variable])
 );
 
@@ -89,19 +89,21 @@ function originsIn(env, hasSentinels) {
  * to variables.
  *
  * @template T
- * @param {() => T} make
+ * @param {() => T} create
  * @returns {T}
  */
-function blamingVariables(make) {
+function withVariableErrors(create) {
   try {
-    return make();
+    return create();
   } catch (error) {
     const { variable, message } = /** @type {any} */ (error);
-    if (Object.hasOwn(TUNED, variable))
-      throw new ConfigurationError(TUNED[variable], message.slice(variable.length + 1), { cause: error });
-    if (!Object.hasOwn(FILES, variable)) throw error;
+    if (Object.hasOwn(TUNING_VARIABLES, variable))
+      throw new ConfigurationError(TUNING_VARIABLES[variable], message.slice(variable.length + 1), {
+        cause: error
+      });
+    if (!Object.hasOwn(FILE_VARIABLES, variable)) throw error;
     throw new ConfigurationError(
-      FILES[variable],
+      FILE_VARIABLES[variable],
       `names a file with a content that ${message.slice(variable.length + 1)}. Expected a certificate that ` +
         '"openssl x509 -text -in FILE" can read, or its key without a passphrase. Replace the file, or unset the variable.',
       { cause: error }
@@ -109,9 +111,9 @@ function blamingVariables(make) {
   }
 }
 
-const OF_ONE = /^JAMBONES_REDIS_(?:HOST|PORT|USERNAME|PASSWORD(?:_FILE)?)$/;
+const STANDALONE_VARIABLE = /^JAMBONES_REDIS_(?:HOST|PORT|USERNAME|PASSWORD(?:_FILE)?)$/;
 /** The others with this beginning tune any client. */
-const OF_SENTINELS = /^JAMBONES_REDIS_SENTINEL_(?:MASTER_NAME|USERNAME|PASSWORD|SERVER|TLS)/;
+const SENTINEL_VARIABLE = /^JAMBONES_REDIS_SENTINEL_(?:MASTER_NAME|USERNAME|PASSWORD|SERVER|TLS)/;
 
 /** @param {string[]} names */
 const haveNoEffect = (names) => `${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} no effect`;
@@ -121,12 +123,16 @@ const haveNoEffect = (names) => `${names.join(', ')} ${names.length === 1 ? 'has
  *
  * @param {Environment} [given]
  */
-function notesOnEnvironment(given = process.env) {
-  const env = withPlainNames(given);
+function environmentNotes(given = process.env) {
+  const env = normalizeNames(given);
   const set = Object.keys(env).filter((name) => name.startsWith('JAMBONES_REDIS_') && env[name]?.trim());
-  const [ofOne, ofSentinels] = [OF_ONE, OF_SENTINELS].map((kind) => set.filter((name) => kind.test(name)));
+  const [standaloneNames, sentinelNames] = [STANDALONE_VARIABLE, SENTINEL_VARIABLE].map((kind) =>
+    set.filter((name) => kind.test(name))
+  );
   if (set.includes('JAMBONES_REDIS_SENTINELS'))
-    return ofOne.length > 0 ? [`JAMBONES_REDIS_SENTINELS is set, so ${haveNoEffect(ofOne)}`] : [];
+    return standaloneNames.length > 0
+      ? [`JAMBONES_REDIS_SENTINELS is set, so ${haveNoEffect(standaloneNames)}`]
+      : [];
   const notes = [];
   if (set.length === 0)
     notes.push('no JAMBONES_REDIS_* variable is set, so Redis is expected at localhost:6379');
@@ -134,9 +140,9 @@ function notesOnEnvironment(given = process.env) {
     notes.push(
       'neither JAMBONES_REDIS_HOST nor JAMBONES_REDIS_SENTINELS is set, so Redis is expected at localhost'
     );
-  if (ofSentinels.length > 0)
-    notes.push(`JAMBONES_REDIS_SENTINELS is not set, so ${haveNoEffect(ofSentinels)}`);
+  if (sentinelNames.length > 0)
+    notes.push(`JAMBONES_REDIS_SENTINELS is not set, so ${haveNoEffect(sentinelNames)}`);
   return notes;
 }
 
-module.exports = { blamingVariables, callLifetimes, notesOnEnvironment, optionsFromEnvironment };
+module.exports = { withVariableErrors, callLifetimes, environmentNotes, optionsFromEnvironment };

@@ -23,7 +23,7 @@ function readPassword(env, variable, source) {
       `is set, and so is ${variable}. Expected one of them. Unset the other.`
     );
   }
-  const read = () => passwordIn(source, file);
+  const read = () => readPasswordFile(source, file);
   // If it cannot be read, the app stops at startup.
   read();
   return read;
@@ -34,22 +34,22 @@ function readPassword(env, variable, source) {
  * @param {string} file
  * @returns {string} without the line break that `echo` leaves, as a shell's `$(cat file)` has it
  */
-function passwordIn(source, file) {
-  /** @param {string} trouble */
-  const refuse = (trouble) =>
+function readPasswordFile(source, file) {
+  /** @param {string} problem */
+  const invalidFile = (problem) =>
     new ConfigurationError(
       source,
-      `names the file "${maskedPath(file)}", which ${trouble}. Expected a file with the password alone. ` +
+      `names the file "${maskedPath(file)}", which ${problem}. Expected a file with the password alone. ` +
         'Correct the path, the permissions or the file, or unset the variable.'
     );
   let content;
   try {
     content = fs.readFileSync(file);
   } catch (error) {
-    throw refuse(`cannot be read (${/** @type {NodeJS.ErrnoException} */ (error).code})`);
+    throw invalidFile(`cannot be read (${/** @type {NodeJS.ErrnoException} */ (error).code})`);
   }
   const password = decoded(content).replace(/[\r\n]+$/, '');
-  if (password === '') throw refuse('is empty');
+  if (password === '') throw invalidFile('is empty');
   return password;
 }
 

@@ -3,7 +3,7 @@
 // Values as people type them, and as compose files, env files and editors store them.
 
 const { ConfigurationError, masked } = require('../configuration-error');
-const { readSwitch } = require('../values');
+const { readBoolean } = require('../values');
 
 /** @typedef {Record<string, string | undefined>} Environment */
 
@@ -17,17 +17,17 @@ const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]/gu;
 const ASSIGNMENT = /^(?:(?:export\s+)?(?:ENABLE_)?JAMBONES_\w+\s*)?=\s*/;
 
 /** After a value: a separator from the list that it was copied from, and a comment. */
-const REST = /^\s*[,;]*\s*(?:#.*)?$/;
+const TRAILING_TEXT = /^\s*[,;]*\s*(?:#.*)?$/;
 
 /**
  * Without blanks around it, the quotation marks that docker and systemd leave, a comment behind it, and
  * whatever is invisible. Not for passwords: any of it may be a part of one.
- * @param {string} typed
+ * @param {string} raw
  * @returns {string}
  */
-function clean(typed) {
+function cleanValue(raw) {
   // In strings of JSON or YAML, quotation marks are preceded by a \.
-  const text = typed
+  const text = raw
     .replace(INVISIBLE, '')
     .replace(/\\(["'])/g, '$1')
     .trim()
@@ -35,7 +35,7 @@ function clean(typed) {
   const closing = Object.hasOwn(QUOTES, text[0] ?? '') ? [...QUOTES[text[0]]] : [];
   const ends = closing.map((mark) => text.indexOf(mark, 1)).filter((end) => end > 0);
   const end = Math.min(...ends);
-  if (ends.length > 0 && REST.test(text.slice(end + 1))) return clean(text.slice(1, end));
+  if (ends.length > 0 && TRAILING_TEXT.test(text.slice(end + 1))) return cleanValue(text.slice(1, end));
   return text
     .replace(/(?:^|\s)#.*$/gm, '')
     .trim()
@@ -52,7 +52,7 @@ const AROUND_NAMES = /^(?:[\s\S]*[\r\n])?[\s"']*(?:export\s+)?|[\s"']+$/g;
  * @param {Environment} env
  * @returns {Environment}
  */
-function withPlainNames(env) {
+function normalizeNames(env) {
   const plain = (/** @type {string} */ name) => name.replace(INVISIBLE, '').replace(AROUND_NAMES, '');
   const mangled = Object.keys(env).filter((name) => name.includes('JAMBONES_') && plain(name) !== name);
   if (mangled.length === 0) return env;
@@ -67,16 +67,16 @@ function withPlainNames(env) {
  * @returns {string | undefined}
  */
 function text(env, variable) {
-  const value = clean(env[variable] ?? '') || undefined;
+  const value = cleanValue(env[variable] ?? '') || undefined;
   if (value === undefined || !/^["'`]|["'`]$/.test(value)) return value;
   throw new ConfigurationError(
     variable,
-    `is ${shown(value)}, with a quotation mark at one end. Expected a pair of them, or none. Take the quotation marks out.`
+    `is ${quoteMasked(value)}, with a quotation mark at one end. Expected a pair of them, or none. Take the quotation marks out.`
   );
 }
 
 /** What pm2, Python and templates make of a value that is missing, or no text. */
-const NOTHING = /^(?:null|undefined|none|nil|nan|false|\[object Object\])$/i;
+const MISSING_VALUE_WORD = /^(?:null|undefined|none|nil|nan|false|\[object Object\])$/i;
 
 /**
  * A name, an address or a path.
@@ -87,7 +87,7 @@ const NOTHING = /^(?:null|undefined|none|nil|nan|false|\[object Object\])$/i;
  */
 function word(env, variable) {
   const value = text(env, variable);
-  if (value === undefined || !NOTHING.test(value)) return value;
+  if (value === undefined || !MISSING_VALUE_WORD.test(value)) return value;
   throw new ConfigurationError(
     variable,
     `is the word "${value}", which pm2 and templates write for a value that is missing or no text. Set the value, or unset the variable.`
@@ -102,10 +102,10 @@ function word(env, variable) {
  * @param {string} variable
  * @returns {boolean | undefined} undefined when not set
  */
-function flag(env, variable) {
-  const typed = clean(env[variable] ?? '');
-  const [word] = /[\p{L}\p{N}]+/u.exec(typed.normalize('NFKC')) ?? [typed];
-  return typed === '' ? undefined : readSwitch(word);
+function readFlag(env, variable) {
+  const raw = cleanValue(env[variable] ?? '');
+  const [word] = /[\p{L}\p{N}]+/u.exec(raw.normalize('NFKC')) ?? [raw];
+  return raw === '' ? undefined : readBoolean(word);
 }
 
 /**
@@ -114,20 +114,20 @@ function flag(env, variable) {
  * @param {number} fallback
  * @returns {number}
  */
-function seconds(env, variable, fallback) {
+function readSeconds(env, variable, fallback) {
   const value = text(env, variable);
   if (value === undefined) return fallback;
   const number = /^\d+$/.test(value) ? Number(value) : 0;
   if (number > 0 && Number.isSafeInteger(number)) return number;
   throw new ConfigurationError(
     variable,
-    `is ${shown(value)}. Expected a whole number of seconds above 0, such as ${fallback}. ` +
+    `is ${quoteMasked(value)}. Expected a whole number of seconds above 0, such as ${fallback}. ` +
       `Correct it, or unset it for the default of ${fallback}.`
   );
 }
 
 /** @param {string} value @returns {string} fit for an error message */
-const shown = (value) => `"${masked(value)}"`;
+const quoteMasked = (value) => `"${masked(value)}"`;
 
 /**
  * Only the properties that are set: a client tells an absent option from one that is undefined.
@@ -136,7 +136,17 @@ const shown = (value) => `"${masked(value)}"`;
  * @param {T} options
  * @returns {Partial<T>}
  */
-const onlySet = (options) =>
+const omitUndefined = (options) =>
   /** @type {Partial<T>} */ (Object.fromEntries(Object.entries(options).filter(([, v]) => v !== undefined)));
 
-module.exports = { NOTHING, clean, flag, onlySet, seconds, shown, text, withPlainNames, word };
+module.exports = {
+  MISSING_VALUE_WORD,
+  cleanValue,
+  readFlag,
+  omitUndefined,
+  readSeconds,
+  quoteMasked,
+  text,
+  normalizeNames,
+  word
+};

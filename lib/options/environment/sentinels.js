@@ -1,10 +1,10 @@
 'use strict';
 
 const { isIPv6 } = require('node:net');
-const { ConfigurationError, isContent } = require('../configuration-error');
+const { ConfigurationError, looksLikeKeyMaterial } = require('../configuration-error');
 const { BARE_IPV6, parsePort, splitAddress } = require('./address');
 const { readPassword } = require('./password');
-const { NOTHING, clean, onlySet, shown, word } = require('./read');
+const { MISSING_VALUE_WORD, cleanValue, omitUndefined, quoteMasked, word } = require('./read');
 
 const SENTINELS = 'JAMBONES_REDIS_SENTINELS';
 const MASTER_NAME = 'JAMBONES_REDIS_SENTINEL_MASTER_NAME';
@@ -19,10 +19,10 @@ const PLACEHOLDER = /^(?:-|\$?[({<].*)?$/;
  * @param {string} advice
  * @returns {never}
  */
-function refuse(entry, advice) {
+function throwInvalidEntry(entry, advice) {
   throw new ConfigurationError(
     SENTINELS,
-    `has the entry ${shown(entry)}. Expected host or host:port. ${advice}`
+    `has the entry ${quoteMasked(entry)}. Expected host or host:port. ${advice}`
   );
 }
 
@@ -31,13 +31,14 @@ function refuse(entry, advice) {
  * @returns {{ host: string, port: number }}
  */
 function parseSentinel(entry) {
-  if (BARE_IPV6.test(entry)) refuse(entry, 'Put the IPv6 address in brackets: [::1]:26379.');
+  if (BARE_IPV6.test(entry)) throwInvalidEntry(entry, 'Put the IPv6 address in brackets: [::1]:26379.');
   // As for the original, what follows the port does not count.
   const address = splitAddress(entry.replace(/(:\d+)\/.*$/, '$1'));
   if (address === undefined && entry.startsWith('['))
-    refuse(entry, 'What stands in brackets is not an IPv6 address.');
-  if (address === undefined && /^\d+$/.test(entry)) refuse(entry, 'Put a colon between host and port.');
-  if (address === undefined) refuse(entry, WITHOUT_CREDENTIALS);
+    throwInvalidEntry(entry, 'What stands in brackets is not an IPv6 address.');
+  if (address === undefined && /^\d+$/.test(entry))
+    throwInvalidEntry(entry, 'Put a colon between host and port.');
+  if (address === undefined) throwInvalidEntry(entry, WITHOUT_CREDENTIALS);
   const { host, port } = address;
   if (port === undefined) return { host, port: DEFAULT_PORT };
   return { host, port: parsePort(SENTINELS, port, { within: entry, meaning: 'that Sentinel listens on' }) };
@@ -56,25 +57,26 @@ function entriesOf(list) {
   return (inside === undefined || isIPv6(inside) ? list : inside)
     .replace(/\s*[:：]\s*/g, ':')
     .split(/(?:\\[nrt]|[\s,;|，；、\\])+/)
-    .map(clean)
-    .filter((entry) => !PLACEHOLDER.test(entry) && !NOTHING.test(entry));
+    .map(cleanValue)
+    .filter((entry) => !PLACEHOLDER.test(entry) && !MISSING_VALUE_WORD.test(entry));
 }
 
 /**
- * @param {string} typed
+ * @param {string} raw
  * @returns {{ host: string, port: number }[]}
  */
-function parseSentinels(typed) {
-  const list = clean(typed);
+function parseSentinels(raw) {
+  const list = cleanValue(raw);
   // A password before an `@` may contain a comma, so the parts cannot be quoted.
-  if (list.includes('@')) refuse(list, WITHOUT_CREDENTIALS);
-  const entries = NOTHING.test(list) ? [] : entriesOf(list);
+  if (list.includes('@')) throwInvalidEntry(list, WITHOUT_CREDENTIALS);
+  const entries = MISSING_VALUE_WORD.test(list) ? [] : entriesOf(list);
   // Such parts may also look like host names.
-  if (list.includes('-----') || entries.some(isContent)) refuse('***', WITHOUT_CREDENTIALS);
+  if (list.includes('-----') || entries.some(looksLikeKeyMaterial))
+    throwInvalidEntry('***', WITHOUT_CREDENTIALS);
   if (entries.length) return entries.map(parseSentinel);
   throw new ConfigurationError(
     SENTINELS,
-    `is ${shown(typed)} and names no Sentinel. Expected host[:port], separated by commas. ` +
+    `is ${quoteMasked(raw)} and names no Sentinel. Expected host[:port], separated by commas. ` +
       'Name at least one, or unset it and set JAMBONES_REDIS_HOST to use one Redis.'
   );
 }
@@ -93,7 +95,7 @@ function sentinelOptions(env, list) {
         'Set it to the name in their "sentinel monitor <name> ..." line, or unset the list of Sentinels.'
     );
   }
-  return onlySet({
+  return omitUndefined({
     sentinels,
     name,
     // Mind the names: the shorter ones are for the data nodes, those with SERVER for the Sentinels.

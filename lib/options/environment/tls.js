@@ -1,9 +1,9 @@
 'use strict';
 
 const fs = require('node:fs');
-const { ConfigurationError, isContent, maskedPath } = require('../configuration-error');
+const { ConfigurationError, looksLikeKeyMaterial, maskedPath } = require('../configuration-error');
 const { readPemFile } = require('../pem-file');
-const { flag, onlySet, shown, text, word } = require('./read');
+const { readFlag, omitUndefined, quoteMasked, text, word } = require('./read');
 
 const SWITCH = 'ENABLE_JAMBONES_REDIS_TLS';
 const SENTINEL_SWITCH = 'JAMBONES_REDIS_SENTINEL_TLS';
@@ -20,15 +20,15 @@ const PRIVATE_KEY = { name: 'a PEM private key', mark: /-----BEGIN [A-Z0-9 ]*PRI
  * @param {string} variable
  * @returns {string | undefined}
  */
-function path(env, variable) {
-  const typed = env[variable]?.trim();
+function readPath(env, variable) {
+  const raw = env[variable]?.trim();
   // A # may be part of a path.
-  if (typed && fs.existsSync(typed)) return typed;
+  if (raw && fs.existsSync(raw)) return raw;
   return word(env, variable)?.replace(/^file:\/\//, '');
 }
 
 /** @param {Buffer} content @returns {string} its ASCII text, also if the file is in UTF-16 */
-const letters = (content) => content.toString('latin1').replaceAll('\0', '');
+const asciiText = (content) => content.toString('latin1').replaceAll('\0', '');
 
 /**
  * @param {string} variable
@@ -39,8 +39,8 @@ const letters = (content) => content.toString('latin1').replaceAll('\0', '');
 function readPem(variable, file, { name, mark }) {
   if (file === undefined) return undefined;
   const content = readPemFile(variable, file, 'variable');
-  if (mark.test(letters(content))) return content;
-  const advice = letters(content).startsWith('LS0t')
+  if (mark.test(asciiText(content))) return content;
+  const advice = asciiText(content).startsWith('LS0t')
     ? 'It is in base64, as Kubernetes shows secrets: decode it.'
     : 'Check that the files are not mixed up, and convert DER to PEM.';
   throw new ConfigurationError(
@@ -55,7 +55,7 @@ function readPem(variable, file, { name, mark }) {
  * @param {string} missing
  * @returns {never}
  */
-function refuseHalf(present, file, missing) {
+function throwIncompletePair(present, file, missing) {
   throw new ConfigurationError(
     missing,
     `is not set, but ${present} is ("${maskedPath(file)}"). Expected both or ` +
@@ -65,15 +65,15 @@ function refuseHalf(present, file, missing) {
 
 /** @param {import('./read').Environment} env */
 function readCertificates(env) {
-  const ca = path(env, CA_FILE);
-  let [cert, key] = [path(env, CERT_FILE), path(env, KEY_FILE)];
+  const ca = readPath(env, CA_FILE);
+  let [cert, key] = [readPath(env, CERT_FILE), readPath(env, KEY_FILE)];
   // Both may be in one file.
-  if (cert && !key && holds(CERT_FILE, cert, PRIVATE_KEY)) key = cert;
-  if (key && !cert && holds(KEY_FILE, key, CERTIFICATE)) cert = key;
-  if (cert && !key) refuseHalf(CERT_FILE, cert, KEY_FILE);
-  if (key && !cert) refuseHalf(KEY_FILE, key, CERT_FILE);
-  const files = onlySet({ ca, key, cert });
-  return onlySet({
+  if (cert && !key && fileContains(CERT_FILE, cert, PRIVATE_KEY)) key = cert;
+  if (key && !cert && fileContains(KEY_FILE, key, CERTIFICATE)) cert = key;
+  if (cert && !key) throwIncompletePair(CERT_FILE, cert, KEY_FILE);
+  if (key && !cert) throwIncompletePair(KEY_FILE, key, CERT_FILE);
+  const files = omitUndefined({ ca, key, cert });
+  return omitUndefined({
     ca: readPem(CA_FILE, ca, CERTIFICATE),
     key: readPem(KEY_FILE, key, PRIVATE_KEY),
     cert: readPem(CERT_FILE, cert, CERTIFICATE),
@@ -88,8 +88,9 @@ function readCertificates(env) {
  * @param {string} file
  * @param {{ mark: RegExp }} kind
  */
-const holds = (variable, file, { mark }) =>
-  (fs.existsSync(file) || isContent(file)) && mark.test(letters(readPemFile(variable, file, 'variable')));
+const fileContains = (variable, file, { mark }) =>
+  (fs.existsSync(file) || looksLikeKeyMaterial(file)) &&
+  mark.test(asciiText(readPemFile(variable, file, 'variable')));
 
 /**
  * With Sentinels, TLS applies to them and to the data nodes. ioredis needs an option for each, which the
@@ -99,22 +100,22 @@ const holds = (variable, file, { mark }) =>
  * @param {boolean} hasSentinels
  */
 function tlsOptions(env, hasSentinels) {
-  if (!flag(env, SWITCH)) {
-    if (hasSentinels) refuseSentinelTlsAlone(env);
+  if (!readFlag(env, SWITCH)) {
+    if (hasSentinels) checkSentinelTlsUnset(env);
     return {};
   }
   const tls = readCertificates(env);
   if (!hasSentinels) return { tls };
-  const sentinelTLS = flag(env, SENTINEL_SWITCH) === false ? undefined : { ...tls };
-  return onlySet({ tls, enableTLSForSentinelMode: true, sentinelTLS });
+  const sentinelTLS = readFlag(env, SENTINEL_SWITCH) === false ? undefined : { ...tls };
+  return omitUndefined({ tls, enableTLSForSentinelMode: true, sentinelTLS });
 }
 
 /** @param {import('./read').Environment} env */
-function refuseSentinelTlsAlone(env) {
-  if (!flag(env, SENTINEL_SWITCH)) return;
+function checkSentinelTlsUnset(env) {
+  if (!readFlag(env, SENTINEL_SWITCH)) return;
   throw new ConfigurationError(
     SENTINEL_SWITCH,
-    `is ${shown(/** @type {string} */ (text(env, SENTINEL_SWITCH)))}, but ${SWITCH} is off. Expected a false word ` +
+    `is ${quoteMasked(/** @type {string} */ (text(env, SENTINEL_SWITCH)))}, but ${SWITCH} is off. Expected a false word ` +
       `(0, false, no, off) or nothing: it only says that Sentinels are without TLS. Set ${SWITCH}=1 for TLS.`
   );
 }

@@ -2,7 +2,7 @@
 
 const { ConfigurationError } = require('../configuration-error');
 const { splitAddress } = require('./address');
-const { clean, onlySet, shown, text } = require('./read');
+const { cleanValue, omitUndefined, quoteMasked, text } = require('./read');
 
 /** Variables for options that an operator may want to change without a new release of an app. */
 const TUNING = {
@@ -36,7 +36,7 @@ const NAT_MAP = 'JAMBONES_REDIS_NAT_MAP';
  * @returns {Record<string, any>}
  */
 const tuningOptions = (env) =>
-  onlySet({
+  omitUndefined({
     ...Object.fromEntries(
       Object.entries(TUNING).map(([variable, option]) => [option, text(env, variable)?.toLowerCase()])
     ),
@@ -49,22 +49,22 @@ const tuningOptions = (env) =>
  * @returns {Record<string, {host: string, port: number}> | undefined}
  */
 function natMap(env) {
-  const typed = text(env, NAT_MAP);
-  if (typed === undefined) return undefined;
-  const pairs = typed.replace(/\s*=>?\s*/g, '=').split(/[\s,;|]+/);
-  return Object.fromEntries(pairs.map(clean).filter(Boolean).map(translation));
+  const raw = text(env, NAT_MAP);
+  if (raw === undefined) return undefined;
+  const pairs = raw.replace(/\s*=>?\s*/g, '=').split(/[\s,;|]+/);
+  return Object.fromEntries(pairs.map(cleanValue).filter(Boolean).map(parseNatEntry));
 }
 
 /**
  * @param {string} pair
  * @returns {[string, {host: string, port: number}]}
  */
-function translation(pair) {
+function parseNatEntry(pair) {
   const [from, to] = pair.split('=').map(splitAddress);
   if (!from?.port || !to?.port || !isPort(from.port) || !isPort(to.port)) {
     throw new ConfigurationError(
       NAT_MAP,
-      `has the entry ${shown(pair)}. Expected ANNOUNCED:PORT=REACHABLE:PORT, separated by commas, such as ` +
+      `has the entry ${quoteMasked(pair)}. Expected ANNOUNCED:PORT=REACHABLE:PORT, separated by commas, such as ` +
         '172.17.0.2:6379=10.0.0.5:6379. Correct it, or unset it.'
     );
   }
