@@ -1,6 +1,6 @@
 'use strict';
 
-const { PLAIN_COST } = require('../failover/words');
+const { UNPAUSED_FAILOVER_COST } = require('../failover/messages');
 const { DOCS } = require('../shared/docs');
 const { findingsAbout } = require('../shared/finding');
 const { rounded } = require('../shared/checks/reach');
@@ -54,14 +54,14 @@ function judgeWay({ way, waited }) {
   if (way === 'plain') {
     return warning(
       'writes-not-held',
-      `writes did not wait: ${PLAIN_COST}`,
+      `writes did not wait: ${UNPAUSED_FAILOVER_COST}`,
       'Run this with credentials of a user who may CLIENT PAUSE, CLIENT KILL and REPLICAOF on the nodes.'
     );
   }
   const lasted = waited === undefined ? '' : ` for ${(waited / 1000).toFixed(1)} s`;
   return ok(
     'writes-held',
-    `writes waited at the old master${lasted}, so that no client lost one. With SENTINEL FAILOVER alone, ${PLAIN_COST}`
+    `writes waited at the old master${lasted}, so that no client lost one. With SENTINEL FAILOVER alone, ${UNPAUSED_FAILOVER_COST}`
   );
 }
 

@@ -3,8 +3,8 @@
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../lib/client/redis');
 const { CommandLineError } = require('../shared/command-line-error');
-const { carryOut, prepare, stayAlive } = require('../failover/switch');
-const { intention, refusal, startSteps } = require('../failover/words');
+const { execute, prepare, deferSignals } = require('../failover/run');
+const { describePlan, describeRefusal, createStepLog } = require('../failover/messages');
 const { confirmed } = require('../terminal/ask');
 const { coloursFor } = require('../terminal/colours');
 const { say, sayJson, write } = require('../terminal/say');
@@ -24,7 +24,7 @@ const ANSWER_MS = 1000;
 
 /**
  * @param {any} client
- * @param {() => Promise<import('../failover/switch').Outcome>} change
+ * @param {() => Promise<import('../failover/run').Outcome>} change
  */
 async function observe(client, change) {
   await sleep(CALM_MS);
@@ -44,7 +44,7 @@ async function observe(client, change) {
 /**
  * @param {Facts} facts
  * @param {any} options of the app
- * @param {() => Promise<import('../failover/switch').Outcome>} change
+ * @param {() => Promise<import('../failover/run').Outcome>} change
  * @returns {Promise<Omit<FailoverFacts, 'way'>>}
  */
 async function measure(facts, options, change) {
@@ -83,19 +83,19 @@ async function run({ facts, options, findings: before }, { yes, json }) {
     throw new CommandLineError('No failover is triggered while there are failures.');
   }
   const { problems, prepared } = await prepare({ facts, findings: before, options }, { allowPlain: true });
-  if (!prepared) throw new CommandLineError(refusal(problems));
+  if (!prepared) throw new CommandLineError(describeRefusal(problems));
   try {
-    if (!json) for (const line of [intention(prepared), ...prepared.denied]) say(line);
+    if (!json) for (const line of [describePlan(prepared), ...prepared.denied]) say(line);
     if (!(await confirmed('Go on?', { yes }))) return 1;
-    const signal = stayAlive();
-    const change = () => carryOut(prepared, { ...startSteps(json ? undefined : say), signal });
+    const signal = deferSignals();
+    const change = () => execute(prepared, { ...createStepLog(json ? undefined : say), signal });
     const measured = await measure(facts, options, change);
-    const failover = { way: prepared.way, ...measured };
+    const failover = { way: prepared.mode, ...measured };
     const findings = judgePlannedFailover(failover);
     show(findings, { json, failover });
     return exitCode(findings);
   } finally {
-    prepared.party.close();
+    prepared.topology.close();
   }
 }
 

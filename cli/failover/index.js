@@ -8,9 +8,9 @@ const { runChecks } = require('../shared/checks');
 const { confirmed } = require('../terminal/ask');
 const { startProgress } = require('../terminal/progress');
 const { say, sayJson } = require('../terminal/say');
-const { putBack } = require('./preference');
-const { carryOut, prepare, stayAlive } = require('./switch');
-const { intention, refusal, startSteps } = require('./words');
+const { restorePriorities } = require('./replica-priority');
+const { execute, prepare, deferSignals } = require('./run');
+const { describePlan, describeRefusal, createStepLog } = require('./messages');
 
 const USAGE = `usage: redis-native failover [options]
 
@@ -23,7 +23,7 @@ If their user may not change the master, set the same variables to the
 credentials of one who may.
 
   --to HOST[:PORT] to this replica; takes up to ten seconds more
-  --dry-run        only say what would happen, or what stands in the way
+  --dry-run        only say what would happen, or what stands in the mode
   --json           what happened, as JSON
   --yes            do not ask
 
@@ -39,7 +39,7 @@ const OPTIONS = /** @type {const} */ ({
   'put-back': { type: 'boolean' }
 });
 
-/** @typedef {import('./switch').Prepared} Prepared */
+/** @typedef {import('./run').Prepared} Prepared */
 /** @typedef {{to?: string, 'dry-run'?: boolean, json?: boolean, yes?: boolean}} Flags */
 
 /**
@@ -48,10 +48,10 @@ const OPTIONS = /** @type {const} */ ({
  * @returns {Promise<number>} the exit code
  */
 async function change(prepared, { to, json }) {
-  const { steps, tell } = startSteps(json ? undefined : say);
-  const signal = stayAlive();
+  const { steps, log } = createStepLog(json ? undefined : say);
+  const signal = deferSignals();
   try {
-    const { from, to: master, waited, notes } = await carryOut(prepared, { to, tell, signal });
+    const { from, to: master, waited, notes } = await execute(prepared, { to, log, signal });
     const exitCode = notes.length > 0 ? 1 : 0;
     const pause = waited === undefined ? '' : ` Writes waited ${(waited / 1000).toFixed(1)} s.`;
     if (json) sayJson({ exitCode, from, to: master, waited, notes, steps });
@@ -67,7 +67,7 @@ async function change(prepared, { to, json }) {
 
 /** @param {string[]} problems @param {Flags} flags @returns {number} the exit code */
 function refuse(problems, { json }) {
-  if (!json) throw new CommandLineError(refusal(problems));
+  if (!json) throw new CommandLineError(describeRefusal(problems));
   sayJson({ exitCode: 2, problems });
   return 2;
 }
@@ -78,7 +78,7 @@ function refuse(problems, { json }) {
  * @returns {Promise<number>} the exit code
  */
 async function run(typed, positionals) {
-  if (typed['put-back']) return putBack();
+  if (typed['put-back']) return restorePriorities();
   if (positionals.length > 0) throw new CommandLineError(`failover takes no ${positionals[0]}`, USAGE);
   const wanted = addressOf(typed.to);
   const progress = startProgress();
@@ -87,7 +87,7 @@ async function run(typed, positionals) {
   const { problems, prepared } = await prepare({ facts, findings: runChecks(facts), options }, flags);
   if (!prepared) return refuse(problems, flags);
   try {
-    const text = intention(prepared, flags.to);
+    const text = describePlan(prepared, flags.to);
     if (flags['dry-run']) {
       const { name, master, replicas } = prepared.plan;
       if (flags.json) sayJson({ exitCode: 0, name, from: master, replicas });
@@ -97,7 +97,7 @@ async function run(typed, positionals) {
     if (!flags.json) say(text);
     return (await confirmed('Go on?', flags)) ? await change(prepared, flags) : 2;
   } finally {
-    prepared.party.close();
+    prepared.topology.close();
   }
 }
 

@@ -1,8 +1,8 @@
 'use strict';
 
-const { ask } = require('../shared/member');
+const { ask } = require('../shared/instance');
 
-/** How long writes stay blocked if this process ends. Long enough for a delayed renewal on a busy machine. */
+/** Context long writes stay blocked if this process ends. Long enough for a delayed renewal on a busy machine. */
 const PAUSE_MS = 3000;
 /** Well below the time after which Sentinels consider a node down, which is at least a second. */
 const RENEWAL_MS = 250;
@@ -15,10 +15,10 @@ const BLOCKED_SENTINEL = /^id=(\d+) .* name=sentinel-\S+-cmd .* flags=\S*b/;
  * that the node accepts writes within seconds if this process ends.
  */
 class Pause {
-  /** @param {import('../shared/member').Member} node */
+  /** @param {import('../shared/instance').Instance} node */
   constructor(node) {
     this.node = node;
-    /** How long writes have waited, in milliseconds. */
+    /** Context long writes have waited, in milliseconds. */
     this.lasted = 0;
     /** @type {NodeJS.Timeout | undefined} set while they do */
     this.renewal = undefined;

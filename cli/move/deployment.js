@@ -10,7 +10,7 @@ const { TLS_ABOVE } = require('../shared/migration');
 const { connectToOld } = require('../shared/old-redis');
 
 /** @typedef {import('../shared/types').Address} Address */
-/** @typedef {import('../shared/member').Member & Address} Member with the port for plain text */
+/** @typedef {import('../shared/instance').Instance & Address} Instance with the port for plain text */
 
 const NAME = 'mymaster';
 /** A Sentinel asks the master for its replicas every ten seconds, and those for their state. */
@@ -59,7 +59,7 @@ class Deployment {
     return { client, problem: `${toText({ host, port: way.port })} cannot be used: ${reach.message}` };
   }
 
-  /** @param {Address[]} addresses @returns {Promise<Member[]>} */
+  /** @param {Address[]} addresses @returns {Promise<Instance[]>} */
   async join(addresses) {
     const dialled = await Promise.all(addresses.map((address) => this.dial(address)));
     refuseIf(
@@ -73,7 +73,7 @@ class Deployment {
     }));
   }
 
-  /** @returns {Promise<Member>} the old Redis, with the login that it had before */
+  /** @returns {Promise<Instance>} the old Redis, with the login that it had before */
   async oldAsBefore() {
     const client = await connectToOld(this.old);
     this.#clients.push(client);
@@ -82,7 +82,7 @@ class Deployment {
 
   /**
    * Waits until a Sentinel knows the other ones and all new nodes.
-   * @param {Member} sentinel
+   * @param {Instance} sentinel
    * @param {boolean} mayBePromoted what it must know of each replica
    */
   async knownTo({ address, client }, mayBePromoted) {

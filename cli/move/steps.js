@@ -3,7 +3,7 @@
 // Each step checks before it changes anything, and may be repeated. Its result says what comes next.
 
 const { toText } = require('../shared/address');
-const { roleOf } = require('../shared/member');
+const { roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 const { NAME, refuseIf } = require('./deployment');
@@ -17,17 +17,17 @@ const {
   whoIs
 } = require('../shared/migration');
 
-/** @typedef {import('./deployment').Member} Member */
+/** @typedef {import('./deployment').Instance} Instance */
 /** @typedef {(deployment: import('./deployment').Deployment) => Promise<string>} Step */
 
 const LINK_LIMIT_MS = 10_000;
 
-/** One at a time, as Redis 6.2 demands. @param {Member} node @param {Record<string, string | number>} settings */
+/** One at a time, as Redis 6.2 demands. @param {Instance} node @param {Record<string, string | number>} settings */
 async function configure({ client }, settings) {
   for (const [name, value] of Object.entries(settings)) await client.call('config', 'set', name, value);
 }
 
-/** The old Redis may have no file, as in a container, or a second one for its users. @param {Member} old */
+/** The old Redis may have no file, as in a container, or a second one for its users. @param {Instance} old */
 async function saveOld({ client, address }) {
   try {
     const [, file] = await client.call('config', 'get', 'aclfile');
@@ -39,7 +39,7 @@ async function saveOld({ client, address }) {
   }
 }
 
-/** @param {Member[]} nodes @returns {Promise<Member>} the master; refuses unless all others have their link */
+/** @param {Instance[]} nodes @returns {Promise<Instance>} the master; refuses unless all others have their link */
 async function masterOf(nodes) {
   const roles = await Promise.all(nodes.map(roleOf));
   const master = nodes[roles.findIndex(({ role }) => role === 'master')];
@@ -49,8 +49,8 @@ async function masterOf(nodes) {
   return master;
 }
 
-/** @param {Member[]} members */
-const addressesOf = (members) => members.map(({ address }) => address);
+/** @param {Instance[]} instances */
+const addressesOf = (instances) => instances.map(({ address }) => address);
 
 /** @type {Step} */
 async function addUsers(deployment) {
@@ -89,7 +89,7 @@ async function removeUsers(deployment) {
   return `${old.address} is on its own, as before.`;
 }
 
-/** @param {Member[]} nodes @param {number} priority */
+/** @param {Instance[]} nodes @param {number} priority */
 async function setPriority(nodes, priority) {
   for (const node of nodes) {
     await configure(node, { 'replica-priority': priority });

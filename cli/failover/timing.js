@@ -2,9 +2,9 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { isLost } = require('../shared/observed');
-const { replicasAt } = require('../shared/member');
+const { replicasAt } = require('../shared/instance');
 
-/** @typedef {import('../shared/member').Member} Member */
+/** @typedef {import('../shared/instance').Instance} Instance */
 
 /** A Sentinel asks replicas for their role every ten seconds (INFO), and every second during a failover. */
 const PERIOD_MS = 10_000;
@@ -15,10 +15,10 @@ const PERIOD_MS = 10_000;
 const BEST_MS = 700;
 const LATEST_MS = 800;
 const LIMIT_MS = 10_000;
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 /**
- * @param {Member} sentinel
+ * @param {Instance} sentinel
  * @param {string} name of the master
  * @returns {Promise<number[]>} the age of what it knows of each replica that it may choose, ms
  */
@@ -33,7 +33,7 @@ async function agesAt(sentinel, name) {
  * @param {number[]} ages
  * @returns {number} ms until the best moment; Infinity if there is none
  */
-function timeUntilBest(ages) {
+function timeUntilBestStart(ages) {
   const oldest = ages.find((age) => ages.every((other) => (age - other + PERIOD_MS) % PERIOD_MS < BEST_MS));
   if (oldest === undefined) return Infinity;
   return oldest <= LATEST_MS ? Math.max(0, BEST_MS - oldest) : PERIOD_MS - oldest + BEST_MS;
@@ -41,27 +41,28 @@ function timeUntilBest(ages) {
 
 /**
  * Waits, for ten seconds at most, for the moment at which a failover holds writes for the shortest time.
- * @param {{name: string, sentinels: Member[]}} group `sentinels`: those that may lead
- * @param {{tell: (step: string) => void, signal: AbortSignal}} how
- * @returns {Promise<Member>} the Sentinel to ask for the failover
+ * @param {{name: string, sentinels: Instance[]}} group `sentinels`: those that may lead
+ * @param {{log: (step: string) => void, signal: AbortSignal}} context
+ * @returns {Promise<Instance>} the Sentinel to ask for the failover
  */
-async function bestMoment({ name, sentinels }, { tell, signal }) {
-  const end = performance.now() + LIMIT_MS + LOOK_MS;
-  let isTold = false;
+async function waitForBestStart({ name, sentinels }, { log, signal }) {
+  const end = performance.now() + LIMIT_MS + POLL_INTERVAL_MS;
+  let isLogged = false;
   for (;;) {
     const times = await Promise.all(
-      sentinels.map(async (sentinel) => ({ sentinel, left: timeUntilBest(await agesAt(sentinel, name)) }))
+      sentinels.map(async (sentinel) => ({
+        sentinel,
+        left: timeUntilBestStart(await agesAt(sentinel, name))
+      }))
     );
     const [{ sentinel, left }] = times.sort((a, b) => a.left - b.left);
     if (signal.aborted) throw new Error('Interrupted before anything happened.');
     if (left === 0 || performance.now() + left > end) return sentinel;
-    if (!isTold)
-      tell(
-        `the failover begins in ${(left / 1000).toFixed(1)} s, when it holds writes for the shortest time`
-      );
-    isTold = true;
-    await sleep(Math.min(left, LOOK_MS));
+    if (!isLogged)
+      log(`the failover begins in ${(left / 1000).toFixed(1)} s, when it holds writes for the shortest time`);
+    isLogged = true;
+    await sleep(Math.min(left, POLL_INTERVAL_MS));
   }
 }
 
-module.exports = { bestMoment, timeUntilBest };
+module.exports = { waitForBestStart, timeUntilBestStart };

@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
-const { timeUntilBest } = require('../../cli/failover/moment');
+const { timeUntilBestStart } = require('../../cli/failover/timing');
 
 it('the best moment is when a Sentinel has asked all replicas 0.7 s ago', () => {
   /** @type {[number[], number][]} */
@@ -15,5 +15,5 @@ it('the best moment is when a Sentinel has asked all replicas 0.7 s ago', () => 
     [[2000, 5000], Infinity],
     [[], Infinity]
   ];
-  for (const [ages, left] of cases) assert.equal(timeUntilBest(ages), left, ages.join());
+  for (const [ages, left] of cases) assert.equal(timeUntilBestStart(ages), left, ages.join());
 });

@@ -9,19 +9,19 @@ const ANSWER_MS = 500;
 
 /**
  * A server that takes part in the failover, connected before it begins.
- * @typedef {{address: string, client: any, connectMs?: number}} Member `connectMs`: a measure of its distance
+ * @typedef {{address: string, client: any, connectMs?: number}} Instance `connectMs`: a measure of its distance
  */
 
 /** @typedef {{role?: 'master' | 'slave', offset: number, linked: boolean}} Role `role` undefined without an answer */
 
-/** @param {Member} member @param {...string} command @returns {Promise<any>} undefined without an answer */
+/** @param {Instance} instance @param {...string} command @returns {Promise<any>} undefined without an answer */
 const ask = ({ client, connectMs = 0 }, ...command) =>
   client
     .withOptions({ deadline: ANSWER_MS + Math.round(connectMs), retry: 'never' })
     .call(...command)
     .catch(() => undefined);
 
-/** @param {Member} node @returns {Promise<Role>} */
+/** @param {Instance} node @returns {Promise<Role>} */
 async function roleOf(node) {
   const reply = await ask(node, 'role');
   const role = roleIn(reply);
@@ -30,12 +30,12 @@ async function roleOf(node) {
   return { offset: Number.NaN, linked: false };
 }
 
-/** @param {Member} node */
+/** @param {Instance} node */
 const replicationOf = async (node) => parseInfo(await ask(node, 'info', 'replication'));
 
 /**
  * The replicas that a Sentinel knows, the preferred one first, and none with priority 0.
- * @param {Member} sentinel
+ * @param {Instance} sentinel
  * @param {string} name of the master
  */
 async function replicasAt(sentinel, name) {
@@ -55,8 +55,8 @@ async function replicasAt(sentinel, name) {
  * Makes a node the replica of another one, and closes its client connections in the same transaction.
  * Otherwise, a blocked BLPOP would get an error, and writes that a pause holds would get READONLY. The
  * clients then ask the Sentinels for the new master.
- * @param {Member} node
- * @param {Member} master
+ * @param {Instance} node
+ * @param {Instance} master
  * @returns {Promise<boolean>} true; rejects if it did not happen
  */
 async function follow({ client }, { address }) {
@@ -77,7 +77,7 @@ async function follow({ client }, { address }) {
 /**
  * @param {string} address
  * @param {object} access
- * @returns {Promise<Member>}
+ * @returns {Promise<Instance>}
  */
 async function connect(address, access) {
   const { client, reach } = await dial({ ...fromText(address), ...access });

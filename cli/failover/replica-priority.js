@@ -6,23 +6,23 @@ const { json } = require('node:stream/consumers');
 const { readConfiguration } = require('../shared/configuration');
 const { toObject } = require('../shared/replies');
 const { nodeAccess } = require('../shared/dial');
-const { ask, connect, replicasAt } = require('../shared/member');
+const { ask, connect, replicasAt } = require('../shared/instance');
 const { until } = require('../shared/until');
 
-/** @typedef {import('./party').Party} Party */
-/** @typedef {import('../shared/member').Member} Member */
+/** @typedef {import('./topology').Topology} Topology */
+/** @typedef {import('../shared/instance').Instance} Instance */
 
 /** Sentinels read the priorities of replicas every ten seconds. */
-const SEEN_LIMIT_MS = 15_000;
-const LOOK_MS = 100;
+const SEEN_TIMEOUT_MS = 15_000;
+const POLL_INTERVAL_MS = 100;
 /** A node cannot be reached while its role changes. */
-const PUT_BACK_LIMIT_MS = 60_000;
+const PUT_BACK_TIMEOUT_MS = 60_000;
 
-/** @param {Member} node @param {number} priority */
+/** @param {Instance} node @param {number} priority */
 const setPriority = (node, priority) =>
   node.client.call('config', 'set', 'replica-priority', String(priority));
 
-/** @param {Member} node */
+/** @param {Instance} node */
 async function priorityOf(node) {
   const { 'replica-priority': priority } = toObject(await ask(node, 'config', 'get', 'replica-priority'));
   if (priority === undefined) throw new Error(`${node.address} does not say its replica-priority`);
@@ -44,7 +44,7 @@ function changesFor(now, to, isChosen) {
   return new Map([[to, 1], ...raised.map(([address]) => /** @type {const} */ ([address, 2]))]);
 }
 
-/** @param {Party} party @param {string} to @returns {Promise<Member | undefined>} a Sentinel that would choose it */
+/** @param {Topology} topology @param {string} to @returns {Promise<Instance | undefined>} a Sentinel that would choose it */
 async function whoWouldChoose({ sentinels, name }, to) {
   for (const sentinel of sentinels) {
     const [first, second] = await replicasAt(sentinel, name);
@@ -58,23 +58,23 @@ async function whoWouldChoose({ sentinels, name }, to) {
  * @param {Array<[string, number]>} priorities by address
  * @returns {() => Promise<boolean>} whether it was done
  */
-function startKeeper(priorities) {
-  const keeper = spawn(process.execPath, [process.argv[1], 'failover', '--put-back'], {
+function spawnRestorer(priorities) {
+  const restorer = spawn(process.execPath, [process.argv[1], 'failover', '--put-back'], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore']
   });
-  const ended = once(keeper, 'exit');
-  keeper.stdin.on('error', () => {});
-  keeper.stdin.write(JSON.stringify(priorities));
+  const ended = once(restorer, 'exit');
+  restorer.stdin.on('error', () => {});
+  restorer.stdin.write(JSON.stringify(priorities));
   return async () => {
-    keeper.stdin.end();
+    restorer.stdin.end();
     const [code] = await ended;
     return code === 0;
   };
 }
 
 /** @param {string} address @param {number} priority @param {any} options @returns {Promise<boolean>} whether it was set */
-async function putBackAt(address, priority, options) {
+async function restorePriority(address, priority, options) {
   const node = await connect(address, nodeAccess(options));
   try {
     await setPriority(node, priority);
@@ -86,13 +86,17 @@ async function putBackAt(address, priority, options) {
   }
 }
 
-/** What the keeper runs. @returns {Promise<number>} the exit code */
-async function putBack() {
+/** What the restorer runs. @returns {Promise<number>} the exit code */
+async function restorePriorities() {
   const priorities = /** @type {Array<[string, number]>} */ (await json(process.stdin));
   const { options } = readConfiguration(process.env);
   const done = await Promise.all(
     priorities.map(([address, priority]) =>
-      until(() => putBackAt(address, priority, options).catch(() => false), PUT_BACK_LIMIT_MS, LOOK_MS)
+      until(
+        () => restorePriority(address, priority, options).catch(() => false),
+        PUT_BACK_TIMEOUT_MS,
+        POLL_INTERVAL_MS
+      )
     )
   );
   return done.every(Boolean) ? 0 : 1;
@@ -101,29 +105,29 @@ async function putBack() {
 /**
  * Makes a replica the first choice of a Sentinel during an action, and restores the priorities afterwards.
  * @template T
- * @param {Party} party
- * @param {{to: string, signal: AbortSignal, tell: (step: string) => void, notes: string[]}} how
+ * @param {Topology} topology
+ * @param {{to: string, signal: AbortSignal, log: (step: string) => void, notes: string[]}} context
  *   `notes`: takes what is left to do
- * @param {(leader: Member) => Promise<T>} action `leader`: the Sentinel that would choose it
+ * @param {(leader: Instance) => Promise<T>} action `leader`: the Sentinel that would choose it
  * @returns {Promise<T>}
  */
-async function preferring(party, { to, signal, tell, notes }, action) {
+async function withPreferredReplica(topology, { to, signal, log, notes }, action) {
   const now = new Map(
     await Promise.all(
-      party.replicas.map(async (node) => /** @type {const} */ ([node.address, await priorityOf(node)]))
+      topology.replicas.map(async (node) => /** @type {const} */ ([node.address, await priorityOf(node)]))
     )
   );
-  const changes = changesFor(now, to, Boolean(await whoWouldChoose(party, to)));
+  const changes = changesFor(now, to, Boolean(await whoWouldChoose(topology, to)));
   const before = [...now].filter(([address]) => changes.has(address));
-  const back = before.length > 0 ? startKeeper(before) : async () => true;
+  const back = before.length > 0 ? spawnRestorer(before) : async () => true;
   try {
-    const changed = party.replicas.filter(({ address }) => changes.has(address));
+    const changed = topology.replicas.filter(({ address }) => changes.has(address));
     await Promise.all(changed.map((node) => setPriority(node, Number(changes.get(node.address)))));
-    if (changed.length > 0) tell(`the Sentinels read the replica-priority of ${to} within ten seconds`);
+    if (changed.length > 0) log(`the Sentinels read the replica-priority of ${to} within ten seconds`);
     const leader = await until(
-      async () => (signal.aborted ? party.sentinels[0] : whoWouldChoose(party, to)),
-      SEEN_LIMIT_MS,
-      LOOK_MS
+      async () => (signal.aborted ? topology.sentinels[0] : whoWouldChoose(topology, to)),
+      SEEN_TIMEOUT_MS,
+      POLL_INTERVAL_MS
     );
     if (signal.aborted) throw new Error('Interrupted before anything happened.');
     if (!leader) throw new Error(`no Sentinel would choose ${to}`);
@@ -137,4 +141,4 @@ async function preferring(party, { to, signal, tell, notes }, action) {
   }
 }
 
-module.exports = { preferring, putBack };
+module.exports = { withPreferredReplica, restorePriorities };

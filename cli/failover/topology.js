@@ -3,20 +3,20 @@
 const { toText } = require('../shared/address');
 const { addressOf, toObject } = require('../shared/replies');
 const { nodeAccess, sentinelAccess } = require('../shared/dial');
-const { ask, connect } = require('../shared/member');
+const { ask, connect } = require('../shared/instance');
 
-/** @typedef {import('../shared/member').Member} Member */
+/** @typedef {import('../shared/instance').Instance} Instance */
 
 /**
  * What the Sentinels have published about the master.
- * @typedef {object} News
+ * @typedef {object} SentinelEvents
  * @property {boolean} [choosing] one selects a replica; clients that follow promotions early hold their writes from here on
  * @property {string} [chosen] address of the replica that will be promoted
  * @property {string} [aborted] why the failover was given up
  */
 
 /** The servers that take part in the failover of one master. */
-class Party {
+class Topology {
   /**
    * @param {string} name of the master
    * @param {any} options of the app
@@ -25,17 +25,17 @@ class Party {
     this.name = name;
     this.toNodes = nodeAccess(options);
     this.toSentinels = sentinelAccess(options);
-    /** @type {News} */
-    this.news = {};
-    /** @type {Member[]} */
+    /** @type {SentinelEvents} */
+    this.events = {};
+    /** @type {Instance[]} */
     this.all = [];
-    /** @type {Member[]} */
+    /** @type {Instance[]} */
     this.replicas = [];
-    /** @type {Member[]} */
+    /** @type {Instance[]} */
     this.sentinels = [];
   }
 
-  /** @returns {Member} the one before the failover */
+  /** @returns {Instance} the one before the failover */
   get master() {
     return this.all[0];
   }
@@ -43,16 +43,16 @@ class Party {
   /** @param {{master: string, replicas: string[], sentinels: string[]}} addresses */
   async connect({ master, replicas, sentinels }) {
     const join = async (/** @type {string[]} */ addresses, /** @type {object} */ access) => {
-      const members = addresses.map((address) => this.#join(address, access));
+      const instances = addresses.map((address) => this.#join(address, access));
       // If one fails, `close()` must find the others.
-      await Promise.allSettled(members);
-      return Promise.all(members);
+      await Promise.allSettled(instances);
+      return Promise.all(instances);
     };
     await join([master], this.toNodes);
     this.replicas = await join(replicas, this.toNodes);
     this.sentinels = await join(sentinels, this.toSentinels);
     const listeners = await join(sentinels, this.toSentinels);
-    for (const { client } of listeners) client.on('pmessage', this.#hear);
+    for (const { client } of listeners) client.on('pmessage', this.#onEvent);
     await Promise.all(listeners.map(({ client }) => client.psubscribe('*')));
   }
 
@@ -61,30 +61,30 @@ class Party {
    * @param {string} channel
    * @param {string} text `master NAME HOST PORT`, or `slave HOST:PORT HOST PORT @ NAME ...`
    */
-  #hear = (_pattern, channel, text) => {
+  #onEvent = (_pattern, channel, text) => {
     if (!text.startsWith(`master ${this.name} `) && !text.includes(` @ ${this.name} `)) return;
-    if (channel === '+failover-state-select-slave') this.news.choosing = true;
+    if (channel === '+failover-state-select-slave') this.events.choosing = true;
     if (channel === '+selected-slave') {
       const [, , host, port] = text.split(' ');
-      this.news.chosen = toText({ host, port });
+      this.events.chosen = toText({ host, port });
     }
-    if (channel.startsWith('-failover-abort')) this.news.aborted = channel;
+    if (channel.startsWith('-failover-abort')) this.events.aborted = channel;
   };
 
-  /** @param {string} address @returns {Promise<Member>} */
+  /** @param {string} address @returns {Promise<Instance>} */
   joinNode(address) {
     return this.#join(address, this.toNodes);
   }
 
-  /** @param {string} address @param {object} access @returns {Promise<Member>} */
+  /** @param {string} address @param {object} access @returns {Promise<Instance>} */
   async #join(address, access) {
-    const member = await connect(address, access);
-    this.all.push(member);
-    return member;
+    const instance = await connect(address, access);
+    this.all.push(instance);
+    return instance;
   }
 
   /** @returns {Promise<string[]>} which master each Sentinel names that answers */
-  async named() {
+  async reportedMasters() {
     const replies = await this.#askSentinels('get-master-addr-by-name');
     return replies.map(([host, port]) => toText({ host, port }));
   }
@@ -94,7 +94,7 @@ class Party {
    * at least a second later than the reply to get-master-addr-by-name.
    * @returns {Promise<string[]>}
    */
-  async listed() {
+  async listedMasters() {
     const replies = await this.#askSentinels('master');
     return replies.map(toObject).map(addressOf);
   }
@@ -131,4 +131,4 @@ class Party {
   }
 }
 
-exports.Party = Party;
+exports.Topology = Topology;

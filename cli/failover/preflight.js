@@ -5,13 +5,13 @@ const { fromText } = require('../shared/address');
 const { counted } = require('../shared/finding');
 const { candidateFor } = require('../shared/observed');
 const { FAILOVER_NEAR } = require('../shared/checks/reach');
-const { roleOf } = require('../shared/member');
+const { roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
 
 /** @typedef {import('../shared/types').Facts} Facts */
 /** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('./party').Party} Party */
-/** @typedef {import('../shared/member').Member} Member */
+/** @typedef {import('./topology').Topology} Topology */
+/** @typedef {import('../shared/instance').Instance} Instance */
 
 /** A replica is promoted about 150 ms after it was selected, and must have all data by then. */
 const LEVEL_MS = 100;
@@ -65,7 +65,7 @@ function planOf({ configuration, sentinels, nodes }) {
  * @param {Finding[]} findings
  * @returns {string[]} why there must be no failover now
  */
-function obstacles({ configuration, sentinels }, findings) {
+function blockingFindings({ configuration, sentinels }, findings) {
   if (configuration.mode === 'standalone') {
     return [
       'JAMBONES_REDIS_SENTINELS is not set, and without Sentinels there is no failover. Run this with the environment of the apps.'
@@ -88,7 +88,7 @@ function obstacles({ configuration, sentinels }, findings) {
 /**
  * Checks the permissions for the commands of the failover without executing any: the last command is
  * incomplete, so the transaction is aborted. If it were executed, it would change nothing.
- * @param {Member} node
+ * @param {Instance} node
  * @param {string[]} itself what it follows already
  * @returns {Promise<string[]>}
  */
@@ -112,7 +112,7 @@ async function deniedBy({ address, client }, itself) {
   return denials.map((/** @type {any} */ { message }) => `${address}: ${message}`);
 }
 
-/** @param {Member} sentinel @returns {Promise<string[]>} */
+/** @param {Instance} sentinel @returns {Promise<string[]>} */
 async function deniedBySentinel({ address, client }) {
   // There is no master of this name. The reply says so if the user may ask for a failover.
   const { message } = await client
@@ -121,7 +121,7 @@ async function deniedBySentinel({ address, client }) {
   return /NOPERM/.test(message) ? [`${address}: ${message}`] : [];
 }
 
-/** @param {Party} party @param {Member} replica @param {number} distance @returns {Promise<string[]>} */
+/** @param {Topology} topology @param {Instance} replica @param {number} distance @returns {Promise<string[]>} */
 async function lagOf({ master }, replica, distance) {
   let behind = 0;
   for (let i = 0; i < TRIES; i++) {
@@ -138,11 +138,11 @@ async function lagOf({ master }, replica, distance) {
 
 /**
  * Only replicas that may be promoted need all data.
- * @param {Party} party @param {Plan} plan @param {string} [to] @returns {Promise<string[]>}
+ * @param {Topology} topology @param {Plan} plan @param {string} [to] @returns {Promise<string[]>}
  */
-async function lags(party, { distance }, to) {
-  const possible = party.replicas.filter(({ address }) => to === undefined || address === to);
-  return (await Promise.all(possible.map((replica) => lagOf(party, replica, distance)))).flat();
+async function laggingReplicas(topology, { distance }, to) {
+  const possible = topology.replicas.filter(({ address }) => to === undefined || address === to);
+  return (await Promise.all(possible.map((replica) => lagOf(topology, replica, distance)))).flat();
 }
 
 /** @param {Plan} plan @returns {string[]} */
@@ -155,10 +155,10 @@ function lackOfReplicas({ minReplicas, replicas }) {
 }
 
 /**
- * @param {Party} party
+ * @param {Topology} topology
  * @returns {Promise<string[]>} why this user cannot have the writes wait
  */
-async function denials({ master, replicas }) {
+async function unavailableCommands({ master, replicas }) {
   const { host, port } = fromText(master.address);
   const denied = await Promise.all([
     deniedBy(master, ['no', 'one']),
@@ -168,15 +168,15 @@ async function denials({ master, replicas }) {
 }
 
 /**
- * @param {Party} party
+ * @param {Topology} topology
  * @param {Plan} plan
  * @param {string} [to] the replica that is wanted
  * @returns {Promise<string[]>} why there must be no failover now
  */
-async function obstaclesOf(party, plan, to) {
-  const denied = await Promise.all(party.sentinels.map(deniedBySentinel));
+async function readinessProblems(topology, plan, to) {
+  const denied = await Promise.all(topology.sentinels.map(deniedBySentinel));
   if (denied.flat().length > 0) return denied.flat();
-  return [...lackOfReplicas(plan), ...(await lags(party, plan, to))];
+  return [...lackOfReplicas(plan), ...(await laggingReplicas(topology, plan, to))];
 }
 
-module.exports = { denials, lags, obstacles, obstaclesOf, planOf };
+module.exports = { unavailableCommands, laggingReplicas, blockingFindings, readinessProblems, planOf };

@@ -3,28 +3,28 @@
 const { DOCS } = require('../shared/docs');
 
 /** What a plain SENTINEL FAILOVER means for clients other than this package. */
-const PLAIN_COST =
+const UNPAUSED_FAILOVER_COST =
   'ioredis, node-redis and others lose what they write to the old master until the Sentinels make it a replica, eight seconds later or more';
 
-/** @type {Record<import('./switch').Way, string>} */
+/** @type {Record<import('./run').Mode, string>} */
 const CONSEQUENCES = {
   held: 'The writes of all clients wait for one or two seconds, and no acknowledged one is lost.',
   coordinated: 'Valkey lets the writes of all clients wait, and no acknowledged one is lost.',
-  plain: `Writes do not wait: ${PLAIN_COST}.`
+  plain: `Writes do not wait: ${UNPAUSED_FAILOVER_COST}.`
 };
 
-/** @param {import('./switch').Prepared} prepared @param {string} [to] */
-function intention({ plan, way }, to) {
+/** @param {import('./run').Prepared} prepared @param {string} [to] */
+function describePlan({ plan, mode }, to) {
   const { name, master, replicas } = plan;
   const far =
-    plan.distance > 0 && way === 'held'
+    plan.distance > 0 && mode === 'held'
       ? ` With round trips of ${Math.round(plan.distance)} ms, they wait some seconds longer.`
       : '';
-  return `The master of "${name}" will be ${to ?? replicas.join(' or ')} instead of ${master}. ${CONSEQUENCES[way]}${far}`;
+  return `The master of "${name}" will be ${to ?? replicas.join(' or ')} instead of ${master}. ${CONSEQUENCES[mode]}${far}`;
 }
 
 /** @param {string[]} problems @returns {string[]} lines */
-const refusal = (problems) => [
+const describeRefusal = (problems) => [
   'No failover was started:',
   ...problems,
   ...(problems.some((problem) => problem.includes('NOPERM'))
@@ -38,16 +38,16 @@ const refusal = (problems) => [
  * Records the steps, and shows them as they happen.
  * @param {(text: string, head: string) => void} [show]
  */
-function startSteps(show = () => {}) {
+function createStepLog(show = () => {}) {
   /** @type {{at: number, text: string}[]} */
   const steps = [];
   const start = performance.now();
-  const tell = (/** @type {string} */ text) => {
+  const log = (/** @type {string} */ text) => {
     const at = Math.round(performance.now() - start);
     steps.push({ at, text });
     show(text, `${String(at).padStart(6)} ms  `);
   };
-  return { steps, tell };
+  return { steps, log };
 }
 
-module.exports = { PLAIN_COST, intention, refusal, startSteps };
+module.exports = { UNPAUSED_FAILOVER_COST, describePlan, describeRefusal, createStepLog };
