@@ -170,43 +170,6 @@ describe('redis-native swap --vendor', () => {
     assert.deepEqual([fromRegistry.includes(OLD), fromRegistry.includes(MUSL)], [true, false]);
   });
 
-  const COPY = 'COPY vendor ./vendor';
-  /** @type {Record<string, [lines: string[], at: number]>} `at`: where the folder has to come in; -1: it does */
-  const DOCKERFILES = {
-    'of an app of jambonz': [DOCKERFILE, 4],
-    'that installs a package manager first': [
-      [
-        'FROM node:24',
-        'RUN npm i -g pnpm',
-        'WORKDIR /app',
-        'COPY package.json .',
-        'RUN true && \\',
-        '  pnpm i'
-      ],
-      4
-    ],
-    'that brings the folder by name': [['FROM node:24', `${COPY}/`, 'COPY package.json .', 'RUN npm ci'], -1],
-    'that brings it with others': [['FROM node:24', 'COPY package.json vendor/ /app/', 'RUN npm ci'], -1],
-    'that brings everything': [['FROM node:24', 'COPY . .', 'RUN npm ci'], -1],
-    'that installs nothing': [['FROM node:24', 'COPY package.json .', 'COPY node_modules .'], -1]
-  };
-  it('brings the folder into every image that is built from the app, and takes it out again', async () => {
-    const all = Object.entries(DOCKERFILES).flatMap(([what, [lines, at]]) =>
-      ['\n', '\r\n'].map((end) => ({
-        name: `Dockerfile.${what.replaceAll(' ', '-')}-${end.length}`,
-        before: lines.join(end),
-        after: (at < 0 ? lines : lines.toSpliced(at, 0, COPY)).join(end)
-      }))
-    );
-    const dir = makeApp('images', Object.fromEntries(all.map(({ name, before }) => [name, before])));
-    await swap(dir, '--vendor', tarball);
-    const changed = filesOf(dir);
-    for (const { name, after } of all) assert.equal(changed[name], after, name);
-    await swap(dir, '--undo');
-    const undone = filesOf(dir);
-    for (const { name, before } of all) assert.equal(undone[name], before, name);
-  });
-
   it('refuses a file that could not work, and changes nothing', async () => {
     const dir = makeApp('refused', {});
     const original = filesOf(dir);

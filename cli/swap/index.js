@@ -120,6 +120,7 @@ async function run(values, positionals) {
   sayPins(plan.pins, values);
   sayPlan(dir, plan);
   if (!values.undo) for (const line of whereItRuns(dir, plan.systems)) say(line);
+  for (const warning of plan.warnings) say(warning, 'WARNING  ');
   if (plan.edits.length === 0 && !plan.added) return sayUnchanged(dir, values.undo);
   if (values['dry-run']) return 0;
   if (!(await confirmed('Write this?', values))) return 1;

@@ -126,4 +126,13 @@ function findCopies(root) {
   return { copies: [...copies.values()], unresolved };
 }
 
-module.exports = { findCopies };
+/**
+ * @param {string} root of the app
+ * @returns {Copy | undefined} the copy of the helpers that the app itself loads
+ */
+function installedHelpers(root) {
+  const dir = resolvePackage(root, HELPERS);
+  return dir === undefined ? undefined : describe(dir);
+}
+
+module.exports = { findCopies, installedHelpers };

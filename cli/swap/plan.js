@@ -4,7 +4,8 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../shared/command-line-error');
-const { dockerfilesIn, withFolder, withoutFolder } = require('./dockerfile');
+const { planVendorInImages, planVendorRemoval } = require('./build-files');
+const { checkHelpersVersion } = require('./helpers-version');
 const { ALIAS, HELPERS, LAST_RANGE, isSwapped } = require('./names');
 const { withOverride } = require('./override');
 const { ENCODING, helperDependencies, helperPins, parse, readManifest } = require('./package-json');
@@ -13,8 +14,15 @@ const { packageManager } = require('./package-manager');
 const { addFile, holdsOthers, isNew, removeFile, specOf, systemsIn, vendored } = require('./vendor');
 
 /**
+ * @typedef {object} Edit
+ * @property {string} file
+ * @property {string[]} texts the current text (empty if the file does not exist), then the text after each change
+ */
+
+/**
  * @typedef {object} Plan
- * @property {{file: string, texts: string[]}[]} edits `texts`: as it is, and after each change; empty without the file
+ * @property {Edit[]} edits
+ * @property {string[]} warnings what the user has to check or change by hand
  * @property {string[]} removed files in vendor/ that nothing names any more
  * @property {string} [added] the file that comes into vendor/
  * @property {string[]} systems that this file is for
@@ -68,6 +76,7 @@ function planChange(dir, { undo, spec, vendor }) {
       `${file} does not depend on ${HELPERS}: there is nothing to swap. Name the folder of a jambonz app.`
     );
   }
+  const warnings = undo ? [] : entries.flatMap(({ range }) => checkHelpersVersion(dir, range));
   const systems = vendor ? systemsIn(vendor) : [];
   const wanted = vendor ? specOf(vendor) : spec;
   let edited = text;
@@ -89,10 +98,14 @@ function planChange(dir, { undo, spec, vendor }) {
   }
   const kept = new Set(ranges.map((range) => vendored(dir, range)));
   const removed = entries.flatMap(({ range }) => vendored(dir, range) ?? []).filter((old) => !kept.has(old));
-  const change = vendor ? withFolder : removed.length > 0 && !holdsOthers(dir, removed) && withoutFolder;
-  if (change) for (const name of dockerfilesIn(dir)) edits.push(editOf(dir, name, change));
+  if (vendor) {
+    const images = planVendorInImages(dir, path.basename(vendor));
+    edits.push(...images.edits);
+    warnings.push(...images.warnings);
+  } else if (removed.length > 0 && !holdsOthers(dir, removed)) edits.push(...planVendorRemoval(dir));
   return {
     edits: edits.filter(({ texts }) => texts.at(-1) !== texts[0]),
+    warnings,
     removed,
     added: vendor && isNew(dir, vendor) ? vendor : undefined,
     systems,

@@ -2,6 +2,7 @@
 
 const path = require('node:path');
 const { say, sayAsIs, write } = require('../terminal/say');
+const { hasSpeechFunctions } = require('./helpers-version');
 const { findCopies } = require('./installed');
 const { HELPERS, OURS } = require('./names');
 const { packageManager } = require('./package-manager');
@@ -40,6 +41,10 @@ function verify(root) {
   const ok = missing.length === 0 && copies.every(({ ours }) => ours);
   if (ok) say(`Every require of ${HELPERS} gets this package.`);
   else write(`\nRun: ${install}\n${ADVICE}`);
+  for (const { version, users } of copies.filter((copy) => !copy.ours && hasSpeechFunctions(copy.version)))
+    say(
+      `Do not override version ${version}: it has speech functions such as synthAudio, which this package does not have. Upgrade ${users.join(', ') || 'the package that requires it'} first.`
+    );
   return ok ? 0 : 1;
 }
 
