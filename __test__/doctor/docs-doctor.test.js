@@ -5,7 +5,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { runChecks, verdict } = require('../../cli/shared/checks');
-const { toText } = require('../../cli/doctor/show/text');
+const { toText } = require('../../cli/doctor/report');
 const { coloursFor } = require('../../cli/terminal/colours');
 const { healthyFacts } = require('../support/doctor-facts');
 
@@ -21,7 +21,7 @@ describe('docs/doctor.md', () => {
     read('cli/doctor/failover-findings.js')
   ];
   const source = sources.join('\n');
-  const ids = all(source, /\b(?:ok|warning|broken|fragile)\)?\(\s*'([a-z-]+)'/g);
+  const ids = all(source, /\b(?:ok|warning|appFailure|failoverFailure)\)?\(\s*'([a-z-]+)'/g);
 
   it('has every finding, and none that does not exist', () => {
     assert.ok(ids.length > 50);

@@ -3,18 +3,18 @@
 const { UNPAUSED_FAILOVER_COST } = require('../failover/messages');
 const { DOCS } = require('../shared/docs');
 const { findingsAbout } = require('../shared/finding');
-const { rounded } = require('../shared/checks/reach');
+const { rounded } = require('../shared/checks/connection-errors');
 
-const { ok, warning, broken, fragile } = findingsAbout('failover');
+const { ok, warning, appFailure, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../shared/types').Finding} Finding */
 /** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
 
 /** SIP repeats a request after half a second, so shorter delays are not noticed. */
-const NOTICED_MS = 500;
+const NOTICEABLE_PAUSE_MS = 500;
 
 /** @param {FailoverFacts} facts @returns {Finding[]} */
-function judgeWrites({ written, acknowledged, lost, repeated, uncertain, failed }) {
+function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed }) {
   const findings = [];
   if (lost > 0) {
     findings.push(
@@ -27,7 +27,7 @@ function judgeWrites({ written, acknowledged, lost, repeated, uncertain, failed 
   }
   if (repeated > 0) {
     findings.push(
-      broken(
+      appFailure(
         'writes-repeated',
         `${repeated} writes were executed twice`,
         'This must not happen: please report it.'
@@ -50,7 +50,7 @@ function judgeWrites({ written, acknowledged, lost, repeated, uncertain, failed 
 }
 
 /** @param {FailoverFacts} facts @returns {Finding} what other clients than this one had of it */
-function judgeWay({ way, waited }) {
+function checkMode({ way, waited }) {
   if (way === 'plain') {
     return warning(
       'writes-not-held',
@@ -75,20 +75,21 @@ function outageAdvice({ early, minReplicas }) {
 }
 
 /** @param {FailoverFacts} facts @returns {Finding[]} */
-function judgePlannedFailover(facts) {
+function checkPlannedFailover(facts) {
   const { problem, from, to, outage, notes = [] } = facts;
   if (problem)
     return [
-      fragile(
+      failoverFailure(
         'failover-failed',
         `the failover did not happen: ${problem}`,
         'The log of the Sentinels says more.'
       )
     ];
   const text = `${from} handed over to ${to}; the longest pause between two acknowledged writes was ${rounded(outage)} ms`;
-  const pause = outage > NOTICED_MS ? warning('outage', text, outageAdvice(facts)) : ok('outage', text);
+  const pause =
+    outage > NOTICEABLE_PAUSE_MS ? warning('outage', text, outageAdvice(facts)) : ok('outage', text);
   const unfinished = notes.map((note) => warning('failover-unfinished', 'something is left to do', note));
-  return [pause, ...judgeWrites(facts), judgeWay(facts), ...unfinished];
+  return [pause, ...checkWrites(facts), checkMode(facts), ...unfinished];
 }
 
-module.exports = { judgePlannedFailover };
+module.exports = { checkPlannedFailover };

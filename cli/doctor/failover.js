@@ -8,33 +8,33 @@ const { describePlan, describeRefusal, createStepLog } = require('../failover/me
 const { confirmed } = require('../terminal/ask');
 const { coloursFor } = require('../terminal/colours');
 const { say, sayJson, write } = require('../terminal/say');
-const { whileWriting } = require('./canary-writer');
+const { whileWriting } = require('./test-writer');
 const { exitCode } = require('../shared/checks');
-const { judgePlannedFailover } = require('./failover-findings');
-const { linesOf } = require('./show/text');
+const { checkPlannedFailover } = require('./failover-findings');
+const { linesOf } = require('./report');
 
 /** @typedef {import('../shared/types').Facts} Facts */
 /** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
 
 /** Time of writing before the failover, and after it. */
-const CALM_MS = 500;
+const STEADY_WRITING_MS = 500;
 /** Time in which the client must report the failover. */
-const LIMIT_MS = 60_000;
-const ANSWER_MS = 1000;
+const REPORT_TIMEOUT_MS = 60_000;
+const QUIT_TIMEOUT_MS = 1000;
 
 /**
  * @param {any} client
  * @param {() => Promise<import('../failover/run').Outcome>} change
  */
 async function observe(client, change) {
-  await sleep(CALM_MS);
+  await sleep(STEADY_WRITING_MS);
   // Not `events.once`, which gives up at the first `error`.
   const report = new Promise((resolve) => client.once('failover', resolve));
-  const reported = Promise.race([report, sleep(LIMIT_MS, {}, { ref: false })]);
+  const reported = Promise.race([report, sleep(REPORT_TIMEOUT_MS, {}, { ref: false })]);
   try {
     const outcome = await change();
     const { early = false, moments = [] } = await reported;
-    await sleep(CALM_MS);
+    await sleep(STEADY_WRITING_MS);
     return { ...outcome, early, moments };
   } catch (error) {
     return { problem: /** @type {Error} */ (error).message, early: false, moments: [] };
@@ -56,7 +56,7 @@ async function measure(facts, options, change) {
     const { minReplicas } = facts.nodes.find(({ role }) => role === 'master') ?? {};
     return { minReplicas, ...(await whileWriting(client, () => observe(client, change))) };
   } finally {
-    await Promise.race([client.quit(), sleep(ANSWER_MS)]);
+    await Promise.race([client.quit(), sleep(QUIT_TIMEOUT_MS)]);
     client.disconnect();
   }
 }
@@ -78,8 +78,8 @@ function show(findings, { json, failover }) {
  */
 async function run({ facts, options, findings: before }, { yes, json }) {
   if (exitCode(before) === 2) {
-    const complaints = before.filter(({ level }) => level !== 'ok');
-    show(complaints, { json });
+    const reported = before.filter(({ level }) => level !== 'ok');
+    show(reported, { json });
     throw new CommandLineError('No failover is triggered while there are failures.');
   }
   const { problems, prepared } = await prepare({ facts, findings: before, options }, { allowPlain: true });
@@ -91,7 +91,7 @@ async function run({ facts, options, findings: before }, { yes, json }) {
     const change = () => execute(prepared, { ...createStepLog(json ? undefined : say), signal });
     const measured = await measure(facts, options, change);
     const failover = { way: prepared.mode, ...measured };
-    const findings = judgePlannedFailover(failover);
+    const findings = checkPlannedFailover(failover);
     show(findings, { json, failover });
     return exitCode(findings);
   } finally {

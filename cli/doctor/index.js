@@ -5,10 +5,10 @@ const { coloursFor } = require('../terminal/colours');
 const { startProgress } = require('../terminal/progress');
 const { sayJson, write } = require('../terminal/say');
 const { collect } = require('../shared/collect');
-const { collectForApps } = require('./apps-user');
+const { collectForApps } = require('./app-user');
 const { exitCode, runChecks, verdict } = require('../shared/checks');
 const { takeItsPlace } = require('./running-app');
-const { toText } = require('./show/text');
+const { toText } = require('./report');
 
 const USAGE = `usage: redis-native doctor [options]
 

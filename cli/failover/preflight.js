@@ -3,8 +3,8 @@
 const { randomUUID } = require('node:crypto');
 const { fromText } = require('../shared/address');
 const { counted } = require('../shared/finding');
-const { candidateFor } = require('../shared/observed');
-const { FAILOVER_NEAR } = require('../shared/checks/reach');
+const { candidateFor } = require('../shared/server-state');
+const { FAILOVER_NEAR } = require('../shared/checks/connection-errors');
 const { roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
 

@@ -1,7 +1,7 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { isLost } = require('../shared/observed');
+const { isLost } = require('../shared/server-state');
 const { replicasAt } = require('../shared/instance');
 
 /** @typedef {import('../shared/instance').Instance} Instance */

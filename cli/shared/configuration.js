@@ -16,7 +16,7 @@ const { VARIABLES, unknownVariables } = require('../../lib/helpers/variables');
 const MASK = '********';
 
 /** Values that replace wrong ones, so that the other variables are still read in the same mode. */
-const STAND_INS = /** @type {Environment} */ ({
+const PLACEHOLDERS = /** @type {Environment} */ ({
   JAMBONES_REDIS_SENTINELS: 'localhost',
   JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'
 });
@@ -40,14 +40,14 @@ function readAll(env, read) {
       const { variable, message } = error;
       if (problems.some((problem) => problem.variable === variable)) return { value: undefined, problems };
       problems.push({ variable, message });
-      rest[variable] = STAND_INS[variable];
+      rest[variable] = PLACEHOLDERS[variable];
       if (variable in PAIRS) delete rest[PAIRS[variable]];
     }
   }
 }
 
 /** @param {string} variable @param {string} value */
-const harmless = (variable, value) =>
+const maskedValue = (variable, value) =>
   variable.endsWith('_FILE') ? maskedPath(cleanValue(value)) : quoteMasked(value).slice(1, -1);
 
 /** @param {Environment} env */
@@ -55,7 +55,7 @@ function maskedVariables(env) {
   return Object.fromEntries(
     Object.entries(VARIABLES)
       .filter(([name]) => env[name])
-      .map(([name, { secret }]) => [name, secret ? MASK : harmless(name, String(env[name]))])
+      .map(([name, { secret }]) => [name, secret ? MASK : maskedValue(name, String(env[name]))])
   );
 }
 

@@ -3,13 +3,13 @@
 const { Redis } = require('../../lib/client/redis');
 const { ConnectionError } = require('../../lib/errors');
 const { toText, translated } = require('./address');
-const { holdersOf, sourceFor } = require('./local-sockets');
+const { connectionOwners, sourceAddressFor } = require('./local-sockets');
 
 /** Enough for the name, TCP, TLS and a login over a line of 300 ms. */
-const LIMIT = 3000;
-const PINGS = 10;
+const TIMEOUT_MS = 3000;
+const MAX_PINGS = 10;
 /** A long line needs fewer. */
-const PINGING_MS = 300;
+const MAX_PING_TIME_MS = 300;
 
 /** How an app is let in by nodes. @param {any} options of the app */
 const nodeAccess = ({ username, password, tls, natMap, family }) => ({
@@ -46,8 +46,8 @@ async function dial(options) {
     client = new Redis({
       ...options,
       lazyConnect: true,
-      connectTimeout: LIMIT,
-      commandDeadline: LIMIT,
+      connectTimeout: TIMEOUT_MS,
+      commandDeadline: TIMEOUT_MS,
       // Reconnecting would hide problems that the doctor looks for.
       reconnectDelay: 60_000,
       reconnectDelayMax: 60_000
@@ -63,11 +63,11 @@ async function dial(options) {
     const { code, message } = /** @type {any} */ (error);
     const reach = { ok: false, ms: performance.now() - start, code, message };
     const server = translated({ host: options.host, port: options.port }, options.natMap);
-    return { reach: { ...reach, ...(await circumstances(server, reach)) } };
+    return { reach: { ...reach, ...(await diagnose(server, reach)) } };
   }
 }
 
-/** @param {string[]} names one for each connection @returns {import('./types').Holder[]} the largest first */
+/** @param {string[]} names one for each connection @returns {import('./types').ConnectionCount[]} the largest first */
 function tally(names) {
   const counts = new Map();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -79,12 +79,12 @@ function tally(names) {
  * @param {import('./types').Reach} reach that failed
  * @returns {Promise<Partial<import('./types').Reach>>}
  */
-async function circumstances(server, { code, message = '' }) {
+async function diagnose(server, { code, message = '' }) {
   if (code === 'ETIMEDOUT' && /\bconnecting\b/.test(message))
-    return { dropped: { from: await sourceFor(server), to: toText(server) } };
+    return { dropped: { from: await sourceAddressFor(server), to: toText(server) } };
   // With TLS, a full server closes the connection before it could say why.
   if (/max number of clients|TLS handshake.*(?:closed|reset)/i.test(message))
-    return { holders: tally(await holdersOf(server)) };
+    return { holders: tally(await connectionOwners(server)) };
   return {};
 }
 
@@ -94,9 +94,9 @@ async function circumstances(server, { code, message = '' }) {
  * @returns {Promise<number>}
  */
 async function roundTrip(client) {
-  const end = performance.now() + PINGING_MS;
+  const end = performance.now() + MAX_PING_TIME_MS;
   let fastest = Infinity;
-  for (let i = 0; i < PINGS && performance.now() < end; i++) {
+  for (let i = 0; i < MAX_PINGS && performance.now() < end; i++) {
     const start = performance.now();
     // A refusal takes a round trip, too.
     await client.ping().catch((/** @type {Error} */ error) => {
@@ -124,4 +124,4 @@ async function ask(client, denied, ...command) {
   }
 }
 
-module.exports = { LIMIT, ask, connectNow, dial, nodeAccess, roundTrip, sentinelAccess, tally };
+module.exports = { TIMEOUT_MS, ask, connectNow, dial, nodeAccess, roundTrip, sentinelAccess, tally };

@@ -4,6 +4,6 @@
 const DOCS = 'https://github.com/jambonz/redis-native/blob/main/docs';
 
 /** @param {string} code of an error @returns {string} the place that says what it means */
-const placeOf = (code) => `${DOCS}/troubleshooting.md#${code.toLowerCase()}`;
+const errorCodeUrl = (code) => `${DOCS}/troubleshooting.md#${code.toLowerCase()}`;
 
-module.exports = { DOCS, placeOf };
+module.exports = { DOCS, errorCodeUrl };

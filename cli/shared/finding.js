@@ -14,12 +14,19 @@ function findingsAbout(topic) {
      * Jambonz does not work with this, or not reliably.
      * @param {string} id @param {string} text @param {string} advice @returns {Finding}
      */
-    broken: (id, text, advice) => ({ id, level: 'failure', topic, concerns: 'work', text, advice }),
+    appFailure: (id, text, advice) => ({ id, level: 'failure', topic, concerns: 'work', text, advice }),
     /**
      * It works now, but not after a failure of the master.
      * @param {string} id @param {string} text @param {string} advice @returns {Finding}
      */
-    fragile: (id, text, advice) => ({ id, level: 'failure', topic, concerns: 'failover', text, advice })
+    failoverFailure: (id, text, advice) => ({
+      id,
+      level: 'failure',
+      topic,
+      concerns: 'failover',
+      text,
+      advice
+    })
   };
 }
 

@@ -23,7 +23,7 @@ function ifReadable(read) {
 }
 
 /** @param {string} file */
-const proc = (file) => ifReadable(() => fs.readFileSync(`/proc/${file}`, 'utf8')) ?? '';
+const readProc = (file) => ifReadable(() => fs.readFileSync(`/proc/${file}`, 'utf8')) ?? '';
 
 /** @param {string} folder */
 const numbersIn = (folder) =>
@@ -49,7 +49,7 @@ function connections() {
       owners.set(target, pid);
     }
   }
-  return `${proc('net/tcp')}${proc('net/tcp6')}`
+  return `${readProc('net/tcp')}${readProc('net/tcp6')}`
     .split('\n')
     .map((line) => line.trim().split(/\s+/))
     .filter((row) => row[3] === ESTABLISHED)
@@ -68,7 +68,7 @@ const addressesOf = async (host) =>
 function processName(pid) {
   if (!pid) return 'other users of this machine';
   const folder = path.basename(ifReadable(() => fs.readlinkSync(`/proc/${pid}/cwd`)) ?? '');
-  return `process ${pid} (${proc(`${pid}/comm`).trim()}${folder && ` in ${folder}`})`;
+  return `process ${pid} (${readProc(`${pid}/comm`).trim()}${folder && ` in ${folder}`})`;
 }
 
 /**
@@ -76,7 +76,7 @@ function processName(pid) {
  * @returns {Promise<string[]>} a name for each connection to it: a process of this machine or, if the server runs
  *   here, another machine
  */
-async function holdersOf(server) {
+async function connectionOwners(server) {
   const hosts = await addressesOf(server.host);
   const isServer = (/** @type {Address} */ { host, port }) => port === server.port && hosts.includes(host);
   const all = connections();
@@ -99,9 +99,9 @@ function nodesInUse(sentinels, app) {
   // The second form is that of pm2's cluster mode.
   const forms = [`JAMBONES_REDIS_SENTINELS=${sentinels}\0`, `"JAMBONES_REDIS_SENTINELS":"${sentinels}"`];
   const apps = pids.filter(
-    (pid) => pid === app || forms.some((form) => proc(`${pid}/environ`).includes(form))
+    (pid) => pid === app || forms.some((form) => readProc(`${pid}/environ`).includes(form))
   );
-  const servers = pids.filter((pid) => /^(?:redis|valkey)-server/.test(proc(`${pid}/comm`)));
+  const servers = pids.filter((pid) => /^(?:redis|valkey)-server/.test(readProc(`${pid}/comm`)));
   const here = all.filter(({ pid }) => servers.includes(pid)).map(({ local }) => local);
   const isRedis = (/** @type {Address} */ { host, port }) =>
     (port >= 6379 && port < 6390) || here.some((one) => one.host === host && one.port === port);
@@ -109,7 +109,7 @@ function nodesInUse(sentinels, app) {
 }
 
 /** @param {Address} server @returns {Promise<string>} this machine, with the address that a firewall on the way sees */
-async function sourceFor({ host, port }) {
+async function sourceAddressFor({ host, port }) {
   // Connecting a UDP socket chooses the route, and sends nothing.
   const socket = dgram.createSocket(isIPv6(host) ? 'udp6' : 'udp4');
   try {
@@ -123,4 +123,4 @@ async function sourceFor({ host, port }) {
   }
 }
 
-module.exports = { addressesOf, holdersOf, nodesInUse, sourceFor };
+module.exports = { addressesOf, connectionOwners, nodesInUse, sourceAddressFor };

@@ -15,11 +15,11 @@ export interface Reach {
   /** Packets got neither an answer nor a refusal. */
   dropped?: { from: string; to: string };
   /** `maxclients` is reached: the connections that this machine sees. */
-  holders?: Holder[];
+  holders?: ConnectionCount[];
 }
 
 /** A process or a machine, and how many connections it has to a server. */
-export interface Holder {
+export interface ConnectionCount {
   name: string;
   count: number;
 }
@@ -68,7 +68,7 @@ export interface SentinelFacts {
   /** get-master-addr-by-name; null: it does not know the name. */
   names?: string | null;
   otherNames?: string[];
-  master?: Observed & {
+  master?: MonitoredInstance & {
     epoch: number;
     quorum: number;
     downAfter: number;
@@ -87,19 +87,19 @@ export interface SentinelFacts {
 }
 
 /** What a Sentinel says of whoever it watches. */
-export interface Observed {
+export interface MonitoredInstance {
   flags: string[];
   /** How long ago it answered the Sentinel. */
   silence: number;
 }
 
-export interface PeerFacts extends Observed {
+export interface PeerFacts extends MonitoredInstance {
   address: string;
   id: string;
 }
 
 /** A replica as a Sentinel sees it. */
-export interface ReplicaFacts extends Observed {
+export interface ReplicaFacts extends MonitoredInstance {
   address: string;
   priority: number;
   link: string;
@@ -142,7 +142,7 @@ export interface NodeFacts {
   clients?: number;
   maxClients?: number;
   /** Only near `maxClients`. */
-  holders?: Holder[];
+  holders?: ConnectionCount[];
   clockOffset?: number;
   /** Half of the round trip in which the clock was read. */
   clockError?: number;
@@ -158,7 +158,7 @@ export interface NodeFacts {
   failed?: { names: string[]; message: string };
   /** What came of a write that was tried; `OK`, or the refusal. */
   write?: string;
-  move?: import('./collect/move').MoveFacts;
+  move?: import('./collect/migration').MigrationFacts;
   /** What could not be looked at. */
   unseen: string[];
 }

@@ -8,7 +8,7 @@ const { PLATFORMS } = require('../../lib/connection/native/platforms');
 const { engines } = require('../../package.json');
 const { baseImage, dockerfilesIn } = require('./dockerfile');
 
-const OLDEST = Number(/\d+/.exec(engines.node));
+const MIN_NODE_MAJOR = Number(/\d+/.exec(engines.node));
 
 /** What tags call the versions 4, 6, 8 and so on. */
 const CODE_NAMES = 'argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton'.split(' ');
@@ -38,11 +38,11 @@ function describe({ image, platform }, systems) {
   const node = nodeIn(name);
   const { system, libc } = systemIn(name);
   const lines = [
-    `${image} has Node.js ${node ?? `of an unknown version (needed: ${OLDEST} or newer)`} on ${system}.`
+    `${image} has Node.js ${node ?? `of an unknown version (needed: ${MIN_NODE_MAJOR} or newer)`} on ${system}.`
   ];
   const fails = 'the app would not start there:';
-  if (node && Number.parseInt(node, 10) < OLDEST)
-    lines.push(`${fails} this package needs Node.js ${OLDEST} or newer. Change the line FROM.`);
+  if (node && Number.parseInt(node, 10) < MIN_NODE_MAJOR)
+    lines.push(`${fails} this package needs Node.js ${MIN_NODE_MAJOR} or newer. Change the line FROM.`);
   const cpu = /amd64|arm64/.exec(platform)?.[0].replace('amd', 'x');
   const fitting = PLATFORMS.filter(
     (one) => one.os === 'linux' && one.libc === (libc ?? one.libc) && one.cpu === (cpu ?? one.cpu)
@@ -61,16 +61,16 @@ function describe({ image, platform }, systems) {
  * @param {string[]} systems that the file for vendor/ is for; none without such a file
  * @returns {string[]} the Node.js and the system of each image, and what would keep the app from starting
  */
-function whereItRuns(dir, systems) {
+function describeRuntimes(dir, systems) {
   const lines = dockerfilesIn(dir).flatMap((file) => {
     const base = baseImage(fs.readFileSync(path.join(dir, file), 'utf8'));
     return base ? describe(base, systems).map((line) => `${file}: ${line}`) : [];
   });
-  if (Number.parseInt(process.versions.node, 10) < OLDEST)
+  if (Number.parseInt(process.versions.node, 10) < MIN_NODE_MAJOR)
     lines.push(
-      `The app would not start with the Node.js of this shell, ${process.version}: this package needs ${OLDEST} or newer.`
+      `The app would not start with the Node.js of this shell, ${process.version}: this package needs ${MIN_NODE_MAJOR} or newer.`
     );
   return lines;
 }
 
-module.exports = { whereItRuns };
+module.exports = { describeRuntimes };

@@ -5,12 +5,12 @@ const path = require('node:path');
 const { CommandLineError } = require('../shared/command-line-error');
 const { confirmed } = require('../terminal/ask');
 const { say, sayAsIs } = require('../terminal/say');
-const { whereItRuns } = require('./image');
+const { describeRuntimes } = require('./image');
 const { findCopies } = require('./installed');
 const { ALIAS, HELPERS, LAST_RANGE, isSwapped } = require('./names');
 const { ENCODING, changedLines, helperDependencies, readManifest } = require('./package-json');
 const { packageManager } = require('./package-manager');
-const { carryOut, planChange } = require('./plan');
+const { applyPlan, planChange } = require('./plan');
 const { isIgnored, specOf } = require('./vendor');
 const { verify } = require('./verify');
 
@@ -50,7 +50,7 @@ const WHY = 'npm refuses two that differ (EOVERRIDE), pnpm and yarn prefer this 
  * @param {{section: string, range: string}[]} pins
  * @param {{undo?: boolean, spec?: string, vendor?: string}} flags
  */
-function sayPins(pins, { undo, spec, vendor }) {
+function printPins(pins, { undo, spec, vendor }) {
   const wanted = vendor ? specOf(vendor) : (spec ?? ALIAS);
   for (const { section, range } of pins) {
     // In npm and pnpm, `$name` refers to the version in the dependencies.
@@ -65,7 +65,7 @@ function sayPins(pins, { undo, spec, vendor }) {
 }
 
 /** @param {string} dir @param {boolean} [undo] */
-function sayNextSteps(dir, undo) {
+function printNextSteps(dir, undo) {
   const { lockFile, install } = packageManager(dir);
   // The version of this package is in the range of the helpers, so npm would keep it.
   const [{ range }] = helperDependencies(readManifest(dir).manifest);
@@ -87,7 +87,7 @@ function readable(bytes) {
 const LOCK_FILE = /(?:yarn\.lock|pnpm-lock\.yaml)$/;
 
 /** @param {string} dir @param {import('./plan').Plan} plan */
-function sayPlan(dir, { edits, removed, added, systems }) {
+function printPlan(dir, { edits, removed, added, systems }) {
   for (const { file, texts } of edits) {
     if (LOCK_FILE.test(file)) {
       sayAsIs([`${file}: without ${HELPERS}, which the next install resolves anew`]);
@@ -117,28 +117,28 @@ async function run(values, positionals) {
     throw new CommandLineError('--vendor goes neither with --undo nor with --spec', USAGE);
   const dir = path.resolve(positionals[0] ?? '.');
   const plan = planChange(dir, values);
-  sayPins(plan.pins, values);
-  sayPlan(dir, plan);
-  if (!values.undo) for (const line of whereItRuns(dir, plan.systems)) say(line);
+  printPins(plan.pins, values);
+  printPlan(dir, plan);
+  if (!values.undo) for (const line of describeRuntimes(dir, plan.systems)) say(line);
   for (const warning of plan.warnings) say(warning, 'WARNING  ');
-  if (plan.edits.length === 0 && !plan.added) return sayUnchanged(dir, values.undo);
+  if (plan.edits.length === 0 && !plan.added) return reportUnchanged(dir, values.undo);
   if (values['dry-run']) return 0;
   if (!(await confirmed('Write this?', values))) return 1;
-  carryOut(dir, plan);
+  applyPlan(dir, plan);
   if (values.vendor && isIgnored(dir, values.vendor))
     say('.gitignore leaves the file out: git add --force vendor');
-  sayNextSteps(dir, values.undo);
+  printNextSteps(dir, values.undo);
   return 0;
 }
 
 /** @param {string} dir @param {boolean} [undo] @returns {number} the exit code */
-function sayUnchanged(dir, undo) {
+function reportUnchanged(dir, undo) {
   const file = path.join(dir, 'package.json');
   say(`${file} ${undo ? 'does not name this package' : 'names this package already'}: nothing to change.`);
   if (!undo) return verify(dir);
   if (!findCopies(dir).copies.some(({ ours }) => ours)) return 0;
   say('This package is still installed.');
-  sayNextSteps(dir, undo);
+  printNextSteps(dir, undo);
   return 1;
 }
 

@@ -60,30 +60,30 @@ const helperDependencies = ({ dependencies, devDependencies, optionalDependencie
 const helperPins = ({ overrides, resolutions, pnpm }) =>
   helperEntries({ overrides, resolutions, 'pnpm.overrides': pnpm?.overrides });
 
-/** @typedef {[RegExp, (groups: string[]) => string]} Way to write something: what is found, and what takes its place */
+/** @typedef {[RegExp, (groups: string[]) => string]} Replacement to write something: what is found, and what takes its place */
 
 /**
  * Changes a text, and keeps everything else: indentation, line ends, order. The same words may occur several times;
  * parsing the result shows whether this was the right place.
  * @param {string} text of package.json
  * @param {any} wanted what it has to say
- * @param {Way[]} ways
+ * @param {Replacement[]} replacements
  * @returns {string | undefined}
  */
-function edited(text, wanted, ways) {
+function edited(text, wanted, replacements) {
   const expected = JSON.stringify(wanted);
-  const isIt = (/** @type {string} */ candidate) => {
+  const isExpected = (/** @type {string} */ candidate) => {
     try {
       return JSON.stringify(parse(candidate)) === expected;
     } catch {
       return false;
     }
   };
-  for (const [pattern, replacement] of ways) {
+  for (const [pattern, replacement] of replacements) {
     for (const match of text.matchAll(pattern)) {
       const candidate =
         text.slice(0, match.index) + replacement(match) + text.slice(match.index + match[0].length);
-      if (isIt(candidate)) return candidate;
+      if (isExpected(candidate)) return candidate;
     }
   }
   return undefined;
@@ -131,7 +131,7 @@ function withResolution(text, spec) {
     if (Object.keys(others).length === 0) return withNewResolutions(text, spec);
     const wanted = { ...manifest, resolutions: { [HELPERS]: spec, ...others } };
     const start = /("resolutions"\s*:\s*\{)(\s*)/g;
-    /** @type {Way[1]} */
+    /** @type {Replacement[1]} */
     const add = ([, head, space]) => `${head}${space}"${HELPERS}": ${quoted(spec)},${space || ' '}`;
     return edited(text, wanted, [[start, add]]) ?? text;
   }
@@ -140,8 +140,11 @@ function withResolution(text, spec) {
   const section = `"resolutions"\\s*:\\s*\\{\\s*${ENTRY}\\s*\\}`;
   const [wanted, removed] =
     Object.keys(others).length === 0 ? [rest, section] : [{ ...manifest, resolutions: others }, ENTRY];
-  const ways = [`,\\s*${removed}`, `${removed}\\s*,\\s*`].map((way) => [new RegExp(way, 'g'), () => '']);
-  return edited(text, wanted, /** @type {Way[]} */ (ways)) ?? text;
+  const replacements = [`,\\s*${removed}`, `${removed}\\s*,\\s*`].map((pattern) => [
+    new RegExp(pattern, 'g'),
+    () => ''
+  ]);
+  return edited(text, wanted, /** @type {Replacement[]} */ (replacements)) ?? text;
 }
 
 /**

@@ -11,7 +11,7 @@ const { withOverride } = require('./override');
 const { ENCODING, helperDependencies, helperPins, parse, readManifest } = require('./package-json');
 const { withDependency, withResolution } = require('./package-json');
 const { packageManager } = require('./package-manager');
-const { addFile, holdsOthers, isNew, removeFile, specOf, systemsIn, vendored } = require('./vendor');
+const { addFile, hasOtherFiles, isNew, removeFile, specOf, systemsIn, vendored } = require('./vendor');
 
 /**
  * @typedef {object} Edit
@@ -102,7 +102,7 @@ function planChange(dir, { undo, spec, vendor }) {
     const images = planVendorInImages(dir, path.basename(vendor));
     edits.push(...images.edits);
     warnings.push(...images.warnings);
-  } else if (removed.length > 0 && !holdsOthers(dir, removed)) edits.push(...planVendorRemoval(dir));
+  } else if (removed.length > 0 && !hasOtherFiles(dir, removed)) edits.push(...planVendorRemoval(dir));
   return {
     edits: edits.filter(({ texts }) => texts.at(-1) !== texts[0]),
     warnings,
@@ -125,7 +125,7 @@ function editOf(dir, name, change) {
 }
 
 /** @param {string} dir @param {Plan} plan */
-function carryOut(dir, { edits, removed, added }) {
+function applyPlan(dir, { edits, removed, added }) {
   if (added) addFile(dir, added);
   for (const { file, texts } of edits) {
     const text = /** @type {string} */ (texts.at(-1));
@@ -135,4 +135,4 @@ function carryOut(dir, { edits, removed, added }) {
   for (const file of removed) removeFile(file);
 }
 
-module.exports = { carryOut, planChange };
+module.exports = { applyPlan, planChange };

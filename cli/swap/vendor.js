@@ -84,11 +84,11 @@ function isIgnored(dir, file) {
 }
 
 /** @param {string} dir of the app @param {string[]} removed files @returns {boolean} whether others are in vendor/ */
-function holdsOthers(dir, removed) {
+function hasOtherFiles(dir, removed) {
   const folder = path.join(dir, FOLDER);
   return (
     fs.existsSync(folder) && fs.readdirSync(folder).some((name) => !removed.includes(path.join(folder, name)))
   );
 }
 
-module.exports = { addFile, holdsOthers, isIgnored, isNew, removeFile, specOf, systemsIn, vendored };
+module.exports = { addFile, hasOtherFiles, isIgnored, isNew, removeFile, specOf, systemsIn, vendored };

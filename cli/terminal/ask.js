@@ -15,13 +15,13 @@ async function confirmed(question, { yes }) {
   if (!process.stdin.isTTY) {
     throw new CommandLineError(`${question} There is no terminal to ask on: add --yes if you mean it.`);
   }
-  const agreed = /^y(?:es)?$/i.test((await answerTo(`${paragraph(question)} [y/N] `)).trim());
+  const agreed = /^y(?:es)?$/i.test((await readAnswer(`${paragraph(question)} [y/N] `)).trim());
   if (!agreed) process.stderr.write('Nothing was changed.\n');
   return agreed;
 }
 
 /** @param {string} prompt @returns {Promise<string>} empty after Ctrl-C and Ctrl-D, too */
-function answerTo(prompt) {
+function readAnswer(prompt) {
   const terminal = readline.createInterface({ input: process.stdin, output: process.stderr });
   return new Promise((resolve) => {
     terminal.once('close', () => {

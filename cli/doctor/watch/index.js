@@ -4,17 +4,17 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../../lib/client/redis');
 const { coloursFor } = require('../../terminal/colours');
 const { messageWithCode } = require('../../../lib/errors');
-const { rounded } = require('../../shared/checks/reach');
-const { isProblem } = require('../show/text');
+const { rounded } = require('../../shared/checks/connection-errors');
+const { isProblem } = require('../report');
 const { Screen } = require('./screen');
-const { tellSentinel } = require('./sentinels');
+const { watchSentinel } = require('./sentinels');
 
 /** @typedef {import('../../shared/types').Finding} Finding */
 /** @typedef {{facts: import('../../shared/types').Facts, findings: Finding[], exitCode: number, options: any}} Report */
 
-const LOOK_MS = 50;
-const STATUS_MS = 1000;
-const EXAMINE_MS = 10_000;
+const STATE_INTERVAL_MS = 50;
+const STATUS_INTERVAL_MS = 1000;
+const CHECK_INTERVAL_MS = 10_000;
 
 /** @param {any} report of a failover */
 function failoverLines({ from, to, early, aborted, moments, commands }) {
@@ -22,15 +22,15 @@ function failoverLines({ from, to, early, aborted, moments, commands }) {
     ? `given up, ${from} stays`
     : `${from} -> ${to}${early ? ', used before it was announced' : ''}`;
   const steps = moments.map((/** @type {any} */ { step, at, by }) => `${step} +${Math.round(at)} ms (${by})`);
-  const toll = `${commands.held} waited, ${commands.retried} retried, ${commands.maybeExecuted} maybe executed, ${commands.expired} expired`;
-  return [`failover: ${outcome}`, `  ${steps.join(', ')}`, `  commands of this client: ${toll}`];
+  const counts = `${commands.held} waited, ${commands.retried} retried, ${commands.maybeExecuted} maybe executed, ${commands.expired} expired`;
+  return [`failover: ${outcome}`, `  ${steps.join(', ')}`, `  commands of this client: ${counts}`];
 }
 
 /**
  * @param {any} client
  * @param {Screen} screen
  */
-function tellEvents(client, screen) {
+function showEvents(client, screen) {
   // Reported once, because each attempt fails in the same way.
   let lastError = '';
   client.on('node', (/** @type {string} */ node) => {
@@ -52,12 +52,12 @@ function tellEvents(client, screen) {
  * @param {any} client
  * @param {Screen} screen
  */
-function tellStatus(client, screen) {
+function showStatus(client, screen) {
   let ping = 'not yet';
   const measure = async () => {
     const start = performance.now();
     try {
-      await client.withOptions({ deadline: STATUS_MS }).ping();
+      await client.withOptions({ deadline: STATUS_INTERVAL_MS }).ping();
       ping = `${rounded(performance.now() - start)} ms`;
     } catch {
       ping = 'no answer';
@@ -70,7 +70,7 @@ function tellStatus(client, screen) {
       `${state} | ${node} | epoch ${epoch} | ping ${ping} | Sentinels ${subscribed}/${sentinels.length}`
     );
     void measure();
-  }, STATUS_MS);
+  }, STATUS_INTERVAL_MS);
 }
 
 /** @param {Finding} finding */
@@ -82,7 +82,7 @@ const toLine = ({ level, text, advice }) => `${level}: ${text}${advice ? ` -> ${
  * @param {Report} now
  * @param {Screen} screen
  */
-function tellFindings(before, now, screen) {
+function showChangedFindings(before, now, screen) {
   const [old, fresh] = [before, now].map(({ findings }) => findings.filter(isProblem).map(toLine));
   for (const line of fresh) if (!old.includes(line)) screen.event(line);
   for (const line of old) if (!fresh.includes(line)) screen.event(`over: ${line}`);
@@ -99,10 +99,10 @@ function tellFindings(before, now, screen) {
 async function keepExamining(first, examine, screen, signal) {
   let report = first;
   for (;;) {
-    await sleep(EXAMINE_MS, undefined, { signal }).catch(() => {});
+    await sleep(CHECK_INTERVAL_MS, undefined, { signal }).catch(() => {});
     if (signal.aborted) return report;
     const now = await examine();
-    tellFindings(report, now, screen);
+    showChangedFindings(report, now, screen);
     report = now;
   }
 }
@@ -118,14 +118,14 @@ async function run(first, examine) {
   const end = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort());
   const client = new Redis({ ...first.options });
-  tellEvents(client, screen);
+  showEvents(client, screen);
   // No event says whether writes are sent, held, or waiting for a connection.
-  const tellState = () => screen.change('state', client.health().state);
-  const timers = [setInterval(tellState, LOOK_MS), tellStatus(client, screen)];
+  const showState = () => screen.change('state', client.health().state);
+  const timers = [setInterval(showState, STATE_INTERVAL_MS), showStatus(client, screen)];
   // Sentinels may report something that is no address.
   const stops = first.facts.sentinels
     .filter(({ reach }) => reach.code !== 'ERR_REDIS_CONFIGURATION')
-    .map(({ address }) => tellSentinel(address, first.options, screen));
+    .map(({ address }) => watchSentinel(address, first.options, screen));
   try {
     return (await keepExamining(first, examine, screen, end.signal)).exitCode;
   } finally {

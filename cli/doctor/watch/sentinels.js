@@ -6,15 +6,15 @@ const { toObject } = require('../../shared/replies');
 const { sentinelAccess } = require('../../shared/dial');
 
 /** Short, because the steps of a failover follow each other within tens of milliseconds. */
-const LOOK_MS = 50;
-const PATIENCE_MS = 1000;
+const POLL_INTERVAL_MS = 50;
+const COMMAND_TIMEOUT_MS = 1000;
 
 /**
  * @param {any} client
  * @param {string} name of the master
  * @returns {Promise<string>} what the Sentinel thinks of it at this moment
  */
-async function opinion(client, name) {
+async function masterState(client, name) {
   try {
     const [address, reply] = await Promise.all([
       client.call('sentinel', 'get-master-addr-by-name', name),
@@ -35,11 +35,11 @@ async function opinion(client, name) {
  * @param {import('./screen').Screen} screen
  * @returns {() => void} ends it
  */
-function tellSentinel(address, options, screen) {
+function watchSentinel(address, options, screen) {
   const client = new Redis({
     ...fromText(address),
     ...sentinelAccess(options),
-    commandDeadline: PATIENCE_MS,
+    commandDeadline: COMMAND_TIMEOUT_MS,
     enableOfflineQueue: false
   });
   client.on('error', () => {});
@@ -48,14 +48,14 @@ function tellSentinel(address, options, screen) {
     // One question at a time, so that the answers arrive in order.
     if (isAsking || client.status === 'connecting') return;
     isAsking = true;
-    const now = await opinion(client, options.name);
+    const now = await masterState(client, options.name);
     isAsking = false;
     if (client.status !== 'end') screen.change(`Sentinel ${address}`, now);
-  }, LOOK_MS);
+  }, POLL_INTERVAL_MS);
   return () => {
     clearInterval(timer);
     client.disconnect();
   };
 }
 
-module.exports = { tellSentinel };
+module.exports = { watchSentinel };

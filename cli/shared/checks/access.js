@@ -3,9 +3,9 @@
 const { fromText, isLoopback } = require('../address');
 const { DOCS } = require('../docs');
 const { findingsAbout } = require('../finding');
-const { isCluster } = require('../observed');
+const { isCluster } = require('../server-state');
 
-const { ok, warning, broken } = findingsAbout('access');
+const { ok, warning, appFailure } = findingsAbout('access');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -15,19 +15,19 @@ const { ok, warning, broken } = findingsAbout('access');
 const userText = (name) => (name ? `the user ${name}` : 'this user');
 
 /** The one command that a client cannot do without. */
-const REQUIRED = 'SENTINEL GET-MASTER-ADDR-BY-NAME';
+const REQUIRED_COMMAND = 'SENTINEL GET-MASTER-ADDR-BY-NAME';
 
 /** @param {string} server @param {string[]} commands that only the doctor asks */
-const harmless = (server, commands) =>
+const diagnosticsDeniedText = (server, commands) =>
   `${server} denies ${commands.join(', ')}: no harm to the apps, but this report knows less`;
 
 /** @param {SentinelFacts} sentinel @returns {Finding[]} */
-function judgeSentinelAccess({ address, denied, subscribed }) {
-  if (denied.includes(REQUIRED)) {
+function checkSentinelAccess({ address, denied, subscribed }) {
+  if (denied.includes(REQUIRED_COMMAND)) {
     return [
-      broken(
+      appFailure(
         'sentinel-denies',
-        `Sentinel ${address} denies ${REQUIRED}`,
+        `Sentinel ${address} denies ${REQUIRED_COMMAND}`,
         `Allow its ACL user +sentinel|get-master-addr-by-name. A complete rule: ${DOCS}/operations.md`
       )
     ];
@@ -42,16 +42,17 @@ function judgeSentinelAccess({ address, denied, subscribed }) {
       )
     );
   }
-  if (denied.length > 0) findings.push(ok('sentinel-denied', harmless(`Sentinel ${address}`, denied)));
+  if (denied.length > 0)
+    findings.push(ok('sentinel-denied', diagnosticsDeniedText(`Sentinel ${address}`, denied)));
   return findings;
 }
 
 /** @param {import('../types').NodeFacts} node whose commands were tried @returns {Finding[]} */
-function judgeCommands({ address, user, denied, databaseDenied, keysDenied, failed, write }) {
+function checkCommands({ address, user, denied, databaseDenied, keysDenied, failed, write }) {
   const findings = [];
   if (databaseDenied) {
     findings.push(
-      broken(
+      appFailure(
         'database-denied',
         `${address} denies ${userText(user)} the database that the apps use`,
         'Allow database 0 in its ACL rule: db=0, or alldbs.'
@@ -60,7 +61,7 @@ function judgeCommands({ address, user, denied, databaseDenied, keysDenied, fail
   }
   if (denied.length > 0) {
     findings.push(
-      broken(
+      appFailure(
         'commands-denied',
         `${address} denies ${userText(user)} what the apps need: ${denied.join(', ')}`,
         `Extend its ACL rule. A complete one: ${DOCS}/operations.md`
@@ -79,7 +80,7 @@ function judgeCommands({ address, user, denied, databaseDenied, keysDenied, fail
   // If writes fail, there is another finding for that.
   if (failed && write === 'OK') {
     findings.push(
-      broken(
+      appFailure(
         'commands-failed',
         `${address} does not execute what the apps need: ${failed.names.join(', ')} (${failed.message})`,
         'Was it renamed (rename-command), or is a proxy between that does not know it? The apps need it under its own name.'
@@ -90,7 +91,7 @@ function judgeCommands({ address, user, denied, databaseDenied, keysDenied, fail
 }
 
 /** @param {import('../types').NodeFacts} node @returns {Finding[]} */
-function judgeParting({ address, user, deniedAtParting = [] }) {
+function checkClientCommands({ address, user, deniedAtParting = [] }) {
   if (deniedAtParting.length === 0) return [];
   return [
     warning(
@@ -102,12 +103,12 @@ function judgeParting({ address, user, deniedAtParting = [] }) {
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgeNodeAccess({ nodes, configuration }) {
+function checkNodeAccess({ nodes, configuration }) {
   return nodes.flatMap((node) => {
     if (node.write === undefined || isCluster(node)) return [];
-    const findings = judgeCommands(node);
+    const findings = checkCommands(node);
     if (findings.length > 0 || node.write !== 'OK') return findings;
-    if (configuration.mode === 'sentinel') findings.push(...judgeParting(node));
+    if (configuration.mode === 'sentinel') findings.push(...checkClientCommands(node));
     return [
       ...findings,
       ok(
@@ -119,17 +120,17 @@ function judgeNodeAccess({ nodes, configuration }) {
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgeSight({ nodes }) {
+function checkDiagnosticAccess({ nodes }) {
   return nodes
     .filter(({ unseen }) => unseen.length > 0)
-    .map(({ address, unseen }) => ok('node-denied', harmless(address, unseen)));
+    .map(({ address, unseen }) => ok('node-denied', diagnosticsDeniedText(address, unseen)));
 }
 
 /** @param {{address: string, reach: import('../types').Reach}} server */
 const isExposed = ({ address, reach }) => reach.ok && !isLoopback(fromText(address).host);
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgePasswords({ configuration, nodes, sentinels }) {
+function checkPasswords({ configuration, nodes, sentinels }) {
   const findings = [];
   const node = nodes.find(isExposed);
   if (node && !configuration.password) {
@@ -155,17 +156,17 @@ function judgePasswords({ configuration, nodes, sentinels }) {
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgeAccess(facts) {
+function checkAccess(facts) {
   const sentinels = facts.sentinels.filter(({ reach }) => reach.ok);
   const isSubscribed = sentinels.length > 0 && sentinels.every(({ subscribed }) => subscribed);
   const text = 'subscriptions to all Sentinels are allowed: the client hears of a failover as it happens';
   return [
     ...(isSubscribed ? [ok('subscribed', text)] : []),
-    ...sentinels.flatMap(judgeSentinelAccess),
-    ...judgeNodeAccess(facts),
-    ...judgeSight(facts),
-    ...judgePasswords(facts)
+    ...sentinels.flatMap(checkSentinelAccess),
+    ...checkNodeAccess(facts),
+    ...checkDiagnosticAccess(facts),
+    ...checkPasswords(facts)
   ];
 }
 
-module.exports = { judgeAccess };
+module.exports = { checkAccess };

@@ -1,10 +1,10 @@
 'use strict';
 
 const { findingsAbout } = require('../finding');
-const { isFailoverNear } = require('../observed');
-const { FAILOVER_NEAR } = require('./reach');
+const { isFailoverNear } = require('../server-state');
+const { FAILOVER_NEAR } = require('./connection-errors');
 
-const { ok, warning, broken } = findingsAbout('sentinels');
+const { ok, warning, appFailure } = findingsAbout('sentinels');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -25,44 +25,47 @@ const SETTINGS = /** @type {const} */ ([
  * @param {(sentinel: SentinelFacts) => unknown} value
  * @returns {string} each value with who says so
  */
-function voices(sentinels, value) {
+function valuesText(sentinels, value) {
   /** @type {Map<unknown, string[]>} */
-  const said = new Map();
+  const addressesByValue = new Map();
   for (const sentinel of sentinels) {
-    said.set(value(sentinel), [...(said.get(value(sentinel)) ?? []), sentinel.address]);
+    addressesByValue.set(value(sentinel), [
+      ...(addressesByValue.get(value(sentinel)) ?? []),
+      sentinel.address
+    ]);
   }
-  return [...said].map(([what, who]) => `${what} (${who.join(', ')})`).join(' against ');
+  return [...addressesByValue].map(([what, who]) => `${what} (${who.join(', ')})`).join(' against ');
 }
 
 /** @param {SentinelFacts[]} sentinels @param {(sentinel: SentinelFacts) => unknown} value */
 const agree = (sentinels, value) => new Set(sentinels.map(value)).size <= 1;
 
-/** @param {SentinelFacts[]} informed @returns {Finding} */
-function judgeMaster(informed) {
+/** @param {SentinelFacts[]} monitoring @returns {Finding} */
+function checkMaster(monitoring) {
   const named = (/** @type {SentinelFacts} */ { names }) => names;
-  if (agree(informed, named))
-    return ok('sentinels-agree', `all Sentinels name the master ${informed[0].names}`);
-  const text = `the Sentinels name different masters: ${voices(informed, named)}`;
-  if (isFailoverNear(informed)) {
+  if (agree(monitoring, named))
+    return ok('sentinels-agree', `all Sentinels name the master ${monitoring[0].names}`);
+  const text = `the Sentinels name different masters: ${valuesText(monitoring, named)}`;
+  if (isFailoverNear(monitoring)) {
     return warning('sentinels-disagree', text, FAILOVER_NEAR);
   }
-  return broken(
+  return appFailure(
     'sentinels-disagree',
     text,
     'If one has the IP address and another the host name of the same server, set "sentinel announce-hostnames" alike on all. Otherwise one is cut off, or watches the wrong server: correct its "sentinel monitor" line.'
   );
 }
 
-/** @param {SentinelFacts[]} informed @returns {Finding[]} */
-function judgeSettings(informed) {
-  const told = informed.filter(({ master }) => master);
+/** @param {SentinelFacts[]} monitoring @returns {Finding[]} */
+function checkSettings(monitoring) {
+  const detailed = monitoring.filter(({ master }) => master);
   return SETTINGS.flatMap(([field, name]) => {
     const value = (/** @type {SentinelFacts} */ { master }) => master?.[field];
-    if (agree(told, value)) return [];
+    if (agree(detailed, value)) return [];
     return [
       warning(
         'sentinel-settings-differ',
-        `the Sentinels differ in ${name}: ${voices(told, value)}`,
+        `the Sentinels differ in ${name}: ${valuesText(detailed, value)}`,
         'Any of them may lead a failover: give all the same settings (SENTINEL SET). If they know different servers, wait a minute and run this again.'
       )
     ];
@@ -70,10 +73,10 @@ function judgeSettings(informed) {
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgeAgreement({ sentinels }) {
-  const informed = sentinels.filter(({ names }) => names);
-  if (informed.length < 2) return [];
-  return [judgeMaster(informed), ...judgeSettings(informed)];
+function checkAgreement({ sentinels }) {
+  const monitoring = sentinels.filter(({ names }) => names);
+  if (monitoring.length < 2) return [];
+  return [checkMaster(monitoring), ...checkSettings(monitoring)];
 }
 
-module.exports = { judgeAgreement };
+module.exports = { checkAgreement };

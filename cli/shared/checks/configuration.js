@@ -4,7 +4,7 @@ const { describeUnknownVariable } = require('../../../lib/helpers/variables');
 const { toText } = require('../address');
 const { counted, findingsAbout } = require('../finding');
 
-const { ok, warning, broken } = findingsAbout('configuration');
+const { ok, warning, appFailure } = findingsAbout('configuration');
 
 /** @typedef {import('../types').ConfigurationFacts} ConfigurationFacts */
 /** @typedef {import('../types').Finding} Finding */
@@ -35,10 +35,10 @@ function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variable
 }
 
 /** @param {ConfigurationFacts} facts @returns {Finding[]} */
-function judgeAppsUser({ appsUser }) {
+function checkAppsUser({ appsUser }) {
   if (appsUser === 'disabled')
     return [
-      broken(
+      appFailure(
         'apps-user',
         "the apps' user app is disabled",
         'ACL SETUSER app on, on each node and in its redis.conf.'
@@ -59,17 +59,17 @@ const FOR_CONNECTING = /HOST|PORT|SENTINELS|MASTER_NAME|USERNAME|PASSWORD|TLS|NA
 
 /**
  * @param {ConfigurationFacts} facts
- * @param {boolean} isLockedOut no app gets a connection
+ * @param {boolean} cannotConnect no app gets a connection
  * @returns {Finding[]} a failure for a misspelling that explains this
  */
-function judgeNames({ unknown, variables }, isLockedOut) {
+function checkNames({ unknown, variables }, cannotConnect) {
   return unknown.map(({ variable, meant }) => {
     const isMissing = meant !== undefined && !(meant in variables);
-    const isCause = isLockedOut && isMissing && FOR_CONNECTING.test(meant);
+    const isCause = cannotConnect && isMissing && FOR_CONNECTING.test(meant);
     const advice = isMissing
       ? `Rename it to ${meant}, and restart the app.`
       : 'Remove it, or correct its name.';
-    return (isCause ? broken : warning)(
+    return (isCause ? appFailure : warning)(
       'unknown-variable',
       describeUnknownVariable({ variable, meant }),
       advice
@@ -78,7 +78,7 @@ function judgeNames({ unknown, variables }, isLockedOut) {
 }
 
 /** @param {ConfigurationFacts} facts @returns {Finding[]} */
-function withoutEffect({ unused, mode }) {
+function checkUnused({ unused, mode }) {
   if (unused.length === 0) return [];
   const because =
     mode === 'sentinel' ? 'JAMBONES_REDIS_SENTINELS is set' : 'JAMBONES_REDIS_SENTINELS is not set';
@@ -90,7 +90,7 @@ function withoutEffect({ unused, mode }) {
 }
 
 /** @param {ConfigurationFacts} facts @returns {Finding[]} */
-function tlsOff({ tls, tlsFiles }) {
+function checkTlsSwitch({ tls, tlsFiles }) {
   if (tls || !tlsFiles) return [];
   return [
     warning(
@@ -102,20 +102,24 @@ function tlsOff({ tls, tlsFiles }) {
 }
 
 /** @param {import('../types').Facts} facts @returns {Finding[]} */
-function judgeConfiguration({ configuration: facts, client }) {
+function checkConfiguration({ configuration: facts, client }) {
   const problems = facts.problems.map(({ variable, message }) =>
-    broken('invalid-variable', message, `Correct ${variable}: an app with this environment does not start.`)
+    appFailure(
+      'invalid-variable',
+      message,
+      `Correct ${variable}: an app with this environment does not start.`
+    )
   );
   const understood = facts.node || facts.masterName ? [summary(facts)] : [];
-  const names = judgeNames(facts, client?.readyAfter === undefined);
+  const names = checkNames(facts, client?.readyAfter === undefined);
   return [
     ...names,
     ...problems,
     ...understood,
-    ...judgeAppsUser(facts),
-    ...withoutEffect(facts),
-    ...tlsOff(facts)
+    ...checkAppsUser(facts),
+    ...checkUnused(facts),
+    ...checkTlsSwitch(facts)
   ];
 }
 
-module.exports = { judgeConfiguration };
+module.exports = { checkConfiguration };

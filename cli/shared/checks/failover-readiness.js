@@ -3,10 +3,10 @@
 const { fromText, isLoopback } = require('../address');
 const { consequenceIf, counted, findingsAbout } = require('../finding');
 const { isSentinel, majorityOf } = require('./majority');
-const { candidateFor, isFailoverNear, isLost } = require('../observed');
-const { FAILOVER_NEAR, forgetting } = require('./reach');
+const { candidateFor, isFailoverNear, isLost } = require('../server-state');
+const { FAILOVER_NEAR, resetAdvice } = require('./connection-errors');
 
-const { ok, warning, fragile } = findingsAbout('failover');
+const { ok, warning, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -17,12 +17,12 @@ const LONG_DOWN_AFTER_MS = 10_000;
 /** With a shorter time, a busy machine, a fork or the promotion itself looks like a failure. */
 const SHORT_DOWN_AFTER_MS = 1000;
 
-/** @param {SentinelFacts[]} sentinels @param {SentinelFacts[]} informed @returns {Finding} */
-function judgeMajority(sentinels, informed) {
+/** @param {SentinelFacts[]} sentinels @param {SentinelFacts[]} monitoring @returns {Finding} */
+function checkMajority(sentinels, monitoring) {
   const { reachable, all, quorum, majority, needed } = majorityOf(sentinels);
   const seen = `${reachable} of ${counted(all, 'Sentinel')} can be reached, ${needed} must agree to a failover (quorum ${quorum}, majority ${majority})`;
   if (quorum > all) {
-    return fragile(
+    return failoverFailure(
       'quorum-too-large',
       `${seen}: there are not that many`,
       `Lower the quorum on each of them: SENTINEL SET <name> quorum ${majority}.`
@@ -31,16 +31,16 @@ function judgeMajority(sentinels, informed) {
   if (reachable < needed) {
     return consequenceIf(
       sentinels.some((sentinel) => !isSentinel(sentinel)),
-      fragile(
+      failoverFailure(
         'no-majority',
         seen,
-        `Bring the missing Sentinels back. ${forgetting('one', isFailoverNear(sentinels))}`
+        `Bring the missing Sentinels back. ${resetAdvice('one', isFailoverNear(sentinels))}`
       )
     );
   }
-  const [denied] = informed.filter(({ quorumCheck }) => quorumCheck?.ok === false);
+  const [denied] = monitoring.filter(({ quorumCheck }) => quorumCheck?.ok === false);
   if (denied) {
-    return fragile(
+    return failoverFailure(
       'quorum-check',
       `${denied.address} could not start a failover: ${denied.quorumCheck?.message}`,
       'The Sentinels cannot reach each other: check their ports, credentials and TLS.'
@@ -49,8 +49,8 @@ function judgeMajority(sentinels, informed) {
   return ok('majority', seen);
 }
 
-/** @param {SentinelFacts[]} informed @param {number} all @returns {Finding[]} */
-function judgeNumbers(informed, all) {
+/** @param {SentinelFacts[]} monitoring @param {number} all @returns {Finding[]} */
+function checkSentinelCount(monitoring, all) {
   if (all < 3) {
     return [
       warning(
@@ -69,7 +69,7 @@ function judgeNumbers(informed, all) {
       )
     ];
   }
-  return informed.some(({ master }) => master?.quorum === 1)
+  return monitoring.some(({ master }) => master?.quorum === 1)
     ? [
         warning(
           'quorum-of-one',
@@ -81,7 +81,7 @@ function judgeNumbers(informed, all) {
 }
 
 /** @param {SentinelFacts[]} sentinels @returns {Finding[]} */
-function judgePlaces(sentinels) {
+function checkSentinelHosts(sentinels) {
   const hosts = sentinels.filter(isSentinel).map(({ address }) => fromText(address).host);
   const shared = hosts.filter((host, i) => !isLoopback(host) && hosts.indexOf(host) !== i);
   if (shared.length === 0) return [];
@@ -94,9 +94,9 @@ function judgePlaces(sentinels) {
   ];
 }
 
-/** @param {SentinelFacts[]} informed @returns {Finding[]} */
-function judgePatience(informed) {
-  const [downAfter] = informed.flatMap(({ master }) => (master ? [master.downAfter] : []));
+/** @param {SentinelFacts[]} monitoring @returns {Finding[]} */
+function checkDownAfter(monitoring) {
+  const [downAfter] = monitoring.flatMap(({ master }) => (master ? [master.downAfter] : []));
   if (downAfter === undefined) return [];
   if (downAfter > LONG_DOWN_AFTER_MS) {
     return [
@@ -119,9 +119,9 @@ function judgePatience(informed) {
   return [];
 }
 
-/** @param {SentinelFacts[]} informed @param {Facts} facts @returns {Finding[]} */
-function judgeCandidates(informed, facts) {
-  const [best] = informed.toSorted((a, b) => (b.replicas?.length ?? -1) - (a.replicas?.length ?? -1));
+/** @param {SentinelFacts[]} monitoring @param {Facts} facts @returns {Finding[]} */
+function checkCandidates(monitoring, facts) {
+  const [best] = monitoring.toSorted((a, b) => (b.replicas?.length ?? -1) - (a.replicas?.length ?? -1));
   if (!best.replicas) return [];
   const isCandidate = candidateFor(best);
   const loading = facts.nodes.filter((node) => node.loading || node.syncing).map(({ address }) => address);
@@ -130,13 +130,13 @@ function judgeCandidates(informed, facts) {
   const lost = ready.filter((replica) => !isCandidate(replica));
   if (ready.length === 0 && best.replicas.length > 0) {
     const text = 'no replica can be promoted until one has loaded its data';
-    return [consequenceIf(true, fragile('no-candidate', text, 'Wait.'))];
+    return [consequenceIf(true, failoverFailure('no-candidate', text, 'Wait.'))];
   }
   const reasons = lost.map((replica) => `${replica.address} ${obstacle(replica, facts)[0]}`).join('; ');
   const remedies = [...new Set(lost.map((replica) => obstacle(replica, facts)[1]))].join(' ');
   if (usable.length === 0) {
     return [
-      fragile(
+      failoverFailure(
         'no-candidate',
         `no replica can be promoted: ${best.replicas.length === 0 ? 'there is none' : reasons}`,
         remedies || 'Add a replica (replicaof).'
@@ -165,7 +165,7 @@ function obstacle(replica, { nodes, sentinels }) {
       'If this lasts, correct "sentinel auth-pass" and "sentinel auth-user" in each sentinel.conf, TLS, or the firewall between the servers.'
     ];
   }
-  if (isLost(replica)) return ['is down', `Start it. ${forgetting('it', isFailoverNear(sentinels))}`];
+  if (isLost(replica)) return ['is down', `Start it. ${resetAdvice('it', isFailoverNear(sentinels))}`];
   if (replica.priority === 0)
     return ['has replica-priority 0', 'If it may become the master, CONFIG SET replica-priority 100.'];
   if (node?.role === 'master') return ['still takes itself for a master', FAILOVER_NEAR];
@@ -176,21 +176,21 @@ function obstacle(replica, { nodes, sentinels }) {
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgeSurvival(facts) {
+function checkFailoverReadiness(facts) {
   const { configuration, sentinels } = facts;
   if (configuration.mode === 'standalone') {
     if (!configuration.node) return [];
     return [ok('standalone', 'one Redis without Sentinels: no failover, so jambonz fails with it')];
   }
-  const informed = sentinels.filter(({ names }) => names);
-  if (informed.length === 0) return [];
+  const monitoring = sentinels.filter(({ names }) => names);
+  if (monitoring.length === 0) return [];
   return [
-    judgeMajority(sentinels, informed),
-    ...judgeNumbers(informed, majorityOf(sentinels).all),
-    ...judgePlaces(sentinels),
-    ...judgePatience(informed),
-    ...judgeCandidates(informed, facts)
+    checkMajority(sentinels, monitoring),
+    ...checkSentinelCount(monitoring, majorityOf(sentinels).all),
+    ...checkSentinelHosts(sentinels),
+    ...checkDownAfter(monitoring),
+    ...checkCandidates(monitoring, facts)
   ];
 }
 
-module.exports = { judgeSurvival };
+module.exports = { checkFailoverReadiness };

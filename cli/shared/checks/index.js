@@ -1,15 +1,15 @@
 'use strict';
 
-const { judgeAccess } = require('./access');
-const { judgeAgreement } = require('./agreement');
-const { judgeConfiguration } = require('./configuration');
-const { judgeMemory } = require('./memory');
-const { withMove } = require('./move');
-const { judgeNodes } = require('./nodes');
-const { judgeSentinels } = require('./sentinels');
-const { judgeSurvival } = require('./failover-readiness');
-const { judgeClient, judgeClocks, judgeRoundTrips } = require('./time');
-const { judgeTls } = require('./tls');
+const { checkAccess } = require('./access');
+const { checkAgreement } = require('./agreement');
+const { checkConfiguration } = require('./configuration');
+const { checkMemory } = require('./memory');
+const { withMigration } = require('./migration');
+const { checkNodes } = require('./nodes');
+const { checkSentinels } = require('./sentinels');
+const { checkFailoverReadiness } = require('./failover-readiness');
+const { checkClient, checkClocks, checkRoundTrips } = require('./client');
+const { checkTls } = require('./tls');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -20,17 +20,17 @@ const { judgeTls } = require('./tls');
  */
 function runChecks(facts) {
   const findings = [
-    ...judgeConfiguration(facts),
-    ...judgeSentinels(facts),
-    ...judgeAgreement(facts),
-    ...judgeSurvival(facts),
-    ...judgeAccess(facts),
-    ...judgeTls(facts),
-    ...judgeNodes(facts),
-    ...judgeMemory(facts)
+    ...checkConfiguration(facts),
+    ...checkSentinels(facts),
+    ...checkAgreement(facts),
+    ...checkFailoverReadiness(facts),
+    ...checkAccess(facts),
+    ...checkTls(facts),
+    ...checkNodes(facts),
+    ...checkMemory(facts)
   ];
-  findings.push(...judgeClient(facts, findings), ...judgeRoundTrips(facts), ...judgeClocks(facts));
-  return withMove(facts, findings);
+  findings.push(...checkClient(facts, findings), ...checkRoundTrips(facts), ...checkClocks(facts));
+  return withMigration(facts, findings);
 }
 
 /** @param {Finding[]} findings @returns {0 | 1 | 2} the worst of them */

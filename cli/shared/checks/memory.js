@@ -8,17 +8,17 @@ const { ok, warning } = findingsAbout('memory');
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../types').NodeFacts} NodeFacts */
 
-const FULL = 0.8;
+const NEARLY_FULL_RATIO = 0.8;
 const MEGABYTE = 1024 * 1024;
 
-const APART =
+const EVICTION_ADVICE =
   'Calls, registrations and the audio of text-to-speech share this Redis: use maxmemory-policy noeviction with room to spare, and shorten JAMBONES_TTS_CACHE_DURATION_MINS if the audio takes too much.';
 
 /** @param {number} bytes */
 const megabytes = (bytes) => `${Math.round(bytes / MEGABYTE)} MB`;
 
 /** @param {NodeFacts} node @returns {Finding[]} */
-function judgeEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0, write }) {
+function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0, write }) {
   if (policy === undefined || maxmemory === undefined) return [];
   const limit = maxmemory > 0 ? `maxmemory ${megabytes(maxmemory)}, ${policy}` : `no maxmemory, ${policy}`;
   if (evicted > 0) {
@@ -26,7 +26,7 @@ function judgeEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       warning(
         'keys-evicted',
         `${address} has evicted ${evicted} keys since its start (${limit}), perhaps also active calls`,
-        APART
+        EVICTION_ADVICE
       )
     ];
   }
@@ -35,11 +35,11 @@ function judgeEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       warning(
         'eviction',
         `${address} evicts call state together with cached audio when memory is full (${limit})`,
-        APART
+        EVICTION_ADVICE
       )
     ];
   }
-  if (maxmemory > 0 && usedMemory > maxmemory * FULL) {
+  if (maxmemory > 0 && usedMemory > maxmemory * NEARLY_FULL_RATIO) {
     return [
       consequenceIf(
         Boolean(write?.startsWith('OOM')),
@@ -61,7 +61,7 @@ function judgeEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
  * @param {Facts} facts
  * @returns {Finding[]}
  */
-function judgePersistence({ address, snapshots, appendOnly }, { configuration }) {
+function checkPersistence({ address, snapshots, appendOnly }, { configuration }) {
   if (snapshots === undefined || appendOnly === undefined) return [];
   if (snapshots || appendOnly) {
     return [
@@ -84,7 +84,7 @@ function judgePersistence({ address, snapshots, appendOnly }, { configuration })
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgeMemory(facts) {
+function checkMemory(facts) {
   const seen = facts.nodes.filter(({ reach, role }) => reach.ok && role !== 'sentinel');
   const masters = seen.filter(({ role }) => role === 'master');
   // Replicas are reported if their settings differ, because one of them may be promoted.
@@ -92,8 +92,8 @@ function judgeMemory(facts) {
     (node) => node.role !== 'master' && masters.every((master) => differs(node, master))
   );
   return [...masters, ...others].flatMap((node) => [
-    ...judgeEviction(node),
-    ...judgePersistence(node, facts)
+    ...checkEviction(node),
+    ...checkPersistence(node, facts)
   ]);
 }
 
@@ -104,4 +104,4 @@ const differs = (a, b) =>
   a.snapshots !== b.snapshots ||
   a.appendOnly !== b.appendOnly;
 
-module.exports = { judgeMemory };
+module.exports = { checkMemory };

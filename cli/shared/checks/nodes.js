@@ -6,23 +6,30 @@ const { consequenceIf, counted, findingsAbout } = require('../finding');
 const {
   candidateFor,
   isCluster,
-  isCrowded,
+  isNearMaxClients,
   isFailoverNear,
   isLost,
   isReachedBySentinels
-} = require('../observed');
-const { FAILOVER_NEAR, NOWHERE, holdersText, reachAdvice, reachText, rounded } = require('./reach');
-const { blamesTls } = require('./tls');
+} = require('../server-state');
+const {
+  FAILOVER_NEAR,
+  UNREACHABLE_CODE,
+  connectionCountsText,
+  connectionAdvice,
+  connectionErrorText,
+  rounded
+} = require('./connection-errors');
+const { hasTlsFailure } = require('./tls');
 
-const { ok, warning, broken, fragile } = findingsAbout('nodes');
+const { ok, warning, appFailure, failoverFailure } = findingsAbout('nodes');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../types').NodeFacts} NodeFacts */
 
 const OLDEST_MAJOR = 5;
-const LAG_SECONDS = 5;
-const LAG_BYTES = 10 * 1024 * 1024;
+const MAX_LAG_SECONDS = 5;
+const MAX_LAG_BYTES = 10 * 1024 * 1024;
 
 /**
  * @param {NodeFacts} node
@@ -32,31 +39,32 @@ const LAG_BYTES = 10 * 1024 * 1024;
 function unreachable(node, facts) {
   const { address, expected, reach } = node;
   const { configuration, sentinels, speaksTls } = facts;
-  const isBlamed = blamesTls(facts, address);
+  const isTlsFailure = hasTlsFailure(facts, address);
   const isUp = isReachedBySentinels(sentinels, address);
   const { host, port } = fromText(reach.dropped?.to ?? address);
-  const advice = reachAdvice(reach, {
+  const advice = connectionAdvice(reach, {
     address,
     isHostReached: isUp && sentinels.some((one) => one.reach.ok && fromText(one.address).host === host),
     credentials: configuration.mode,
     given: configuration.password,
     speaksTls: speaksTls.includes(address),
-    isBlamed,
+    isTlsFailure,
     announcedBy: isUp ? 'replica-announce-ip' : undefined
   });
-  let cause = reachText(address, reach, speaksTls);
+  let cause = connectionErrorText(address, reach, speaksTls);
   if (isUp && reach.dropped)
     cause = `a firewall seems to drop packets from ${reach.dropped.from} to its port ${port}. The Sentinels answer, and reach it; the port neither answers nor refuses`;
-  else if (isUp && NOWHERE.test(reach.code ?? ''))
+  else if (isUp && UNREACHABLE_CODE.test(reach.code ?? ''))
     cause += '; the Sentinels announce this address, and reach it';
   else if (expected === 'master' && sentinels.some(({ master }) => master && isLost(master)))
     cause += '; Sentinels do not reach it either';
   const text = `${expected === 'any' ? '' : `${expected} `}${address} cannot be used: ${cause}`;
-  if (expected === 'replica') return consequenceIf(isBlamed, unreachableReplica(node, facts, text, advice));
-  const isReplaced = NOWHERE.test(reach.code ?? '') && isFailoverNear(sentinels);
+  if (expected === 'replica')
+    return consequenceIf(isTlsFailure, unreachableReplica(node, facts, text, advice));
+  const isReplaced = UNREACHABLE_CODE.test(reach.code ?? '') && isFailoverNear(sentinels);
   return consequenceIf(
-    isBlamed,
-    broken('node-unreachable', text, isReplaced ? `${FAILOVER_NEAR} ${advice}` : advice)
+    isTlsFailure,
+    appFailure('node-unreachable', text, isReplaced ? `${FAILOVER_NEAR} ${advice}` : advice)
   );
 }
 
@@ -65,7 +73,7 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advi
   if (reach.code === 'ERR_REDIS_AUTH') {
     return consequenceIf(
       nodes.some((node) => node.expected === 'master' && node.reach.code === 'ERR_REDIS_AUTH'),
-      fragile(
+      failoverFailure(
         'replica-refuses-credentials',
         `${text}; jambonz could not log in after a failover to it`,
         advice
@@ -78,7 +86,11 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advi
       .map((replica) => ({ replica, isCandidate: candidateFor(sentinel)(replica) }))
   );
   if (seen.some(({ isCandidate }) => isCandidate)) {
-    return fragile('replica-unreachable', `${text}; after a failover to it jambonz would be cut off`, advice);
+    return failoverFailure(
+      'replica-unreachable',
+      `${text}; after a failover to it jambonz would be cut off`,
+      advice
+    );
   }
   // `replica-lost` is about those that are down.
   const isDown = seen.some(({ replica }) => isLost(replica));
@@ -86,11 +98,11 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advi
 }
 
 /** @param {NodeFacts} node @returns {Finding} */
-function judgeRole(node) {
+function checkRole(node) {
   const { address, expected, role, rtt, version = 'of unknown version', flavour, follows, write } = node;
   // A refused write tells what a user without ROLE and INFO is not told.
   if (expected === 'any' && (role === 'replica' || write?.startsWith('READONLY'))) {
-    return broken(
+    return appFailure(
       'node-is-replica',
       `${address} is a replica${follows ? ` of ${follows}` : ''}: it refuses writes`,
       'Set JAMBONES_REDIS_HOST and JAMBONES_REDIS_PORT to the master, or use Sentinels.'
@@ -105,7 +117,7 @@ function judgeRole(node) {
   }
   const described = `${address} is a ${role}, ${flavour} ${version}, ${rounded(rtt ?? 0)} ms away`;
   if (role === 'sentinel') {
-    return broken(
+    return appFailure(
       'node-is-sentinel',
       `${address} is a Sentinel, not a Redis`,
       'Name it in JAMBONES_REDIS_SENTINELS, or correct JAMBONES_REDIS_PORT (6379 by default).'
@@ -118,11 +130,11 @@ function judgeRole(node) {
 }
 
 /** @param {NodeFacts} node @returns {Finding[]} */
-function judgeVersion({ address, version }) {
+function checkVersion({ address, version }) {
   const major = Number.parseInt(version ?? '', 10);
   if (Number.isNaN(major) || major >= OLDEST_MAJOR) return [];
   return [
-    broken(
+    appFailure(
       'version-too-old',
       `${address} has version ${version}`,
       `Version ${OLDEST_MAJOR} is the oldest that is supported.`
@@ -131,7 +143,7 @@ function judgeVersion({ address, version }) {
 }
 
 /** By the code of the refusal. @type {Record<string, string>} */
-const REMEDIES = {
+const WRITE_ERROR_ADVICE = {
   OOM: 'Raise maxmemory (CONFIG SET works at once), or delete what is not needed.',
   MISCONF:
     'Free space on its disk. Until then calls go on with CONFIG SET stop-writes-on-bgsave-error no (snapshots), or appendonly no (AOF).',
@@ -141,36 +153,37 @@ const REMEDIES = {
 };
 
 /** @param {NodeFacts} node that loads its data, or receives them from its master @returns {Finding} */
-function judgeLoading({ address, expected, loading, loadingLeft, loadedPercent }) {
+function checkLoading({ address, expected, loading, loadingLeft, loadedPercent }) {
   // At 0 %, as for data that come straight from the master, Redis' estimate means nothing.
   const progress = loadedPercent
     ? `${Math.round(loadedPercent)} % done, about ${loadingLeft} s left`
     : 'it cannot say yet for how long';
   const text = `${address} is ${loading ? 'loading its data' : "receiving the master's data"}: ${progress}`;
-  if (expected !== 'replica') return broken('loading', text, 'Wait: the apps connect when it has finished.');
+  if (expected !== 'replica')
+    return appFailure('loading', text, 'Wait: the apps connect when it has finished.');
   return warning('loading', `replica ${text}`, 'Wait, and restart no other server until it has finished.');
 }
 
 /** @param {NodeFacts} node @returns {Finding} */
 const inClusterMode = ({ address }) =>
-  broken(
+  appFailure(
     'cluster-mode',
     `${address} runs in cluster mode, which neither jambonz nor this package uses`,
     'Use a Redis with cluster-enabled no; managed services call that "cluster mode disabled". For high availability, add Sentinels.'
   );
 
 /** @param {NodeFacts} node @returns {Finding[]} */
-function judgeWrites(node) {
+function checkWrites(node) {
   const { address, write, lastSave, lastAppend, clients, maxClients, holders = [] } = node;
   const findings = [];
-  if (node.loading || node.syncing) findings.push(judgeLoading(node));
+  if (node.loading || node.syncing) findings.push(checkLoading(node));
   else if (write !== undefined && write !== 'OK' && !write.startsWith('NOPERM')) {
     const code = /no (?:reply|connection) within/.test(write) ? 'SILENT' : write.split(' ')[0];
     findings.push(
-      broken(
+      appFailure(
         'write-refused',
         `${address} ${code === 'SILENT' ? 'does not answer' : 'refuses'} writes: ${write}`,
-        REMEDIES[code] ?? 'The server says why; its log says more.'
+        WRITE_ERROR_ADVICE[code] ?? 'The server says why; its log says more.'
       )
     );
   }
@@ -186,11 +199,11 @@ function judgeWrites(node) {
       )
     );
   }
-  if (isCrowded(node)) {
+  if (isNearMaxClients(node)) {
     findings.push(
       warning(
         'many-clients',
-        `${address} has ${clients} of ${maxClients} clients (maxclients)${holders.length > 0 ? `: ${holdersText(holders)}` : ''}`,
+        `${address} has ${clients} of ${maxClients} clients (maxclients)${holders.length > 0 ? `: ${connectionCountsText(holders)}` : ''}`,
         'Raise maxclients, and the limit of open files with it.'
       )
     );
@@ -199,12 +212,12 @@ function judgeWrites(node) {
 }
 
 /** @param {NodeFacts} node a master @returns {Finding[]} */
-function judgeReplication({ address, replicas = [], offset = 0, minReplicas, write }) {
+function checkReplication({ address, replicas = [], offset = 0, minReplicas, write }) {
   const findings = [];
   const online = replicas.filter(({ state }) => state === 'online');
   for (const replica of online) {
     const behind = offset - replica.offset;
-    if (replica.lag <= LAG_SECONDS && behind <= LAG_BYTES) continue;
+    if (replica.lag <= MAX_LAG_SECONDS && behind <= MAX_LAG_BYTES) continue;
     findings.push(
       warning(
         'replica-lags',
@@ -214,30 +227,30 @@ function judgeReplication({ address, replicas = [], offset = 0, minReplicas, wri
     );
   }
   if (minReplicas !== undefined) {
-    const finding = judgeMinReplicas(minReplicas, online.length);
+    const finding = checkMinReplicas(minReplicas, online.length);
     findings.push(consequenceIf(Boolean(write?.startsWith('NOREPLICAS')), finding));
   }
   return findings;
 }
 
-/** @param {number} least @param {number} online @returns {Finding} */
-function judgeMinReplicas(least, online) {
-  const has = `min-replicas-to-write ${least} with ${counted(online, 'replica')} online`;
-  if (least > online) {
-    return broken(
+/** @param {number} required @param {number} online @returns {Finding} */
+function checkMinReplicas(required, online) {
+  const has = `min-replicas-to-write ${required} with ${counted(online, 'replica')} online`;
+  if (required > online) {
+    return appFailure(
       'min-replicas-not-met',
       `${has}: the master refuses writes`,
       'Bring the replicas back, or lower it.'
     );
   }
-  if (least > 0 && least === online) {
+  if (required > 0 && required === online) {
     return warning(
       'min-replicas-tight',
       `${has}: the loss of one replica stops all writes`,
       'Add a replica, or lower it.'
     );
   }
-  if (least === 0 && online > 1) {
+  if (required === 0 && online > 1) {
     // No warning: with 1, a promoted node only refuses writes until a replica follows it, for about a
     // second.
     return ok(
@@ -249,7 +262,7 @@ function judgeMinReplicas(least, online) {
 }
 
 /** @param {NodeFacts[]} nodes @returns {Finding[]} */
-function judgeVersions(nodes) {
+function checkVersions(nodes) {
   const known = nodes.filter(({ version }) => version);
   const versions = new Set(known.map(({ flavour, version }) => `${flavour} ${version}`));
   if (versions.size <= 1) return [];
@@ -263,17 +276,17 @@ function judgeVersions(nodes) {
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgeNodes(facts) {
+function checkNodes(facts) {
   const master = facts.nodes.find(({ role }) => role === 'master');
   const each = facts.nodes.flatMap((node) => {
-    if (!node.reach.ok) return [node.loading ? judgeLoading(node) : unreachable(node, facts)];
+    if (!node.reach.ok) return [node.loading ? checkLoading(node) : unreachable(node, facts)];
     if (isCluster(node)) return [inClusterMode(node)];
-    return [judgeRole(node), ...judgeVersion(node), ...judgeWrites(node)];
+    return [checkRole(node), ...checkVersion(node), ...checkWrites(node)];
   });
   // Without the right to INFO, its replicas are unknown.
   const replication =
-    master?.replicas && facts.configuration.mode === 'sentinel' ? judgeReplication(master) : [];
-  return [...each, ...replication, ...judgeVersions(facts.nodes)];
+    master?.replicas && facts.configuration.mode === 'sentinel' ? checkReplication(master) : [];
+  return [...each, ...replication, ...checkVersions(facts.nodes)];
 }
 
-module.exports = { judgeNodes };
+module.exports = { checkNodes };

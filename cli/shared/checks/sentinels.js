@@ -2,35 +2,43 @@
 
 const { consequenceIf, counted, findingsAbout } = require('../finding');
 const { isSentinel, majorityOf } = require('./majority');
-const { isFailoverNear, isLost, isReachedBySentinels, signsOfFailover } = require('../observed');
-const { FAILOVER_NEAR, areGone, forgetting, reachAdvice, reachText, rounded } = require('./reach');
-const { blamesTls } = require('./tls');
+const { isFailoverNear, isLost, isReachedBySentinels, signsOfFailover } = require('../server-state');
+const {
+  FAILOVER_NEAR,
+  areAllUnreachable,
+  resetAdvice,
+  connectionAdvice,
+  connectionErrorText,
+  rounded
+} = require('./connection-errors');
+const { hasTlsFailure } = require('./tls');
 
-const { ok, warning, broken, fragile } = findingsAbout('sentinels');
+const { ok, warning, appFailure, failoverFailure } = findingsAbout('sentinels');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 
 /** A login is slow if it takes this much longer than its round trips. */
-const SLOW_MS = 400;
-const TRIPS_OF_A_LOGIN = 8;
+const MAX_CONNECT_OVERHEAD_MS = 400;
+const CONNECT_ROUND_TRIPS = 8;
 
 /**
  * What it means that a Sentinel cannot be used, given how many others can.
  * @param {SentinelFacts[]} sentinels
- * @returns {{outcome: string, weight: Partial<Finding>}}
+ * @returns {{outcome: string, severity: Partial<Finding>}}
  */
-function lossOfOne(sentinels) {
+function impactOfUnreachable(sentinels) {
   const { reachable, all, needed } = majorityOf(sentinels);
-  if (areGone(sentinels)) return { outcome: '', weight: { level: 'failure', concerns: 'failover' } };
+  if (areAllUnreachable(sentinels))
+    return { outcome: '', severity: { level: 'failure', concerns: 'failover' } };
   if (reachable === 0) {
     const outcome = '; without a Sentinel the master cannot be found';
-    return { outcome, weight: { level: 'failure', concerns: 'work' } };
+    return { outcome, severity: { level: 'failure', concerns: 'work' } };
   }
-  if (reachable >= needed) return { outcome: '', weight: {} };
+  if (reachable >= needed) return { outcome: '', severity: {} };
   const outcome = `; ${reachable} of ${counted(all, 'Sentinel')} can be reached, ${needed} must agree to a failover`;
-  return { outcome, weight: { level: 'failure', concerns: 'failover' } };
+  return { outcome, severity: { level: 'failure', concerns: 'failover' } };
 }
 
 /**
@@ -44,7 +52,7 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts) {
     const missing = sentinels.filter((one) => !one.configured).map((one) => one.address);
     return warning(
       'sentinel-unreachable',
-      `${address} in JAMBONES_REDIS_SENTINELS is misspelt or out of date: ${reachText(address, reach, speaksTls)}, and no other Sentinel knows it`,
+      `${address} in JAMBONES_REDIS_SENTINELS is misspelt or out of date: ${connectionErrorText(address, reach, speaksTls)}, and no other Sentinel knows it`,
       missing.length > 0
         ? `Correct it. The list lacks ${missing.join(', ')}.`
         : 'Remove it from the list, or start it if it is a new one.'
@@ -52,26 +60,26 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts) {
   }
   const isUp = isReachedBySentinels(sentinels, address);
   const by = configured ? '' : ' (known to other Sentinels, not configured)';
-  const isBlamed = blamesTls(facts, address);
-  const advice = reachAdvice(reach, {
+  const isTlsFailure = hasTlsFailure(facts, address);
+  const advice = connectionAdvice(reach, {
     address,
     isHostReached: configured && isUp,
     credentials: 'server',
     given: configuration.sentinelPassword,
     speaksTls: speaksTls.includes(address),
-    isBlamed,
+    isTlsFailure,
     announcedBy: !configured && isUp ? 'sentinel announce-ip' : undefined
   });
-  const { outcome, weight } = lossOfOne(sentinels);
-  const text = `Sentinel ${address}${by} cannot be used: ${reachText(address, reach, speaksTls)}${outcome}`;
+  const { outcome, severity } = impactOfUnreachable(sentinels);
+  const text = `Sentinel ${address}${by} cannot be used: ${connectionErrorText(address, reach, speaksTls)}${outcome}`;
   // A Sentinel that is down may return, but wrong credentials stay wrong.
   if (reach.code === 'ERR_REDIS_AUTH') {
-    return { ...fragile('sentinel-refuses-credentials', text, advice), ...weight };
+    return { ...failoverFailure('sentinel-refuses-credentials', text, advice), ...severity };
   }
   const isGone = sentinels.some(({ peers = [] }) => peers.some((peer) => isLostHere(peer, sentinels)));
-  const forgotten = isGone ? ` ${forgetting('it', isFailoverNear(sentinels))}` : '';
-  const finding = { ...warning('sentinel-unreachable', text, advice + forgotten), ...weight };
-  return consequenceIf(isBlamed, finding);
+  const forgotten = isGone ? ` ${resetAdvice('it', isFailoverNear(sentinels))}` : '';
+  const finding = { ...warning('sentinel-unreachable', text, advice + forgotten), ...severity };
+  return consequenceIf(isTlsFailure, finding);
 }
 
 /**
@@ -82,7 +90,7 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts) {
 const isLostHere = (peer, sentinels) => isLost(peer) && !sentinels.some(({ id }) => id === peer.id);
 
 /** @param {SentinelFacts} sentinel */
-function answer({ address, reach, names, master }) {
+function summary({ address, reach, names, master }) {
   const state = master
     ? `, epoch ${master.epoch}, quorum ${master.quorum}, down-after ${master.downAfter} ms, flags ${master.flags.join(',')}, ${counted(master.replicas, 'replica')}, ${counted(master.otherSentinels, 'other Sentinel')}`
     : '';
@@ -90,7 +98,7 @@ function answer({ address, reach, names, master }) {
 }
 
 /** @param {SentinelFacts[]} sentinels @returns {string} */
-function knownTo(sentinels) {
+function knownMastersText(sentinels) {
   const names = [...new Set(sentinels.flatMap(({ otherNames = [] }) => otherNames))];
   return names.length > 0 ? `. They know: ${names.join(', ')}` : '';
 }
@@ -106,7 +114,7 @@ function unknownName({ address, otherNames = [] }, masterName) {
 }
 
 /** @param {SentinelFacts} sentinel @param {Facts} facts @returns {Finding[]} */
-function condition(
+function checkHealth(
   { address, repeated, tilt, reach, rtt = 0, names, peers = [], master },
   { sentinels, nodes }
 ) {
@@ -129,7 +137,7 @@ function condition(
       )
     );
   }
-  if (reach.ms > SLOW_MS + TRIPS_OF_A_LOGIN * rtt) {
+  if (reach.ms > MAX_CONNECT_OVERHEAD_MS + CONNECT_ROUND_TRIPS * rtt) {
     findings.push(
       warning(
         'sentinel-slow',
@@ -146,7 +154,7 @@ function condition(
         warning(
           'sentinel-misses-peers',
           `Sentinel ${address} does not hear ${lost.map((peer) => peer.address).join(', ')}`,
-          `Start it, or open the way between them. ${forgetting('it', isFailoverNear(sentinels))}`
+          `Start it, or open the way between them. ${resetAdvice('it', isFailoverNear(sentinels))}`
         )
       )
     );
@@ -171,11 +179,11 @@ function condition(
 }
 
 /** @param {SentinelFacts} sentinel @param {Facts} facts @returns {Finding[]} */
-function judgeSentinel(sentinel, facts) {
+function checkSentinel(sentinel, facts) {
   if (!sentinel.reach.ok) return [unreachable(sentinel, facts)];
   if (!isSentinel(sentinel)) {
     return [
-      broken(
+      appFailure(
         'not-a-sentinel',
         `${sentinel.address} is no Sentinel, but a data node`,
         'JAMBONES_REDIS_SENTINELS takes the Sentinels (port 26379 by default), not the nodes.'
@@ -186,20 +194,24 @@ function judgeSentinel(sentinel, facts) {
     const isKnown = facts.sentinels.some(({ names }) => names);
     return [consequenceIf(!isKnown, unknownName(sentinel, facts.configuration.masterName))];
   }
-  return [answer(sentinel), ...condition(sentinel, facts)];
+  return [summary(sentinel), ...checkHealth(sentinel, facts)];
 }
 
 /** @param {Facts} facts @returns {Finding[]} what no Sentinel alone is responsible for */
-function together({ sentinels, configuration, nodes: [master] }) {
-  if (areGone(sentinels)) {
+function checkGroup({ sentinels, configuration, nodes: [master] }) {
+  if (areAllUnreachable(sentinels)) {
     const [{ address, reach }] = sentinels;
-    const text = `no Sentinel answers, so no failover is possible and no app can start (${address}: ${reachText(address, reach, [])})`;
+    const text = `no Sentinel answers, so no failover is possible and no app can start (${address}: ${connectionErrorText(address, reach, [])})`;
     const advice =
       'Start the Sentinels, or correct their addresses or the firewall. Restart no app until then.';
     return [
       master
-        ? fragile('no-sentinel', `${text}. Running apps go on with the master ${master.address}`, advice)
-        : broken(
+        ? failoverFailure(
+            'no-sentinel',
+            `${text}. Running apps go on with the master ${master.address}`,
+            advice
+          )
+        : appFailure(
             'no-sentinel',
             `${text}. Running apps go on while their master does, but the master cannot be found from here`,
             advice
@@ -210,35 +222,37 @@ function together({ sentinels, configuration, nodes: [master] }) {
   const answering = sentinels.filter(isSentinel);
   if (answering.length === 0) {
     const text = 'no Sentinel can be used, so the master cannot be found';
-    return [consequenceIf(true, broken('no-sentinel', text, 'The findings about each Sentinel say why.'))];
+    return [
+      consequenceIf(true, appFailure('no-sentinel', text, 'The findings about each Sentinel say why.'))
+    ];
   }
   // They may know it, and deny the question.
   if (answering.every(({ denied }) => denied.includes('SENTINEL GET-MASTER-ADDR-BY-NAME'))) return [];
   return [
-    broken(
+    appFailure(
       'master-unknown',
-      `no Sentinel knows a master "${configuration.masterName}"${knownTo(answering)}`,
+      `no Sentinel knows a master "${configuration.masterName}"${knownMastersText(answering)}`,
       'Set JAMBONES_REDIS_SENTINEL_MASTER_NAME to the name in their "sentinel monitor <name> ..." line.'
     )
   ];
 }
 
 /** @param {SentinelFacts} sentinel @param {Facts} facts @returns {Finding} */
-const stranger = ({ address, names }, { nodes }) =>
-  fragile(
+const foreignSentinel = ({ address, names }, { nodes }) =>
+  failoverFailure(
     'sentinel-stranger',
     `Sentinel ${address} belongs to another deployment: it watches ${names}, the others ${nodes[0]?.address}, and they do not know each other`,
     'Take it out of JAMBONES_REDIS_SENTINELS, or correct its "sentinel monitor" line. This package ignores it while the others answer; other clients may write to its master when they connect again.'
   );
 
 /** @param {Facts} facts @returns {Finding[]} */
-function judgeSentinels(facts) {
+function checkSentinels(facts) {
   const { sentinels, strangers = [] } = facts;
   return [
-    ...strangers.map((sentinel) => stranger(sentinel, facts)),
-    ...together(facts),
-    ...sentinels.flatMap((sentinel) => judgeSentinel(sentinel, facts))
+    ...strangers.map((sentinel) => foreignSentinel(sentinel, facts)),
+    ...checkGroup(facts),
+    ...sentinels.flatMap((sentinel) => checkSentinel(sentinel, facts))
   ];
 }
 
-module.exports = { judgeSentinels };
+module.exports = { checkSentinels };

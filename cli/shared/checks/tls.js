@@ -1,38 +1,38 @@
 'use strict';
 
 const { findingsAbout } = require('../finding');
-const { NOWHERE } = require('./reach');
+const { UNREACHABLE_CODE } = require('./connection-errors');
 
-const { ok, warning, broken } = findingsAbout('tls');
+const { ok, warning, appFailure } = findingsAbout('tls');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../types').TlsFacts} TlsFacts */
 
 /** Certificates are usually renewed earlier than this. */
-const SOON_DAYS = 21;
+const EXPIRY_WARNING_DAYS = 21;
 
 /** An expired certificate keeps every new connection out: nobody overlooks that for so many days. */
-const OVERLOOKED_DAYS = 30;
+const MAX_PLAUSIBLE_EXPIRED_DAYS = 30;
 
 const CHAIN_ADVICE =
   'Set JAMBONES_REDIS_TLS_CA_FILE to the PEM file of the authority that signed it, with intermediate ones if there are any.';
 
-const RENEWAL =
+const RENEWAL_ADVICE =
   'Renew it. A data node reads the new file after CONFIG SET tls-cert-file with its path, a Sentinel when it starts.';
 
 /**
  * @param {TlsFacts} facts
- * @param {string} said by the client
+ * @param {string} clientError by the client
  * @param {boolean} isSentinel
  * @returns {Finding[]}
  */
-function withoutHandshake({ address, failure = '' }, said, isSentinel) {
+function withoutHandshake({ address, failure = '' }, clientError, isSentinel) {
   // Other findings report servers that cannot be reached.
-  if (NOWHERE.test(failure)) return [];
-  const isPlain = /plain text/.test(said);
+  if (UNREACHABLE_CODE.test(failure)) return [];
+  const isPlain = /plain text/.test(clientError);
   return [
-    broken(
+    appFailure(
       'tls-no-handshake',
       isPlain ? `${address} speaks plain text, not TLS` : `${address}: no TLS handshake (${failure})`,
       /CERT/.test(failure)
@@ -57,8 +57,8 @@ function refusal(facts) {
   const { address, daysLeft = 0, validTo, code, issuer, nameProblem, authorized } = facts;
   const { checkedAt, validFrom, validAtInstallation } = facts;
   // The server's clock cannot be asked: that would send the password to a server that is not trusted.
-  if (code === 'CERT_NOT_YET_VALID' || (daysLeft < -OVERLOOKED_DAYS && validAtInstallation)) {
-    return broken(
+  if (code === 'CERT_NOT_YET_VALID' || (daysLeft < -MAX_PLAUSIBLE_EXPIRED_DAYS && validAtInstallation)) {
+    return appFailure(
       'clock',
       `this machine's clock seems wrong: it says ${checkedAt}, and the certificate of ${address} is valid from ${validFrom} to ${validTo}`,
       'Set the clock, and run NTP (timedatectl set-ntp true). Only if that date is right does the server need a new certificate.'
@@ -66,17 +66,17 @@ function refusal(facts) {
   }
   if (daysLeft < 0) {
     const text = `${address}: the certificate expired on ${validTo}; this machine's clock says ${checkedAt}`;
-    return broken('tls-expired', text, RENEWAL);
+    return appFailure('tls-expired', text, RENEWAL_ADVICE);
   }
   if (nameProblem) {
-    return broken(
+    return appFailure(
       'tls-name',
       `${address}: the certificate is for another host: ${namesIn(facts)}`,
       'Issue it with every name and IP address that Sentinels announce and apps dial, as subjectAltName, or set JAMBONES_REDIS_TLS_SERVERNAME to a name that it has. A CN never counts for an IP address.'
     );
   }
   if (authorized) return undefined;
-  return broken(
+  return appFailure(
     'tls-chain',
     `${address}: the certificate, issued by "${issuer}", is not trusted (${code})`,
     CHAIN_ADVICE
@@ -91,7 +91,7 @@ function refusal(facts) {
  * @param {boolean} isSentinel
  * @returns {Finding[]}
  */
-function judgeOne(facts, reach, isSentinel) {
+function checkCertificate(facts, reach, isSentinel) {
   // If the password was refused, the certificate was accepted before.
   if (!reach?.ok && reach?.code !== 'ERR_REDIS_AUTH') {
     // It has come to no handshake for a reason that has nothing to do with TLS.
@@ -102,12 +102,12 @@ function judgeOne(facts, reach, isSentinel) {
   }
   const { address, protocol, subject, chain = [], names, validTo, daysLeft = 0 } = facts;
   if (!facts.ok) return [ok('tls', `${address}: the client trusts it`)];
-  if (daysLeft < SOON_DAYS) {
+  if (daysLeft < EXPIRY_WARNING_DAYS) {
     return [
       warning(
         'tls-expires-soon',
         `${address}: the certificate ${daysLeft < 0 ? 'expired' : `expires in ${daysLeft} days`}, on ${validTo}`,
-        RENEWAL
+        RENEWAL_ADVICE
       )
     ];
   }
@@ -120,17 +120,17 @@ function judgeOne(facts, reach, isSentinel) {
 }
 
 /** @param {Facts} facts @returns {Finding[]} */
-const judgeTls = ({ tls, nodes, sentinels }) =>
+const checkTls = ({ tls, nodes, sentinels }) =>
   tls.flatMap((facts) => {
-    const isMeant = (/** @type {{address: string}} */ { address }) => address === facts.address;
-    const sentinel = sentinels.find(isMeant);
-    return judgeOne(facts, (sentinel ?? nodes.find(isMeant))?.reach, sentinel !== undefined);
+    const hasAddress = (/** @type {{address: string}} */ { address }) => address === facts.address;
+    const sentinel = sentinels.find(hasAddress);
+    return checkCertificate(facts, (sentinel ?? nodes.find(hasAddress))?.reach, sentinel !== undefined);
   });
 
-/** @param {Facts} facts @param {string} address @returns {boolean} whether `judgeTls` finds fault with it */
-const blamesTls = (facts, address) =>
-  judgeTls({ ...facts, tls: facts.tls.filter((one) => one.address === address) }).some(
+/** @param {Facts} facts @param {string} address @returns {boolean} whether `checkTls` finds fault with it */
+const hasTlsFailure = (facts, address) =>
+  checkTls({ ...facts, tls: facts.tls.filter((one) => one.address === address) }).some(
     ({ level }) => level === 'failure'
   );
 
-module.exports = { blamesTls, judgeTls };
+module.exports = { hasTlsFailure, checkTls };

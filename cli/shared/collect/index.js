@@ -2,20 +2,20 @@
 
 const { toText } = require('../address');
 const { counted } = require('../finding');
-const { areGone } = require('../checks/reach');
+const { areAllUnreachable } = require('../checks/connection-errors');
 const { collectClient } = require('./client');
 const { readConfiguration } = require('../configuration');
-const { LIMIT } = require('../dial');
-const { collectGroup } = require('./group');
+const { TIMEOUT_MS } = require('../dial');
+const { collectGroup } = require('./sentinel-group');
 const { nodesInUse } = require('../local-sockets');
 const { collectNode } = require('./node');
 const { collectTls } = require('./tls');
 
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
-/** @typedef {{address: string, expected: 'master' | 'replica' | 'any'}} NodeNamed */
+/** @typedef {{address: string, expected: 'master' | 'replica' | 'any'}} ExpectedNode */
 
 /** Twice the round trips in which a client logs in to Sentinels and master with TLS. */
-const TRIPS_OF_A_START = 30;
+const STARTUP_ROUND_TRIPS = 30;
 
 /**
  * Without Sentinels, the master is where running apps are connected, or else on the usual port beside a Sentinel.
@@ -24,11 +24,12 @@ const TRIPS_OF_A_START = 30;
  * @returns {Promise<import('../types').NodeFacts[]>} the master, if exactly one is found
  */
 async function masterWithoutSentinels(inUse, options) {
-  const beside = options.sentinels.flatMap((/** @type {import('../types').Address} */ { host, port }) =>
-    port === 26379 ? [{ host, port: 6379 }] : []
+  const onSentinelHosts = options.sentinels.flatMap(
+    (/** @type {import('../types').Address} */ { host, port }) =>
+      port === 26379 ? [{ host, port: 6379 }] : []
   );
   /** @type {Set<string>} */
-  const addresses = new Set((inUse.length > 0 ? inUse : beside).map(toText));
+  const addresses = new Set((inUse.length > 0 ? inUse : onSentinelHosts).map(toText));
   const nodes = await Promise.all([...addresses].map((address) => collectNode(address, options, 'master')));
   const masters = nodes.filter(({ role, write }) => role === 'master' || write === 'OK');
   return masters.length === 1 ? masters : [];
@@ -37,14 +38,14 @@ async function masterWithoutSentinels(inUse, options) {
 /**
  * The master as named by the Sentinel with the highest epoch, and all replicas that any Sentinel knows.
  * @param {SentinelFacts[]} sentinels
- * @returns {NodeNamed[]}
+ * @returns {ExpectedNode[]}
  */
-function nodesNamed(sentinels) {
-  const informed = sentinels.filter(({ names }) => names);
-  informed.sort((a, b) => (b.master?.epoch ?? 0) - (a.master?.epoch ?? 0));
-  const master = informed[0]?.names;
+function reportedNodes(sentinels) {
+  const monitoring = sentinels.filter(({ names }) => names);
+  monitoring.sort((a, b) => (b.master?.epoch ?? 0) - (a.master?.epoch ?? 0));
+  const master = monitoring[0]?.names;
   if (!master) return [];
-  const replicas = new Set(informed.flatMap(({ replicas = [] }) => replicas.map(({ address }) => address)));
+  const replicas = new Set(monitoring.flatMap(({ replicas = [] }) => replicas.map(({ address }) => address)));
   replicas.delete(master);
   return [
     { address: master, expected: 'master' },
@@ -56,7 +57,7 @@ function nodesNamed(sentinels) {
  * Sentinels ask a replica every ten seconds whether it is linked to its master. The replica itself was asked just now.
  * @param {import('../types').Facts} facts
  */
-function renewLinks({ sentinels, nodes }) {
+function refreshLinkStatus({ sentinels, nodes }) {
   for (const replica of sentinels.flatMap(({ replicas = [] }) => replicas)) {
     const node = nodes.find(({ address }) => address === replica.address);
     if (node?.link || node?.loading) replica.link = node.link === 'up' ? 'ok' : 'err';
@@ -68,7 +69,7 @@ function renewLinks({ sentinels, nodes }) {
  * @param {import('../types').Facts} facts
  * @param {any} options of the app
  */
-async function findSpeakersOfTls({ sentinels, nodes }, options) {
+async function findTlsServers({ sentinels, nodes }, options) {
   const plain = [...(options.sentinelTLS ? [] : sentinels), ...(options.tls ? [] : nodes)];
   const suspects = plain.filter(({ reach }) =>
     /^(?:ECONNRESET|EIO|ERR_REDIS_PROTOCOL)$/.test(reach.code ?? '')
@@ -85,38 +86,38 @@ async function findSpeakersOfTls({ sentinels, nodes }, options) {
 /**
  * Collects all facts about a deployment.
  * @param {Record<string, string | undefined>} env
- * @param {(step: string) => void} [tell] what takes its time, for people who wait
+ * @param {(step: string) => void} [onProgress] what takes its time, for people who wait
  * @param {string} [pid] of the app whose environment this is
  * @returns {Promise<{facts: import('../types').Facts, options: any}>} the options hold secrets, the facts none
  */
-async function collect(env, tell = () => {}, pid = undefined) {
+async function collect(env, onProgress = () => {}, pid = undefined) {
   const { facts: configuration, options } = readConfiguration(env);
   /** @type {import('../types').Facts} */
   const facts = { configuration, sentinels: [], nodes: [], tls: [], speaksTls: [] };
   if (!options) return { facts, options };
   if (configuration.mode === 'sentinel') {
-    tell(`asking ${counted(options.sentinels.length, 'Sentinel')}`);
+    onProgress(`asking ${counted(options.sentinels.length, 'Sentinel')}`);
     Object.assign(facts, await collectGroup(options));
   }
   const { node } = configuration;
-  /** @type {NodeNamed[]} */
-  const nodes = node ? [{ address: toText(node), expected: 'any' }] : nodesNamed(facts.sentinels);
-  tell(`examining ${nodes.map(({ address }) => address).join(', ')}`);
+  /** @type {ExpectedNode[]} */
+  const nodes = node ? [{ address: toText(node), expected: 'any' }] : reportedNodes(facts.sentinels);
+  onProgress(`examining ${nodes.map(({ address }) => address).join(', ')}`);
   const withTls = [...(options.sentinelTLS ? facts.sentinels : []), ...(options.tls ? nodes : [])];
   [facts.nodes, facts.tls] = await Promise.all([
     Promise.all(nodes.map(({ address, expected }) => collectNode(address, options, expected))),
     Promise.all(withTls.map(({ address }) => collectTls(address, options)))
   ]);
-  if (areGone(facts.sentinels))
+  if (areAllUnreachable(facts.sentinels))
     facts.nodes = await masterWithoutSentinels(
       nodesInUse(String(env.JAMBONES_REDIS_SENTINELS), pid),
       options
     );
-  renewLinks(facts);
-  facts.speaksTls = await findSpeakersOfTls(facts, options);
-  tell('connecting as an app does');
+  refreshLinkStatus(facts);
+  facts.speaksTls = await findTlsServers(facts, options);
+  onProgress('connecting as an app does');
   const longest = Math.max(...[...facts.sentinels, ...facts.nodes].map(({ rtt = 0 }) => rtt));
-  facts.client = await collectClient(options, LIMIT + TRIPS_OF_A_START * Math.round(longest));
+  facts.client = await collectClient(options, TIMEOUT_MS + STARTUP_ROUND_TRIPS * Math.round(longest));
   return { facts, options };
 }
 

@@ -4,7 +4,7 @@ const net = require('node:net');
 const tls = require('node:tls');
 const { fromText, translated } = require('../address');
 const { parseInfo } = require('../replies');
-const { LIMIT } = require('../dial');
+const { TIMEOUT_MS } = require('../dial');
 
 /** @param {string[]} words */
 const encoded = (words) =>
@@ -17,7 +17,7 @@ const encoded = (words) =>
  * @returns {Promise<Record<string, string>>} the fields of INFO, if it answers
  */
 async function infoWhileLoading(address, { username, password, tls: secure, natMap }) {
-  const place = { ...translated(fromText(address), natMap), signal: AbortSignal.timeout(LIMIT) };
+  const place = { ...translated(fromText(address), natMap), signal: AbortSignal.timeout(TIMEOUT_MS) };
   let text = '';
   try {
     const secret = typeof password === 'function' ? await password() : password;

@@ -2,19 +2,19 @@
 
 const { fromText, toText } = require('../address');
 const { addressOf, parseFields, parseInfo, roleIn, toObject } = require('../replies');
-const { isCrowded } = require('../observed');
-const { tryCommands } = require('./canary');
+const { isNearMaxClients } = require('../server-state');
+const { tryCommands } = require('./command-test');
 const { ask, dial, nodeAccess, roundTrip, tally } = require('../dial');
 const { infoWhileLoading } = require('./loading');
-const { collectMove } = require('./move');
+const { collectMigration } = require('./migration');
 
 /** @typedef {import('../types').NodeFacts} NodeFacts */
 
 /** @param {string | undefined} value */
-const number = (value) => (value === undefined || value === '' ? undefined : Number(value));
+const toNumber = (value) => (value === undefined || value === '' ? undefined : Number(value));
 
 /** @param {string | undefined} value */
-const yes = (value) => (value === undefined ? undefined : value === 'yes' || value === '1');
+const toBoolean = (value) => (value === undefined ? undefined : value === 'yes' || value === '1');
 
 /** @param {Record<string, string>} info @returns {NodeFacts['replicas']} */
 function replicasIn(info) {
@@ -36,22 +36,22 @@ function factsOfInfo(info) {
     flavour: info.valkey_version ? 'Valkey' : 'Redis',
     follows: info.master_host && toText({ host: info.master_host, port: info.master_port }),
     link: info.master_link_status,
-    offset: number(info.slave_repl_offset ?? info.master_repl_offset),
+    offset: toNumber(info.slave_repl_offset ?? info.master_repl_offset),
     replicas: info.role === 'master' ? replicasIn(info) : undefined,
-    loading: yes(info.loading),
-    loadingLeft: number(info.loading_eta_seconds),
-    loadedPercent: number(info.loading_loaded_perc),
-    syncing: yes(info.master_sync_in_progress),
-    cluster: yes(info.cluster_enabled),
-    maxmemory: number(info.maxmemory),
-    usedMemory: number(info.used_memory),
+    loading: toBoolean(info.loading),
+    loadingLeft: toNumber(info.loading_eta_seconds),
+    loadedPercent: toNumber(info.loading_loaded_perc),
+    syncing: toBoolean(info.master_sync_in_progress),
+    cluster: toBoolean(info.cluster_enabled),
+    maxmemory: toNumber(info.maxmemory),
+    usedMemory: toNumber(info.used_memory),
     policy: info.maxmemory_policy,
-    evicted: number(info.evicted_keys),
-    appendOnly: yes(info.aof_enabled),
+    evicted: toNumber(info.evicted_keys),
+    appendOnly: toBoolean(info.aof_enabled),
     lastSave: info.rdb_last_bgsave_status,
     lastAppend: info.aof_last_write_status,
-    clients: number(info.connected_clients),
-    maxClients: number(info.maxclients)
+    clients: toNumber(info.connected_clients),
+    maxClients: toNumber(info.maxclients)
   };
 }
 
@@ -61,7 +61,7 @@ function factsOfInfo(info) {
  * @param {Record<string, string>} info
  */
 function minReplicas(config, info) {
-  const configured = number(config['min-replicas-to-write'] ?? config['min-slaves-to-write']);
+  const configured = toNumber(config['min-replicas-to-write'] ?? config['min-slaves-to-write']);
   if (configured !== undefined) return configured;
   return info.role === 'master' && info.min_slaves_good_slaves === undefined ? 0 : undefined;
 }
@@ -92,24 +92,24 @@ async function readClock(client, unseen) {
 }
 
 /** @param {any} client @param {string[]} unseen */
-async function readHolders(client, unseen) {
+async function countClients(client, unseen) {
   const list = String(await ask(client, unseen, 'client', 'list'));
   const clients = [...list.matchAll(/ addr=(\S+):\d+ .*? name=(\S*)/g)];
   return tally(clients.map(([, host, name]) => (name ? `${host} (${name})` : host)));
 }
 
 /** The id of no connection. */
-const NOBODY = String(Number.MAX_SAFE_INTEGER);
+const UNUSED_CLIENT_ID = String(Number.MAX_SAFE_INTEGER);
 
 /**
  * The client asks a replaced master about unanswered commands, and needs these permissions for that.
  * @param {any} client
  * @returns {Promise<string[]>} what the ACL denies of that
  */
-async function deniedAtParting(client) {
+async function deniedClientCommands(client) {
   /** @type {string[]} */
   const denied = [];
-  for (const action of ['list', 'kill']) await ask(client, denied, 'client', action, 'id', NOBODY);
+  for (const action of ['list', 'kill']) await ask(client, denied, 'client', action, 'id', UNUSED_CLIENT_ID);
   return denied;
 }
 
@@ -122,7 +122,7 @@ async function examine(client, canWrite) {
   /** @type {string[]} */
   const unseen = [];
   const rtt = await roundTrip(client).catch(() => undefined);
-  const [clock, config, said, user, text] = await Promise.all([
+  const [clock, config, roleReply, user, text] = await Promise.all([
     readClock(client, unseen),
     readConfig(client, unseen),
     ask(client, unseen, 'role'),
@@ -130,7 +130,7 @@ async function examine(client, canWrite) {
     ask(client, unseen, 'info')
   ]);
   const info = parseInfo(text);
-  const role = roleIn(said) ?? info.role;
+  const role = roleIn(roleReply) ?? info.role;
   // If the ACL denies both ROLE and INFO, a write shows whether the node is a master.
   const isTried = canWrite && (role === 'master' || role === undefined);
   const tried = isTried ? await tryCommands(client) : { denied: [] };
@@ -143,8 +143,8 @@ async function examine(client, canWrite) {
     minReplicas: minReplicas(config, info),
     snapshots: config.save === undefined ? undefined : config.save !== '',
     ...tried,
-    deniedAtParting: isTried ? await deniedAtParting(client) : undefined,
-    holders: isCrowded(factsOfInfo(info)) ? await readHolders(client, unseen) : undefined,
+    deniedAtParting: isTried ? await deniedClientCommands(client) : undefined,
+    holders: isNearMaxClients(factsOfInfo(info)) ? await countClients(client, unseen) : undefined,
     unseen: [...new Set(unseen)]
   };
 }
@@ -165,7 +165,7 @@ async function collectNode(address, options, expected) {
   if (!client) return { ...known, denied: [], unseen: [] };
   try {
     const facts = await examine(client, expected !== 'replica');
-    const move = facts.write === 'OK' ? await collectMove(client, address, options) : undefined;
+    const move = facts.write === 'OK' ? await collectMigration(client, address, options) : undefined;
     return { ...known, ...facts, move };
   } finally {
     client.disconnect();

@@ -17,13 +17,13 @@ const toInstances = (list) =>
   Array.isArray(list) ? instancesIn(list).filter(({ ip, port }) => ip && isPort(port)) : undefined;
 
 /** How long ago it answered a PING, ms. @param {Record<string, string>} instance */
-const silenceOf = (instance) => Number(instance['last-ok-ping-reply']);
+const lastPingAge = (instance) => Number(instance['last-ok-ping-reply']);
 
 /** @param {unknown} reply of SENTINEL MASTER @returns {SentinelFacts['master']} undefined for what no Sentinel says */
 function masterFacts(reply) {
   const master = toObject(reply);
   const numbers = {
-    silence: silenceOf(master),
+    silence: lastPingAge(master),
     epoch: Number(master['config-epoch']),
     quorum: Number(master.quorum),
     downAfter: Number(master['down-after-milliseconds']),
@@ -98,12 +98,12 @@ async function groupFacts(client, name, denied) {
       address: addressOf(peer),
       id: peer.runid,
       flags: flagsOf(peer),
-      silence: silenceOf(peer)
+      silence: lastPingAge(peer)
     })),
     replicas: toInstances(replicas)?.map((replica) => ({
       address: addressOf(replica),
       flags: flagsOf(replica),
-      silence: silenceOf(replica),
+      silence: lastPingAge(replica),
       priority: Number(replica['slave-priority']),
       link: replica['master-link-status']
     }))
@@ -115,7 +115,7 @@ async function groupFacts(client, name, denied) {
  * @param {string} name
  * @returns {Promise<Partial<SentinelFacts> & {denied: string[]}>}
  */
-async function interview(client, name) {
+async function examine(client, name) {
   /** @type {string[]} */
   const denied = [];
   const role = roleIn(await ask(client, denied, 'role'));
@@ -147,7 +147,7 @@ async function collectSentinel(address, options, configured) {
   const known = { address: toText(address), configured, reach };
   if (!client) return { ...known, denied: [] };
   try {
-    return { ...known, ...(await interview(client, options.name)) };
+    return { ...known, ...(await examine(client, options.name)) };
   } finally {
     client.disconnect();
   }

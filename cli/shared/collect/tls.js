@@ -5,7 +5,7 @@ const net = require('node:net');
 const tls = require('node:tls');
 const { fromText, translated } = require('../address');
 
-const LIMIT = 2000;
+const TIMEOUT_MS = 2000;
 const DAY_MS = 86_400_000;
 
 /** @param {any} name of a certificate @returns {string | undefined} */
@@ -78,7 +78,7 @@ function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, na
       settle({ failure: /** @type {Error} */ (error).message });
       return;
     }
-    socket.setTimeout(LIMIT, () => settle({ failure: `no handshake within ${LIMIT} ms` }));
+    socket.setTimeout(TIMEOUT_MS, () => settle({ failure: `no handshake within ${TIMEOUT_MS} ms` }));
     socket.once('error', (/** @type {any} */ error) => settle({ failure: error.code ?? error.message }));
     socket.once('secureConnect', () => {
       try {

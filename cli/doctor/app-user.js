@@ -6,7 +6,7 @@ const fs = require('node:fs');
 const { fromText } = require('../shared/address');
 const { withEnvFiles } = require('./running-app');
 const { collect } = require('../shared/collect');
-const { tryCommandsOf } = require('../shared/collect/canary');
+const { tryCommandsOf } = require('../shared/collect/command-test');
 const { dial, nodeAccess } = require('../shared/dial');
 
 /** The names in docs/operations. */

@@ -3,8 +3,8 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { exitCode, runChecks, verdict } = require('../../cli/shared/checks');
-const { judgePlannedFailover } = require('../../cli/doctor/failover-findings');
-const { toText } = require('../../cli/doctor/show/text');
+const { checkPlannedFailover } = require('../../cli/doctor/failover-findings');
+const { toText } = require('../../cli/doctor/report');
 const { coloursFor } = require('../../cli/terminal/colours');
 const { healthyFacts, standaloneFacts } = require('../support/doctor-facts');
 const { NODE_CASES, STANDALONE_CASES } = require('../support/doctor-node-cases');
@@ -14,7 +14,7 @@ const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');
  * @param {() => import('../../cli/shared/types').Facts} healthy
  * @param {Record<string, any[]>} cases
  */
-function judgeEach(healthy, cases) {
+function checkEach(healthy, cases) {
   for (const [title, [change, ...expected]] of Object.entries(cases)) {
     it(title, () => {
       const facts = healthy();
@@ -45,7 +45,7 @@ for (const [what, healthy, survives, cases] of [
       assert.deepEqual([problemsIn(facts), exitCode(runChecks(facts))], [[], 0]);
       assert.deepEqual(verdict(facts, runChecks(facts)), { works: true, survives });
     });
-    for (const some of cases) judgeEach(healthy, some);
+    for (const some of cases) checkEach(healthy, some);
   });
 }
 
@@ -90,7 +90,7 @@ describe('what the doctor makes of a planned failover', () => {
   };
   for (const [title, [change, expected]] of Object.entries(cases)) {
     it(title, () => {
-      const findings = judgePlannedFailover(/** @type {any} */ ({ ...calm, .../** @type {any} */ (change) }));
+      const findings = checkPlannedFailover(/** @type {any} */ ({ ...calm, .../** @type {any} */ (change) }));
       assert.deepEqual(
         findings.map(({ level, id }) => `${level} ${id}`),
         expected

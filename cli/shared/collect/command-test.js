@@ -56,8 +56,8 @@ function everyCommand(key) {
  * What the ACL denies though it allows the command, as Redis and Valkey say it: `... permissions to access one of
  * the keys used as arguments`, `No permissions to access a key`, `No permissions to access database`.
  */
-const KEY = /permissions to access .*\bkeys?\b/;
-const DATABASE = /permissions to access database/;
+const KEY_DENIED = /permissions to access .*\bkeys?\b/;
+const DATABASE_DENIED = /permissions to access database/;
 
 /** @typedef {{name: string, reply?: unknown, error?: any}} Outcome */
 
@@ -82,7 +82,7 @@ const REFUSES_WRITES = /^(?:OOM|MISCONF|NOREPLICAS|READONLY)$/;
  * @param {Outcome[]} outcomes that of SET first, that of GET behind it
  * @returns {string} OK, or why what the apps write is not there
  */
-function writeIn(outcomes) {
+function writeResult(outcomes) {
   const [set, get] = outcomes;
   const refused = set.error ? set : outcomes.find(({ error }) => REFUSES_WRITES.test(error?.code));
   if (refused) return refused.error.message;
@@ -125,14 +125,16 @@ async function tryCommandsOf(client, user) {
 function factsOf(outcomes) {
   const refused = outcomes.filter(({ error }) => isDenied(error));
   const mentions = (/** @type {RegExp} */ what) => refused.some(({ error }) => what.test(error.message));
-  const denied = refused.filter(({ error }) => !KEY.test(error.message) && !DATABASE.test(error.message));
+  const denied = refused.filter(
+    ({ error }) => !KEY_DENIED.test(error.message) && !DATABASE_DENIED.test(error.message)
+  );
   const failed = outcomes.filter(({ error }) => error && !isDenied(error));
   return {
     denied: namesIn(denied),
-    keysDenied: mentions(KEY),
-    databaseDenied: mentions(DATABASE),
+    keysDenied: mentions(KEY_DENIED),
+    databaseDenied: mentions(DATABASE_DENIED),
     failed: failed.length > 0 ? { names: namesIn(failed), message: failed[0].error.message } : undefined,
-    write: writeIn(outcomes)
+    write: writeResult(outcomes)
   };
 }
 

@@ -3,11 +3,11 @@
 const { PAGE } = require('../migration');
 const { consequenceIf, findingsAbout } = require('../finding');
 
-const { warning, fragile } = findingsAbout('failover');
+const { warning, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
-/** @typedef {import('../collect/move').MoveFacts} MoveFacts */
+/** @typedef {import('../collect/migration').MigrationFacts} MigrationFacts */
 /**
  * @typedef {{state: string, next: string, blocks?: boolean, explains?: string[]}} Stage
  *   `blocks`: there can be no failover; `explains`: ids of the findings that the next step ends
@@ -18,12 +18,12 @@ const { warning, fragile } = findingsAbout('failover');
  * @param {Finding[]} findings
  * @returns {string[]} lines for the report on one Redis that works
  */
-const wayToThree = ({ works, survives }, findings) =>
+const migrationHint = ({ works, survives }, findings) =>
   works && survives === null && !findings.some(({ id }) => id === 'move-unfinished')
     ? ['', `From one Redis to three, while calls go on: ${PAGE}`]
     : [];
 
-/** @param {Facts} facts @param {MoveFacts} move @returns {Stage} while the old Redis is the master */
+/** @param {Facts} facts @param {MigrationFacts} move @returns {Stage} while the old Redis is the master */
 function beforeFailover({ sentinels, nodes }, { from, left }) {
   const replicas = sentinels.flatMap((sentinel) => sentinel.replicas ?? []);
   // Until a Sentinel has heard from a replica, it assumes the usual priority.
@@ -71,7 +71,7 @@ function afterFailover({ nodes }, from) {
   return { state: `the old Redis ${from} is gone`, next: 'redis-native move forget', explains };
 }
 
-/** @param {Facts} facts @param {import('../types').NodeFacts} master @param {MoveFacts} move @returns {Stage} */
+/** @param {Facts} facts @param {import('../types').NodeFacts} master @param {MigrationFacts} move @returns {Stage} */
 function stageOf(facts, { address, replicas = [] }, move) {
   const { from, left } = move;
   if (facts.configuration.mode === 'standalone') {
@@ -92,15 +92,15 @@ function stageOf(facts, { address, replicas = [] }, move) {
  * @param {Finding[]} findings
  * @returns {Finding[]}
  */
-function withMove(facts, findings) {
+function withMigration(facts, findings) {
   const master = facts.nodes.find(({ move }) => move);
   if (!master?.move) return findings;
   const { state, next, blocks, explains = [] } = stageOf(facts, master, master.move);
   const [text, advice] = [`on the way to three servers: ${state}`, `Next: ${next}. See ${PAGE}`];
   return [
-    blocks ? fragile('move-unfinished', text, advice) : warning('move-unfinished', text, advice),
+    blocks ? failoverFailure('move-unfinished', text, advice) : warning('move-unfinished', text, advice),
     ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
   ];
 }
 
-module.exports = { wayToThree, withMove };
+module.exports = { migrationHint, withMigration };

@@ -3,8 +3,8 @@
 const { escapeControlChars } = require('../../../lib/escape-control-chars');
 const { paragraph } = require('../../terminal/text');
 const { counted } = require('../../shared/finding');
-const { wayToThree } = require('../../shared/checks/move');
-const { statementsOf } = require('./statements');
+const { migrationHint } = require('../../shared/checks/migration');
+const { mergeSimilar } = require('./merge-similar');
 
 /** @typedef {import('../../shared/types').Finding} Finding */
 /** @typedef {import('../../terminal/colours').Colours} Colours */
@@ -32,13 +32,13 @@ const LEVELS = {
 const LABEL_WIDTH = 'WARNING  '.length;
 
 /** @param {string} text @param {import('../../shared/types').Level} level @param {Colours} colours @returns {string} */
-function stated(text, level, colours) {
+function findingText(text, level, colours) {
   const { label, colour } = LEVELS[level];
   return paragraph(text, label.padEnd(LABEL_WIDTH)).replace(label, colours[colour](label));
 }
 
 /** @param {string} advice @param {Colours} colours @returns {string} */
-function advised(advice, colours) {
+function adviceText(advice, colours) {
   const lines = paragraph(advice, `${' '.repeat(LABEL_WIDTH)}-> `).split('\n');
   return lines.map(colours.dim).join('\n');
 }
@@ -58,8 +58,8 @@ function linesOf(findings, colours) {
   }
   return [...groups.values()].flatMap((group) => {
     const [{ advice }] = group;
-    const lines = statementsOf(group).map(({ text, level }) => stated(text, level, colours));
-    return advice ? [...lines, advised(advice, colours)] : lines;
+    const lines = mergeSimilar(group).map(({ text, level }) => findingText(text, level, colours));
+    return advice ? [...lines, adviceText(advice, colours)] : lines;
   });
 }
 
@@ -67,7 +67,7 @@ function linesOf(findings, colours) {
 const isProblem = ({ level, consequence }) => level !== 'ok' && !consequence;
 
 /** Warnings about how a deployment was built. They were as true yesterday, so they are not why somebody asks today. */
-const STANDING = new Set(
+const DESIGN_WARNINGS = new Set(
   (
     'down-after-long down-after-short even-sentinels eviction min-replicas-tight no-password no-persistence ' +
     'parting-denied password-not-needed quorum-of-one role-unknown round-trip sentinel-no-password sentinel-polled ' +
@@ -79,11 +79,11 @@ const STANDING = new Set(
 /** @param {Finding} problem @returns {number} the lower, the likelier it is the cause of the trouble */
 function rank({ id, level, concerns }) {
   if (level === 'failure') return concerns === 'work' ? 0 : 1;
-  return STANDING.has(id) ? 3 : 2;
+  return DESIGN_WARNINGS.has(id) ? 3 : 2;
 }
 
 /** @param {Verdict} verdict */
-function answer({ works, survives }) {
+function verdictText({ works, survives }) {
   if (!works) return 'jambonz does not work with this Redis.';
   if (survives === null) return 'jambonz works with this Redis. Without Sentinels, it stops when Redis does.';
   return `jambonz works with this Redis, ${survives ? 'and would survive' : 'but would not survive'} a failover.`;
@@ -117,11 +117,11 @@ function details(findings, variables, colours) {
 function toText({ findings, variables, verdict }, colours, { verbose } = {}) {
   const problems = findings.filter(isProblem).sort((a, b) => rank(a) - rank(b));
   const colour = verdict.works && verdict.survives !== false ? colours.bold : colours.red;
-  const lines = paragraph(answer(verdict)).split('\n').map(colour);
+  const lines = paragraph(verdictText(verdict)).split('\n').map(colour);
   const examined = findings.find(({ id }) => id === 'configuration');
   if (examined) lines.push(paragraph(`Examined: ${examined.text}.`));
   if (problems.length > 0) lines.push('', ...linesOf(problems, colours));
-  lines.push(...wayToThree(verdict, findings).map((text) => paragraph(text)));
+  lines.push(...migrationHint(verdict, findings).map((text) => paragraph(text)));
   const rest = findings.filter((finding) => !isProblem(finding));
   if (verbose) return [...lines, ...details(rest, variables, colours)].join('\n');
   const well = rest.filter(({ level }) => level === 'ok').length;

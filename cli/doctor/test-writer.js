@@ -13,7 +13,7 @@ const EXPIRY_SECONDS = 600;
  * @template T
  * @param {any} client
  * @param {() => Promise<T>} action
- * @returns {Promise<T & ReturnType<typeof account>>} its result, and what became of the writes
+ * @returns {Promise<T & ReturnType<typeof summarize>>} its result, and what became of the writes
  */
 async function whileWriting(client, action) {
   const key = `jambonz:doctor:${randomUUID()}`;
@@ -37,14 +37,14 @@ async function whileWriting(client, action) {
   const entries = await Promise.all(writes);
   const items = await client.lrange(key, 0, -1);
   await client.del(key);
-  return { ...result, ...account(entries, items) };
+  return { ...result, ...summarize(entries, items) };
 }
 
 /**
  * @param {Entry[]} entries
  * @param {string[]} items in the list, in the end
  */
-function account(entries, items) {
+function summarize(entries, items) {
   /** @type {Record<string, number>} */
   const failed = {};
   for (const { code } of entries) if (code) failed[code] = (failed[code] ?? 0) + 1;

@@ -1,7 +1,7 @@
 'use strict';
 
 const { fromText } = require('../address');
-const { DOCS, placeOf } = require('../docs');
+const { DOCS, errorCodeUrl } = require('../docs');
 const { messageWithCode } = require('../../../lib/errors');
 
 /** @typedef {import('../types').Reach} Reach */
@@ -44,12 +44,12 @@ const TLS_ADVICE = /** @type {Array<[RegExp, string]>} */ ([
 
 /**
  * @param {string} message of the error
- * @param {boolean} isBlamed a finding about TLS says more
+ * @param {boolean} isTlsFailure a finding about TLS says more
  */
-function tlsAdvice(message, isBlamed) {
+function tlsAdvice(message, isTlsFailure) {
   const [, advice] = TLS_ADVICE.find(([pattern]) => pattern.test(message)) ?? [];
   if (advice) return advice;
-  return isBlamed
+  return isTlsFailure
     ? 'Under TLS stands which check failed.'
     : `Which certificates are of use: ${DOCS}/operations.md`;
 }
@@ -74,14 +74,14 @@ const WHOSE =
   'Were two passwords exchanged? JAMBONES_REDIS_SENTINEL_PASSWORD is for the data nodes, JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD for the Sentinels.';
 
 /** Errors without an answer from the address, which may be wrong. */
-const NOWHERE = /^(?:ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)$/;
+const UNREACHABLE_CODE = /^(?:ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)$/;
 
 /** @param {import('../types').SentinelFacts[]} sentinels @returns {boolean} none answers, not even with a refusal */
-const areGone = (sentinels) =>
-  sentinels.length > 0 && sentinels.every(({ reach }) => NOWHERE.test(reach.code ?? ''));
+const areAllUnreachable = (sentinels) =>
+  sentinels.length > 0 && sentinels.every(({ reach }) => UNREACHABLE_CODE.test(reach.code ?? ''));
 
-/** @param {import('../types').Holder[]} holders */
-const holdersText = (holders) =>
+/** @param {import('../types').ConnectionCount[]} holders */
+const connectionCountsText = (holders) =>
   holders
     .slice(0, 5)
     .map(({ name, count }) => `${count} of ${name}`)
@@ -101,7 +101,7 @@ const FAILOVER_NEAR = 'A failover is under way, or near. Run this again in half 
  * @param {boolean} isFailoverNear
  * @returns {string} when SENTINEL RESET is of use
  */
-const forgetting = (whom, isFailoverNear) =>
+const resetAdvice = (whom, isFailoverNear) =>
   isFailoverNear
     ? 'No SENTINEL RESET now: it forgets the replicas, too, and the failover with them.'
     : `If ${whom} is gone for good, SENTINEL RESET on each Sentinel forgets it.`;
@@ -112,13 +112,13 @@ const forgetting = (whom, isFailoverNear) =>
  * @param {'standalone' | 'sentinel' | 'server'} about.credentials which variables count
  * @param {boolean} about.given a password is configured
  * @param {boolean} about.speaksTls
- * @param {boolean} about.isBlamed a finding about TLS says more
+ * @param {boolean} about.isTlsFailure a finding about TLS says more
  * @param {string} [about.announcedBy] the directive with the address, if Sentinels reach the server all the same
  * @param {string} about.address
  * @param {boolean} [about.isHostReached] a Sentinel on the same host answers, so the address is right
  */
-function reachAdvice({ code = '', message = '', dropped, holders }, about) {
-  const { address, credentials, given, speaksTls, isBlamed, announcedBy, isHostReached } = about;
+function connectionAdvice({ code = '', message = '', dropped, holders }, about) {
+  const { address, credentials, given, speaksTls, isTlsFailure, announcedBy, isHostReached } = about;
   if (holders) {
     return `Stop one app first, the one with the most connections: until then no command gets in. On the server, "ss -tn src :${fromText(address).port}" lists all of them. Then raise maxclients, and the limit of open files with it.`;
   }
@@ -130,7 +130,7 @@ function reachAdvice({ code = '', message = '', dropped, holders }, about) {
   if (/does the server hang/.test(message)) {
     return 'Its machine accepts connections, but the process does not answer: see its load, its log and its disk. If it stays so, restart it.';
   }
-  if (announcedBy && NOWHERE.test(code) && !/TLS handshake/.test(message)) {
+  if (announcedBy && UNREACHABLE_CODE.test(code) && !/TLS handshake/.test(message)) {
     const wall = isHostReached ? 'a firewall rejects this machine, or ' : '';
     return `It runs, and the Sentinels reach it: ${wall}the address that it announces leads nowhere from here. ${announcing(announcedBy)} If it has stopped at this very moment, run this again.`;
   }
@@ -142,12 +142,12 @@ function reachAdvice({ code = '', message = '', dropped, holders }, about) {
     const advice = credentialAdvice(message, CREDENTIALS[credentials], given);
     return credentials === 'standalone' || /NOPERM/.test(message) ? advice : `${advice} ${WHOSE}`;
   }
-  if (code === 'ERR_REDIS_TLS' || /TLS handshake/.test(message)) return tlsAdvice(message, isBlamed);
+  if (code === 'ERR_REDIS_TLS' || /TLS handshake/.test(message)) return tlsAdvice(message, isTlsFailure);
   if (/\bBUSY\b/.test(message)) return END_SCRIPT;
   if (/protected mode/.test(message)) {
     return 'It lets other machines in only with a password: set requirepass on it, and the same for the apps.';
   }
-  return ADVICE[code] ?? `What the code means: ${placeOf(code)}`;
+  return ADVICE[code] ?? `What the code means: ${errorCodeUrl(code)}`;
 }
 
 /**
@@ -155,12 +155,12 @@ function reachAdvice({ code = '', message = '', dropped, holders }, about) {
  * @param {Reach} reach that failed
  * @param {string[]} speaksTls addresses of servers that were dialled without TLS
  */
-function reachText(address, { message = '', code, dropped, holders }, speaksTls) {
+function connectionErrorText(address, { message = '', code, dropped, holders }, speaksTls) {
   if (holders) {
     const cause = /TLS/.test(message)
       ? 'it closes new connections at once, as a server with TLS does when maxclients is reached'
       : 'maxclients is reached';
-    const seen = holders.length > 0 ? holdersText(holders) : 'none';
+    const seen = holders.length > 0 ? connectionCountsText(holders) : 'none';
     return `${cause}. Connections that this machine sees: ${seen}`;
   }
   if (dropped) return `packets from ${dropped.from} get no answer, and no refusal (${code})`;
@@ -177,11 +177,11 @@ const rounded = (ms) => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
 
 module.exports = {
   FAILOVER_NEAR,
-  NOWHERE,
-  areGone,
-  forgetting,
-  holdersText,
-  reachAdvice,
-  reachText,
+  UNREACHABLE_CODE,
+  areAllUnreachable,
+  resetAdvice,
+  connectionCountsText,
+  connectionAdvice,
+  connectionErrorText,
   rounded
 };

@@ -3,24 +3,25 @@
 // What a Sentinel reports about the master, its replicas and other Sentinels. Flags are compared as a
 // whole: `master_down` on a replica does not mean that the replica is down.
 
-/** @typedef {import('./types').Observed} Observed */
+/** @typedef {import('./types').MonitoredInstance} MonitoredInstance */
 /** @typedef {import('./types').SentinelFacts} SentinelFacts */
 /** @typedef {import('./types').ReplicaFacts} ReplicaFacts */
 
-const LOST = new Set(['s_down', 'o_down', 'disconnected']);
-const CHANGING = new Set(['failover_in_progress', 'force_failover', 'coordinated_failover']);
+const DOWN_FLAGS = new Set(['s_down', 'o_down', 'disconnected']);
+const FAILOVER_FLAGS = new Set(['failover_in_progress', 'force_failover', 'coordinated_failover']);
 
 /** Sentinels send a PING each second. */
-const SILENCE_MS = 2000;
+const MAX_PING_AGE_MS = 2000;
 
-/** @param {Pick<Observed, 'flags'>} instance @returns {boolean} the Sentinel does not reach it */
-const isLost = ({ flags }) => flags.some((flag) => LOST.has(flag));
+/** @param {Pick<MonitoredInstance, 'flags'>} instance @returns {boolean} the Sentinel does not reach it */
+const isLost = ({ flags }) => flags.some((flag) => DOWN_FLAGS.has(flag));
 
-/** @param {Observed} instance @returns {boolean} it has answered the Sentinel just now */
-const isHeard = (instance) => !isLost(instance) && instance.silence < SILENCE_MS;
+/** @param {MonitoredInstance} instance @returns {boolean} it has answered the Sentinel just now */
+const isResponding = (instance) => !isLost(instance) && instance.silence < MAX_PING_AGE_MS;
 
-/** @param {Observed} master @returns {string[]} flags that speak of a failover, under way or near */
-const signsOfFailover = ({ flags }) => flags.filter((flag) => LOST.has(flag) || CHANGING.has(flag));
+/** @param {MonitoredInstance} master @returns {string[]} flags that speak of a failover, under way or near */
+const signsOfFailover = ({ flags }) =>
+  flags.filter((flag) => DOWN_FLAGS.has(flag) || FAILOVER_FLAGS.has(flag));
 
 /** @param {SentinelFacts[]} sentinels @returns {boolean} */
 const isFailoverNear = (sentinels) =>
@@ -29,8 +30,8 @@ const isFailoverNear = (sentinels) =>
 /** @param {SentinelFacts} sentinel @returns {(replica: ReplicaFacts) => boolean} whether it may promote a replica */
 function candidateFor({ master }) {
   // If the master is down, the link of each replica is down, and replicas can still be promoted.
-  const linksCount = !master || !isLost(master);
-  return (replica) => !isLost(replica) && replica.priority > 0 && (replica.link === 'ok' || !linksCount);
+  const needsLink = !master || !isLost(master);
+  return (replica) => !isLost(replica) && replica.priority > 0 && (replica.link === 'ok' || !needsLink);
 }
 
 /**
@@ -43,11 +44,11 @@ function isReachedBySentinels(sentinels, address) {
     ...(master && names === address ? [master] : []),
     ...[...replicas, ...peers].filter((instance) => instance.address === address)
   ]);
-  return seen.length > 0 && seen.every(isHeard);
+  return seen.length > 0 && seen.every(isResponding);
 }
 
 /** @param {Partial<import('./types').NodeFacts>} node */
-const isCrowded = ({ clients = 0, maxClients = 0 }) => maxClients > 0 && clients > maxClients * 0.8;
+const isNearMaxClients = ({ clients = 0, maxClients = 0 }) => maxClients > 0 && clients > maxClients * 0.8;
 
 /** Without the right to INFO, the errors tell. @param {import('./types').NodeFacts} node */
 const isCluster = ({ cluster, failed }) =>
@@ -56,7 +57,7 @@ const isCluster = ({ cluster, failed }) =>
 module.exports = {
   candidateFor,
   isCluster,
-  isCrowded,
+  isNearMaxClients,
   isFailoverNear,
   isLost,
   isReachedBySentinels,

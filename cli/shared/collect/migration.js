@@ -4,7 +4,7 @@ const { fromText, translated } = require('../address');
 const { KEY, TLS_ABOVE, connectionsOf, hasOldLogin, isPlainApp, whoIs } = require('../migration');
 
 /**
- * @typedef {object} MoveFacts of a master on the way from one Redis to three
+ * @typedef {object} MigrationFacts of a master on the way from one Redis to three
  * @property {string} [from] address of the old Redis; without it, only TLS is left
  * @property {string[]} left who still has the old variables, or plain text
  */
@@ -13,9 +13,9 @@ const { KEY, TLS_ABOVE, connectionsOf, hasOldLogin, isPlainApp, whoIs } = requir
  * @param {any} client of the master
  * @param {string} address as announced
  * @param {any} options of the app
- * @returns {Promise<MoveFacts | undefined>}
+ * @returns {Promise<MigrationFacts | undefined>}
  */
-async function collectMove(client, address, { tls, natMap }) {
+async function collectMigration(client, address, { tls, natMap }) {
   const { host, port } = fromText(address);
   const mapped = translated({ host, port }, natMap);
   try {
@@ -29,4 +29,4 @@ async function collectMove(client, address, { tls, natMap }) {
   }
 }
 
-module.exports = { collectMove };
+module.exports = { collectMigration };

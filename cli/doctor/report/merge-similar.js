@@ -19,7 +19,7 @@ function difference({ words: own, at }, words) {
  * @param {Finding[]} findings
  * @returns {{text: string, level: import('../../shared/types').Level}[]}
  */
-function statementsOf(findings) {
+function mergeSimilar(findings) {
   /** @type {Statement[]} */
   const statements = [];
   for (const { text, level } of findings) {
@@ -40,4 +40,4 @@ function statementsOf(findings) {
   });
 }
 
-module.exports = { statementsOf };
+module.exports = { mergeSimilar };

@@ -30,7 +30,7 @@ function distinct(sentinels) {
  * @param {SentinelFacts} sentinel
  * @returns {Promise<(peer: import('../types').PeerFacts) => boolean>} whether a peer is this Sentinel
  */
-async function recogniser({ address, id }) {
+async function peerMatcher({ address, id }) {
   const { host, port } = fromText(address);
   const addresses = [host, ...(await addressesOf(host))].map((one) => toText({ host: one, port }));
   return (peer) => peer.id === id || addresses.includes(peer.address);
@@ -41,13 +41,13 @@ async function recogniser({ address, id }) {
  * @param {SentinelFacts[]} named
  * @param {(one: SentinelFacts, other: SentinelFacts) => boolean} knows
  */
-function strangersAmong(named, knows) {
-  const informed = named.filter(({ names, peers }) => names && peers);
-  const groups = informed.map((one) =>
+function foreignSentinels(named, knows) {
+  const monitoring = named.filter(({ names, peers }) => names && peers);
+  const groups = monitoring.map((one) =>
     named.filter((other) => other.names === one.names || knows(one, other) || knows(other, one))
   );
   const [largest] = groups.toSorted((a, b) => b.length - a.length);
-  return informed.filter((one, i) => !largest.includes(one) && groups[i].length < largest.length);
+  return monitoring.filter((one, i) => !largest.includes(one) && groups[i].length < largest.length);
 }
 
 /**
@@ -57,19 +57,19 @@ function strangersAmong(named, knows) {
 async function collectGroup(options) {
   const ask = (/** @type {boolean} */ configured) => (/** @type {import('../types').Address} */ address) =>
     collectSentinel(address, options, configured);
-  const named = distinct(await Promise.all(options.sentinels.map(ask(true))));
-  const recognisers = await Promise.all(named.map(recogniser));
-  const is = (/** @type {SentinelFacts} */ one) => recognisers[named.indexOf(one)];
-  const strangers = strangersAmong(named, ({ peers = [] }, other) => peers.some(is(other)));
-  const members = named.filter((one) => !strangers.includes(one));
+  const listed = distinct(await Promise.all(options.sentinels.map(ask(true))));
+  const matchers = await Promise.all(listed.map(peerMatcher));
+  const matcherOf = (/** @type {SentinelFacts} */ one) => matchers[listed.indexOf(one)];
+  const strangers = foreignSentinels(listed, ({ peers = [] }, other) => peers.some(matcherOf(other)));
+  const members = listed.filter((one) => !strangers.includes(one));
   const peers = members.flatMap(({ peers = [] }) => peers);
-  const unnamed = peers
-    .filter((peer) => !recognisers.some((isIt) => isIt(peer)))
+  const unlisted = peers
+    .filter((peer) => !matchers.some((matches) => matches(peer)))
     .map(({ address }) => address);
-  const others = await Promise.all([...new Set(unnamed)].map(fromText).map(ask(false)));
+  const others = await Promise.all([...new Set(unlisted)].map(fromText).map(ask(false)));
   // If one of their peers is down, too, it may be the same one under another name.
   if (peers.length > 0 && others.every(({ reach }) => reach.ok))
-    for (const one of members) if (!one.reach.ok && !peers.some(is(one))) one.unknownToOthers = true;
+    for (const one of members) if (!one.reach.ok && !peers.some(matcherOf(one))) one.unknownToOthers = true;
   return { sentinels: [...members, ...others], strangers };
 }
 
