@@ -5,8 +5,8 @@
 
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { wallNow } = require('../__test__/chaos/clock');
-const { Ledger } = require('../__test__/chaos/worker/load');
+const { wallNow } = require('../scripts/workload/clock');
+const { Ledger } = require('../scripts/workload/ledger');
 const { serve, tell } = require('../scripts/worker');
 const { APPS } = require('./calls');
 
@@ -94,7 +94,7 @@ class App extends Ledger {
   }
 
   /**
-   * @param {import('../__test__/chaos/types').Kind} kind
+   * @param {import('../scripts/workload/types').Kind} kind
    * @param {string} id
    * @param {() => Promise<any>} issue
    */

@@ -24,7 +24,7 @@ const DOWN_AFTER_MS = 1000;
  */
 async function startOwn(say) {
   // Not at the top: with a Redis in the environment nothing needs to be found or installed.
-  const { finalState } = require('../__test__/chaos/final-state');
+  const { finalState } = require('../scripts/workload/final-state');
   const { findRedis } = require('../scripts/servers/redis-binary');
   const { startCluster } = require('../scripts/servers/sentinel-cluster');
   const { server, version, flavour } = await findRedis({ log: say });

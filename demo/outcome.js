@@ -2,9 +2,9 @@
 
 // What became of the calls of the apps, under the names that --json prints.
 
-const { firstWriteAfter, judge } = require('../__test__/chaos/oracle');
+const { firstWriteAfter, judge } = require('../scripts/workload/oracle');
 
-/** @import { Entry, Ledger } from '../__test__/chaos/types' */
+/** @import { Entry, Ledger } from '../scripts/workload/types' */
 
 /** The longest time without an acknowledged write, one that still lasts included. @param {Ledger} ledger */
 function longestGap({ entries, stoppedAt }) {

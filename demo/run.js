@@ -3,8 +3,8 @@
 const { once } = require('node:events');
 const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { toWall, until } = require('../__test__/chaos/clock');
-const { PromotionWatch } = require('../__test__/chaos/promotion-watch');
+const { toWall, until } = require('../scripts/workload/clock');
+const { PromotionWatch } = require('../scripts/workload/promotion-watch');
 const { watchSentinels } = require('../scripts/servers/sentinel-events');
 const { Worker } = require('../scripts/worker');
 const { Screen } = require('./view/screen');
@@ -111,7 +111,7 @@ class Run {
     await this.#break();
     await sleep(half);
     this.state = 'no new calls, waiting for the last answers';
-    /** @type {Array<import('../__test__/chaos/types').Ledger | undefined>} */
+    /** @type {Array<import('../scripts/workload/types').Ledger | undefined>} */
     const ledgers = await Promise.all(
       this.apps.map(({ worker }) => worker.ask('stop').catch(() => undefined))
     );
@@ -204,7 +204,7 @@ class Run {
    * Everything the run showed, as --json prints it.
    * @param {string} before
    * @param {string} after
-   * @param {Array<import('../__test__/chaos/types').Ledger | undefined>} ledgers of the apps; none of one that crashed
+   * @param {Array<import('../scripts/workload/types').Ledger | undefined>} ledgers of the apps; none of one that crashed
    * @param {string[]} list that they appended to
    */
   #account(before, after, ledgers, list) {

@@ -2,9 +2,9 @@
 
 // Clients that wait for the announcement of a new master, on the deployment of the client under test.
 
-const { finalState } = require('./final-state');
-const { until } = require('./clock');
-const { judge } = require('./oracle');
+const { finalState } = require('../../scripts/workload/final-state');
+const { until } = require('../../scripts/workload/clock');
+const { judge } = require('../../scripts/workload/oracle');
 const { Workload } = require('./workload');
 
 /** @typedef {import('./types').Stage} Stage */

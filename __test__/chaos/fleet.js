@@ -2,9 +2,9 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
-const { toWall, until } = require('./clock');
-const { finalState } = require('./final-state');
-const { judge } = require('./oracle');
+const { toWall, until } = require('../../scripts/workload/clock');
+const { finalState } = require('../../scripts/workload/final-state');
+const { judge } = require('../../scripts/workload/oracle');
 const { clearStage, setStage } = require('./stage');
 const { addUp } = require('./summary');
 const { Workload } = require('./workload');

@@ -1,9 +1,15 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { finalState } = require('./final-state');
-const { toWall, until } = require('./clock');
-const { abandoned, firstWriteAfter, firstWriteSince, judge, staleReads } = require('./oracle');
+const { finalState } = require('../../scripts/workload/final-state');
+const { toWall, until } = require('../../scripts/workload/clock');
+const {
+  abandoned,
+  firstWriteAfter,
+  firstWriteSince,
+  judge,
+  staleReads
+} = require('../../scripts/workload/oracle');
 const { clearStage, setStage } = require('./stage');
 
 /** @typedef {import('./types').Fault} Fault */
@@ -30,7 +36,7 @@ async function startLoad({ workload, client, connection, cluster }, { load }) {
 /**
  * @param {Stage} stage
  * @param {import('./types').Ledger} ledger
- * @param {import('./final-state').FinalState} final
+ * @param {import('../../scripts/workload/final-state').FinalState} final
  * @param {import('./types').Injected} injected
  */
 function firstWrite({ promotions, faultAt }, { entries }, final, { reference, firstWriteOn }) {

@@ -3,7 +3,7 @@
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
-const { PromotionWatch } = require('./promotion-watch');
+const { PromotionWatch } = require('../../scripts/workload/promotion-watch');
 const { Workload } = require('./workload');
 
 /** @typedef {import('./types').Stage} Stage */

@@ -5,7 +5,7 @@ const path = require('node:path');
 const { promisify } = require('node:util');
 const { cached } = require('../../scripts/servers/cache');
 const { Worker } = require('../../scripts/worker');
-const { toWall, until } = require('./clock');
+const { toWall, until } = require('../../scripts/workload/clock');
 
 /** The version that is tried. */
 const REDIS_PY = '8.2.1';

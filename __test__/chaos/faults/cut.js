@@ -4,7 +4,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { connectResp } = require('../../../scripts/servers/resp-client');
-const { until } = require('../clock');
+const { until } = require('../../../scripts/workload/clock');
 const { SAFE, atMost, writesWithin } = require('../targets');
 const { announced, oldMasterDemoted } = require('./steps');
 

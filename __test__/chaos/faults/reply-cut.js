@@ -2,7 +2,7 @@
 
 // The server executes a command, and the connection ends before the reply arrives.
 
-const { within } = require('../clock');
+const { within } = require('../../../scripts/workload/clock');
 const { exactly } = require('../targets');
 
 /** @typedef {import('../types').Fault} Fault */

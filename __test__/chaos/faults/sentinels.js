@@ -4,8 +4,8 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { watchSentinels } = require('../../../scripts/servers/sentinel-events');
-const { toWall, until, within } = require('../clock');
-const { longestStall } = require('../oracle');
+const { toWall, until, within } = require('../../../scripts/workload/clock');
+const { longestStall } = require('../../../scripts/workload/oracle');
 const {
   SAFE,
   atMost,

@@ -3,7 +3,7 @@
 // Steps that several faults are made of.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { until, within } = require('../clock');
+const { until, within } = require('../../../scripts/workload/clock');
 
 /** @typedef {import('../types').Stage} Stage */
 /** @typedef {import('../../../scripts/servers/sentinel-events').SentinelEvent} SentinelEvent */

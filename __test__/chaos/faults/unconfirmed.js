@@ -5,7 +5,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startWaiting, stopWaiting } = require('../beside');
-const { until } = require('../clock');
+const { until } = require('../../../scripts/workload/clock');
 const {
   noWorseThanWaiting,
   nothingLost,

@@ -3,9 +3,10 @@
 // The process of one client under test. It connects, runs the load, and answers what `../workload.js` asks for.
 
 const { serve, tell } = require('../../../scripts/worker');
-const { wallNow } = require('../clock');
+const { wallNow } = require('../../../scripts/workload/clock');
 const { CLIENTS } = require('./clients');
-const { LoadGenerator, codeOf } = require('./load');
+const { codeOf } = require('../../../scripts/workload/ledger');
+const { LoadGenerator } = require('./load');
 const { Waiting } = require('./waiting');
 
 const PROGRESS_MS = 25;

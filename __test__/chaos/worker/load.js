@@ -1,59 +1,9 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { wallNow } = require('../clock');
+const { Ledger } = require('../../../scripts/workload/ledger');
 
 /** @typedef {import('./clients').Adapter} Adapter */
-/** @typedef {import('../types').Entry} Entry */
-
-/** What a failed command is counted under. @param {any} error */
-function codeOf(error) {
-  const text = String(error?.message ?? error);
-  return String(error?.code ?? /^[A-Z]{3,}(?= )/.exec(text)?.[0] ?? text.slice(0, 60));
-}
-
-/** Commands, and what became of each. */
-class Ledger {
-  constructor() {
-    /** @type {Entry[]} */
-    this.entries = [];
-    /** @type {import('../types').Progress} */
-    this.progress = { acknowledged: 0, lastAt: 0 };
-    this.running = true;
-  }
-
-  /** Issues nothing more; resolves when all is settled, at the latest after `limit` ms. */
-  async stop(/** @type {number} */ limit) {
-    this.running = false;
-    const deadline = wallNow() + limit;
-    while (wallNow() < deadline && this.entries.some(({ settled }) => settled === undefined)) await sleep(20);
-  }
-
-  /**
-   * @param {import('../types').Kind} kind
-   * @param {string} id
-   * @param {() => Promise<any>} issue
-   */
-  async run(kind, id, issue) {
-    /** @type {Entry} */
-    const entry = { kind, id, issued: wallNow() };
-    this.entries.push(entry);
-    let value;
-    try {
-      value = await issue();
-      entry.code = '';
-    } catch (error) {
-      entry.code = codeOf(error);
-    }
-    entry.settled = wallNow();
-    const ok = entry.code === '';
-    if (ok && kind !== 'read') {
-      this.progress.acknowledged++;
-      this.progress.lastAt = entry.settled;
-    }
-    return { entry, value, ok };
-  }
-}
 
 /** Loops that each issue one command at a time. */
 class LoadGenerator extends Ledger {
@@ -120,4 +70,4 @@ class LoadGenerator extends Ledger {
   }
 }
 
-module.exports = { Ledger, LoadGenerator, codeOf };
+module.exports = { LoadGenerator };

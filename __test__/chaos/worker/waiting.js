@@ -1,8 +1,8 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { wallNow } = require('../clock');
-const { codeOf } = require('./load');
+const { wallNow } = require('../../../scripts/workload/clock');
+const { codeOf } = require('../../../scripts/workload/ledger');
 
 const FEED_MS = 100;
 

@@ -1,10 +1,10 @@
 'use strict';
 
-const { toObject } = require('../../scripts/servers/resp-client');
+const { toObject } = require('../servers/resp-client');
 const { until, within } = require('./clock');
 
-/** @typedef {import('../../scripts/servers/redis-server').RedisServer} RedisServer */
-/** @typedef {import('../../scripts/servers/sentinel-cluster').SentinelCluster} SentinelCluster */
+/** @typedef {import('../servers/redis-server').RedisServer} RedisServer */
+/** @typedef {import('../servers/sentinel-cluster').SentinelCluster} SentinelCluster */
 /** @typedef {{node: RedisServer, list: string[], state: Record<string, string>}} FinalState */
 
 const LIMIT_MS = 20_000;

@@ -1,9 +1,9 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { connectResp } = require('../../scripts/servers/resp-client');
+const { connectResp } = require('../servers/resp-client');
 
-/** @typedef {import('../../scripts/servers/redis-server').RedisServer} RedisServer */
+/** @typedef {import('../servers/redis-server').RedisServer} RedisServer */
 
 const INTERVAL_MS = 6;
 /** A node that hangs is no replica that is being promoted. */
@@ -70,7 +70,7 @@ class PromotionWatch {
   }
 }
 
-/** @param {import('../../scripts/servers/resp-client').RespClient} client */
+/** @param {import('../servers/resp-client').RespClient} client */
 async function look(client) {
   const replies = [client.command('MULTI'), client.command('ROLE'), client.command('LLEN', 'log')];
   for (const reply of replies) reply.catch(() => {});

@@ -1,0 +1,49 @@
+// What a process under load records. Shared by the chaos test and the demo.
+
+/** Of these, the first three are looked for in the end. */
+export type Kind = 'rpush' | 'hset' | 'multi' | 'write' | 'read';
+
+/** One command of the load. Times are ms since 1970, with fractions, comparable across processes. */
+export interface Entry {
+  kind: Kind;
+  id: string;
+  issued: number;
+  /** Undefined while, and if for ever, unsettled. */
+  settled?: number;
+  /** '' when it succeeded, else why not. */
+  code?: string;
+  /** For a read: it showed less than had been acknowledged before it was issued. */
+  stale?: boolean;
+}
+
+/** Something the client told its application. */
+export interface ClientEvent {
+  at: number;
+  name: string;
+  detail?: unknown;
+}
+
+export interface Ledger {
+  entries: Entry[];
+  events: ClientEvent[];
+  stoppedAt: number;
+  waited?: Waited;
+}
+
+/** What became of a BLPOP that was answered again and again, and of a subscription. */
+export interface Waited {
+  /** Acknowledged items of the queue. */
+  pushed: string[];
+  popped: string[];
+  /** Rejected, by code: pushes, pops and publications. */
+  failed: Record<string, number>;
+  /** When the last item and the last message came; ms since 1970. */
+  lastItem: number;
+  lastMessage: number;
+}
+
+export interface Progress {
+  acknowledged: number;
+  /** When the last write was acknowledged. */
+  lastAt: number;
+}
