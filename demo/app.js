@@ -7,6 +7,7 @@ const { AsyncLocalStorage } = require('node:async_hooks');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { wallNow } = require('../scripts/workload/clock');
 const { Ledger } = require('../scripts/workload/ledger');
+const { openLoop } = require('../scripts/workload/open-loop');
 const { serve, tell } = require('../scripts/worker');
 const { APPS } = require('./calls');
 
@@ -15,9 +16,6 @@ const PACKAGES = { native: '..', rdh: '@jambonz/realtimedb-helpers' };
 /** Longer than any client should leave a command unanswered. */
 const SETTLE_MS = 17_000;
 const REPORT_MS = 100;
-const TICK_MS = 10;
-/** A process that was held up does not offer at once all that it missed. */
-const MAX_CATCH_UP_MS = 50;
 
 /** The calls of an app to the helpers, and what became of each. */
 class App extends Ledger {
@@ -34,6 +32,8 @@ class App extends Ledger {
     this.list = list;
     this.phoneCalls = 0;
     this.waiting = 0;
+    /** The expected value of each counter. @type {Record<string, number>} */
+    this.counters = {};
     /** @type {number[]} */
     this.latencies = [];
     const silent = () => undefined;
@@ -61,7 +61,7 @@ class App extends Ledger {
   read(issue, expected) {
     return this.#issue('read', '', async () => {
       const answer = await issue();
-      if (expected && answer && answer !== expected) throw new Error('WRONG answer');
+      if (expected && answer && answer !== expected) throw new Error('WRONG reply');
       return answer;
     });
   }
@@ -74,17 +74,22 @@ class App extends Ledger {
   }
 
   /**
-   * Starts things at a steady rate, whatever becomes of those before: calls keep coming in while Redis is away.
+   * Starts calls at a fixed rate, without waiting for earlier ones.
    * @param {number} perSecond
    * @param {(app: App, n: number) => Promise<unknown>} flow
    */
   every(perSecond, flow) {
-    let [due, count, last] = [0, 0, Date.now()];
-    setInterval(() => {
-      due += (Math.min(Date.now() - last, MAX_CATCH_UP_MS) / 1000) * perSecond;
-      last = Date.now();
-      for (; due >= 1 && this.running; due--) flow(this, count++);
-    }, TICK_MS);
+    openLoop(perSecond, (n) => this.running && flow(this, n));
+  }
+
+  /**
+   * Calls incrKey or decrKey, and notes what the counter must be in the end.
+   * @param {string} key
+   * @param {1 | -1} change
+   */
+  count(key, change) {
+    this.counters[key] = (this.counters[key] ?? 0) + change;
+    return this.write(() => (change === 1 ? this.helpers.incrKey(key) : this.helpers.decrKey(key)));
   }
 
   report() {
@@ -123,7 +128,7 @@ serve({
   async stop() {
     const stoppedAt = wallNow();
     await app.stop(SETTLE_MS);
-    return { entries: app.entries, events: [], stoppedAt };
+    return { entries: app.entries, events: [], stoppedAt, counters: app.counters };
   }
 });
 

@@ -57,11 +57,11 @@ async function playPrompt(app, n) {
 async function routeCall(app, n) {
   const { helpers, keys } = app;
   const counter = `incalls:account:${accountOf(app, n)}`;
-  await app.journal();
-  await app.write(() => helpers.incrKey(counter));
+  // As in sbc-inbound, each new call is counted at once, even if Redis has stopped replying.
+  await Promise.all([app.count(counter, 1), app.journal()]);
   await app.read(() => helpers.retrieveSet(`${keys}:active-fs`));
   await app.pause(1500);
-  await app.write(() => helpers.decrKey(counter));
+  await app.count(counter, -1);
   await app.journal();
   app.phoneCalls++;
 }
@@ -84,16 +84,13 @@ async function login(app) {
   await app.read(() => helpers.retrieveKey(token), token);
 }
 
-/** A dashboard shows the calls of an account, again and again. @param {App} app */
-async function showAccounts(app) {
+/** A dashboard shows the calls of an account. @param {App} app @param {number} n */
+async function showAccount(app, n) {
   const { helpers } = app;
-  for (let n = 0; ; n++) {
-    const accountSid = accountOf(app, n);
-    const [call] = (await app.read(() => helpers.listCalls({ accountSid }))) ?? [];
-    if (call) await app.read(() => helpers.retrieveCall(accountSid, call.callSid));
-    await app.read(() => helpers.getCallCount(accountSid));
-    await app.pause(1000 / LISTINGS_PER_SECOND);
-  }
+  const accountSid = accountOf(app, n);
+  const [call] = (await app.read(() => helpers.listCalls({ accountSid }))) ?? [];
+  if (call) await app.read(() => helpers.retrieveCall(accountSid, call.callSid));
+  await app.read(() => helpers.getCallCount(accountSid));
 }
 
 /** @type {Record<string, (app: App, rate: number) => void>} `rate`: phone calls a second */
@@ -105,7 +102,7 @@ const APPS = {
   },
   'api-server'(app, rate) {
     app.every(rate / 2, login);
-    showAccounts(app);
+    app.every(LISTINGS_PER_SECOND, showAccount);
   }
 };
 

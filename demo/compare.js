@@ -11,7 +11,7 @@ const CLIENTS = ['native', 'rdh'];
 const SECOND_MS = 1000;
 const DEEDS = {
   kill: 'both masters are killed',
-  stop: 'both masters hang: they answer nothing, and their connections stay open',
+  stop: 'both masters hang: no replies, but their connections stay open',
   failover: 'both masters are replaced (SENTINEL FAILOVER)'
 };
 
@@ -28,10 +28,12 @@ async function compare(options, name, runs, say) {
   const deployments = [await findDeployment(name, say)];
   if (!deployments[0].cluster) {
     await deployments[0].stop();
-    throw new Error('--compare breaks its Redis: unset the JAMBONES_REDIS_* variables.');
+    throw new Error(
+      '--compare injects a fault, so it needs its own servers: unset the JAMBONES_REDIS_* variables.'
+    );
   }
   deployments.push(await findDeployment(name, quiet));
-  say('The same again for the other client. Starting three apps on each ...');
+  say('Starting a second deployment for the other client, and three apps on each ...');
   runs.push(...CLIENTS.map((client, i) => new Run({ ...options, client }, name, deployments[i], quiet)));
   await Promise.all(runs.map((run) => run.start()));
   heading().forEach(say);
@@ -51,7 +53,7 @@ async function compare(options, name, runs, say) {
     );
     if (second < options.seconds) return;
     clearInterval(timer);
-    say('No new calls. Waiting for the last answers ...');
+    say('No new calls. Waiting for the last replies ...');
   }, SECOND_MS);
   return Promise.all(runs.map((run) => run.perform())).finally(() => clearInterval(timer));
 }

@@ -11,6 +11,7 @@ const { randomBytes } = require('node:crypto');
  * @property {import('../scripts/servers/sentinel-cluster').SentinelCluster} [cluster]   our own, to break it
  * @property {() => Promise<string>} master   address of the present one
  * @property {() => Promise<string[]>} read   the list in the end
+ * @property {(key: string) => Promise<string | null>} get   a value on the current master
  * @property {() => Promise<void>} stop
  */
 
@@ -35,12 +36,13 @@ async function startOwn(say) {
   // A leftover variable must not decide.
   const rest = Object.entries(process.env).filter(([name]) => !/^(ENABLE_)?JAMBONES_REDIS_/.test(name));
   return {
-    description: `${flavour} ${version}, 1 master, 2 replicas, 3 Sentinels, down after ${DOWN_AFTER_MS} ms`,
+    description: `${flavour} ${version}, 1 master, 2 replicas, 3 Sentinels, down-after-milliseconds ${DOWN_AFTER_MS}`,
     env: { ...Object.fromEntries(rest), ...cluster.env },
     list: 'log',
     cluster,
     master: async () => `127.0.0.1:${await cluster.masterPort()}`,
     read: async () => (await finalState(cluster)).list,
+    get: async (key) => (await cluster.masterNode()).cli('GET', key),
     stop: () => cluster.stop()
   };
 }
@@ -58,8 +60,8 @@ async function useExisting(run, say) {
   const { client } = /** @type {any} */ (require('..'))({}, logger);
   await client.ping();
   const master = async () => client.health().node;
-  say(`Using the Redis at ${await master()}, as the environment says.`);
-  say('It is not mine: I break nothing there, and remove my keys at the end.');
+  say(`Using the Redis at ${await master()}, from the environment.`);
+  say('No fault is injected there. The demo removes its keys at the end.');
   const pattern = { match: `*${run}*`, count: 1000 };
   const list = `${run}:log`;
   return {
@@ -68,6 +70,7 @@ async function useExisting(run, say) {
     list,
     master,
     read: () => client.lrange(list, 0, -1),
+    get: (key) => client.get(key),
     async stop() {
       for await (const flat of client.zscanStream('active-call-sids', pattern)) {
         const members = flat.filter((/** @type {string} */ _, /** @type {number} */ i) => i % 2 === 0);
@@ -77,7 +80,7 @@ async function useExisting(run, say) {
       for await (const keys of client.scanStream(pattern)) {
         if (keys.length > 0) removed += await client.del(keys);
       }
-      say(`Removed my ${removed} keys.`);
+      say(`Removed the demo's ${removed} keys.`);
       await client.quit();
     }
   };

@@ -7,24 +7,22 @@ const { readArguments, refuse } = require('../scripts/lib');
 
 const USAGE = `usage: npm run demo -- [options]
 
-Three jambonz apps talk to a Redis master that dies half-way.
+Runs three simulated jambonz apps. Their Redis master fails halfway through.
 
-  --compare       the same on @jambonz/realtimedb-helpers (ioredis) beside it; the
-                  master hangs, unless --fault says otherwise
-  --seconds N     length of the run, default 20, with --compare 12
-  --fault WHAT    kill      SIGKILL the master (default)
-                  stop      SIGSTOP it: it hangs, its connections stay open
-                  failover  a planned SENTINEL FAILOVER, the old master lives on
-  --client WHICH  native    this package (default)
-                  rdh       @jambonz/realtimedb-helpers on ioredis
-  --rate N        phone calls per second of the feature server and of the SBC,
-                  default 40
-  --json          print the result as JSON, and progress to stderr
-  --help
+  --compare       also run @jambonz/realtimedb-helpers (ioredis), side by side
+  --seconds N     length of the run (default 20, with --compare 12)
+  --fault FAULT   kill      SIGKILL the master (default)
+                  stop      SIGSTOP the master: it hangs with its connections
+                            open (default with --compare)
+                  failover  a planned SENTINEL FAILOVER
+  --client NAME   native    this package (default)
+                  rdh       @jambonz/realtimedb-helpers
+  --rate N        phone calls per second (default 40)
+  --json          print the result as JSON; progress goes to stderr
 
-With JAMBONES_REDIS_HOST or JAMBONES_REDIS_SENTINELS set it uses that Redis,
-breaks nothing in it, and removes its keys afterwards.
-Exit code 0: nothing lost, nothing executed twice, nothing without an answer.`;
+If JAMBONES_REDIS_HOST or JAMBONES_REDIS_SENTINELS is set, the demo uses that
+Redis, injects no fault, and removes its keys afterwards.
+Exits with 0 if no write was lost or duplicated and every command got a reply.`;
 
 /**
  * @param {string} name

@@ -24,7 +24,7 @@ const TOLD = new Set(['+sdown', '+odown', '+selected-slave', '+promoted-slave', 
 const DEEDS = {
   kill: 'killed (SIGKILL)',
   stop: 'hangs (SIGSTOP)',
-  failover: 'to be replaced (SENTINEL FAILOVER)'
+  failover: 'is being replaced (SENTINEL FAILOVER)'
 };
 
 /** The last second of an app. */
@@ -110,7 +110,7 @@ class Run {
     await sleep(half);
     await this.#break();
     await sleep(half);
-    this.state = 'no new calls, waiting for the last answers';
+    this.state = 'no new calls, waiting for the last replies';
     /** @type {Array<import('../scripts/workload/types').Ledger | undefined>} */
     const ledgers = await Promise.all(
       this.apps.map(({ worker }) => worker.ask('stop').catch(() => undefined))
@@ -120,9 +120,13 @@ class Run {
       ?.waitForMasterChange(port, { timeout: ELECTION_LIMIT_MS })
       .catch(() => undefined);
     this.screen?.stop();
-    this.say('Reading back what is in Redis ...');
+    this.say('Checking the data in Redis ...');
     const list = await this.deployment.read();
-    return this.#account(before, await this.deployment.master(), ledgers, list);
+    let counterError = 0;
+    for (const [key, expected] of ledgers.flatMap((ledger) => Object.entries(ledger?.counters ?? {}))) {
+      counterError += Math.abs(Number(await this.deployment.get(key)) - expected);
+    }
+    return { ...this.#account(before, await this.deployment.master(), ledgers, list), counterError };
   }
 
   /** Ends whatever runs and removes whatever is left; may be called again. */
@@ -173,8 +177,8 @@ class Run {
     until(() => this.#promotion() !== undefined || this.ended, ELECTION_LIMIT_MS).then(() => {
       const promotion = this.#promotion();
       if (!promotion) return;
-      this.state = 'a new master';
-      this.#tell('node', 'master', `:${promotion.node.port} itself says it is master`);
+      this.state = 'new master promoted';
+      this.#tell('node', 'master', `:${promotion.node.port} reports the role master`);
     });
     if (fault === 'kill') master.kill();
     else if (fault === 'stop') master.pause();

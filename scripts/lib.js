@@ -117,6 +117,21 @@ function readArguments(usage, config) {
 }
 
 /**
+ * Parses the value of a flag as a regular expression, or ends the script with its usage.
+ * @param {string} usage
+ * @param {string} flag
+ * @param {string} text
+ * @param {string} [modifiers]
+ */
+function readPattern(usage, flag, text, modifiers) {
+  try {
+    return new RegExp(text, modifiers);
+  } catch (error) {
+    return refuse(usage, `${flag}: ${/** @type {Error} */ (error).message}`);
+  }
+}
+
+/**
  * The JavaScript file behind a development tool's command, to be run with this very Node: `npx` would look
  * for a package on the network if one were missing.
  * @param {string} packageName
@@ -128,4 +143,16 @@ function toolScript(packageName, binary) {
   return path.join(folder, typeof bin === 'string' ? bin : bin[binary]);
 }
 
-module.exports = { ROOT, ensureDependencies, fail, npm, readArguments, refuse, run, say, since, toolScript };
+module.exports = {
+  ROOT,
+  ensureDependencies,
+  fail,
+  npm,
+  readArguments,
+  readPattern,
+  refuse,
+  run,
+  say,
+  since,
+  toolScript
+};

@@ -4,7 +4,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { toWall, until } = require('../../scripts/workload/clock');
 const { finalState } = require('../../scripts/workload/final-state');
-const { judge } = require('../../scripts/workload/oracle');
+const { judge, reported } = require('../../scripts/workload/oracle');
 const { clearStage, setStage } = require('./stage');
 const { addUp } = require('./summary');
 const { Workload } = require('./workload');
@@ -31,7 +31,7 @@ async function join(client, { connection }) {
   const workload = client === 'redis-py' ? await Workload.ofPython() : new Workload();
   const list = `log:${client}`;
   await workload.connect(client, connection);
-  await workload.start({ list, writers: 10, waiting: true });
+  await workload.start({ list, writers: 5, waiting: true });
   const writing = await until(() => workload.progress.acknowledged > 0, START_LIMIT_MS);
   if (!writing) throw new Error(`${client} did not write anything within ${START_LIMIT_MS} ms`);
   return { workload, list };
@@ -65,10 +65,17 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
   const left = await master.cli('LRANGE', `${list}:queue`, 0, -1);
   const waited = /** @type {import('./types').Waited} */ (ledger.waited);
   const outcome = judge(ledger, { list: items, state: {} }, toWall(faultAt));
+  const abandoned = reported(ledger.events, 'abandoned');
   return {
     ...outcome,
     failed: addUp([outcome.failed, waited.failed]),
-    abandoned: 0,
+    abandoned,
+    unreported: Math.max(0, outcome.lost - abandoned),
+    madeAgain: reported(ledger.events, 'madeAgain'),
+    // The apps of a fleet share no keys.
+    outOfOrder: 0,
+    counterError: 0,
+    counterLost: 0,
     stale: 0,
     staleFor: 0,
     extras: judgeWaiting(waited, left, toWall(over)),

@@ -1,19 +1,36 @@
 'use strict';
 
 const { ensureBuilt } = require('../../scripts/build');
-const { ensureDependencies } = require('../../scripts/lib');
+const { ensureDependencies, run } = require('../../scripts/lib');
+const { latestOf, nodeProgram } = require('../../scripts/other-node');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { FAULTS, faultById } = require('./faults');
 const { readFlags } = require('./flags');
+const { writePage } = require('./report/page');
 const { sentence, terminalTable } = require('./report/terminal');
-const { ANNOUNCEMENT } = require('./report/words');
+const { ANNOUNCEMENT } = require('./report/format');
 const { FLEET, runFleet } = require('./fleet');
-const { runFault } = require('./run');
+const { APPS, runFault } = require('./run');
 const { summarize } = require('./summary');
 
 /** @typedef {import('./types').Fault} Fault */
 /** @typedef {import('./types').Row} Row */
 /** @typedef {ReturnType<typeof readFlags>} Flags */
+
+/** The rows of docs/failover, by fault. The run has to stay under six minutes. @type {Record<string, Flags['clients']>} */
+const PUBLISHED = {
+  kill: ['native', 'ioredis', 'ioredis-failover', 'node-redis'],
+  stop: ['native', 'ioredis', 'ioredis-failover', 'node-redis'],
+  planned: ['native', 'ioredis', 'ioredis-failover', 'node-redis'],
+  shutdown: ['native', 'ioredis'],
+  'lag-kill': ['native', 'ioredis'],
+  'lag-kill-wait': ['native'],
+  zone: ['native', 'ioredis'],
+  fleet: FLEET,
+  'fleet-plain': FLEET
+};
+/** The version that jambonz runs on. */
+const PUBLISHED_NODE = '24';
 
 /** @param {string} line */
 const progress = (line) => process.stderr.write(`${line}\n`);
@@ -37,8 +54,10 @@ async function measure(fault, clients, { runs, verbose }) {
   /** @type {Row[]} */
   const rows = clients.map((client) => ({ id, fault: title, against, client, outcomes: [], missed: [] }));
   try {
-    for (let run = 0; run < runs; run++) {
-      const outcomes = fault.fleet ? await runFleet(fault) : [await runFault(fault, clients[0])];
+    for (let count = 0; count < runs; count++) {
+      const outcomes = fault.fleet
+        ? await runFleet(fault)
+        : [await runFault(fault, clients[0], { apps: APPS })];
       for (const [i, outcome] of outcomes.entries()) {
         rows[i].outcomes.push(outcome);
         if (verbose) tell(outcome);
@@ -63,10 +82,14 @@ async function measure(fault, clients, { runs, verbose }) {
 async function runAll(flags, server) {
   /** @type {Row[]} */
   const rows = [];
-  for (const fault of FAULTS.filter(({ id }) => flags.only.test(id))) {
+  const faults = FAULTS.filter(({ id }) => (flags.publish ? id in PUBLISHED : flags.only.test(id)));
+  if (faults.length === 0)
+    throw new Error(`--only ${flags.only.source} matches no fault; --list prints their ids`);
+  for (const fault of faults) {
     const reason = fault.unless?.(server);
     if (reason) progress(`${fault.title}: not run, ${reason}`);
-    const groups = fault.fleet ? [FLEET] : flags.clients.map((client) => [client]);
+    const chosen = flags.publish ? PUBLISHED[fault.id] : flags.clients;
+    const groups = fault.fleet ? [FLEET] : chosen.map((client) => [client]);
     for (const clients of reason ? [] : groups) {
       const measured = await measure(fault, clients, flags);
       rows.push(...measured);
@@ -83,13 +106,17 @@ async function main() {
   if (flags.server) process.env.REDIS_SERVER_BIN = flags.server;
   await ensureDependencies();
   await ensureBuilt();
+  if (flags.publish && !process.versions.node.startsWith(`${PUBLISHED_NODE}.`)) {
+    const node = await nodeProgram(String(latestOf(PUBLISHED_NODE)));
+    process.exitCode = (await run(node, process.argv.slice(1))).code;
+    return;
+  }
   const server = await findRedis({ log: progress });
   progress(`${server.flavour} ${server.version}: ${server.server}`);
   const rows = await runAll(flags, { ...server, tls: await supportsTls(server.server) });
   process.stdout.write(`${flags.json ? JSON.stringify(rows, null, 1) : `\n${terminalTable(rows)}`}\n`);
-  // It names the versions of the packages that may only now have been installed.
-  if (flags.write) require('./report/files').writeResults(server, rows);
-  // Most targets are promises of this package; what the others do is there to compare.
+  if (flags.write) writePage(server, rows, flags.runs);
+  // Other clients are measured for comparison. Only `redis-native failover` guarantees anything to them.
   const isPromise = (/** @type {Row} */ { id, client }) =>
     client === 'native' || faultById(id).fleet === 'all';
   if (rows.some((row) => isPromise(row) && (row.error || row.missed.length > 0))) {

@@ -2,32 +2,47 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { finalState } = require('../../scripts/workload/final-state');
-const { toWall, until } = require('../../scripts/workload/clock');
+const { toWall, until, within } = require('../../scripts/workload/clock');
 const {
-  abandoned,
+  reported,
   firstWriteAfter,
   firstWriteSince,
   judge,
   staleReads
 } = require('../../scripts/workload/oracle');
+const { checkSharedKeys, readSharedKeys } = require('./shared-keys');
 const { clearStage, setStage } = require('./stage');
 
 /** @typedef {import('./types').Fault} Fault */
 /** @typedef {import('./types').Stage} Stage */
 /** @typedef {import('./types').Outcome} Outcome */
 
+/** How many apps write the same keys in `npm run chaos` and `npm run soak`. */
+const APPS = 3;
 const CONNECT_LIMIT_MS = 10_000;
 const WARM_UP_MS = 400;
+/** The load of each app but the first, which has that of the fault. */
+const PEER_LOAD = { writers: 2 };
 /** What comes late after a fault, such as the announcement by the leader, still belongs to it. */
 const TAIL_MS = 1_300;
 /** The native client promises to settle everything by its deadline; the others promise nothing. */
 const SETTLE_MS = { native: 16_500, other: 1_500 };
 
 /** @param {Stage} stage @param {Fault} fault */
-async function startLoad({ workload, client, connection, cluster }, { load }) {
-  await workload.connect(client, connection);
-  await workload.start(load ?? {});
-  const writing = await until(() => workload.progress.acknowledged > 0, CONNECT_LIMIT_MS);
+async function startLoad({ workload, peers, peerRoutes, client, connection, cluster }, { load }) {
+  const apps = [workload, ...peers];
+  const starting = apps.map(async (app, i) => {
+    await app.connect(client, i === 0 ? connection : peerRoutes.connection);
+    // Commands that are issued before the first connection would count as a long write.
+    await within(app.call('ping'), CONNECT_LIMIT_MS);
+    const own = i === 0 ? load : PEER_LOAD;
+    await app.start(peers.length === 0 ? { ...own } : { ...own, app: i, prefix: `app${i}-` });
+  });
+  await Promise.all(starting);
+  const writing = await until(
+    () => apps.every(({ progress }) => progress.acknowledged > 0),
+    CONNECT_LIMIT_MS
+  );
   if (!writing) throw new Error(`${client} did not write anything within ${CONNECT_LIMIT_MS} ms`);
   await cluster.settled();
   await sleep(WARM_UP_MS);
@@ -59,14 +74,26 @@ function firstWrite({ promotions, faultAt }, { entries }, final, { reference, fi
  */
 async function evaluate(stage, injected) {
   const settle = stage.client === 'native' ? SETTLE_MS.native : SETTLE_MS.other;
-  const workloads = [stage.workload, ...stage.newcomers];
-  const [ledger, ...others] = await Promise.all(workloads.map((workload) => workload.stop(settle)));
-  ledger.entries.push(...others.flatMap(({ entries }) => entries));
+  const workloads = [stage.workload, ...stage.peers, ...stage.newcomers];
+  const ledgers = await Promise.all(workloads.map((workload) => workload.stop(settle)));
+  const ledger = {
+    stoppedAt: ledgers[0].stoppedAt,
+    entries: ledgers.flatMap(({ entries }) => entries),
+    events: ledgers.flatMap(({ events }) => events)
+  };
   const final = await finalState(stage.cluster);
   const demotion = stage.promotions.demotionOf(stage.cluster.master.port);
+  const own = judge(ledger, final, toWall(stage.faultAt));
+  const shared = checkSharedKeys(ledger.entries, await readSharedKeys(final));
+  const lost = own.lost + shared.lost;
+  const abandoned = reported(ledger.events, 'abandoned');
   return {
-    ...judge(ledger, final, toWall(stage.faultAt)),
-    abandoned: abandoned(ledger),
+    ...own,
+    ...shared,
+    lost,
+    abandoned,
+    unreported: Math.max(0, lost - abandoned),
+    madeAgain: reported(ledger.events, 'madeAgain'),
     ...staleReads(ledger.entries, demotion && toWall(demotion.at)),
     firstWrite: firstWrite(stage, ledger, final, injected),
     extras: { ...injected.extras, ...injected.extrasOf?.(ledger) },
@@ -75,16 +102,16 @@ async function evaluate(stage, injected) {
 }
 
 /**
- * One fault, once, on servers of its own.
+ * Runs one fault once, on new servers.
  * @param {Fault} fault
  * @param {import('./types').ClientName} client
  * @param {{cluster?: Fault['cluster'], load?: Fault['load'], limit?: number,
- *   tail?: number}} [changes] for tests, which are in a hurry
+ *   tail?: number, apps?: number}} [changes] `apps`: how many processes write the same keys; the others shorten a test
  * @returns {Promise<Outcome>}
  */
-async function runFault(fault, client, { cluster, load, limit, tail = TAIL_MS } = {}) {
+async function runFault(fault, client, { cluster, load, limit, tail = TAIL_MS, apps = 1 } = {}) {
   const own = { ...fault, cluster: { ...fault.cluster, ...cluster }, load: load ?? fault.load };
-  const stage = await setStage(client, own, { limit });
+  const stage = await setStage(client, own, { limit, apps: own.startsWorkload ? 1 : apps });
   try {
     if (!own.startsWorkload) await startLoad(stage, own);
     stage.faultAt = performance.now();
@@ -96,4 +123,4 @@ async function runFault(fault, client, { cluster, load, limit, tail = TAIL_MS } 
   }
 }
 
-module.exports = { runFault };
+module.exports = { APPS, runFault };

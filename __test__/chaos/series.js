@@ -1,18 +1,16 @@
 'use strict';
 
-// One fault after the other for as long as one likes, and the sum of what they cost: `npm run soak`.
+// Runs faults in random order for a given time and adds up the results: `npm run soak`.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { seeded } = require('../../scripts/servers/seeded');
 const { FAULTS } = require('./faults');
 const { runFleet } = require('./fleet');
-const { runFault } = require('./run');
-const { SAFE, nothingLost } = require('./targets');
+const { APPS, runFault } = require('./run');
+const { SAFE, inOrder, nothingLost } = require('./targets');
 
 /** @import { Fault, Outcome, Stage } from './types' */
 
-/** Redis answers before it replicates: what a master acknowledged last may die with it. */
-const DEADLY = /^(?:kill|stop|zombie|cut-master|leader-and-master)/;
 const SLOW_SCRIPT = `local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
 local start = now() while now() - start < 400 do end`;
 
@@ -46,7 +44,7 @@ const ALL = FAULTS.concat(
 /** @param {Fault} fault @param {number} rate @returns {Promise<Outcome>} */
 async function play(fault, rate) {
   if (fault.fleet) return (await runFleet(fault, { clients: ['native'] }))[0];
-  return runFault(fault, 'native', { load: { ...fault.load, pause: 1000 / rate } });
+  return runFault(fault, 'native', { apps: APPS, load: { ...fault.load, interval: 1000 / rate } });
 }
 
 /**
@@ -56,7 +54,15 @@ async function play(fault, rate) {
  */
 async function runSeries(chosen, { minutes, seed, rate }, say) {
   const [draw, start] = [seeded(seed), performance.now()];
-  const sum = { acknowledged: 0, lostInWindow: 0, lostOutside: 0, twice: 0, unsettled: 0, wrongAnswers: 0 };
+  const sum = {
+    acknowledged: 0,
+    lostInWindow: 0,
+    lostOutside: 0,
+    twice: 0,
+    outOfOrder: 0,
+    unsettled: 0,
+    wrongAnswers: 0
+  };
   /** @type {Record<string, number>} */
   const failed = {};
   /** @type {{id: string, from: number, trouble?: string}[]} */
@@ -67,9 +73,13 @@ async function runSeries(chosen, { minutes, seed, rate }, say) {
     const [fault] = left.splice(draw(left.length), 1);
     const played = { id: fault.id, from: (performance.now() - start) / 1000 };
     try {
-      const { acknowledged, lost, twice, unsettled, stale, failed: codes } = await play(fault, rate);
-      const mayLose = DEADLY.test(fault.id) || !fault.targets.includes(nothingLost);
-      sum[mayLose ? 'lostInWindow' : 'lostOutside'] += lost;
+      const outcome = await play(fault, rate);
+      const { acknowledged, lost, twice, unsettled, stale, failed: codes } = outcome;
+      const forbidden = fault.targets.includes(nothingLost) ? lost : outcome.unreported;
+      sum.lostOutside += forbidden;
+      sum.lostInWindow += lost - forbidden;
+      const excused = fault.targets.includes(inOrder) ? 0 : outcome.madeAgain;
+      sum.outOfOrder += Math.max(0, outcome.outOfOrder - excused);
       sum.acknowledged += acknowledged;
       sum.twice += twice;
       sum.wrongAnswers += stale;
@@ -86,7 +96,7 @@ async function runSeries(chosen, { minutes, seed, rate }, say) {
   }
   const crashed = faults.flatMap(({ id, trouble }) => (trouble ? [`${id}: ${trouble}`] : []));
   const neverDrawn = ALL.map(({ id }) => id).filter((id) => !faults.some((fault) => fault.id === id));
-  const ok = sum.lostOutside + sum.twice + sum.unsettled + crashed.length === 0;
+  const ok = sum.lostOutside + sum.outOfOrder + sum.twice + sum.unsettled + crashed.length === 0;
   const maybeExecuted = failed.ERR_REDIS_MAYBE_EXECUTED ?? 0;
   return { ok, minutes, seed, rate, ...sum, maybeExecuted, failed, findings, crashed, faults, neverDrawn };
 }

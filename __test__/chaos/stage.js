@@ -9,7 +9,7 @@ const { Workload } = require('./workload');
 /** @typedef {import('./types').Stage} Stage */
 /** @typedef {import('../../scripts/servers/redis-server').RedisServer} RedisServer */
 /**
- * @typedef {Pick<import('./types').Fault, 'cluster' | 'proxied' | 'options'> &
+ * @typedef {Pick<import('./types').Fault, 'cluster' | 'proxied' | 'separateRoutes' | 'options'> &
  *   {login?: Partial<import('./types').Connection>}} Settings `login`: beside what the cluster says
  */
 /** @typedef {import('../../scripts/servers/chaos-proxy').ChaosProxy} ChaosProxy */
@@ -41,8 +41,8 @@ async function connectionTo(cluster, { proxied, options, login }) {
   const { name, password, sentinelPassword } = cluster;
   const proxies = await proxiesOf(proxied ? cluster.nodes : []);
   const sentinelProxies = await proxiesOf(proxied ? cluster.sentinels : []);
-  const doors = proxied ? [...sentinelProxies.values()] : cluster.sentinels;
-  const sentinels = doors.map(({ host, port }) => ({ host, port }));
+  const entrances = proxied ? [...sentinelProxies.values()] : cluster.sentinels;
+  const sentinels = entrances.map(({ host, port }) => ({ host, port }));
   const natMap = proxied ? natMapOf(proxies, sentinelProxies) : undefined;
   const connection = { sentinels, name, password, sentinelPassword, natMap, options, ...login };
   return { proxies, sentinelProxies, connection };
@@ -52,24 +52,41 @@ async function connectionTo(cluster, { proxied, options, login }) {
  * Starts everything a fault needs: servers, the clock, and the process of the client.
  * @param {import('./types').ClientName} client
  * @param {Settings} settings
- * @param {{limit?: number}} [bounds]
+ * @param {{limit?: number, apps?: number}} [bounds]
  * @returns {Promise<Stage>}
  */
-async function setStage(client, settings, { limit = 12_000 } = {}) {
+async function setStage(client, settings, { limit = 12_000, apps = 1 } = {}) {
   const cluster = await startCluster(settings.cluster);
   const watch = await watchSentinels(cluster);
   const promotions = new PromotionWatch(cluster.nodes);
-  const doors = await connectionTo(cluster, settings);
+  const routes = await connectionTo(cluster, settings);
+  const peerRoutes = settings.separateRoutes ? await connectionTo(cluster, settings) : routes;
+  const peers = Array.from({ length: apps - 1 }, () => new Workload());
   const workload = new Workload();
-  return { client, cluster, watch, promotions, ...doors, workload, newcomers: [], faultAt: 0, limit };
+  return {
+    client,
+    cluster,
+    watch,
+    promotions,
+    ...routes,
+    workload,
+    peers,
+    peerRoutes,
+    newcomers: [],
+    faultAt: 0,
+    limit
+  };
 }
 
 /** @param {Stage} stage */
-async function clearStage({ workload, newcomers, watch, promotions, proxies, sentinelProxies, cluster }) {
-  await Promise.all([workload, ...newcomers].map((started) => started.end()));
+async function clearStage(stage) {
+  const { workload, peers, newcomers, watch, promotions, cluster } = stage;
+  await Promise.all([workload, ...peers, ...newcomers].map((started) => started.end()));
   watch.close();
   const closing = promotions.close();
-  await Promise.all([...proxies.values(), ...sentinelProxies.values()].map((proxy) => proxy.stop()));
+  for (const { proxies, sentinelProxies } of [stage, stage.peerRoutes]) {
+    await Promise.all([...proxies.values(), ...sentinelProxies.values()].map((proxy) => proxy.stop()));
+  }
   await cluster.stop();
   await closing;
 }

@@ -2,6 +2,7 @@
 
 /** @typedef {import('./types').Outcome} Outcome */
 /** @typedef {import('./types').Summary} Summary */
+/** @typedef {{[K in keyof Outcome]-?: Outcome[K] extends number ? K : never}[keyof Outcome]} Count */
 
 /**
  * @param {Array<number | null | undefined>} values null stands for never, and sorts last
@@ -39,8 +40,7 @@ function medianExtras(outcomes) {
  * @returns {Summary}
  */
 function summarize(outcomes) {
-  const sum = (/** @type {'acknowledged' | 'lost' | 'abandoned' | 'twice' | 'unsettled' | 'stale'} */ key) =>
-    outcomes.reduce((total, outcome) => total + outcome[key], 0);
+  const sum = (/** @type {Count} */ key) => outcomes.reduce((total, outcome) => total + outcome[key], 0);
   return {
     runs: outcomes.length,
     firstWrite: median(outcomes.map(({ firstWrite }) => firstWrite)),
@@ -48,6 +48,11 @@ function summarize(outcomes) {
     acknowledged: sum('acknowledged'),
     lost: sum('lost'),
     abandoned: sum('abandoned'),
+    unreported: sum('unreported'),
+    madeAgain: sum('madeAgain'),
+    outOfOrder: sum('outOfOrder'),
+    counterError: sum('counterError'),
+    counterLost: sum('counterLost'),
     twice: sum('twice'),
     failed: addUp(outcomes.map(({ failed }) => failed)),
     unsettled: sum('unsettled'),

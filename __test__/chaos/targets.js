@@ -4,7 +4,7 @@
 
 /** @param {number} ms @returns {Check} */
 const earlierBy = (ms) => ({
-  text: `the first write at least ${ms} ms earlier than the announcement`,
+  text: `the first write at least ${ms} ms before +switch-master`,
   holds: ({ firstWrite }) => typeof firstWrite === 'number' && firstWrite <= -ms
 });
 
@@ -39,8 +39,8 @@ const nothingTwice = { text: 'nothing is executed twice', holds: ({ twice }) => 
 /** @type {Check} */
 const nothingUnsettled = { text: 'every promise settles', holds: ({ unsettled }) => unsettled === 0 };
 
-/** @type {Check} only failures that leave no doubt about what the caller may do next */
-const onlyHonestFailures = {
+/** @type {Check} */
+const onlyMaybeExecuted = {
   text: 'commands fail as ERR_REDIS_MAYBE_EXECUTED or not at all',
   holds: ({ failed }) => Object.keys(failed).every((code) => code === 'ERR_REDIS_MAYBE_EXECUTED')
 };
@@ -70,15 +70,49 @@ const NOISE_MS = 300;
 
 /** @type {Check} where clients that wait for the announcement were beside this one */
 const noWorseThanWaiting = {
-  text: 'no longer stall than that of clients that wait for the announcement',
+  text: 'writes take no longer than with clients that wait for +switch-master',
   holds: ({ longestStall, extras }) =>
     longestStall !== undefined && longestStall <= Number(extras['longest write of others (ms)']) + NOISE_MS
 };
 
-const SAFE = [nothingLost, nothingTwice, nothingUnsettled, onlyHonestFailures];
+/** @type {Check} */
+const lossReported = {
+  text: 'the abandoned count is at least the number of lost writes',
+  holds: ({ unreported }) => unreported === 0
+};
+
+/** @type {Check} */
+const inOrder = {
+  text: 'no acknowledged write is executed after a later one',
+  holds: ({ outOfOrder }) => outOfOrder === 0
+};
+
+/** @type {Check} the one exception: the Sentinels abandon a promotion that the client has followed */
+const inOrderExceptResent = {
+  text: 'only writes that were reported as madeAgain are executed after a later one',
+  holds: ({ outOfOrder, madeAgain }) => outOfOrder <= madeAgain
+};
+
+/** @type {Check} an acknowledged call that Redis lost is covered by the targets about loss */
+const exactCounters = {
+  text: 'each incrKey and decrKey counts exactly once',
+  holds: ({ counterError, counterLost }) => counterError === counterLost
+};
+
+const ALWAYS = [nothingTwice, exactCounters, nothingUnsettled, onlyMaybeExecuted];
+/** Planned failovers, and faults in which the master keeps its data. */
+const SAFE = [nothingLost, inOrder, ...ALWAYS];
+/** Writes that were acknowledged before the failover and never replicated may be lost, but must be reported. */
+const UNPLANNED = [lossReported, inOrder, ...ALWAYS];
+
+/** @param {Check[]} targets @returns {Check[]} for a fault in which the Sentinels may abandon a promotion */
+const allowingResend = (targets) => targets.map((check) => (check === inOrder ? inOrderExceptResent : check));
 
 module.exports = {
   SAFE,
+  UNPLANNED,
+  allowingResend,
+  inOrder,
   atMost,
   earlierBy,
   exactly,
@@ -87,7 +121,6 @@ module.exports = {
   nothingLost,
   nothingTwice,
   nothingUnsettled,
-  onlyHonestFailures,
   staleAtMost,
   stallAtMost,
   writesWithin

@@ -31,7 +31,7 @@ export interface Connection {
   options?: Record<string, unknown>;
 }
 
-/** How many loops of each kind a worker runs, and how long each rests between two commands. */
+/** How many sources of each kind a worker has. Each source issues one command in each interval. */
 export interface Load {
   /** What the writers push to; default `log`. */
   list?: string;
@@ -41,7 +41,10 @@ export interface Load {
   readers?: number;
   hashers?: number;
   transactions?: number;
-  pause?: number;
+  /** In ms; default 10. */
+  interval?: number;
+  /** The number of this app among several: it also writes the shared hash and the counters. */
+  app?: number;
   /** Also have a connection that waits in BLPOP, and one that is subscribed. */
   waiting?: boolean;
 }
@@ -62,6 +65,10 @@ export interface Stage {
   watch: SentinelWatch;
   promotions: PromotionWatch;
   workload: Workload;
+  /** Other apps with the same client, on the same keys. */
+  peers: Workload[];
+  /** How the peers reach the servers. */
+  peerRoutes: Pick<Stage, 'proxies' | 'sentinelProxies' | 'connection'>;
   /** Processes that start during the fault, with the same client. */
   newcomers: Workload[];
   /** One for each data node, by the node's port; empty unless the fault asks for them. */
@@ -100,6 +107,8 @@ export interface Fault {
   load?: Load;
   /** Put proxies between the client and the nodes, and the Sentinels too. */
   proxied?: boolean;
+  /** The peers get their own proxies. */
+  separateRoutes?: boolean;
   options?: Record<string, unknown>;
   /** Clients of all kinds at once; `all`: the targets are promises to each of them, not to this package's alone. */
   fleet?: 'native' | 'all';
@@ -119,8 +128,18 @@ export interface Outcome {
   longestStall?: number;
   acknowledged: number;
   lost: number;
-  /** Answered by a node whose promotion was abandoned, as the client itself reported. */
+  /** Possibly lost, according to the client's failover reports. */
   abandoned: number;
+  /** Lost writes beyond `abandoned`. */
+  unreported: number;
+  /** Resent after an abandoned promotion, according to the same reports. */
+  madeAgain: number;
+  /** Acknowledged writes that were executed after a write that began later. */
+  outOfOrder: number;
+  /** By how much the counters differ from the number of helper calls. */
+  counterError: number;
+  /** The part of `counterError` that was acknowledged and is missing. It is included in `lost`. */
+  counterLost: number;
   /** When the lost ones were acknowledged, in ms after the fault. */
   lostAt?: { from: number; to: number };
   twice: number;

@@ -17,25 +17,25 @@ function runDemo(...args) {
   return { code: status, ...output };
 }
 
-test('the demo survives the death of its master', () => {
+test('the apps of the demo keep working when the master is killed', () => {
   const { code, stdout, stderr } = runDemo('--seconds', '6', '--json');
   assert.ok(stdout, stderr);
   const { ok, accounting, failover, reads } = JSON.parse(stdout);
   assert.ok(failover.masterChanged, stderr);
   assert.ok(accounting.acknowledged > 500, `only ${accounting.acknowledged} writes were acknowledged`);
   assert.deepEqual([accounting.twice, accounting.unsettled], [0, 0], stdout);
-  // Redis replicates after it has answered: only the dead master can have lost something.
+  // Replication is asynchronous, so writes that the killed master acknowledged may be lost.
   assert.equal(accounting.lostAcknowledgedBeforeFault, accounting.lost, stdout);
   assert.deepEqual(reads, { failed: {}, unsettled: 0, wrongAnswers: 0 });
   assert.equal(ok, accounting.lost === 0, stdout);
   assert.equal(code, ok ? 0 : 1);
 });
 
-test('--compare shows the original beside it, in 80 columns', () => {
+test('--compare shows both clients side by side in 80 columns', () => {
   const { code, stdout, stderr } = runDemo('--compare', '--seconds', '8');
   assert.equal(code, 0, stdout + stderr);
   assert.match(stdout, /^all apps write again after +[\d.]+ m?s +never$/m);
-  assert.match(stdout, /^calls without an answer +0 +[1-9][\d,]*$/m);
+  assert.match(stdout, /^commands without a reply +0 +[1-9][\d,]*$/m);
   const wide = stdout.split('\n').filter((line) => line.length > 80 && !/^Starting|^building/.test(line));
   assert.deepEqual(wide, []);
 });

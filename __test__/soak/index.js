@@ -7,14 +7,15 @@ const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary')
 const { ALL, runSeries } = require('../chaos/series');
 
 const USAGE = `usage: npm run soak -- [options]
-  --minutes N   for how long faults begin (default 1)
-  --seed S      of their order (default: the time; the result has it)
-  --rate N      writes a second of each of 20 writers (default 50)
-  --faults A,B  these only, by their names in the result (default: all)
-  --write DIR   where soak.json goes (default: nowhere)
+  --minutes N   start new faults for this long (default 1)
+  --seed S      seed for the order of the faults (default: from the clock; printed in the result)
+  --rate N      writes per second of each of 20 writers (default 50)
+  --faults A,B  run only the faults with these ids (default: all)
+  --write DIR   also write the result to DIR/soak.json
 
-The faults of the chaos program and five small ones in a random order, each on new servers and a new client.
-Exit code 0: nothing lost but by Redis itself, nothing executed twice, nothing without an answer.`;
+Runs the faults of npm run chaos and five minor ones in random order, each on new servers.
+Exits with 0 if every command got a reply, no write was duplicated or executed out of order,
+and writes were lost only in unplanned failovers and reported there.`;
 
 const text = (value) => ({ type: 'string', default: value });
 const numbers = { minutes: text('1'), seed: text(`${Date.now() % 1e6}`), rate: text('50') };

@@ -13,7 +13,7 @@ const CLIENTS = ['native', 'rdh'].map(clientName);
 const heading = () => [
   '',
   table([['', ...CLIENTS]], [6, 24, 31])[0],
-  table([['second', 'answers', 'waiting', 'answers', 'waiting']], SECONDS)[0]
+  table([['second', 'replies', 'waiting', 'replies', 'waiting']], SECONDS)[0]
 ];
 
 /** @param {number} second @param {import('../run').Picture[]} pictures of both clients @returns {string} its answers, and what waits */
@@ -40,9 +40,10 @@ function comparison(outcomes, stream) {
   /** @type {[string, (outcome: Outcome) => string][]} */
   const questions = [
     ['all apps write again after', resumed],
-    ['calls without an answer', ({ accounting, reads }) => number(accounting.unsettled + reads.unsettled)],
+    ['commands without a reply', ({ accounting, reads }) => number(accounting.unsettled + reads.unsettled)],
     ['acknowledged writes lost', ({ accounting }) => number(accounting.lost)],
-    ['executed twice', ({ accounting }) => number(accounting.twice)]
+    ['executed twice', ({ accounting }) => number(accounting.twice)],
+    ['call counters off by', ({ counterError }) => number(counterError)]
   ];
   const rows = questions.map(([text, answer]) => [text, ...outcomes.map(answer)]);
   const [head, first, ...rest] = table([['', ...CLIENTS], ...rows], ROWS);

@@ -11,11 +11,11 @@ const HEAD = ['', 'acknowledged', 'lost', 'twice', 'unsettled', 'longest write',
 const WIDTHS = [15, 13, 6, 7, 11, 15, 12];
 
 const LEGEND = [
-  'acknowledged  the app was told that the write is done',
-  'lost          a line of its journal, acknowledged, is not in Redis',
-  'twice         such a line is in Redis twice',
-  'unsettled     the app never got an answer',
-  'new master    when it acknowledged its first write, after the fault'
+  'acknowledged  writes that succeeded, as far as the app knows',
+  'lost          acknowledged list items that are missing in Redis',
+  'twice         list items that are in Redis twice',
+  'unsettled     commands that never got a reply or an error',
+  'new master    time from the fault to the first write on the new master'
 ];
 
 /** @param {Outcome} outcome */
@@ -34,7 +34,7 @@ function rowsOf({ accounting, reads }) {
 }
 
 /** @param {Outcome} outcome */
-function notes({ accounting: { apps }, crashed, failover, fault }) {
+function notes({ accounting: { apps }, counterError, crashed, failover, fault }) {
   const failures = apps.flatMap(({ name, failed }) =>
     Object.entries(failed).map(
       ([code, count]) => `${title(name)}: ${number(count)} calls failed with ${code}`
@@ -42,11 +42,14 @@ function notes({ accounting: { apps }, crashed, failover, fault }) {
   );
   const early = apps.filter(({ lostAt }) => fault !== 'failover' && lostAt && lostAt.to < DOWN_AFTER_MS);
   return [
+    counterError === 0
+      ? 'The call counters are exact.'
+      : `The call counters are off by ${number(counterError)}.`,
     ...failures,
     ...early.map(
       ({ name, lost }) =>
-        `${title(name)}: the ${number(lost)} lost writes were acknowledged by the broken master. Redis answers ` +
-        'before it replicates, and no client can change that.'
+        `${title(name)}: the ${number(lost)} lost writes were acknowledged by the failed master and never ` +
+        'replicated. Redis replication is asynchronous; see the option waitReplicas.'
     ),
     ...(fault !== 'none' && !failover.masterChanged ? ['Sentinels did not elect another master.'] : []),
     ...crashed.flatMap(({ name, stderr }) => [`${title(name)} crashed:`, ...stderr.trim().split('\n')])
@@ -55,10 +58,10 @@ function notes({ accounting: { apps }, crashed, failover, fault }) {
 
 /** @param {Outcome} outcome */
 function verdict({ ok, client, fault, reads, accounting: { acknowledged, lost, twice, unsettled } }) {
-  const who = `${fault === 'none' ? '' : `Through the fault (${fault}) `}${clientName(client)}`;
+  const who = `${fault === 'none' ? '' : `With the fault "${fault}", `}${clientName(client)}`;
   if (ok)
-    return `${who} lost nothing, did nothing twice and left nothing unanswered: ${number(acknowledged)} writes.`;
-  return `${who} lost ${number(lost)}, did ${number(twice)} twice, left ${number(unsettled + reads.unsettled)} without an answer.`;
+    return `${who} acknowledged ${number(acknowledged)} writes. None was lost or duplicated, and every command got a reply.`;
+  return `${who} lost ${number(lost)} writes, duplicated ${number(twice)}, and left ${number(unsettled + reads.unsettled)} commands without a reply.`;
 }
 
 /**
@@ -70,10 +73,7 @@ function summary(outcome, stream) {
   const [head, ...body] = table([HEAD, ...rowsOf(outcome)], WIDTHS);
   const lines = [
     '',
-    paint(
-      'bold',
-      `What became of the writes, read back from ${escapeControlChars(outcome.failover.masterAfter)}`
-    ),
+    paint('bold', `Writes, checked against ${escapeControlChars(outcome.failover.masterAfter)}`),
     '',
     paint('dim', head),
     ...body,

@@ -1,6 +1,7 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
+const { startDelayProxy } = require('./delay-proxy');
 const { pollUntilNo } = require('./poll');
 const { findRedis } = require('./redis-binary');
 const { RedisServer, startOnFreePort, startRedis } = require('./redis-server');
@@ -105,6 +106,8 @@ class SentinelCluster extends SentinelGroup {
     super(groups[0].name, groups[0].master, groups[0].replicas);
     this.sentinels = sentinels;
     this.startedAt = performance.now();
+    /** @type {Array<{stop: () => void}>} */
+    this.proxies = [];
     this.password = options.password;
     this.sentinelPassword = options.sentinelPassword;
     /** @type {Record<string, SentinelGroup>} all groups by name, the cluster's own included */
@@ -138,7 +141,24 @@ class SentinelCluster extends SentinelGroup {
     await sleep(Math.max(0, RECONNECT_PERIOD_MS - age));
   }
 
+  /**
+   * Makes the replicas receive the master's writes `ms` late, through a proxy. The Sentinels undo this after
+   * `failoverTimeout`.
+   * @param {number} ms
+   */
+  async delayReplication(ms) {
+    const proxy = await startDelayProxy(this.master, ms);
+    this.proxies.push(proxy);
+    await Promise.all(this.replicas.map((replica) => replica.cli('REPLICAOF', proxy.host, proxy.port)));
+    const complaint = async () => {
+      const roles = await Promise.all(this.replicas.map((replica) => replica.cli('ROLE')));
+      return roles.every(([, , , state]) => state === 'connected') ? undefined : 'a replica is not connected';
+    };
+    await pollUntilNo(complaint, { timeout: READY_LIMIT_MS, what: `${this.name} is not replicated` });
+  }
+
   async stop() {
+    for (const proxy of this.proxies) proxy.stop();
     const nodes = Object.values(this.groups).flatMap((group) => group.nodes);
     await stopAll([...this.sentinels, ...nodes]);
   }

@@ -135,15 +135,13 @@ function judge(ledger, { list, state }, faultAt) {
 }
 
 /**
- * Commands that the client itself reported as answered by a node whose promotion was abandoned.
- * @param {Ledger} ledger
+ * Adds up one count of the client's failover reports.
+ * @param {import('./types').ClientEvent[]} events
+ * @param {'abandoned' | 'madeAgain'} field
  */
-function abandoned({ events }) {
-  const reports = events.filter(({ name }) => name === 'failover').map(({ detail }) => detail);
-  return reports.reduce(
-    (/** @type {number} */ sum, /** @type {any} */ report) => sum + report.commands.abandoned,
-    0
-  );
+function reported(events, field) {
+  const reports = /** @type {any[]} */ (events.filter(({ name }) => name === 'failover'));
+  return reports.reduce((sum, { detail }) => sum + detail.commands[field], 0);
 }
 
-module.exports = { abandoned, judge, firstWriteAfter, firstWriteSince, staleReads, longestStall };
+module.exports = { reported, judge, firstWriteAfter, firstWriteSince, staleReads, longestStall };

@@ -1,14 +1,14 @@
 // What a process under load records. Shared by the chaos test and the demo.
 
-/** Of these, the first three are looked for in the end. */
-export type Kind = 'rpush' | 'hset' | 'multi' | 'write' | 'read';
+/** All kinds but `write` and `read` are looked for in Redis after the run. */
+export type Kind = 'rpush' | 'hset' | 'multi' | 'overwrite' | 'counter' | 'write' | 'read';
 
 /** One command of the load. Times are ms since 1970, with fractions, comparable across processes. */
 export interface Entry {
   kind: Kind;
   id: string;
   issued: number;
-  /** Undefined while, and if for ever, unsettled. */
+  /** Undefined until the promise settles. */
   settled?: number;
   /** '' when it succeeded, else why not. */
   code?: string;
@@ -16,7 +16,7 @@ export interface Entry {
   stale?: boolean;
 }
 
-/** Something the client told its application. */
+/** An event that the client emitted. */
 export interface ClientEvent {
   at: number;
   name: string;
@@ -28,6 +28,8 @@ export interface Ledger {
   events: ClientEvent[];
   stoppedAt: number;
   waited?: Waited;
+  /** The expected value of each counter, by key. */
+  counters?: Record<string, number>;
 }
 
 /** What became of a BLPOP that was answered again and again, and of a subscription. */

@@ -31,7 +31,7 @@ const LATE_MS = 300;
 /** @type {Fault} */
 const promotionTimeout = {
   id: 'aborted-timeout',
-  title: 'planned failover, the selected replica hangs (failover aborted after its time-out)',
+  title: 'planned failover, the selected replica hangs (failover aborted after its timeout)',
   against: 'abort',
   cluster: { failoverTimeout: 2_000 },
   async inject(stage) {

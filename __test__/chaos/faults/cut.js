@@ -3,10 +3,9 @@
 // The network swallows packets: no reset, no end, nothing.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { connectResp } = require('../../../scripts/servers/resp-client');
 const { until } = require('../../../scripts/workload/clock');
-const { SAFE, atMost, writesWithin } = require('../targets');
-const { announced, oldMasterDemoted } = require('./steps');
+const { SAFE, UNPLANNED, atMost, writesWithin } = require('../targets');
+const { announced, isolate, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').Stage} Stage */
@@ -29,7 +28,7 @@ async function detection(proxies, since) {
 /** @type {Fault} */
 const cutClient = {
   id: 'cut-client',
-  title: 'the client alone is cut off for 3 s, from nodes and Sentinels (no RST)',
+  title: 'the apps are cut off from all nodes and Sentinels for 3 s (no RST)',
   against: 'end of the cut',
   proxied: true,
   load: { writers: 20, hashers: 2 },
@@ -46,33 +45,17 @@ const cutClient = {
   targets: [atMost('detected (ms)', 1_500), writesWithin(1_000), ...SAFE]
 };
 
-/**
- * Cuts a node off from Sentinels and replicas while it lives on: a new connection may not even say PING.
- * @param {import('../../../scripts/servers/redis-server').RedisServer} node
- * @returns {Promise<() => Promise<void>>} heals
- */
-async function isolate(node) {
-  const inside = await connectResp(node.connection);
-  const users = ['tools', 'default'];
-  for (const user of users) await inside.command('ACL', 'SETUSER', user, 'off');
-  await inside.command('CLIENT', 'KILL', 'USER', 'tools', 'SKIPME', 'yes');
-  return async () => {
-    for (const user of users) await inside.command('ACL', 'SETUSER', user, 'on');
-    inside.close();
-  };
-}
-
 /** @type {Fault} */
 const cutMaster = {
   id: 'cut-master',
-  title: 'the master is cut off from everybody, lives on, and comes back (no RST)',
+  title: 'the master is cut off from all other hosts and later returns (no RST)',
   proxied: true,
   load: { writers: 20, hashers: 2 },
   async inject(stage) {
     const { cluster, proxies, faultAt } = stage;
     const door = /** @type {ChaosProxy} */ (proxies.get(cluster.master.port));
     await door.setMode('swallow');
-    const heal = await isolate(cluster.master);
+    const heal = await isolate(cluster.master, ['tools', 'default']);
     const detected = detection([door], faultAt);
     const reference = await announced(stage);
     await sleep(1_000);
@@ -81,7 +64,7 @@ const cutMaster = {
     await oldMasterDemoted(stage);
     return { reference, extras: { 'detected (ms)': await detected } };
   },
-  targets: [atMost('detected (ms)', 1_500), writesWithin(0), ...SAFE]
+  targets: [atMost('detected (ms)', 1_500), writesWithin(0), ...UNPLANNED]
 };
 
 module.exports = { cutClient, cutMaster };

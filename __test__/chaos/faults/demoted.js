@@ -33,7 +33,7 @@ const inPlace = {
 /** @type {Fault} */
 const transactions = {
   id: 'transactions',
-  title: 'the same under MULTI ... EXEC (READONLY, EXECABORT)',
+  title: 'the master is made a replica during MULTI ... EXEC (READONLY, EXECABORT)',
   load: { writers: 0, transactions: 20 },
   inject: demoteByHand,
   targets: [nothingFails, ...SAFE]

@@ -50,7 +50,7 @@ async function failover({ cluster, connection }) {
 /** @type {Fault} */
 const held = {
   id: 'fleet',
-  title: 'planned switch, mixed fleet (redis-native failover)',
+  title: 'redis-native failover, mixed fleet',
   fleet: 'all',
   inject: failover,
   targets: NOBODY_NOTICES
@@ -60,7 +60,7 @@ const held = {
 const heldOverTls = {
   ...held,
   id: 'fleet-tls',
-  title: 'the same over TLS, with ACL users',
+  title: 'redis-native failover, mixed fleet, TLS and ACL users',
   unless: ({ tls }) => (tls ? undefined : 'this server was built without TLS'),
   async prepare(folder) {
     const { ca, server } = await makeCertificates(folder);
@@ -91,7 +91,7 @@ const askSentinel =
 /** @type {Fault} */
 const plain = {
   id: 'fleet-plain',
-  title: 'the same fleet, SENTINEL FAILOVER alone',
+  title: 'SENTINEL FAILOVER, mixed fleet',
   fleet: 'native',
   inject: askSentinel(),
   targets: NOBODY_NOTICES
@@ -101,7 +101,7 @@ const plain = {
 const coordinated = {
   ...plain,
   id: 'fleet-coordinated',
-  title: 'the same fleet, SENTINEL FAILOVER name COORDINATED',
+  title: 'SENTINEL FAILOVER name COORDINATED, mixed fleet',
   unless: ({ flavour, version }) =>
     flavour === 'valkey' && Number(version.split('.')[0]) >= 9 ? undefined : 'needs Valkey 9',
   inject: askSentinel('COORDINATED')

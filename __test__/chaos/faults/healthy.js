@@ -27,7 +27,7 @@ async function replacedDuring({ cluster }, happening) {
 /** @type {Fault} */
 const writesPaused = {
   id: 'writes-paused',
-  title: `nothing is wrong: writes are paused for ${WAIT_MS / 1000} s (CLIENT PAUSE)`,
+  title: `healthy master: writes are paused for ${WAIT_MS / 1000} s (CLIENT PAUSE)`,
   load: { writers: 20, hashers: 2 },
   // Sentinels write to the master, too (PUBLISH), and would take it for dead.
   cluster: { downAfter: 3 * WAIT_MS },
@@ -42,7 +42,7 @@ const writesPaused = {
 /** @type {Fault} */
 const slowLine = {
   id: 'slow-line',
-  title: 'nothing is wrong: each packet takes 1.5 s for a while',
+  title: 'healthy master: the network adds 1.5 s of latency each way',
   proxied: true,
   load: { writers: 20, hashers: 2 },
   inject: (stage) =>

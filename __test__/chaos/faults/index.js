@@ -12,6 +12,7 @@ const replyCut = require('./reply-cut');
 const sentinels = require('./sentinels');
 const stalled = require('./stalled');
 const unconfirmed = require('./unconfirmed');
+const unreplicated = require('./unreplicated');
 
 /** @type {import('../types').Fault[]} in the order of the table */
 const FAULTS = [
@@ -27,6 +28,10 @@ const FAULTS = [
   fleet.coordinated,
   masterLost.shutdown,
   masterLost.zombie,
+  unreplicated.lagKill,
+  unreplicated.lagKillWithWait,
+  unreplicated.lagPlanned,
+  unreplicated.zone,
   leaderKilled.beforePromotion,
   leaderKilled.afterPromotion,
   leaderKilled.withDeadMaster,

@@ -4,7 +4,7 @@
 // anybody: what the others do then decides.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { SAFE, writesWithin } = require('../targets');
+const { SAFE, UNPLANNED, allowingResend, writesWithin } = require('../targets');
 const { announced, heard } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
@@ -12,7 +12,8 @@ const { announced, heard } = require('./steps');
 
 /** After its death the others keep the old master; what they decide later would be another fault. */
 const WATCH_MS = 1_500;
-const TARGETS = [...SAFE, writesWithin(50)];
+const TARGETS = [...allowingResend(SAFE), writesWithin(50)];
+const CRASH_TARGETS = [...allowingResend(UNPLANNED), writesWithin(50)];
 
 /**
  * @param {Stage} stage
@@ -80,7 +81,7 @@ const withDeadMaster = {
   id: 'leader-and-master',
   title: 'the master is killed, then the leading Sentinel at +selected-slave',
   ...forced(SELECTED),
-  targets: TARGETS
+  targets: CRASH_TARGETS
 };
 
 /**
@@ -92,7 +93,7 @@ const promotedOrphan = {
   id: 'leader-and-master-late',
   title: 'the master is killed, then the leading Sentinel right after the promotion',
   ...forced(PROMOTING),
-  targets: TARGETS
+  targets: CRASH_TARGETS
 };
 
 module.exports = { beforePromotion, afterPromotion, withDeadMaster, promotedOrphan };

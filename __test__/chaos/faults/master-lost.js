@@ -1,9 +1,9 @@
 'use strict';
 
-// The master goes away without a word.
+// The master fails without warning.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { SAFE, earlierBy, staleAtMost } = require('../targets');
+const { UNPLANNED, earlierBy, staleAtMost } = require('../targets');
 const { announced, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
@@ -16,18 +16,18 @@ const kill = {
     stage.cluster.master.kill();
     return { reference: await announced(stage) };
   },
-  targets: [earlierBy(700), ...SAFE]
+  targets: [earlierBy(700), ...UNPLANNED]
 };
 
 /** @type {Fault} */
 const stop = {
   id: 'stop',
-  title: 'the master hangs, TCP stays open (SIGSTOP)',
+  title: 'the master hangs with its connections open (SIGSTOP)',
   async inject(stage) {
     stage.cluster.master.pause();
     return { reference: await announced(stage) };
   },
-  targets: [earlierBy(600), ...SAFE]
+  targets: [earlierBy(600), ...UNPLANNED]
 };
 
 /** @type {Fault} */
@@ -38,7 +38,7 @@ const shutdown = {
     stage.cluster.master.kill('SIGTERM');
     return { reference: await announced(stage) };
   },
-  targets: [earlierBy(600), ...SAFE]
+  targets: [earlierBy(600), ...UNPLANNED]
 };
 
 /** Long enough for clients with time-outs of some seconds to have an opinion. */
@@ -58,7 +58,7 @@ const zombie = {
     await oldMasterDemoted(stage);
     return { reference };
   },
-  targets: [earlierBy(600), staleAtMost(500), ...SAFE]
+  targets: [earlierBy(600), staleAtMost(500), ...UNPLANNED]
 };
 
 /** @type {Fault} */
@@ -70,7 +70,7 @@ const killAndHungSentinel = {
     stage.cluster.master.kill();
     return { reference: await announced(stage) };
   },
-  targets: [earlierBy(700), ...SAFE]
+  targets: [earlierBy(700), ...UNPLANNED]
 };
 
 module.exports = { kill, stop, shutdown, zombie, killAndHungSentinel };

@@ -3,6 +3,7 @@
 // Steps that several faults are made of.
 
 const { setTimeout: sleep } = require('node:timers/promises');
+const { connectResp } = require('../../../scripts/servers/resp-client');
 const { until, within } = require('../../../scripts/workload/clock');
 
 /** @typedef {import('../types').Stage} Stage */
@@ -62,4 +63,20 @@ async function connectionsOf(server) {
   return own.map((line) => /** @type {RegExpExecArray} */ (/\bid=(\d+)/.exec(line))[1]);
 }
 
-module.exports = { announced, connectionsOf, heard, oldMasterDemoted, portIn };
+/**
+ * Cuts a running node off from Sentinels and replicas by disabling the ACL users that they can connect as.
+ * @param {import('../../../scripts/servers/redis-server').RedisServer} node
+ * @param {string[]} users
+ * @returns {Promise<() => Promise<void>>} ends the partition
+ */
+async function isolate(node, users) {
+  const inside = await connectResp(node.connection);
+  for (const user of users) await inside.command('ACL', 'SETUSER', user, 'off');
+  await inside.command('CLIENT', 'KILL', 'USER', 'tools', 'SKIPME', 'yes');
+  return async () => {
+    for (const user of users) await inside.command('ACL', 'SETUSER', user, 'on');
+    inside.close();
+  };
+}
+
+module.exports = { announced, connectionsOf, heard, isolate, oldMasterDemoted, portIn };

@@ -6,13 +6,7 @@
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startWaiting, stopWaiting } = require('../beside');
 const { until } = require('../../../scripts/workload/clock');
-const {
-  noWorseThanWaiting,
-  nothingLost,
-  nothingTwice,
-  nothingUnsettled,
-  onlyHonestFailures
-} = require('../targets');
+const { SAFE, UNPLANNED, allowingResend, noWorseThanWaiting } = require('../targets');
 const { heard, portIn } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
@@ -60,7 +54,7 @@ const unconfirmed = (id, title, spoil, { begin = (cluster) => cluster.failover()
     leader.kill();
     return { extras: await stopWaiting(stage, waiting) };
   },
-  targets: [nothingLost, noWorseThanWaiting, nothingTwice, nothingUnsettled, onlyHonestFailures],
+  targets: [noWorseThanWaiting, ...allowingResend(SAFE)],
   ...changes
 });
 
@@ -71,10 +65,10 @@ const LOGINS = {
 };
 
 /**
- * The leader loses its way to the promoted node, and goes on saying that it leads.
+ * The leading Sentinel cannot reach the promoted node, and still reports a failover in progress.
  * @param {{leader: RedisServer, promoted: RedisServer, cluster: Stage['cluster']}} players
  */
-async function loseItsWay({ leader, promoted, cluster }) {
+async function cutLeaderOff({ leader, promoted, cluster }) {
   await leader.cli('SENTINEL', 'SET', cluster.name, 'auth-pass', 'another');
   const runId = String(await leader.cli('SENTINEL', 'MYID'));
   const list = String(await promoted.cli('CLIENT', 'LIST')).split('\n');
@@ -83,25 +77,26 @@ async function loseItsWay({ leader, promoted, cluster }) {
   }
 }
 
-const leaderCutOff = unconfirmed(
-  'cut',
-  'the leading Sentinel loses its way to the nodes',
-  loseItsWay,
-  LOGINS
+const leaderCutOff = unconfirmed('cut', 'the leading Sentinel cannot reach the nodes', cutLeaderOff, LOGINS);
+
+const withMinReplicas = unconfirmed(
+  'min-replicas',
+  'the leading Sentinel cannot reach the nodes, with min-replicas-to-write 1',
+  cutLeaderOff,
+  {
+    ...LOGINS,
+    cluster: {
+      ...LOGINS.cluster,
+      args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10']
+    }
+  }
 );
 
-const withMinReplicas = unconfirmed('min-replicas', 'the same, with min-replicas-to-write 1', loseItsWay, {
+const leaderCutOffAfterCrash = unconfirmed('cut-after-crash', '', cutLeaderOff, {
   ...LOGINS,
-  cluster: {
-    ...LOGINS.cluster,
-    args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10']
-  }
-});
-
-const leaderCutOffAfterCrash = unconfirmed('cut-after-crash', '', loseItsWay, {
-  ...LOGINS,
-  title: 'the master is killed, and the leading Sentinel loses its way to the nodes',
-  begin: (cluster) => cluster.master.kill()
+  title: 'the master is killed, and the leading Sentinel cannot reach the nodes',
+  begin: (cluster) => cluster.master.kill(),
+  targets: [noWorseThanWaiting, ...allowingResend(UNPLANNED)]
 });
 
 const leaderHangs = unconfirmed('hung', 'the leading Sentinel hangs', ({ leader }) => leader.pause());

@@ -1,6 +1,6 @@
 'use strict';
 
-const { COLUMNS, cells, duration, extrasText, failures, relative, verdict } = require('./words');
+const { COLUMNS, cells, duration, extrasText, failures, relative, verdict } = require('./format');
 
 /** @typedef {import('../types').Row} Row */
 
@@ -23,10 +23,13 @@ function sentence(row) {
   if (!summary) return `${fault} | ${client}: ${verdict(row)}`;
   const parts = [];
   if (summary.firstWrite !== undefined)
-    parts.push(`first write ${relative(summary.firstWrite)} against ${against}`);
+    parts.push(`first write ${relative(summary.firstWrite)} relative to ${against}`);
   if (summary.acknowledged > 0) {
-    parts.push(`longest stall ${duration(summary.longestStall)}`);
-    parts.push(`${summary.acknowledged} acknowledged, ${summary.lost} lost, ${summary.twice} twice`);
+    parts.push(`longest write ${duration(summary.longestStall)}`);
+    parts.push(`${summary.acknowledged} acknowledged, ${summary.lost} lost (${summary.abandoned} reported)`);
+    parts.push(
+      `${summary.twice} twice, ${summary.outOfOrder} out of order, counters off by ${summary.counterError}`
+    );
     parts.push(`failed ${failures(summary.failed)}, ${summary.unsettled} unsettled`);
   }
   parts.push(extrasText(summary.extras));

@@ -9,11 +9,15 @@ const fs = require('node:fs');
  * @typedef {object} Adapter
  * @property {(name: string, ...args: any[]) => Promise<any>} call one command, lower case
  * @property {(commands: any[][]) => Promise<any>} transaction rejects if one of the commands failed
+ * @property {(helper: 'incrKey' | 'decrKey', key: string) => Promise<any>} count rejects if the helper failed
  * @property {(list: string) => Promise<any>} pop waits for an item, on a connection of its own
  * @property {(channel: string, heard: () => void) => Promise<any>} subscribe on a connection of its own
  */
 
 /** @typedef {(name: string, detail?: unknown) => void} Tell */
+
+/** What these helpers of @jambonz/realtimedb-helpers send. */
+const COUNTER_COMMANDS = { incrKey: 'incr', decrKey: 'decr' };
 
 const EVENTS = ['connect', 'ready', 'close', 'reconnecting', 'end', 'error', 'warning', 'failover'];
 
@@ -46,6 +50,7 @@ function likeIoredis(client) {
     },
     subscribe: (channel, heard) => another().on('message', heard).subscribe(channel),
     call: (name, ...args) => client.call(name, ...args),
+    count: (helper, key) => client.call(COUNTER_COMMANDS[helper], key),
     async transaction(commands) {
       const replies = await client.multi(commands).exec();
       const failed = replies?.find((/** @type {any[]} */ [error]) => error);
@@ -67,10 +72,23 @@ function withTls(ca) {
  * @param {Tell} tell
  */
 function native({ options, ca, ...connection }, tell) {
-  const { Redis } = /** @type {any} */ (require('../../..'));
-  const client = new Redis({ ...connection, ...withTls(ca), ...options });
-  listen(client, tell);
-  return likeIoredis(client);
+  const createHelpers = /** @type {any} */ (require('../../..'));
+  /** The helpers log an error and resolve to undefined. @type {unknown} */
+  let lastError;
+  const logger = {
+    error(/** @type {unknown} */ error) {
+      if (error instanceof Error) lastError = error;
+    }
+  };
+  const helpers = createHelpers({ ...connection, ...withTls(ca), ...options }, logger);
+  listen(helpers.client, tell);
+  return {
+    ...likeIoredis(helpers.client),
+    /** @type {Adapter['count']} */
+    async count(helper, key) {
+      if ((await helpers[helper](key)) === undefined) throw lastError;
+    }
+  };
 }
 
 /**
@@ -123,6 +141,9 @@ function nodeRedis(connection, tell) {
     async call(command, ...args) {
       await connected;
       return client.sendCommand(false, [command, ...args].map(String));
+    },
+    count(helper, key) {
+      return this.call(COUNTER_COMMANDS[helper], key);
     },
     async transaction(commands) {
       await connected;

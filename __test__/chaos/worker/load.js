@@ -1,45 +1,65 @@
 'use strict';
 
-const { setTimeout: sleep } = require('node:timers/promises');
+const { wallNow } = require('../../../scripts/workload/clock');
 const { Ledger } = require('../../../scripts/workload/ledger');
+const { openLoop } = require('../../../scripts/workload/open-loop');
 
 /** @typedef {import('./clients').Adapter} Adapter */
 
-/** Loops that each issue one command at a time. */
+/** How long an app writes to one shared key before it goes on to the next. */
+const KEY_PERIOD_MS = 20;
+/** Each app reaches a shared key this much later than the app before it. */
+const APP_DELAY_MS = 700;
+const COUNTER_CALLS_PER_SECOND = 50;
+
+/** Open-loop load: each source issues a command at a fixed interval, whether or not earlier ones have a reply. */
 class LoadGenerator extends Ledger {
+  /** @type {Array<() => void>} */
+  #stoppers = [];
+
   /** @param {Adapter} client */
   constructor(client) {
     super();
     this.client = client;
     this.list = '';
     this.prefix = '';
-    /** The longest list that a write was told of. */
+    /** The greatest list length that an RPUSH has returned. */
     this.longest = 0;
     this.serial = 0;
   }
 
   /** @param {import('../types').Load} load */
-  start({ list = 'log', prefix = '', writers = 20, readers = 0, hashers = 0, transactions = 0, pause = 4 }) {
+  start({
+    list = 'log',
+    prefix = '',
+    writers = 20,
+    readers = 0,
+    hashers = 0,
+    transactions = 0,
+    interval = 10,
+    app
+  }) {
     this.list = list;
     this.prefix = prefix;
-    const loops = [
-      ...Array.from({ length: writers }, () => () => this.#push()),
-      ...Array.from({ length: readers }, () => () => this.#read()),
-      ...Array.from({ length: hashers }, (_, i) => () => this.#set(`h${i}`)),
-      ...Array.from({ length: transactions }, () => () => this.#transact())
+    const perSecond = 1000 / interval;
+    this.#stoppers = [
+      openLoop(writers * perSecond, () => this.#push()),
+      openLoop(readers * perSecond, () => this.#read()),
+      openLoop(hashers * perSecond, (n) => this.#set(`h${n % hashers}`)),
+      openLoop(transactions * perSecond, () => this.#transact())
     ];
-    for (const step of loops) this.#loop(step, pause);
+    if (app === undefined) return;
+    this.#stoppers.push(
+      openLoop(1000 / KEY_PERIOD_MS, () => this.#overwrite(app)),
+      openLoop(COUNTER_CALLS_PER_SECOND, () => this.#count('incrKey')),
+      openLoop(COUNTER_CALLS_PER_SECOND, () => this.#count('decrKey'))
+    );
   }
 
-  /**
-   * @param {() => Promise<void>} step
-   * @param {number} pause
-   */
-  async #loop(step, pause) {
-    while (this.running) {
-      await step();
-      await sleep(pause);
-    }
+  /** @override @param {number} limit */
+  stop(limit) {
+    for (const stop of this.#stoppers) stop();
+    return super.stop(limit);
   }
 
   async #push() {
@@ -54,19 +74,37 @@ class LoadGenerator extends Ledger {
     entry.stale = ok && Number(value) < expected;
   }
 
-  /** @param {string} field always grows, so that the last acknowledged value can be looked for */
+  /** @param {string} field its value only grows, so the last acknowledged value can be looked for */
   async #set(field) {
     const value = this.serial++;
     await this.run('hset', `${field}:${value}`, () => this.client.call('hset', 'state', field, value));
   }
 
   async #transact() {
-    const id = `m${this.serial++}`;
+    const id = `${this.prefix}m${this.serial++}`;
     const commands = [
       ['rpush', this.list, id],
       ['hincrby', 'transactions', 'count', 1]
     ];
     await this.run('multi', id, () => this.client.transaction(commands));
+  }
+
+  /**
+   * One idempotent HSET overwrites a field that all apps write, and sets a second field that proves its execution.
+   * @param {number} app
+   */
+  async #overwrite(app) {
+    const field = Math.floor((wallNow() - app * APP_DELAY_MS) / KEY_PERIOD_MS);
+    const id = `${field}:${this.prefix}o${this.serial++}`;
+    await this.run('overwrite', id, () => this.client.call('hset', 'shared', field, id, id, 1));
+  }
+
+  /**
+   * Each helper has its own counter, so that an error of one cannot cancel an error of the other.
+   * @param {'incrKey' | 'decrKey'} helper
+   */
+  async #count(helper) {
+    await this.run('counter', helper, () => this.client.count(helper, `counter:${helper}`));
   }
 }
 

@@ -121,7 +121,7 @@ def tell_progress():
 def start(client, load):
     name = load["list"]
     writers = [
-        in_background(write, client, name, number, load.get("pause", 4) / 1000)
+        in_background(write, client, name, number, load.get("interval", 10) / 1000)
         for number in range(load["writers"])
     ]
     in_background(tell_progress)

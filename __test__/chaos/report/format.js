@@ -1,6 +1,6 @@
 'use strict';
 
-// Numbers in the words of the table.
+// Formats results for the terminal.
 
 /** What the first write is timed from, unless the fault names another event. */
 const ANNOUNCEMENT = 'first +switch-master';
@@ -34,7 +34,7 @@ function extrasText(extras) {
 /** @param {Row} row */
 function verdict({ missed, error, skipped }) {
   if (skipped) return `not run: ${skipped}`;
-  if (error) return `broke: ${error}`;
+  if (error) return `run failed: ${error}`;
   return missed.length === 0 ? 'yes' : `no: ${missed.join('; ')}`;
 }
 
@@ -42,11 +42,14 @@ const COLUMNS = [
   'fault',
   'client',
   'first write',
-  'against',
-  'longest stall',
+  'relative to',
+  'longest write',
   'acknowledged',
   'lost',
+  'abandoned',
   'twice',
+  'out of order',
+  'counter error',
   'failed',
   'unsettled',
   'also measured',
@@ -56,7 +59,7 @@ const COLUMNS = [
 /** @param {Row} row @param {string} fault its name or its title */
 function cells(row, fault) {
   const { client, against, summary } = row;
-  if (!summary) return [fault, client, '', '', '', '', '', '', '', '', '', verdict(row)];
+  if (!summary) return [fault, client, ...Array(COLUMNS.length - 3).fill(''), verdict(row)];
   const loaded = summary.acknowledged > 0;
   const count = (/** @type {number} */ value) => (loaded ? String(value) : '-');
   return [
@@ -67,7 +70,10 @@ function cells(row, fault) {
     loaded ? duration(summary.longestStall) : '-',
     count(summary.acknowledged),
     count(summary.lost),
+    count(summary.abandoned),
     count(summary.twice),
+    count(summary.outOfOrder),
+    count(summary.counterError),
     loaded ? failures(summary.failed) : '-',
     count(summary.unsettled),
     extrasText(summary.extras),

@@ -1,0 +1,92 @@
+'use strict';
+
+// The old master acknowledges writes that no replica receives.
+
+const { setTimeout: sleep } = require('node:timers/promises');
+const {
+  UNPLANNED,
+  SAFE,
+  inOrder,
+  nothingFails,
+  nothingLost,
+  nothingTwice,
+  nothingUnsettled
+} = require('../targets');
+const { announced, isolate, oldMasterDemoted } = require('./steps');
+
+/** @typedef {import('../types').Fault} Fault */
+/** @typedef {import('../types').Stage} Stage */
+
+const LAG_MS = 300;
+const PARTITION_MS = 5_000;
+const RECOVERY_MS = 1_500;
+
+/** @param {Stage} stage */
+async function delayReplicas(stage) {
+  await stage.cluster.delayReplication(LAG_MS);
+  await sleep(2 * LAG_MS);
+  stage.faultAt = performance.now();
+}
+
+/** @type {Fault} */
+const lagKill = {
+  id: 'lag-kill',
+  title: `the replicas lag by ${LAG_MS} ms and the master is killed`,
+  async inject(stage) {
+    await delayReplicas(stage);
+    stage.cluster.master.kill();
+    return { reference: await announced(stage) };
+  },
+  targets: UNPLANNED
+};
+
+/** @type {Fault} */
+const lagKillWithWait = {
+  ...lagKill,
+  id: 'lag-kill-wait',
+  title: `${lagKill.title}, with waitReplicas: 1`,
+  options: { waitReplicas: 1 },
+  targets: [nothingLost, inOrder, nothingTwice, nothingUnsettled]
+};
+
+/** @type {Fault} */
+const lagPlanned = {
+  id: 'lag-planned',
+  title: `the replicas lag by ${LAG_MS} ms in a planned failover`,
+  async inject(stage) {
+    await delayReplicas(stage);
+    await stage.cluster.failover();
+    const reference = await announced(stage);
+    await oldMasterDemoted(stage);
+    return { reference };
+  },
+  targets: [nothingFails, ...SAFE]
+};
+
+/** @type {Fault} */
+const zone = {
+  id: 'zone',
+  title: `the master and one app are cut off from the rest for ${PARTITION_MS / 1000} s`,
+  proxied: true,
+  separateRoutes: true,
+  cluster: { users: ['default off', 'app on >app ~* &* +@all'] },
+  login: { username: 'app', password: 'app' },
+  async inject(stage) {
+    const { cluster, proxies, sentinelProxies, peerRoutes } = stage;
+    const { port } = cluster.master;
+    const cut = [
+      ...[...proxies.values(), ...sentinelProxies.values()].filter(({ target }) => target.port !== port),
+      ...[...peerRoutes.proxies.values()].filter(({ target }) => target.port === port)
+    ];
+    for (const proxy of cut) await proxy.setMode('swallow');
+    const heal = await isolate(cluster.master, ['tools']);
+    await sleep(PARTITION_MS);
+    await heal();
+    for (const proxy of cut) await proxy.setMode('pass');
+    await sleep(RECOVERY_MS);
+    return {};
+  },
+  targets: UNPLANNED
+};
+
+module.exports = { lagKill, lagKillWithWait, lagPlanned, zone };

@@ -1,0 +1,37 @@
+'use strict';
+
+const { once } = require('node:events');
+const net = require('node:net');
+
+/**
+ * Starts a TCP proxy that delays everything the server sends. It parses nothing, so it is fast enough for benchmarks.
+ * When either side closes, delayed bytes are dropped, like the unsent output of a server that crashed.
+ * @param {{host: string, port: number}} target
+ * @param {number} ms
+ */
+async function startDelayProxy({ host, port }, ms) {
+  /** @type {Set<net.Socket>} */
+  const clients = new Set();
+  const listener = net.createServer({ noDelay: true }, (client) => {
+    const server = client.pipe(net.connect({ host, port, noDelay: true }));
+    clients.add(client);
+    server.on('data', (chunk) => setTimeout(() => client.write(chunk), ms));
+    const close = () => {
+      clients.delete(client);
+      client.destroy();
+      server.destroy();
+    };
+    for (const socket of [client, server]) socket.on('error', close).on('close', close);
+  });
+  await once(listener.listen(0, host), 'listening');
+  return {
+    host,
+    port: /** @type {net.AddressInfo} */ (listener.address()).port,
+    stop() {
+      listener.close();
+      for (const client of clients) client.destroy();
+    }
+  };
+}
+
+module.exports = { startDelayProxy };
