@@ -1,8 +1,8 @@
 'use strict';
 
-const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const { CommandLineError } = require('../shared/command-line-error');
+const { withEnvFiles } = require('../shared/env-files');
 
 /** @param {string} pid @param {'environ' | 'cmdline'} file @returns {string[]} */
 function read(pid, file) {
@@ -17,22 +17,6 @@ function read(pid, file) {
     };
     throw new CommandLineError(`--pid: ${reasons[code] ?? message}`);
   }
-}
-
-/**
- * Node.js itself reads the files of `--env-file`, so that they mean here what they mean to the app.
- * @param {string[]} line the command line of the app
- * @param {NodeJS.ProcessEnv} env
- * @returns {NodeJS.ProcessEnv}
- */
-function withEnvFiles(line, env) {
-  const flags = line.flatMap((word, i) => {
-    if (!/^--env-file(?:-if-exists)?(?:=|$)/.test(word)) return [];
-    return word.includes('=') ? [word] : [`${word}=${line[i + 1]}`];
-  });
-  if (flags.length === 0) return env;
-  const print = ['-p', 'JSON.stringify(process.env)'];
-  return JSON.parse(execFileSync(process.execPath, [...flags, ...print], { env, encoding: 'utf8' }));
 }
 
 /**
@@ -56,4 +40,4 @@ function takeItsPlace(pid) {
   process.env = { ...withEnvFiles(read(pid, 'cmdline'), env), NO_COLOR, TERM };
 }
 
-module.exports = { takeItsPlace, withEnvFiles };
+module.exports = { takeItsPlace };
