@@ -50,40 +50,65 @@ function fail(error) {
 const since = (start) => `${((performance.now() - start) / 1000).toFixed(1)} s`;
 
 /**
- * What tests, linters and comparisons with other clients need has a manifest of its own: nobody who installs the package from a
- * git URL, or runs the demo, waits for it.
+ * Other Redis clients and the packages of the compatibility tests are large. They have their own manifest, so that
+ * `npm ci` and installs from a git URL do not download them.
  */
 const DEVELOPMENT = path.join(ROOT, 'scripts', 'development');
 const MODULES = path.join(ROOT, 'node_modules');
 
-/** @param {string} name @returns {any} */
-const readJson = (name) => JSON.parse(fs.readFileSync(path.join(DEVELOPMENT, name), 'utf8'));
+/** @param {string} folder @param {string} name @returns {any} */
+const readJson = (folder, name) => JSON.parse(fs.readFileSync(path.join(folder, name), 'utf8'));
 
-/** No package runs a script of its own. @param {string[]} args */
+/** Runs npm without any package's install scripts. @param {string[]} args */
 async function npm(...args) {
-  const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
+  const flags = ['--ignore-scripts', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error'];
   const { code } = await run('npm', [...args, ...flags], { aside: true });
   if (code !== 0) throw new Error(`npm ${args.join(' ')} failed`);
 }
 
 /**
- * Installs packages for development, unless they are there.
+ * @param {string} folder with a package.json
+ * @param {string[]} [wanted]
+ * @returns {string[]} its devDependencies that are wanted and not installed
+ */
+const missingFrom = (folder, wanted) =>
+  Object.keys(readJson(folder, 'package.json').devDependencies).filter(
+    (name) => (wanted?.includes(name) ?? true) && !fs.existsSync(path.join(MODULES, name))
+  );
+
+/** Installs the packages of scripts/development, and moves them to where the whole repository resolves them. */
+async function installComparisonPackages() {
+  await npm('ci', '--prefix', DEVELOPMENT);
+  const own = readJson(ROOT, 'package-lock.json').packages;
+  for (const location of Object.keys(readJson(DEVELOPMENT, 'package-lock.json').packages)) {
+    const [from, to] = [path.join(DEVELOPMENT, location), path.join(ROOT, location)];
+    // A nested package has already moved with its parent, and one for another platform was not installed.
+    if (location === '' || location in own || !fs.existsSync(from)) continue;
+    fs.rmSync(to, { recursive: true, force: true });
+    fs.mkdirSync(path.dirname(to), { recursive: true });
+    fs.renameSync(from, to);
+  }
+  fs.rmSync(path.join(DEVELOPMENT, 'node_modules'), { recursive: true });
+}
+
+/**
+ * Installs missing development packages, so that every script works in a fresh clone.
  * @param {string[]} [wanted] all of them by default
  */
 async function ensureDependencies(wanted) {
-  const names = wanted ?? Object.keys(readJson('package.json').devDependencies);
-  const missing = names.filter((name) => !fs.existsSync(path.join(MODULES, name)));
+  const missing = [...missingFrom(ROOT, wanted), ...missingFrom(DEVELOPMENT, wanted)];
   if (missing.length === 0) return;
-  process.stderr.write(`installing npm packages for development: ${missing.join(', ')}\n`);
-  if (wanted) {
-    const { packages } = readJson('package-lock.json');
-    const locked = missing.map((name) => `${name}@${packages[`node_modules/${name}`].version}`);
-    return npm('install', '--no-save', ...locked);
-  }
-  await npm('ci', '--prefix', DEVELOPMENT);
-  // Where whatever is in the repository finds them.
-  fs.rmSync(MODULES, { recursive: true, force: true });
-  fs.renameSync(path.join(DEVELOPMENT, 'node_modules'), MODULES);
+  process.stderr.write(`installing development packages: ${missing.join(', ')}\n`);
+  if (missingFrom(ROOT, wanted).length > 0) await npm('install', '--no-save');
+  const others = missingFrom(DEVELOPMENT, wanted);
+  if (others.length === 0) return;
+  if (!wanted) return installComparisonPackages();
+  const { packages } = readJson(DEVELOPMENT, 'package-lock.json');
+  await npm(
+    'install',
+    '--no-save',
+    ...others.map((name) => `${name}@${packages[`node_modules/${name}`].version}`)
+  );
 }
 
 /**

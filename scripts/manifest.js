@@ -7,7 +7,7 @@
 const { PLATFORMS } = require('../lib/connection/native/platforms');
 
 /** What only a checkout can use. */
-const DEVELOPMENT = ['scripts', 'files'];
+const DEVELOPMENT = ['scripts', 'files', 'devDependencies'];
 
 /** npm asks the registry for them, also where they are optional; without a network it does so for minutes. */
 const PEERS = ['peerDependencies', 'peerDependenciesMeta'];
@@ -50,7 +50,7 @@ function platformManifest(platform, manifest) {
   return {
     name: `${manifest.name}-${abi}`,
     version: manifest.version,
-    description: `The native half of ${manifest.name} for ${abi}`,
+    description: `The native addon of ${manifest.name} for ${abi}`,
     license: manifest.license,
     repository: manifest.repository,
     ...system(platform),

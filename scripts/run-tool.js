@@ -1,12 +1,13 @@
 'use strict';
 
-// Runs a development tool, and installs it before if need be: `node scripts/run-tool.js PACKAGE COMMAND [argument ...]`.
+// Installs a development tool if necessary and runs it: `node scripts/run-tool.js PACKAGE COMMAND [argument ...]`.
 
 const { ensureDependencies, fail, run, toolScript } = require('./lib');
 
 async function main() {
   const [packageName, binary, ...args] = process.argv.slice(2);
-  await ensureDependencies();
+  // The benchmark and the chaos test import other clients, so tsc needs all packages.
+  await ensureDependencies(packageName === 'typescript' ? undefined : [packageName]);
   const { code } = await run(process.execPath, [toolScript(packageName, binary), ...args]);
   process.exitCode = code;
 }

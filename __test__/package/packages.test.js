@@ -155,7 +155,15 @@ describe('the tarball for the folder vendor/ of an app', async () => {
   it('has the binaries of all systems, asks for no package, runs no script, and installs anywhere', () => {
     for (const { abi } of PLATFORMS) assert.ok(filesIn(unpacked).includes(`redis-native.${abi}.node`), abi);
     assert.deepEqual([fields.name, fields.version], [manifest.name, manifest.version]);
-    for (const field of ['os', 'cpu', 'libc', 'optionalDependencies', 'dependencies', 'scripts'])
+    for (const field of [
+      'os',
+      'cpu',
+      'libc',
+      'optionalDependencies',
+      'dependencies',
+      'devDependencies',
+      'scripts'
+    ])
       assert.ok(!(field in fields), field);
     const { Redis } = require(unpacked);
     new Redis({ lazyConnect: true }).disconnect();
