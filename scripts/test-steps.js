@@ -7,10 +7,7 @@ const { isCorePure } = require('./check-core-purity');
 const { ROOT, run, say, toolScript } = require('./lib');
 const { nodeProgram } = require('./other-node');
 
-/**
- * @typedef {{passed: number, failed: number, skipped: number, repeated?: string[]}} Counts files that failed once, and
- *   passed when they ran again
- */
+/** @typedef {{passed: number, failed: number, skipped: number}} Counts */
 /** @typedef {{name: string, group: 'lint' | 'rust' | 'js', execute: () => Promise<Counts>}} Step */
 
 /** For a single test: long enough for failovers, short enough to notice. */
@@ -46,13 +43,13 @@ function sum(text, pattern) {
  * @param {number} code
  * @param {Counts} counts
  */
-function truthful(code, counts) {
+function withExitCode(code, counts) {
   return code !== 0 && counts.failed === 0 ? { ...counts, failed: 1 } : counts;
 }
 
 async function cargoTest() {
   const { code, output } = await run('cargo', ['test', '--no-default-features'], { capture: true });
-  return truthful(code, {
+  return withExitCode(code, {
     passed: sum(output, /^test result:.* (\d+) passed/gm),
     failed: sum(output, /^test result:.* (\d+) failed/gm),
     skipped: sum(output, /^test result:.* (\d+) ignored/gm)
@@ -68,11 +65,11 @@ function allTestFiles() {
     .sort();
 }
 
-/** Files that keep the processors busy while something happens in time, or look at memory: others would be in their way. */
+/** These files measure time or memory under load, so other tests would disturb them. */
 const ALONE = /\/(?:costs|demo|fleet|outage-memory)\.test\.js$/;
-/** Failovers take seconds in which hardly anything runs, but what runs must do so in time. */
+/** Failover tests use little CPU, but are sensitive to delays. */
 const IN_PAIRS = /\/failover\//;
-/** The rest waits for servers and processes of its own most of the time. */
+/** All other files mostly wait for servers and child processes. */
 const SIDE_BY_SIDE = 4;
 
 /** @param {string} file @returns {number} how many files run at the same time, this one among them */
@@ -82,8 +79,7 @@ function atOnce(file) {
 }
 
 /**
- * Files that say the same whatever version of Node.js runs them, because they look at servers, packages, pages, Rust or
- * programs of others: one version is enough.
+ * These files test servers, packages, pages, Rust or third-party programs, so one version of Node.js is enough.
  */
 const SAME_EVERYWHERE = [
   /^__test__\/(?:consumers|swap)\//,
@@ -91,11 +87,7 @@ const SAME_EVERYWHERE = [
   /\/(?:alerts|command|delivery-derived|docs-[\w-]+|monitoring|packages|points|statsd|together|types)\.test\.js$/
 ];
 
-/** More files than this do not fail because the machine was busy. */
-const MOST_REPEATED = 3;
-
 /**
- * Some tests depend on time, and other programs take it. So a file that fails runs once more, without others beside it.
  * @param {string[]} files
  * @param {number} concurrency files that run at the same time
  * @param {string} [version] of another Node.js
@@ -106,17 +98,6 @@ async function nodeTest(files, concurrency, version) {
     say('there are no test files');
     return oneCheck(false);
   }
-  const { counts, failed } = await runFiles(files, concurrency, version);
-  const isFew = failed.length > 0 && failed.length <= MOST_REPEATED;
-  if (counts.failed === 0 || !isFew || files.length === 1) return counts;
-  say(`\nagain, alone: ${failed.join(' ')}`);
-  const again = await runFiles(failed, 1, version);
-  if (again.counts.failed > 0) return counts;
-  return { ...counts, passed: counts.passed + counts.failed, failed: 0, repeated: failed };
-}
-
-/** @param {string[]} files @param {number} concurrency @param {string} [version] */
-async function runFiles(files, concurrency, version) {
   const flags = [
     '--test',
     '--test-reporter=spec',
@@ -133,13 +114,11 @@ async function runFiles(files, concurrency, version) {
   const how = { capture: true, env, timeout: STEP_LIMIT_MS };
   const { code, output } = await run(program, [...flags, ...files], how);
   const text = stripVTControlCharacters(output);
-  const counts = truthful(code, {
+  return withExitCode(code, {
     passed: sum(text, /^ℹ pass (\d+)$/gm),
     failed: sum(text, /^ℹ (?:fail|cancelled) (\d+)$/gm),
     skipped: sum(text, /^ℹ (?:skipped|todo) (\d+)$/gm)
   });
-  const places = [...text.matchAll(/^test at (\S+\.test\.js):\d/gm)];
-  return { counts, failed: [...new Set(places.map(([, file]) => file))] };
 }
 
 /**

@@ -10,7 +10,7 @@ const { allSteps, oneCheck } = require('./test-steps');
 const lineOf = (version) => version.split('.')[0];
 
 const USAGE = `usage: npm test [-- [--only js|rust|lint] [--also VERSION] [test file ...]]
-  --also VERSION  run the JavaScript tests with that Node.js, too: ${VERSIONS.map(lineOf).join(', ')}`;
+  --also VERSION  also run the JavaScript tests on this major version of Node.js: ${VERSIONS.map(lineOf).join(', ')}`;
 
 /** @typedef {import('./test-steps').Counts} Counts */
 /** @typedef {{name: string, counts: Counts, duration: string}} Result */
@@ -26,7 +26,7 @@ function choice() {
     return refuse(USAGE, `--only must be js, rust or lint, not "${only}"`);
   const other = values.also === undefined ? undefined : latestOf(values.also);
   if (values.also !== undefined && other === undefined)
-    return refuse(USAGE, `--also must be one of these lines, not "${values.also}"`);
+    return refuse(USAGE, `--also must be one of the major versions below, not "${values.also}"`);
   const isThis = other !== undefined && lineOf(other) === lineOf(process.versions.node);
   return { only, files: positionals, other: isThis ? undefined : other };
 }
@@ -87,11 +87,10 @@ async function runAll() {
 function report(results) {
   say('\n=== summary');
   for (const { name, counts, duration } of results) {
-    const { passed, failed, skipped, repeated = [] } = counts;
+    const { passed, failed, skipped } = counts;
     const verdict = failed > 0 ? 'FAILED' : 'ok    ';
     const details = `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
     say(`${verdict} ${name} (${duration}): ${details}`);
-    for (const file of repeated) say(`       failed once, and passed alone: ${file}`);
   }
   const total = (/** @type {'passed' | 'failed'} */ key) =>
     results.reduce((sum, { counts }) => sum + counts[key], 0);
