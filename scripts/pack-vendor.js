@@ -15,9 +15,9 @@ const { packTogether } = require('./pack');
 const { ensureDependencies, fail, readArguments, refuse, ROOT, run, say } = require('./lib');
 
 const USAGE = `usage: npm run pack:vendor [-- options] [DESTINATION]
-  Makes one tarball for an app's folder vendor/. It works on systems like this one, or:
-  --linux            on all Linux systems, Alpine too; builds what is needed (npm run build:all)
-  --binaries FOLDER  on those whose binaries are there`;
+  Builds a tarball with the addon for this platform, and prints how to install it in an app.
+  --linux            include all Linux platforms, also Alpine (runs npm run build:all)
+  --binaries FOLDER  include the prebuilt addons in FOLDER`;
 
 /** @typedef {Record<string, string>} Binaries files by platform */
 
@@ -37,8 +37,8 @@ function commit() {
 }
 
 /**
- * What the name ends with: where it comes from, and a number for its content. npm takes a file with a known name for the one
- * that it has already, so no two may share one.
+ * The end of the file name: the commit and a hash of the content. npm does not reinstall a tarball whose name it
+ * already knows, so each build needs its own name.
  * @param {string} tarball
  */
 const identity = (tarball) =>
@@ -60,7 +60,7 @@ function binariesIn(folder) {
 /** @returns {Promise<Binaries>} */
 async function builtForLinux() {
   const { code } = await run(process.execPath, [path.join(__dirname, 'build-all.js')]);
-  if (code !== 0) throw new Error('not every binary could be built');
+  if (code !== 0) throw new Error('npm run build:all failed');
   const linux = PLATFORMS.filter(({ os }) => os === 'linux');
   return Object.fromEntries(
     linux.map(({ abi }) => [abi, path.join(ROOT, 'npm', abi, `redis-native.${abi}.node`)])
@@ -73,6 +73,18 @@ async function builtHere() {
   return { [host().abi]: path.join(ROOT, binaryName()) };
 }
 
+/** Quotes a word for a POSIX shell, if necessary. @param {string} word */
+const quote = (word) => (/^[\w@:./+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+/** @param {string} tarball an absolute path */
+function installCommands(tarball) {
+  const file = quote(tarball);
+  return {
+    install: `mkdir -p vendor && cp ${file} vendor && npm install ./vendor/${path.basename(tarball)}`,
+    swap: `npx --yes ${quote(`file:${tarball}`)} swap --vendor ${file} && npm install`
+  };
+}
+
 async function main() {
   const { values, positionals } = readArguments(USAGE, {
     options: { linux: { type: 'boolean' }, binaries: { type: 'string' } },
@@ -83,13 +95,19 @@ async function main() {
     ? binariesIn(values.binaries)
     : await (values.linux ? builtForLinux : builtHere)();
   const systems = Object.keys(binaries);
-  if (systems.length === 0) return refuse(USAGE, `There is no binary in ${values.binaries}.`);
+  if (systems.length === 0)
+    return refuse(USAGE, `${values.binaries} contains no redis-native.PLATFORM.node file.`);
   const destination = path.resolve(positionals[0] ?? ROOT);
   fs.mkdirSync(destination, { recursive: true });
   const tarball = await packVendor(binaries, destination);
   say(`${tarball}\nIt runs on ${systems.join(', ')}.`);
   if (!systems.some((abi) => abi.endsWith('-musl')))
-    say('It does not run in an Alpine image, as jambonz has them: for these, add --linux.');
+    say("For Alpine images, which jambonz's Dockerfiles use, run: npm run pack:vendor -- --linux");
+  const { install, swap } = installCommands(tarball);
+  say(`\nTo add it to an app as @jambonz/redis-native, run this in the app's folder:\n\n  ${install}`);
+  say(
+    `\nTo replace @jambonz/realtimedb-helpers in a jambonz app, run this in the app's folder:\n\n  ${swap}`
+  );
 }
 
 if (require.main === module) main().catch(fail);

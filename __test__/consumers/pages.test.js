@@ -1,6 +1,6 @@
 'use strict';
 
-// Runs the lines of the pages as they stand there. Those that compile or need a network: cases/pages.js.
+// Runs the commands of the pages unchanged. cases/pages.js runs those that compile or need a network.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -10,7 +10,6 @@ const { binaryName } = require('../../lib/connection/native/find-native');
 const { host } = require('../../lib/connection/native/host');
 const { ROOT } = require('../../scripts/lib');
 const { packPlatform, packRoot } = require('../../scripts/pack');
-const { packVendor } = require('../../scripts/pack-vendor');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { noTerminal, shellInTerminal } = require('../support/in-terminal');
@@ -35,14 +34,24 @@ exec setpriv --reuid=1000 --regid=1000 --clear-groups "$@"
 const AS_USER = ['unshare', '--mount', 'sh', '-ec', READ_ONLY, 'sh'];
 
 /** Commands of the pages that other tests run. */
-const ELSEWHERE = ['npm run demo', 'git+https://', 'git clone', 'npx esbuild'];
+const ELSEWHERE = ['npm run demo', 'npm run pack:vendor', 'git+https://', 'git clone', 'npx esbuild'];
 
-describe('as the pages say', { skip: noTerminal }, () => {
+/** Runs `npm run pack:vendor` with the existing addon, and returns what it prints. @param {string} folder */
+async function packInto(folder) {
+  const output = await run(ROOT, ['npm', 'run', '--silent', 'pack:vendor', '--', '--binaries', ROOT, folder]);
+  const [install, swap] = Array.from(output.matchAll(/^ {2}(.+)$/gm), ([, command]) => command);
+  assert.ok(output.endsWith(`${swap}\n`), output);
+  return { tarball: output.split('\n')[0], install, swap };
+}
+
+describe('the commands of the installation pages', { skip: noTerminal }, () => {
   /** @type {Set<string>} */
   const ran = new Set();
   const home = temporaryFolder('pages-');
   let redis;
   let tarball;
+  /** @type {Awaited<ReturnType<typeof packInto>>} */
+  let printed;
   /** @type {Awaited<ReturnType<typeof startRegistry>>} */
   let empty;
   /** @type {{url: string, stop: () => void}} */
@@ -52,7 +61,8 @@ describe('as the pages say', { skip: noTerminal }, () => {
     // For the user of an image.
     fs.chmodSync(home, 0o755);
     redis = await startRedis();
-    tarball = await packVendor({ [host().abi]: path.join(ROOT, binaryName()) }, home);
+    printed = await packInto(home);
+    tarball = printed.tarball;
     const lastMonth = path.join(home, 'jambonz-redis-native-0.8.99-fffffff-fffffff.tgz');
     fs.writeFileSync(lastMonth, 'not to be taken');
     fs.utimesSync(lastMonth, 0, 0);
@@ -97,9 +107,14 @@ describe('as the pages say', { skip: noTerminal }, () => {
    * @param {string} page
    * @param {string} part of the commands
    */
-  async function follow(app, page, part) {
+  function follow(app, page, part) {
     const commands = commandsWith(page, part);
     ran.add(commands);
+    return type(app, commands);
+  }
+
+  /** Runs commands in a terminal, and confirms their questions. @param {string} app @param {string} commands */
+  function type(app, commands) {
     const { host: address, port } = redis;
     const env = {
       npm_config_cache: path.join(home, '.npm'),
@@ -118,7 +133,7 @@ describe('as the pages say', { skip: noTerminal }, () => {
     assert.match(await run(app, [...runner, process.execPath, ...args]), /^works$/m);
   }
 
-  it('a jambonz app takes the file, examines its Redis, and goes back', async () => {
+  it('swap a jambonz app, run doctor, and undo the swap', async () => {
     const app = makeApp('jambonz', empty);
     const swapped = await follow(app, 'MIGRATION.md', '\nnode_modules/.bin/redis-native swap\n');
     assert.equal(swapped.code, 0, swapped.text);
@@ -132,9 +147,9 @@ describe('as the pages say', { skip: noTerminal }, () => {
     assert.ok(!fs.existsSync(path.join(app, 'vendor')));
   });
 
-  it('an image is built with the lines for its Dockerfile, and runs as a user who may write nowhere', async () => {
+  it('build an image that runs on a read-only file system', async () => {
     const app = makeApp('image', empty);
-    assert.equal((await follow(app, 'README.md', 'swap --vendor')).code, 0);
+    assert.equal((await type(app, printed.swap)).code, 0);
     const [, lines] = /^```dockerfile\n(.*?)^```$/ms.exec(textOf('MIGRATION.md')) ?? [];
     const build = path.join(home, 'build');
     fs.mkdirSync(build);
@@ -158,7 +173,7 @@ describe('as the pages say', { skip: noTerminal }, () => {
     await works(image, HELPERS, isRoot ? AS_USER : []);
   });
 
-  it('all apps of a server are swapped in one go, and others are left alone', async () => {
+  it('swap all jambonz apps of a server, and leave other apps unchanged', async () => {
     const apps = ['inbound', 'outbound'].map((name) => makeApp(`apps/${name}`, empty));
     const other = makeApp('apps/webapp', empty, {});
     fs.copyFileSync(tarball, path.join(home, 'apps', path.basename(tarball)));
@@ -168,18 +183,23 @@ describe('as the pages say', { skip: noTerminal }, () => {
     assert.ok(!fs.existsSync(path.join(other, 'node_modules')));
   });
 
-  for (const page of ['README.md', 'docs/installation.md']) {
-    it(`${page} gives the package to any other app, and asks no registry`, async () => {
-      const app = makeApp(path.basename(page, '.md'), empty, {});
-      const before = empty.asked.length;
-      const { code, text } = await follow(app, page, 'mkdir -p vendor');
-      assert.equal(code, 0, text);
-      assert.deepEqual(empty.asked.slice(before), []);
-      await works(app, OURS);
-    });
-  }
+  it('install the tarball in any other app without a registry', async () => {
+    const app = makeApp('other', empty, {});
+    const before = empty.asked.length;
+    const { code, text } = await type(app, printed.install);
+    assert.equal(code, 0, text);
+    assert.deepEqual(empty.asked.slice(before), []);
+    await works(app, OURS);
+  });
 
-  it('the registry is enough, once a version is published', async () => {
+  it('swap an app from a clone whose path needs quoting', async () => {
+    const app = makeApp('quoted', empty);
+    const { code, text } = await type(app, (await packInto(path.join(home, "Ann's $code"))).swap);
+    assert.equal(code, 0, text);
+    await works(app, HELPERS);
+  });
+
+  it('install a published version from the registry', async () => {
     const app = makeApp('published', published);
     const swapped = await follow(app, 'MIGRATION.md', `npx ${OURS} swap`);
     assert.equal(swapped.code, 0, swapped.text);
@@ -191,7 +211,7 @@ describe('as the pages say', { skip: noTerminal }, () => {
     assert.match(text, /redis-native-linux-x64-musl/);
   });
 
-  it('and no command of theirs is left out', () => {
+  it('are all run by a test', () => {
     const all = PAGES.flatMap(commandsOf);
     const untried = all.filter((block) => !ran.has(block) && !ELSEWHERE.some((part) => block.includes(part)));
     assert.deepEqual(untried, []);

@@ -24,6 +24,7 @@ const ROOT = path.join(__dirname, '../..');
 const FOLDER = path.join(ROOT, 'examples');
 const ALL = fs.readdirSync(FOLDER);
 const readme = fs.readFileSync(path.join(ROOT, 'README.md'), 'utf8');
+const readmeExamples = Array.from(readme.matchAll(/^```js\n(.+?)^```/gms), ([, code]) => code);
 const LIMIT_MS = 60_000;
 const HOST = '127.0.0.1';
 
@@ -49,8 +50,14 @@ async function outputOf(name, env) {
   return stdout.trim().split('\n');
 }
 
+/** @param {string} code @param {Record<string, string>} env */
+async function outputOfCode(code, env) {
+  const options = { cwd: project, env: { ...process.env, ...env }, timeout: LIMIT_MS };
+  return (await promisify(execFile)(process.execPath, ['-e', code], options)).stdout;
+}
+
 /**
- * @param {string} name of one that serves
+ * @param {string} name of an example that is a server
  * @param {Record<string, string>} env
  */
 async function started(name, env) {
@@ -78,6 +85,7 @@ describe('the example', { concurrency: 4 }, () => {
     const target = path.join(project, 'node_modules/@jambonz/redis-native');
     await stageRoot(target);
     fs.copyFileSync(path.join(ROOT, binaryName()), path.join(target, binaryName()));
+    fs.symlinkSync(target, path.join(target, '../realtimedb-helpers'));
     const telemetry = 'node_modules/@opentelemetry';
     fs.symlinkSync(path.join(ROOT, telemetry), path.join(project, telemetry));
     fs.cpSync(FOLDER, project, { recursive: true });
@@ -93,12 +101,16 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines.slice(-3), ['hello null', 'in-progress 200', 'alice']);
   });
 
-  it('in the README', async () => {
-    const file = path.join(project, 'readme.js');
-    fs.writeFileSync(file, /^```js\n(.+?)^```/ms.exec(readme)[1]);
-    const options = { env: { ...process.env, ...env }, timeout: LIMIT_MS };
-    const { stdout } = await promisify(execFile)(process.execPath, [file], options);
-    assert.match(stdout, /^redis connected to \S+:\d+\n(?:.*\n)*^hello 60$/m);
+  it('of the helpers in the README', async () => {
+    const lines = await outputOfCode(readmeExamples[0], env);
+    assert.match(lines, /^redis connected to \S+:\d+\n(?:.*\n)*^hello 60$/m);
+  });
+
+  it('of Sentinels in the README', async (t) => {
+    const cluster = await startCluster({ replicas: 0, sentinels: 1, quorum: 1 });
+    t.after(() => cluster.stop());
+    const code = readmeExamples[1].replace('26379', String(cluster.sentinels[0].port));
+    assert.equal(await outputOfCode(code, {}), '1\n');
   });
 
   it('client.js', async () => {
@@ -144,7 +156,7 @@ describe('the example', { concurrency: 4 }, () => {
     child.kill();
   });
 
-  it('metrics-server.js, whose Redis dies: not ready, but alive for as long as it was told', async () => {
+  it('metrics-server.js reports not ready when Redis dies, and alive until its grace period ends', async () => {
     const own = await startRedis();
     const { child, url } = await started('metrics-server.js', { REDIS_URL: own.url, PATIENCE_MS: '1500' });
     await own.stop();
@@ -177,7 +189,7 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   for (const name of ALL) {
-    it(`${name}, without a Redis: names the cause at once`, async () => {
+    it(`${name} reports the cause at once when Redis is unreachable`, async () => {
       const nowhere = `${HOST}:${await freePort()}`;
       const child = spawn(process.execPath, [path.join(project, name)], {
         env: {
