@@ -16,6 +16,7 @@ export interface Logger {
 
 export interface Batch {
   del(...args: Args): Batch;
+  exists(...args: Args): Batch;
   expire(...args: Args): Batch;
   hgetall(...args: Args): Batch;
   hmget(...args: Args): Batch;
@@ -54,6 +55,7 @@ export interface Client {
   zadd(...args: Args): Promise<number>;
   zcard(...args: Args): Promise<number>;
   zpopmin(...args: Args): Promise<string[]>;
+  zrange(...args: Args): Promise<string[]>;
   zrem(...args: Args): Promise<number>;
   zscan(...args: Args): Promise<[cursor: string, membersAndScores: string[]]>;
   zscore(...args: Args): Promise<string | null>;
