@@ -53,6 +53,8 @@ class Batch {
     /** This many collected commands are sent without waiting for the end of the turn. */
     this.flushThreshold = Infinity;
     this.scheduled = false;
+    /** Sends each command at once while the process exits. @type {(() => void) | undefined} */
+    this.flushAtExit = undefined;
     this.onTick = () => {
       this.scheduled = false;
       this.flush();
@@ -179,6 +181,7 @@ class Batch {
   }
 
   schedule() {
+    if (this.flushAtExit !== undefined) return this.flushAtExit();
     if (entries[COUNT_INDEX] >= this.flushThreshold) {
       this.flushThreshold = Infinity;
       return this.flush();

@@ -1,7 +1,7 @@
 'use strict';
 
 const { Batch, CLOSED_BATCH } = require('./batch');
-const { clearTimeout, setTimeout } = require('../clock');
+const { clearTimeout, nextTick, performance, setTimeout } = require('../clock');
 const { IDEMPOTENT } = require('../commands/delivery');
 const { RedisError, ReplyError, closedError, withCommandName } = require('../errors');
 const { isObserved } = require('../metrics/trace');
@@ -107,6 +107,26 @@ class Connection {
     this.listen();
     this.native.close();
     this.keepAliveUntilTimeout(() => this.release());
+  }
+
+  /**
+   * Sends the batch and blocks until the replies have arrived. Other versions of the package call this method, too
+   * (see exit.js).
+   * @param {number} deadline a time of `performance.now()`
+   */
+  settleBeforeExit(deadline) {
+    const { batch, native, pending } = this;
+    const settle = () => {
+      batch.flush();
+      if (pending.size > 0) native.settleBeforeExit(Math.max(0, Math.round(deadline - performance.now())));
+    };
+    settle();
+    // Later `exit` listeners may send more commands, and no tick follows them.
+    batch.flushAtExit = settle;
+    // A tick does follow if a test has only emitted the event.
+    nextTick(() => {
+      batch.flushAtExit = undefined;
+    });
   }
 
   /** The commands of this turn are not sent, and rejected at the end. */

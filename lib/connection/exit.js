@@ -1,52 +1,70 @@
 'use strict';
 
-// jambonz apps deregister with a write that they do not await, and call `process.exit()` in the same tick.
-// With ioredis, the write has already reached the socket. Here the commands of a tick are sent together, so
-// the exit waits for them.
+// jambonz apps deregister with a write that they do not await, and call `process.exit()` in the same tick. ioredis
+// has written the command to the socket by then. This client batches the commands of a tick, so an `exit` listener
+// sends the batch and waits for the replies.
+//
+// All copies of the package in a process share one listener, because tests reload an app many times and Node.js
+// warns at the eleventh listener. The copies may be of different versions, so this contract must not change:
+// the listener has a Set under the symbol CONNECTIONS, and calls `settleBeforeExit(deadline)` on each member.
 
 const { nextTick, performance } = require('../clock');
 const { EXIT_FLUSH_TIMEOUT_MS } = require('./durations');
 
 /** @typedef {import('./connection').Connection} Connection */
 
-/**
- * The connections of a listener. Tests load an app again and again (clear-module), each time with a copy of this
- * module. All copies share one listener: Node.js warns of a leak at the eleventh.
- */
 const CONNECTIONS = Symbol.for('@jambonz/redis-native/exit');
+/** Marks a listener that handles the connections of every version. Listeners of the first two releases do not. */
+const HANDLES_ALL_VERSIONS = Symbol.for('@jambonz/redis-native/exit/all-versions');
 
 /** @returns {any} */
 const findListener = () => process.listeners('exit').find((listener) => CONNECTIONS in listener);
 
 /** @param {Connection} connection */
 function flushAtExit(connection) {
-  const known = findListener();
-  if (known) return known[CONNECTIONS].add(connection);
-  const connections = new Set([connection]);
-  const settleAll = () => {
-    // For all connections together: hundreds of clients of a hung server must not delay the exit for minutes.
-    const until = performance.now() + EXIT_FLUSH_TIMEOUT_MS;
-    for (const one of connections) settleBeforeExit(one, until);
+  let listener = findListener();
+  if (listener === undefined) listener = addListener(new Set());
+  else if (!listener[HANDLES_ALL_VERSIONS]) {
+    process.off('exit', listener);
+    listener = addListener(listener[CONNECTIONS]);
+  }
+  listener[CONNECTIONS].add(connection);
+}
+
+/** @param {Set<any>} connections */
+function addListener(connections) {
+  const listener = () => {
+    // The connections share one deadline, so that hundreds of clients of a hung server do not delay the exit for
+    // minutes.
+    const deadline = performance.now() + EXIT_FLUSH_TIMEOUT_MS;
+    for (const connection of connections) {
+      if (typeof connection.settleBeforeExit === 'function') connection.settleBeforeExit(deadline);
+      else settleConnectionWithoutMethod(connection, deadline);
+    }
   };
-  process.on('exit', Object.assign(settleAll, { [CONNECTIONS]: connections }));
+  process.on('exit', Object.assign(listener, { [CONNECTIONS]: connections, [HANDLES_ALL_VERSIONS]: true }));
+  return listener;
 }
 
 /** @param {Connection} connection */
 function forgetAtExit(connection) {
   const listener = findListener();
-  if (listener?.[CONNECTIONS].delete(connection) && listener[CONNECTIONS].size === 0)
-    process.off('exit', listener);
+  if (listener === undefined) return;
+  const connections = listener[CONNECTIONS];
+  if (connections.delete(connection) && connections.size === 0) process.off('exit', listener);
 }
 
-/** Sends collected commands and blocks until they are answered. @param {Connection} connection @param {number} until */
-function settleBeforeExit({ batch, native, pending }, until) {
+/**
+ * Flushes a connection of the second release, which has no `settleBeforeExit`. The field names are that release's.
+ * @param {any} connection
+ * @param {number} deadline a time of `performance.now()`
+ */
+function settleConnectionWithoutMethod({ batch, native, pending }, deadline) {
   const settle = () => {
     batch.flush();
-    if (pending.size > 0) native.settleBeforeExit(Math.max(0, Math.round(until - performance.now())));
+    if (pending.size > 0) native.settleBeforeExit(Math.max(0, Math.round(deadline - performance.now())));
   };
   settle();
-  // Later listeners of `exit` may send more, and no tick comes after them. Unless the process lives on: tests
-  // emit that event themselves.
   batch.schedule = settle;
   nextTick(() => Reflect.deleteProperty(batch, 'schedule'));
 }

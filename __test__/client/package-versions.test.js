@@ -1,0 +1,78 @@
+'use strict';
+
+// Several versions of this package in one process share one `exit` listener, which they find by a global symbol.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { runChild } = require('../support/child');
+const { withServer } = require('../support/one-server');
+
+/**
+ * The two earlier releases, reduced to what other versions can see of them. In the first, the listener calls a
+ * method of each connection. In the second, it reads three fields, and connections have no such method.
+ */
+const VERSIONS = `
+  const SHARED = Symbol.for('@jambonz/redis-native/exit');
+  function register(connection, settle) {
+    const listener = process.listeners('exit').find((one) => SHARED in one);
+    if (listener) return listener[SHARED].add(connection);
+    const connections = new Set([connection]);
+    const settleAll = () => connections.forEach((one) => settle(one, performance.now() + 1000));
+    process.on('exit', Object.assign(settleAll, { [SHARED]: connections }));
+  }
+  const fields = (name) => ({
+    batch: { flush: () => console.log(name, 'flushed') },
+    native: { settleBeforeExit: () => console.log(name, 'waited') },
+    pending: { size: 1 }
+  });
+  const settleFields = ({ batch, native }) => {
+    batch.flush();
+    native.settleBeforeExit(1000);
+  };
+  const clients = [];
+  const open = {
+    first() {
+      const connection = { ...fields('first'), settleBeforeExit: () => settleFields(connection) };
+      register(connection, (one, until) => one.settleBeforeExit(until));
+    },
+    second: () => register(fields('second'), settleFields),
+    current: () => clients.push(new Redis(options))
+  };
+`;
+
+const ORDERS = [
+  'first current',
+  'current first',
+  'second current',
+  'current second',
+  'first second current',
+  'first current second',
+  'second first current',
+  'current second first'
+];
+
+describe('process.exit() with earlier versions of the package in the process', () => {
+  let server;
+  let options;
+  withServer((own) => {
+    ({ server, options } = own);
+  });
+
+  for (const order of ORDERS) {
+    it(`flushes every client in the order: ${order}`, async () => {
+      const names = order.split(' ');
+      const script = `${VERSIONS}
+        for (const name of ${JSON.stringify(names)}) open[name]();
+        clients[0].once('ready', () => {
+          clients[0].incr('${order}');
+          process.on('exit', () => clients[0].incr('${order}'));
+          process.exit(0);
+        });`;
+      const { code, stdout, stderr } = await runChild(script, options);
+      const earlier = names.filter((name) => name !== 'current');
+      assert.deepEqual([code, stderr], [0, '']);
+      assert.equal(stdout, earlier.map((name) => `${name} flushed\n${name} waited\n`).join(''));
+      assert.equal(await server.cli('GET', order), '2');
+    });
+  }
+});
