@@ -117,6 +117,20 @@ describe('a client', () => {
     assert.equal(await first, 'OK');
   });
 
+  it('stops at disconnect() after quit() and a lost connection, and sends no waiting command', async () => {
+    const retryStrategy = () => {
+      setImmediate(() => client.disconnect());
+      return 1500;
+    };
+    const client = new Redis({ ...options, retryStrategy });
+    await client.ping();
+    client.disconnect(true);
+    const written = client.set('after-quit', 'v');
+    const quit = client.quit();
+    await assert.rejects(written, { code: 'ERR_REDIS_CLOSED', executed: 'no' });
+    assert.equal(await quit, 'OK');
+  });
+
   /** What nobody waits for, and the error that is told. */
   const UNHEARD = {
     'a command': [(client) => void client.lpush('text', 'x'), /^WRONGTYPE/],

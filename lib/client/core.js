@@ -62,6 +62,8 @@ class Core {
     this.connection = this.createConnection();
     /** Why the last attempt to connect failed. @type {Error | undefined} */
     this.lastError = undefined;
+    /** The connection is down. During `quit()`, the status does not show that. */
+    this.isConnectionLost = false;
     /** `connect()` was called since the last attempt, and the next one does not wait. */
     this.skipRetryDelay = false;
     /** The report of the last failover. @type {import('../..').FailoverReport | undefined} */
@@ -140,6 +142,8 @@ class Core {
       // `connect()` was called while it was being closed.
       if (connection !== this.connection) return;
       metrics.notice(notice);
+      if (notice.kind === 'disconnected') this.isConnectionLost = true;
+      if (notice.kind === 'ready') this.isConnectionLost = false;
       handleNotice(this, notice);
       if (notice.kind === 'ready' && this.options.monitor) startMonitoring(this);
     };
@@ -179,7 +183,7 @@ class Core {
 
   /** At the event `connect`, too, the server is ready. */
   get isConnected() {
-    return this.status === 'ready' || this.status === 'connect';
+    return !this.isConnectionLost && (this.status === 'ready' || this.status === 'connect');
   }
 
   /** Later commands are for a new connection, and there is none until the status says so. */
@@ -189,8 +193,9 @@ class Core {
     if (!this.options.enableOfflineQueue && !this.closing) this.sink = rejectingSink(this, 'offline');
   }
 
-  /** Closes when everything is answered. During `quit()`, the status does not tell of a lost connection. */
-  disconnect({ isConnected } = { isConnected: this.isConnected }) {
+  /** Closes when everything is answered. */
+  disconnect() {
+    const { isConnected } = this;
     this.beginClosing();
     if (this.status === 'wait') return endUnused(this);
     this.auxPool.finish();

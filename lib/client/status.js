@@ -67,7 +67,7 @@ const HANDLERS = {
   retry(client, { failures, sentinels = false }) {
     const isReported = !client.closing;
     const delay = client.skipRetryDelay ? 0 : nextRetryDelay(client, failures, sentinels);
-    if (delay === undefined) return client.disconnect({ isConnected: false });
+    if (delay === undefined) return client.disconnect();
     if (isReported && client.status === 'connecting') emitClose(client);
     if (isReported) setStatus(client, 'reconnecting', delay);
     client.connection.native.retryIn(delay);
