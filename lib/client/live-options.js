@@ -2,6 +2,7 @@
 
 // As in ioredis, new values that are assigned to `client.options` are used by the next connection of any kind.
 
+const { SECRETS } = require('../non-enumerable');
 const { readHost, readRange } = require('../options/values');
 const { NODE, SENTINEL } = require('../connection/native/login');
 const { addressOf } = require('../connection/native/native-tls');
@@ -18,8 +19,7 @@ function onAssignment(options, name, changed) {
   let value = options[name];
   Object.defineProperty(options, name, {
     configurable: true,
-    // Secrets were already hidden.
-    enumerable: Object.getOwnPropertyDescriptor(options, name)?.enumerable ?? false,
+    enumerable: !SECRETS.includes(name),
     get: () => value,
     set(next) {
       const before = value;

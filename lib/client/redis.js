@@ -6,11 +6,12 @@ const { LOCAL, WRITE, withRetry } = require('../commands/delivery');
 const { checkNode } = require('../connection/native/find-native');
 const { CLOSE_TIMEOUT_MS } = require('../connection/durations');
 const { RedisError, closedError } = require('../errors');
-const { SECRETS, hideSecrets } = require('../non-enumerable');
+const { hideSecrets } = require('../non-enumerable');
 const { monitor } = require('./monitor');
 const { statsOf } = require('../metrics/stats');
 const { readOptions } = require('../options');
 const { parseArguments } = require('../options/connection-string');
+const { copyOptions } = require('../options/inherited');
 const { addIoredisMembers } = require('./ioredis-members');
 const { addCommandMethods } = require('./command-methods');
 const { Core } = require('./core');
@@ -109,9 +110,9 @@ class Redis extends ClientHandle {
 
   /** @param {Record<string, any>} [overrides] a second client with the same options and these */
   duplicate(overrides) {
-    // A spread does not copy properties that are not enumerable.
-    const secrets = Object.fromEntries(SECRETS.map((secret) => [secret, this.options[secret]]));
-    const options = { ...this.options, ...secrets, ...parseArguments([overrides]) };
+    // As in ioredis, overrides count only if they are own properties.
+    const own = typeof overrides === 'object' ? { ...overrides } : overrides;
+    const options = { ...copyOptions(this.options), ...parseArguments([own]) };
     return new /** @type {any} */ (this.constructor)(options);
   }
 

@@ -91,6 +91,7 @@ function createHelpers(opts, logger, ...rest) {
   const log = explaining(tolerantLogger(logger));
   if (!hasOptions(opts))
     for (const one of unknownVariables(process.env)) log.info(`redis: ${describeUnknownVariable(one)}`);
+  // Only own properties count, as in realtimedb-helpers: otherwise a swapped app could use another database.
   const client = hasOptions(opts)
     ? new Redis(typeof opts === 'string' ? opts : { ...opts })
     : withVariableErrors(() => new Redis(optionsFromEnvironment()));

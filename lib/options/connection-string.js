@@ -1,6 +1,7 @@
 'use strict';
 
 const { ConfigurationError } = require('./configuration-error');
+const { copyOptions } = require('./inherited');
 const { CLIENT } = require('./option-names');
 
 /**
@@ -14,7 +15,7 @@ function parseArguments(args) {
   const options = {};
   for (const arg of args) {
     if (arg === null || arg === undefined) continue;
-    if (typeof arg === 'object') addMissing(options, { ...fromUrl(arg.url), ...arg });
+    if (typeof arg === 'object') addMissing(options, { ...fromUrl(arg.url), ...copyOptions(arg) });
     else if (typeof arg === 'number') addMissing(options, { port: arg });
     else if (typeof arg === 'string') addMissing(options, fromString(arg));
     else throw new ConfigurationError('new Redis()', `does not take a ${typeof arg}`);

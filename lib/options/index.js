@@ -2,6 +2,7 @@
 
 const { checkOptions } = require('./check-options');
 const { parseArguments } = require('./connection-string');
+const { IMPLICIT_DEFAULTS, addImplicitDefaults } = require('./implicit-defaults');
 const { readOrIgnore } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
 const {
@@ -62,7 +63,7 @@ const WAITS = {
   /** For a connection: an ordinary failover, with Sentinel's default of 30 s until a master counts as dead. */
   connection: 60_000,
   /** For a connected server, which may be paused or busy: no other one could answer. */
-  answer: 600_000
+  answer: IMPLICIT_DEFAULTS.answerDeadline
 };
 
 /** Between heartbeats with Sentinels, which look at a node once a second. Without them an idle client asks nothing. */
@@ -143,6 +144,7 @@ function readOptions(args) {
   options.natMap = readOrIgnore(options, 'natMap', readNatMap);
   readOptional(options, raw);
   readChoices(options);
+  addImplicitDefaults(options);
   return options;
 }
 

@@ -4,6 +4,7 @@ const { arena, entries } = require('../batch');
 const { TCP_KEEP_ALIVE_MS } = require('../durations');
 const { WAITS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
+const { entriesWithInherited } = require('../../options/inherited');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
 const { loadError, loadNative } = require('./find-native');
 const { NODE, SENTINEL, loginOf, text } = require('./login');
@@ -21,7 +22,7 @@ function parseAddress(address) {
 /** @param {any} natMap `{'10.0.0.1:6379': {host, port}}` */
 function nativeNat(natMap) {
   if (natMap === undefined || typeof natMap === 'function') return [];
-  return Object.entries(natMap)
+  return entriesWithInherited(natMap)
     .filter(([, to]) => to?.host)
     .map(([from, to]) => ({ from: parseAddress(from), to: { host: to.host, port: Number(to.port) } }));
 }
@@ -78,7 +79,7 @@ function nativeOptions(options) {
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
     forAnswer: beyondDeadline(options.answerDeadline ?? WAITS.answer),
-    forConnection: beyondDeadline(options.commandDeadline ?? options.answerDeadline ?? WAITS.connection),
+    forConnection: beyondDeadline(options.commandDeadline ?? same.answerDeadline ?? WAITS.connection),
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
     mostRetries: options.maxRetriesPerRequest ?? undefined,
     resp3: options.protocol === 3,
