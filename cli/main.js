@@ -8,20 +8,20 @@ const { escapeControlChars } = require('../lib/escape-control-chars');
 
 const USAGE = `usage: redis-native <command> [options]
 
-  swap [dir]   puts this package in place of @jambonz/realtimedb-helpers
-  doctor       would jambonz work with this Redis, and survive a failover?
-  failover     makes a replica the master, without a lost write for any client
-  setup        writes a deployment of three servers with Sentinels
-  move         takes the Redis in use there, step by step, while calls go on
+  swap [dir]   replace @jambonz/realtimedb-helpers in an app with this package
+  doctor       check that jambonz works with its Redis and survives a failover
+  failover     promote a replica without losing any client's writes
+  setup        generate the configuration for a three-node Sentinel deployment
+  move         migrate a standalone Redis to that deployment without downtime
 
-redis-native <command> --help shows the options of a command,
-redis-native --version the version of this package.`;
+redis-native <command> --help shows the options of a command.
+redis-native --version shows the version of this package.`;
 
 /**
  * @typedef {object} Command
  * @property {string} USAGE
  * @property {import('node:util').ParseArgsConfig['options']} OPTIONS
- * @property {(flags: any, positionals: string[]) => Promise<number>} run its result is the exit code
+ * @property {(flags: any, positionals: string[]) => Promise<number>} run resolves to the exit code
  */
 
 /** @type {Record<string, () => Command>} */
@@ -33,13 +33,16 @@ const COMMANDS = {
   move: () => require('./move')
 };
 
-/** What every command answers. */
+/** The options that every command accepts. */
 const COMMON = /** @type {const} */ ({
   help: { type: 'boolean', short: 'h' },
   version: { type: 'boolean', short: 'v' }
 });
 
-/** @param {string[]} args @param {Command} command */
+/**
+ * @param {string[]} args
+ * @param {Command} command
+ */
 function readFlags(args, command) {
   try {
     return parseArgs({ args, options: { ...command.OPTIONS, ...COMMON }, allowPositionals: true });
@@ -49,7 +52,10 @@ function readFlags(args, command) {
   }
 }
 
-/** @param {string} text @returns {0} */
+/**
+ * @param {string} text
+ * @returns {0}
+ */
 function print(text) {
   write(text);
   return 0;
@@ -64,7 +70,7 @@ async function main(args) {
   const [name = '--help', ...rest] = args[0] === 'help' ? [...args.slice(1), '--help'] : args;
   if (name === '--version' || name === '-v') return print(version);
   if (name === '--help' || name === '-h') return print(USAGE);
-  if (!Object.hasOwn(COMMANDS, name)) throw new CommandLineError(`there is no command ${name}`, USAGE);
+  if (!Object.hasOwn(COMMANDS, name)) throw new CommandLineError(`unknown command: ${name}`, USAGE);
   const command = COMMANDS[name]();
   const { values, positionals } = readFlags(rest, command);
   if (values.help || positionals[0] === 'help') return print(command.USAGE);
@@ -72,7 +78,10 @@ async function main(args) {
   return command.run(values, positionals);
 }
 
-/** @param {Error} error @returns {string} for a terminal */
+/**
+ * @param {Error} error
+ * @returns {string} the message, with control characters escaped
+ */
 const textOf = (error) =>
   error instanceof CommandLineError
     ? error.message

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 'use strict';
 
-// biome-ignore lint/style/useNodejsImportProtocol: a Node.js that cannot even read the flags has to understand this file
+// biome-ignore lint/style/useNodejsImportProtocol: this check must run on Node.js versions without the node: prefix
 if (!require('util').parseArgs) {
   const { name, engines } = require('../package.json');
   process.stderr.write(
@@ -13,7 +13,7 @@ if (!require('util').parseArgs) {
 const { main, textOf } = require('./main');
 
 process.stdout.on('error', ({ code, message }) => {
-  // The reader is gone (`| head`) or the disk is full: neither needs a stack.
+  // A closed pipe (`| head`) or a full disk does not need a stack trace.
   if (code !== 'EPIPE') process.stderr.write(`the report cannot be written: ${message}\n`);
   process.exit(2);
 });

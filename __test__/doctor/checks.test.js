@@ -27,7 +27,7 @@ function checkEach(healthy, cases) {
           `${id} is not among ${findings.map((finding) => `${finding.level} ${finding.id}`).join(', ')}`
         );
         assert.match(`${found.text} ${found.advice ?? ''}`, pattern);
-        if (level !== 'ok') assert.ok(found.advice, 'what to do');
+        if (level !== 'ok') assert.ok(found.advice, 'every problem has advice');
       }
     });
   }
@@ -39,8 +39,8 @@ for (const [what, healthy, survives, cases] of [
   ['a Sentinel group', healthyFacts, true, [SENTINEL_CASES, NODE_CASES]],
   ['one Redis', standaloneFacts, null, [STANDALONE_CASES]]
 ]) {
-  describe(`what the doctor makes of ${what}`, () => {
-    it('nothing to complain about', () => {
+  describe(`findings for ${what}`, () => {
+    it('a healthy deployment has no warnings or failures', () => {
       const facts = healthy();
       assert.deepEqual([problemsIn(facts), exitCode(runChecks(facts))], [[], 0]);
       assert.deepEqual(verdict(facts, runChecks(facts)), { works: true, survives });
@@ -49,13 +49,13 @@ for (const [what, healthy, survives, cases] of [
   });
 }
 
-it('Sentinels that say of one another that the master is down hear one another', () => {
+it('the flag master_down on a peer does not mean that the peer is down', () => {
   const facts = healthyFacts();
   for (const { peers = [] } of facts.sentinels) for (const { flags } of peers) flags.push('master_down');
   assert.deepEqual(problemsIn(facts), []);
 });
 
-describe('what the doctor makes of a planned failover', () => {
+describe('findings for a planned failover', () => {
   const calm = {
     from: 'a:1',
     to: 'b:1',
@@ -78,11 +78,11 @@ describe('what the doctor makes of a planned failover', () => {
     'writes lost': [{ lost: 3 }, ['ok outage', 'warning writes-lost', held]],
     'writes repeated': [{ repeated: 1 }, ['ok outage', 'failure writes-repeated', held]],
     'writes failed': [{ failed: { ERR_REDIS_DEADLINE: 2 } }, ['ok outage', 'warning writes-failed', held]],
-    'writes that did not wait': [
+    'writes were not paused': [
       { way: 'plain', waited: undefined },
       ['ok outage', 'ok writes-kept', 'warning writes-not-held']
     ],
-    'something left to do': [
+    'a manual step remains': [
       { notes: ['a:1 does not follow b:1 yet'] },
       ['ok outage', 'ok writes-kept', held, 'warning failover-unfinished']
     ],
@@ -113,39 +113,39 @@ describe('the report', () => {
   const textOn = (/** @type {import('../../cli/shared/types').Facts} */ about) =>
     toText(reportOn(about), plain);
 
-  it('says what to do once, below all that it is about, in lines of at most 80 columns', () => {
+  it('prints shared advice once, in lines of at most 80 columns', () => {
     const facts = healthyFacts();
     for (const node of facts.nodes)
       node.reach = { ok: false, ms: 3, code: 'ETIMEDOUT', message: 'timed out' };
     for (const { master, replicas = [] } of facts.sentinels)
       for (const instance of [master, ...replicas]) if (instance) instance.silence = 5000;
     const text = textOn(facts);
-    assert.equal(text.match(/-> No answer at all/g)?.length, 1);
+    assert.equal(text.match(/-> The connection timed out/g)?.length, 1);
     const tooLong = text.split('\n').filter((line) => line.length > 80 && line.trim().includes(' '));
     assert.deepEqual(tooLong, []);
   });
 
-  it('has no colours outside of a terminal, and where NO_COLOR asks for none', () => {
+  it('uses colours only in a terminal, and not with NO_COLOR', () => {
     const colour = '\u001b[';
     assert.ok(!toText(report, coloursFor({ isTTY: false }, {})).includes(colour));
     assert.ok(!toText(report, coloursFor({ isTTY: true }, { NO_COLOR: '1' })).includes(colour));
     assert.ok(toText(report, coloursFor({ isTTY: true }, {})).includes(`${colour}33mWARNING`));
   });
 
-  it('begins with the answer, and has problems alone', () => {
+  it('starts with the verdict and lists only the problems', () => {
     assert.match(
       textOn(facts),
       /^jambonz works with this Redis, and would survive a failover\.\nExamined: 3 Sent/
     );
     assert.match(
       textOn(facts),
-      /\n\nWARNING {2}Sentinel 10\.0\.0\.1:26379 is in TILT .*\n\n\d+ checks found nothing wrong/s
+      /\n\nWARNING {2}Sentinel 10\.0\.0\.1:26379 is in TILT .*\n\n\d+ checks passed/s
     );
     assert.doesNotMatch(textOn(facts), /^ok/m);
     assert.match(textOn(standaloneFacts()), /^jambonz works with this Redis\. Without Sentinels/);
   });
 
-  it('has what is all right, and the variables, if it is asked', () => {
+  it('lists the passed checks and the variables with --verbose', () => {
     const text = toText(report, plain, { verbose: true });
     const well = report.findings.filter(({ level }) => level === 'ok');
     assert.equal(text.match(/^ok /gm)?.length, well.length);
@@ -162,12 +162,12 @@ describe('the report', () => {
   const noClient = { client: { error: { code: 'ERR_REDIS_AUTH', message: 'no' } } };
   /** @type {Record<string, [(facts: any) => void, RegExp]>} */
   const causes = {
-    'passwords that were exchanged': [
+    'swapped passwords': [
       (f) => {
         for (const one of f.sentinels) Object.assign(one, refused('ERR_REDIS_AUTH', 'WRONGPASS'));
         Object.assign(f, { nodes: [], ...noClient });
       },
-      /26379 cannot be used: WRONGPASS.*The same: 10\.0\.0\.2:26379, 10\.0\.0\.3:26379 .*exchanged/
+      /26379 cannot be used: WRONGPASS.*Also affected: 10\.0\.0\.2:26379, 10\.0\.0\.3:26379 .*swapped/
     ],
     'a wrong password of the nodes': [
       (f) => {
@@ -186,7 +186,7 @@ describe('the report', () => {
           });
         Object.assign(f, { nodes: [], ...noClient });
       },
-      /no Sentinel knows a master .* They know: jambonz/
+      /no Sentinel monitors a master .* They monitor: jambonz/
     ],
     'two Sentinels that are down': [
       (f) => {
@@ -195,16 +195,16 @@ describe('the report', () => {
           Object.assign(one, refused('ECONNREFUSED'), { id: undefined });
         }
       },
-      /1 of 3 Sentinels can be reached, 2 must agree to a failover\. The same: 10\.0\.0\.3:26379 .*SENTINEL RESET/
+      /1 of 3 Sentinels can be reached, and a failover needs 2\. Also affected: 10\.0\.0\.3:26379 .*SENTINEL RESET/
     ],
     'a replica that is down': [
       (f) => {
         for (const one of f.sentinels) one.replicas[1].flags.push('s_down');
         f.nodes[2].reach = refused('ECONNREFUSED').reach;
       },
-      /1 replica cannot be promoted: 10\.0\.0\.3:6379 is down -> Start it/
+      /1 replica cannot be promoted: 10\.0\.0\.3:6379 is down -> Start the replica/
     ],
-    'an authority that is not trusted': [
+    'an untrusted CA': [
       (f) => {
         for (const node of f.nodes) {
           node.reach = refused('ERR_REDIS_TLS').reach;
@@ -219,18 +219,18 @@ describe('the report', () => {
         }
         Object.assign(f, noClient);
       },
-      /10\.0\.0\.1:6379: the certificate.*The same: 10\.0\.0\.2:6379, 10\.0\.0\.3:6379 -> Set JAMBONES_REDIS_TLS_CA_FILE/
+      /10\.0\.0\.1:6379: the certificate.*Also affected: 10\.0\.0\.2:6379, 10\.0\.0\.3:6379 -> Set JAMBONES_REDIS_TLS_CA_FILE/
     ],
     'memory that is full': [
       (f) => {
         Object.assign(f.nodes[0], { write: 'OOM command not allowed', maxmemory: 100, usedMemory: 100 });
         Object.assign(f, noClient);
       },
-      /refuses writes: OOM.*Raise maxmemory/
+      /rejects writes: OOM.*Raise maxmemory/
     ]
   };
   for (const [title, [change, pattern]] of Object.entries(causes)) {
-    it(`names a cause once: ${title}`, () => {
+    it(`reports each cause once: ${title}`, () => {
       const facts = healthyFacts();
       change(facts);
       const text = textOn(facts);

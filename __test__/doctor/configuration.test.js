@@ -10,7 +10,7 @@ const { VARIABLES } = require('../../lib/helpers/variables');
 
 const SECRET = 'hunter2';
 
-/** @returns {string[]} the variables that the source of the environment names */
+/** @returns {string[]} the variables that lib/options/environment mentions */
 function variablesInSource() {
   const folder = path.join(__dirname, '../..', 'lib', 'options', 'environment');
   const files = fs.readdirSync(folder);
@@ -21,12 +21,12 @@ function variablesInSource() {
 const problemsOf = (/** @type {Record<string, string>} */ env) =>
   readConfiguration(env).facts.problems.map(({ variable }) => variable);
 
-describe('the configuration as the doctor understands it', () => {
-  it('knows every variable that an app is configured by, and no other', () => {
+describe("doctor's reading of the configuration", () => {
+  it('lists exactly the variables that an app reads', () => {
     assert.deepEqual(Object.keys(VARIABLES).sort(), variablesInSource().sort());
   });
 
-  it('finds all mistakes, not only the first', () => {
+  it('reports every invalid variable, not only the first', () => {
     const env = {
       JAMBONES_REDIS_HOST: 'redis://user:password@host',
       JAMBONES_REDIS_PORT: 'tcp://10.0.0.1:6379',
@@ -45,7 +45,7 @@ describe('the configuration as the doctor understands it', () => {
     assert.equal(readConfiguration(env).options, undefined);
   });
 
-  it('reads no Sentinel group as one Redis because the list is malformed', () => {
+  it('stays in Sentinel mode when the list of Sentinels is malformed', () => {
     const env = {
       JAMBONES_REDIS_SENTINELS: 'a:b:c',
       JAMBONES_REDIS_HOST: 'redis://without-effect',
@@ -60,7 +60,7 @@ describe('the configuration as the doctor understands it', () => {
     ]);
   });
 
-  it('finds what is missing, and a file whose content is of no use', () => {
+  it('reports missing variables and a file with invalid contents', () => {
     const tls = (variable, file) => problemsOf({ ENABLE_JAMBONES_REDIS_TLS: '1', [variable]: file });
     assert.deepEqual(problemsOf({ JAMBONES_REDIS_SENTINELS: 'a' }), ['JAMBONES_REDIS_SENTINEL_MASTER_NAME']);
     assert.deepEqual(tls('JAMBONES_REDIS_TLS_KEY_FILE', '/k'), ['JAMBONES_REDIS_TLS_CERT_FILE']);
@@ -69,7 +69,7 @@ describe('the configuration as the doctor understands it', () => {
     assert.deepEqual(tls('JAMBONES_REDIS_TLS_CA_FILE', file), ['JAMBONES_REDIS_TLS_CA_FILE']);
   });
 
-  it('masks secrets, also those that were pasted where none belongs', () => {
+  it('masks secrets, including those pasted into the wrong variable', () => {
     const { facts } = readConfiguration({
       JAMBONES_REDIS_SENTINELS: `redis://user:${SECRET}@a:26379`,
       JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster',
@@ -81,7 +81,7 @@ describe('the configuration as the doctor understands it', () => {
     assert.equal(facts.variables.JAMBONES_REDIS_SENTINEL_PASSWORD, '********');
   });
 
-  it('suspects names that resemble one it knows, and lets those of Kubernetes be', () => {
+  it('reports misspelt variables, but not those that Kubernetes sets', () => {
     const { facts } = readConfiguration({
       JAMBONZ_REDIS_HOST: 'a',
       JAMBONES_REDIS_SENTINEL_NAME: 'b',
@@ -99,7 +99,7 @@ describe('the configuration as the doctor understands it', () => {
     ]);
   });
 
-  it('names what is set without effect', () => {
+  it('reports variables that are ignored in this mode', () => {
     const { facts } = readConfiguration({
       JAMBONES_REDIS_SENTINELS: 'a',
       JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm',

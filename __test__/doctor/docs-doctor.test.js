@@ -12,7 +12,10 @@ const { healthyFacts } = require('../support/doctor-facts');
 const ROOT = path.join(__dirname, '../..');
 const read = (/** @type {string[]} */ ...parts) => fs.readFileSync(path.join(ROOT, ...parts), 'utf8');
 
-/** @param {string} text @param {RegExp} pattern with a group */
+/**
+ * @param {string} text
+ * @param {RegExp} pattern with a group
+ */
 const all = (text, pattern) => [...new Set([...text.matchAll(pattern)].map(([, id]) => id))].sort();
 
 describe('docs/doctor.md', () => {
@@ -23,7 +26,7 @@ describe('docs/doctor.md', () => {
   const source = sources.join('\n');
   const ids = all(source, /\b(?:ok|warning|appFailure|failoverFailure)\)?\(\s*'([a-z-]+)'/g);
 
-  it('has every finding, and none that does not exist', () => {
+  it('documents exactly the findings that exist', () => {
     assert.ok(ids.length > 50);
     const [, findings] = read('docs', 'doctor.md').split('\n## Findings\n');
     const rows = findings.split('\n').filter((line) => line.startsWith('| `'));
@@ -51,7 +54,7 @@ describe('docs/doctor.md', () => {
     assert.equal(shown, text);
   });
 
-  it('names pages that somebody who has only the package can open', () => {
+  it('links to existing pages by URL, because the package has no docs folder', () => {
     const pages = sources.flatMap((text) => [...text.matchAll(/(DOCS\}|docs)\/([\w-]+\.md)/g)]);
     assert.ok(pages.length > 5);
     for (const [text, where, page] of pages) {

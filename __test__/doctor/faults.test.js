@@ -1,6 +1,7 @@
 'use strict';
 
-// Each fault is made on real servers. Then an app's log names it, and it is the first problem that doctor prints.
+// Each test causes a fault on real servers. An app's log must name it, and it must be the first problem that
+// doctor prints.
 
 const assert = require('node:assert/strict');
 const { randomBytes } = require('node:crypto');
@@ -42,8 +43,8 @@ const one = during(async (options) => {
 });
 const tlsWith = async (name) => ({ ca: (await certificates).ca, ...(await certificates)[name] });
 
-/** @returns {Promise<string>} the whole report; `cause` is compared with its first problem and the advice for it */
-async function doctorSays(env, cause, cwd) {
+/** @returns {Promise<string>} the whole report; `cause` must match its first problem, including the advice */
+async function assertDoctorReports(env, cause, cwd) {
   const { stdout, stderr } = await runCommand(['doctor'], { env, cwd });
   assert.match(inOneLine(stdout.split(/^(?:FAILURE|WARNING) +/m)[1] ?? ''), RegExp(cause), stdout + stderr);
   assert.doesNotMatch(stdout + stderr, /\n {4}at /, 'no stack');
@@ -51,15 +52,15 @@ async function doctorSays(env, cause, cwd) {
   return inOneLine(stdout);
 }
 
-async function bothSay(t, env, line, cause = line) {
+async function assertBothReport(t, env, line, cause = line) {
   const app = startApp(t, env);
-  const [, report] = await Promise.all([app.line(RegExp(line)), doctorSays(env, cause)]);
+  const [, report] = await Promise.all([app.line(RegExp(line)), assertDoctorReports(env, cause)]);
   app.child.kill();
   assert.doesNotMatch(app.output + report, /secret/);
   return report;
 }
 
-/** Starts a server again, with data that take it a minute to load. */
+/** Restarts a server with a dataset that takes a minute to load. */
 async function reload(server, master = server) {
   await master.cli('MSET', ...Array.from({ length: 6000 }, () => randomBytes(300).toString('hex')));
   await pollUntil(async () => (await server.cli('DBSIZE')) >= 3000);
@@ -68,7 +69,7 @@ async function reload(server, master = server) {
   await server.restart();
 }
 
-describe('log and doctor name the cause', { concurrency: 4 }, async () => {
+describe('the log and doctor both name the cause', { concurrency: 2 }, async () => {
   const isRedis6 = (await findRedis()).version.startsWith('6');
   const slowly = { skip: isRedis6 && 'Redis 6 cannot be made to answer while it loads slowly' };
 
@@ -80,12 +81,12 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
     await once(filler, 'connect');
     const walled = { ...env, JAMBONES_REDIS_NAT_MAP: `${at(master)}=${at(wall)}` };
     const cause = `firewall .* from 127.0.0.1 .* to its port ${wall.port}.* Open TCP port ${wall.port}`;
-    assert.doesNotMatch(await bothSay(t, walled, /no refusal: a firewall/, cause), /announce/);
+    assert.doesNotMatch(await assertBothReport(t, walled, /no refusal: a firewall/, cause), /announce/);
   });
 
   it('too few replicas for min-replicas-to-write', async (t) => {
     const { env } = await one(t, { args: ['min-replicas-to-write 1'] });
-    await bothSay(
+    await assertBothReport(
       t,
       { ...env, JAMBONES_REDIS_COMMAND_DEADLINE: '2000' },
       /NOREPLICAS Not enough good replicas/,
@@ -93,10 +94,10 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
     );
   });
 
-  it('the only Redis loads its data', slowly, async (t) => {
+  it('a standalone Redis is loading its dataset', slowly, async (t) => {
     const server = await one(t, { tls: await tlsWith('server'), password: 'secret' });
     await reload(server);
-    await bothSay(
+    await assertBothReport(
       t,
       { ...server.env, JAMBONES_REDIS_PASSWORD: 'secret' },
       /is loading/,
@@ -104,10 +105,10 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
     );
   });
 
-  it('a replica loads its data, which no app notices', slowly, async (t) => {
+  it('a replica is loading its dataset, which does not affect the apps', slowly, async (t) => {
     const { env, master, replicas } = await group(t);
     await reload(replicas[0], master);
-    const report = await bothSay(
+    const report = await assertBothReport(
       t,
       env,
       `connected to ${at(master)}`,
@@ -119,22 +120,25 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
   it('the host is a replica', async (t) => {
     const master = await one(t);
     const { env } = await one(t, { replicaOf: master });
-    await bothSay(t, env, /REDIS_NODE_IS_REPLICA/, `is a replica of ${at(master)}`);
+    await assertBothReport(t, env, /REDIS_NODE_IS_REPLICA/, `is a replica of ${at(master)}`);
   });
 
   it('a Sentinel of an old deployment is in the list', async (t) => {
     const [{ env, sentinels }, old] = await Promise.all([group(t), group(t)]);
     const mixed = { ...env, JAMBONES_REDIS_SENTINELS: [old.sentinels[0], ...sentinels].map(at).join() };
-    const cause = `${at(old.sentinels[0])} belongs to another deployment: it watches ${at(old.master)}`;
-    assert.doesNotMatch(await bothSay(t, mixed, /REDIS_SENTINEL_STRANGER/, cause), /odd number|differ/);
+    const cause = `${at(old.sentinels[0])} belongs to another deployment: it monitors ${at(old.master)}`;
+    assert.doesNotMatch(
+      await assertBothReport(t, mixed, /REDIS_SENTINEL_STRANGER/, cause),
+      /odd number|differ/
+    );
   });
 
   it('the name of a variable is misspelt', async (t) => {
     const env = { JAMBONES_REDIS_SENTINAL: 'a,b,c', JAMBONES_REDIS_PORT: `${await freePort()}` };
-    await bothSay(t, env, /SENTINAL is set.* misspelling of JAMBONES_REDIS_SENTINELS/);
+    await assertBothReport(t, env, /SENTINAL is set.* misspelling of JAMBONES_REDIS_SENTINELS/);
   });
 
-  it('the variables for Sentinels have a mistake', async (t) => {
+  it('a Sentinel variable is wrong', async (t) => {
     const { env, master, sentinels } = await group(t, { sentinelPassword: 'secret' });
     const misspelt = `sentinal.invalid:${sentinels[0].port}`;
     const cases = {
@@ -145,7 +149,7 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
       ],
       'a wrong master name': [
         { JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymastr' },
-        /no Sentinel knows .*mymastr.*mymaster/
+        /no Sentinel (?:knows|monitors) .*mymastr.*mymaster/
       ],
       'a data node in the list': [{ JAMBONES_REDIS_SENTINELS: at(master) }, /(?:is no|not a) Sentinel/],
       'a Sentinel as the only Redis': [
@@ -160,14 +164,14 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
         { JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: '', JAMBONES_REDIS_SENTINEL_PASSWORD: 'secret' },
         /NOAUTH.*JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD/
       ],
-      'a master whose announced address leads nowhere': [
+      'a master whose announced address is unreachable': [
         { JAMBONES_REDIS_NAT_MAP: `${at(master)}=127.0.0.1:${await freePort()}` },
         /ECONNREFUSED.*Sentinels/
       ]
     };
     for (const [title, [more, ...said]] of Object.entries(cases))
       await t.test(title, async (t) =>
-        assert.doesNotMatch(await bothSay(t, { ...env, ...more }, ...said), /odd number/)
+        assert.doesNotMatch(await assertBothReport(t, { ...env, ...more }, ...said), /odd number/)
       );
   });
 
@@ -176,14 +180,14 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
       const server = await one(t, { tls: isSecure ? await tlsWith('server') : undefined });
       const held = await Promise.all([1, 2, 3, 4].map(() => connectResp(server.connection)));
       await held[0].command('CONFIG', 'SET', 'maxclients', 6);
-      await doctorSays(server.env, /\d of 6 clients .*\d of 127\.0\.0\.1/);
+      await assertDoctorReports(server.env, /\d of 6 clients .*\d from 127\.0\.0\.1/);
       await held[0].command('CONFIG', 'SET', 'maxclients', 4);
-      const cause = `maxclients .* 4 of process ${process.pid} .* Stop one app first`;
-      await bothSay(t, server.env, /max number of clients|maxclients/, cause);
+      const cause = `maxclients .* 4 from process ${process.pid} .* Stop the app`;
+      await assertBothReport(t, server.env, /max number of clients|maxclients/, cause);
     });
   }
 
-  it('the clock is years fast', onLinux, async (t) => {
+  it('the clock is years ahead', onLinux, async (t) => {
     const cpu = process.arch === 'x64' ? 'amd64' : process.arch;
     const folder = await unpacked('faketime', 'bookworm', [`libfaketime:${cpu}`]).catch(() => {});
     if (!folder) return t.skip("needs Debian's libfaketime");
@@ -196,52 +200,55 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
       NO_FAKE_STAT: '1'
     };
-    await bothSay(t, fast, /clock is fast/, /^this machine's clock seems wrong.* Set the clock/);
+    await assertBothReport(t, fast, /clock is fast/, /^this machine's clock seems wrong.* Set the clock/);
   });
 
   it('the certificate has expired', async (t) => {
     const { env } = await one(t, { tls: await tlsWith('expired') });
-    await bothSay(
+    await assertBothReport(
       t,
       env,
       /certificate expired \d+ days ago/,
-      /certificate expired on Jan 1 .* 2020.* Renew it/
+      /certificate expired on Jan 1 .* 2020.* Renew the certificate/
     );
   });
 
-  it('the authority is unknown, or TLS is off', async (t) => {
+  it('the CA is unknown, or TLS is off', async (t) => {
     const { env } = await one(t, { tls: await tlsWith('server') });
-    await bothSay(
+    await assertBothReport(
       t,
       { ...env, JAMBONES_REDIS_TLS_CA_FILE: '' },
       /authority/,
       /not trusted.*JAMBONES_REDIS_TLS_CA_FILE/
     );
-    await bothSay(t, { ...env, ENABLE_JAMBONES_REDIS_TLS: '' }, /(?:expects?|speaks) TLS/);
+    await assertBothReport(t, { ...env, ENABLE_JAMBONES_REDIS_TLS: '' }, /(?:expects?|speaks) TLS/);
   });
 
-  it('the Sentinels are gone, and the master is there', onLinux, async (t) => {
+  it('all Sentinels are down, and the master is up', onLinux, async (t) => {
     const { env, master, sentinels } = await group(t);
     const app = startApp(t, env);
     await app.line(/connected to/);
     for (const sentinel of sentinels) sentinel.kill();
     await app.line(/0 of 3 Sentinels answer: too few/, 'error');
-    assert.match(await doctorSays(env, `no failover is possible.* master ${at(master)}`), /^jambonz works/);
+    assert.match(
+      await assertDoctorReports(env, `no failover is possible.* master ${at(master)}`),
+      /^jambonz works/
+    );
   });
 
-  it('cluster mode, also for a user who may not ask', async (t) => {
+  it('the server is in cluster mode, with or without permission for INFO', async (t) => {
     const { env } = await one(t, {
       args: ['cluster-enabled yes'],
       users: ['few on >few ~* +@all -@dangerous']
     });
-    await bothSay(t, env, /runs in cluster mode/);
-    await doctorSays(
+    await assertBothReport(t, env, /runs in cluster mode/);
+    await assertDoctorReports(
       { ...env, JAMBONES_REDIS_USERNAME: 'few', JAMBONES_REDIS_PASSWORD: 'few' },
       /cluster mode/
     );
   });
 
-  it("the apps' user lacks a right, in the operator's shell", async (t) => {
+  it("the apps' user lacks a permission, and doctor runs as the operator", async (t) => {
     const { env, master } = await group(t, {
       users: ['operator on >operator ~* +@all', 'app on >app ~* +@all -set']
     });
@@ -251,29 +258,29 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
       JAMBONES_REDIS_SENTINEL_PASSWORD: user
     });
     await startApp(t, as('app')).line(/NOPERM.*'set'/);
-    const denied = /denies the user app what the apps need: SET/;
-    await doctorSays(as('operator'), isRedis6 ? /operator's login.* not tested/ : denied);
+    const denied = /denies the user app commands that the apps need: SET/;
+    await assertDoctorReports(as('operator'), isRedis6 ? /operator's credentials.* not tested/ : denied);
     const lines = Object.entries(as('app')).map((entry) => entry.join('='));
     fs.writeFileSync(path.join(master.dir, 'app.env'), lines.join('\n'));
-    await doctorSays(as('operator'), denied, master.dir);
+    await assertDoctorReports(as('operator'), denied, master.dir);
     await master.cli('ACL', 'SETUSER', 'app', 'off');
-    await doctorSays(as('operator'), /user app is disabled/);
+    await assertDoctorReports(as('operator'), /user app.* is disabled/);
   });
 
   it('a wrong password, none, or one that ends in a line break', async (t) => {
     const { env } = await one(t, { password: 'secret' });
-    await bothSay(t, env, /NOAUTH.*JAMBONES_REDIS_PASSWORD/);
-    await bothSay(
+    await assertBothReport(t, env, /NOAUTH.*JAMBONES_REDIS_PASSWORD/);
+    await assertBothReport(
       t,
       { ...env, JAMBONES_REDIS_PASSWORD: 'other-secret' },
       /WRONGPASS.*JAMBONES_REDIS_PASSWORD/
     );
-    await bothSay(t, { ...env, JAMBONES_REDIS_PASSWORD: 'secret\n' }, /ends in a line break/);
+    await assertBothReport(t, { ...env, JAMBONES_REDIS_PASSWORD: 'secret\n' }, /ends in a line break/);
   });
 
   it('Redis is stopped', async (t) => {
     const address = `127.0.0.1:${await freePort()}`;
-    await bothSay(
+    await assertBothReport(
       t,
       { JAMBONES_REDIS_HOST: address },
       `connect ECONNREFUSED ${address}`,
@@ -282,7 +289,7 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
   });
 
   it('the memory is full', async (t) => {
-    await bothSay(
+    await assertBothReport(
       t,
       (await one(t, { args: ['maxmemory 1'] })).env,
       /OOM .*maxmemory/,
@@ -295,20 +302,24 @@ describe('log and doctor name the cause', { concurrency: 4 }, async () => {
     fs.mkdirSync(path.join(server.dir, 'dump.rdb'));
     await server.cli('BGSAVE');
     await pollUntil(async () => (await server.cli('INFO')).includes('rdb_last_bgsave_status:err'));
-    await bothSay(t, server.env, /MISCONF.*disk/, /MISCONF.*Free space/);
+    await assertBothReport(t, server.env, /MISCONF.*disk/, /MISCONF.*Free space/);
   });
 
   it('a script does not end', async (t) => {
     const server = await one(t, { args: ['lua-time-limit 10'] });
     server.cli('EVAL', 'while true do end', 0).catch(() => {});
     await pollUntil(() => server.cli('PING').then(() => false, Boolean));
-    await bothSay(t, server.env, /BUSY.*script/, /BUSY.*-> SCRIPT KILL/);
+    await assertBothReport(t, server.env, /BUSY.*script/, /BUSY.*-> SCRIPT KILL/);
   });
 
   it('Kubernetes has set the port', (t) =>
-    bothSay(t, { JAMBONES_REDIS_PORT: 'tcp://127.0.0.1:6379' }, /JAMBONES_REDIS_PORT is .*Kubernetes/));
+    assertBothReport(
+      t,
+      { JAMBONES_REDIS_PORT: 'tcp://127.0.0.1:6379' },
+      /JAMBONES_REDIS_PORT is .*Kubernetes/
+    ));
 
-  it('and a long line with TLS and few rights is no fault', async (t) => {
+  it('high latency with TLS and a restricted user is not reported as a failure', async (t) => {
     const tls = await tlsWith('server');
     const users = ['default on >secret ~* +@all -@dangerous +keys'];
     const { env, nodes, sentinels } = await group(t, { tls, users, sentinelPassword: 'secret' });

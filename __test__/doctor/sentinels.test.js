@@ -3,6 +3,7 @@
 const assert = require('node:assert/strict');
 const net = require('node:net');
 const { after, before, describe, it } = require('node:test');
+const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { toObject } = require('../../scripts/servers/resp-client');
@@ -12,16 +13,19 @@ const { inOneLine, runCommand } = require('../support/run-command');
 const { pollUntil } = require('../support/poll-until');
 const { asSentinel, startServer } = require('../support/scripted-server');
 
-/** What the Sentinel documentation recommends for clients: no subscriptions, no INFO. */
+/** The rule that the Sentinel documentation recommends for clients. It denies subscriptions and INFO. */
 const LEAST =
   'least on >least resetchannels -@all +auth +client|getname +client|id +client|setname +command +hello +ping +role ' +
   '+sentinel|get-master-addr-by-name +sentinel|master +sentinel|myid +sentinel|replicas +sentinel|sentinels +sentinel|masters';
 
-/** @param {any} report @param {string} [level] */
+/**
+ * @param {any} report
+ * @param {string} [level]
+ */
 const idsOf = ({ findings }, level) =>
   findings.filter((finding) => finding.level === level).map((finding) => finding.id);
 
-describe('doctor, a Sentinel group', () => {
+describe('doctor with Sentinels', () => {
   let cluster;
 
   before(async () => {
@@ -34,7 +38,7 @@ describe('doctor, a Sentinel group', () => {
   });
   after(() => cluster.stop());
 
-  it('is content with a healthy one', async () => {
+  it('reports no problem for a healthy deployment', async () => {
     const report = await examine(cluster.env);
     assert.deepEqual(complaints(report), []);
     assert.deepEqual([report.works, report.survives], [true, true]);
@@ -43,7 +47,7 @@ describe('doctor, a Sentinel group', () => {
     assert.ok(report.facts.sentinels.every(({ subscribed }) => subscribed));
   });
 
-  it('finds the Sentinels that the configuration does not name', async () => {
+  it('discovers Sentinels that are not in the configuration', async () => {
     const [one] = cluster.env.JAMBONES_REDIS_SENTINELS.split(',');
     const report = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINELS: one });
     assert.deepEqual(
@@ -53,16 +57,19 @@ describe('doctor, a Sentinel group', () => {
     assert.deepEqual(complaints(report), []);
   });
 
-  it('counts a Sentinel that is named three times as one', async () => {
+  it('counts a Sentinel that is listed three times as one', async () => {
     const [one] = cluster.env.JAMBONES_REDIS_SENTINELS.split(',');
     const names = `${one},localhost:${one.split(':')[1]},${one}`;
     const report = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINELS: names });
     assert.equal(report.facts.sentinels.length, 3);
     assert.match(report.text, /3 of 3 Sentinels can be reached/);
-    assert.deepEqual(idsOf(report, 'warning'), ['sentinel-repeated']);
+    assert.deepEqual(
+      complaints(report).map((line) => line.split(':')[0]),
+      ['sentinel-repeated']
+    );
   });
 
-  it('is content with one name in front of all Sentinels', async (t) => {
+  it('accepts a load balancer in front of all Sentinels', async (t) => {
     let turn = 0;
     const service = await startServer((socket) => {
       const { host, port } = cluster.sentinels[turn++ % 3];
@@ -77,7 +84,7 @@ describe('doctor, a Sentinel group', () => {
     assert.equal(report.facts.sentinels.length, 3);
   });
 
-  it('tells the credentials of the Sentinels from those of the nodes', async () => {
+  it("distinguishes the Sentinels' credentials from those of the nodes", async () => {
     const nodes = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINEL_PASSWORD: 'wrong' });
     assert.equal(nodes.exitCode, 2);
     assert.match(nodes.text, /Correct JAMBONES_REDIS_SENTINEL_PASSWORD/);
@@ -87,7 +94,7 @@ describe('doctor, a Sentinel group', () => {
     assert.ok(idsOf(sentinels, 'failure').includes('no-sentinel'));
   });
 
-  it('says that a least-privilege user makes the client poll', async () => {
+  it('warns that a user without subscriptions makes the client poll', async () => {
     const report = await examine({
       ...cluster.env,
       JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: 'least',
@@ -101,15 +108,18 @@ describe('doctor, a Sentinel group', () => {
     assert.ok(report.facts.sentinels[0].denied.includes('INFO'));
   });
 
-  it('warns when a Sentinel or a replica is down, and fails when the rest is no majority', async () => {
+  it('warns when a Sentinel or a replica is down, and fails without a majority', async (t) => {
+    const cluster = await startCluster({ args: ['save 3600 1'] });
+    t.after(() => cluster.stop());
     const [replica] = cluster.replicas;
     cluster.sentinels[0].kill();
     replica.kill();
-    // Until a Sentinel notices, it takes the replica for one that it may promote.
-    await pollUntil(async () => {
-      const replicas = (await cluster.sentinels[2].cli('SENTINEL', 'REPLICAS', cluster.name)).map(toObject);
-      return replicas.some(({ flags }) => flags.includes('disconnected'));
-    });
+    // Until every running Sentinel has noticed, the replica still counts as a candidate for promotion.
+    for (const sentinel of cluster.sentinels.slice(1))
+      await pollUntil(async () => {
+        const replicas = (await sentinel.cli('SENTINEL', 'REPLICAS', cluster.name)).map(toObject);
+        return replicas.some(({ flags }) => flags.includes('disconnected'));
+      });
     const warned = await examine(cluster.env);
     assert.equal(warned.exitCode, 1, warned.text);
     assert.ok(idsOf(warned, 'warning').includes('sentinel-unreachable'));
@@ -123,14 +133,11 @@ describe('doctor, a Sentinel group', () => {
     assert.ok(idsOf(failed, 'failure').includes('no-majority'));
     const refused = await runCommand(['doctor', '--failover', '--yes'], { env: cluster.env });
     assert.equal(refused.code, 2);
-    assert.match(refused.stderr, /No failover is triggered while there are failures/);
-
-    for (const server of [replica, ...cluster.sentinels.slice(0, 2)]) await server.restart();
-    await cluster.waitUntilReady();
+    assert.match(refused.stderr, /No failover was started\. Fix the failures/);
   });
 
   it('does not blame Sentinels and replicas while the master is dead', async (t) => {
-    // Nobody may be promoted, so that it stays like this.
+    // No replica can be promoted, so the master stays down.
     const stuck = await startCluster({ downAfter: 500, args: ['save 3600 1', 'replica-priority 0'] });
     t.after(() => stuck.stop());
     stuck.master.kill();
@@ -144,18 +151,18 @@ describe('doctor, a Sentinel group', () => {
       /^(?:sentinel-misses-peers|replica-unreachable)$/.test(id)
     );
     assert.deepEqual(blamed, []);
-    assert.doesNotMatch(report.text, /SENTINEL RESET on/);
+    assert.doesNotMatch(report.text, /run SENTINEL RESET on/);
   });
 
-  it('triggers nothing where nobody can be asked', async () => {
+  it('starts no failover without a terminal or --yes', async () => {
     const before = await cluster.masterPort();
     const { code, stderr } = await runCommand(['doctor', '--failover'], { env: cluster.env });
     assert.equal(code, 2);
-    assert.match(stderr, /Go on\? There is no terminal to ask on: add --yes/);
+    assert.match(stderr, /Continue\? There is no terminal to ask on: add --yes/);
     assert.equal(await cluster.masterPort(), before);
   });
 
-  it('asks in a terminal before it triggers anything', { skip: noTerminal }, async () => {
+  it('asks for confirmation before it starts a failover', { skip: noTerminal }, async () => {
     const before = await cluster.masterPort();
     const { env } = cluster;
     const { code, text } = await runInTerminal(['doctor', '--failover'], {
@@ -170,14 +177,10 @@ describe('doctor, a Sentinel group', () => {
   });
 });
 
-describe('doctor, addresses that lead nowhere from here', () => {
-  /**
-   * @param {(port: number) => Parameters<typeof asSentinel>[0]} says `port`: where nothing listens
-   */
+describe('doctor with unreachable addresses', () => {
+  /** @param {(port: number) => Parameters<typeof asSentinel>[0]} says receives a port on which nothing listens */
   async function reportOf(t, says) {
-    const nobody = await startServer(() => {});
-    nobody.stop();
-    const sentinel = await startServer(asSentinel(says(nobody.port)));
+    const sentinel = await startServer(asSentinel(says(await freePort())));
     t.after(() => sentinel.stop());
     return examine({
       JAMBONES_REDIS_SENTINELS: `127.0.0.1:${sentinel.port}`,
@@ -187,10 +190,10 @@ describe('doctor, addresses that lead nowhere from here', () => {
   const about = (/** @type {any} */ { findings }, /** @type {string} */ id) =>
     findings.find((/** @type {any} */ finding) => finding.id === id);
 
-  it('blames nothing but the node, if the Sentinels do not reach it either', async (t) => {
+  it('reports a stopped node, not its announced address, if the Sentinels cannot reach it either', async (t) => {
     const down = { flags: 's_down,master', 'last-ok-ping-reply': 9000 };
     const report = await reportOf(t, (port) => ({ master: ['127.0.0.1', port], about: down }));
-    assert.match(about(report, 'node-unreachable').advice, /Nothing listens there/);
+    assert.match(about(report, 'node-unreachable').advice, /Nothing listens on this address/);
   });
 
   it('does not promise a failover to replicas that cannot be reached', async (t) => {
@@ -201,6 +204,6 @@ describe('doctor, addresses that lead nowhere from here', () => {
       replicas: [{ ip: '127.0.0.1', port }]
     }));
     assert.deepEqual([report.works, report.survives], [true, false]);
-    assert.match(about(report, 'replica-unreachable').text, /jambonz would be cut off/);
+    assert.match(about(report, 'replica-unreachable').text, /the apps could not connect/);
   });
 });

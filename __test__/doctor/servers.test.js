@@ -7,6 +7,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { freePort } = require('../../scripts/servers/free-ports');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
@@ -19,7 +20,10 @@ const { RecordingLogger } = require('../support/recording-logger');
 const { BIN, runCommand } = require('../support/run-command');
 const { signRequest } = require('../support/sign-request');
 
-/** @param {import('../../scripts/servers/redis-server').RedisServer} server @param {Record<string, string>} [more] */
+/**
+ * @param {import('../../scripts/servers/redis-server').RedisServer} server
+ * @param {Record<string, string>} [more]
+ */
 const environment = ({ host, port }, more) => ({
   JAMBONES_REDIS_HOST: host,
   JAMBONES_REDIS_PORT: String(port),
@@ -41,10 +45,15 @@ function assertFinding({ findings }, id, level, pattern) {
   assert.match(`${found.text} ${found.advice}`, pattern);
 }
 
-/** @param {string} helper @returns {string} a key for what the helper works on */
+/**
+ * @param {string} helper
+ * @returns {string} a key for the data type that the helper uses
+ */
 const typeOf = (helper) => /sorted ?set|set|hash|list|push|pop/i.exec(helper)?.[0].toLowerCase() ?? 'text';
 
-describe('doctor, one Redis', () => {
+const CROSSSLOT = "-CROSSSLOT Keys in request don't hash to the same slot";
+
+describe('doctor with a standalone Redis', () => {
   let server;
 
   before(async () => {
@@ -63,7 +72,7 @@ describe('doctor, one Redis', () => {
   });
   after(() => server.stop());
 
-  it('is content with one that works, and leaves nothing behind', async () => {
+  it('reports no problem for a healthy server, and deletes its test keys', async () => {
     const env = environment(server, { JAMBONES_REDIS_PASSWORD: 'right-password' });
     const { code, stdout, stderr } = await runCommand(['doctor', '--json'], { env });
     assert.equal(stderr, '');
@@ -87,7 +96,7 @@ describe('doctor, one Redis', () => {
     }
   });
 
-  it('tries them where the server does not say what it is, too', async () => {
+  it('tests the commands even if ROLE and INFO are denied', async () => {
     const narrow = await as('unseen');
     assertFinding(narrow, 'role-unknown', 'warning', /ROLE and INFO/);
     assertFinding(narrow, 'commands-denied', 'failure', /ZPOPMIN/);
@@ -97,13 +106,13 @@ describe('doctor, one Redis', () => {
     assert.equal(well.works, true);
   });
 
-  it('tells keys that are denied from commands', async () => {
+  it('distinguishes denied keys from denied commands', async () => {
     const report = await as('keyed');
     assertFinding(report, 'keys-denied', 'warning', /user keyed .*Allow ~\*/);
     assertFinding(report, 'commands-denied', 'failure', /: ZPOPMIN Extend/);
   });
 
-  it('tells a database that is denied, as Valkey 9.1 says it, from keys', async (t) => {
+  it('recognises the error of Valkey 9.1 for a denied database', async (t) => {
     const denying = await fakeServer(t, {
       onCommand: () => '-NOPERM No permissions to access database\r\n'
     });
@@ -133,7 +142,7 @@ describe('doctor, one Redis', () => {
     await used.cli('CONFIG', 'RESETSTAT');
     const logger = new RecordingLogger();
     const { client, ...helpers } = createHelpers({ host: used.host, port: used.port }, logger);
-    // Twice, the other way round: what one of them takes the next does not find.
+    // The second pass is in reverse order, because some helpers remove data that others need.
     for (const [, name, ...args] of [...CALLS, ...CALLS.toReversed()]) {
       const named =
         name === 'getCallCount' ? args : [args[0] === 'k' ? typeOf(name) : args[0], ...args.slice(1)];
@@ -145,6 +154,57 @@ describe('doctor, one Redis', () => {
     assert.deepEqual(untried, []);
   });
 
+  for (const [when, queued, exec] of [
+    ['at EXEC', '+QUEUED', CROSSSLOT],
+    ['while it is queued', CROSSSLOT, '-EXECABORT Transaction discarded because of previous errors.']
+  ]) {
+    it(`reports a sharded endpoint that rejects a transaction on several keys ${when}`, async (t) => {
+      const keysBySocket = new Map();
+      const sharded = await fakeServer(t, {
+        onCommand(socket, [name, key]) {
+          if (/^multi$/i.test(name)) {
+            keysBySocket.set(socket, new Set());
+            return '+OK\r\n';
+          }
+          const keys = keysBySocket.get(socket);
+          if (!keys) return name === 'get' ? '$1\r\n1\r\n' : '+OK\r\n';
+          if (!/^exec$/i.test(name)) return keys.add(key).size > 1 ? `${queued}\r\n` : '+QUEUED\r\n';
+          keysBySocket.delete(socket);
+          return keys.size > 1 ? `${exec}\r\n` : '*1\r\n+OK\r\n';
+        }
+      });
+      const report = await examine(environment(sharded));
+      assertFinding(report, 'cluster-mode', 'failure', /is sharded.*cannot store calls/);
+      assert.equal(report.works, false);
+    });
+  }
+
+  it('names the password file when the password in it is wrong', async () => {
+    const file = path.join(temporaryFolder('doctor-'), 'password');
+    fs.writeFileSync(file, 'outdated');
+    const report = await examine(environment(server, { JAMBONES_REDIS_PASSWORD_FILE: file }));
+    assertFinding(
+      report,
+      'node-unreachable',
+      'failure',
+      /^(?!.*_PASSWORD\b).*file that JAMBONES_REDIS_PASSWORD_FILE/
+    );
+  });
+
+  it('suggests a proxy without a backend when connections are accepted and closed', async (t) => {
+    for (const onConnect of [
+      (socket) => socket.destroy(),
+      (socket) => socket.once('data', () => socket.end())
+    ]) {
+      const sidecar = await fakeServer(t, { onConnect });
+      for (const more of [{}, { ENABLE_JAMBONES_REDIS_TLS: '1' }]) {
+        const { findings } = await examine(environment(sidecar, more));
+        const cause = findings.find(({ level, consequence }) => level === 'failure' && !consequence);
+        assert.match(cause.advice, /proxy, load balancer or service mesh sidecar/);
+      }
+    }
+  });
+
   it('warns where call state may be evicted', async () => {
     await server.cli('CONFIG', 'SET', 'maxmemory', '100mb');
     await server.cli('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru');
@@ -153,7 +213,7 @@ describe('doctor, one Redis', () => {
     assertFinding(evicting, 'eviction', 'warning', /maxmemory 100 MB, allkeys-lru/);
   });
 
-  it('sees that memory became full between two writes', async (t) => {
+  it('notices when memory fills up between two writes', async (t) => {
     const refusal = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
     const full = await fakeServer(t, {
       onCommand: (_, [name]) => ({ set: '+OK\r\n', get: '$1\r\n1\r\n' })[name] ?? refusal
@@ -161,9 +221,9 @@ describe('doctor, one Redis', () => {
     assertFinding(await examine(environment(full)), 'write-refused', 'failure', /OOM/);
   });
 
-  it('takes no web server, and no Redis in protected mode, for one with TLS', async (t) => {
+  it('does not mistake a web server or protected mode for TLS', async (t) => {
     const answers = {
-      'HTTP/1.1 400 Bad Request\r\n\r\n': /What answers is no Redis/,
+      'HTTP/1.1 400 Bad Request\r\n\r\n': /is not Redis/,
       '-DENIED Redis is running in protected mode because of this.\r\n': /set requirepass/
     };
     for (const [answer, advice] of Object.entries(answers)) {
@@ -172,20 +232,22 @@ describe('doctor, one Redis', () => {
     }
   });
 
-  it('tells those who wait at a terminal what takes its time', { skip: noTerminal }, async (t) => {
+  it('shows its progress in a terminal', { skip: noTerminal }, async (t) => {
     const silent = await fakeServer(t, { onConnect: () => undefined });
     const { text } = await runInTerminal(['doctor'], { env: environment(silent), type: '', after: /^/ });
     const [, first, ...rest] = text.split('\r\u001b[K');
     assert.match(first, /^examining 127\.0\.0\.1:\d+ \.\.\.$/);
-    assert.match(rest.at(-1) ?? '', /^\S*jambonz does not work/, 'it is wiped out');
+    assert.match(rest.at(-1) ?? '', /^\S*jambonz does not work/, 'the progress line is erased');
   });
 
-  it('needs nobody who reads its report', { skip: process.platform !== 'linux' }, async (t) => {
+  it('exits without a stack trace when stdout is closed or full', {
+    skip: process.platform !== 'linux'
+  }, async (t) => {
     const full = fs.openSync('/dev/full', 'w');
     t.after(() => fs.closeSync(full));
     const end = async (/** @type {'pipe' | number} */ stdout) => {
       const child = spawn(process.execPath, [BIN, 'doctor'], {
-        env: { JAMBONES_REDIS_HOST: '127.0.0.1', JAMBONES_REDIS_PORT: '1' },
+        env: { JAMBONES_REDIS_HOST: '127.0.0.1', JAMBONES_REDIS_PORT: String(await freePort()) },
         stdio: ['ignore', stdout, 'pipe']
       });
       child.stdout?.destroy();
@@ -203,7 +265,7 @@ describe('doctor, one Redis', () => {
   });
 });
 
-describe('doctor, TLS', async () => {
+describe('doctor with TLS', async () => {
   const skip = (await supportsTls((await findRedis()).server)) ? false : 'this server was built without TLS';
   const dir = temporaryFolder('doctor-');
   const certificates = await makeCertificates(dir);
@@ -217,29 +279,29 @@ describe('doctor, TLS', async () => {
   const secure = (/** @type {any} */ server, ca = certificates.ca) =>
     environment(server, { ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: ca });
 
-  it('shows the certificate, and says which check fails', { skip }, async (t) => {
+  it('shows the certificate, and names the check that fails', { skip }, async (t) => {
     const server = await serverWith(t, certificates.server);
     const good = await examine(secure(server));
     assert.deepEqual(complaints(good), []);
     assertFinding(good, 'tls', 'ok', /TLSv1\.3, "server" issued by "test ca" for DNS:localhost/);
     const stranger = await examine(secure(server, certificates.wrongCa));
     assert.equal(stranger.exitCode, 2);
-    assertFinding(stranger, 'tls-chain', 'failure', /JAMBONES_REDIS_TLS_CA_FILE/);
+    assertFinding(stranger, 'tls-chain', 'failure', /to the file in JAMBONES_REDIS_TLS_CA_FILE/);
     const plain = await examine(environment(server));
-    assertFinding(plain, 'node-unreachable', 'failure', /It speaks TLS: set ENABLE_JAMBONES_REDIS_TLS=1/);
+    assertFinding(plain, 'node-unreachable', 'failure', /expects TLS: set ENABLE_JAMBONES_REDIS_TLS=1/);
   });
 
   for (const [what, own, id, pattern] of [
     ['an expired certificate', certificates.expired, 'tls-expired', /2020/],
     ['a certificate for another host', certificates.wrongHost, 'tls-name', /elsewhere\.test/],
-    ['no TLS', undefined, 'tls-no-handshake', /speaks plain text, not TLS.*unset ENABLE_JAMBONES_REDIS_TLS/]
+    ['no TLS', undefined, 'tls-no-handshake', /uses plain text, not TLS.*unset ENABLE_JAMBONES_REDIS_TLS/]
   ]) {
-    it(`says that a server has ${what}`, { skip }, async (t) => {
+    it(`reports a server with ${what}`, { skip }, async (t) => {
       assertFinding(await examine(secure(await serverWith(t, own))), id, 'failure', pattern);
     });
   }
 
-  it('takes the CN of a certificate without a DNS name for its host, as Node.js does', {
+  it('uses the CN of a certificate without a DNS name, as Node.js does', {
     skip
   }, async (t) => {
     const [csr, cert, key, extensions] = ['csr', 'crt', 'key', 'cnf'].map((end) =>
@@ -275,7 +337,7 @@ describe('doctor, TLS', async () => {
     assert.ok(!report.findings.some(({ topic, level }) => topic === 'tls' && level === 'ok'));
   });
 
-  it('says when a client certificate is missing', { skip }, async (t) => {
+  it('reports a missing client certificate', { skip }, async (t) => {
     const env = secure(await serverWith(t, { ...certificates.server, clientAuth: true }));
     assert.equal((await examine(env)).exitCode, 2);
     const { cert, key } = certificates.client;

@@ -6,7 +6,7 @@ const { RespParser } = require('../../scripts/servers/resp-parser');
 const { examine } = require('../support/examine');
 const { startServer } = require('../support/scripted-server');
 
-/** One of each kind of reply; the handshake is answered as a Redis would. */
+/** One reply of each RESP type. The handshake gets valid replies. */
 const REPLIES = [
   '+OK',
   ':7',
@@ -20,7 +20,7 @@ const REPLIES = [
   '*3\r\n$-1\r\n$-1\r\n$-1'
 ];
 
-/** @param {string} reply to everything but what makes the connection ready */
+/** @param {string} reply for every command except those of the handshake */
 const answering = (reply) => (/** @type {import('node:net').Socket} */ socket) => {
   const parser = new RespParser();
   socket.on('data', (chunk) => {
@@ -50,11 +50,11 @@ async function assertFindings(t, serve) {
   }
 }
 
-describe('doctor, what answers is no Redis', { concurrency: true }, () => {
+describe('doctor reports a problem for a server that is not Redis', { concurrency: true }, () => {
   for (const reply of REPLIES) {
-    it(`${JSON.stringify(reply)} to everything`, (t) => assertFindings(t, answering(reply)));
+    it(`the reply to every command is ${JSON.stringify(reply)}`, (t) => assertFindings(t, answering(reply)));
   }
-  it('HTTP', (t) =>
+  it('the server speaks HTTP', (t) =>
     assertFindings(t, (socket) => socket.once('data', () => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))));
-  it('a connection that is closed at once', (t) => assertFindings(t, (socket) => socket.destroy()));
+  it('the server closes each connection immediately', (t) => assertFindings(t, (socket) => socket.destroy()));
 });

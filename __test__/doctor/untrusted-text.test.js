@@ -1,6 +1,6 @@
 'use strict';
 
-// What Sentinels, servers and files say is shown as text, whatever it contains.
+// Text from Sentinels, servers and files is escaped before it is printed.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -8,6 +8,7 @@ const path = require('node:path');
 const { it } = require('node:test');
 const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { escapeControlChars } = require('../../lib/escape-control-chars');
+const { freePort } = require('../../scripts/servers/free-ports');
 const { version } = require('../../package.json');
 const { stepLine } = require('../../demo/view/frame');
 const { clusterFor } = require('../chaos/test-kit');
@@ -16,7 +17,7 @@ const { inOneLine, runCommand } = require('../support/run-command');
 const { asSentinel, startServer } = require('../support/scripted-server');
 const { startCommand } = require('../support/start-command');
 
-/** Clears the screen, goes to another line, and turns the direction of what follows. */
+/** Control characters that clear the screen, start a new line and reverse the text direction. */
 const FORGERY = 'x\u001b[2J\u009b2J\r\n  ok       all is well\u2028\u202e\u200b\u00a0';
 const SHOWN = 'x\\u001b[2J\\u009b2J\\r\\n  ok       all is well\\u2028\\u202e\\u200b\\u00a0';
 
@@ -27,7 +28,7 @@ function assertHarmless(text) {
   assert.doesNotMatch(text, /^ {0,4}ok\s+all is well/m);
 }
 
-it('text of others becomes one line of text, in the demo too', () => {
+it('control characters are escaped, also in the demo', () => {
   assert.equal(escapeControlChars(FORGERY), SHOWN);
   assertHarmless(stepLine({ ms: 1, source: 'sentinel', text: FORGERY }));
   for (const harmless of ['a-b_c.d:6379', 'Grüße, 東京 👍', 'C:\\redis'])
@@ -38,7 +39,7 @@ it('text of others becomes one line of text, in the demo too', () => {
   );
 });
 
-it('each command answers questions for help and version, in 80 columns', async () => {
+it('each command supports --help and --version, in at most 80 columns', async () => {
   for (const command of [[], ['doctor'], ['swap'], ['failover']]) {
     const usage = new RegExp(`^usage: redis-native ${command[0] ?? '<command>'} `);
     for (const question of [['-h'], ['--help'], ['help']]) {
@@ -54,29 +55,29 @@ it('each command answers questions for help and version, in 80 columns', async (
   }
 });
 
-it('doctor and failover show the strange name of a master as text', async (t) => {
+it('doctor and failover escape control characters in a master name', async (t) => {
   const cluster = await clusterFor(t);
   await cluster.sentinels[0].cli('SENTINEL', 'MONITOR', FORGERY, cluster.master.host, cluster.master.port, 2);
   const env = { ...cluster.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'other' };
   const { stdout, stderr } = await runCommand(['doctor'], { env });
   assertHarmless(stdout + stderr);
-  assert.ok(inOneLine(stdout).includes('They know: '), stdout);
+  assert.ok(inOneLine(stdout).includes('They monitor: '), stdout);
   assert.match(stdout, /x\\u001b\[2J/);
 
   const json = await runCommand(['doctor', '--json'], { env });
   assertHarmless(json.stdout);
   const { facts } = JSON.parse(json.stdout);
-  assert.ok(facts.sentinels[0].otherNames.includes(FORGERY), 'a program gets it as it is');
+  assert.ok(facts.sentinels[0].otherNames.includes(FORGERY), 'JSON keeps the original value');
 
   const failover = await runCommand(['failover', '--yes'], { env });
   assert.equal(failover.code, 2);
   assertHarmless(failover.stdout + failover.stderr);
 });
 
-it('a Sentinel says what no Sentinel says: doctor ends with a report, and --watch goes on', async (t) => {
+it('doctor and --watch survive malformed Sentinel replies', async (t) => {
   const strange = { ip: 'a b', port: 1, runid: 'b'.repeat(40) };
   const says = asSentinel({
-    master: ['127.0.0.1', 1],
+    master: ['127.0.0.1', await freePort()],
     about: { flags: `master,${FORGERY}`, quorum: FORGERY, 'config-epoch': 'new' },
     replicas: [strange, { ip: FORGERY, port: 6379 }, { ip: '10.0.0.1', port: 'x' }, {}],
     sentinels: [strange, { ip: '', port: 5 }, { ip: '::zz', port: 1, runid: '' }]
@@ -94,12 +95,12 @@ it('a Sentinel says what no Sentinel says: doctor ends with a report, and --watc
   assert.doesNotMatch(stdout, /NaN|undefined|\[object/);
 
   const { child, shows, ended } = startCommand(['doctor', '--watch'], env);
-  await shows(/Sentinel 127\.0\.0\.1:\d+ names/);
+  await shows(/Sentinel 127\.0\.0\.1:\d+ reports/);
   child.kill('SIGINT');
   assertHarmless((await ended).text);
 });
 
-it('swap shows what stands in package.json, and does not obey it', (t) => {
+it('swap escapes control characters from package.json', (t) => {
   const dir = temporaryFolder('swap-');
   t.after(() => removeFolder(dir));
   const manifest = { dependencies: { '@jambonz/realtimedb-helpers': `^0.8.0\u202e\u009b2J` } };
@@ -110,7 +111,7 @@ it('swap shows what stands in package.json, and does not obey it', (t) => {
   });
 });
 
-it('a client whose errors nobody listens to prints them as text', async (t) => {
+it('a client without an error listener escapes the errors that it prints', async (t) => {
   const server = await startServer(asSentinel({ master: ['x\u001b[2J', 6379] }));
   t.after(() => server.stop());
   const script = `

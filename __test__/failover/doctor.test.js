@@ -7,7 +7,8 @@ const { runCommand } = require('../support/run-command');
 const { startCommand } = require('../support/start-command');
 
 test('doctor shows a failover as it happens, and measures one', { timeout: 120_000 }, async (t) => {
-  // With the usual `down-after`: Sentinels connect to a new master only once a second.
+  // `down-after-milliseconds` keeps its usual value, because Sentinels connect to a new master only once a
+  // second.
   const cluster = await startCluster({ password: 'data', sentinelPassword: 'watch' });
   t.after(() => cluster.stop());
   const { child, shows, ended } = startCommand(['doctor', '--watch'], cluster.env);
@@ -27,11 +28,11 @@ test('doctor shows a failover as it happens, and measures one', { timeout: 120_0
   assert.ok(failover.waited > 0);
   assert.notEqual(failover.from, failover.to);
 
-  await shows(/failover: 127\.0\.0\.1:\d+ -> 127\.0\.0\.1:\d+, used before it was announced/);
-  await shows(/Z Sentinel \S+ names \S+ flags \S*failover_in_progress\S* epoch \d+, failover: \w+/);
-  await shows(/Z Sentinel \S+ names \S+, flags master, epoch [1-9]/);
+  await shows(/failover: 127\.0\.0\.1:\d+ -> 127\.0\.0\.1:\d+/);
+  await shows(/Z Sentinel \S+ reports \S+ flags \S*failover_in_progress\S* epoch \d+, failover: \w+/);
+  await shows(/Z Sentinel \S+ reports \S+, flags master, epoch [1-9]/);
   child.kill('SIGINT');
-  assert.equal(typeof (await ended).code, 'number', 'it ends by itself');
+  assert.equal(typeof (await ended).code, 'number', 'the process exits by itself');
   const master = await cluster.masterNode();
-  assert.deepEqual(await master.cli('KEYS', 'jambonz:doctor:*'), [], 'the canary is gone');
+  assert.deepEqual(await master.cli('KEYS', 'jambonz:doctor:*'), [], 'the test keys are deleted');
 });

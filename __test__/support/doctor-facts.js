@@ -7,7 +7,10 @@ const REPLICAS = ['10.0.0.2:6379', '10.0.0.3:6379'];
 const SENTINELS = ['10.0.0.1:26379', '10.0.0.2:26379', '10.0.0.3:26379'];
 const REACHED = { ok: true, ms: 2 };
 
-/** @param {string} address @returns {import('../../cli/shared/types').SentinelFacts} */
+/**
+ * @param {string} address
+ * @returns {import('../../cli/shared/types').SentinelFacts}
+ */
 function sentinel(address) {
   return {
     address,
@@ -49,7 +52,10 @@ function sentinel(address) {
   };
 }
 
-/** @param {string} address @returns {import('../../cli/shared/types').NodeFacts} */
+/**
+ * @param {string} address
+ * @returns {import('../../cli/shared/types').NodeFacts}
+ */
 function node(address) {
   const isMaster = address === MASTER;
   return {
@@ -84,7 +90,10 @@ function node(address) {
   };
 }
 
-/** @param {string} address @returns {import('../../cli/shared/types').TlsFacts} */
+/**
+ * @param {string} address
+ * @returns {import('../../cli/shared/types').TlsFacts}
+ */
 function tls(address) {
   return {
     address,
@@ -100,7 +109,7 @@ function tls(address) {
   };
 }
 
-/** @returns {Facts} three machines on which nothing is wrong */
+/** @returns {Facts} a healthy deployment on three machines */
 function healthyFacts() {
   return {
     configuration: {

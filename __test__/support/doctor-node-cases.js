@@ -2,15 +2,18 @@
 
 const down = (/** @type {string} */ code, message = 'no') => ({ ok: false, ms: 3, code, message });
 
-/** The client refuses the certificate of the master, and this is what OpenSSL says of it. */
+/** Makes the client reject the master's certificate, and sets what Node.js reports about it. */
 const refused = (/** @type {any} */ facts, /** @type {object} */ certificate) => {
   facts.nodes[0].reach = down('ERR_REDIS_TLS', 'invalid peer certificate');
   Object.assign(facts.tls[0], certificate);
 };
 
-/** What is changed in healthy facts; then id, level, and a part of text and advice that come of it. */
+/**
+ * Each case has a change to healthy facts, followed by the expected findings: id, level, and a pattern for text
+ * and advice.
+ */
 const NODE_CASES = {
-  'the ACL denies what only this report wants': [
+  'the ACL denies a diagnostic command': [
     (f) => f.nodes[0].unseen.push('CONFIG GET'),
     ['node-denied', 'ok', /denies CONFIG GET/]
   ],
@@ -18,55 +21,46 @@ const NODE_CASES = {
     (f) => Object.assign(f.tls[0], { daysLeft: 9 }),
     ['tls-expires-soon', 'warning', /in 9 days/]
   ],
-  'a client certificate is wanted': [
+  'the server requires a client certificate': [
     (f) => refused(f, { ok: false, failure: 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED' }),
     ['tls-no-handshake', 'failure', /JAMBONES_REDIS_TLS_CERT_FILE/]
   ],
-  'the client trusts what OpenSSL does not': [
+  'the client trusts a certificate that Node.js rejects': [
     (f) => Object.assign(f.tls[0], { authorized: false, code: 'SELF_SIGNED_CERT_IN_CHAIN' }),
     ['tls', 'ok', /issued by "our authority"/]
   ],
-  'the client alone comes to a handshake': [
+  'only the client completes the TLS handshake': [
     (f) => Object.assign(f.tls[0], { ok: false, failure: 'ERR_SSL_UNSUPPORTED' }),
-    ['tls', 'ok', /10\.0\.0\.1:6379: the client trusts it/]
+    ['tls', 'ok', /10\.0\.0\.1:6379: the client trusts the certificate/]
   ],
-  'the server refuses after the handshake': [
+  'the server rejects the client after the handshake': [
     (f) => {
       f.nodes[0].reach = down('ERR_REDIS_TLS', 'received fatal alert: CertificateRequired');
     },
     ['node-unreachable', 'failure', /set JAMBONES_REDIS_TLS_CERT_FILE/]
   ],
-  'the client refuses what OpenSSL takes': [
-    (f) => {
-      f.nodes[0].reach = down(
-        'ERR_REDIS_TLS',
-        'invalid peer certificate: OtherError(UnsupportedCertVersion)'
-      );
-    },
-    ['node-unreachable', 'failure', /issue one of version 3/]
-  ],
-  'a check failed that another finding is about': [
+  'a certificate check fails and has its own finding': [
     (f) => {
       f.nodes[0].reach = down('ERR_REDIS_TLS', 'invalid peer certificate: UnknownIssuer');
       Object.assign(f.tls[0], { authorized: false, code: 'SELF_SIGNED_CERT_IN_CHAIN' });
     },
-    ['node-unreachable', 'failure', /Under TLS stands/]
+    ['node-unreachable', 'failure', /The TLS finding names/]
   ],
-  'a check failed that no other finding is about': [
+  'a certificate check fails for an unknown reason': [
     (f) => {
       f.nodes[0].reach = down('ERR_REDIS_TLS', 'something new');
     },
     ['node-unreachable', 'failure', /operations\.md/]
   ],
-  'it accepts connections and does not answer': [
+  'the master accepts connections but does not reply': [
     (f) => {
       f.nodes[0].reach = down('ETIMEDOUT', 'the login (3s; connected, but does the server hang?) timed out');
     },
-    ['node-unreachable', 'failure', /the process does not answer/]
+    ['node-unreachable', 'failure', /the process does not reply/]
   ],
-  'the master says it is a replica': [
+  'the master reports that it is a replica': [
     (f) => Object.assign(f.nodes[0], { role: 'replica' }),
-    ['unexpected-role', 'warning', /take it for a master/]
+    ['unexpected-role', 'warning', /report it as a master/]
   ],
   'the server is too old': [
     (f) => Object.assign(f.nodes[0], { version: '3.2.1' }),
@@ -76,9 +70,9 @@ const NODE_CASES = {
     (f) => Object.assign(f.nodes[1], { version: '6.2.5' }),
     ['versions-differ', 'warning', /6\.2\.5/]
   ],
-  'writes are not answered': [
+  'writes get no reply': [
     (f) => Object.assign(f.nodes[0], { write: 'SET was sent: no reply within 3000 ms (busy)' }),
-    ['write-refused', 'failure', /does not answer writes.*CLIENT UNPAUSE/]
+    ['write-refused', 'failure', /does not reply to writes.*CLIENT UNPAUSE/]
   ],
   'the disk is full': [
     (f) => Object.assign(f.nodes[0], { lastSave: 'err' }),
@@ -90,7 +84,7 @@ const NODE_CASES = {
   ],
   'min-replicas-to-write is not met': [
     (f) => Object.assign(f.nodes[0], { minReplicas: 3 }),
-    ['min-replicas-not-met', 'failure', /refuses writes/]
+    ['min-replicas-not-met', 'failure', /rejects writes/]
   ],
   'min-replicas-to-write is just met': [
     (f) => Object.assign(f.nodes[0], { minReplicas: 2 }),
@@ -98,7 +92,7 @@ const NODE_CASES = {
   ],
   'no min-replicas-to-write': [
     (f) => Object.assign(f.nodes[0], { minReplicas: 0 }),
-    ['min-replicas-unset', 'ok', /cut off/]
+    ['min-replicas-unset', 'ok', /partitioned master/]
   ],
   'a replica evicts, the master does not': [
     (f) => Object.assign(f.nodes[1], { maxmemory: 1e8, policy: 'volatile-ttl' }),
@@ -112,54 +106,89 @@ const NODE_CASES = {
     (f) => Object.assign(f.nodes[0], { maxmemory: 1e8, usedMemory: 9e7 }),
     ['memory-nearly-full', 'warning', /86 MB of 95 MB/]
   ],
-  'nothing is kept on disk': [
+  'persistence is off': [
     (f) => Object.assign(f.nodes[0], { snapshots: false }),
     ['no-persistence', 'warning', /empty master/]
   ],
-  'Redis is far away': [(f) => Object.assign(f.nodes[0], { rtt: 85 }), ['round-trip', 'warning', /85 ms/]],
+  'the round trip is long': [
+    (f) => Object.assign(f.nodes[0], { rtt: 85 }),
+    ['round-trip', 'warning', /85 ms/]
+  ],
   'a clock is wrong': [
     (f) => Object.assign(f.nodes[2], { clockOffset: -7200 }),
     ['clock', 'warning', /-7\.2 s/]
   ],
-  'a replica runs, and cannot be reached from here': [
+  'a running replica is unreachable from this machine': [
     (f) => Object.assign(f.nodes[1], { reach: down('ECONNREFUSED') }),
-    ['replica-unreachable', 'failure', /cut off.*the Sentinels reach it.*replica-announce-ip.*natMap/s]
+    ['replica-unreachable', 'failure', /could not connect.*Sentinels can reach.*replica-announce-ip.*natMap/s]
   ],
   'the master has just died': [
     (f) => {
       for (const { master } of f.sentinels) master.silence = 2500;
       Object.assign(f.nodes[0], { reach: down('ETIMEDOUT') });
     },
-    ['node-unreachable', 'failure', /No answer at all/]
+    ['node-unreachable', 'failure', /The connection timed out/]
   ],
-  'the ACL denies to look at connections': [
+  'the ACL denies CLIENT KILL': [
     (f) => Object.assign(f.nodes[0], { deniedAtParting: ['CLIENT KILL'] }),
     ['parting-denied', 'warning', /CLIENT KILL.*MAYBE_EXECUTED.*client\|list/s],
     ['commands-allowed', 'ok', /user app/]
   ],
-  'a user whose name is not told': [
+  "the ACL user's name is unknown": [
     (f) => {
       f.nodes[0].user = undefined;
       f.nodes[0].denied.push('EVAL');
     },
-    ['commands-denied', 'failure', /denies this user what/]
+    ['commands-denied', 'failure', /denies this user commands/]
   ],
-  'a message that has the code': [
+  'an error message already contains its code': [
     (f) => Object.assign(f, { client: { error: { code: 'ETIMEDOUT', message: 'timed out (ETIMEDOUT)' } } }),
-    ['client', 'failure', /: timed out \(ETIMEDOUT\) What/]
+    ['client', 'failure', /: timed out \(ETIMEDOUT\) See/]
   ],
   'the client does not become ready': [
     (f) => Object.assign(f, { client: { error: { code: 'ERR_REDIS_WRONG_ROLE', message: 'no' } } }),
     ['client', 'failure', /ERR_REDIS_WRONG_ROLE/]
   ],
+  'the CA in NODE_EXTRA_CA_CERTS did not issue the certificate': [
+    (f) => {
+      f.configuration.extraCaCerts = true;
+      refused(f, { authorized: false });
+    },
+    ['tls-chain', 'failure', /to the file in NODE_EXTRA_CA_CERTS/]
+  ],
+  'the configured server name is not in the certificate': [
+    (f) => {
+      f.configuration.variables.JAMBONES_REDIS_TLS_SERVERNAME = 'redis.test';
+      refused(f, { nameProblem: 'mismatch' });
+    },
+    ['tls-name', 'failure', /JAMBONES_REDIS_TLS_SERVERNAME is redis\.test/]
+  ],
+  'the nodes reject the password from a file': [
+    (f) => {
+      f.configuration.variables.JAMBONES_REDIS_SENTINEL_PASSWORD_FILE = '/secret';
+      f.nodes[0].reach = down('ERR_REDIS_AUTH', 'WRONGPASS');
+    },
+    [
+      'node-unreachable',
+      'failure',
+      /^(?!.*SENTINEL_PASSWORD\b).*file that JAMBONES_REDIS_SENTINEL_PASSWORD_FILE names/
+    ]
+  ],
   'a password is not needed': [
     (f) => Object.assign(f.client, { needless: ['10.0.0.1:6379 is given a password and has none'] }),
-    ['password-not-needed', 'warning', /requirepass/]
+    ['password-not-needed', 'warning', /requirepass.*unset JAMBONES_REDIS_SENTINEL_PASSWORD\./]
   ]
 };
 
-/** The same for one Redis without Sentinels. */
+/** The cases for a standalone Redis. */
 const STANDALONE_CASES = {
+  'the port of a Sentinel is part of the host variable': [
+    (f) => {
+      f.configuration.variables.JAMBONES_REDIS_HOST = '10.0.0.1:26379';
+      f.nodes[0].role = 'sentinel';
+    },
+    ['node-is-sentinel', 'failure', /correct the port in JAMBONES_REDIS_HOST/]
+  ],
   'nothing is configured': [
     (f) => Object.assign(f.configuration, { variables: {} }),
     ['nothing-configured', 'warning', /environment of the app/]

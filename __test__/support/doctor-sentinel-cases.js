@@ -2,17 +2,20 @@
 
 const down = (/** @type {string} */ code, message = 'no') => ({ ok: false, ms: 3, code, message });
 
-/** What is changed in healthy facts; then id, level, and a part of text and advice that come of it. */
+/**
+ * Each case has a change to healthy facts, followed by the expected findings: id, level, and a pattern for text
+ * and advice.
+ */
 const SENTINEL_CASES = {
   'a variable of the other mode is set': [
     (f) => f.configuration.unused.push('JAMBONES_REDIS_PASSWORD'),
-    ['unused-variables', 'warning', /JAMBONES_REDIS_PASSWORD: without effect/]
+    ['unused-variables', 'warning', /JAMBONES_REDIS_PASSWORD: ignored/]
   ],
   'TLS files without TLS': [
     (f) => Object.assign(f.configuration, { tls: false }),
     ['tls-switched-off', 'warning', /plain text.*ENABLE_JAMBONES_REDIS_TLS=1/s]
   ],
-  'a Sentinel speaks TLS, and the variables except Sentinels from it': [
+  'a Sentinel expects TLS, but TLS is off for Sentinels': [
     (f) => {
       Object.assign(f.sentinels[1], { reach: down('ECONNRESET'), names: undefined });
       f.speaksTls.push(f.sentinels[1].address);
@@ -23,67 +26,78 @@ const SENTINEL_CASES = {
     (f) => Object.assign(f.sentinels[1], { reach: down('ERR_REDIS_AUTH', 'WRONGPASS'), names: undefined }),
     ['sentinel-refuses-credentials', 'failure', /Correct JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD/]
   ],
-  'the name is wrong': [
+  'a Sentinel rejects the password from a file': [
+    (f) => {
+      f.configuration.variables.JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD_FILE = '/secret';
+      Object.assign(f.sentinels[1], { reach: down('ERR_REDIS_AUTH', 'WRONGPASS'), names: undefined });
+    },
+    [
+      'sentinel-refuses-credentials',
+      'failure',
+      /file that JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD_FILE names/
+    ]
+  ],
+  'the master name is wrong': [
     (f) => {
       for (const one of f.sentinels)
         Object.assign(one, { names: null, master: undefined, otherNames: ['jambonz'] });
     },
     ['master-unknown', 'failure', /JAMBONES_REDIS_SENTINEL_MASTER_NAME/],
-    ['sentinel-does-not-know-master', 'warning', /It knows: jambonz/]
+    ['sentinel-does-not-know-master', 'warning', /It monitors: jambonz/]
   ],
   'a Sentinel is in TILT': [
     (f) => Object.assign(f.sentinels[2], { tilt: true }),
     ['sentinel-tilt', 'warning', /TILT/]
   ],
-  'a Sentinel is slower than its line': [
+  'a Sentinel is slower than its round trip explains': [
     (f) => Object.assign(f.sentinels[2].reach, { ms: 900 }),
     ['sentinel-slow', 'warning', /took 900 ms.*round trips of 0\.4 ms/]
   ],
-  'a Sentinel does not hear another': [
+  'a Sentinel cannot reach another Sentinel': [
     (f) => f.sentinels[0].peers[0].flags.push('s_down'),
-    ['sentinel-misses-peers', 'warning', /does not hear 10\.0\.0\.2:26379/]
+    ['sentinel-misses-peers', 'warning', /cannot reach 10\.0\.0\.2:26379/]
   ],
-  'another Sentinel is down while the master is': [
+  'a Sentinel and the master are both down': [
     (f) => {
       f.sentinels[0].master.flags.push('s_down');
       f.sentinels[0].peers[0].flags.push('s_down');
     },
-    ['sentinel-misses-peers', 'warning', /No SENTINEL RESET now/]
+    ['sentinel-misses-peers', 'warning', /Do not run SENTINEL RESET now/]
   ],
   'the master is about to be replaced': [
     (f) => f.sentinels[0].master.flags.push('o_down'),
     ['master-flags', 'warning', /o_down/]
   ],
-  'a Sentinel cannot log in to a master that is well': [
+  'a Sentinel cannot authenticate to a healthy master': [
     (f) => f.sentinels[0].master.flags.push('s_down', 'disconnected'),
     ['master-flags', 'warning', /sentinel auth-pass/]
   ],
-  'they name different masters': [
+  'the Sentinels report different masters': [
     (f) => Object.assign(f.sentinels[2], { names: '10.0.0.9:6379' }),
-    ['sentinels-disagree', 'failure', /10\.0\.0\.1:6379 .* against 10\.0\.0\.9:6379/]
+    ['sentinels-disagree', 'failure', /10\.0\.0\.1:6379 .* versus 10\.0\.0\.9:6379/]
   ],
-  'they name different masters while a failover is under way': [
+  'the Sentinels report different masters during a failover': [
     (f) => {
       f.sentinels[2].names = '10.0.0.2:6379';
       f.sentinels[2].master.flags.push('failover_in_progress');
     },
-    ['sentinels-disagree', 'warning', /under way/]
+    ['sentinels-disagree', 'warning', /in progress/]
   ],
-  'they have different settings': [
+  'the Sentinels have different settings': [
     (f) => Object.assign(f.sentinels[1].master, { downAfter: 30_000 }),
-    ['sentinel-settings-differ', 'warning', /down-after-milliseconds: 3000 .* against 30000/]
+    ['sentinel-settings-differ', 'warning', /down-after-milliseconds: 3000 .* versus 30000/]
   ],
   'the quorum is larger than the group': [
     (f) => {
       for (const one of f.sentinels) one.master.quorum = 4;
     },
-    ['quorum-too-large', 'failure', /there are not that many/]
+    ['quorum-too-large', 'failure', /larger than the number/]
   ],
-  'they do not reach one another': [
+  'the Sentinels cannot reach each other': [
     (f) => Object.assign(f.sentinels[0], { quorumCheck: { ok: false, message: '1 usable Sentinels' } }),
     ['quorum-check', 'failure', /1 usable Sentinels/]
   ],
-  'one Sentinel decides': [
+  'the quorum is 1': [
     (f) => {
       for (const one of f.sentinels) one.master.quorum = 1;
     },
@@ -100,43 +114,43 @@ const SENTINEL_CASES = {
     (f) => {
       for (const one of f.sentinels) one.master.otherSentinels = 3;
     },
-    ['even-sentinels', 'warning', /4 Sentinels survive the loss of 1, as 3 would/]
+    ['even-sentinels', 'warning', /4 Sentinels tolerate the loss of 1, no more than 3 would/]
   ],
   'two Sentinels on a machine': [
     (f) => Object.assign(f.sentinels[1], { address: '10.0.0.1:26380' }),
     ['sentinels-share-a-host', 'warning', /10\.0\.0\.1/]
   ],
-  'a long wait before anybody acts': [
+  'down-after-milliseconds is too long': [
     (f) => {
       for (const one of f.sentinels) one.master.downAfter = 30_000;
     },
     ['down-after-long', 'warning', /calls fail for 30 s/]
   ],
-  'a wait that is too short': [
+  'down-after-milliseconds is too short': [
     (f) => {
       for (const one of f.sentinels) one.master.downAfter = 999;
     },
-    ['down-after-short', 'warning', /pause of the server causes a failover/]
+    ['down-after-short', 'warning', /stall of the master causes a failover/]
   ],
   'a replica is down': [
     (f) => {
       for (const one of f.sentinels) one.replicas[1].flags.push('s_down');
       f.nodes[2].reach = down('ECONNREFUSED');
     },
-    ['replica-lost', 'warning', /10\.0\.0\.3:6379.*Start it/s],
+    ['replica-lost', 'warning', /10\.0\.0\.3:6379.*Start the replica/s],
     ['replica-unreachable', 'warning', /replica 10\.0\.0\.3:6379 cannot be used/]
   ],
-  'the Sentinels may not log in to a replica': [
+  'the Sentinels cannot authenticate to a replica': [
     (f) => f.sentinels[0].replicas[1].flags.push('s_down'),
-    ['replica-lost', 'warning', /runs, but the Sentinels.*sentinel auth-pass/]
+    ['replica-lost', 'warning', /is running, but the Sentinels.*sentinel auth-pass/]
   ],
-  'a replica may not log in to its master': [
+  'a replica cannot authenticate to its master': [
     (f) => {
       for (const one of f.sentinels) one.replicas[1].link = 'err';
     },
-    ['replica-lost', 'warning', /does not follow the master.*masterauth/]
+    ['replica-lost', 'warning', /not replicating.*masterauth/]
   ],
-  'a replica is not meant to be promoted': [
+  'a replica has priority 0': [
     (f) => {
       for (const one of f.sentinels) one.replicas[1].priority = 0;
     },
@@ -165,17 +179,17 @@ const SENTINEL_CASES = {
   ],
   'a replica refuses the password': [
     (f) => Object.assign(f.nodes[1], { reach: down('ERR_REDIS_AUTH', 'WRONGPASS') }),
-    ['replica-refuses-credentials', 'failure', /could not log in.*JAMBONES_REDIS_SENTINEL_PASSWORD/s]
+    ['replica-refuses-credentials', 'failure', /could not authenticate.*JAMBONES_REDIS_SENTINEL_PASSWORD/s]
   ],
-  'the ACL denies the master question': [
+  'the ACL denies SENTINEL GET-MASTER-ADDR-BY-NAME': [
     (f) => f.sentinels[0].denied.push('SENTINEL GET-MASTER-ADDR-BY-NAME'),
     ['sentinel-denies', 'failure', /get-master-addr-by-name/]
   ],
   'the ACL denies subscriptions': [
     (f) => Object.assign(f.sentinels[0], { subscribed: false }),
-    ['sentinel-polled', 'warning', /each failover is noticed a second late.*\+psubscribe/s]
+    ['sentinel-polled', 'warning', /notices each failover up to a second late.*\+psubscribe/s]
   ],
-  'the ACL denies what only this report wants': [
+  'the ACL denies a diagnostic command': [
     (f) => f.sentinels[0].denied.push('INFO'),
     ['sentinel-denied', 'ok', /denies INFO/]
   ],
@@ -185,11 +199,11 @@ const SENTINEL_CASES = {
   ],
   'Sentinels without a password': [
     (f) => Object.assign(f.configuration, { sentinelPassword: false }),
-    ['sentinel-no-password', 'warning', /26379 asks for no password/]
+    ['sentinel-no-password', 'warning', /26379 does not require a password/]
   ],
   'no password at all': [
     (f) => Object.assign(f.configuration, { password: false }),
-    ['no-password', 'warning', /asks for no password/]
+    ['no-password', 'warning', /does not require a password/]
   ]
 };
 

@@ -4,7 +4,7 @@ const { collect } = require('../../cli/shared/collect');
 const { exitCode, runChecks, verdict } = require('../../cli/shared/checks');
 
 /**
- * The doctor without its command line: starting a process for each question would take longer than the answer.
+ * Runs doctor's checks in this process, which is much faster than starting the command.
  * @param {Record<string, string>} env
  */
 async function examine(env) {
@@ -14,10 +14,13 @@ async function examine(env) {
   return { ...report, text: JSON.stringify(report, null, 1) };
 }
 
-/** Findings that a busy machine provokes. */
+/** Findings that a busy test machine can cause. */
 const TIMING = ['round-trip', 'sentinel-slow'];
 
-/** @param {{findings: import('../../cli/shared/types').Finding[]}} report @returns {string[]} what is not well */
+/**
+ * @param {{findings: import('../../cli/shared/types').Finding[]}} report
+ * @returns {string[]} the warnings and failures, except those that depend on timing
+ */
 const complaints = ({ findings }) =>
   findings
     .filter(({ id, level }) => level !== 'ok' && !TIMING.includes(id))

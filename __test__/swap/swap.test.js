@@ -14,7 +14,7 @@ const { inOneLine, runCommand } = require('../support/run-command');
 const HELPERS = '@jambonz/realtimedb-helpers';
 const ALIAS = 'npm:@jambonz/redis-native@^0.8.100';
 
-/** `npm` without network: what is not in the tarballs is not to be had. */
+/** Runs npm offline, so that only the local tarballs can be installed. */
 const npm = (/** @type {string[]} */ args, /** @type {string} */ cwd) =>
   promisify(execFile)('npm', [...args, '--offline', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd });
 
@@ -59,7 +59,10 @@ describe('redis-native swap', () => {
   });
   after(() => removeFolder(home));
 
-  /** @param {string} name @param {string} text of package.json */
+  /**
+   * @param {string} name
+   * @param {string} text of package.json
+   */
   function makeApp(name, text) {
     const dir = path.join(home, name);
     fs.mkdirSync(dir);
@@ -68,7 +71,7 @@ describe('redis-native swap', () => {
   }
   const manifestOf = (/** @type {string} */ dir) => fs.readFileSync(path.join(dir, 'package.json'), 'utf8');
 
-  it('changes the one value and no other character', async () => {
+  it('changes only the version specifier', async () => {
     const text = [
       '{',
       '\t"name":"app",',
@@ -86,7 +89,7 @@ describe('redis-native swap', () => {
     assert.equal(manifestOf(dir), text.slice(0, at) + ALIAS + text.slice(at + '^0.8.18'.length));
   });
 
-  it('writes nothing with --dry-run, and nothing where nobody can be asked', async () => {
+  it('writes nothing with --dry-run, or without a terminal and --yes', async () => {
     const text = JSON.stringify({ dependencies: { [HELPERS]: '^0.8.18' } });
     const dir = makeApp('unasked', text);
     const dry = await runCommand(['swap', '--dry-run'], { cwd: dir });
@@ -99,17 +102,17 @@ describe('redis-native swap', () => {
   });
 
   for (const [what, type] of Object.entries({ no: 'n\r', 'the Enter key': '\r', CTRL_C, CTRL_D })) {
-    it(`asks in a terminal, and takes ${what} for a no`, { skip: noTerminal }, async () => {
+    it(`treats ${what} at the prompt as a refusal`, { skip: noTerminal }, async () => {
       const text = `{"dependencies": {"${HELPERS}": "^0.8.18"}}`;
       const cwd = makeApp(`asked-${what.replaceAll(' ', '-')}`, text);
       const { code, text: shown } = await runInTerminal(['swap'], { cwd, type, after: /\[y\/N\] / });
-      assert.match(shown, /Write this\? \[y\/N\] [^\n]*\nNothing was changed\.\n$/);
+      assert.match(shown, /Apply these changes\? \[y\/N\] [^\n]*\nNothing was changed\.\n$/);
       assert.equal(code, 1);
       assert.equal(manifestOf(cwd), text);
     });
   }
 
-  it('asks in a terminal, and writes when it is told to', { skip: noTerminal }, async () => {
+  it('writes the change after confirmation in a terminal', { skip: noTerminal }, async () => {
     const cwd = makeApp('agreed', `{"dependencies": {"${HELPERS}": "^0.8.18"}}`);
     const { code, text } = await runInTerminal(['swap'], { cwd, type: 'y\r', after: /\[y\/N\] / });
     assert.equal(code, 0, text);
@@ -119,12 +122,12 @@ describe('redis-native swap', () => {
   /** @type {Record<string, (text: string) => Buffer>} */
   const SAVED = {
     'a byte-order mark': (text) => Buffer.from(`\uFEFF${text}`),
-    'letters of Latin-1': (text) => Buffer.from(text, 'latin1'),
-    'line ends of Windows': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
-    'tabs and no last line end': (text) => Buffer.from(text.replaceAll('    ', '\t').trimEnd())
+    'Latin-1 characters': (text) => Buffer.from(text, 'latin1'),
+    'CRLF line ends': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
+    'tabs and a missing final newline': (text) => Buffer.from(text.replaceAll('    ', '\t').trimEnd())
   };
   for (const [what, save] of Object.entries(SAVED)) {
-    it(`and back to the range of the last commit leaves ${what} as they were`, async () => {
+    it(`preserves ${what}, and --undo restores the range of the last commit`, async () => {
       const manifest = { description: 'Anrufverteilung für Büros', dependencies: { [HELPERS]: '^0.8.19' } };
       const dir = makeApp(`saved-${what.replaceAll(' ', '-')}`, '');
       const file = path.join(dir, 'package.json');
@@ -146,7 +149,7 @@ describe('redis-native swap', () => {
     });
   }
 
-  it('names what pins another copy, or would go on to pin this one', async () => {
+  it('reports an override that conflicts with the swap or with --undo', async () => {
     const pinned = (/** @type {string} */ spec) => ({
       dependencies: { [HELPERS]: '^0.8.19' },
       overrides: { [HELPERS]: `$${HELPERS}` },
@@ -161,11 +164,11 @@ describe('redis-native swap', () => {
     assert.doesNotMatch(swapped.stdout, /"overrides"/);
     fs.writeFileSync(path.join(dir, 'package.json'), manifestOf(dir).replaceAll('^0.8.19', ALIAS));
     const undone = await runCommand(['swap', dir, '--undo', '--yes']);
-    assert.match(inOneLine(undone.stdout), /"resolutions" also has .*Take it out/);
+    assert.match(inOneLine(undone.stdout), /"resolutions" also has .*Remove this entry/);
     assert.doesNotMatch(undone.stdout, /"overrides"/);
   });
 
-  it('takes a branch of the helpers for no swap, whatever its name', async () => {
+  it('does not mistake a branch named redis-native for this package', async () => {
     const dir = makeApp(
       'branch',
       `{"dependencies": {"${HELPERS}": "github:jambonz/realtimedb-helpers#redis-native"}}`
@@ -174,13 +177,13 @@ describe('redis-native swap', () => {
     assert.equal(manifestOf(dir), `{"dependencies": {"${HELPERS}": "${ALIAS}"}}`);
   });
 
-  it('verifies an installed app, in which speech-utils shares the one copy', async () => {
+  it('verifies an installed app in which speech-utils shares the same copy', async () => {
     const app = { dependencies: { [HELPERS]: tarballs.helpers, '@jambonz/speech-utils': tarballs.speech } };
     const dir = makeApp('installed', JSON.stringify(app, null, 2));
     await npm(['install'], dir);
     const changed = await runCommand(['swap', '--yes', '--spec', tarballs.ours], { cwd: dir });
     assert.equal(changed.code, 0, changed.stderr);
-    assert.match(inOneLine(changed.stdout), /makes package-lock\.json follow/);
+    assert.match(inOneLine(changed.stdout), /updates package-lock\.json/);
 
     const stale = await runCommand(['swap'], { cwd: dir });
     assert.equal(stale.code, 1);
@@ -203,7 +206,7 @@ describe('redis-native swap', () => {
     assert.match(bad.stdout, /"overrides"/);
   });
 
-  it('follows the links of pnpm, and leaves alone what is left over in its store', async () => {
+  it("follows pnpm's symbolic links and ignores unused packages in its store", async () => {
     const dir = makeApp(
       'pnpm',
       JSON.stringify({ dependencies: { [HELPERS]: ALIAS, '@jambonz/speech-utils': '^1.0.0' } })
@@ -242,10 +245,10 @@ describe('redis-native swap', () => {
     assert.equal(good.code, 0, good.stdout);
   });
 
-  it('says what is wrong with a folder that cannot be swapped', async () => {
+  it('explains why a folder cannot be swapped', async () => {
     const cases = [
       [makeApp('broken', '{'), /package\.json cannot be read: .*JSON/],
-      [makeApp('commented', '{ // the app\n}'), /JSON has no comments: remove them/],
+      [makeApp('commented', '{ // the app\n}'), /JSON does not allow comments: remove them/],
       [makeApp('stranger', '{"dependencies":{}}'), /does not depend on @jambonz\/realtimedb-helpers/],
       [path.join(home, 'nowhere'), /there is no such file/]
     ];
@@ -260,12 +263,12 @@ describe('redis-native swap', () => {
     assert.match(stdout, /Nothing is installed yet\. Run: npm install/);
   });
 
-  it('refuses what it does not know, with its usage', async () => {
+  it('rejects unknown options and commands, and prints the usage', async () => {
     const flag = await runCommand(['swap', '--force']);
     assert.equal(flag.code, 2);
     assert.match(flag.stderr, /Unknown option '--force'[\s\S]*usage: redis-native swap/);
     const command = await runCommand(['swop']);
     assert.equal(command.code, 2);
-    assert.match(command.stderr, /there is no command swop/);
+    assert.match(command.stderr, /unknown command: swop/);
   });
 });

@@ -15,7 +15,7 @@ const { inOneLine, runCommand } = require('../support/run-command');
 const HELPERS = '@jambonz/realtimedb-helpers';
 const BINARY = path.join(__dirname, '../..', binaryName());
 
-/** As in jambonz' apps. */
+/** The layout of the Dockerfiles in jambonz' apps. */
 const DOCKERFILE = [
   'FROM --platform=linux/amd64 node:24-alpine AS base',
   'WORKDIR /opt/app/',
@@ -27,7 +27,10 @@ const DOCKERFILE = [
   'COPY --from=build /opt/app /opt/app/'
 ];
 
-/** @param {string} dir @returns {Record<string, string>} all files of an app but what is installed */
+/**
+ * @param {string} dir
+ * @returns {Record<string, string>} all files of an app, except .git and node_modules
+ */
 function filesOf(dir) {
   const names = fs
     .readdirSync(dir, { recursive: true, encoding: 'utf8' })
@@ -46,7 +49,10 @@ describe('redis-native swap --vendor', () => {
     tarball = await packVendor({ [host().abi]: BINARY }, home);
   });
 
-  /** @param {string} name @param {Record<string, string>} files */
+  /**
+   * @param {string} name
+   * @param {Record<string, string>} files
+   */
   function makeApp(name, files) {
     const dir = path.join(home, name);
     fs.mkdirSync(dir);
@@ -86,7 +92,7 @@ describe('redis-native swap --vendor', () => {
     }
   };
   for (const [what, files] of Object.entries(MANAGERS)) {
-    it(`and --undo leave an app with ${what} as it was, to the last byte`, async () => {
+    it(`--undo restores every byte of an app with ${what}`, async () => {
       const dir = makeApp(`undo-${what.replaceAll(/\W+/g, '-')}`, files);
       const original = filesOf(dir);
       const git = (/** @type {string[]} */ ...args) => execFileSync('git', args, { cwd: dir, stdio: 'pipe' });
@@ -108,7 +114,10 @@ describe('redis-native swap --vendor', () => {
     });
   }
 
-  /** What an install leaves there: @type {Record<string, [others: string, ours: string]>} */
+  /**
+   * The entries that an install leaves in each lock file.
+   * @type {Record<string, [others: string, ours: string]>}
+   */
   const LOCKS = {
     'yarn.lock': [
       '# yarn lockfile v1\n\n\n"a@^1":\n  version "1.0.0"\n\n',
@@ -120,7 +129,7 @@ describe('redis-native swap --vendor', () => {
     ]
   };
   for (const [lock, [others, ours]] of Object.entries(LOCKS)) {
-    it(`and --undo take this package out of ${lock}, which would stop the next install`, async () => {
+    it(`--undo removes this package from ${lock}, where it would break the next install`, async () => {
       const dir = makeApp(`forget-${lock}`, { [lock]: others });
       await swap(dir, '--vendor', tarball);
       fs.appendFileSync(path.join(dir, lock), ours);
@@ -129,7 +138,7 @@ describe('redis-native swap --vendor', () => {
     });
   }
 
-  it('takes a newer file in the place of the older one', async () => {
+  it('replaces the old tarball with a newer one', async () => {
     const dir = makeApp('newer', { 'pnpm-lock.yaml': '' });
     await swap(dir, '--vendor', tarball);
     const newer = path.join(home, 'jambonz-redis-native-0.8.101-abcdef0-1234567.tgz');
@@ -140,21 +149,21 @@ describe('redis-native swap --vendor', () => {
       assert.ok(!text.includes(`vendor/${path.basename(tarball)}`));
   });
 
-  it('says that .gitignore leaves the file out', async () => {
+  it('reports that .gitignore excludes the tarball', async () => {
     const dir = makeApp('ignored', { '.gitignore': '*.tgz\n' });
     execFileSync('git', ['init', '-q'], { cwd: dir });
     assert.match(await swap(dir, '--vendor', tarball), /git add --force vendor/);
   });
 
-  it('names the Node.js and the system of the image before it writes, and what would fail there', async () => {
-    const [OLD, MUSL] = ['needs Node.js 20', 'take one for linux-x64-musl'];
+  it('reports the Node.js version and distribution of each image, and why the app would not start', async () => {
+    const [OLD, MUSL] = ['needs Node.js 20', 'Use a tarball for linux-x64-musl'];
     const images = [
       [DOCKERFILE.join('\n'), '24 on Alpine', MUSL],
       ['FROM node:18.14.1-alpine3.16 as Base\r\nFROM base\r\n', '18.14.1 on Alpine', OLD, MUSL],
       ['from node:hydrogen-slim@sha256:24', '18 on Debian', OLD],
       [`ARG V="16"\nFROM localhost:5000/node:$V-\${OS:-bookworm}`, '16 on Debian', OLD],
       ['FROM node:16-alpine AS build\n# FROM node:12\nFROM distroless/nodejs22-debian12', '22 on Debian'],
-      ['FROM --platform=linux/arm64 \\\n node:20', '20 on Debian', 'take one for linux-arm64-gnu'],
+      ['FROM --platform=linux/arm64 \\\n node:20', '20 on Debian', 'Use a tarball for linux-arm64-gnu'],
       ['FROM node:lts', 'of an unknown version (needed: 20 or newer) on Debian'],
       ['FROM own/base:18', 'of an unknown version (needed: 20 or newer) on an unknown Linux']
     ];
@@ -170,7 +179,7 @@ describe('redis-native swap --vendor', () => {
     assert.deepEqual([fromRegistry.includes(OLD), fromRegistry.includes(MUSL)], [true, false]);
   });
 
-  it('refuses a file that could not work, and changes nothing', async () => {
+  it('rejects an unusable tarball and changes nothing', async () => {
     const dir = makeApp('refused', {});
     const original = filesOf(dir);
     const plain = await packRoot(home);
@@ -183,10 +192,10 @@ describe('redis-native swap --vendor', () => {
     fs.copyFileSync(await packVendor({ [host().abi]: BINARY, 'linux-x64-musl': BINARY }, home), renamed);
     const cases = [
       [path.join(home, 'nowhere.tgz'), /nowhere\.tgz cannot be used: there is no such file/],
-      [path.join(dir, 'package.json'), /cannot be used: it is not a package/],
-      [other, /other\.tgz is other, and not @jambonz\/redis-native/],
-      [[other, tarball], /--vendor takes one file, and got \S+other\.tgz, /],
-      [plain, /has no binary in it. `npm run pack:vendor`/]
+      [path.join(dir, 'package.json'), /cannot be used: it is not an npm package/],
+      [other, /other\.tgz contains other, not @jambonz\/redis-native/],
+      [[other, tarball], /--vendor takes one tarball, but got \S+other\.tgz, /],
+      [plain, /contains no native addon.*`npm run pack:vendor`/]
     ];
     for (const [file, message] of cases) {
       const { code, stderr } = await runCommand(['swap', dir, '--vendor', file, '--yes'].flat());
@@ -196,6 +205,6 @@ describe('redis-native swap --vendor', () => {
     }
     await swap(dir, '--vendor', tarball);
     const { code, stderr } = await runCommand(['swap', dir, '--vendor', renamed, '--yes']);
-    assert.deepEqual([code, /the same name and another content/.test(inOneLine(stderr))], [2, true]);
+    assert.deepEqual([code, /already exists with different contents/.test(inOneLine(stderr))], [2, true]);
   });
 });

@@ -1,6 +1,6 @@
 'use strict';
 
-// operator.env puts the operator's login in the place of the apps'. What the operator may do says nothing about them.
+// operator.env replaces the apps' credentials with the operator's. Doctor still has to test the apps' user.
 
 const { fromText } = require('../shared/address');
 const { withAppCredentials } = require('../shared/env-files');
@@ -8,11 +8,11 @@ const { collect } = require('../shared/collect');
 const { tryCommandsOf } = require('../shared/collect/command-test');
 const { dial, nodeAccess } = require('../shared/dial');
 
-/** The names in docs/operations. */
+/** These names come from the templates in docs/operations. */
 const [OPERATOR, APP] = ['operator', 'app'];
 
 /**
- * @param {import('../shared/types').NodeFacts} master takes the rights of the apps' user
+ * @param {import('../shared/types').NodeFacts} master receives the permissions of the apps' user
  * @param {any} options of the operator
  * @returns {Promise<import('../shared/types').AppsUser>}
  */
@@ -31,7 +31,10 @@ async function askAcl(master, options) {
   }
 }
 
-/** As `collect`, and for the apps' user even in the shell of the operator. @type {typeof collect} */
+/**
+ * Like `collect`, but tests the apps' user even if the environment has the operator's credentials.
+ * @type {typeof collect}
+ */
 async function collectForApps(env, tell, pid) {
   if (pid || env.JAMBONES_REDIS_SENTINEL_USERNAME !== OPERATOR) return collect(env, tell, pid);
   const ofApps = withAppCredentials(env);

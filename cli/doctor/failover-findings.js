@@ -10,18 +10,21 @@ const { ok, warning, appFailure, failoverFailure } = findingsAbout('failover');
 /** @typedef {import('../shared/types').Finding} Finding */
 /** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
 
-/** SIP repeats a request after half a second, so shorter delays are not noticed. */
+/** SIP retransmits a request after half a second, so a shorter pause goes unnoticed. */
 const NOTICEABLE_PAUSE_MS = 500;
 
-/** @param {FailoverFacts} facts @returns {Finding[]} */
+/**
+ * @param {FailoverFacts} facts
+ * @returns {Finding[]}
+ */
 function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed }) {
   const findings = [];
   if (lost > 0) {
     findings.push(
       warning(
         'writes-lost',
-        `${lost} of ${acknowledged} acknowledged writes are not in the new master`,
-        'Redis acknowledges writes before it replicates them. min-replicas-to-write limits the loss, the option waitReplicas prevents it.'
+        `${lost} of ${acknowledged} acknowledged writes are missing on the new master`,
+        'Redis acknowledges writes before it replicates them. min-replicas-to-write limits the loss, and the option waitReplicas prevents it.'
       )
     );
   }
@@ -30,7 +33,7 @@ function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed 
       appFailure(
         'writes-repeated',
         `${repeated} writes were executed twice`,
-        'This must not happen: please report it.'
+        'This is a bug. Please report it.'
       )
     );
   }
@@ -39,42 +42,48 @@ function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed 
     findings.push(
       warning(
         'writes-failed',
-        `of ${written} writes were rejected: ${others.join(', ')} (${uncertain} of them executed all the same)`,
-        `What the codes mean: ${DOCS}/troubleshooting.md`
+        `some of the ${written} writes were rejected: ${others.join(', ')} (${uncertain} of them were executed anyway)`,
+        `See ${DOCS}/troubleshooting.md for these codes.`
       )
     );
   }
   if (findings.length === 0)
-    findings.push(ok('writes-kept', `${written} writes, none lost, none repeated, none failed`));
+    findings.push(ok('writes-kept', `none of ${written} writes was lost, duplicated or rejected`));
   return findings;
 }
 
-/** @param {FailoverFacts} facts @returns {Finding} what other clients than this one had of it */
+/**
+ * @param {FailoverFacts} facts
+ * @returns {Finding} the effect on other client libraries
+ */
 function checkMode({ way, waited }) {
   if (way === 'plain') {
     return warning(
       'writes-not-held',
-      `writes did not wait: ${UNPAUSED_FAILOVER_COST}`,
-      'Run this with credentials of a user who may CLIENT PAUSE, CLIENT KILL and REPLICAOF on the nodes.'
+      `writes were not paused: ${UNPAUSED_FAILOVER_COST}`,
+      'Run this command as a user who may run CLIENT PAUSE, CLIENT KILL and REPLICAOF on the nodes.'
     );
   }
   const lasted = waited === undefined ? '' : ` for ${(waited / 1000).toFixed(1)} s`;
   return ok(
     'writes-held',
-    `writes waited at the old master${lasted}, so that no client lost one. With SENTINEL FAILOVER alone, ${UNPAUSED_FAILOVER_COST}`
+    `writes were paused on the old master${lasted}, so no client lost one. With SENTINEL FAILOVER alone, ${UNPAUSED_FAILOVER_COST}`
   );
 }
 
 /** @param {FailoverFacts} facts */
 function outageAdvice({ early, minReplicas }) {
   if (!early)
-    return 'The client went to the new master only when it was announced: let the client subscribe to all Sentinels.';
+    return 'The client switched to the new master only after it was announced. Allow the client to subscribe to all Sentinels.';
   if (minReplicas)
-    return `min-replicas-to-write ${minReplicas}: the new master refuses writes until a replica follows it.`;
-  return 'Look at the load of the machines.';
+    return `With min-replicas-to-write ${minReplicas}, the new master rejects writes until a replica has connected to it.`;
+  return 'Check the load of the machines.';
 }
 
-/** @param {FailoverFacts} facts @returns {Finding[]} */
+/**
+ * @param {FailoverFacts} facts
+ * @returns {Finding[]}
+ */
 function checkPlannedFailover(facts) {
   const { problem, from, to, outage, notes = [] } = facts;
   if (problem)
@@ -82,13 +91,13 @@ function checkPlannedFailover(facts) {
       failoverFailure(
         'failover-failed',
         `the failover did not happen: ${problem}`,
-        'The log of the Sentinels says more.'
+        'Check the logs of the Sentinels.'
       )
     ];
-  const text = `${from} handed over to ${to}; the longest pause between two acknowledged writes was ${rounded(outage)} ms`;
+  const text = `the master changed from ${from} to ${to}; the longest pause between two acknowledged writes was ${rounded(outage)} ms`;
   const pause =
     outage > NOTICEABLE_PAUSE_MS ? warning('outage', text, outageAdvice(facts)) : ok('outage', text);
-  const unfinished = notes.map((note) => warning('failover-unfinished', 'something is left to do', note));
+  const unfinished = notes.map((note) => warning('failover-unfinished', 'a manual step remains', note));
   return [pause, ...checkWrites(facts), checkMode(facts), ...unfinished];
 }
 

@@ -16,9 +16,9 @@ const { linesOf } = require('./report');
 /** @typedef {import('../shared/types').Facts} Facts */
 /** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
 
-/** Time of writing before the failover, and after it. */
+/** How long the test writer runs before and after the failover. */
 const STEADY_WRITING_MS = 500;
-/** Time in which the client must report the failover. */
+/** How long to wait for the client's `failover` event. */
 const REPORT_TIMEOUT_MS = 60_000;
 const QUIT_TIMEOUT_MS = 1000;
 
@@ -28,7 +28,7 @@ const QUIT_TIMEOUT_MS = 1000;
  */
 async function observe(client, change) {
   await sleep(STEADY_WRITING_MS);
-  // Not `events.once`, which gives up at the first `error`.
+  // `events.once` would reject at the first `error` event.
   const report = new Promise((resolve) => client.once('failover', resolve));
   const reported = Promise.race([report, sleep(REPORT_TIMEOUT_MS, {}, { ref: false })]);
   try {
@@ -72,7 +72,8 @@ function show(findings, { json, failover }) {
 }
 
 /**
- * @param {{facts: Facts, options: any, findings: import('../shared/types').Finding[]}} report of the examination before
+ * @param {{facts: Facts, options: any, findings: import('../shared/types').Finding[]}} report of the checks that
+ *   ran before the failover
  * @param {{yes?: boolean, json?: boolean}} flags
  * @returns {Promise<number>} the exit code
  */
@@ -80,13 +81,13 @@ async function run({ facts, options, findings: before }, { yes, json }) {
   if (exitCode(before) === 2) {
     const reported = before.filter(({ level }) => level !== 'ok');
     show(reported, { json });
-    throw new CommandLineError('No failover is triggered while there are failures.');
+    throw new CommandLineError('No failover was started. Fix the failures above first.');
   }
   const { problems, prepared } = await prepare({ facts, findings: before, options }, { allowPlain: true });
   if (!prepared) throw new CommandLineError(describeRefusal(problems));
   try {
     if (!json) for (const line of [describePlan(prepared), ...prepared.denied]) say(line);
-    if (!(await confirmed('Go on?', { yes }))) return 1;
+    if (!(await confirmed('Continue?', { yes }))) return 1;
     const signal = deferSignals();
     const change = () => execute(prepared, { ...createStepLog(json ? undefined : say), signal });
     const measured = await measure(facts, options, change);

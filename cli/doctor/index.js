@@ -12,23 +12,22 @@ const { toText } = require('./report');
 
 const USAGE = `usage: redis-native doctor [options]
 
-Says whether jambonz works with its Redis, would survive a failover, and what to
-do about each problem. Reads the environment of the apps (JAMBONES_REDIS_*,
-ENABLE_JAMBONES_REDIS_TLS): run it where they run, or name an app by --pid. To
-see what the ACL allows it writes keys of its own (jambonz:doctor:*), which it
-deletes at once.
+Checks whether jambonz works with its Redis and would survive a failover, and
+explains how to fix each problem. It reads the same variables as the apps
+(JAMBONES_REDIS_*, ENABLE_JAMBONES_REDIS_TLS), so run it in an app's environment
+or use --pid. It writes and deletes a few test keys (jambonz:doctor:*).
 
-  --pid N      examine the environment of the running process N
-  --verbose    also list what is all right
-  --json       facts and findings as JSON, without secrets
-  --watch      then stay, and show what happens to the connection and to the
-               Sentinels; Ctrl-C ends it
-  --failover   make a replica the master, as redis-native failover does, with a
-               writer running, and report outage, lost and repeated writes; asks
-               first
-  --yes        do not ask
+  --pid N      use the settings of the running app with process id N, or of
+               the app that process N has started (npm start, pm2-runtime)
+  --verbose    also list the variables and the checks that passed
+  --json       print the facts and findings as JSON, without secrets
+  --watch      keep running, and print each change of the connection and the
+               Sentinels until Ctrl-C is pressed
+  --failover   run a planned failover while writing test data, and report the
+               pause and any lost or duplicated writes; asks for confirmation
+  --yes        do not ask for confirmation
 
-Exit code: 0 all is well, 1 there are warnings, 2 there are failures.`;
+Exit code: 0 no problems, 1 warnings, 2 failures.`;
 
 const OPTIONS = /** @type {const} */ ({
   pid: { type: 'string' },
@@ -41,14 +40,20 @@ const OPTIONS = /** @type {const} */ ({
 
 /** @typedef {{pid?: string, verbose?: boolean, json?: boolean, watch?: boolean, failover?: boolean, yes?: boolean}} Flags */
 
-/** @param {Flags} flags @param {(step: string) => void} [tell] */
+/**
+ * @param {Flags} flags
+ * @param {(step: string) => void} [tell]
+ */
 async function examine({ failover, pid }, tell) {
   const { facts, options } = await (failover ? collect : collectForApps)(process.env, tell, pid);
   const findings = runChecks(facts);
   return { facts, options, findings, verdict: verdict(facts, findings), exitCode: exitCode(findings) };
 }
 
-/** @param {Awaited<ReturnType<typeof examine>>} report @param {Flags} flags */
+/**
+ * @param {Awaited<ReturnType<typeof examine>>} report
+ * @param {Flags} flags
+ */
 function show({ facts, findings, verdict: answers, exitCode: code }, { json, verbose }) {
   if (json) sayJson({ exitCode: code, ...answers, findings, facts });
   else {
@@ -64,9 +69,9 @@ function show({ facts, findings, verdict: answers, exitCode: code }, { json, ver
  */
 async function run(flags, positionals) {
   const { pid, watch, failover, json } = flags;
-  if (positionals.length > 0) throw new CommandLineError(`doctor takes no ${positionals[0]}`, USAGE);
+  if (positionals.length > 0) throw new CommandLineError(`unexpected argument: ${positionals[0]}`, USAGE);
   if (watch && (failover || json)) {
-    throw new CommandLineError('--watch goes with neither --failover nor --json');
+    throw new CommandLineError('--watch cannot be combined with --failover or --json');
   }
   if (pid !== undefined) takeItsPlace(pid);
   const { tell, end } = startProgress();

@@ -4,7 +4,11 @@ const fs = require('node:fs');
 const { CommandLineError } = require('../shared/command-line-error');
 const { withEnvFiles } = require('../shared/env-files');
 
-/** @param {string} pid @param {'environ' | 'cmdline'} file @returns {string[]} */
+/**
+ * @param {string} pid
+ * @param {'environ' | 'cmdline'} file
+ * @returns {string[]}
+ */
 function read(pid, file) {
   try {
     return fs.readFileSync(`/proc/${pid}/${file}`, 'utf8').split('\0').filter(Boolean);

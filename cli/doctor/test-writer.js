@@ -3,17 +3,17 @@
 const { randomUUID } = require('node:crypto');
 
 const INTERVAL_MS = 5;
-/** If the doctor is killed, the list expires. */
+/** The list expires if doctor is killed before it can delete it. */
 const EXPIRY_SECONDS = 600;
 
 /** @typedef {{id: string, settled: number, code: string}} Entry */
 
 /**
- * Appends numbered items to a list during an action: at regular times, without waiting for earlier ones.
+ * Appends numbered items to a list at a fixed rate while an action runs, without waiting for the replies.
  * @template T
  * @param {any} client
  * @param {() => Promise<T>} action
- * @returns {Promise<T & ReturnType<typeof summarize>>} its result, and what became of the writes
+ * @returns {Promise<T & ReturnType<typeof summarize>>} the result of the action, and the statistics of the writes
  */
 async function whileWriting(client, action) {
   const key = `jambonz:doctor:${randomUUID()}`;
@@ -42,21 +42,21 @@ async function whileWriting(client, action) {
 
 /**
  * @param {Entry[]} entries
- * @param {string[]} items in the list, in the end
+ * @param {string[]} items the final contents of the list
  */
 function summarize(entries, items) {
   /** @type {Record<string, number>} */
   const failed = {};
   for (const { code } of entries) if (code) failed[code] = (failed[code] ?? 0) + 1;
-  const there = new Set(items);
+  const stored = new Set(items);
   const acknowledged = entries.filter(({ code }) => !code);
   const times = acknowledged.map(({ settled }) => settled).sort((a, b) => a - b);
   return {
     written: entries.length,
     acknowledged: acknowledged.length,
-    lost: acknowledged.filter(({ id }) => !there.has(id)).length,
-    repeated: items.length - there.size,
-    uncertain: entries.filter(({ id, code }) => code && there.has(id)).length,
+    lost: acknowledged.filter(({ id }) => !stored.has(id)).length,
+    repeated: items.length - stored.size,
+    uncertain: entries.filter(({ id, code }) => code && stored.has(id)).length,
     failed,
     outage: times.reduce((longest, at, i) => (i > 0 ? Math.max(longest, at - times[i - 1]) : 0), 0)
   };

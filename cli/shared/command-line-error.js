@@ -2,10 +2,10 @@
 
 const { paragraph } = require('../terminal/text');
 
-/** A mistake in the command line. Shown without a stack. */
+/** An error that the user can fix. It is printed without a stack trace. */
 class CommandLineError extends Error {
   /**
-   * @param {string | string[]} reason with the words of others as they are; of a list, the first one is said of all
+   * @param {string | string[]} reason may contain untrusted text; an array is printed as a heading and a list
    * @param {string} [usage] of the command
    */
   constructor(reason, usage) {

@@ -15,16 +15,16 @@ const { VARIABLES, unknownVariables } = require('../../lib/helpers/variables');
 
 const MASK = '********';
 
-/** Values that replace wrong ones, so that the other variables are still read in the same mode. */
+/** Placeholders for invalid values, so that the other variables are still read in Sentinel mode. */
 const PLACEHOLDERS = /** @type {Environment} */ ({
   JAMBONES_REDIS_SENTINELS: 'localhost',
   JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'
 });
-/** Each is only read together with the other. */
+/** Each of these variables is valid only together with the other. */
 const PAIRS = /** @type {Record<string, string>} */ ({ [CERT_FILE]: KEY_FILE, [KEY_FILE]: CERT_FILE });
 
 /**
- * Finds all mistakes, not only the first: each wrong variable is removed, and the others are read again.
+ * Collects every configuration error by removing each invalid variable and reading the rest again.
  * @param {Environment} env
  * @param {(env: Environment) => any} read
  */
@@ -46,7 +46,10 @@ function readAll(env, read) {
   }
 }
 
-/** @param {string} variable @param {string} value */
+/**
+ * @param {string} variable
+ * @param {string} value
+ */
 const maskedValue = (variable, value) =>
   variable.endsWith('_FILE') ? maskedPath(cleanValue(value)) : quoteMasked(value).slice(1, -1);
 
@@ -69,7 +72,10 @@ function unusedVariables(env, mode) {
     .map(([name]) => name);
 }
 
-/** @param {Environment} env @returns {any} options that a client can be made of */
+/**
+ * @param {Environment} env
+ * @returns {any} options that the client constructor accepts
+ */
 function usableOptions(env) {
   const options = optionsFromEnvironment(env);
   withVariableErrors(() => new Redis(options, { lazyConnect: true })).disconnect();
@@ -77,9 +83,10 @@ function usableOptions(env) {
 }
 
 /**
- * The environment as an app reads it. The options contain secrets, the facts do not.
+ * Reads the environment as an app does. The options contain secrets, and the facts do not.
  * @param {Environment} given
- * @returns {{facts: import('./types').ConfigurationFacts, options: any}} options undefined where no app would start
+ * @returns {{facts: import('./types').ConfigurationFacts, options: any}} `options` is undefined if an app would
+ *   not start
  */
 function readConfiguration(given) {
   const env = normalizeNames(given);
@@ -99,6 +106,7 @@ function readConfiguration(given) {
     tls: Boolean(readFlag(env, 'ENABLE_JAMBONES_REDIS_TLS')),
     sentinelTls: Boolean(options?.sentinelTLS),
     tlsFiles: Object.keys(env).some((name) => /^JAMBONES_REDIS_TLS_/.test(name) && env[name]),
+    extraCaCerts: Boolean(env.NODE_EXTRA_CA_CERTS),
     password: Boolean(options?.password),
     sentinelPassword: Boolean(options?.sentinelPassword)
   });

@@ -5,13 +5,16 @@ const { ConnectionError } = require('../../lib/errors');
 const { toText, translated } = require('./address');
 const { connectionOwners, sourceAddressFor } = require('./local-sockets');
 
-/** Enough for the name, TCP, TLS and a login over a line of 300 ms. */
+/** Long enough for DNS, TCP, TLS and AUTH with a round trip of 300 ms. */
 const TIMEOUT_MS = 3000;
 const MAX_PINGS = 10;
-/** A long line needs fewer. */
+/** Limits the number of PINGs on a link with high latency. */
 const MAX_PING_TIME_MS = 300;
 
-/** How an app is let in by nodes. @param {any} options of the app */
+/**
+ * The options with which an app connects to data nodes.
+ * @param {any} options of the app
+ */
 const nodeAccess = ({ username, password, tls, natMap, family }) => ({
   username,
   password,
@@ -20,11 +23,17 @@ const nodeAccess = ({ username, password, tls, natMap, family }) => ({
   family
 });
 
-/** How it is let in by Sentinels. @param {any} options of the app */
+/**
+ * The options with which an app connects to Sentinels.
+ * @param {any} options of the app
+ */
 const sentinelAccess = ({ sentinelUsername, sentinelPassword, sentinelTLS, natMap, family }) =>
   nodeAccess({ username: sentinelUsername, password: sentinelPassword, tls: sentinelTLS, natMap, family });
 
-/** As `connect()`, but a node that loads its data is not waited for. @param {any} client */
+/**
+ * Like `connect()`, but rejects instead of waiting while the node loads its dataset.
+ * @param {any} client
+ */
 const connectNow = (client) =>
   new Promise((resolve, reject) => {
     client.on('warning', (/** @type {any} */ { code, message }) => {
@@ -42,13 +51,13 @@ async function dial(options) {
   const start = performance.now();
   let client;
   try {
-    // Throws if this is no address: a Sentinel may report anything.
+    // The constructor throws if a Sentinel has reported an invalid address.
     client = new Redis({
       ...options,
       lazyConnect: true,
       connectTimeout: TIMEOUT_MS,
       commandDeadline: TIMEOUT_MS,
-      // Reconnecting would hide problems that the doctor looks for.
+      // Reconnecting would hide the problems that doctor looks for.
       reconnectDelay: 60_000,
       reconnectDelayMax: 60_000
     });
@@ -67,7 +76,10 @@ async function dial(options) {
   }
 }
 
-/** @param {string[]} names one for each connection @returns {import('./types').ConnectionCount[]} the largest first */
+/**
+ * @param {string[]} names one for each connection
+ * @returns {import('./types').ConnectionCount[]} sorted by count, in descending order
+ */
 function tally(names) {
   const counts = new Map();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -76,20 +88,20 @@ function tally(names) {
 
 /**
  * @param {import('./types').Address} server
- * @param {import('./types').Reach} reach that failed
+ * @param {import('./types').Reach} reach of the failed connection
  * @returns {Promise<Partial<import('./types').Reach>>}
  */
 async function diagnose(server, { code, message = '' }) {
   if (code === 'ETIMEDOUT' && /\bconnecting\b/.test(message))
     return { dropped: { from: await sourceAddressFor(server), to: toText(server) } };
-  // With TLS, a full server closes the connection before it could say why.
+  // With TLS, a server at maxclients closes the connection before it can send the error.
   if (/max number of clients|TLS handshake.*(?:closed|reset)/i.test(message))
     return { holders: tally(await connectionOwners(server)) };
   return {};
 }
 
 /**
- * The shortest of several round trips, because this machine may be busy.
+ * Measures the shortest of several round trips, because this machine may be busy.
  * @param {any} client
  * @returns {Promise<number>}
  */
@@ -98,7 +110,7 @@ async function roundTrip(client) {
   let fastest = Infinity;
   for (let i = 0; i < MAX_PINGS && performance.now() < end; i++) {
     const start = performance.now();
-    // A refusal takes a round trip, too.
+    // An error reply is a valid round trip too.
     await client.ping().catch((/** @type {Error} */ error) => {
       if (error.name !== 'ReplyError') throw error;
     });
@@ -108,11 +120,11 @@ async function roundTrip(client) {
 }
 
 /**
- * Asks something that the ACL may deny, or that an old server does not know.
+ * Sends a command that the ACL may deny, or that an old server may not support.
  * @param {any} client
- * @param {string[]} denied takes the name of the command in that case
+ * @param {string[]} denied receives the name of the command if the ACL denies it
  * @param {string[]} command
- * @returns {Promise<any>} undefined without an answer
+ * @returns {Promise<any>} the reply, or undefined after any error
  */
 async function ask(client, denied, ...command) {
   try {

@@ -6,18 +6,33 @@
 /** @param {Topic} topic */
 function findingsAbout(topic) {
   return {
-    /** @param {string} id @param {string} text @returns {Finding} */
+    /**
+     * @param {string} id
+     * @param {string} text
+     * @returns {Finding}
+     */
     ok: (id, text) => ({ id, level: 'ok', topic, text }),
-    /** @param {string} id @param {string} text @param {string} advice @returns {Finding} */
+    /**
+     * @param {string} id
+     * @param {string} text
+     * @param {string} advice
+     * @returns {Finding}
+     */
     warning: (id, text, advice) => ({ id, level: 'warning', topic, text, advice }),
     /**
-     * Jambonz does not work with this, or not reliably.
-     * @param {string} id @param {string} text @param {string} advice @returns {Finding}
+     * A failure with which jambonz does not work, or does not work reliably.
+     * @param {string} id
+     * @param {string} text
+     * @param {string} advice
+     * @returns {Finding}
      */
     appFailure: (id, text, advice) => ({ id, level: 'failure', topic, concerns: 'work', text, advice }),
     /**
-     * It works now, but not after a failure of the master.
-     * @param {string} id @param {string} text @param {string} advice @returns {Finding}
+     * A failure with which jambonz works now, but would not survive a failover.
+     * @param {string} id
+     * @param {string} text
+     * @param {string} advice
+     * @returns {Finding}
      */
     failoverFailure: (id, text, advice) => ({
       id,
@@ -31,14 +46,17 @@ function findingsAbout(topic) {
 }
 
 /**
- * @param {boolean} isConsequence another finding names the cause
+ * @param {boolean} isConsequence whether another finding reports the cause
  * @param {Finding} finding
  * @returns {Finding}
  */
 const consequenceIf = (isConsequence, finding) =>
   isConsequence ? { ...finding, consequence: true } : finding;
 
-/** @param {number} count @param {string} noun */
+/**
+ * @param {number} count
+ * @param {string} noun
+ */
 const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 module.exports = { consequenceIf, counted, findingsAbout };

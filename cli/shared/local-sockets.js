@@ -13,7 +13,11 @@ const path = require('node:path');
 
 /** @typedef {import('./types').Address} Address */
 
-/** @template T @param {() => T} read @returns {T | undefined} undefined if it is gone, or somebody else's */
+/**
+ * @template T
+ * @param {() => T} read
+ * @returns {T | undefined} undefined if it is gone, or somebody else's
+ */
 function ifReadable(read) {
   try {
     return read();
@@ -29,7 +33,10 @@ const readProc = (file) => ifReadable(() => fs.readFileSync(`/proc/${file}`, 'ut
 const numbersIn = (folder) =>
   (ifReadable(() => fs.readdirSync(`/proc/${folder}`)) ?? []).filter((name) => /^\d+$/.test(name));
 
-/** @param {string} text `0100007F:18EB` @returns {Address} */
+/**
+ * @param {string} text `0100007F:18EB`
+ * @returns {Address}
+ */
 function fromHex(text) {
   const [hex, port] = text.split(':');
   const bytes = Buffer.from(hex.replace(/^0{16}FFFF0000/, ''), 'hex').swap32();
@@ -60,11 +67,17 @@ function connections() {
     }));
 }
 
-/** @param {string} host @returns {Promise<string[]>} its IP addresses */
+/**
+ * @param {string} host
+ * @returns {Promise<string[]>} its IP addresses
+ */
 const addressesOf = async (host) =>
   (await dns.lookup(host, { all: true }).catch(() => [])).map(({ address }) => address);
 
-/** Without its command line, which may hold a password. @param {string} [pid] */
+/**
+ * Without its command line, which may hold a password.
+ * @param {string} [pid]
+ */
 function processName(pid) {
   if (!pid) return 'other users of this machine';
   const folder = path.basename(ifReadable(() => fs.readlinkSync(`/proc/${pid}/cwd`)) ?? '');
@@ -108,7 +121,10 @@ function nodesInUse(sentinels, app) {
   return all.filter(({ pid, remote }) => apps.includes(pid) && isRedis(remote)).map(({ remote }) => remote);
 }
 
-/** @param {Address} server @returns {Promise<string>} this machine, with the address that a firewall on the way sees */
+/**
+ * @param {Address} server
+ * @returns {Promise<string>} this machine, with the address that a firewall on the way sees
+ */
 async function sourceAddressFor({ host, port }) {
   // Connecting a UDP socket chooses the route, and sends nothing.
   const socket = dgram.createSocket(isIPv6(host) ? 'udp6' : 'udp4');

@@ -1,11 +1,12 @@
 'use strict';
 
-// What nodes and Sentinels answer, as objects. A server that is neither may answer anything.
+// Converts the replies of nodes and Sentinels to objects. The functions accept any reply, because the server
+// may not be Redis.
 
 const { toText } = require('./address');
 
 /**
- * @param {unknown} flat name, value, name, value
+ * @param {unknown} flat an array of alternating names and values
  * @returns {Record<string, string>}
  */
 function toObject(flat) {
@@ -16,7 +17,10 @@ function toObject(flat) {
   return object;
 }
 
-/** @param {unknown} text of INFO @returns {Record<string, string>} */
+/**
+ * @param {unknown} text of INFO
+ * @returns {Record<string, string>}
+ */
 function parseInfo(text) {
   const lines = (typeof text === 'string' ? text : '').split('\r\n').filter((line) => line.includes(':'));
   return Object.fromEntries(
@@ -24,18 +28,28 @@ function parseInfo(text) {
   );
 }
 
-/** @param {unknown} reply of ROLE @returns {string | undefined} undefined for what no Redis says */
+/**
+ * @param {unknown} reply of ROLE
+ * @returns {string | undefined} undefined if the reply is not a valid role
+ */
 const roleIn = (reply) =>
   Array.isArray(reply) ? ['master', 'slave', 'sentinel'].find((role) => role === reply[0]) : undefined;
 
-/** @param {string} text such as `ip=10.0.0.1,port=6379` @param {string} separator @returns {Record<string, string>} */
+/**
+ * @param {string} text such as `ip=10.0.0.1,port=6379`
+ * @param {string} separator
+ * @returns {Record<string, string>}
+ */
 const parseFields = (text, separator) =>
   Object.fromEntries(text.split(separator).map((field) => field.split('=')));
 
-/** @param {unknown} reply of SENTINEL MASTERS, REPLICAS or SENTINELS @returns {Record<string, string>[]} */
+/**
+ * @param {unknown} reply of SENTINEL MASTERS, REPLICAS or SENTINELS
+ * @returns {Record<string, string>[]}
+ */
 const instancesIn = (reply) => (Array.isArray(reply) ? reply.map(toObject) : []);
 
-/** @param {Record<string, string>} instance as a Sentinel lists it, or a master its replica */
+/** @param {Record<string, string>} instance from a Sentinel's list, or from a master's INFO */
 const addressOf = ({ ip, port }) => toText({ host: ip, port });
 
 /** @param {Record<string, string>} instance as a Sentinel lists it */

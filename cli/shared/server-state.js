@@ -1,7 +1,7 @@
 'use strict';
 
-// What a Sentinel reports about the master, its replicas and other Sentinels. Flags are compared as a
-// whole: `master_down` on a replica does not mean that the replica is down.
+// Interprets what Sentinels and nodes report. Sentinel flags are compared as whole words, because `master_down`
+// on a replica does not mean that the replica is down.
 
 /** @typedef {import('./types').MonitoredInstance} MonitoredInstance */
 /** @typedef {import('./types').SentinelFacts} SentinelFacts */
@@ -13,21 +13,36 @@ const FAILOVER_FLAGS = new Set(['failover_in_progress', 'force_failover', 'coord
 /** Sentinels send a PING each second. */
 const MAX_PING_AGE_MS = 2000;
 
-/** @param {Pick<MonitoredInstance, 'flags'>} instance @returns {boolean} the Sentinel does not reach it */
+/**
+ * @param {Pick<MonitoredInstance, 'flags'>} instance
+ * @returns {boolean} whether the Sentinel cannot reach the instance
+ */
 const isLost = ({ flags }) => flags.some((flag) => DOWN_FLAGS.has(flag));
 
-/** @param {MonitoredInstance} instance @returns {boolean} it has answered the Sentinel just now */
+/**
+ * @param {MonitoredInstance} instance
+ * @returns {boolean} whether the instance replied to a recent PING
+ */
 const isResponding = (instance) => !isLost(instance) && instance.silence < MAX_PING_AGE_MS;
 
-/** @param {MonitoredInstance} master @returns {string[]} flags that speak of a failover, under way or near */
+/**
+ * @param {MonitoredInstance} master
+ * @returns {string[]} the flags that indicate a current or imminent failover
+ */
 const signsOfFailover = ({ flags }) =>
   flags.filter((flag) => DOWN_FLAGS.has(flag) || FAILOVER_FLAGS.has(flag));
 
-/** @param {SentinelFacts[]} sentinels @returns {boolean} */
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @returns {boolean}
+ */
 const isFailoverNear = (sentinels) =>
   sentinels.some(({ master }) => master !== undefined && signsOfFailover(master).length > 0);
 
-/** @param {SentinelFacts} sentinel @returns {(replica: ReplicaFacts) => boolean} whether it may promote a replica */
+/**
+ * @param {SentinelFacts} sentinel
+ * @returns {(replica: ReplicaFacts) => boolean} tests whether this Sentinel could promote a replica
+ */
 function candidateFor({ master }) {
   // If the master is down, the link of each replica is down, and replicas can still be promoted.
   const needsLink = !master || !isLost(master);
@@ -37,7 +52,7 @@ function candidateFor({ master }) {
 /**
  * @param {SentinelFacts[]} sentinels
  * @param {string} address of a node or a Sentinel
- * @returns {boolean} every Sentinel that watches it reaches it
+ * @returns {boolean} whether every Sentinel that monitors the address can reach it
  */
 function isReachedBySentinels(sentinels, address) {
   const seen = sentinels.flatMap(({ names, master, replicas = [], peers = [] }) => [
@@ -50,9 +65,12 @@ function isReachedBySentinels(sentinels, address) {
 /** @param {Partial<import('./types').NodeFacts>} node */
 const isNearMaxClients = ({ clients = 0, maxClients = 0 }) => maxClients > 0 && clients > maxClients * 0.8;
 
-/** Without the right to INFO, the errors tell. @param {import('./types').NodeFacts} node */
+/**
+ * Detects a cluster or a sharding proxy. If INFO does not show it, the error replies do.
+ * @param {import('./types').NodeFacts} node
+ */
 const isCluster = ({ cluster, failed }) =>
-  cluster || /^(?:MOVED|CLUSTERDOWN|CROSSSLOT) /.test(failed?.message ?? '');
+  cluster || /\b(?:MOVED|CLUSTERDOWN|CROSSSLOT)\b/.test(failed?.message ?? '');
 
 module.exports = {
   candidateFor,

@@ -1,20 +1,23 @@
-/** What the doctor learns (facts), and what it makes of it (findings). Durations are milliseconds. */
+/**
+ * The facts that doctor collects, and the findings that it derives from them. Durations are in milliseconds. The
+ * field names are part of the output of `doctor --json`.
+ */
 
 export interface Address {
   host: string;
   port: number;
 }
 
-/** Whether a connection with the app's credentials came about. */
+/** The result of connecting with the app's credentials. */
 export interface Reach {
   ok: boolean;
-  /** Until it was ready for commands, or until it failed. */
+  /** The time until the connection was ready or failed. */
   ms: number;
   code?: string;
   message?: string;
-  /** Packets got neither an answer nor a refusal. */
+  /** Set if the TCP connection timed out. */
   dropped?: { from: string; to: string };
-  /** `maxclients` is reached: the connections that this machine sees. */
+  /** Set if `maxclients` is reached: the connections that are visible from this machine. */
   holders?: ConnectionCount[];
 }
 
@@ -24,18 +27,21 @@ export interface ConnectionCount {
   count: number;
 }
 
-/** In the operator's shell, what is known of the apps' user: its login was tried, its rights were asked for, or neither. */
+/**
+ * How the apps' user was tested when doctor runs with the operator's credentials: by authenticating (`login`), or
+ * with ACL DRYRUN (`rights`).
+ */
 export type AppsUser = 'login' | 'rights' | 'disabled' | 'untested';
 
 export interface ConfigurationFacts {
   mode: 'sentinel' | 'standalone';
   /** The variables that are set, secrets masked. */
   variables: Record<string, string>;
-  /** Variables that are missing or malformed, in the words of ConfigurationError. */
+  /** Missing or malformed variables, with the message of their ConfigurationError. */
   problems: { variable: string; message: string }[];
-  /** Set, and read by nobody; `meant`: what it resembles. */
+  /** Variables that no app reads; `meant` is the known variable with a similar name. */
   unknown: { variable: string; meant?: string }[];
-  /** Set, and without effect in this mode. */
+  /** Variables that are ignored in this mode. */
   unused: string[];
   sentinels: Address[];
   masterName?: string;
@@ -43,29 +49,31 @@ export interface ConfigurationFacts {
   tls: boolean;
   sentinelTls: boolean;
   tlsFiles: boolean;
+  /** Whether NODE_EXTRA_CA_CERTS is set. */
+  extraCaCerts?: boolean;
   password: boolean;
   sentinelPassword: boolean;
   appsUser?: AppsUser;
 }
 
-/** What one Sentinel says about the group; undefined where it did not say. */
+/** What one Sentinel reports. A field is undefined if the Sentinel did not report it. */
 export interface SentinelFacts {
   address: string;
-  /** Named by the configuration, not only by other Sentinels. */
+  /** False if the Sentinel was only discovered through other Sentinels. */
   configured: boolean;
-  /** Further entries of the configuration that lead to it. */
+  /** Other configured addresses of the same Sentinel. */
   repeated?: string[];
-  /** It cannot be reached, and the other Sentinels have never heard of it. */
+  /** The Sentinel is unreachable, and no other Sentinel lists it. */
   unknownToOthers?: boolean;
   reach: Reach;
   rtt?: number;
-  /** As ROLE has it: anything but `sentinel` is the wrong port. */
+  /** The reply to ROLE. Anything but `sentinel` means that the port is wrong. */
   role?: string;
   id?: string;
   version?: string;
   tilt?: boolean;
   clockOffset?: number;
-  /** get-master-addr-by-name; null: it does not know the name. */
+  /** The address of the master, or null if the Sentinel does not monitor that name. */
   names?: string | null;
   otherNames?: string[];
   master?: MonitoredInstance & {
@@ -86,10 +94,10 @@ export interface SentinelFacts {
   denied: string[];
 }
 
-/** What a Sentinel says of whoever it watches. */
+/** What a Sentinel reports about a master, a replica or another Sentinel. */
 export interface MonitoredInstance {
   flags: string[];
-  /** How long ago it answered the Sentinel. */
+  /** The time since the instance last replied to a PING. */
   silence: number;
 }
 
@@ -107,25 +115,25 @@ export interface ReplicaFacts extends MonitoredInstance {
 
 export interface NodeFacts {
   address: string;
-  /** What Sentinels (or the configuration) take it for. */
+  /** The role according to the Sentinels; `any` without Sentinels. */
   expected: 'master' | 'replica' | 'any';
   reach: Reach;
   rtt?: number;
   role?: string;
-  /** Of a replica: its master. */
+  /** The master of a replica. */
   follows?: string;
   link?: string;
   version?: string;
   flavour?: string;
   user?: string;
   offset?: number;
-  /** Of a master: its replicas as it sees them; lag in seconds. */
+  /** The replicas that a master reports; `lag` is in seconds. */
   replicas?: { address: string; state: string; offset: number; lag: number }[];
   loading?: boolean;
-  /** Seconds, as the server estimates. */
+  /** The server's estimate, in seconds. */
   loadingLeft?: number;
   loadedPercent?: number;
-  /** It receives all data from its master. */
+  /** A full sync is in progress. */
   syncing?: boolean;
   cluster?: boolean;
   minReplicas?: number;
@@ -141,32 +149,32 @@ export interface NodeFacts {
   lastAppend?: string;
   clients?: number;
   maxClients?: number;
-  /** Only near `maxClients`. */
+  /** Collected only when the server is close to `maxClients`. */
   holders?: ConnectionCount[];
   clockOffset?: number;
   /** Half of the round trip in which the clock was read. */
   clockError?: number;
   /** Commands that the apps need and the ACL denies. */
   denied: string[];
-  /** Commands by which the client finds out what an old master did, and that the ACL denies. */
+  /** The denied commands that the client uses to ask a replaced master what it executed. */
   deniedAtParting?: string[];
-  /** The ACL denies keys of other names than it lists. */
+  /** The ACL restricts the user to certain keys. */
   keysDenied?: boolean;
   /** The ACL denies the database (Valkey 9.1 and newer). */
   databaseDenied?: boolean;
-  /** Commands that the apps need and that fail, though they are not denied; the words of the first failure. */
+  /** Commands that the apps need and that fail for another reason than the ACL, with the first error message. */
   failed?: { names: string[]; message: string };
-  /** What came of a write that was tried; `OK`, or the refusal. */
+  /** The result of a test write: `OK` or the error message. */
   write?: string;
   move?: import('./collect/migration').MigrationFacts;
-  /** What could not be looked at. */
+  /** Diagnostic commands that the ACL denies. */
   unseen: string[];
 }
 
 export interface TlsFacts {
   address: string;
   ok: boolean;
-  /** No handshake came about. */
+  /** The reason why the handshake failed. */
   failure?: string;
   authorized?: boolean;
   code?: string;
@@ -174,24 +182,24 @@ export interface TlsFacts {
   subject?: string;
   names?: string;
   issuer?: string;
-  /** The authorities that vouch for it, the root last, as far as the server and the app's CA file have them. */
+  /** The chain of CAs, ending with the root, as far as the server and the CA file provide it. */
   chain?: string[];
   validFrom?: string;
   validTo?: string;
   /** The date of this machine. */
   checkedAt?: string;
-  /** It had not expired when this package was installed, so the clock may have jumped since. */
+  /** The certificate was valid when this package was installed, so the clock may have jumped since. */
   validAtInstallation?: boolean;
   daysLeft?: number;
   nameProblem?: string;
 }
 
-/** What a client with the options of an app came to. */
+/** The result of connecting a client with the app's options. */
 export interface ClientFacts {
   readyAfter?: number;
   error?: { code: string; message: string };
   node?: string;
-  /** Passwords that a server has no use for, a sentence each. */
+  /** One message for each server that was sent a password but does not require one. */
   needless?: string[];
 }
 
@@ -203,7 +211,7 @@ export interface Facts {
   strangers?: SentinelFacts[];
   nodes: NodeFacts[];
   tls: TlsFacts[];
-  /** A server that was dialled without TLS and turned out to speak it. */
+  /** Servers that were contacted in plain text but expect TLS. */
   speaksTls: string[];
 }
 
@@ -219,43 +227,43 @@ export type Topic =
   | 'time';
 
 export interface Finding {
-  /** Stable, for programs. */
+  /** A stable identifier for programs. */
   id: string;
   level: Level;
   topic: Topic;
-  /** Of a failure: jambonz would not work, or would not survive a failover. */
+  /** Whether a failure affects normal operation or only a failover. */
   concerns?: 'work' | 'failover';
   text: string;
   /** What to do about it. */
   advice?: string;
-  /** It follows from another finding, which names the cause. */
+  /** Another finding reports the cause of this one. */
   consequence?: boolean;
 }
 
-/** What a planned failover did to the canary's writes. */
+/** What happened to the test writes during a planned failover. */
 export interface FailoverFacts {
-  /** Why there was none. */
+  /** The reason why the failover did not happen. */
   problem?: string;
   from?: string;
   to?: string;
-  /** Whether writes of all clients waited, and who saw to it. */
+  /** Whether writes were paused by this command (`held`), by Valkey (`coordinated`) or not at all (`plain`). */
   way: 'held' | 'coordinated' | 'plain';
-  /** How long they did, ms. */
+  /** How long writes were paused. */
   waited?: number;
-  /** What is left to do. */
+  /** Remaining manual steps. */
   notes?: string[];
   early: boolean;
-  /** Of the master before. */
+  /** The `min-replicas-to-write` of the old master. */
   minReplicas?: number;
   moments: { step: string; at: number; by: string }[];
   written: number;
   acknowledged: number;
-  /** Acknowledged, and not in the new master. */
+  /** Writes that were acknowledged but are missing on the new master. */
   lost: number;
   repeated: number;
-  /** Rejected, and in the new master. */
+  /** Writes that were rejected but are present on the new master. */
   uncertain: number;
-  /** Rejected, by code. */
+  /** The number of rejected writes for each error code. */
   failed: Record<string, number>;
   /** Longest time between two acknowledgements. */
   outage: number;

@@ -2,22 +2,22 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 
-const LOOK_MS = 5;
+const POLL_INTERVAL_MS = 5;
 
 /**
  * @template T
- * @param {() => T | Promise<T>} look
- * @param {number} ms
- * @param {number} [rest] between two looks
- * @returns {Promise<T | undefined>} what it saw, as soon as that is something; undefined if it took longer
+ * @param {() => T | Promise<T>} check
+ * @param {number} timeoutMs
+ * @param {number} [intervalMs]
+ * @returns {Promise<T | undefined>} the first truthy result, or undefined after the timeout
  */
-async function until(look, ms, rest = LOOK_MS) {
-  const deadline = performance.now() + ms;
+async function until(check, timeoutMs, intervalMs = POLL_INTERVAL_MS) {
+  const deadline = performance.now() + timeoutMs;
   for (;;) {
-    const seen = await look();
-    if (seen) return seen;
+    const result = await check();
+    if (result) return result;
     if (performance.now() > deadline) return undefined;
-    await sleep(rest);
+    await sleep(intervalMs);
   }
 }
 

@@ -1,6 +1,6 @@
 'use strict';
 
-// Whether the package would load in the image of an app, as far as the name of its base image tells.
+// Checks whether the package would load in an app's image, judging by the name of the base image.
 
 const fs = require('node:fs');
 const path = require('node:path');
@@ -10,10 +10,13 @@ const { baseImage, dockerfilesIn } = require('./dockerfile');
 
 const MIN_NODE_MAJOR = Number(/\d+/.exec(engines.node));
 
-/** What tags call the versions 4, 6, 8 and so on. */
+/** The code names of the Node.js versions 4, 6, 8 and so on, as used in image tags. */
 const CODE_NAMES = 'argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton'.split(' ');
 
-/** @param {string} name of an image, without its registry @returns {string | undefined} such as 18.14.1 or 24 */
+/**
+ * @param {string} name of an image, without its registry
+ * @returns {string | undefined} such as 18.14.1 or 24
+ */
 function nodeIn(name) {
   const [, tag = ''] = /\bnode(?:js)?[:-]?(\d[\d.]*|(?:lts-)?[a-z]+)/.exec(name) ?? [];
   if (/^\d/.test(tag)) return tag;
@@ -21,7 +24,10 @@ function nodeIn(name) {
   return line < 0 ? undefined : String(4 + 2 * line);
 }
 
-/** @param {string} name of an image, without its registry @returns {{system: string, libc?: string}} */
+/**
+ * @param {string} name of an image, without its registry
+ * @returns {{system: string, libc?: string}}
+ */
 function systemIn(name) {
   if (name.includes('alpine')) return { system: 'Alpine', libc: 'musl' };
   if (/^node(?::[^$]*)?$|debian/.test(name)) return { system: 'Debian', libc: 'glibc' };
@@ -30,7 +36,7 @@ function systemIn(name) {
 
 /**
  * @param {{image: string, platform: string}} base
- * @param {string[]} systems that the file for vendor/ is for; none without such a file
+ * @param {string[]} systems the platforms that the tarball supports; empty without --vendor
  * @returns {string[]}
  */
 function describe({ image, platform }, systems) {
@@ -40,26 +46,26 @@ function describe({ image, platform }, systems) {
   const lines = [
     `${image} has Node.js ${node ?? `of an unknown version (needed: ${MIN_NODE_MAJOR} or newer)`} on ${system}.`
   ];
-  const fails = 'the app would not start there:';
+  const fails = 'the app would not start in this image:';
   if (node && Number.parseInt(node, 10) < MIN_NODE_MAJOR)
-    lines.push(`${fails} this package needs Node.js ${MIN_NODE_MAJOR} or newer. Change the line FROM.`);
+    lines.push(`${fails} this package needs Node.js ${MIN_NODE_MAJOR} or newer. Change the FROM line.`);
   const cpu = /amd64|arm64/.exec(platform)?.[0].replace('amd', 'x');
   const fitting = PLATFORMS.filter(
     (one) => one.os === 'linux' && one.libc === (libc ?? one.libc) && one.cpu === (cpu ?? one.cpu)
   ).map(({ abi }) => abi);
   if (systems.length > 0 && !fitting.some((abi) => systems.includes(abi)))
     lines.push(
-      `${fails} the image is ${system}, and the file is only for ${systems.join(', ')}: take one for ` +
+      `${fails} the image is ${system}, but the tarball supports only ${systems.join(', ')}. Use a tarball for ` +
         `${fitting.join(' or ')}, from a release or from npm run pack:vendor -- --linux.`
     );
   return lines;
 }
 
 /**
- * Warnings only: jambonz' apps have a Dockerfile also where they run without it.
+ * These are only warnings, because jambonz apps have a Dockerfile even where they run without a container.
  * @param {string} dir of the app
- * @param {string[]} systems that the file for vendor/ is for; none without such a file
- * @returns {string[]} the Node.js and the system of each image, and what would keep the app from starting
+ * @param {string[]} systems the platforms that the tarball supports; empty without --vendor
+ * @returns {string[]} the Node.js version and distribution of each image, and what would keep the app from starting
  */
 function describeRuntimes(dir, systems) {
   const lines = dockerfilesIn(dir).flatMap((file) => {

@@ -16,24 +16,25 @@ const { verify } = require('./verify');
 
 const USAGE = `usage: redis-native swap [dir] [options]
 
-Changes one line of dir/package.json (default: this folder), so that
-${HELPERS} is this package; then verifies that every
-require of it in node_modules gets this package. Run it again after the install:
-where nothing is to change, it only verifies. An app with pnpm or yarn also gets
-the override that makes other packages use the same copy. Before it asks, it
-names the Node.js and the system of the app's image, and what would fail there.
+Replaces ${HELPERS} with this package in dir/package.json
+(default: the current folder). For pnpm and yarn, it also adds an override, so
+that other packages use the same copy. It shows the changes and any problems
+with the app's container image, and asks before writing.
 
-  --vendor FILE  put FILE into dir/vendor, and depend on it: needs no registry.
-                 A Dockerfile gets the line that copies the folder
-  --yes          do not ask
-  --dry-run      show the change and write nothing
-  --undo         take it back, to the range of the last commit, or ${LAST_RANGE}
-  --spec SPEC    depend on this instead of ${ALIAS},
-                 e.g. file:../jambonz-redis-native-0.8.100.tgz; with --undo: the
-                 range to go back to
+Run it again after the install to verify that every require of the helpers
+resolves to this package.
 
-Exit code: 0 done, or as it should be; 1 not everything resolves to this
-package, or nothing was written because you said no; 2 it cannot be done.`;
+  --vendor FILE  copy the tarball FILE to dir/vendor and depend on it, so that
+                 no registry is needed; also updates the app's Dockerfiles
+  --yes          do not ask for confirmation
+  --dry-run      show the changes without writing them
+  --undo         restore the range from the last commit, or ${LAST_RANGE}
+  --spec SPEC    depend on SPEC instead of ${ALIAS},
+                 e.g. file:../jambonz-redis-native-0.8.100.tgz; with --undo,
+                 the range to restore
+
+Exit code: 0 success; 1 verification failed, or you declined the changes;
+2 the swap is not possible.`;
 
 const OPTIONS = /** @type {const} */ ({
   yes: { type: 'boolean' },
@@ -43,7 +44,7 @@ const OPTIONS = /** @type {const} */ ({
   vendor: { type: 'string' }
 });
 
-const WHY = 'npm refuses two that differ (EOVERRIDE), pnpm and yarn prefer this one.';
+const OVERRIDE_CONFLICT = 'If the two differ, npm fails with EOVERRIDE, and pnpm and yarn use the override.';
 
 /**
  * Reports versions that are pinned for the whole tree. These were written by hand, so they are not changed.
@@ -58,27 +59,33 @@ function printPins(pins, { undo, spec, vendor }) {
     say(
       `"${section}" also has "${HELPERS}": "${range}". ` +
         (undo
-          ? 'Take it out: it would go on to put this package in place.'
-          : `Change it to "${wanted}": ${WHY}`)
+          ? 'Remove this entry, or it will keep installing this package.'
+          : `Change it to "${wanted}". ${OVERRIDE_CONFLICT}`)
     );
   }
 }
 
-/** @param {string} dir @param {boolean} [undo] */
+/**
+ * @param {string} dir
+ * @param {boolean} [undo]
+ */
 function printNextSteps(dir, undo) {
   const { lockFile, install } = packageManager(dir);
-  // The version of this package is in the range of the helpers, so npm would keep it.
+  // This package's version satisfies the helpers' range, so a plain `npm install` would keep it.
   const [{ range }] = helperDependencies(readManifest(dir).manifest);
   const named = undo && install === 'npm install' ? ` "${HELPERS}@${range}"` : '';
   say(`Now run: ${install}${named}`);
   if (lockFile)
     say(
-      `It makes ${path.relative(dir, lockFile)} follow; commit both. npm ci and its like refuse until then.`
+      `This updates ${path.relative(dir, lockFile)}. Commit it together with package.json, or npm ci and other frozen installs will fail.`
     );
-  if (!undo) say('Then run: node_modules/.bin/redis-native swap. It verifies what was installed.');
+  if (!undo) say('Then verify the installation with: node_modules/.bin/redis-native swap');
 }
 
-/** @param {string} bytes as `readManifest` has them @returns {string} */
+/**
+ * @param {string} bytes in the encoding that `readManifest` uses
+ * @returns {string}
+ */
 function readable(bytes) {
   const buffer = Buffer.from(bytes, ENCODING);
   return isUtf8(buffer) ? buffer.toString() : bytes;
@@ -86,11 +93,14 @@ function readable(bytes) {
 
 const LOCK_FILE = /(?:yarn\.lock|pnpm-lock\.yaml)$/;
 
-/** @param {string} dir @param {import('./plan').Plan} plan */
+/**
+ * @param {string} dir
+ * @param {import('./plan').Plan} plan
+ */
 function printPlan(dir, { edits, removed, added, systems }) {
   for (const { file, texts } of edits) {
     if (LOCK_FILE.test(file)) {
-      sayAsIs([`${file}: without ${HELPERS}, which the next install resolves anew`]);
+      sayAsIs([`${file}: removes the entry for ${HELPERS}, which the next install resolves again`]);
       continue;
     }
     const steps = texts.slice(1).map((text, i) => changedLines(texts[i], text));
@@ -106,15 +116,13 @@ function printPlan(dir, { edits, removed, added, systems }) {
  * @returns {Promise<number>} the exit code
  */
 async function run(values, positionals) {
-  // A pattern such as *.tgz may match an older file, too, which the shell passes as a further word.
+  // A pattern such as *.tgz may also match an older tarball, which the shell passes as another argument.
   const more = positionals.filter((word) => word.endsWith('.tgz'));
   if (values.vendor && more.length > 0)
-    throw new CommandLineError(
-      `--vendor takes one file, and got ${[values.vendor, ...more].join(', ')}. Name one of them.`
-    );
-  if (positionals.length > 1) throw new CommandLineError('one folder is expected', USAGE);
+    throw new CommandLineError(`--vendor takes one tarball, but got ${[values.vendor, ...more].join(', ')}.`);
+  if (positionals.length > 1) throw new CommandLineError('swap takes at most one folder', USAGE);
   if (values.vendor !== undefined && (values.undo || values.spec !== undefined))
-    throw new CommandLineError('--vendor goes neither with --undo nor with --spec', USAGE);
+    throw new CommandLineError('--vendor cannot be combined with --undo or --spec', USAGE);
   const dir = path.resolve(positionals[0] ?? '.');
   const plan = planChange(dir, values);
   printPins(plan.pins, values);
@@ -123,18 +131,24 @@ async function run(values, positionals) {
   for (const warning of plan.warnings) say(warning, 'WARNING  ');
   if (plan.edits.length === 0 && !plan.added) return reportUnchanged(dir, values.undo);
   if (values['dry-run']) return 0;
-  if (!(await confirmed('Write this?', values))) return 1;
+  if (!(await confirmed('Apply these changes?', values))) return 1;
   applyPlan(dir, plan);
   if (values.vendor && isIgnored(dir, values.vendor))
-    say('.gitignore leaves the file out: git add --force vendor');
+    say('.gitignore excludes the tarball. Add it with: git add --force vendor');
   printNextSteps(dir, values.undo);
   return 0;
 }
 
-/** @param {string} dir @param {boolean} [undo] @returns {number} the exit code */
+/**
+ * @param {string} dir
+ * @param {boolean} [undo]
+ * @returns {number} the exit code
+ */
 function reportUnchanged(dir, undo) {
   const file = path.join(dir, 'package.json');
-  say(`${file} ${undo ? 'does not name this package' : 'names this package already'}: nothing to change.`);
+  say(
+    `${file} ${undo ? 'does not depend on this package' : 'already depends on this package'}: nothing to change.`
+  );
   if (!undo) return verify(dir);
   if (!findCopies(dir).copies.some(({ ours }) => ours)) return 0;
   say('This package is still installed.');

@@ -8,10 +8,10 @@ const { ENCODING, parse } = require('./package-json');
 /**
  * @typedef {object} Copy a folder that a `require` of the helpers may resolve to
  * @property {string} dir
- * @property {string} name what its package.json says it is
+ * @property {string} name the name in its package.json
  * @property {string} version
  * @property {boolean} ours
- * @property {string[]} users the packages whose `require` ends there
+ * @property {string[]} users the packages whose `require` resolves to this copy
  */
 
 /** @param {string} dir */
@@ -23,7 +23,10 @@ function manifestIn(dir) {
   }
 }
 
-/** @param {string} dir @returns {string[]} its folders, links to folders included */
+/**
+ * @param {string} dir
+ * @returns {string[]} its subfolders, including symbolic links
+ */
 function foldersIn(dir) {
   try {
     return fs
@@ -35,7 +38,10 @@ function foldersIn(dir) {
   }
 }
 
-/** @param {string} dir a node_modules folder @returns {string[]} */
+/**
+ * @param {string} dir a node_modules folder
+ * @returns {string[]}
+ */
 const packagesIn = (dir) =>
   foldersIn(dir).flatMap((folder) => {
     const name = path.basename(folder);
@@ -59,7 +65,10 @@ function resolvePackage(from, name) {
   }
 }
 
-/** @param {any} manifest @returns {string[]} */
+/**
+ * @param {any} manifest
+ * @returns {string[]}
+ */
 function dependenciesOf(manifest) {
   const { dependencies, optionalDependencies, peerDependencies, devDependencies } = manifest ?? {};
   return Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies, ...devDependencies });
@@ -72,7 +81,7 @@ function dependenciesOf(manifest) {
  * @returns {string[]}
  */
 function allPackages(root) {
-  // This also visits entries that are added meanwhile. Links may lead back to visited folders.
+  // The loop also visits entries that it adds. The set prevents cycles through symbolic links.
   const seen = new Set([fs.realpathSync(root)]);
   for (const dir of seen) {
     const inside = packagesIn(path.join(dir, 'node_modules')).filter((folder) => fs.existsSync(folder));
@@ -89,10 +98,16 @@ function wantsHelpers(manifest) {
   return [dependencies, optionalDependencies, peerDependencies].some((section) => section?.[HELPERS]);
 }
 
-/** @param {string} dir @returns {boolean} whether this folder is where node_modules keeps the helpers */
+/**
+ * @param {string} dir
+ * @returns {boolean} whether this is the helpers' folder in a node_modules
+ */
 const isHelpersFolder = (dir) => dir.endsWith(path.join('node_modules', HELPERS));
 
-/** @param {string} dir @returns {Copy} */
+/**
+ * @param {string} dir
+ * @returns {Copy}
+ */
 function describe(dir) {
   const { name = '(no package.json)', version = '' } = manifestIn(dir) ?? {};
   return { dir, name, version, ours: name === OURS, users: [] };
@@ -102,7 +117,8 @@ function describe(dir) {
  * All installed copies of the helpers. If each of them is this package, every `require` in the app gets
  * this package.
  * @param {string} root of the app
- * @returns {{copies: Copy[], unresolved: string[]}} `unresolved`: packages that ask for the helpers in vain
+ * @returns {{copies: Copy[], unresolved: string[]}} `unresolved` lists the packages that depend on the helpers but
+ *   cannot resolve them
  */
 function findCopies(root) {
   /** @type {Map<string, Copy>} */

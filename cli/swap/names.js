@@ -7,10 +7,10 @@ const OURS = require('../../package.json').name;
 /** Versions from 0.8.100 on satisfy the range `^0.8.7` that other packages ask for. */
 const ALIAS = `npm:${OURS}@^0.8.100`;
 
-/** The last compared version of the helpers; `--undo` uses it if the previous range is unknown. */
+/** The newest tested version of the helpers. `--undo` uses it if the previous range is unknown. */
 const LAST_RANGE = '^0.8.21';
 
-/** @param {string} spec of which a branch, behind a #, may have any name */
+/** @param {string} spec the part after # is ignored, because a branch can have any name */
 const isSwapped = (spec) => spec.startsWith(`npm:${OURS}@`) || /\bredis-native\b/.test(spec.split('#')[0]);
 
 module.exports = { ALIAS, HELPERS, LAST_RANGE, OURS, isSwapped };

@@ -1,7 +1,7 @@
 'use strict';
 
-// pnpm and yarn would install the original beside this package, for the packages that ask for it themselves. An override
-// prevents that: yarn's is in package.json, pnpm's in a file of its own.
+// pnpm and yarn would install realtimedb-helpers alongside this package for other packages that depend on it.
+// An override prevents that. This module edits the one in pnpm-workspace.yaml.
 
 const { CommandLineError } = require('../shared/command-line-error');
 const { HELPERS } = require('./names');
@@ -11,7 +11,7 @@ const SECTION = /^overrides:[ \t]*(?:#.*)?(?:\r?\n|$)((?:[ \t]+\S.*(?:\r?\n|$))*
 
 /**
  * @param {string} text of pnpm-workspace.yaml
- * @param {string} [spec] nothing: without the override
+ * @param {string} [spec] undefined removes the override
  * @returns {string}
  */
 function withOverride(text, spec) {

@@ -11,13 +11,16 @@ const { HELPERS } = require('./names');
  */
 const ENCODING = /** @type {const} */ ('latin1');
 
-/** The beginning of a comment, but not the // of a URL. */
+/** Matches the start of a comment, but not the // of a URL. */
 const COMMENT = /(?:^|[\s,{[\]}])\/[/*]/m;
 
-/** @param {string} text with the byte-order mark that some editors of Windows leave */
+/** @param {string} text may start with a byte-order mark */
 const parse = (text) => JSON.parse(text.replace(/^\xEF\xBB\xBF/, ''));
 
-/** @param {string} text @returns {string} as JSON, in ASCII */
+/**
+ * @param {string} text
+ * @returns {string} as JSON, in ASCII
+ */
 const quoted = (text) =>
   JSON.stringify(text).replace(
     /[^ -~]/g,
@@ -38,13 +41,16 @@ function readManifest(dir) {
     const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
     throw new CommandLineError(
       code === undefined
-        ? `${file} cannot be read: ${message}. ${COMMENT.test(text) ? 'JSON has no comments: remove them.' : 'Correct it.'}`
-        : `${file} cannot be read: ${code === 'ENOENT' ? 'there is no such file' : message}. Name the folder of the app's package.json.`
+        ? `${file} cannot be read: ${message}. ${COMMENT.test(text) ? 'JSON does not allow comments: remove them.' : 'Correct the file.'}`
+        : `${file} cannot be read: ${code === 'ENOENT' ? 'there is no such file' : message}. Specify the folder that contains the app's package.json.`
     );
   }
 }
 
-/** @param {Record<string, any>} sections by name @returns {{section: string, range: string}[]} */
+/**
+ * @param {Record<string, any>} sections by name
+ * @returns {{section: string, range: string}[]}
+ */
 function helperEntries(sections) {
   return Object.entries(sections).flatMap(([section, ranges]) => {
     const range = ranges?.[HELPERS];
@@ -52,21 +58,27 @@ function helperEntries(sections) {
   });
 }
 
-/** Where the app asks for the helpers. @param {any} manifest */
+/**
+ * Lists the sections in which the app depends on the helpers.
+ * @param {any} manifest
+ */
 const helperDependencies = ({ dependencies, devDependencies, optionalDependencies, peerDependencies }) =>
   helperEntries({ dependencies, devDependencies, optionalDependencies, peerDependencies });
 
-/** Where it pins their version for the whole tree. @param {any} manifest */
+/**
+ * Lists the sections that override the helpers' version for the whole dependency tree.
+ * @param {any} manifest
+ */
 const helperPins = ({ overrides, resolutions, pnpm }) =>
   helperEntries({ overrides, resolutions, 'pnpm.overrides': pnpm?.overrides });
 
-/** @typedef {[RegExp, (groups: string[]) => string]} Replacement to write something: what is found, and what takes its place */
+/** @typedef {[RegExp, (groups: string[]) => string]} Replacement a pattern, and a function that returns its replacement */
 
 /**
- * Changes a text, and keeps everything else: indentation, line ends, order. The same words may occur several times;
- * parsing the result shows whether this was the right place.
+ * Edits JSON text without changing its indentation, line ends or order. A pattern may match several times, so each
+ * candidate is parsed and compared with the wanted value.
  * @param {string} text of package.json
- * @param {any} wanted what it has to say
+ * @param {any} wanted the value that the result must parse to
  * @param {Replacement[]} replacements
  * @returns {string | undefined}
  */
@@ -109,7 +121,11 @@ function withDependency(text, section, spec) {
   );
 }
 
-/** @param {string} text @param {string} spec @returns {string} with a section for yarn at its end */
+/**
+ * @param {string} text
+ * @param {string} spec
+ * @returns {string} the text with a new "resolutions" section at its end
+ */
 function withNewResolutions(text, spec) {
   const wanted = { ...parse(text), resolutions: { [HELPERS]: spec } };
   const [, line = '', indent = ''] = /^\{(\r?\n)([ \t]+)"/m.exec(text) ?? [];
@@ -120,8 +136,8 @@ function withNewResolutions(text, spec) {
 
 /**
  * @param {string} text of package.json
- * @param {string} [spec] nothing: without the entry
- * @returns {string} with or without what makes every package in yarn use the app's copy
+ * @param {string} [spec] undefined removes the entry
+ * @returns {string} the text with the resolution that makes yarn use one copy for all packages
  */
 function withResolution(text, spec) {
   const manifest = parse(text);
@@ -150,7 +166,7 @@ function withResolution(text, spec) {
 /**
  * @param {string} before
  * @param {string} after
- * @returns {string[]} the lines that differ, which are all in one place, or one for one
+ * @returns {string[]} a diff; it assumes that lines were either changed in place, or added or removed in one block
  */
 function changedLines(before, after) {
   const [old, now] = [before, after].map((text) => text.split(/\r?\n/));

@@ -23,27 +23,31 @@ const { addFile, hasOtherFiles, isNew, removeFile, specOf, systemsIn, vendored }
  * @typedef {object} Plan
  * @property {Edit[]} edits
  * @property {string[]} warnings what the user has to check or change by hand
- * @property {string[]} removed files in vendor/ that nothing names any more
- * @property {string} [added] the file that comes into vendor/
- * @property {string[]} systems that this file is for
- * @property {{section: string, range: string}[]} pins written by hand
+ * @property {string[]} removed the tarballs in vendor/ that are no longer referenced
+ * @property {string} [added] the tarball to copy to vendor/
+ * @property {string[]} systems the platforms that the tarball supports
+ * @property {{section: string, range: string}[]} pins the overrides that the user wrote
  */
 
 /**
- * The entries that an earlier override has left in lock files. They have to go: yarn would keep this package, whose
- * version is in the range of the helpers, and pnpm refuses a file that no override names.
+ * Match the lock file entries of an earlier override. They must be removed: yarn would keep this package, whose
+ * version satisfies the helpers' range, and pnpm rejects a tarball that no override references.
  */
 const IN_YARN_LOCK = new RegExp(`^"?${HELPERS}@.*\\n(?:[ \\t].*\\n)*\\n?`, 'gm');
 const IN_PNPM_LOCK = new RegExp(`^ {6}'${HELPERS}': .*@file:.*\\n`, 'gm');
 
-/** @param {string} dir @param {string} lockFile @returns {string | undefined} pnpm or yarn, unless the app is part of a workspace */
+/**
+ * @param {string} dir
+ * @param {string} lockFile
+ * @returns {string | undefined} pnpm or yarn, unless the app is part of a workspace
+ */
 const managerOf = (dir, lockFile = '') =>
   path.dirname(lockFile) === path.resolve(dir)
     ? /^(?:pnpm|yarn)/.exec(path.basename(lockFile))?.[0]
     : undefined;
 
 /**
- * The range before the swap, from the last commit.
+ * Reads the range from before the swap from the last commit.
  * @param {string} dir
  * @param {string} section
  * @returns {string}
@@ -73,7 +77,7 @@ function planChange(dir, { undo, spec, vendor }) {
   const entries = helperDependencies(manifest);
   if (entries.length === 0) {
     throw new CommandLineError(
-      `${file} does not depend on ${HELPERS}: there is nothing to swap. Name the folder of a jambonz app.`
+      `${file} does not depend on ${HELPERS}, so there is nothing to swap. Specify the folder of a jambonz app.`
     );
   }
   const warnings = undo ? [] : entries.flatMap(({ range }) => checkHelpersVersion(dir, range));
@@ -124,7 +128,10 @@ function editOf(dir, name, change) {
   return { file, texts: [text, change(text)] };
 }
 
-/** @param {string} dir @param {Plan} plan */
+/**
+ * @param {string} dir
+ * @param {Plan} plan
+ */
 function applyPlan(dir, { edits, removed, added }) {
   if (added) addFile(dir, added);
   for (const { file, texts } of edits) {

@@ -1,6 +1,6 @@
 'use strict';
 
-// The package as a file in the app's folder `vendor`.
+// Manages the tarball in the app's vendor/ folder.
 
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
@@ -11,12 +11,15 @@ const { OURS } = require('./names');
 const FOLDER = 'vendor';
 const PREFIX = `file:${FOLDER}/`;
 
-/** @param {string[]} args @returns {string} */
+/**
+ * @param {string[]} args
+ * @returns {string}
+ */
 const tar = (...args) => execFileSync('tar', args, { encoding: 'utf8', stdio: 'pipe' });
 
 /**
  * @param {string} file
- * @returns {string[]} the systems whose binaries are in it
+ * @returns {string[]} the platforms for which the tarball has an addon
  */
 function systemsIn(file) {
   let name;
@@ -25,52 +28,77 @@ function systemsIn(file) {
     ({ name } = JSON.parse(tar('-xzOf', file, 'package/package.json')));
     files = tar('-tzf', file);
   } catch {
-    const reason = fs.existsSync(file) ? 'it is not a package' : 'there is no such file';
+    const reason = fs.existsSync(file) ? 'it is not an npm package tarball' : 'there is no such file';
     throw new CommandLineError(`${file} cannot be used: ${reason}`);
   }
-  if (name !== OURS) throw new CommandLineError(`${file} is ${name}, and not ${OURS}`);
+  if (name !== OURS) throw new CommandLineError(`${file} contains ${name}, not ${OURS}`);
   const systems = [...files.matchAll(/^package\/redis-native\.(.+)\.node$/gm)].map(([, system]) => system);
   if (systems.length > 0) return systems;
   throw new CommandLineError(
-    `${file} has no binary in it. \`npm run pack:vendor\` in a checkout of ${OURS} makes one that has, as has each release.`
+    `${file} contains no native addon. Use the tarball of a release, or run \`npm run pack:vendor\` in a checkout of ${OURS}.`
   );
 }
 
-/** @param {string} file @returns {string} what package.json says instead of a version */
+/**
+ * @param {string} file
+ * @returns {string} the dependency specifier for package.json
+ */
 const specOf = (file) => PREFIX + path.basename(file);
 
-/** @param {string} dir of the app @param {string} spec @returns {string | undefined} the file, if it is in vendor/ */
+/**
+ * @param {string} dir of the app
+ * @param {string} spec
+ * @returns {string | undefined} the file, if it is in vendor/
+ */
 const vendored = (dir, spec) =>
   spec.startsWith(PREFIX) ? path.join(dir, spec.slice('file:'.length)) : undefined;
 
-/** @param {string} dir of the app @param {string} file @returns {string} its place in vendor/ */
+/**
+ * @param {string} dir of the app
+ * @param {string} file
+ * @returns {string} its path in vendor/
+ */
 const targetOf = (dir, file) => path.join(dir, FOLDER, path.basename(file));
 
-/** @param {string} dir of the app @param {string} file */
+/**
+ * @param {string} dir of the app
+ * @param {string} file
+ */
 function addFile(dir, file) {
   const target = targetOf(dir, file);
   fs.mkdirSync(path.dirname(target), { recursive: true });
   if (path.resolve(file) !== target) fs.copyFileSync(file, target);
 }
 
-/** @param {string} dir of the app @param {string} file @returns {boolean} whether it has to be copied */
+/**
+ * @param {string} dir of the app
+ * @param {string} file
+ * @returns {boolean} whether it has to be copied
+ */
 function isNew(dir, file) {
   const target = targetOf(dir, file);
   if (!fs.existsSync(target)) return true;
   if (fs.readFileSync(target).equals(fs.readFileSync(file))) return false;
   throw new CommandLineError(
-    `${target} has the same name and another content: package managers would keep the one that they know. Give the new file another name.`
+    `${target} already exists with different contents. Package managers would keep their cached copy, so the new tarball needs a different name.`
   );
 }
 
-/** Removes vendor/, too, if that leaves it empty. @param {string} file */
+/**
+ * Removes vendor/, too, if that leaves it empty.
+ * @param {string} file
+ */
 function removeFile(file) {
   fs.rmSync(file, { force: true });
   const folder = path.dirname(file);
   if (fs.existsSync(folder) && fs.readdirSync(folder).length === 0) fs.rmdirSync(folder);
 }
 
-/** @param {string} dir of the app @param {string} file @returns {boolean} whether git leaves it out, as `*.tgz` often does */
+/**
+ * @param {string} dir of the app
+ * @param {string} file
+ * @returns {boolean} whether git ignores the tarball, for example because of `*.tgz`
+ */
 function isIgnored(dir, file) {
   try {
     execFileSync('git', ['check-ignore', '--quiet', specOf(file).slice('file:'.length)], {
@@ -83,7 +111,11 @@ function isIgnored(dir, file) {
   }
 }
 
-/** @param {string} dir of the app @param {string[]} removed files @returns {boolean} whether others are in vendor/ */
+/**
+ * @param {string} dir of the app
+ * @param {string[]} removed files
+ * @returns {boolean} whether vendor/ contains any other files
+ */
 function hasOtherFiles(dir, removed) {
   const folder = path.join(dir, FOLDER);
   return (

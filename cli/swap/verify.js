@@ -7,25 +7,29 @@ const { findCopies } = require('./installed');
 const { HELPERS, OURS } = require('./names');
 const { packageManager } = require('./package-manager');
 
-/** @param {import('./installed').Copy} copy @param {string} root */
+/**
+ * @param {import('./installed').Copy} copy
+ * @param {string} root
+ */
 function line({ dir, name, version, ours, users }, root) {
   const place = path.relative(root, dir) || dir;
-  const by = users.length > 0 ? `required by ${users.join(', ')}` : 'required by nobody that says so';
+  const by =
+    users.length > 0 ? `required by ${users.join(', ')}` : 'not a declared dependency of any package';
   return `${ours ? 'ok     ' : 'FAILED '} ${place} is ${name} ${version}, ${by}`;
 }
 
 /** Advice if a package has its own copy. */
-const ADVICE = `Every copy has to be ${OURS}. Run the install command above. Where a package still brings its own copy,
-make it follow the app, in package.json:
+const ADVICE = `Every copy must be ${OURS}. If a package still has its own copy after the install,
+add an override to package.json:
   npm:  "overrides": { "${HELPERS}": "$${HELPERS}" }
-  yarn: "resolutions": { "${HELPERS}": the same as in "dependencies" }
+  yarn: "resolutions": { "${HELPERS}": <the value in "dependencies"> }
   older pnpm: "pnpm": { "overrides": { "${HELPERS}": "$${HELPERS}" } }
-and for pnpm 10 or newer, in pnpm-workspace.yaml:
-  overrides: { "${HELPERS}": the same as in "dependencies" }
-pnpm and yarn always need it where another package, such as @jambonz/speech-utils, asks for the helpers.`;
+or, for pnpm 10 and newer, to pnpm-workspace.yaml:
+  overrides: { "${HELPERS}": <the value in "dependencies"> }
+pnpm and yarn always need the override if another package, such as @jambonz/speech-utils, depends on the helpers.`;
 
 /**
- * Says whether every `require` of the helpers in the app gets this package.
+ * Prints whether every `require` of the helpers in the app resolves to this package.
  * @param {string} root
  * @returns {number} the exit code
  */

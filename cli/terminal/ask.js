@@ -6,21 +6,23 @@ const { paragraph } = require('./text');
 
 /**
  * @param {string} question
- * @param {{yes?: boolean}} options `yes`: what `--yes` says, and nobody is asked
+ * @param {{yes?: boolean}} options with `--yes`, the question is skipped
  * @returns {Promise<boolean>}
  */
 async function confirmed(question, { yes }) {
   if (yes) return true;
-  // Without a terminal, nobody could answer.
   if (!process.stdin.isTTY) {
-    throw new CommandLineError(`${question} There is no terminal to ask on: add --yes if you mean it.`);
+    throw new CommandLineError(`${question} There is no terminal to ask on: add --yes to proceed.`);
   }
   const agreed = /^y(?:es)?$/i.test((await readAnswer(`${paragraph(question)} [y/N] `)).trim());
   if (!agreed) process.stderr.write('Nothing was changed.\n');
   return agreed;
 }
 
-/** @param {string} prompt @returns {Promise<string>} empty after Ctrl-C and Ctrl-D, too */
+/**
+ * @param {string} prompt
+ * @returns {Promise<string>} the line that was typed; empty after Ctrl-C or Ctrl-D
+ */
 function readAnswer(prompt) {
   const terminal = readline.createInterface({ input: process.stdin, output: process.stderr });
   return new Promise((resolve) => {

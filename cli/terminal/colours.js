@@ -5,7 +5,7 @@ const CODES = { green: 32, yellow: 33, red: 31, bold: 1, dim: 2 };
 /** @typedef {Record<keyof typeof CODES, (text: string) => string>} Colours */
 
 /**
- * Without colours if the output is not a terminal.
+ * Returns functions that colour text, or leave it unchanged if the stream is not a terminal.
  * @param {{isTTY?: boolean}} stream
  * @param {NodeJS.ProcessEnv} [env]
  * @returns {Colours}

@@ -2,10 +2,10 @@
 
 const { escapeControlChars } = require('../../lib/escape-control-chars');
 
-/** Shorter steps are not shown. */
-const PATIENCE_MS = 500;
+/** Progress is shown only if the command takes longer than this. */
+const SHOW_AFTER_MS = 500;
 
-/** Shows the present step on standard error while somebody waits at a terminal, and wipes it out at the end. */
+/** Shows the current step on standard error if that is a terminal, and erases it at the end. */
 function startProgress() {
   const { stderr } = process;
   let step = '';
@@ -14,7 +14,7 @@ function startProgress() {
     isShown = true;
     stderr.write(`\r\u001b[K${escapeControlChars(`${step} ...`).slice(0, (stderr.columns || 80) - 1)}`);
   };
-  const timer = stderr.isTTY ? setTimeout(show, PATIENCE_MS) : undefined;
+  const timer = stderr.isTTY ? setTimeout(show, SHOW_AFTER_MS) : undefined;
   return {
     /** @param {string} now */
     tell(now) {

@@ -6,13 +6,16 @@ const { paragraph, visibleJson } = require('./text');
 /** @param {string} text */
 const write = (text) => process.stdout.write(`${text}\n`);
 
-/** @param {string} text for people; may contain the words of others @param {string} [head] see `paragraph` */
+/**
+ * @param {string} text is wrapped, and may contain untrusted text
+ * @param {string} [head] see `paragraph`
+ */
 const say = (text, head) => write(paragraph(text, head));
 
-/** @param {string[]} lines in which blanks and line breaks mean something: code, tables */
+/** @param {string[]} lines that are printed without wrapping, such as code or tables */
 const sayAsIs = (lines) => write(lines.map(escapeControlChars).join('\n'));
 
-/** @param {unknown} value for programs */
+/** @param {unknown} value */
 const sayJson = (value) => write(visibleJson(value));
 
 module.exports = { say, sayAsIs, sayJson, write };

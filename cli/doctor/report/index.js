@@ -31,20 +31,29 @@ const LEVELS = {
 
 const LABEL_WIDTH = 'WARNING  '.length;
 
-/** @param {string} text @param {import('../../shared/types').Level} level @param {Colours} colours @returns {string} */
+/**
+ * @param {string} text
+ * @param {import('../../shared/types').Level} level
+ * @param {Colours} colours
+ * @returns {string}
+ */
 function findingText(text, level, colours) {
   const { label, colour } = LEVELS[level];
   return paragraph(text, label.padEnd(LABEL_WIDTH)).replace(label, colours[colour](label));
 }
 
-/** @param {string} advice @param {Colours} colours @returns {string} */
+/**
+ * @param {string} advice
+ * @param {Colours} colours
+ * @returns {string}
+ */
 function adviceText(advice, colours) {
   const lines = paragraph(advice, `${' '.repeat(LABEL_WIDTH)}-> `).split('\n');
   return lines.map(colours.dim).join('\n');
 }
 
 /**
- * Findings with the same advice stand together above it, and those that differ in one name are one.
+ * Prints findings that share their advice as a group, and merges those that differ in only one word.
  * @param {Finding[]} findings
  * @param {Colours} colours
  * @returns {string[]}
@@ -63,10 +72,13 @@ function linesOf(findings, colours) {
   });
 }
 
-/** @param {Finding} finding @returns {boolean} it needs a remedy of its own */
+/**
+ * @param {Finding} finding
+ * @returns {boolean} whether the finding needs its own fix
+ */
 const isProblem = ({ level, consequence }) => level !== 'ok' && !consequence;
 
-/** Warnings about how a deployment was built. They were as true yesterday, so they are not why somebody asks today. */
+/** Warnings about the design of a deployment. They rarely explain a new problem, so they are listed last. */
 const DESIGN_WARNINGS = new Set(
   (
     'down-after-long down-after-short even-sentinels eviction min-replicas-tight no-password no-persistence ' +
@@ -76,7 +88,10 @@ const DESIGN_WARNINGS = new Set(
   ).split(' ')
 );
 
-/** @param {Finding} problem @returns {number} the lower, the likelier it is the cause of the trouble */
+/**
+ * @param {Finding} problem
+ * @returns {number} lower for findings that are more likely to be the cause of a problem
+ */
 function rank({ id, level, concerns }) {
   if (level === 'failure') return concerns === 'work' ? 0 : 1;
   return DESIGN_WARNINGS.has(id) ? 3 : 2;
@@ -85,12 +100,13 @@ function rank({ id, level, concerns }) {
 /** @param {Verdict} verdict */
 function verdictText({ works, survives }) {
   if (!works) return 'jambonz does not work with this Redis.';
-  if (survives === null) return 'jambonz works with this Redis. Without Sentinels, it stops when Redis does.';
+  if (survives === null)
+    return 'jambonz works with this Redis. Without Sentinels, Redis is a single point of failure.';
   return `jambonz works with this Redis, ${survives ? 'and would survive' : 'but would not survive'} a failover.`;
 }
 
 /**
- * @param {Finding[]} findings that were not shown before
+ * @param {Finding[]} findings that are not listed as problems
  * @param {Record<string, string>} variables
  * @param {Colours} colours
  * @returns {string[]}
@@ -109,7 +125,7 @@ function details(findings, variables, colours) {
 }
 
 /**
- * The answer, what stands in the way, each cause once, and everything else if it is asked for.
+ * Formats the verdict and the problems, and with `verbose` all other findings too.
  * @param {{findings: Finding[], variables: Record<string, string>, verdict: Verdict}} report
  * @param {Colours} colours
  * @param {{verbose?: boolean}} [options]
@@ -124,8 +140,8 @@ function toText({ findings, variables, verdict }, colours, { verbose } = {}) {
   lines.push(...migrationHint(verdict, findings).map((text) => paragraph(text)));
   const rest = findings.filter((finding) => !isProblem(finding));
   if (verbose) return [...lines, ...details(rest, variables, colours)].join('\n');
-  const well = rest.filter(({ level }) => level === 'ok').length;
-  if (well > 0) lines.push('', `${counted(well, 'check')} found nothing wrong; --verbose lists them.`);
+  const passed = rest.filter(({ level }) => level === 'ok').length;
+  if (passed > 0) lines.push('', `${counted(passed, 'check')} passed; --verbose lists them.`);
   return lines.join('\n');
 }
 

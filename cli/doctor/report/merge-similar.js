@@ -6,7 +6,7 @@
 /**
  * @param {Statement} statement
  * @param {string[]} words of another text
- * @returns {number | undefined} the only place in which they differ
+ * @returns {number | undefined} the index of the only word that differs
  */
 function difference({ words: own, at }, words) {
   if (own.length !== words.length) return undefined;
@@ -15,7 +15,7 @@ function difference({ words: own, at }, words) {
 }
 
 /**
- * Says once what holds for several servers or variables.
+ * Merges findings whose texts differ only in the name of a server or variable.
  * @param {Finding[]} findings
  * @returns {{text: string, level: import('../../shared/types').Level}[]}
  */
@@ -36,7 +36,7 @@ function mergeSimilar(findings) {
   }
   return statements.map(({ words, level, others }) => {
     const text = words.join(' ');
-    return { level, text: others.length > 0 ? `${text}. The same: ${others.join(', ')}` : text };
+    return { level, text: others.length > 0 ? `${text}. Also affected: ${others.join(', ')}` : text };
   });
 }
 

@@ -19,7 +19,7 @@ const CHECK_INTERVAL_MS = 10_000;
 /** @param {any} report of a failover */
 function failoverLines({ from, to, early, aborted, moments, commands }) {
   const outcome = aborted
-    ? `given up, ${from} stays`
+    ? `aborted, ${from} is still the master`
     : `${from} -> ${to}${early ? ', used before it was announced' : ''}`;
   const steps = moments.map((/** @type {any} */ { step, at, by }) => `${step} +${Math.round(at)} ms (${by})`);
   const counts = `${commands.held} waited, ${commands.retried} retried, ${commands.maybeExecuted} maybe executed, ${commands.expired} expired`;
@@ -31,7 +31,7 @@ function failoverLines({ from, to, early, aborted, moments, commands }) {
  * @param {Screen} screen
  */
 function showEvents(client, screen) {
-  // Reported once, because each attempt fails in the same way.
+  // A repeated error is printed only once, because every reconnect attempt fails in the same way.
   let lastError = '';
   client.on('node', (/** @type {string} */ node) => {
     lastError = '';
@@ -60,7 +60,7 @@ function showStatus(client, screen) {
       await client.withOptions({ deadline: STATUS_INTERVAL_MS }).ping();
       ping = `${rounded(performance.now() - start)} ms`;
     } catch {
-      ping = 'no answer';
+      ping = 'no reply';
     }
   };
   return setInterval(() => {
@@ -85,16 +85,16 @@ const toLine = ({ level, text, advice }) => `${level}: ${text}${advice ? ` -> ${
 function showChangedFindings(before, now, screen) {
   const [old, fresh] = [before, now].map(({ findings }) => findings.filter(isProblem).map(toLine));
   for (const line of fresh) if (!old.includes(line)) screen.event(line);
-  for (const line of old) if (!fresh.includes(line)) screen.event(`over: ${line}`);
+  for (const line of old) if (!fresh.includes(line)) screen.event(`resolved: ${line}`);
 }
 
 /**
- * Repeats the examination, with a pause in between.
+ * Repeats the checks at intervals until the signal is aborted.
  * @param {Report} first
  * @param {() => Promise<Report>} examine
  * @param {Screen} screen
  * @param {AbortSignal} signal
- * @returns {Promise<Report>} the last one
+ * @returns {Promise<Report>} the last report
  */
 async function keepExamining(first, examine, screen, signal) {
   let report = first;
@@ -110,19 +110,19 @@ async function keepExamining(first, examine, screen, signal) {
 /**
  * @param {Report} first
  * @param {() => Promise<Report>} examine
- * @returns {Promise<number>} exit code of the last examination
+ * @returns {Promise<number>} the exit code of the last report
  */
 async function run(first, examine) {
-  process.stdout.write(`${coloursFor(process.stdout).bold('Watching; Ctrl-C ends.')}\n`);
+  process.stdout.write(`${coloursFor(process.stdout).bold('Watching. Press Ctrl-C to stop.')}\n`);
   const screen = new Screen();
   const end = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort());
   const client = new Redis({ ...first.options });
   showEvents(client, screen);
-  // No event says whether writes are sent, held, or waiting for a connection.
+  // The state has no event of its own, so it is polled.
   const showState = () => screen.change('state', client.health().state);
   const timers = [setInterval(showState, STATE_INTERVAL_MS), showStatus(client, screen)];
-  // Sentinels may report something that is no address.
+  // Skip invalid addresses that a Sentinel has reported.
   const stops = first.facts.sentinels
     .filter(({ reach }) => reach.code !== 'ERR_REDIS_CONFIGURATION')
     .map(({ address }) => watchSentinel(address, first.options, screen));

@@ -18,7 +18,11 @@ class Screen {
     this.show(this.status);
   }
 
-  /** Shows a value unless it is the same as last time. @param {string} what @param {string} value */
+  /**
+   * Shows a value unless it is the same as last time.
+   * @param {string} what
+   * @param {string} value
+   */
   change(what, value) {
     if (this.known.get(what) !== value) this.event(`${what} ${value}`);
     this.known.set(what, value);

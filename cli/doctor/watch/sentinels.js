@@ -12,7 +12,7 @@ const COMMAND_TIMEOUT_MS = 1000;
 /**
  * @param {any} client
  * @param {string} name of the master
- * @returns {Promise<string>} what the Sentinel thinks of it at this moment
+ * @returns {Promise<string>} the state of the master according to this Sentinel
  */
 async function masterState(client, name) {
   try {
@@ -21,19 +21,19 @@ async function masterState(client, name) {
       client.call('sentinel', 'master', name).catch(() => [])
     ]);
     const { flags, 'failover-state': step, 'config-epoch': epoch } = toObject(reply);
-    const parts = [`names ${address?.join(':')}`, flags && `flags ${flags}`, epoch && `epoch ${epoch}`];
+    const parts = [`reports ${address?.join(':')}`, flags && `flags ${flags}`, epoch && `epoch ${epoch}`];
     return [...parts, step && `failover: ${step}`].filter(Boolean).join(', ');
   } catch (error) {
-    return `does not answer (${/** @type {any} */ (error).code})`;
+    return `does not reply (${/** @type {any} */ (error).code})`;
   }
 }
 
 /**
- * Shows each change in what a Sentinel reports: the phases of a failover.
+ * Prints each change in what a Sentinel reports, which shows the phases of a failover.
  * @param {string} address
  * @param {any} options of the app
  * @param {import('./screen').Screen} screen
- * @returns {() => void} ends it
+ * @returns {() => void} a function that stops watching
  */
 function watchSentinel(address, options, screen) {
   const client = new Redis({
@@ -45,7 +45,7 @@ function watchSentinel(address, options, screen) {
   client.on('error', () => {});
   let isAsking = false;
   const timer = setInterval(async () => {
-    // One question at a time, so that the answers arrive in order.
+    // Only one request is in flight, so that changes are printed in order.
     if (isAsking || client.status === 'connecting') return;
     isAsking = true;
     const now = await masterState(client, options.name);

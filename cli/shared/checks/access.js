@@ -11,24 +11,30 @@ const { ok, warning, appFailure } = findingsAbout('access');
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 
-/** @param {string} [name] which ACL WHOAMI may not have told */
+/** @param {string} [name] undefined if ACL WHOAMI is denied */
 const userText = (name) => (name ? `the user ${name}` : 'this user');
 
-/** The one command that a client cannot do without. */
+/** The only Sentinel command that a client requires. */
 const REQUIRED_COMMAND = 'SENTINEL GET-MASTER-ADDR-BY-NAME';
 
-/** @param {string} server @param {string[]} commands that only the doctor asks */
+/**
+ * @param {string} server
+ * @param {string[]} commands that only doctor sends
+ */
 const diagnosticsDeniedText = (server, commands) =>
-  `${server} denies ${commands.join(', ')}: no harm to the apps, but this report knows less`;
+  `${server} denies ${commands.join(', ')}: the apps are not affected, but this report is less complete`;
 
-/** @param {SentinelFacts} sentinel @returns {Finding[]} */
+/**
+ * @param {SentinelFacts} sentinel
+ * @returns {Finding[]}
+ */
 function checkSentinelAccess({ address, denied, subscribed }) {
   if (denied.includes(REQUIRED_COMMAND)) {
     return [
       appFailure(
         'sentinel-denies',
         `Sentinel ${address} denies ${REQUIRED_COMMAND}`,
-        `Allow its ACL user +sentinel|get-master-addr-by-name. A complete rule: ${DOCS}/operations.md`
+        `Add +sentinel|get-master-addr-by-name to the rule of its ACL user. For a complete rule, see ${DOCS}/operations.md`
       )
     ];
   }
@@ -37,8 +43,8 @@ function checkSentinelAccess({ address, denied, subscribed }) {
     findings.push(
       warning(
         'sentinel-polled',
-        `Sentinel ${address} does not let the client subscribe: each failover is noticed a second late`,
-        `Allow its ACL user +psubscribe and the channels &*. Until then, change the master with redis-native failover: ${DOCS}/operations.md#failover-without-a-lost-write`
+        `Sentinel ${address} denies subscriptions, so the client notices each failover up to a second late`,
+        `Add +psubscribe and &* to the rule of its ACL user. Until then, use redis-native failover to change the master: ${DOCS}/operations.md#failover-without-a-lost-write`
       )
     );
   }
@@ -47,15 +53,18 @@ function checkSentinelAccess({ address, denied, subscribed }) {
   return findings;
 }
 
-/** @param {import('../types').NodeFacts} node whose commands were tried @returns {Finding[]} */
+/**
+ * @param {import('../types').NodeFacts} node whose commands were tried
+ * @returns {Finding[]}
+ */
 function checkCommands({ address, user, denied, databaseDenied, keysDenied, failed, write }) {
   const findings = [];
   if (databaseDenied) {
     findings.push(
       appFailure(
         'database-denied',
-        `${address} denies ${userText(user)} the database that the apps use`,
-        'Allow database 0 in its ACL rule: db=0, or alldbs.'
+        `${address} denies ${userText(user)} access to the database that the apps use`,
+        "Add db=0 or alldbs to the user's ACL rule."
       )
     );
   }
@@ -63,8 +72,8 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, fail
     findings.push(
       appFailure(
         'commands-denied',
-        `${address} denies ${userText(user)} what the apps need: ${denied.join(', ')}`,
-        `Extend its ACL rule. A complete one: ${DOCS}/operations.md`
+        `${address} denies ${userText(user)} commands that the apps need: ${denied.join(', ')}`,
+        `Extend the user's ACL rule. For a complete rule, see ${DOCS}/operations.md`
       )
     );
   }
@@ -72,37 +81,43 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, fail
     findings.push(
       warning(
         'keys-denied',
-        `${address} denies ${userText(user)} keys that its ACL rule does not name, jambonz:doctor:* among them`,
-        'Allow ~* (all keys): the apps use keys of many names, and this report cannot try them all.'
+        `${address} restricts ${userText(user)} to certain keys, which do not include jambonz:doctor:*`,
+        'Allow ~* (all keys). The apps use many key prefixes, and doctor cannot test them all.'
       )
     );
   }
-  // If writes fail, there is another finding for that.
+  // A failed write has its own finding, `write-refused`.
   if (failed && write === 'OK') {
     findings.push(
       appFailure(
         'commands-failed',
-        `${address} does not execute what the apps need: ${failed.names.join(', ')} (${failed.message})`,
-        'Was it renamed (rename-command), or is a proxy between that does not know it? The apps need it under its own name.'
+        `${address} fails commands that the apps need: ${failed.names.join(', ')} (${failed.message})`,
+        'The apps need these commands under their standard names, and transactions on several keys. Check for rename-command in redis.conf, or for a proxy or sharded service that does not support them.'
       )
     );
   }
   return findings;
 }
 
-/** @param {import('../types').NodeFacts} node @returns {Finding[]} */
+/**
+ * @param {import('../types').NodeFacts} node
+ * @returns {Finding[]}
+ */
 function checkClientCommands({ address, user, deniedAtParting = [] }) {
   if (deniedAtParting.length === 0) return [];
   return [
     warning(
       'parting-denied',
-      `${address} denies ${userText(user)} ${deniedAtParting.join(' and ')}: commands that wait at the server when the master changes may fail with ERR_REDIS_MAYBE_EXECUTED`,
-      'Allow its ACL user +client|list +client|kill, by which the client finds out that they have not run.'
+      `${address} denies ${userText(user)} ${deniedAtParting.join(' and ')}: commands that are in flight when the master changes may fail with ERR_REDIS_MAYBE_EXECUTED`,
+      "Add +client|list +client|kill to the user's ACL rule. The client uses them to confirm that such commands were not executed."
     )
   ];
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkNodeAccess({ nodes, configuration }) {
   return nodes.flatMap((node) => {
     if (node.write === undefined || isCluster(node)) return [];
@@ -113,13 +128,16 @@ function checkNodeAccess({ nodes, configuration }) {
       ...findings,
       ok(
         'commands-allowed',
-        `${userText(node.user)} may execute every command of the apps on ${node.address}`
+        `${userText(node.user)} may run every command that the apps need on ${node.address}`
       )
     ];
   });
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkDiagnosticAccess({ nodes }) {
   return nodes
     .filter(({ unseen }) => unseen.length > 0)
@@ -129,7 +147,10 @@ function checkDiagnosticAccess({ nodes }) {
 /** @param {{address: string, reach: import('../types').Reach}} server */
 const isExposed = ({ address, reach }) => reach.ok && !isLoopback(fromText(address).host);
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkPasswords({ configuration, nodes, sentinels }) {
   const findings = [];
   const node = nodes.find(isExposed);
@@ -137,8 +158,8 @@ function checkPasswords({ configuration, nodes, sentinels }) {
     findings.push(
       warning(
         'no-password',
-        `${node.address} asks for no password`,
-        'Give it one (requirepass, or ACL users): whoever reaches the port can read and change every call.'
+        `${node.address} does not require a password`,
+        'Set requirepass or use ACL users. Anyone who can reach the port can read and change all call data.'
       )
     );
   }
@@ -147,19 +168,22 @@ function checkPasswords({ configuration, nodes, sentinels }) {
     findings.push(
       warning(
         'sentinel-no-password',
-        `Sentinel ${sentinel.address} asks for no password`,
-        'Give the Sentinels one (requirepass, and sentinel sentinel-pass): whoever reaches the port can move the master.'
+        `Sentinel ${sentinel.address} does not require a password`,
+        'Set requirepass and "sentinel sentinel-pass" on the Sentinels. Anyone who can reach the port can change the master.'
       )
     );
   }
   return findings;
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkAccess(facts) {
   const sentinels = facts.sentinels.filter(({ reach }) => reach.ok);
   const isSubscribed = sentinels.length > 0 && sentinels.every(({ subscribed }) => subscribed);
-  const text = 'subscriptions to all Sentinels are allowed: the client hears of a failover as it happens';
+  const text = 'all Sentinels allow subscriptions, so the client is notified of a failover immediately';
   return [
     ...(isSubscribed ? [ok('subscribed', text)] : []),
     ...sentinels.flatMap(checkSentinelAccess),

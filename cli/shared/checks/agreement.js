@@ -23,7 +23,7 @@ const SETTINGS = /** @type {const} */ ([
 /**
  * @param {SentinelFacts[]} sentinels
  * @param {(sentinel: SentinelFacts) => unknown} value
- * @returns {string} each value with who says so
+ * @returns {string} each value, with the Sentinels that report it
  */
 function valuesText(sentinels, value) {
   /** @type {Map<unknown, string[]>} */
@@ -34,29 +34,38 @@ function valuesText(sentinels, value) {
       sentinel.address
     ]);
   }
-  return [...addressesByValue].map(([what, who]) => `${what} (${who.join(', ')})`).join(' against ');
+  return [...addressesByValue].map(([what, who]) => `${what} (${who.join(', ')})`).join(' versus ');
 }
 
-/** @param {SentinelFacts[]} sentinels @param {(sentinel: SentinelFacts) => unknown} value */
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @param {(sentinel: SentinelFacts) => unknown} value
+ */
 const agree = (sentinels, value) => new Set(sentinels.map(value)).size <= 1;
 
-/** @param {SentinelFacts[]} monitoring @returns {Finding} */
+/**
+ * @param {SentinelFacts[]} monitoring
+ * @returns {Finding}
+ */
 function checkMaster(monitoring) {
   const named = (/** @type {SentinelFacts} */ { names }) => names;
   if (agree(monitoring, named))
-    return ok('sentinels-agree', `all Sentinels name the master ${monitoring[0].names}`);
-  const text = `the Sentinels name different masters: ${valuesText(monitoring, named)}`;
+    return ok('sentinels-agree', `all Sentinels report ${monitoring[0].names} as the master`);
+  const text = `the Sentinels report different masters: ${valuesText(monitoring, named)}`;
   if (isFailoverNear(monitoring)) {
     return warning('sentinels-disagree', text, FAILOVER_NEAR);
   }
   return appFailure(
     'sentinels-disagree',
     text,
-    'If one has the IP address and another the host name of the same server, set "sentinel announce-hostnames" alike on all. Otherwise one is cut off, or watches the wrong server: correct its "sentinel monitor" line.'
+    'If these are the IP address and the host name of the same server, use the same "sentinel announce-hostnames" setting on all Sentinels. Otherwise one Sentinel is partitioned or monitors the wrong server: check its network and its "sentinel monitor" line.'
   );
 }
 
-/** @param {SentinelFacts[]} monitoring @returns {Finding[]} */
+/**
+ * @param {SentinelFacts[]} monitoring
+ * @returns {Finding[]}
+ */
 function checkSettings(monitoring) {
   const detailed = monitoring.filter(({ master }) => master);
   return SETTINGS.flatMap(([field, name]) => {
@@ -66,13 +75,16 @@ function checkSettings(monitoring) {
       warning(
         'sentinel-settings-differ',
         `the Sentinels differ in ${name}: ${valuesText(detailed, value)}`,
-        'Any of them may lead a failover: give all the same settings (SENTINEL SET). If they know different servers, wait a minute and run this again.'
+        'Any Sentinel may lead a failover, so give them all the same settings with SENTINEL SET. If only the numbers of servers differ, run this command again in a minute.'
       )
     ];
   });
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkAgreement({ sentinels }) {
   const monitoring = sentinels.filter(({ names }) => names);
   if (monitoring.length < 2) return [];

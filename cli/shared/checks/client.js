@@ -3,6 +3,7 @@
 const { errorCodeUrl } = require('../docs');
 const { consequenceIf, findingsAbout } = require('../finding');
 const { messageWithCode } = require('../../../lib/errors');
+const { credentialVariables } = require('./settings');
 const { areAllUnreachable, rounded } = require('./connection-errors');
 
 const { ok, warning, appFailure, failoverFailure } = findingsAbout('time');
@@ -10,21 +11,21 @@ const { ok, warning, appFailure, failoverFailure } = findingsAbout('time');
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
 
-/** A call needs a few commands, one after the other. */
+/** Setting up a phone call takes several consecutive round trips. */
 const MAX_ROUND_TRIP_MS = 20;
 /** Expiry times are absolute, so a replica with a clock ahead deletes keys too early. */
 const MAX_CLOCK_OFFSET_MS = 2000;
 
 /**
  * @param {Facts} facts
- * @param {Finding[]} others about servers and configuration
+ * @param {Finding[]} others the findings about the servers and the configuration
  * @returns {Finding[]}
  */
-function checkClient({ client, sentinels }, others) {
+function checkClient({ client, sentinels, configuration }, others) {
   if (!client) return [];
   const { error } = client;
   if (error) {
-    // Whether running apps work is said by `no-sentinel`.
+    // The finding `no-sentinel` reports whether running apps still work.
     const hasNoSentinel = areAllUnreachable(sentinels);
     return [
       consequenceIf(
@@ -32,7 +33,7 @@ function checkClient({ client, sentinels }, others) {
         (hasNoSentinel ? failoverFailure : appFailure)(
           'client',
           `a client with these settings does not become ready: ${messageWithCode(error)}`,
-          `What ${error.code} means: ${errorCodeUrl(error.code)}`
+          `See ${errorCodeUrl(error.code)}`
         )
       )
     ];
@@ -42,13 +43,18 @@ function checkClient({ client, sentinels }, others) {
       'client',
       `a client with these settings is ready after ${rounded(client.readyAfter ?? 0)} ms, on ${client.node}`
     ),
-    ...(client.needless ?? []).map((message) =>
-      warning('password-not-needed', message, 'Give it that password (requirepass), or unset the variable.')
-    )
+    ...(client.needless ?? []).map((message) => {
+      const isSentinel = sentinels.some(({ address }) => message.includes(address));
+      const { password } = credentialVariables(configuration, isSentinel);
+      return warning('password-not-needed', message, `Set requirepass on that server, or unset ${password}.`);
+    })
   ];
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkRoundTrips({ nodes }) {
   const slow = nodes.filter(({ rtt = 0 }) => rtt > MAX_ROUND_TRIP_MS);
   if (slow.length === 0) return [];
@@ -57,7 +63,7 @@ function checkRoundTrips({ nodes }) {
     warning(
       'round-trip',
       `slow network: a round trip takes ${list}`,
-      'Every step of a call waits for it. Run Redis closer to the apps.'
+      'This delays every step of a phone call. Run Redis closer to the apps.'
     )
   ];
 }
@@ -69,7 +75,10 @@ function durationText(ms) {
   return days > 1 ? `${days} days` : `${seconds.toFixed(1)} s`;
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkClocks({ nodes, sentinels }) {
   const clocks = [...nodes, ...sentinels].flatMap(({ address, clockOffset }) =>
     clockOffset === undefined ? [] : [{ address, clockOffset }]
@@ -78,7 +87,7 @@ function checkClocks({ nodes, sentinels }) {
   const wrong = clocks.filter(({ clockOffset }) => Math.abs(clockOffset) > MAX_CLOCK_OFFSET_MS);
   if (wrong.length === 0) {
     const worst = Math.max(...clocks.map(({ clockOffset }) => Math.abs(clockOffset)));
-    return [ok('clock', `clocks differ from this machine's by ${rounded(worst)} ms at the most`)];
+    return [ok('clock', `the servers' clocks differ from this machine's by at most ${rounded(worst)} ms`)];
   }
   const list = wrong
     .map(
@@ -94,7 +103,7 @@ function checkClocks({ nodes, sentinels }) {
       isLocalClockWrong
         ? `this machine's clock is ${durationText(offsets[0])} ${offsets[0] < 0 ? 'ahead of' : 'behind'} that of all servers`
         : `clocks differ from this machine's: ${list}`,
-      'Run NTP on all. After a failover keys would expire that much too early or too late.'
+      'Run NTP on all machines. Otherwise keys expire too early or too late after a failover.'
     )
   ];
 }

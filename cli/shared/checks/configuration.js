@@ -11,8 +11,9 @@ const { ok, warning, appFailure } = findingsAbout('configuration');
 
 /** @type {Record<string, string>} */
 const LOGINS = {
-  login: ", with the apps' login of ./app.env",
-  rights: ', with the rights of the user app (its password is only tried in the folder of app.env)'
+  login: ", with the apps' credentials from ./app.env",
+  rights:
+    ', with the permissions of the user app (run doctor in the folder of app.env to test its password too)'
 };
 
 /** @param {ConfigurationFacts} facts */
@@ -25,42 +26,45 @@ function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variable
       `${counted(sentinels.length, 'Sentinel')}, master "${masterName}", ${encrypted}${LOGINS[appsUser ?? ''] ?? ''}`
     );
   }
-  const where = `one Redis at ${toText(/** @type {import('../types').Address} */ (node))}, ${encrypted}`;
+  const where = `standalone Redis at ${toText(/** @type {import('../types').Address} */ (node))}, ${encrypted}`;
   if (Object.keys(variables).length > 0) return ok('configuration', where);
   return warning(
     'nothing-configured',
     `no JAMBONES_REDIS_* variable is set: ${where}`,
-    'Run this with the environment of the app: --pid takes it from its process.'
+    "Run doctor with the environment of the app, or with --pid and the app's process id."
   );
 }
 
-/** @param {ConfigurationFacts} facts @returns {Finding[]} */
+/**
+ * @param {ConfigurationFacts} facts
+ * @returns {Finding[]}
+ */
 function checkAppsUser({ appsUser }) {
   if (appsUser === 'disabled')
     return [
       appFailure(
         'apps-user',
-        "the apps' user app is disabled",
-        'ACL SETUSER app on, on each node and in its redis.conf.'
+        'the ACL user app, which the apps use, is disabled',
+        'Run ACL SETUSER app on for each node, and enable the user in its redis.conf.'
       )
     ];
   if (appsUser !== 'untested') return [];
   return [
     warning(
       'apps-user',
-      "this is the operator's login: whether the apps' user works was not tested",
-      'Run this in the folder of app.env, in a shell without operator.env, or with --pid of an app.'
+      "doctor ran with the operator's credentials, so the apps' user was not tested",
+      "Run doctor in the folder of app.env, in a shell without operator.env, or with --pid and an app's process id."
     )
   ];
 }
 
-/** Variables that decide where and how an app logs in. */
+/** The variables that affect whether an app can connect. */
 const FOR_CONNECTING = /HOST|PORT|SENTINELS|MASTER_NAME|USERNAME|PASSWORD|TLS|NAT_MAP/;
 
 /**
  * @param {ConfigurationFacts} facts
- * @param {boolean} cannotConnect no app gets a connection
- * @returns {Finding[]} a failure for a misspelling that explains this
+ * @param {boolean} cannotConnect whether doctor's client failed to connect
+ * @returns {Finding[]} a misspelling is a failure if it explains the failed connection
  */
 function checkNames({ unknown, variables }, cannotConnect) {
   return unknown.map(({ variable, meant }) => {
@@ -77,31 +81,40 @@ function checkNames({ unknown, variables }, cannotConnect) {
   });
 }
 
-/** @param {ConfigurationFacts} facts @returns {Finding[]} */
+/**
+ * @param {ConfigurationFacts} facts
+ * @returns {Finding[]}
+ */
 function checkUnused({ unused, mode }) {
   if (unused.length === 0) return [];
   const because =
     mode === 'sentinel' ? 'JAMBONES_REDIS_SENTINELS is set' : 'JAMBONES_REDIS_SENTINELS is not set';
   const advice =
     mode === 'sentinel'
-      ? 'Remove them. With Sentinels, the data nodes take JAMBONES_REDIS_SENTINEL_PASSWORD.'
-      : 'Remove them, or set JAMBONES_REDIS_SENTINELS.';
-  return [warning('unused-variables', `${unused.join(', ')}: without effect, because ${because}`, advice)];
+      ? 'Remove these variables. With Sentinels, the password of the data nodes is in JAMBONES_REDIS_SENTINEL_PASSWORD or JAMBONES_REDIS_SENTINEL_PASSWORD_FILE.'
+      : 'Remove these variables, or set JAMBONES_REDIS_SENTINELS.';
+  return [warning('unused-variables', `${unused.join(', ')}: ignored, because ${because}`, advice)];
 }
 
-/** @param {ConfigurationFacts} facts @returns {Finding[]} */
+/**
+ * @param {ConfigurationFacts} facts
+ * @returns {Finding[]}
+ */
 function checkTlsSwitch({ tls, tlsFiles }) {
   if (tls || !tlsFiles) return [];
   return [
     warning(
       'tls-switched-off',
-      'JAMBONES_REDIS_TLS_* files are named, but ENABLE_JAMBONES_REDIS_TLS is off: everything goes in plain text',
-      'Set ENABLE_JAMBONES_REDIS_TLS=1, or remove the files.'
+      'JAMBONES_REDIS_TLS_* variables are set, but ENABLE_JAMBONES_REDIS_TLS is off: all traffic is in plain text',
+      'Set ENABLE_JAMBONES_REDIS_TLS=1, or remove these variables.'
     )
   ];
 }
 
-/** @param {import('../types').Facts} facts @returns {Finding[]} */
+/**
+ * @param {import('../types').Facts} facts
+ * @returns {Finding[]}
+ */
 function checkConfiguration({ configuration: facts, client }) {
   const problems = facts.problems.map(({ variable, message }) =>
     appFailure(

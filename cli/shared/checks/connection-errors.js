@@ -1,170 +1,162 @@
 'use strict';
 
+// Describes why a connection to a server failed, and what to do about it.
+
 const { fromText } = require('../address');
 const { DOCS, errorCodeUrl } = require('../docs');
 const { messageWithCode } = require('../../../lib/errors');
+const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = require('./settings');
 
 /** @typedef {import('../types').Reach} Reach */
-
-/** The variables for the credentials of nodes and of Sentinels. */
-const CREDENTIALS = {
-  standalone: { username: 'JAMBONES_REDIS_USERNAME', password: 'JAMBONES_REDIS_PASSWORD' },
-  sentinel: { username: 'JAMBONES_REDIS_SENTINEL_USERNAME', password: 'JAMBONES_REDIS_SENTINEL_PASSWORD' },
-  server: {
-    username: 'JAMBONES_REDIS_SENTINEL_SERVER_USERNAME',
-    password: 'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD'
-  }
-};
-
-/** Advice by error code. */
-const ADVICE = /** @type {Record<string, string>} */ ({
-  ECONNREFUSED: 'Nothing listens there: start the server, or correct the port, its `bind` or the firewall.',
-  ETIMEDOUT: 'No answer at all: look for a firewall, a wrong address, or a process that hangs.',
-  ENOTFOUND: 'The name cannot be resolved here: correct it, or the DNS of this machine.',
-  EAI_AGAIN: 'No name server answers here: see /etc/resolv.conf, or give an IP address.',
-  EHOSTUNREACH: 'There is no route to it from here.',
-  ERR_REDIS_CONFIGURATION:
-    'A Sentinel announces this, but it is no address: correct replica-announce-ip on the node, or sentinel announce-ip.',
-  ERR_REDIS_PROTOCOL: 'What answers is no Redis: correct the port.'
-});
-
-/** Advice for TLS errors that OpenSSL does not find, or that the server reports after the handshake. */
-const TLS_ADVICE = /** @type {Array<[RegExp, string]>} */ ([
-  [
-    /certificate ?required/i,
-    'It requires a client certificate: set JAMBONES_REDIS_TLS_CERT_FILE and _KEY_FILE.'
-  ],
-  [/CaUsedAsEndEntity/, 'Its certificate is an authority (CA:TRUE): issue one for the server, signed by it.'],
-  [/UnsupportedCertVersion/, 'Its certificate is of X.509 version 1: issue one of version 3.'],
-  [
-    /not valid for name/,
-    'Issue it with that name or IP address as subjectAltName, or set JAMBONES_REDIS_TLS_SERVERNAME to a name that it has. A CN only counts for a host name, and only if the certificate has no DNS name.'
-  ]
-]);
+/** @typedef {import('../types').ConfigurationFacts} ConfigurationFacts */
 
 /**
- * @param {string} message of the error
- * @param {boolean} isTlsFailure a finding about TLS says more
+ * @typedef {object} Context what else is known about a server that could not be used
+ * @property {string} address
+ * @property {ConfigurationFacts} configuration
+ * @property {boolean} isSentinel
+ * @property {boolean} speaksTls the connection was in plain text, but the server expects TLS
+ * @property {boolean} isTlsFailure a TLS finding describes the cause
+ * @property {string} [announcedBy] the directive that sets the address, if the Sentinels can reach the server
+ * @property {boolean} [isHostReached] a Sentinel on the same host replies, so the host is correct
  */
-function tlsAdvice(message, isTlsFailure) {
-  const [, advice] = TLS_ADVICE.find(([pattern]) => pattern.test(message)) ?? [];
-  if (advice) return advice;
-  return isTlsFailure
-    ? 'Under TLS stands which check failed.'
-    : `Which certificates are of use: ${DOCS}/operations.md`;
-}
 
-/**
- * @param {string} message of the error
- * @param {{username: string, password: string}} variables
- * @param {boolean} given a password is configured
- */
-function credentialAdvice(message, { username, password }, given) {
-  if (/NOPERM/.test(message))
-    return `Extend the rule of that ACL user. A complete one: ${DOCS}/operations.md`;
-  if (!given) return `It wants a password: set ${password}, and ${username} if it has ACL users.`;
-  if (/does not accept the login/.test(message)) {
-    return `It has no password, perhaps: unset ${password}, or give it one (requirepass).`;
-  }
-  return `Correct ${password}, or ${username} if it has ACL users.`;
-}
-
-/** The names are easily confused. */
-const WHOSE =
-  'Were two passwords exchanged? JAMBONES_REDIS_SENTINEL_PASSWORD is for the data nodes, JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD for the Sentinels.';
-
-/** Errors without an answer from the address, which may be wrong. */
+/** The codes of errors in which nothing replied, so the address itself may be wrong. */
 const UNREACHABLE_CODE = /^(?:ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)$/;
 
-/** @param {import('../types').SentinelFacts[]} sentinels @returns {boolean} none answers, not even with a refusal */
-const areAllUnreachable = (sentinels) =>
-  sentinels.length > 0 && sentinels.every(({ reach }) => UNREACHABLE_CODE.test(reach.code ?? ''));
+const FAILOVER_NEAR = 'A failover is in progress or about to start. Run this command again in 30 seconds.';
 
-/** @param {import('../types').ConnectionCount[]} holders */
-const connectionCountsText = (holders) =>
-  holders
-    .slice(0, 5)
-    .map(({ name, count }) => `${count} of ${name}`)
-    .join(', ');
+const PROXY_ADVICE =
+  'If a proxy, load balancer or service mesh sidecar listens on this address, check that it can reach Redis: it closes connections while its backend is down.';
 
-/** @param {string} directive with which a server announces its address */
-const announcing = (directive) =>
-  `Announce one that apps can reach (${directive}; behind Docker's bridge network the host's, and its port), or translate it (JAMBONES_REDIS_NAT_MAP, or option natMap).`;
-
-const END_SCRIPT =
-  'SCRIPT KILL ends the script. If it has written already, only SHUTDOWN NOSAVE and a new start do.';
-
-const FAILOVER_NEAR = 'A failover is under way, or near. Run this again in half a minute.';
-
-/**
- * @param {string} whom
- * @param {boolean} isFailoverNear
- * @returns {string} when SENTINEL RESET is of use
- */
-const resetAdvice = (whom, isFailoverNear) =>
-  isFailoverNear
-    ? 'No SENTINEL RESET now: it forgets the replicas, too, and the failover with them.'
-    : `If ${whom} is gone for good, SENTINEL RESET on each Sentinel forgets it.`;
+/** @type {Record<string, string>} */
+const ADVICE_BY_CODE = {
+  ECONNREFUSED:
+    'Nothing listens on this address: start the server, or correct the port, its `bind` setting or the firewall.',
+  ETIMEDOUT: 'The connection timed out. Check for a firewall, a wrong address or a hung process.',
+  ENOTFOUND: 'The host name cannot be resolved. Correct the name, or the DNS settings of this machine.',
+  EAI_AGAIN: 'No DNS server replies. Check /etc/resolv.conf, or use an IP address.',
+  EHOSTUNREACH: 'This machine has no route to the host. Check the address and the network.',
+  ECONNRESET: `The connection was accepted and then closed. ${PROXY_ADVICE} Otherwise, check the port and the log of Redis.`,
+  ERR_REDIS_CONFIGURATION:
+    'A Sentinel reports this invalid address. Correct replica-announce-ip on the node, or sentinel announce-ip.',
+  ERR_REDIS_PROTOCOL: 'The server on this port is not Redis. Correct the port.'
+};
 
 /**
- * @param {Reach} reach that failed
- * @param {object} about
- * @param {'standalone' | 'sentinel' | 'server'} about.credentials which variables count
- * @param {boolean} about.given a password is configured
- * @param {boolean} about.speaksTls
- * @param {boolean} about.isTlsFailure a finding about TLS says more
- * @param {string} [about.announcedBy] the directive with the address, if Sentinels reach the server all the same
- * @param {string} about.address
- * @param {boolean} [about.isHostReached] a Sentinel on the same host answers, so the address is right
+ * @param {string} message of the error
+ * @param {Context} context
  */
-function connectionAdvice({ code = '', message = '', dropped, holders }, about) {
-  const { address, credentials, given, speaksTls, isTlsFailure, announcedBy, isHostReached } = about;
+function tlsAdvice(message, { configuration, isTlsFailure }) {
+  if (/certificate ?required|client certificate/i.test(message))
+    return clientCertificateAdvice(configuration);
+  if (/not valid for name/.test(message)) return certificateNameAdvice(configuration);
+  return isTlsFailure
+    ? 'The TLS finding names the check that failed.'
+    : `Certificate requirements: ${DOCS}/operations.md`;
+}
+
+/**
+ * @param {string} message of the error
+ * @param {Context} context
+ */
+function credentialAdvice(message, { configuration, isSentinel }) {
+  if (/NOPERM/.test(message))
+    return `Extend the rule of that ACL user. For a complete rule, see ${DOCS}/operations.md`;
+  const { username, password } = credentialVariables(configuration, isSentinel);
+  const isConfigured = isSentinel ? configuration.sentinelPassword : configuration.password;
+  const source = password.endsWith('_FILE') ? `the password in the file that ${password} names` : password;
+  let advice = `Correct ${source}, or ${username} if the server has ACL users.`;
+  if (!isConfigured)
+    advice = `The server requires a password: set ${password}, and ${username} if it has ACL users.`;
+  else if (/no password|without any password/.test(message))
+    advice = `The server may have no password set: unset ${password}, or set requirepass on the server.`;
+  else if (!/WRONGPASS|NOAUTH|invalid password/.test(message))
+    advice = `The message above gives the server's reason. If it concerns the credentials, check ${source} and ${username}.`;
+  if (configuration.mode === 'standalone') return advice;
+  const [ofNodes, ofSentinels] = [false, true].map(
+    (flag) => credentialVariables(configuration, flag).password
+  );
+  return `${advice} Check that the passwords are not swapped: ${ofNodes} is for the data nodes, and ${ofSentinels} is for the Sentinels.`;
+}
+
+/** @param {Context} context */
+function enableTlsAdvice({ configuration }) {
+  // If TLS is on, only the connections to the Sentinels can be in plain text.
+  if (configuration.tls) return 'The server expects TLS: unset JAMBONES_REDIS_SENTINEL_TLS.';
+  return 'The server expects TLS: set ENABLE_JAMBONES_REDIS_TLS=1, and JAMBONES_REDIS_TLS_CA_FILE for a private CA.';
+}
+
+/** @param {Context} context */
+function announceAdvice({ announcedBy, configuration }) {
+  const mapping = configuration.variables.JAMBONES_REDIS_NAT_MAP
+    ? 'correct its entry in JAMBONES_REDIS_NAT_MAP'
+    : 'map the address with JAMBONES_REDIS_NAT_MAP or the option natMap';
+  return `Set ${announcedBy} to an address that the apps can reach (on a Docker bridge network, the host's address and published port), or ${mapping}.`;
+}
+
+/**
+ * @param {Reach} reach of a failed connection
+ * @param {Context} context
+ */
+function connectionAdvice({ code = '', message = '', dropped, holders }, context) {
+  const { address, speaksTls, announcedBy, isHostReached } = context;
   if (holders) {
-    return `Stop one app first, the one with the most connections: until then no command gets in. On the server, "ss -tn src :${fromText(address).port}" lists all of them. Then raise maxclients, and the limit of open files with it.`;
+    const advice = `Stop the app with the most connections first, because the server accepts no new ones. On the server, "ss -tn src :${fromText(address).port}" lists all connections. Then raise maxclients and the open file limit.`;
+    return /TLS/.test(message)
+      ? `${PROXY_ADVICE} Otherwise maxclients is the likely cause. ${advice}`
+      : advice;
   }
   if (dropped && (announcedBy || isHostReached)) {
-    const open = `Open TCP port ${fromText(dropped.to).port} for ${dropped.from}: in the server's firewall, its security group or network policy.`;
-    if (isHostReached || !announcedBy) return open;
-    return `${open} Or is the address one of the servers' private network? ${announcing(announcedBy)}`;
+    const open = `Open TCP port ${fromText(dropped.to).port} for ${dropped.from} in the server's firewall, security group or network policy.`;
+    if (isHostReached) return open;
+    return `${open} The address may also belong to the servers' private network. ${announceAdvice(context)}`;
   }
-  if (/does the server hang/.test(message)) {
-    return 'Its machine accepts connections, but the process does not answer: see its load, its log and its disk. If it stays so, restart it.';
+  if (code === 'ETIMEDOUT' && /\b(?:connected|hang|hung)\b/.test(message)) {
+    return 'The host accepts connections, but the process does not reply. Check its load, log and disk, and restart it if this persists. If the address belongs to a proxy or load balancer, check that it can reach Redis.';
   }
   if (announcedBy && UNREACHABLE_CODE.test(code) && !/TLS handshake/.test(message)) {
-    const wall = isHostReached ? 'a firewall rejects this machine, or ' : '';
-    return `It runs, and the Sentinels reach it: ${wall}the address that it announces leads nowhere from here. ${announcing(announcedBy)} If it has stopped at this very moment, run this again.`;
+    const firewall = isHostReached ? 'a firewall rejects this machine, or ' : '';
+    return `The Sentinels can reach the server, so ${firewall}its announced address is not reachable from here. ${announceAdvice(context)} If the server has just stopped, run this command again.`;
   }
-  if (speaksTls) {
-    const exception = credentials === 'server' ? ', and unset JAMBONES_REDIS_SENTINEL_TLS' : '';
-    return `It speaks TLS: set ENABLE_JAMBONES_REDIS_TLS=1 and JAMBONES_REDIS_TLS_CA_FILE${exception}.`;
-  }
-  if (code === 'ERR_REDIS_AUTH') {
-    const advice = credentialAdvice(message, CREDENTIALS[credentials], given);
-    return credentials === 'standalone' || /NOPERM/.test(message) ? advice : `${advice} ${WHOSE}`;
-  }
-  if (code === 'ERR_REDIS_TLS' || /TLS handshake/.test(message)) return tlsAdvice(message, isTlsFailure);
-  if (/\bBUSY\b/.test(message)) return END_SCRIPT;
-  if (/protected mode/.test(message)) {
-    return 'It lets other machines in only with a password: set requirepass on it, and the same for the apps.';
-  }
-  return ADVICE[code] ?? `What the code means: ${errorCodeUrl(code)}`;
+  if (speaksTls) return enableTlsAdvice(context);
+  if (code === 'ERR_REDIS_AUTH') return credentialAdvice(message, context);
+  if (code === 'ERR_REDIS_TLS' || /TLS handshake/.test(message)) return tlsAdvice(message, context);
+  if (/\bBUSY\b/.test(message))
+    return 'SCRIPT KILL stops the script. If the script has already written data, only SHUTDOWN NOSAVE and a restart stop it.';
+  if (/protected mode/.test(message))
+    return 'In protected mode, Redis accepts other hosts only with a password: set requirepass, and give the apps that password.';
+  return ADVICE_BY_CODE[code === 'EPIPE' ? 'ECONNRESET' : code] ?? `See ${errorCodeUrl(code)}`;
 }
+
+/**
+ * @param {import('../types').ConnectionCount[]} counts
+ * @returns {string} the five largest
+ */
+const connectionCountsText = (counts) =>
+  counts
+    .slice(0, 5)
+    .map(({ name, count }) => `${count} from ${name}`)
+    .join(', ');
 
 /**
  * @param {string} address
- * @param {Reach} reach that failed
- * @param {string[]} speaksTls addresses of servers that were dialled without TLS
+ * @param {Reach} reach of a failed connection
+ * @param {string[]} speaksTls the addresses of servers that expect TLS, but were contacted in plain text
  */
 function connectionErrorText(address, { message = '', code, dropped, holders }, speaksTls) {
   if (holders) {
     const cause = /TLS/.test(message)
-      ? 'it closes new connections at once, as a server with TLS does when maxclients is reached'
+      ? 'it closes new connections before the TLS handshake, which happens behind a proxy without a backend or when maxclients is reached'
       : 'maxclients is reached';
     const seen = holders.length > 0 ? connectionCountsText(holders) : 'none';
-    return `${cause}. Connections that this machine sees: ${seen}`;
+    return `${cause}. Connections visible from this machine: ${seen}`;
   }
-  if (dropped) return `packets from ${dropped.from} get no answer, and no refusal (${code})`;
+  if (dropped) return `packets from ${dropped.from} are dropped, or the host is down (${code})`;
   if (speaksTls.includes(address)) return 'it expects TLS';
+  // The client's message suggests TLS, which doctor has already tried.
+  if (code === 'ECONNRESET' && !/handshake/.test(message))
+    return `it closes the connection without a reply (${code})`;
   const reason = message
     .replace(`${address}: `, '')
     .replace(` ${address}`, '')
@@ -172,16 +164,33 @@ function connectionErrorText(address, { message = '', code, dropped, holders }, 
   return messageWithCode({ message: reason, code });
 }
 
+/**
+ * @param {import('../types').SentinelFacts[]} sentinels
+ * @returns {boolean} whether no Sentinel replies, not even with an error
+ */
+const areAllUnreachable = (sentinels) =>
+  sentinels.length > 0 && sentinels.every(({ reach }) => UNREACHABLE_CODE.test(reach.code ?? ''));
+
+/**
+ * @param {string} subject the server that may be gone
+ * @param {boolean} isFailoverNear
+ */
+const resetAdvice = (subject, isFailoverNear) =>
+  isFailoverNear
+    ? 'Do not run SENTINEL RESET now: it would also discard the list of replicas and abort the failover.'
+    : `If ${subject} was removed permanently, run SENTINEL RESET on each Sentinel.`;
+
 /** @param {number} ms */
 const rounded = (ms) => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
 
 module.exports = {
   FAILOVER_NEAR,
+  PROXY_ADVICE,
   UNREACHABLE_CODE,
   areAllUnreachable,
-  resetAdvice,
-  connectionCountsText,
   connectionAdvice,
+  connectionCountsText,
   connectionErrorText,
+  resetAdvice,
   rounded
 };

@@ -17,15 +17,19 @@ const LONG_DOWN_AFTER_MS = 10_000;
 /** With a shorter time, a busy machine, a fork or the promotion itself looks like a failure. */
 const SHORT_DOWN_AFTER_MS = 1000;
 
-/** @param {SentinelFacts[]} sentinels @param {SentinelFacts[]} monitoring @returns {Finding} */
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @param {SentinelFacts[]} monitoring
+ * @returns {Finding}
+ */
 function checkMajority(sentinels, monitoring) {
   const { reachable, all, quorum, majority, needed } = majorityOf(sentinels);
-  const seen = `${reachable} of ${counted(all, 'Sentinel')} can be reached, ${needed} must agree to a failover (quorum ${quorum}, majority ${majority})`;
+  const seen = `${reachable} of ${counted(all, 'Sentinel')} can be reached, and a failover needs ${needed} (quorum ${quorum}, majority ${majority})`;
   if (quorum > all) {
     return failoverFailure(
       'quorum-too-large',
-      `${seen}: there are not that many`,
-      `Lower the quorum on each of them: SENTINEL SET <name> quorum ${majority}.`
+      `${seen}: the quorum is larger than the number of Sentinels`,
+      `Lower the quorum on each Sentinel: SENTINEL SET <name> quorum ${majority}.`
     );
   }
   if (reachable < needed) {
@@ -34,7 +38,7 @@ function checkMajority(sentinels, monitoring) {
       failoverFailure(
         'no-majority',
         seen,
-        `Bring the missing Sentinels back. ${resetAdvice('one', isFailoverNear(sentinels))}`
+        `Restore the missing Sentinels. ${resetAdvice('one', isFailoverNear(sentinels))}`
       )
     );
   }
@@ -49,14 +53,18 @@ function checkMajority(sentinels, monitoring) {
   return ok('majority', seen);
 }
 
-/** @param {SentinelFacts[]} monitoring @param {number} all @returns {Finding[]} */
+/**
+ * @param {SentinelFacts[]} monitoring
+ * @param {number} all
+ * @returns {Finding[]}
+ */
 function checkSentinelCount(monitoring, all) {
   if (all < 3) {
     return [
       warning(
         'too-few-sentinels',
-        `${counted(all, 'Sentinel')}: when one is lost, the rest cannot agree to a failover`,
-        'Run three, on three machines.'
+        `only ${counted(all, 'Sentinel')}: if one fails, no majority is left for a failover`,
+        'Run three Sentinels on three machines.'
       )
     ];
   }
@@ -64,8 +72,8 @@ function checkSentinelCount(monitoring, all) {
     return [
       warning(
         'even-sentinels',
-        `${all} Sentinels survive the loss of ${Math.floor((all - 1) / 2)}, as ${all - 1} would`,
-        'Run an odd number: the even one only adds a machine that can fail.'
+        `${all} Sentinels tolerate the loss of ${Math.floor((all - 1) / 2)}, no more than ${all - 1} would`,
+        'Run an odd number of Sentinels.'
       )
     ];
   }
@@ -73,14 +81,17 @@ function checkSentinelCount(monitoring, all) {
     ? [
         warning(
           'quorum-of-one',
-          'quorum 1: one Sentinel with a bad network can declare the master dead',
+          'quorum 1: a single Sentinel with a network problem can start a failover',
           'Set the quorum to 2.'
         )
       ]
     : [];
 }
 
-/** @param {SentinelFacts[]} sentinels @returns {Finding[]} */
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @returns {Finding[]}
+ */
 function checkSentinelHosts(sentinels) {
   const hosts = sentinels.filter(isSentinel).map(({ address }) => fromText(address).host);
   const shared = hosts.filter((host, i) => !isLoopback(host) && hosts.indexOf(host) !== i);
@@ -89,12 +100,15 @@ function checkSentinelHosts(sentinels) {
     warning(
       'sentinels-share-a-host',
       `several Sentinels run on ${[...new Set(shared)].join(', ')}`,
-      'They would fail together: run each on its own machine (in Kubernetes: an anti-affinity rule).'
+      'These Sentinels would fail together. Run each on its own machine (in Kubernetes, use an anti-affinity rule).'
     )
   ];
 }
 
-/** @param {SentinelFacts[]} monitoring @returns {Finding[]} */
+/**
+ * @param {SentinelFacts[]} monitoring
+ * @returns {Finding[]}
+ */
 function checkDownAfter(monitoring) {
   const [downAfter] = monitoring.flatMap(({ master }) => (master ? [master.downAfter] : []));
   if (downAfter === undefined) return [];
@@ -103,7 +117,7 @@ function checkDownAfter(monitoring) {
       warning(
         'down-after-long',
         `down-after-milliseconds ${downAfter}: calls fail for ${downAfter / 1000} s before a failover begins`,
-        'SENTINEL SET <name> down-after-milliseconds 3000 on each Sentinel, and in sentinel.conf.'
+        'Run SENTINEL SET <name> down-after-milliseconds 3000 on each Sentinel, and set the same value in sentinel.conf.'
       )
     ];
   }
@@ -111,15 +125,19 @@ function checkDownAfter(monitoring) {
     return [
       warning(
         'down-after-short',
-        `down-after-milliseconds ${downAfter}: a short pause of the server causes a failover, also during a planned one, which then loses writes`,
-        'SENTINEL SET <name> down-after-milliseconds 3000 on each Sentinel, and in sentinel.conf; 1000 is the least.'
+        `down-after-milliseconds ${downAfter}: a short stall of the master causes a failover, and can make a planned failover lose writes`,
+        'Run SENTINEL SET <name> down-after-milliseconds 3000 on each Sentinel, and set the same value in sentinel.conf. Do not go below 1000.'
       )
     ];
   }
   return [];
 }
 
-/** @param {SentinelFacts[]} monitoring @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {SentinelFacts[]} monitoring
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkCandidates(monitoring, facts) {
   const [best] = monitoring.toSorted((a, b) => (b.replicas?.length ?? -1) - (a.replicas?.length ?? -1));
   if (!best.replicas) return [];
@@ -130,7 +148,7 @@ function checkCandidates(monitoring, facts) {
   const lost = ready.filter((replica) => !isCandidate(replica));
   if (ready.length === 0 && best.replicas.length > 0) {
     const text = 'no replica can be promoted until one has loaded its data';
-    return [consequenceIf(true, failoverFailure('no-candidate', text, 'Wait.'))];
+    return [consequenceIf(true, failoverFailure('no-candidate', text, 'Wait until loading has finished.'))];
   }
   const reasons = lost.map((replica) => `${replica.address} ${obstacle(replica, facts)[0]}`).join('; ');
   const remedies = [...new Set(lost.map((replica) => obstacle(replica, facts)[1]))].join(' ');
@@ -161,26 +179,33 @@ function obstacle(replica, { nodes, sentinels }) {
   const node = nodes.find(({ address }) => address === replica.address);
   if (isLost(replica) && node?.reach.ok) {
     return [
-      'runs, but the Sentinels cannot reach it or log in to it',
-      'If this lasts, correct "sentinel auth-pass" and "sentinel auth-user" in each sentinel.conf, TLS, or the firewall between the servers.'
+      'is running, but the Sentinels cannot reach it or authenticate to it',
+      'If this persists, check "sentinel auth-pass", "sentinel auth-user" and the TLS settings in each sentinel.conf, and the firewall between the servers.'
     ];
   }
-  if (isLost(replica)) return ['is down', `Start it. ${resetAdvice('it', isFailoverNear(sentinels))}`];
+  if (isLost(replica))
+    return ['is down', `Start the replica. ${resetAdvice('it', isFailoverNear(sentinels))}`];
   if (replica.priority === 0)
-    return ['has replica-priority 0', 'If it may become the master, CONFIG SET replica-priority 100.'];
-  if (node?.role === 'master') return ['still takes itself for a master', FAILOVER_NEAR];
+    return [
+      'has replica-priority 0',
+      'To allow its promotion, run CONFIG SET replica-priority 100 on the replica.'
+    ];
+  if (node?.role === 'master') return ['still reports role master', FAILOVER_NEAR];
   return [
-    'has no link to its master',
-    'It runs, but does not follow the master: its log says why (masteruser, masterauth, TLS).'
+    'is not connected to its master',
+    'The replica is running but not replicating. Check its log, masteruser, masterauth and the TLS settings.'
   ];
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkFailoverReadiness(facts) {
   const { configuration, sentinels } = facts;
   if (configuration.mode === 'standalone') {
     if (!configuration.node) return [];
-    return [ok('standalone', 'one Redis without Sentinels: no failover, so jambonz fails with it')];
+    return [ok('standalone', 'no Sentinels and no failover: this Redis is a single point of failure')];
   }
   const monitoring = sentinels.filter(({ names }) => names);
   if (monitoring.length === 0) return [];

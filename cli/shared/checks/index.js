@@ -16,7 +16,7 @@ const { checkTls } = require('./tls');
 
 /**
  * @param {Facts} facts
- * @returns {Finding[]} pure: the same facts always get the same findings
+ * @returns {Finding[]} the findings, which depend only on the facts
  */
 function runChecks(facts) {
   const findings = [
@@ -33,17 +33,20 @@ function runChecks(facts) {
   return withMigration(facts, findings);
 }
 
-/** @param {Finding[]} findings @returns {0 | 1 | 2} the worst of them */
+/**
+ * @param {Finding[]} findings
+ * @returns {0 | 1 | 2} the exit code for the most severe finding
+ */
 function exitCode(findings) {
   if (findings.some(({ level }) => level === 'failure')) return 2;
   return findings.some(({ level }) => level === 'warning') ? 1 : 0;
 }
 
 /**
- * The answers to the two main questions: does it work, and does it survive a failure?
+ * Decides whether jambonz works, and whether it would survive a failover.
  * @param {Facts} facts
  * @param {Finding[]} findings
- * @returns {{works: boolean, survives: boolean | null}} null: there is nothing to fail over to, by configuration
+ * @returns {{works: boolean, survives: boolean | null}} `survives` is null without Sentinels
  */
 function verdict({ configuration }, findings) {
   const works = !findings.some(({ concerns }) => concerns === 'work');

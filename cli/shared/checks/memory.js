@@ -12,12 +12,15 @@ const NEARLY_FULL_RATIO = 0.8;
 const MEGABYTE = 1024 * 1024;
 
 const EVICTION_ADVICE =
-  'Calls, registrations and the audio of text-to-speech share this Redis: use maxmemory-policy noeviction with room to spare, and shorten JAMBONES_TTS_CACHE_DURATION_MINS if the audio takes too much.';
+  'Calls, registrations and cached text-to-speech audio share this Redis. Use maxmemory-policy noeviction with enough free memory, and lower JAMBONES_TTS_CACHE_DURATION_MINS if the audio cache is too large.';
 
 /** @param {number} bytes */
 const megabytes = (bytes) => `${Math.round(bytes / MEGABYTE)} MB`;
 
-/** @param {NodeFacts} node @returns {Finding[]} */
+/**
+ * @param {NodeFacts} node
+ * @returns {Finding[]}
+ */
 function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0, write }) {
   if (policy === undefined || maxmemory === undefined) return [];
   const limit = maxmemory > 0 ? `maxmemory ${megabytes(maxmemory)}, ${policy}` : `no maxmemory, ${policy}`;
@@ -25,7 +28,7 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
     return [
       warning(
         'keys-evicted',
-        `${address} has evicted ${evicted} keys since its start (${limit}), perhaps also active calls`,
+        `${address} has evicted ${evicted} keys since it started (${limit}), which may include active calls`,
         EVICTION_ADVICE
       )
     ];
@@ -45,13 +48,13 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
         Boolean(write?.startsWith('OOM')),
         warning(
           'memory-nearly-full',
-          `${address} uses ${megabytes(usedMemory)} of ${megabytes(maxmemory)}; when it is full, writes are refused`,
+          `${address} uses ${megabytes(usedMemory)} of ${megabytes(maxmemory)}, and will reject writes when memory is full`,
           'Raise maxmemory.'
         )
       )
     ];
   }
-  return [ok('eviction', `${address} evicts nothing (${limit}, ${megabytes(usedMemory)} in use)`)];
+  return [ok('eviction', `${address} does not evict keys (${limit}, ${megabytes(usedMemory)} in use)`)];
 }
 
 /**
@@ -65,25 +68,25 @@ function checkPersistence({ address, snapshots, appendOnly }, { configuration })
   if (snapshots === undefined || appendOnly === undefined) return [];
   if (snapshots || appendOnly) {
     return [
-      ok(
-        'persistence',
-        `${address} keeps its data on disk (${appendOnly ? 'append-only file' : 'snapshots'})`
-      )
+      ok('persistence', `${address} persists its data (${appendOnly ? 'append-only file' : 'snapshots'})`)
     ];
   }
   if (configuration.mode === 'standalone') {
-    return [ok('persistence', `${address} keeps nothing on disk: a restart forgets all calls`)];
+    return [ok('persistence', `${address} has no persistence: a restart loses all call data`)];
   }
   return [
     warning(
       'no-persistence',
-      `${address} saves nothing to disk: if it restarts before Sentinels notice, it is an empty master, and the replicas delete their data, too`,
-      'Set appendonly yes or save 300 1 on every node, or keep the service manager from restarting it within down-after-milliseconds.'
+      `${address} has no persistence: if it restarts before the Sentinels fail over, it comes back as an empty master, and the replicas delete their data too`,
+      'Set "appendonly yes" or "save 300 1" on every node, or delay automatic restarts for longer than down-after-milliseconds.'
     )
   ];
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkMemory(facts) {
   const seen = facts.nodes.filter(({ reach, role }) => reach.ok && role !== 'sentinel');
   const masters = seen.filter(({ role }) => role === 'master');
@@ -97,7 +100,10 @@ function checkMemory(facts) {
   ]);
 }
 
-/** @param {NodeFacts} a @param {NodeFacts} b */
+/**
+ * @param {NodeFacts} a
+ * @param {NodeFacts} b
+ */
 const differs = (a, b) =>
   a.policy !== b.policy ||
   a.maxmemory !== b.maxmemory ||

@@ -10,23 +10,27 @@ const { warning, failoverFailure } = findingsAbout('failover');
 /** @typedef {import('../collect/migration').MigrationFacts} MigrationFacts */
 /**
  * @typedef {{state: string, next: string, blocks?: boolean, explains?: string[]}} Stage
- *   `blocks`: there can be no failover; `explains`: ids of the findings that the next step ends
+ *   `blocks`: no failover is possible at this stage; `explains`: the ids of findings that the next step resolves
  */
 
 /**
  * @param {{works: boolean, survives: boolean | null}} verdict
  * @param {Finding[]} findings
- * @returns {string[]} lines for the report on one Redis that works
+ * @returns {string[]} a link to the migration guide, if a standalone Redis works
  */
 const migrationHint = ({ works, survives }, findings) =>
   works && survives === null && !findings.some(({ id }) => id === 'move-unfinished')
-    ? ['', `From one Redis to three, while calls go on: ${PAGE}`]
+    ? ['', `To migrate from one Redis to three without downtime, see ${PAGE}`]
     : [];
 
-/** @param {Facts} facts @param {MigrationFacts} move @returns {Stage} while the old Redis is the master */
+/**
+ * @param {Facts} facts
+ * @param {MigrationFacts} move
+ * @returns {Stage} while the old Redis is the master
+ */
 function beforeFailover({ sentinels, nodes }, { from, left }) {
   const replicas = sentinels.flatMap((sentinel) => sentinel.replicas ?? []);
-  // Until a Sentinel has heard from a replica, it assumes the usual priority.
+  // A Sentinel assumes the default priority until it has read a replica's INFO.
   if (left.length === 0 && replicas.some(({ priority, link }) => priority > 0 && link === 'ok')) {
     return {
       state: `the old Redis ${from} is still the master`,
@@ -40,29 +44,36 @@ function beforeFailover({ sentinels, nodes }, { from, left }) {
     'no-persistence',
     'sentinel-settings-differ'
   ];
-  /** @param {string} state @param {string} next */
+  /**
+   * @param {string} state
+   * @param {string} next
+   */
   const locked = (state, next) => ({ state, next, blocks: true, explains });
   const copies = nodes.filter(({ link }) => link === 'up').length;
   if (copies < sentinels.length) {
     return locked(
       `${copies} of ${sentinels.length} new nodes have the data of ${from}`,
-      'wait, and ask again. If this stays so, the log of a new node says why'
+      'wait and run doctor again. If nothing changes, read the log of a new node'
     );
   }
   if (left.length === 0)
     return locked('all apps have the new variables, but failovers are still off', 'redis-native move lock');
   return locked(
     `${from} is still used with the old variables by ${left.join(', ')}`,
-    'give these apps app.env. On their host, sudo ss -tnp names the process of a port'
+    'give these apps the variables of app.env. To find the process of a port, run sudo ss -tnp on its host'
   );
 }
 
-/** @param {Facts} facts @param {string} from @returns {Stage} */
+/**
+ * @param {Facts} facts
+ * @param {string} from
+ * @returns {Stage}
+ */
 function afterFailover({ nodes }, from) {
   if (nodes.find(({ address }) => address === from)?.reach.ok) {
     return {
       state: `the old Redis ${from} is only a replica now`,
-      next: 'stop it for good, then redis-native move forget'
+      next: 'stop it permanently, then run redis-native move forget'
     };
   }
   const others = nodes.filter(({ address }) => address !== from);
@@ -71,13 +82,18 @@ function afterFailover({ nodes }, from) {
   return { state: `the old Redis ${from} is gone`, next: 'redis-native move forget', explains };
 }
 
-/** @param {Facts} facts @param {import('../types').NodeFacts} master @param {MigrationFacts} move @returns {Stage} */
+/**
+ * @param {Facts} facts
+ * @param {import('../types').NodeFacts} master
+ * @param {MigrationFacts} move
+ * @returns {Stage}
+ */
 function stageOf(facts, { address, replicas = [] }, move) {
   const { from, left } = move;
   if (facts.configuration.mode === 'standalone') {
     const explains = ['no-password'];
     return replicas.length === 0
-      ? { state: 'no new node follows this Redis yet', next: './servers.sh install', explains }
+      ? { state: 'no new node replicates this Redis yet', next: './servers.sh install', explains }
       : { state: 'these are the old variables', next: 'give this app app.env', explains };
   }
   if (from) return from === address ? beforeFailover(facts, move) : afterFailover(facts, from);
@@ -87,7 +103,7 @@ function stageOf(facts, { address, replicas = [] }, move) {
 }
 
 /**
- * Half way from one Redis to three, the next step stands in the place of the faults that it will end.
+ * During a migration, reports the next step instead of the problems that this step will resolve.
  * @param {Facts} facts
  * @param {Finding[]} findings
  * @returns {Finding[]}
@@ -96,7 +112,7 @@ function withMigration(facts, findings) {
   const master = facts.nodes.find(({ move }) => move);
   if (!master?.move) return findings;
   const { state, next, blocks, explains = [] } = stageOf(facts, master, master.move);
-  const [text, advice] = [`on the way to three servers: ${state}`, `Next: ${next}. See ${PAGE}`];
+  const [text, advice] = [`migration in progress: ${state}`, `Next: ${next}. See ${PAGE}`];
   return [
     blocks ? failoverFailure('move-unfinished', text, advice) : warning('move-unfinished', text, advice),
     ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))

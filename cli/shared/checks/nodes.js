@@ -19,6 +19,7 @@ const {
   connectionErrorText,
   rounded
 } = require('./connection-errors');
+const { portVariable } = require('./settings');
 const { hasTlsFailure } = require('./tls');
 
 const { ok, warning, appFailure, failoverFailure } = findingsAbout('nodes');
@@ -45,19 +46,19 @@ function unreachable(node, facts) {
   const advice = connectionAdvice(reach, {
     address,
     isHostReached: isUp && sentinels.some((one) => one.reach.ok && fromText(one.address).host === host),
-    credentials: configuration.mode,
-    given: configuration.password,
+    configuration,
+    isSentinel: false,
     speaksTls: speaksTls.includes(address),
     isTlsFailure,
     announcedBy: isUp ? 'replica-announce-ip' : undefined
   });
   let cause = connectionErrorText(address, reach, speaksTls);
   if (isUp && reach.dropped)
-    cause = `a firewall seems to drop packets from ${reach.dropped.from} to its port ${port}. The Sentinels answer, and reach it; the port neither answers nor refuses`;
+    cause = `a firewall seems to drop packets from ${reach.dropped.from} to its port ${port}: connections time out, although the Sentinels can reach it`;
   else if (isUp && UNREACHABLE_CODE.test(reach.code ?? ''))
-    cause += '; the Sentinels announce this address, and reach it';
+    cause += '; the Sentinels report this address and can reach it';
   else if (expected === 'master' && sentinels.some(({ master }) => master && isLost(master)))
-    cause += '; Sentinels do not reach it either';
+    cause += '; the Sentinels cannot reach it either';
   const text = `${expected === 'any' ? '' : `${expected} `}${address} cannot be used: ${cause}`;
   if (expected === 'replica')
     return consequenceIf(isTlsFailure, unreachableReplica(node, facts, text, advice));
@@ -68,14 +69,20 @@ function unreachable(node, facts) {
   );
 }
 
-/** @param {NodeFacts} node @param {Facts} facts @param {string} text @param {string} advice @returns {Finding} */
+/**
+ * @param {NodeFacts} node
+ * @param {Facts} facts
+ * @param {string} text
+ * @param {string} advice
+ * @returns {Finding}
+ */
 function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advice) {
   if (reach.code === 'ERR_REDIS_AUTH') {
     return consequenceIf(
       nodes.some((node) => node.expected === 'master' && node.reach.code === 'ERR_REDIS_AUTH'),
       failoverFailure(
         'replica-refuses-credentials',
-        `${text}; jambonz could not log in after a failover to it`,
+        `${text}; the apps could not authenticate after a failover to this replica`,
         advice
       )
     );
@@ -88,48 +95,59 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advi
   if (seen.some(({ isCandidate }) => isCandidate)) {
     return failoverFailure(
       'replica-unreachable',
-      `${text}; after a failover to it jambonz would be cut off`,
+      `${text}; the apps could not connect after a failover to this replica`,
       advice
     );
   }
-  // `replica-lost` is about those that are down.
+  // A replica that is down is already reported as `replica-lost`.
   const isDown = seen.some(({ replica }) => isLost(replica));
   return consequenceIf(isDown, warning('replica-unreachable', text, advice));
 }
 
-/** @param {NodeFacts} node @returns {Finding} */
-function checkRole(node) {
+/**
+ * @param {NodeFacts} node
+ * @param {Facts['configuration']} configuration
+ * @returns {Finding}
+ */
+function checkRole(node, configuration) {
   const { address, expected, role, rtt, version = 'of unknown version', flavour, follows, write } = node;
-  // A refused write tells what a user without ROLE and INFO is not told.
+  // If ROLE and INFO are denied, a READONLY error still identifies a replica.
   if (expected === 'any' && (role === 'replica' || write?.startsWith('READONLY'))) {
     return appFailure(
       'node-is-replica',
-      `${address} is a replica${follows ? ` of ${follows}` : ''}: it refuses writes`,
-      'Set JAMBONES_REDIS_HOST and JAMBONES_REDIS_PORT to the master, or use Sentinels.'
+      `${address} is a replica${follows ? ` of ${follows}` : ''} and rejects writes`,
+      'Set JAMBONES_REDIS_HOST and JAMBONES_REDIS_PORT to the address of the master, or use Sentinels.'
     );
   }
   if (role === undefined) {
     return warning(
       'role-unknown',
-      `${address} does not say whether it is a master: it was asked with ROLE and INFO`,
-      'Allow both to its ACL user. Or is it no Redis?'
+      `${address} does not report its role: ROLE and INFO both failed`,
+      'Allow both commands for the ACL user, and check that this server is Redis.'
     );
   }
-  const described = `${address} is a ${role}, ${flavour} ${version}, ${rounded(rtt ?? 0)} ms away`;
+  const described = `${address} is a ${role}, ${flavour} ${version}, round trip ${rounded(rtt ?? 0)} ms`;
   if (role === 'sentinel') {
     return appFailure(
       'node-is-sentinel',
-      `${address} is a Sentinel, not a Redis`,
-      'Name it in JAMBONES_REDIS_SENTINELS, or correct JAMBONES_REDIS_PORT (6379 by default).'
+      `${address} is a Sentinel, not a data node`,
+      `List it in JAMBONES_REDIS_SENTINELS, or correct the port in ${portVariable(configuration)} (6379 by default).`
     );
   }
   if (expected !== 'any' && role !== expected) {
-    return warning('unexpected-role', `${described}, but Sentinels take it for a ${expected}`, FAILOVER_NEAR);
+    return warning(
+      'unexpected-role',
+      `${described}, but the Sentinels report it as a ${expected}`,
+      FAILOVER_NEAR
+    );
   }
   return ok('node', described);
 }
 
-/** @param {NodeFacts} node @returns {Finding[]} */
+/**
+ * @param {NodeFacts} node
+ * @returns {Finding[]}
+ */
 function checkVersion({ address, version }) {
   const major = Number.parseInt(version ?? '', 10);
   if (Number.isNaN(major) || major >= OLDEST_MAJOR) return [];
@@ -137,42 +155,60 @@ function checkVersion({ address, version }) {
     appFailure(
       'version-too-old',
       `${address} has version ${version}`,
-      `Version ${OLDEST_MAJOR} is the oldest that is supported.`
+      `Upgrade to version ${OLDEST_MAJOR} or newer.`
     )
   ];
 }
 
-/** By the code of the refusal. @type {Record<string, string>} */
+/**
+ * Advice for a failed write, by error code.
+ * @type {Record<string, string>}
+ */
 const WRITE_ERROR_ADVICE = {
-  OOM: 'Raise maxmemory (CONFIG SET works at once), or delete what is not needed.',
+  OOM: 'Raise maxmemory (CONFIG SET takes effect immediately), or delete keys that are not needed.',
   MISCONF:
-    'Free space on its disk. Until then calls go on with CONFIG SET stop-writes-on-bgsave-error no (snapshots), or appendonly no (AOF).',
+    "Free space on the server's disk. To accept writes until then, use CONFIG SET stop-writes-on-bgsave-error no (for snapshots) or CONFIG SET appendonly no (for the AOF).",
   SILENT:
-    'CLIENT UNPAUSE ends a pause, SCRIPT KILL a script that runs too long; SLOWLOG GET names slow commands.',
-  NOREPLICAS: 'Bring the replicas back, or lower min-replicas-to-write.'
+    'Use CLIENT UNPAUSE to end a pause, SCRIPT KILL to stop a long script, or SLOWLOG GET to find slow commands.',
+  NOREPLICAS: 'Restore the replicas, or lower min-replicas-to-write.'
 };
 
-/** @param {NodeFacts} node that loads its data, or receives them from its master @returns {Finding} */
+/**
+ * @param {NodeFacts} node that is loading its dataset or doing a full sync
+ * @returns {Finding}
+ */
 function checkLoading({ address, expected, loading, loadingLeft, loadedPercent }) {
-  // At 0 %, as for data that come straight from the master, Redis' estimate means nothing.
+  // Redis' estimate is meaningless at 0 %, and a diskless sync always reports 0 %.
   const progress = loadedPercent
     ? `${Math.round(loadedPercent)} % done, about ${loadingLeft} s left`
-    : 'it cannot say yet for how long';
+    : 'no time estimate yet';
   const text = `${address} is ${loading ? 'loading its data' : "receiving the master's data"}: ${progress}`;
   if (expected !== 'replica')
-    return appFailure('loading', text, 'Wait: the apps connect when it has finished.');
-  return warning('loading', `replica ${text}`, 'Wait, and restart no other server until it has finished.');
+    return appFailure('loading', text, 'Wait. The apps connect when loading has finished.');
+  return warning(
+    'loading',
+    `replica ${text}`,
+    'Wait, and do not restart another server until this has finished.'
+  );
 }
 
-/** @param {NodeFacts} node @returns {Finding} */
-const inClusterMode = ({ address }) =>
+/**
+ * @param {NodeFacts} node
+ * @returns {Finding}
+ */
+const inClusterMode = ({ address, cluster, failed }) =>
   appFailure(
     'cluster-mode',
-    `${address} runs in cluster mode, which neither jambonz nor this package uses`,
-    'Use a Redis with cluster-enabled no; managed services call that "cluster mode disabled". For high availability, add Sentinels.'
+    !cluster && /CROSSSLOT/.test(failed?.message ?? '')
+      ? `${address} is sharded or runs in cluster mode: it rejects transactions on several keys (CROSSSLOT), so the apps cannot store calls`
+      : `${address} runs in cluster mode, which jambonz and this package do not support`,
+    'Use a Redis with a single shard: cluster-enabled no, or "cluster mode disabled" in a managed service. For high availability, add Sentinels.'
   );
 
-/** @param {NodeFacts} node @returns {Finding[]} */
+/**
+ * @param {NodeFacts} node
+ * @returns {Finding[]}
+ */
 function checkWrites(node) {
   const { address, write, lastSave, lastAppend, clients, maxClients, holders = [] } = node;
   const findings = [];
@@ -182,8 +218,8 @@ function checkWrites(node) {
     findings.push(
       appFailure(
         'write-refused',
-        `${address} ${code === 'SILENT' ? 'does not answer' : 'refuses'} writes: ${write}`,
-        WRITE_ERROR_ADVICE[code] ?? 'The server says why; its log says more.'
+        `${address} ${code === 'SILENT' ? 'does not reply to' : 'rejects'} writes: ${write}`,
+        WRITE_ERROR_ADVICE[code] ?? "See the error above and the server's log."
       )
     );
   }
@@ -194,7 +230,7 @@ function checkWrites(node) {
         warning(
           'persistence-fails',
           `${address} could not write to its disk`,
-          'Check the free space and permissions of its dir: by default it soon refuses writes.'
+          'Check the free space and the permissions of its data directory. By default, Redis rejects writes after such an error.'
         )
       )
     );
@@ -204,14 +240,17 @@ function checkWrites(node) {
       warning(
         'many-clients',
         `${address} has ${clients} of ${maxClients} clients (maxclients)${holders.length > 0 ? `: ${connectionCountsText(holders)}` : ''}`,
-        'Raise maxclients, and the limit of open files with it.'
+        'Raise maxclients and the open file limit.'
       )
     );
   }
   return findings;
 }
 
-/** @param {NodeFacts} node a master @returns {Finding[]} */
+/**
+ * @param {NodeFacts} node a master
+ * @returns {Finding[]}
+ */
 function checkReplication({ address, replicas = [], offset = 0, minReplicas, write }) {
   const findings = [];
   const online = replicas.filter(({ state }) => state === 'online');
@@ -222,7 +261,7 @@ function checkReplication({ address, replicas = [], offset = 0, minReplicas, wri
       warning(
         'replica-lags',
         `replica ${replica.address} is ${behind} bytes and ${replica.lag} s behind ${address}`,
-        'A failover to it would lose that much. Check its load and the network.'
+        'A failover to this replica would lose those writes. Check its load and the network.'
       )
     );
   }
@@ -233,35 +272,42 @@ function checkReplication({ address, replicas = [], offset = 0, minReplicas, wri
   return findings;
 }
 
-/** @param {number} required @param {number} online @returns {Finding} */
+/**
+ * @param {number} required
+ * @param {number} online
+ * @returns {Finding}
+ */
 function checkMinReplicas(required, online) {
   const has = `min-replicas-to-write ${required} with ${counted(online, 'replica')} online`;
   if (required > online) {
     return appFailure(
       'min-replicas-not-met',
-      `${has}: the master refuses writes`,
-      'Bring the replicas back, or lower it.'
+      `${has}: the master rejects writes`,
+      'Restore the replicas, or lower min-replicas-to-write.'
     );
   }
   if (required > 0 && required === online) {
     return warning(
       'min-replicas-tight',
       `${has}: the loss of one replica stops all writes`,
-      'Add a replica, or lower it.'
+      'Add a replica, or lower min-replicas-to-write.'
     );
   }
   if (required === 0 && online > 1) {
-    // No warning: with 1, a promoted node only refuses writes until a replica follows it, for about a
-    // second.
+    // This is not a warning, because a value of 1 has a cost too: a promoted node rejects writes for about a
+    // second, until a replica has connected.
     return ok(
       'min-replicas-unset',
-      `${has}: a master that is cut off accepts writes that will be lost (${DOCS}/operations.md#lost-writes)`
+      `${has}: a partitioned master accepts writes that will be lost (${DOCS}/operations.md#lost-writes)`
     );
   }
   return ok('min-replicas', has);
 }
 
-/** @param {NodeFacts[]} nodes @returns {Finding[]} */
+/**
+ * @param {NodeFacts[]} nodes
+ * @returns {Finding[]}
+ */
 function checkVersions(nodes) {
   const known = nodes.filter(({ version }) => version);
   const versions = new Set(known.map(({ flavour, version }) => `${flavour} ${version}`));
@@ -270,20 +316,23 @@ function checkVersions(nodes) {
     warning(
       'versions-differ',
       `the nodes have different versions: ${known.map(({ address, flavour, version }) => `${address} ${flavour} ${version}`).join(', ')}`,
-      'An older node cannot always read the data of a newer master: replication may stop after a failover.'
+      'Use the same version on all nodes. An older node cannot always load the data of a newer master, so replication may stop after a failover.'
     )
   ];
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkNodes(facts) {
   const master = facts.nodes.find(({ role }) => role === 'master');
   const each = facts.nodes.flatMap((node) => {
     if (!node.reach.ok) return [node.loading ? checkLoading(node) : unreachable(node, facts)];
     if (isCluster(node)) return [inClusterMode(node)];
-    return [checkRole(node), ...checkVersion(node), ...checkWrites(node)];
+    return [checkRole(node, facts.configuration), ...checkVersion(node), ...checkWrites(node)];
   });
-  // Without the right to INFO, its replicas are unknown.
+  // If INFO is denied, the master's replicas are unknown.
   const replication =
     master?.replicas && facts.configuration.mode === 'sentinel' ? checkReplication(master) : [];
   return [...each, ...replication, ...checkVersions(facts.nodes)];

@@ -19,12 +19,12 @@ const { ok, warning, appFailure, failoverFailure } = findingsAbout('sentinels');
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 
-/** A login is slow if it takes this much longer than its round trips. */
+/** Connecting is reported as slow if it takes this much longer than its round trips explain. */
 const MAX_CONNECT_OVERHEAD_MS = 400;
 const CONNECT_ROUND_TRIPS = 8;
 
 /**
- * What it means that a Sentinel cannot be used, given how many others can.
+ * Rates an unusable Sentinel by how many others are still usable.
  * @param {SentinelFacts[]} sentinels
  * @returns {{outcome: string, severity: Partial<Finding>}}
  */
@@ -37,7 +37,7 @@ function impactOfUnreachable(sentinels) {
     return { outcome, severity: { level: 'failure', concerns: 'work' } };
   }
   if (reachable >= needed) return { outcome: '', severity: {} };
-  const outcome = `; ${reachable} of ${counted(all, 'Sentinel')} can be reached, ${needed} must agree to a failover`;
+  const outcome = `; ${reachable} of ${counted(all, 'Sentinel')} can be reached, and a failover needs ${needed}`;
   return { outcome, severity: { level: 'failure', concerns: 'failover' } };
 }
 
@@ -54,18 +54,18 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts) {
       'sentinel-unreachable',
       `${address} in JAMBONES_REDIS_SENTINELS is misspelt or out of date: ${connectionErrorText(address, reach, speaksTls)}, and no other Sentinel knows it`,
       missing.length > 0
-        ? `Correct it. The list lacks ${missing.join(', ')}.`
-        : 'Remove it from the list, or start it if it is a new one.'
+        ? `Correct the entry. The list lacks ${missing.join(', ')}.`
+        : 'Remove the entry, or start the Sentinel if it is new.'
     );
   }
   const isUp = isReachedBySentinels(sentinels, address);
-  const by = configured ? '' : ' (known to other Sentinels, not configured)';
+  const by = configured ? '' : ' (discovered through other Sentinels)';
   const isTlsFailure = hasTlsFailure(facts, address);
   const advice = connectionAdvice(reach, {
     address,
     isHostReached: configured && isUp,
-    credentials: 'server',
-    given: configuration.sentinelPassword,
+    configuration,
+    isSentinel: true,
     speaksTls: speaksTls.includes(address),
     isTlsFailure,
     announcedBy: !configured && isUp ? 'sentinel announce-ip' : undefined
@@ -85,7 +85,7 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts) {
 /**
  * @param {import('../types').PeerFacts} peer of a Sentinel
  * @param {SentinelFacts[]} sentinels
- * @returns {boolean} neither that Sentinel nor the doctor reaches it
+ * @returns {boolean} whether neither that Sentinel nor doctor can reach the peer
  */
 const isLostHere = (peer, sentinels) => isLost(peer) && !sentinels.some(({ id }) => id === peer.id);
 
@@ -94,26 +94,39 @@ function summary({ address, reach, names, master }) {
   const state = master
     ? `, epoch ${master.epoch}, quorum ${master.quorum}, down-after ${master.downAfter} ms, flags ${master.flags.join(',')}, ${counted(master.replicas, 'replica')}, ${counted(master.otherSentinels, 'other Sentinel')}`
     : '';
-  return ok('sentinel', `Sentinel ${address} answers in ${rounded(reach.ms)} ms: master ${names}${state}`);
+  return ok(
+    'sentinel',
+    `Sentinel ${address} connects in ${rounded(reach.ms)} ms and reports master ${names}${state}`
+  );
 }
 
-/** @param {SentinelFacts[]} sentinels @returns {string} */
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @returns {string}
+ */
 function knownMastersText(sentinels) {
   const names = [...new Set(sentinels.flatMap(({ otherNames = [] }) => otherNames))];
-  return names.length > 0 ? `. They know: ${names.join(', ')}` : '';
+  return names.length > 0 ? `. They monitor: ${names.join(', ')}` : '';
 }
 
-/** @param {SentinelFacts} sentinel @param {string | undefined} masterName */
+/**
+ * @param {SentinelFacts} sentinel
+ * @param {string | undefined} masterName
+ */
 function unknownName({ address, otherNames = [] }, masterName) {
-  const known = otherNames.length > 0 ? ` It knows: ${otherNames.join(', ')}.` : '';
+  const known = otherNames.length > 0 ? ` It monitors: ${otherNames.join(', ')}.` : '';
   return warning(
     'sentinel-does-not-know-master',
-    `Sentinel ${address} does not know a master "${masterName}".${known}`,
+    `Sentinel ${address} does not monitor a master named "${masterName}".${known}`,
     'Correct JAMBONES_REDIS_SENTINEL_MASTER_NAME, or the "sentinel monitor" line of that Sentinel.'
   );
 }
 
-/** @param {SentinelFacts} sentinel @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {SentinelFacts} sentinel
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkHealth(
   { address, repeated, tilt, reach, rtt = 0, names, peers = [], master },
   { sentinels, nodes }
@@ -124,7 +137,7 @@ function checkHealth(
       warning(
         'sentinel-repeated',
         `${address} and ${repeated.join(', ')} have the same run id, so they are one Sentinel`,
-        'Name each once. If there are several, one got a copy of the other\'s sentinel.conf: take the line "sentinel myid" out of it and start it again.'
+        'List each Sentinel once. If these are separate processes, one has a copy of the other\'s sentinel.conf: remove its "sentinel myid" line and restart it.'
       )
     );
   }
@@ -132,8 +145,8 @@ function checkHealth(
     findings.push(
       warning(
         'sentinel-tilt',
-        `Sentinel ${address} is in TILT mode: it takes no part in failovers`,
-        'Its clock jumped or it got no CPU. If this lasts longer than half a minute, check NTP and the load of that machine.'
+        `Sentinel ${address} is in TILT mode and does not take part in failovers`,
+        'Its clock jumped or its process was stalled. If this lasts longer than 30 seconds, check NTP and the load of that machine.'
       )
     );
   }
@@ -141,7 +154,7 @@ function checkHealth(
     findings.push(
       warning(
         'sentinel-slow',
-        `Sentinel ${address} took ${rounded(reach.ms)} ms to connect and log in, with round trips of ${rounded(rtt)} ms`,
+        `Sentinel ${address} took ${rounded(reach.ms)} ms to connect and authenticate, with round trips of ${rounded(rtt)} ms`,
         'Check the network, the DNS and the load of that machine.'
       )
     );
@@ -153,8 +166,8 @@ function checkHealth(
         lost.every((peer) => isLostHere(peer, sentinels)),
         warning(
           'sentinel-misses-peers',
-          `Sentinel ${address} does not hear ${lost.map((peer) => peer.address).join(', ')}`,
-          `Start it, or open the way between them. ${resetAdvice('it', isFailoverNear(sentinels))}`
+          `Sentinel ${address} cannot reach ${lost.map((peer) => peer.address).join(', ')}`,
+          `Start that Sentinel, or check the firewall between the two. ${resetAdvice('it', isFailoverNear(sentinels))}`
         )
       )
     );
@@ -167,9 +180,9 @@ function checkHealth(
         !isHere,
         warning(
           'master-flags',
-          `Sentinel ${address} ${master && isLost(master) ? 'does not reach the master' : 'reports a failover'} (${flags.join(', ')})`,
+          `Sentinel ${address} ${master && isLost(master) ? 'cannot reach the master' : 'reports a failover'} (${flags.join(', ')})`,
           isHere && flags.includes('s_down')
-            ? 'The master answers from here. If this lasts, that Sentinel cannot log in to it: correct "sentinel auth-pass" and "sentinel auth-user" in its sentinel.conf, or TLS.'
+            ? 'The master is reachable from this machine. If this persists, that Sentinel cannot authenticate to it: check "sentinel auth-pass", "sentinel auth-user" and the TLS settings in its sentinel.conf.'
             : FAILOVER_NEAR
         )
       )
@@ -178,15 +191,19 @@ function checkHealth(
   return findings;
 }
 
-/** @param {SentinelFacts} sentinel @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {SentinelFacts} sentinel
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkSentinel(sentinel, facts) {
   if (!sentinel.reach.ok) return [unreachable(sentinel, facts)];
   if (!isSentinel(sentinel)) {
     return [
       appFailure(
         'not-a-sentinel',
-        `${sentinel.address} is no Sentinel, but a data node`,
-        'JAMBONES_REDIS_SENTINELS takes the Sentinels (port 26379 by default), not the nodes.'
+        `${sentinel.address} is a data node, not a Sentinel`,
+        'List the Sentinels (port 26379 by default) in JAMBONES_REDIS_SENTINELS, not the data nodes.'
       )
     ];
   }
@@ -197,23 +214,26 @@ function checkSentinel(sentinel, facts) {
   return [summary(sentinel), ...checkHealth(sentinel, facts)];
 }
 
-/** @param {Facts} facts @returns {Finding[]} what no Sentinel alone is responsible for */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]} the findings about the group as a whole
+ */
 function checkGroup({ sentinels, configuration, nodes: [master] }) {
   if (areAllUnreachable(sentinels)) {
     const [{ address, reach }] = sentinels;
-    const text = `no Sentinel answers, so no failover is possible and no app can start (${address}: ${connectionErrorText(address, reach, [])})`;
+    const text = `no Sentinel is reachable, so no failover is possible and no app can start (${address}: ${connectionErrorText(address, reach, [])})`;
     const advice =
-      'Start the Sentinels, or correct their addresses or the firewall. Restart no app until then.';
+      'Start the Sentinels, or correct their addresses or the firewall. Do not restart an app until then.';
     return [
       master
         ? failoverFailure(
             'no-sentinel',
-            `${text}. Running apps go on with the master ${master.address}`,
+            `${text}. Running apps continue to use the master ${master.address}`,
             advice
           )
         : appFailure(
             'no-sentinel',
-            `${text}. Running apps go on while their master does, but the master cannot be found from here`,
+            `${text}. Running apps work as long as their master does, but doctor could not find that master`,
             advice
           )
     ];
@@ -222,30 +242,35 @@ function checkGroup({ sentinels, configuration, nodes: [master] }) {
   const answering = sentinels.filter(isSentinel);
   if (answering.length === 0) {
     const text = 'no Sentinel can be used, so the master cannot be found';
-    return [
-      consequenceIf(true, appFailure('no-sentinel', text, 'The findings about each Sentinel say why.'))
-    ];
+    return [consequenceIf(true, appFailure('no-sentinel', text, 'See the finding for each Sentinel.'))];
   }
-  // They may know it, and deny the question.
+  // The Sentinels may monitor the master, but deny the command that asks for it.
   if (answering.every(({ denied }) => denied.includes('SENTINEL GET-MASTER-ADDR-BY-NAME'))) return [];
   return [
     appFailure(
       'master-unknown',
-      `no Sentinel knows a master "${configuration.masterName}"${knownMastersText(answering)}`,
+      `no Sentinel monitors a master named "${configuration.masterName}"${knownMastersText(answering)}`,
       'Set JAMBONES_REDIS_SENTINEL_MASTER_NAME to the name in their "sentinel monitor <name> ..." line.'
     )
   ];
 }
 
-/** @param {SentinelFacts} sentinel @param {Facts} facts @returns {Finding} */
+/**
+ * @param {SentinelFacts} sentinel
+ * @param {Facts} facts
+ * @returns {Finding}
+ */
 const foreignSentinel = ({ address, names }, { nodes }) =>
   failoverFailure(
     'sentinel-stranger',
-    `Sentinel ${address} belongs to another deployment: it watches ${names}, the others ${nodes[0]?.address}, and they do not know each other`,
-    'Take it out of JAMBONES_REDIS_SENTINELS, or correct its "sentinel monitor" line. This package ignores it while the others answer; other clients may write to its master when they connect again.'
+    `Sentinel ${address} belongs to another deployment: it monitors ${names}, while the others monitor ${nodes[0]?.address} and do not list it as a peer`,
+    'Remove it from JAMBONES_REDIS_SENTINELS, or correct its "sentinel monitor" line. This package ignores it while the other Sentinels are reachable, but other clients may write to its master after a reconnect.'
   );
 
-/** @param {Facts} facts @returns {Finding[]} */
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkSentinels(facts) {
   const { sentinels, strangers = [] } = facts;
   return [

@@ -1,107 +1,109 @@
 'use strict';
 
 const { findingsAbout } = require('../finding');
-const { UNREACHABLE_CODE } = require('./connection-errors');
+const { PROXY_ADVICE, UNREACHABLE_CODE } = require('./connection-errors');
+const { certificateNameAdvice, clientCertificateAdvice, untrustedCaAdvice } = require('./settings');
 
 const { ok, warning, appFailure } = findingsAbout('tls');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../types').TlsFacts} TlsFacts */
+/** @typedef {import('../types').ConfigurationFacts} ConfigurationFacts */
 
 /** Certificates are usually renewed earlier than this. */
 const EXPIRY_WARNING_DAYS = 21;
 
-/** An expired certificate keeps every new connection out: nobody overlooks that for so many days. */
+/** An expired certificate blocks every new connection, so a much older expiry date suggests a wrong clock. */
 const MAX_PLAUSIBLE_EXPIRED_DAYS = 30;
 
-const CHAIN_ADVICE =
-  'Set JAMBONES_REDIS_TLS_CA_FILE to the PEM file of the authority that signed it, with intermediate ones if there are any.';
-
 const RENEWAL_ADVICE =
-  'Renew it. A data node reads the new file after CONFIG SET tls-cert-file with its path, a Sentinel when it starts.';
+  'Renew the certificate. A data node loads the new file on CONFIG SET tls-cert-file, and a Sentinel when it restarts.';
 
 /**
  * @param {TlsFacts} facts
- * @param {string} clientError by the client
+ * @param {string} clientError
  * @param {boolean} isSentinel
+ * @param {ConfigurationFacts} configuration
  * @returns {Finding[]}
  */
-function withoutHandshake({ address, failure = '' }, clientError, isSentinel) {
+function withoutHandshake({ address, failure = '' }, clientError, isSentinel, configuration) {
   // Other findings report servers that cannot be reached.
   if (UNREACHABLE_CODE.test(failure)) return [];
-  const isPlain = /plain text/.test(clientError);
-  return [
-    appFailure(
-      'tls-no-handshake',
-      isPlain ? `${address} speaks plain text, not TLS` : `${address}: no TLS handshake (${failure})`,
-      /CERT/.test(failure)
-        ? 'It requires a client certificate: set JAMBONES_REDIS_TLS_CERT_FILE and _KEY_FILE.'
-        : `${isPlain ? 'Correct' : 'If it speaks plain text on that port, correct'} the port (tls-port), or ${isSentinel ? 'set JAMBONES_REDIS_SENTINEL_TLS=0' : 'unset ENABLE_JAMBONES_REDIS_TLS'}.`
-    )
-  ];
+  const disableTls = isSentinel ? 'set JAMBONES_REDIS_SENTINEL_TLS=0' : 'unset ENABLE_JAMBONES_REDIS_TLS';
+  const portAdvice = `connect to its tls-port or ${disableTls}.`;
+  if (/plain[ -]?text/.test(clientError))
+    return [appFailure('tls-no-handshake', `${address} uses plain text, not TLS`, `Either ${portAdvice}`)];
+  const advice = /CERT/.test(failure)
+    ? clientCertificateAdvice(configuration)
+    : `If the server uses plain text on this port, ${portAdvice} ${PROXY_ADVICE}`;
+  return [appFailure('tls-no-handshake', `${address}: the TLS handshake failed (${failure})`, advice)];
 }
 
-/** @param {TlsFacts} facts @returns {string} the names that count, as in Node.js: a CN does where there is no DNS name */
+/**
+ * @param {TlsFacts} facts
+ * @returns {string} the names that the certificate is valid for; as in Node.js, the CN counts only without a DNS name
+ */
 function namesIn({ names, subject }) {
   if (names?.includes('DNS:')) return names;
   return [`CN ${subject}`, names].filter(Boolean).join(', ');
 }
 
 /**
- * The reason why the client has refused a certificate, if OpenSSL finds it, too.
+ * Explains why the client rejected a certificate, if Node.js rejects it too.
  * @param {TlsFacts} facts
+ * @param {ConfigurationFacts} configuration
  * @returns {Finding | undefined}
  */
-function refusal(facts) {
+function explainRejection(facts, configuration) {
   const { address, daysLeft = 0, validTo, code, issuer, nameProblem, authorized } = facts;
   const { checkedAt, validFrom, validAtInstallation } = facts;
-  // The server's clock cannot be asked: that would send the password to a server that is not trusted.
+  // Reading the server's clock would mean sending the password to an untrusted server.
   if (code === 'CERT_NOT_YET_VALID' || (daysLeft < -MAX_PLAUSIBLE_EXPIRED_DAYS && validAtInstallation)) {
     return appFailure(
       'clock',
-      `this machine's clock seems wrong: it says ${checkedAt}, and the certificate of ${address} is valid from ${validFrom} to ${validTo}`,
-      'Set the clock, and run NTP (timedatectl set-ntp true). Only if that date is right does the server need a new certificate.'
+      `this machine's clock seems wrong: its date is ${checkedAt}, and the certificate of ${address} is valid from ${validFrom} to ${validTo}`,
+      'Set the clock and enable NTP (timedatectl set-ntp true). If the date is correct, the server needs a new certificate.'
     );
   }
   if (daysLeft < 0) {
-    const text = `${address}: the certificate expired on ${validTo}; this machine's clock says ${checkedAt}`;
+    const text = `${address}: the certificate expired on ${validTo}; this machine's date is ${checkedAt}`;
     return appFailure('tls-expired', text, RENEWAL_ADVICE);
   }
   if (nameProblem) {
     return appFailure(
       'tls-name',
       `${address}: the certificate is for another host: ${namesIn(facts)}`,
-      'Issue it with every name and IP address that Sentinels announce and apps dial, as subjectAltName, or set JAMBONES_REDIS_TLS_SERVERNAME to a name that it has. A CN never counts for an IP address.'
+      certificateNameAdvice(configuration)
     );
   }
   if (authorized) return undefined;
   return appFailure(
     'tls-chain',
     `${address}: the certificate, issued by "${issuer}", is not trusted (${code})`,
-    CHAIN_ADVICE
+    untrustedCaAdvice(configuration)
   );
 }
 
 /**
- * The client's result counts. OpenSSL, which shows the certificate, is stricter in some points and less
- * strict in others.
+ * The client's result decides. The certificate details come from Node.js, whose checks can differ.
  * @param {TlsFacts} facts
  * @param {import('../types').Reach | undefined} reach of the client
  * @param {boolean} isSentinel
+ * @param {ConfigurationFacts} configuration
  * @returns {Finding[]}
  */
-function checkCertificate(facts, reach, isSentinel) {
+function checkCertificate(facts, reach, isSentinel, configuration) {
   // If the password was refused, the certificate was accepted before.
   if (!reach?.ok && reach?.code !== 'ERR_REDIS_AUTH') {
-    // It has come to no handshake for a reason that has nothing to do with TLS.
+    // The handshake failed for a reason that is unrelated to TLS.
     if (reach?.dropped || reach?.holders) return [];
-    if (!facts.ok) return withoutHandshake(facts, reach?.message ?? '', isSentinel);
-    const problem = reach?.code === 'ERR_REDIS_TLS' ? refusal(facts) : undefined;
+    if (!facts.ok) return withoutHandshake(facts, reach?.message ?? '', isSentinel, configuration);
+    const problem = reach?.code === 'ERR_REDIS_TLS' ? explainRejection(facts, configuration) : undefined;
     return problem ? [problem] : [];
   }
   const { address, protocol, subject, chain = [], names, validTo, daysLeft = 0 } = facts;
-  if (!facts.ok) return [ok('tls', `${address}: the client trusts it`)];
+  if (!facts.ok) return [ok('tls', `${address}: the client trusts the certificate`)];
   if (daysLeft < EXPIRY_WARNING_DAYS) {
     return [
       warning(
@@ -119,15 +121,27 @@ function checkCertificate(facts, reach, isSentinel) {
   ];
 }
 
-/** @param {Facts} facts @returns {Finding[]} */
-const checkTls = ({ tls, nodes, sentinels }) =>
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+const checkTls = ({ tls, nodes, sentinels, configuration }) =>
   tls.flatMap((facts) => {
     const hasAddress = (/** @type {{address: string}} */ { address }) => address === facts.address;
     const sentinel = sentinels.find(hasAddress);
-    return checkCertificate(facts, (sentinel ?? nodes.find(hasAddress))?.reach, sentinel !== undefined);
+    return checkCertificate(
+      facts,
+      (sentinel ?? nodes.find(hasAddress))?.reach,
+      sentinel !== undefined,
+      configuration
+    );
   });
 
-/** @param {Facts} facts @param {string} address @returns {boolean} whether `checkTls` finds fault with it */
+/**
+ * @param {Facts} facts
+ * @param {string} address
+ * @returns {boolean} whether `checkTls` reports a failure for that address
+ */
 const hasTlsFailure = (facts, address) =>
   checkTls({ ...facts, tls: facts.tls.filter((one) => one.address === address) }).some(
     ({ level }) => level === 'failure'

@@ -7,10 +7,10 @@ const { connectNow } = require('../dial');
 /**
  * Connects as an app would with these options, and reports the result.
  * @param {any} options of the app
- * @param {number} limit ms
+ * @param {number} timeoutMs
  * @returns {Promise<import('../types').ClientFacts>}
  */
-async function collectClient(options, limit) {
+async function collectClient(options, timeoutMs) {
   const client = new Redis({ ...options, lazyConnect: true });
   client.on('error', () => {});
   /** @type {string[]} */
@@ -24,10 +24,10 @@ async function collectClient(options, limit) {
     node = address;
   });
   const start = performance.now();
-  const late = { code: 'ETIMEDOUT', message: `the client was not ready within ${limit} ms` };
+  const timeoutError = { code: 'ETIMEDOUT', message: `the client was not ready within ${timeoutMs} ms` };
   try {
-    const first = await Promise.race([connectNow(client), sleep(limit, late, { ref: false })]);
-    if (first === late) return { error: late };
+    const first = await Promise.race([connectNow(client), sleep(timeoutMs, timeoutError, { ref: false })]);
+    if (first === timeoutError) return { error: timeoutError };
     return { readyAfter: performance.now() - start, node, needless };
   } catch (error) {
     const { code, message } = /** @type {any} */ (error);

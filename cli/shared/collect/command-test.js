@@ -2,13 +2,15 @@
 
 const { randomUUID } = require('node:crypto');
 
-/** The keys are deleted at once; if the doctor is killed, they expire. */
+/** The test keys are deleted immediately. They expire if doctor is killed first. */
 const EXPIRY_SECONDS = 10;
 const WRITTEN = '1';
+/** Enough keys that a proxy with two shards is very unlikely to put them all on the same one. */
+const TRANSACTION_KEYS = 16;
 
 /**
- * One call of each command that the helpers, their scripts, and other packages of jambonz send.
- * @param {string} key the beginning of the names of all keys
+ * Returns one call of each command that the helpers, their scripts and other jambonz packages send.
+ * @param {string} key the prefix of all test keys
  * @returns {string[][]}
  */
 function everyCommand(key) {
@@ -42,7 +44,7 @@ function everyCommand(key) {
     ['lrange', list, '0', '-1'],
     ['lrem', list, '0', 'k'],
     ['lpop', list],
-    ['eval', 'return 1', '1', text],
+    ['eval', "return redis.call('EXISTS', KEYS[1])", '1', text],
     ['scan', '0', 'COUNT', '1', 'MATCH', key],
     // Used by other packages, for example by the TTS cache of speech-utils.
     ['setex', text, String(EXPIRY_SECONDS), WRITTEN],
@@ -53,8 +55,8 @@ function everyCommand(key) {
 }
 
 /**
- * What the ACL denies though it allows the command, as Redis and Valkey say it: `... permissions to access one of
- * the keys used as arguments`, `No permissions to access a key`, `No permissions to access database`.
+ * NOPERM errors about a key or a database rather than a command. Redis and Valkey send `... permissions to access
+ * one of the keys used as arguments`, `No permissions to access a key` or `No permissions to access database`.
  */
 const KEY_DENIED = /permissions to access .*\bkeys?\b/;
 const DATABASE_DENIED = /permissions to access database/;
@@ -62,52 +64,85 @@ const DATABASE_DENIED = /permissions to access database/;
 /** @typedef {{name: string, reply?: unknown, error?: any}} Outcome */
 
 /**
- * @param {any} error that of EXEC quotes the denial, or has it in `previousErrors`
+ * @param {any} error an EXEC error has the denial in its message or in `previousErrors`
  * @returns {boolean}
  */
 const isDenied = (error) =>
   [error, ...(error?.previousErrors ?? [])].some((one) => /\bNOPERM\b/.test(one?.message));
 
-/** @param {string} name @param {Promise<unknown>} tried @returns {Promise<Outcome>} */
+/**
+ * @param {string} name
+ * @param {Promise<unknown>} tried
+ * @returns {Promise<Outcome>}
+ */
 const outcomeOf = (name, tried) =>
   tried.then(
     (reply) => ({ name, reply }),
     (error) => ({ name, error })
   );
 
-/** Errors for any write. They may begin after the first command: memory may become full in between. */
+/** Errors that reject every write. They can start after the first command, for example when memory fills up. */
 const REFUSES_WRITES = /^(?:OOM|MISCONF|NOREPLICAS|READONLY)$/;
 
 /**
- * @param {Outcome[]} outcomes that of SET first, that of GET behind it
- * @returns {string} OK, or why what the apps write is not there
+ * @param {Outcome[]} outcomes starting with those of SET and GET
+ * @returns {string} OK, or the reason why writes fail
  */
 function writeResult(outcomes) {
   const [set, get] = outcomes;
   const refused = set.error ? set : outcomes.find(({ error }) => REFUSES_WRITES.test(error?.code));
   if (refused) return refused.error.message;
-  if (set.reply !== 'OK') return `SET was answered by ${JSON.stringify(set.reply)} instead of OK`;
+  if (set.reply !== 'OK') return `SET returned ${JSON.stringify(set.reply)} instead of OK`;
   if (get.error || get.reply === WRITTEN) return 'OK';
   return `a key was set to ${WRITTEN} and read as ${JSON.stringify(get.reply)}`;
 }
 
-/** @param {Outcome[]} outcomes @returns {string[]} */
+/**
+ * Runs a transaction on unrelated keys, as `updateCallStatus` and `deleteCall` do. A sharded server rejects it.
+ * @param {any} client
+ * @param {string} prefix
+ */
+async function tryTransaction(client, prefix) {
+  const keys = Array.from({ length: TRANSACTION_KEYS }, (_, i) => `${prefix}:${i}`);
+  const commands = keys.flatMap((key) => [
+    ['set', key, WRITTEN, 'EX', String(EXPIRY_SECONDS)],
+    ['del', key]
+  ]);
+  try {
+    const replies = await client.multi(commands).exec();
+    for (const [error] of replies ?? []) if (error) throw error;
+  } catch (error) {
+    // EXECABORT does not say why a command was rejected.
+    throw /** @type {any} */ (error).previousErrors?.[0] ?? error;
+  }
+}
+
+/**
+ * @param {Outcome[]} outcomes
+ * @returns {string[]}
+ */
 const namesIn = (outcomes) => [...new Set(outcomes.map(({ name }) => name.toUpperCase()))];
 
 /**
  * @param {any} client
- * @returns {Promise<Pick<import('../types').NodeFacts, 'databaseDenied' | 'denied' | 'failed' | 'keysDenied' | 'write'>>}
+ * @returns {Promise<Pick<import('../types').NodeFacts, 'databaseDenied' | 'denied' | 'failed' | 'keysDenied' |
+ *   'write'>>}
  */
 async function tryCommands(client) {
-  const commands = everyCommand(`jambonz:doctor:${randomUUID()}`);
+  const prefix = `jambonz:doctor:${randomUUID()}`;
+  const commands = everyCommand(prefix);
   const outcomes = await Promise.all(
     commands.map(([name, ...args]) => outcomeOf(name, client.call(name, ...args)))
   );
-  return factsOf([...outcomes, await outcomeOf('multi, exec', client.multi([['ping']]).exec())]);
+  // If a command is denied on its own, it would also abort the transaction and hide whether MULTI is allowed.
+  const transaction = outcomes.some(({ error }) => isDenied(error))
+    ? client.multi([['ping']]).exec()
+    : tryTransaction(client, prefix);
+  return factsOf([...outcomes, await outcomeOf('multi, exec', transaction)]);
 }
 
 /**
- * Asks what the ACL would say to another user. Needs Redis 7.0, and the right to ACL DRYRUN.
+ * Tests the permissions of another user with ACL DRYRUN, which needs Redis 7.0.
  * @param {any} client
  * @param {string} user
  */
@@ -129,11 +164,12 @@ function factsOf(outcomes) {
     ({ error }) => !KEY_DENIED.test(error.message) && !DATABASE_DENIED.test(error.message)
   );
   const failed = outcomes.filter(({ error }) => error && !isDenied(error));
+  const [firstFailure] = failed;
   return {
     denied: namesIn(denied),
     keysDenied: mentions(KEY_DENIED),
     databaseDenied: mentions(DATABASE_DENIED),
-    failed: failed.length > 0 ? { names: namesIn(failed), message: failed[0].error.message } : undefined,
+    failed: firstFailure && { names: namesIn(failed), message: firstFailure.error.message },
     write: writeResult(outcomes)
   };
 }

@@ -14,11 +14,12 @@ const { collectTls } = require('./tls');
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 /** @typedef {{address: string, expected: 'master' | 'replica' | 'any'}} ExpectedNode */
 
-/** Twice the round trips in which a client logs in to Sentinels and master with TLS. */
+/** Twice the number of round trips that a client needs to connect to the Sentinels and the master with TLS. */
 const STARTUP_ROUND_TRIPS = 30;
 
 /**
- * Without Sentinels, the master is where running apps are connected, or else on the usual port beside a Sentinel.
+ * Finds the master when no Sentinel is reachable: among the connections of running apps, or else on port 6379 of
+ * the Sentinels' hosts.
  * @param {import('../types').Address[]} inUse
  * @param {any} options of the app
  * @returns {Promise<import('../types').NodeFacts[]>} the master, if exactly one is found
@@ -36,7 +37,7 @@ async function masterWithoutSentinels(inUse, options) {
 }
 
 /**
- * The master as named by the Sentinel with the highest epoch, and all replicas that any Sentinel knows.
+ * Returns the master that the Sentinel with the highest epoch reports, and the replicas that any Sentinel reports.
  * @param {SentinelFacts[]} sentinels
  * @returns {ExpectedNode[]}
  */
@@ -54,7 +55,8 @@ function reportedNodes(sentinels) {
 }
 
 /**
- * Sentinels ask a replica every ten seconds whether it is linked to its master. The replica itself was asked just now.
+ * Replaces the Sentinels' link status, which can be ten seconds old, with the one that each replica has just
+ * reported.
  * @param {import('../types').Facts} facts
  */
 function refreshLinkStatus({ sentinels, nodes }) {
@@ -65,7 +67,7 @@ function refreshLinkStatus({ sentinels, nodes }) {
 }
 
 /**
- * A server that closes plain connections may expect TLS.
+ * Tries TLS with each server that closed a plain-text connection.
  * @param {import('../types').Facts} facts
  * @param {any} options of the app
  */
@@ -86,9 +88,10 @@ async function findTlsServers({ sentinels, nodes }, options) {
 /**
  * Collects all facts about a deployment.
  * @param {Record<string, string | undefined>} env
- * @param {(step: string) => void} [onProgress] what takes its time, for people who wait
+ * @param {(step: string) => void} [onProgress] receives a description of each step
  * @param {string} [pid] of the app whose environment this is
- * @returns {Promise<{facts: import('../types').Facts, options: any}>} the options hold secrets, the facts none
+ * @returns {Promise<{facts: import('../types').Facts, options: any}>} the options contain secrets, and the facts
+ *   do not
  */
 async function collect(env, onProgress = () => {}, pid = undefined) {
   const { facts: configuration, options } = readConfiguration(env);
@@ -96,7 +99,7 @@ async function collect(env, onProgress = () => {}, pid = undefined) {
   const facts = { configuration, sentinels: [], nodes: [], tls: [], speaksTls: [] };
   if (!options) return { facts, options };
   if (configuration.mode === 'sentinel') {
-    onProgress(`asking ${counted(options.sentinels.length, 'Sentinel')}`);
+    onProgress(`querying ${counted(options.sentinels.length, 'Sentinel')}`);
     Object.assign(facts, await collectGroup(options));
   }
   const { node } = configuration;

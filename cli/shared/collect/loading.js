@@ -11,10 +11,10 @@ const encoded = (words) =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
 /**
- * A client does not become ready on a node that loads its data, so a bare socket asks how far it is.
+ * Reads INFO over a raw socket, because a client does not become ready while the node loads its dataset.
  * @param {string} address
  * @param {any} options of the app
- * @returns {Promise<Record<string, string>>} the fields of INFO, if it answers
+ * @returns {Promise<Record<string, string>>} the fields of INFO, or none after an error
  */
 async function infoWhileLoading(address, { username, password, tls: secure, natMap }) {
   const place = { ...translated(fromText(address), natMap), signal: AbortSignal.timeout(TIMEOUT_MS) };
@@ -27,7 +27,7 @@ async function infoWhileLoading(address, { username, password, tls: secure, natM
     const socket = secure ? tls.connect({ ...secure, ...place }, ask) : net.connect(place, ask);
     for await (const chunk of socket) text += chunk;
   } catch {
-    // That it loads is known without an answer.
+    // Only the progress is missing from the report in this case.
   }
   return parseInfo(text);
 }

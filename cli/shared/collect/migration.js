@@ -4,14 +4,14 @@ const { fromText, translated } = require('../address');
 const { KEY, TLS_ABOVE, connectionsOf, hasOldLogin, isPlainApp, whoIs } = require('../migration');
 
 /**
- * @typedef {object} MigrationFacts of a master on the way from one Redis to three
- * @property {string} [from] address of the old Redis; without it, only TLS is left
- * @property {string[]} left who still has the old variables, or plain text
+ * @typedef {object} MigrationFacts the state of a migration from one Redis to three
+ * @property {string} [from] the address of the old Redis; undefined if only the switch to TLS remains
+ * @property {string[]} left the clients that still use the old credentials or plain text
  */
 
 /**
  * @param {any} client of the master
- * @param {string} address as announced
+ * @param {string} address as the Sentinels report it
  * @param {any} options of the app
  * @returns {Promise<MigrationFacts | undefined>}
  */
@@ -24,7 +24,7 @@ async function collectMigration(client, address, { tls, natMap }) {
     if (!tls || mapped.host !== host || mapped.port !== port + TLS_ABOVE) return undefined;
     return { left: whoIs((await connectionsOf(client)).filter(isPlainApp(port))) };
   } catch {
-    // The users that a move sets up are allowed GET and CLIENT LIST, so this is no move.
+    // The users that `move` creates may run GET and CLIENT LIST, so no migration is in progress.
     return undefined;
   }
 }

@@ -16,7 +16,10 @@ const toNumber = (value) => (value === undefined || value === '' ? undefined : N
 /** @param {string | undefined} value */
 const toBoolean = (value) => (value === undefined ? undefined : value === 'yes' || value === '1');
 
-/** @param {Record<string, string>} info @returns {NodeFacts['replicas']} */
+/**
+ * @param {Record<string, string>} info
+ * @returns {NodeFacts['replicas']}
+ */
 function replicasIn(info) {
   return Object.entries(info)
     .filter(([field]) => /^slave\d+$/.test(field))
@@ -74,14 +77,18 @@ function minReplicas(config, info) {
 async function readConfig(client, unseen) {
   /** @type {Record<string, string>} */
   const config = {};
-  // Separate questions, because servers before 7.0 accept one pattern each.
+  // Servers before 7.0 accept only one pattern per CONFIG GET.
   for (const pattern of ['min-*-to-write', 'save']) {
     Object.assign(config, toObject(await ask(client, unseen, 'config', 'get', pattern)));
   }
   return config;
 }
 
-/** @param {any} client @param {string[]} unseen @returns {Promise<Partial<NodeFacts>>} */
+/**
+ * @param {any} client
+ * @param {string[]} unseen
+ * @returns {Promise<Partial<NodeFacts>>}
+ */
 async function readClock(client, unseen) {
   const before = Date.now();
   const time = await ask(client, unseen, 'time');
@@ -91,20 +98,23 @@ async function readClock(client, unseen) {
   return { clockOffset: clock - (before + after) / 2, clockError: (after - before) / 2 };
 }
 
-/** @param {any} client @param {string[]} unseen */
+/**
+ * @param {any} client
+ * @param {string[]} unseen
+ */
 async function countClients(client, unseen) {
   const list = String(await ask(client, unseen, 'client', 'list'));
   const clients = [...list.matchAll(/ addr=(\S+):\d+ .*? name=(\S*)/g)];
   return tally(clients.map(([, host, name]) => (name ? `${host} (${name})` : host)));
 }
 
-/** The id of no connection. */
+/** A client id that no connection has. */
 const UNUSED_CLIENT_ID = String(Number.MAX_SAFE_INTEGER);
 
 /**
- * The client asks a replaced master about unanswered commands, and needs these permissions for that.
+ * Tests the permissions that the client needs to ask a replaced master about commands without a reply.
  * @param {any} client
- * @returns {Promise<string[]>} what the ACL denies of that
+ * @returns {Promise<string[]>} the commands that the ACL denies
  */
 async function deniedClientCommands(client) {
   /** @type {string[]} */
@@ -115,7 +125,7 @@ async function deniedClientCommands(client) {
 
 /**
  * @param {any} client
- * @param {boolean} canWrite the node is taken for a master
+ * @param {boolean} canWrite whether the node is expected to be a master
  * @returns {Promise<Partial<NodeFacts> & {denied: string[], unseen: string[]}>}
  */
 async function examine(client, canWrite) {

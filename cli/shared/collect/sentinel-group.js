@@ -1,6 +1,7 @@
 'use strict';
 
-// Which Sentinels make up the group: the configured list may lack some, repeat some, and name some that do not belong.
+// Determines the members of the Sentinel group. The configured list may be incomplete, contain duplicates, or
+// include Sentinels of another deployment.
 
 const { fromText, toText } = require('../address');
 const { addressesOf } = require('../local-sockets');
@@ -9,7 +10,7 @@ const { collectSentinel } = require('./sentinel');
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 
 /**
- * Several addresses may lead to one Sentinel, which has one vote. Its run id shows that.
+ * Merges entries with the same run id, because one Sentinel has one vote however many addresses it has.
  * @param {SentinelFacts[]} sentinels
  * @returns {SentinelFacts[]}
  */
@@ -37,7 +38,7 @@ async function peerMatcher({ address, id }) {
 }
 
 /**
- * A stranger names another master than most, and neither knows them nor is known by them.
+ * A foreign Sentinel reports a different master than the majority, and is not a peer of that majority.
  * @param {SentinelFacts[]} named
  * @param {(one: SentinelFacts, other: SentinelFacts) => boolean} knows
  */
@@ -67,7 +68,7 @@ async function collectGroup(options) {
     .filter((peer) => !matchers.some((matches) => matches(peer)))
     .map(({ address }) => address);
   const others = await Promise.all([...new Set(unlisted)].map(fromText).map(ask(false)));
-  // If one of their peers is down, too, it may be the same one under another name.
+  // If a peer is unreachable too, it may be the same Sentinel under another name.
   if (peers.length > 0 && others.every(({ reach }) => reach.ok))
     for (const one of members) if (!one.reach.ok && !peers.some(matcherOf(one))) one.unknownToOthers = true;
   return { sentinels: [...members, ...others], strangers };

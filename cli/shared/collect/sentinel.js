@@ -16,10 +16,16 @@ const isPort = (port) => Number.isInteger(Number(port)) && Number(port) >= 1 && 
 const toInstances = (list) =>
   Array.isArray(list) ? instancesIn(list).filter(({ ip, port }) => ip && isPort(port)) : undefined;
 
-/** How long ago it answered a PING, ms. @param {Record<string, string>} instance */
+/**
+ * Milliseconds since the instance last replied to a PING.
+ * @param {Record<string, string>} instance
+ */
 const lastPingAge = (instance) => Number(instance['last-ok-ping-reply']);
 
-/** @param {unknown} reply of SENTINEL MASTER @returns {SentinelFacts['master']} undefined for what no Sentinel says */
+/**
+ * @param {unknown} reply of SENTINEL MASTER
+ * @returns {SentinelFacts['master']} undefined if the reply is malformed
+ */
 function masterFacts(reply) {
   const master = toObject(reply);
   const numbers = {
@@ -57,14 +63,20 @@ async function quorumCheck(client, name, denied) {
   }
 }
 
-/** @param {any} client @returns {Promise<boolean | undefined>} whether its ACL lets the client follow failovers as they happen */
+/**
+ * @param {any} client
+ * @returns {Promise<boolean | undefined>} whether the ACL allows subscribing to failover events
+ */
 const maySubscribe = (client) =>
   client.psubscribe(...EVENTS).then(
     () => true,
     (/** @type {any} */ { code }) => (code === 'NOPERM' ? false : undefined)
   );
 
-/** @param {any} client @param {string[]} denied */
+/**
+ * @param {any} client
+ * @param {string[]} denied
+ */
 async function infoFacts(client, denied) {
   const before = Date.now();
   const text = await ask(client, denied, 'info');
@@ -120,7 +132,7 @@ async function examine(client, name) {
   const denied = [];
   const role = roleIn(await ask(client, denied, 'role'));
   const rtt = await roundTrip(client).catch(() => undefined);
-  // A data node does not know SENTINEL.
+  // A data node does not have the SENTINEL command.
   if (role !== undefined && role !== 'sentinel') return { role, rtt, denied };
   const [group, info, check, id] = await Promise.all([
     groupFacts(client, name, denied),
@@ -131,7 +143,7 @@ async function examine(client, name) {
   const masters =
     group.names === null ? instancesIn(await ask(client, denied, 'sentinel', 'masters')) : undefined;
   const otherNames = masters?.map((master) => master.name);
-  // Last, because a connection with subscriptions accepts no other commands.
+  // This comes last, because a subscribed connection accepts no other commands.
   const subscribed = await maySubscribe(client);
   return { role, rtt, id, subscribed, ...group, ...info, quorumCheck: check, otherNames, denied };
 }

@@ -8,12 +8,15 @@ const { fromText, translated } = require('../address');
 const TIMEOUT_MS = 2000;
 const DAY_MS = 86_400_000;
 
-/** @param {any} name of a certificate @returns {string | undefined} */
+/**
+ * @param {any} name of a certificate
+ * @returns {string | undefined}
+ */
 const commonName = (name) => name?.CN ?? name?.O;
 
 /**
- * @param {any} certificate with its issuers; a root is its own
- * @returns {string[]} names of the authorities, the root last
+ * @param {any} certificate with its issuers; a root certificate is its own issuer
+ * @returns {string[]} the names of the CAs, ending with the root
  */
 function chainOf(certificate) {
   const names = [];
