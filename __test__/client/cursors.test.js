@@ -82,14 +82,14 @@ describe('while the connection is replaced', () => {
   /** A client of processes that each know their own cursors. */
   function scanner() {
     const state = { process: 'one', sent: [] };
-    const cursors = new Cursors({ way: { request: async () => `run_id:${state.process}\r\n` } });
+    const cursors = new Cursors({ sink: { request: async () => `run_id:${state.process}\r\n` } });
     const scan = (cursor, reply, next) =>
       cursors.page('scan', ['scan', cursor], async (args) => {
         state.sent.push(`${state.process} ${args[1]}`);
         const answer = typeof reply === 'function' ? reply(args[1]) : reply;
         if (next !== undefined && state.process !== next) {
           state.process = next;
-          cursors.connected();
+          cursors.reconnected();
         }
         return answer;
       });

@@ -3,6 +3,7 @@
 const { clearTimeout, performance, setTimeout } = require('../clock');
 const { BLOCKING, FOR_EVER, IDEMPOTENT, SELECT, STRICT, TAKING } = require('../commands/delivery');
 const { Connection } = require('../connection/connection');
+const { MAX_TIMER_MS } = require('../connection/durations');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
 const { handleNativeRequest } = require('./native-callbacks');
@@ -24,7 +25,7 @@ const CONNECT_FAILURES = new Set(['ERR_REDIS_AUTH', 'ERR_REDIS_MAX_RETRIES']);
 class AuxConnection extends Connection {
   /** @param {import('./core').Core} core @param {number} database */
   constructor(core, database) {
-    // Inherited, because secret options are not enumerable. `Core.updateSink` has applied `enableOfflineQueue`.
+    // Inherited, because secret options are not enumerable. The sink has applied `enableOfflineQueue`.
     const options = Object.assign(Object.create(core.options), { enableOfflineQueue: true, db: database });
     // Only the own connection has the client's own name: Bull and BullMQ count workers by it in CLIENT LIST.
     if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
@@ -49,7 +50,7 @@ class AuxConnection extends Connection {
     /** The node it was last connected to. */
     this.node = '';
     /** The blocking command that has it for itself. @type {Promise<any> | undefined} */
-    this.blocking = undefined;
+    this.blockingReply = undefined;
     /** Closes it when it has been idle for long. @type {NodeJS.Timeout | undefined} */
     this.timer = undefined;
   }
@@ -79,12 +80,12 @@ class AuxConnection extends Connection {
     this.held.add(request);
     if (state === 'failed') return this.moveRequestsToMain();
     const limit = flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline ?? WAITS.answer);
-    request.timer = setTimeout(() => this.expire(request), Math.min(limit, 2 ** 31 - 1)).unref();
+    request.timer = setTimeout(() => this.expire(request), Math.min(limit, MAX_TIMER_MS)).unref();
   }
 
   /** @param {Request} request was kept until its deadline */
   expire(request) {
-    if (this.blocking && this.core.isConnected) return this.fallBackToMain();
+    if (this.blockingReply && this.core.isConnected) return this.fallBackToMain();
     this.held.delete(request);
     const cause = 'the client waits in a blocking command, and has no second connection';
     this.fail(request.pending, commandError(FAILURES.DEADLINE, cause, request.pending.name));
@@ -113,8 +114,8 @@ class AuxConnection extends Connection {
 
   /** Passes the kept requests to the own connection, each in the database that it was called for. */
   moveRequestsToMain() {
-    const { connection, database: present } = this.core;
-    let selected = present;
+    const { connection, database: current } = this.core;
+    let selected = current;
     const select = (/** @type {number} */ database) => {
       if (database === selected) return;
       selected = database;
@@ -126,7 +127,7 @@ class AuxConnection extends Connection {
       select(one.database);
       connection.submit(one.pending, one.commands, one.flags, one.timeout);
     }
-    select(present);
+    select(current);
   }
 
   /** Ends the native half, unless that has connected meanwhile or must repeat writes at the next master. */
@@ -134,19 +135,19 @@ class AuxConnection extends Connection {
     const isStuck = this.state === 'open' && !this.native.health().node && !this.native.remembersWrites();
     if (this.state !== 'new' && !isStuck) return;
     this.state = 'failing';
-    if (!this.blocking && this.node !== '') this.core.watches.lose();
+    if (!this.blockingReply && this.node !== '') this.core.watches.lose();
     super.close();
   }
 
   /** @override @param {any} pending @param {any} error */
   fail(pending, error) {
     const { request } = pending;
-    const isUnconnected = CONNECT_FAILURES.has(error.code);
-    if (isUnconnected && this.core.connection.native.health().node) this.fallBackToMain();
-    const isReturned = this.state === 'failing' && (isUnconnected || error.code === 'ERR_REDIS_CLOSED');
-    if (isReturned && (error.executed === 'no' || request.flags & (IDEMPOTENT | TAKING)))
-      this.returned.push(request);
-    else super.fail(pending, error, this.core.closing ? this.core.connection.ended : this.ended);
+    const isConnectFailure = CONNECT_FAILURES.has(error.code);
+    if (isConnectFailure && this.core.connection.native.health().node) this.fallBackToMain();
+    const isReturned = this.state === 'failing' && (isConnectFailure || error.code === 'ERR_REDIS_CLOSED');
+    const canResend = () => error.executed === 'no' || (request.flags & (IDEMPOTENT | TAKING)) !== 0;
+    if (isReturned && canResend()) this.returned.push(request);
+    else super.fail(pending, error, this.core.isClosing ? this.core.connection.ended : this.ended);
   }
 
   /** @override */
@@ -164,7 +165,7 @@ class AuxConnection extends Connection {
     else if (kind === 'ready') {
       this.node = notice.message;
       this.failures = 0;
-      core.auxPool.hasWarned = false;
+      core.auxPool.connected();
       if (state === 'new') this.submitHeld('open');
     } else if (kind === 'ended' && state === 'failing') {
       this.state = 'failed';
@@ -183,10 +184,11 @@ class AuxConnection extends Connection {
     const { core, state } = this;
     this.failures = core.isConnected ? this.failures + 1 : 0;
     // When a server stops or starts, one connection notices it before the other.
-    if (this.failures < (state === 'new' || code === 'ETIMEDOUT' ? 1 : 2) || state === 'closed') return;
+    const toleratedFailures = state === 'new' || code === 'ETIMEDOUT' ? 0 : 1;
+    if (state === 'closed' || this.failures <= toleratedFailures) return;
     core.auxPool.warn(message);
     // Ordinary commands that are kept take whichever connection is first to be free.
-    if (state !== 'new' || this.blocking) this.fallBackToMain();
+    if (state !== 'new' || this.blockingReply) this.fallBackToMain();
   }
 }
 

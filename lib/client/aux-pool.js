@@ -29,11 +29,16 @@ class AuxPool {
    */
   acquire(database, after) {
     const mayReuse = after === undefined && database === this.core.database;
-    const aux = (mayReuse && this.idle.pop()) || new AuxConnection(this.core, database);
+    const idle = mayReuse ? this.idle.pop() : undefined;
+    const aux = idle ?? new AuxConnection(this.core, database);
     clearTimeout(aux.timer);
     this.all.add(aux);
     if (after === undefined) aux.open();
-    else after.then(() => aux.state === 'closed' || aux.open());
+    else {
+      after.then(() => {
+        if (aux.state !== 'closed') aux.open();
+      });
+    }
     return aux;
   }
 
@@ -51,8 +56,8 @@ class AuxPool {
       const flags = limit === undefined ? 0 : STRICT;
       const earlier =
         activeConnection?.hasPendingRequests && activeConnection.waitForPending(limit ?? deadline, flags);
-      aux.blocking = earlier ? earlier.then(() => send(aux)) : send(aux);
-      const reply = await aux.blocking;
+      aux.blockingReply = earlier ? earlier.then(() => send(aux)) : send(aux);
+      const reply = await aux.blockingReply;
       this.release(aux);
       return reply;
     } catch (/** @type {any} */ error) {
@@ -66,10 +71,11 @@ class AuxPool {
 
   /** @param {AuxConnection} aux has no unanswered commands */
   release(aux) {
-    aux.blocking = undefined;
-    const isUsable = ['new', 'open'].includes(aux.state) && aux.failures === 0 && !this.core.closing;
-    const isHere = !aux.hasSelected && aux.database === this.core.database;
-    if (!isUsable || !isHere || this.idle.length >= MAX_IDLE_CONNECTIONS) return this.discard(aux);
+    aux.blockingReply = undefined;
+    const isUsable = ['new', 'open'].includes(aux.state) && aux.failures === 0 && !this.core.isClosing;
+    const hasCurrentDatabase = !aux.hasSelected && aux.database === this.core.database;
+    if (!isUsable || !hasCurrentDatabase || this.idle.length >= MAX_IDLE_CONNECTIONS)
+      return this.discard(aux);
     // An idle one does not keep the process alive.
     aux.release();
     aux.timer = setTimeout(() => this.discard(aux), AUX_IDLE_TIMEOUT_MS).unref();
@@ -94,6 +100,11 @@ class AuxPool {
     for (const aux of this.all) if (aux.state === 'new') aux.submitHeld('open');
   }
 
+  /** An auxiliary connection has connected, so the next failure is reported again. */
+  connected() {
+    this.hasWarned = false;
+  }
+
   /** @param {string} cause why one cannot connect */
   warn(cause) {
     if (this.hasWarned) return;
@@ -105,7 +116,7 @@ class AuxPool {
   /** @returns {Promise<unknown>[]} settle when all requests are answered */
   pendingReplies() {
     return [...this.all].flatMap(
-      (aux) => aux.blocking ?? (aux.hasPendingRequests ? aux.waitForPending(this.core.deadline) : [])
+      (aux) => aux.blockingReply ?? (aux.hasPendingRequests ? aux.waitForPending(this.core.deadline) : [])
     );
   }
 
@@ -116,7 +127,10 @@ class AuxPool {
 
   /** The client is closing: lets commands finish that were sent, unless they block. */
   finish() {
-    for (const aux of this.all) aux.blocking ? aux.close() : aux.finish();
+    for (const aux of this.all) {
+      if (aux.blockingReply) aux.close();
+      else aux.finish();
+    }
   }
 }
 

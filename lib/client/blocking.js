@@ -3,6 +3,7 @@
 const { BLOCKING, FOR_EVER, STRICT, TAKING } = require('../commands/delivery');
 const { streamOption } = require('../commands/key-positions');
 const { CommandError } = require('../errors');
+const { DEFAULT_BLOCKING_GRACE_MS } = require('../connection/durations');
 const { flushAtExit, forgetAtExit } = require('../connection/exit');
 
 /** @typedef {import('../connection/encode').Argument} Argument */
@@ -29,18 +30,18 @@ function blockingTimeoutOf(name, args) {
  * `blockingTimeout` is the application's limit, as in ioredis.
  * @param {Core} core
  * @param {ClientHandle} handle
- * @param {number} time
- * @param {Pick<import('../types').Options, 'blockingTimeout' | 'blockingTimeoutGrace'>} [bounds]
+ * @param {number} timeout
+ * @param {Pick<import('../types').Options, 'blockingTimeout' | 'blockingTimeoutGrace'>} [limits]
  */
-function blockingDeadline(core, handle, time, bounds = core.options) {
-  const { blockingTimeout = 0, blockingTimeoutGrace = 100 } = bounds;
+function blockingDeadline(core, handle, timeout, limits = core.options) {
+  const { blockingTimeout = 0, blockingTimeoutGrace = DEFAULT_BLOCKING_GRACE_MS } = limits;
   // Not a valid timeout: the server rejects it at once.
-  if (Number.isNaN(time) || time < 0) return handle.deadline;
-  if (time === 0) return blockingTimeout > 0 ? blockingTimeout : FOR_EVER;
+  if (Number.isNaN(timeout) || timeout < 0) return handle.deadline;
+  if (timeout === 0) return blockingTimeout > 0 ? blockingTimeout : FOR_EVER;
   // Without a connection, there is no server that would end the command after its own timeout.
   if (blockingTimeout > 0 && core.status !== 'ready') return blockingTimeout;
   const grace = blockingTimeout > 0 ? blockingTimeoutGrace : handle.deadline;
-  return Math.min(Math.ceil(time) + grace, FOR_EVER);
+  return Math.min(Math.ceil(timeout) + grace, FOR_EVER);
 }
 
 /**
@@ -90,16 +91,15 @@ class BlockingRedirect {
   /** @returns {boolean} whether ordinary commands use the client's own connection again */
   tryEnd() {
     const { core, aux } = this;
-    if (this.isBlocked || (aux !== undefined && !this.canReturnToMain(aux))) return false;
+    if (this.isBlocked) return false;
+    if (aux !== undefined && !this.canReturnToMain(aux)) return false;
     if (core.redirect === this) {
-      core.redirect = undefined;
+      core.endRedirect({ hasUsedAux: aux !== undefined && aux.state !== 'new' });
       if (aux !== undefined) {
         if (aux.state === 'new') aux.moveRequestsToMain();
-        else core.lastWriteMayBeOnAux = true;
         forgetAtExit(aux);
         core.auxPool.release(aux);
       }
-      core.updateSink();
     }
     return true;
   }
@@ -133,8 +133,7 @@ function sendBlocking(core, send) {
   // Not at the end of this turn: what others add to a stream meanwhile would be missed.
   connection.batch.flush();
   const redirect = new BlockingRedirect(core, earlier);
-  core.redirect = redirect;
-  core.updateSink();
+  core.beginRedirect(redirect);
   reply.then(
     () => redirect.unblock(),
     (error) => {
@@ -152,21 +151,23 @@ function sendBlocking(core, send) {
  */
 function canBlockMain(core) {
   core.redirect?.tryEnd();
-  const isBound = core.watches.isActive || core.tracking !== undefined || core.subscriber.size > 0;
-  return core.redirect === undefined && !isBound && !core.connection.native.remembersWrites();
+  const hasConnectionState = core.watches.isActive || core.tracking !== undefined || core.subscriber.size > 0;
+  return core.redirect === undefined && !hasConnectionState && !core.connection.native.remembersWrites();
 }
 
 /** Runs a blocking command so that no other command waits behind it. @type {import('./routes').Handler} */
 function runBlocking(core, handle, name, args, flags) {
-  const time = blockingTimeoutOf(name, args);
-  if (time === undefined) return core.sink.request(name, args, flags, handle.deadline);
-  const deadline = blockingDeadline(core, handle, time);
+  const timeout = blockingTimeoutOf(name, args);
+  if (timeout === undefined) return core.sink.request(name, args, flags, handle.deadline);
+  const deadline = blockingDeadline(core, handle, timeout);
   const isBounded = (core.options.blockingTimeout ?? 0) > 0;
-  const own = flags | BLOCKING | TAKING | (isBounded ? STRICT : 0);
-  const send = (/** @type {Connection} */ connection) => connection.request(name, args, own, deadline);
-  // With a limit of the application, the connection is closed at its end. If there is another one already, each keeps
-  // its part.
-  if (!isBounded && canBlockMain(core) && !core.auxPool.idle.at(-1)?.node)
+  const blockingFlags = flags | BLOCKING | TAKING | (isBounded ? STRICT : 0);
+  const send = (/** @type {Connection} */ connection) =>
+    connection.request(name, args, blockingFlags, deadline);
+  // With `blockingTimeout`, the connection is closed when the time is up, so it must not be the main one. An idle
+  // auxiliary connection is preferred if it is connected, because other commands can then stay where they are.
+  const hasIdleAux = () => Boolean(core.auxPool.idle.at(-1)?.node);
+  if (!isBounded && canBlockMain(core) && !hasIdleAux())
     return core.reportUnhandled(sendBlocking(core, () => send(core.connection)));
   const reply = core.auxPool.run(send, { limit: isBounded ? deadline : undefined }).catch((error) => {
     if (isBounded && error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE') return null;

@@ -37,20 +37,15 @@ function sendStateChange(core, name, args, flags, deadline) {
 async function selectDatabase(core, { deadline }, _, args, flags) {
   const { database: before } = core;
   const chosen = Number(String(args[1]));
-  const use = (/** @type {number} */ database) => {
-    if (core.database === database || Number.isNaN(database)) return;
-    core.database = database;
-    core.auxPool.discardIdle();
-  };
-  const answered = sendStateChange(core, 'select', args, flags | SELECT, deadline);
-  use(chosen);
+  const replied = sendStateChange(core, 'select', args, flags | SELECT, deadline);
+  if (!Number.isNaN(chosen)) core.setDatabase(chosen);
   try {
-    const reply = await answered;
+    const reply = await replied;
     if (chosen !== before) core.emit('select', chosen);
     return reply;
   } catch (error) {
     // Unless another database was selected meanwhile.
-    if (core.database === chosen) use(before);
+    if (core.database === chosen) core.setDatabase(before);
     throw error;
   }
 }
@@ -91,7 +86,7 @@ function runClientCommand(core, { deadline }, _, args, flags) {
   if (subcommand !== 'tracking') return core.sink.request('client', args, flags, deadline);
   const at = args.findIndex((arg) => String(arg).toLowerCase() === 'redirect') + 1;
   const listener = at > 0 ? findByClientId(String(args[at])) : undefined;
-  core.tracking = mode === 'on' ? { args, at, listener } : undefined;
+  core.setTracking(mode === 'on' ? { args, at, listener } : undefined);
   if (mode === 'on') tracked.add(core);
   else tracked.delete(core);
   return sendStateChange(core, 'client', args, flags, deadline);
@@ -99,18 +94,20 @@ function runClientCommand(core, { deadline }, _, args, flags) {
 
 /** A connection is new: the server has forgotten who tracks on it, or listens there. @param {Core} core */
 function restoreTracking(core) {
-  for (const one of tracked) {
-    if (one.closing) tracked.delete(one);
-    const { args, at, listener } = one.tracking ?? {};
-    if (args === undefined || (one !== core && listener !== core)) continue;
-    const number = listener && clientIdOf(listener);
-    const again = number ? args.with(/** @type {number} */ (at), number) : args;
-    one.connection.request('client', again, 0, one.deadline).catch((error) => one.emitError(error));
+  for (const tracker of tracked) {
+    if (tracker.isClosing) tracked.delete(tracker);
+    const { args, at, listener } = tracker.tracking ?? {};
+    if (args === undefined || (tracker !== core && listener !== core)) continue;
+    const clientId = listener && clientIdOf(listener);
+    const command = clientId ? args.with(/** @type {number} */ (at), clientId) : args;
+    tracker.connection
+      .request('client', command, 0, tracker.deadline)
+      .catch((error) => tracker.emitError(error));
   }
 }
 
-/** @param {string} number @returns {Core | undefined} the client of this process with that number */
-const findByClientId = (number) => openClients().find(({ core }) => clientIdOf(core) === number)?.core;
+/** @param {string} id @returns {Core | undefined} the client of this process with that number */
+const findByClientId = (id) => openClients().find(({ core }) => clientIdOf(core) === id)?.core;
 
 /** @param {Core} core @returns {string | undefined} what CLIENT ID says there */
 const clientIdOf = ({ connection }) => connection.native.identity()?.[1];

@@ -6,216 +6,304 @@ const { Connection } = require('../connection/connection');
 const { flushAtExit, forgetAtExit } = require('../connection/exit');
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
-const { startMonitoring } = require('./monitor');
-const { applyOptionChanges } = require('./live-options');
-const { AuxPool } = require('./aux-pool');
-const { Subscriber } = require('./subscriber');
 const { reportUnhandled } = require('../connection/unhandled');
-const { Watches } = require('./watches');
-const { WAITS } = require('../options');
-const { ClientMetrics } = require('../metrics/client-metrics');
-const { register } = require('../metrics/registry');
 const { ConnectionError, messageWithCode } = require('../errors');
 const { escapeControlChars } = require('../escape-control-chars');
+const { ClientMetrics } = require('../metrics/client-metrics');
+const { register } = require('../metrics/registry');
+const { WAITS } = require('../options');
+const { AuxPool } = require('./aux-pool');
 const { Cursors } = require('./cursors');
+const { applyOptionChanges } = require('./live-options');
 const { withMiddleware } = require('./middleware');
+const { startMonitoring } = require('./monitor');
 const { Scripts } = require('./scripts');
-const { endUnused, handleNotice } = require('./status');
-const { rejectingSink, subscriberSink, lazyConnectSink } = require('./sinks');
+const { lazyConnectSink, rejectingSink, subscriberSink } = require('./sinks');
+const { endUnused, handleNotice, isHandledWhileClosing } = require('./status');
+const { Subscriber } = require('./subscriber');
+const { Watches } = require('./watches');
 
+/** @typedef {import('./blocking').BlockingRedirect} BlockingRedirect */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
+/** @typedef {import('./inline-transaction').InlineTransaction} InlineTransaction */
+/** @typedef {import('./connection-state').Tracking} Tracking */
+/** @typedef {import('../types').Notice} Notice */
 
-/** Before Node.js 24, a store that a listener enters (`AsyncLocalStorage.enterWith`) stays with the resource. */
+/** Before Node.js 24, a store that a listener sets with `AsyncLocalStorage.enterWith` stays on the resource. */
 const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
 
 /**
- * What is behind the methods of a client: its connections, its state, and the way that its commands take now. All
- * objects that `withOptions()` returns share it.
+ * The state of a client, which all handles from `withOptions()` share.
+ *
+ * A client has one main connection, and opens auxiliary connections while a blocking command occupies it. Commands
+ * go to `sink`, which is the main connection unless the state requires something else.
+ *
+ * Other modules read the state through getters and change it through methods. Each method that affects where
+ * commands go updates the sink, so sending a command checks no state.
  */
 class Core {
+  #connection;
+  /** @type {CommandSink} */
+  #sink;
+  #auxPool;
+  #watches;
+  #database;
+  #node = '';
+  #isClosing = false;
+  #isQuitting = false;
+  /** The main connection is down. During `quit()`, the status does not show that. */
+  #isConnectionLost = false;
+  #skipRetryDelay = false;
+  #lastWriteMayBeOnAux = false;
+  /** @type {Error | undefined} */
+  #lastError;
+  /** @type {import('../..').FailoverReport | undefined} */
+  #lastFailover;
+  /** @type {BlockingRedirect | undefined} */
+  #redirect;
+  /** @type {InlineTransaction | undefined} */
+  #transaction;
+  /** @type {Tracking | undefined} */
+  #tracking;
+  /** The async context in which the client was opened. Listeners run in it. @type {AsyncResource | undefined} */
+  #context;
+
   /**
    * @param {import('./redis').Redis} client
    * @param {import('../types').Options} options
    */
   constructor(client, options) {
-    /** The object that emits the events. */
+    /** The object that emits the events. @readonly */
     this.client = client;
+    /** @readonly */
     this.options = options;
-    /** Milliseconds that a command may take, if nothing else is said. */
+    /** The default deadline of a command, in milliseconds. @readonly */
     this.deadline = options.commandDeadline ?? WAITS.refused;
-    /** RESP3, with replies as in RESP2. */
+    /** The client speaks RESP3 and converts replies to their RESP2 shapes. @readonly */
     this.hasLegacyShapes = needsLegacyShapes(options);
-    /** `disconnect()` or `quit()` was called, or the connection has ended for good. */
-    this.closing = false;
-    /** `quit()` was called. */
-    this.quitting = false;
-    /** Called with errors of promises that nobody handles. @type {(error: any) => void} */
-    this.onUnhandled = (error) => this.emitError(error);
-    /** Listeners are called in the async context in which the client was opened. @type {AsyncResource | undefined} */
-    this.context = undefined;
+    /** Receives the errors of rejected promises that the application does not handle. @readonly */
+    this.onUnhandled = (/** @type {any} */ error) => this.emitError(error);
+    /** @readonly */
     this.metrics = new ClientMetrics(this);
-    /** Its number among the clients of this thread, for metrics. */
+    /** Identifies the client in metrics. @readonly */
     this.number = register(client);
-    /** The selected database. */
-    this.database = options.db;
-    /** The client's own connection. */
-    this.connection = this.createConnection();
-    /** Why the last attempt to connect failed. @type {Error | undefined} */
-    this.lastError = undefined;
-    /** The connection is down. During `quit()`, the status does not show that. */
-    this.isConnectionLost = false;
-    /** `connect()` was called since the last attempt, and the next one does not wait. */
-    this.skipRetryDelay = false;
-    /** The report of the last failover. @type {import('../..').FailoverReport | undefined} */
-    this.lastFailover = undefined;
-    /** The node that the own connection leads to. */
-    this.node = '';
-    /** Further connections. */
-    this.auxPool = new AuxPool(this);
-    this.subscriber = new Subscriber(this);
-    this.watches = new Watches(this);
+    /** @readonly */
+    this.subscriber = new Subscriber(this, () => this.#updateSink());
+    /** @readonly */
     this.cursors = new Cursors(this);
+    /** @readonly */
     this.scripts = new Scripts();
-    /** Takes commands while the own connection waits for a blocking one. @type {import('./blocking').BlockingRedirect | undefined} */
-    this.redirect = undefined;
-    /** The own connection may not have carried the last write. */
-    this.lastWriteMayBeOnAux = false;
-    /** Collects commands since `multi({ pipeline: false })`. @type {ReturnType<typeof import('./sinks').transactionSink> | undefined} */
-    this.transaction = undefined;
-    /** Its CLIENT TRACKING. @type {import('./connection-state').Tracking | undefined} */
-    this.tracking = undefined;
-    /** Where commands go. @type {CommandSink} */
-    this.sink = this.connection;
-    this.updateSink();
-    applyOptionChanges(this);
+    this.#database = options.db;
+    this.#connection = this.#createConnection();
+    this.#auxPool = new AuxPool(this);
+    this.#watches = new Watches(this);
+    this.#sink = this.#chooseSink();
+    applyOptionChanges(this, () => this.#updateSink());
   }
 
+  /** The destination of commands. */
+  get sink() {
+    return this.#sink;
+  }
+
+  /** The main connection. */
+  get connection() {
+    return this.#connection;
+  }
+
+  /** The connection that takes non-blocking commands, or undefined if it would have to be opened first. */
+  get activeConnection() {
+    return this.#redirect === undefined ? this.#connection : this.#redirect.aux;
+  }
+
+  /** The main connection, followed by the auxiliary ones. */
+  get connections() {
+    return [this.#connection, ...this.#auxPool.all];
+  }
+
+  get auxPool() {
+    return this.#auxPool;
+  }
+
+  get watches() {
+    return this.#watches;
+  }
+
+  /** The selected database. */
+  get database() {
+    return this.#database;
+  }
+
+  /** The address of the node that the main connection last connected to. It is empty before the first connection. */
+  get node() {
+    return this.#node;
+  }
+
+  /** The status of ioredis, which applications read as `client.status`. */
   get status() {
     return this.client.status;
   }
 
-  set status(status) {
-    this.client.status = status;
-    this.updateSink();
-  }
-
-  /** Takes no more commands. */
-  beginClosing() {
-    this.closing = true;
-    this.updateSink();
-  }
-
-  /** Decides where commands go. Called when something has changed, so that no command has to ask. */
-  updateSink() {
-    const { options } = this;
-    if (this.status === 'wait') this.sink = lazyConnectSink(this);
-    // As in ioredis, not before the end: who has awaited a command that fails can connect again.
-    else if (this.closing) this.sink = rejectingSink(this, 'closed', this.connection.ended);
-    else if (options.monitor) this.sink = rejectingSink(this, 'monitoring');
-    else if (!options.enableOfflineQueue && !this.isConnected) this.sink = rejectingSink(this, 'offline');
-    else if (this.subscriber.isSubscriberMode) this.sink = subscriberSink(this);
-    else this.sink = withMiddleware(this, this.transaction ?? this.redirect ?? this.connection);
-  }
-
-  open() {
-    // As in ioredis, the options count as they are now, not as they were when the client was created.
-    if (this.options.lazyConnect && this.status === 'wait') {
-      this.database = this.options.db;
-      this.connection = this.createConnection();
-    }
-    this.context = new AsyncResource('REDIS', { requireManualDestroy: true });
-    this.status = 'connecting';
-    flushAtExit(this.connection);
-    this.connection.open();
-  }
-
-  /** Makes the next attempt at once. */
-  retryNow() {
-    this.skipRetryDelay = true;
-    this.connection.native.retryIn(0);
-  }
-
-  createConnection() {
-    const { metrics, options, database } = this;
-    const onNotice = (/** @type {import('../types').Notice} */ notice) => {
-      if (notice.kind === 'ended') forgetAtExit(connection);
-      // `connect()` was called while it was being closed.
-      if (connection !== this.connection) return;
-      metrics.notice(notice);
-      if (notice.kind === 'disconnected') this.isConnectionLost = true;
-      if (notice.kind === 'ready') this.isConnectionLost = false;
-      handleNotice(this, notice);
-      if (notice.kind === 'ready' && this.options.monitor) startMonitoring(this);
-    };
-    // Inherited, not copied, because secret options are not enumerable.
-    const own = database === options.db ? options : Object.assign(Object.create(options), { db: database });
-    const connection = new Connection(own, onNotice, this.onUnhandled, metrics);
-    connection.pushes.onFrame = (frame) => {
-      if (!this.subscriber.deliver(frame)) this.emit('push', ...toText(frame));
-    };
-    return connection;
-  }
-
-  /**
-   * For `connect()` after `disconnect()`, which ends the native half of the connection. As in ioredis, the new one has
-   * the same database and subscriptions.
-   */
-  reset() {
-    this.auxPool.close();
-    this.connection = this.createConnection();
-    this.auxPool = new AuxPool(this);
-    this.watches = new Watches(this);
-    this.subscriber.loss = null;
-    this.redirect = undefined;
-    this.transaction = undefined;
-    this.quitting = false;
-    this.closing = false;
-  }
-
-  /** The connection that takes ordinary commands; undefined if that would have to be opened. */
-  get activeConnection() {
-    return this.redirect === undefined ? this.connection : this.redirect.aux;
-  }
-
-  get connections() {
-    return [this.connection, ...this.auxPool.all];
-  }
-
-  /** At the event `connect`, too, the server is ready. */
+  /** The server already accepts commands when the status is `connect`. */
   get isConnected() {
-    return !this.isConnectionLost && (this.status === 'ready' || this.status === 'connect');
+    return !this.#isConnectionLost && (this.status === 'ready' || this.status === 'connect');
   }
 
-  /** Later commands are for a new connection, and there is none until the status says so. */
+  /** `disconnect()` or `quit()` was called, or the connection has ended permanently. */
+  get isClosing() {
+    return this.#isClosing;
+  }
+
+  /** `quit()` was called. */
+  get isQuitting() {
+    return this.#isQuitting;
+  }
+
+  /** `connect()` was called while the client was waiting to reconnect. */
+  get skipRetryDelay() {
+    return this.#skipRetryDelay;
+  }
+
+  /** An auxiliary connection has taken commands, so WAIT on the main connection may not cover the last write. */
+  get lastWriteMayBeOnAux() {
+    return this.#lastWriteMayBeOnAux;
+  }
+
+  /** The error of the last failed connection attempt. */
+  get lastError() {
+    return this.#lastError;
+  }
+
+  get lastFailover() {
+    return this.#lastFailover;
+  }
+
+  /** Takes other commands while a blocking command occupies the main connection. */
+  get redirect() {
+    return this.#redirect;
+  }
+
+  /** Collects the commands after `multi({ pipeline: false })`. */
+  get transaction() {
+    return this.#transaction;
+  }
+
+  /** The CLIENT TRACKING command that is in effect. */
+  get tracking() {
+    return this.#tracking;
+  }
+
+  /** Changes the status without emitting an event. @param {string} status */
+  setStatus(status) {
+    this.client.status = status;
+    this.#updateSink();
+  }
+
+  /** Sets the database for connections that are opened from now on. @param {number} database */
+  setDatabase(database) {
+    if (database === this.#database) return;
+    this.#database = database;
+    this.#auxPool.discardIdle();
+  }
+
+  /** @param {Tracking | undefined} tracking */
+  setTracking(tracking) {
+    this.#tracking = tracking;
+  }
+
+  /** @param {InlineTransaction | undefined} transaction */
+  setTransaction(transaction) {
+    this.#transaction = transaction;
+    this.#updateSink();
+  }
+
+  /** @param {BlockingRedirect} redirect */
+  beginRedirect(redirect) {
+    this.#redirect = redirect;
+    this.#updateSink();
+  }
+
+  /** @param {{hasUsedAux: boolean}} outcome */
+  endRedirect({ hasUsedAux }) {
+    this.#redirect = undefined;
+    if (hasUsedAux) this.#lastWriteMayBeOnAux = true;
+    this.#updateSink();
+  }
+
+  /** Starts to connect. */
+  open() {
+    // As in ioredis, a lazy client uses the options that it has now, which may have changed since its creation.
+    if (this.options.lazyConnect && this.status === 'wait') {
+      this.#database = this.options.db;
+      this.#connection = this.#createConnection();
+    }
+    this.#context = new AsyncResource('REDIS', { requireManualDestroy: true });
+    this.setStatus('connecting');
+    flushAtExit(this.#connection);
+    this.#connection.open();
+  }
+
+  /** Makes the next connection attempt without a delay. */
+  retryNow() {
+    this.#skipRetryDelay = true;
+    this.#connection.native.retryIn(0);
+  }
+
+  /** Replaces the socket of the main connection. Later commands go to the new socket. */
   reconnect() {
-    if (this.isConnected) this.connection.batch.flush();
-    this.connection.native.reconnect();
-    if (!this.options.enableOfflineQueue && !this.closing) this.sink = rejectingSink(this, 'offline');
+    if (this.isConnected) this.#connection.batch.flush();
+    this.#connection.native.reconnect();
+    // The status changes only when the addon has reported the disconnection.
+    if (!this.options.enableOfflineQueue && !this.#isClosing) this.#sink = rejectingSink(this, 'offline');
   }
 
-  /** Closes when everything is answered. */
+  /** Keeps the client reconnecting while it closes, so that queued commands can still be sent. */
+  beginQuit() {
+    this.#isQuitting = true;
+  }
+
+  /** Rejects all later commands. */
+  beginClosing() {
+    this.#isClosing = true;
+    this.#updateSink();
+  }
+
+  /** Closes the client. If it is connected, commands that do not block get their replies first. */
   disconnect() {
     const { isConnected } = this;
     this.beginClosing();
     if (this.status === 'wait') return endUnused(this);
-    this.auxPool.finish();
-    // The native half may have connected already, and would execute what is rejected.
-    if (!isConnected) this.connection.rejectUnsentBatch();
-    if (isConnected && this.redirect === undefined) this.connection.finish();
-    else this.connection.close();
+    this.#auxPool.finish();
+    // The addon may have connected in the meantime, and would execute commands that are reported as rejected.
+    if (!isConnected) this.#connection.rejectUnsentBatch();
+    if (isConnected && this.#redirect === undefined) this.#connection.finish();
+    else this.#connection.close();
+  }
+
+  /** Prepares a closed client for `open()`. As in ioredis, it keeps its database and its subscriptions. */
+  reset() {
+    this.#auxPool.close();
+    this.#connection = this.#createConnection();
+    this.#auxPool = new AuxPool(this);
+    this.#watches = new Watches(this);
+    this.subscriber.closedByApplication();
+    this.#redirect = undefined;
+    this.#transaction = undefined;
+    this.#isQuitting = false;
+    this.#isClosing = false;
   }
 
   /**
-   * For promises that the application gets. Those of `Connection.request` report unhandled errors by themselves.
+   * Wraps a promise for the application. Promises from `Connection.request` need no wrapper.
    * @template T
    * @param {Promise<T>} promise
-   * @returns {Promise<T>} one whose error is emitted if nobody handles it
+   * @returns {Promise<T>} a promise whose error is emitted if the application does not handle it
    */
   reportUnhandled(promise) {
     return reportUnhandled(promise, this.onUnhandled);
   }
 
-  /** Prints the error if nobody listens, where an `error` event would end the process. @param {any} thrown */
+  /** Emits `error`. Without a listener that would end the process, so the error is printed instead. @param {any} thrown */
   emitError(thrown) {
     const error = thrown instanceof Error ? thrown : new ConnectionError(thrown.message, thrown.code);
     if (this.client.listenerCount('error') > 0) this.emit('error', error);
@@ -223,8 +311,8 @@ class Core {
   }
 
   /**
-   * Calls listeners in the async context in which the client was opened. Their exceptions must not prevent other promises
-   * of the same batch from being settled.
+   * Calls listeners in the async context in which the client was opened. An exception from a listener is rethrown in
+   * the next tick, so that the other replies of the batch are still delivered.
    * @param {string} event
    * @param {...any} details
    */
@@ -238,14 +326,84 @@ class Core {
         });
       }
     };
-    if (this.context === undefined) return call();
-    const scope = KEEPS_STORES ? Object.create(this.context) : this.context;
+    if (this.#context === undefined) return call();
+    const scope = KEEPS_STORES ? Object.create(this.#context) : this.#context;
     scope.runInAsyncScope(call);
   }
 
   /** @param {import('../..').WarningCode} code @param {string} message */
   warn(code, message) {
     this.emit('warning', { code, message });
+  }
+
+  #updateSink() {
+    this.#sink = this.#chooseSink();
+  }
+
+  /** @returns {CommandSink} */
+  #chooseSink() {
+    const { options } = this;
+    if (this.status === 'wait') return lazyConnectSink(this);
+    // Reject only after the `end` event, as ioredis does, so that the caller can call `connect()` in its error handler.
+    if (this.#isClosing) return rejectingSink(this, 'closed', this.#connection.ended);
+    if (options.monitor) return rejectingSink(this, 'monitoring');
+    if (!options.enableOfflineQueue && !this.isConnected) return rejectingSink(this, 'offline');
+    if (this.subscriber.isSubscriberMode) return subscriberSink(this);
+    return withMiddleware(this, this.#transaction ?? this.#redirect ?? this.#connection);
+  }
+
+  /** @returns {Connection} */
+  #createConnection() {
+    const { metrics, options, database } = this;
+    const onNotice = (/** @type {Notice} */ notice) => {
+      if (notice.kind === 'ended') forgetAtExit(connection);
+      // `connect()` may have replaced the connection while it was closing.
+      if (connection === this.#connection) this.#onNotice(notice);
+    };
+    // The options are inherited, because a copy would lack the secrets, which are not enumerable.
+    const withDatabase =
+      database === options.db ? options : Object.assign(Object.create(options), { db: database });
+    const connection = new Connection(withDatabase, onNotice, this.onUnhandled, metrics);
+    connection.pushes.onFrame = (frame) => {
+      if (!this.subscriber.deliver(frame)) this.emit('push', ...toText(frame));
+    };
+    return connection;
+  }
+
+  /** @param {Notice} notice from the main connection */
+  #onNotice(notice) {
+    this.metrics.notice(notice);
+    if (notice.kind === 'disconnected') this.#isConnectionLost = true;
+    else if (notice.kind === 'ready') this.#isConnectionLost = false;
+    else if (notice.kind === 'error')
+      this.#lastError = new ConnectionError(notice.message, notice.code, notice.node);
+    if (!this.#isClosing || isHandledWhileClosing(this, notice)) {
+      this.#record(notice);
+      handleNotice(this, notice);
+    }
+    if (notice.kind === 'ready' && this.options.monitor) startMonitoring(this);
+  }
+
+  /** Updates the state before the application's listeners are called. @param {Notice} notice */
+  #record(notice) {
+    switch (notice.kind) {
+      case 'connecting':
+        this.#skipRetryDelay = false;
+        break;
+      case 'ready':
+        if (this.#node !== '') this.cursors.reconnected();
+        this.#node = notice.message;
+        break;
+      case 'failover':
+        this.#lastFailover = notice.failover;
+        break;
+      case 'ended':
+        this.#context?.emitDestroy();
+        // After a panic in the addon, the client ends although the application has not closed it.
+        this.beginClosing();
+        this.#auxPool.close();
+        break;
+    }
   }
 }
 

@@ -32,7 +32,7 @@ class Cursors {
   }
 
   /** The next scan checks whether this connection leads to the same process. */
-  connected() {
+  reconnected() {
     this.reconnectCount++;
     this.previousProcess = this.process ?? this.previousProcess;
     this.process = undefined;
@@ -90,7 +90,8 @@ class Cursors {
       .request('info', ['info', 'server'], IDEMPOTENT, deadline)
       // If the ACL denies INFO, each connection may lead to another process.
       .catch(() => '');
-    const runId = (reconnectCount === this.reconnectCount && /^run_id:(\w+)/m.exec(info)?.[1]) || '';
+    const isSameConnection = reconnectCount === this.reconnectCount;
+    const runId = isSameConnection ? (/^run_id:(\w+)/m.exec(info)?.[1] ?? '') : '';
     const known = await previousProcess;
     if (known !== undefined && runId !== '' && known.runId === runId) return known;
     for (const cursor of this.own) remember(this.stale, cursor);

@@ -36,7 +36,7 @@ const MEMBERS = {
     return this.options.enableAutoPipelining ? this.core.connection.batch.size : 0;
   },
   get manuallyClosing() {
-    return this.core.closing;
+    return this.core.isClosing;
   },
   getBuiltinCommands: () => Object.keys(table),
   /** Adds a command that the table does not have as a method to this client and its pipelines. */
@@ -62,7 +62,7 @@ const MEMBERS = {
     this.disconnect();
   },
   async [Symbol.asyncDispose]() {
-    if (!this.core.closing) await this.quit();
+    if (!this.core.isClosing) await this.quit();
   }
 };
 

@@ -1,6 +1,6 @@
 'use strict';
 
-// As in ioredis, new values that are assigned to `client.options` are used by the next connection of any kind.
+// As in ioredis, new values that are assigned to `core.options` are used by the next connection of any kind.
 
 const { SECRETS } = require('../non-enumerable');
 const { readHost, readRange } = require('../options/values');
@@ -8,7 +8,7 @@ const { NODE, SENTINEL } = require('../connection/native/login');
 const { addressOf } = require('../connection/native/native-tls');
 const { updateCredentials } = require('./native-callbacks');
 
-/** @typedef {import('./core').Core} Client */
+/** @typedef {import('./core').Core} Core */
 
 /**
  * @param {any} options
@@ -34,15 +34,15 @@ function onAssignment(options, name, changed) {
   });
 }
 
-/** @param {Client} client */
-function applyOptionChanges(client) {
-  const { options } = client;
+/** @param {Core} core @param {() => void} onMiddlewareChange */
+function applyOptionChanges(core, onMiddlewareChange) {
+  const { options } = core;
   for (const names of [NODE, SENTINEL])
     for (const name of Object.values(names))
-      onAssignment(options, name, () => updateCredentials(client, names));
+      onAssignment(options, name, () => updateCredentials(core, names));
   for (const name of ['retryStrategy', 'sentinelRetryStrategy'])
-    onAssignment(options, name, () => client.connection.native.askRetry());
-  onAssignment(options, 'reconnectOnError', () => client.updateSink());
+    onAssignment(options, name, () => core.connection.native.askRetry());
+  onAssignment(options, 'reconnectOnError', onMiddlewareChange);
   if (options.sentinels || options.path) return;
   // A connection keeps the address with which it was created, and is told where that leads now.
   const used = new Map();
@@ -53,7 +53,7 @@ function applyOptionChanges(client) {
     const host = readHost('host', options.host);
     const next = addressOf({ ...options, host, port: readRange('port', options.port, 1, 65_535) });
     use(next);
-    for (const { native } of client.connections) for (const one of used.values()) native.translate(one, next);
+    for (const { native } of core.connections) for (const one of used.values()) native.translate(one, next);
   };
   for (const name of ['host', 'port']) onAssignment(options, name, move);
 }

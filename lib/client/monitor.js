@@ -15,7 +15,7 @@ async function startMonitoring(core) {
   };
   try {
     await connection.request('monitor', ['monitor'], IDEMPOTENT, core.deadline);
-    core.status = 'monitoring';
+    core.setStatus('monitoring');
     core.emit('monitoring');
   } catch (error) {
     core.emitError(error);

@@ -8,7 +8,7 @@ const { RedisError } = require('../errors');
 const { DEFAULTS } = require('../options');
 const { ConfigurationError } = require('../options/configuration-error');
 
-/** @typedef {import('./core').Core} Client */
+/** @typedef {import('./core').Core} Core */
 /** @typedef {import('../types').Options} Options */
 /** @typedef {import('../connection/native/login').Names} Names */
 /**
@@ -16,26 +16,26 @@ const { ConfigurationError } = require('../options/configuration-error');
  * and a call in progress
  */
 
-/** For each client. @type {WeakMap<Client, Map<Names, Answer>>} */
+/** For each client. @type {WeakMap<Core, Map<Names, Answer>>} */
 const answers = new WeakMap();
 
 /**
  * Calls a password function, once for connections that ask at the same time. If it fails, the last password
  * stays in use, because it may still be valid.
- * @param {Client} client
+ * @param {Core} core
  * @param {Names} names
  */
-function currentPassword(client, names) {
-  const known = answers.get(client) ?? new Map();
-  answers.set(client, known);
+function currentPassword(core, names) {
+  const known = answers.get(core) ?? new Map();
+  answers.set(core, known);
   const handleNativeRequest = /** @type {Answer} */ (known.get(names) ?? {});
   known.set(names, handleNativeRequest);
   if (handleNativeRequest.next) return handleNativeRequest.next;
-  const next = callPasswordFunction(client.options, names)
+  const next = callPasswordFunction(core.options, names)
     .then((password) => {
       handleNativeRequest.last = password;
     })
-    .catch((error) => client.emitError(error))
+    .catch((error) => core.emitError(error))
     .then(() => {
       forget();
       return handleNativeRequest.last;
@@ -45,7 +45,7 @@ function currentPassword(client, names) {
     if (handleNativeRequest.next === next) handleNativeRequest.next = undefined;
   };
   // By then the connection that asked has given up, and the next one calls again.
-  const timer = setTimeout(forget, client.options.connectTimeout || DEFAULTS.connectTimeout);
+  const timer = setTimeout(forget, core.options.connectTimeout || DEFAULTS.connectTimeout);
   timer.unref();
   handleNativeRequest.next = next;
   return next;
@@ -69,45 +69,44 @@ async function callPasswordFunction(options, names) {
 }
 
 /**
- * @param {Client} client
+ * @param {Core} core
  * @param {import('../types').NoticeOf<'login' | 'translate'>} question
  * @param {import('../connection/connection').Connection} [connection] that asks
  */
-async function handleNativeRequest(client, question, { native } = client.connection) {
-  if (question.kind === 'translate')
-    return native.translate(question.node, mapAddress(client, question.node));
+async function handleNativeRequest(core, question, { native } = core.connection) {
+  if (question.kind === 'translate') return native.translate(question.node, mapAddress(core, question.node));
   const names = question.sentinels ? SENTINEL : NODE;
-  const password = await currentPassword(client, names);
-  native.setLogin(names === SENTINEL, loginAs(client.options, names, password));
+  const password = await currentPassword(core, names);
+  native.setLogin(names === SENTINEL, loginAs(core.options, names, password));
 }
 
 /**
  * The result of the application's `natMap` function, or the announced address if that is no address.
- * @param {Client} client
+ * @param {Core} core
  * @param {import('../..').Address} announced
  */
-function mapAddress(client, announced) {
-  const { options } = client;
+function mapAddress(core, announced) {
+  const { options } = core;
   // The native half looks up addresses in an object by itself.
   if (typeof options.natMap !== 'function') return announced;
   try {
     const found = options.natMap(`${announced.host}:${announced.port}`);
     return found?.host ? { host: String(found.host), port: Number(found.port) } : announced;
   } catch (error) {
-    client.emitError(error);
+    core.emitError(error);
     return announced;
   }
 }
 
 /**
  * The options have a new login.
- * @param {Client} client
+ * @param {Core} core
  * @param {Names} names
  */
-function updateCredentials(client, names) {
-  answers.get(client)?.delete(names);
-  const login = loginOf(client.options, names);
-  for (const { native } of client.connections) native.setLogin(names === SENTINEL, login);
+function updateCredentials(core, names) {
+  answers.get(core)?.delete(names);
+  const login = loginOf(core.options, names);
+  for (const { native } of core.connections) native.setLogin(names === SENTINEL, login);
 }
 
 module.exports = { handleNativeRequest, updateCredentials };

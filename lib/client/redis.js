@@ -1,10 +1,8 @@
 'use strict';
 
-const { nextTick, setTimeout } = require('../clock');
+const { nextTick } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
-const { LOCAL, WRITE, withRetry } = require('../commands/delivery');
 const { checkNode } = require('../connection/native/find-native');
-const { CLOSE_TIMEOUT_MS } = require('../connection/durations');
 const { RedisError, closedError } = require('../errors');
 const { hideSecrets } = require('../non-enumerable');
 const { monitor } = require('./monitor');
@@ -18,10 +16,11 @@ const { Core } = require('./core');
 const { ClientHandle } = require('./handle');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
 const { Pipeline } = require('./pipeline');
+const { quitGracefully } = require('./quit');
 const { send } = require('./routes');
 const { addScanStreams } = require('./scan-streams');
 const { defineScript } = require('./scripts');
-const { beginTransaction } = require('./sinks');
+const { beginTransaction } = require('./inline-transaction');
 
 /**
  * The client, with the methods of ioredis. Each command is a method that returns a promise and accepts a
@@ -55,10 +54,10 @@ class Redis extends ClientHandle {
       const busy = new RedisError('Redis is already connecting/connected', 'ERR_REDIS_CONNECTING');
       return nodeify(core.reportUnhandled(Promise.reject(busy)), callback);
     }
-    const isOver = core.closing;
-    if (isOver) core.reset();
+    const isClosed = core.isClosing;
+    if (isClosed) core.reset();
     const attempt = waitForNextAttempt(core);
-    if (core.status === 'reconnecting' && !isOver) core.retryNow();
+    if (core.status === 'reconnecting' && !isClosed) core.retryNow();
     else core.open();
     return nodeify(core.reportUnhandled(attempt), callback);
   }
@@ -142,9 +141,9 @@ class Redis extends ClientHandle {
    */
   quit(callback) {
     const { core } = this;
-    const isOver = core.quitting || core.status === 'end';
-    core.quitting = true;
-    const result = isOver
+    const isClosed = core.isQuitting || core.status === 'end';
+    core.beginQuit();
+    const result = isClosed
       ? core.connection.ended.then(() => Promise.reject(closedError()))
       : quitGracefully(core);
     return nodeify(core.reportUnhandled(result), callback);
@@ -156,7 +155,7 @@ class Redis extends ClientHandle {
     if (!reconnect) core.disconnect();
     // As in ioredis, this also connects a client for the first time.
     else if (core.status === 'wait') core.open();
-    else if (!core.closing) core.reconnect();
+    else if (!core.isClosing) core.reconnect();
   }
 
   /** The name of `disconnect()` in node_redis. */
@@ -166,64 +165,29 @@ class Redis extends ClientHandle {
 }
 
 /**
- * Resolves when a client is ready. Rejects if its next attempt to connect fails.
- * @param {import('./core').Core} client
+ * Resolves when the client is ready, and rejects if its next connection attempt fails.
+ * @param {Core} core
  * @returns {Promise<void>}
  */
-function waitForNextAttempt(client) {
+function waitForNextAttempt(core) {
   const events = ['connecting', 'ready', 'reconnecting', 'end'];
-  const { lastError: earlier } = client;
-  let hasBegun = false;
+  const { client, lastError: earlierError } = core;
+  let hasStarted = false;
   return new Promise((resolve, reject) => {
-    const settle = () => {
-      if (client.status === 'connecting') {
-        hasBegun = true;
+    const onStatus = () => {
+      if (core.status === 'connecting') {
+        hasStarted = true;
         return;
       }
-      // This may tell of what was before.
-      if (client.status === 'reconnecting' && !hasBegun) return;
-      for (const event of events) client.client.off(event, settle);
-      if (client.status === 'ready') resolve();
-      else if (client.lastError !== earlier) reject(client.lastError);
+      // Before the attempt has started, `reconnecting` belongs to the previous one.
+      if (core.status === 'reconnecting' && !hasStarted) return;
+      for (const event of events) client.off(event, onStatus);
+      if (core.status === 'ready') resolve();
+      else if (core.lastError !== earlierError) reject(core.lastError);
       else reject(closedError());
     };
-    for (const event of events) client.client.on(event, settle);
+    for (const event of events) client.on(event, onStatus);
   });
-}
-
-/** @param {Core} core @returns {Promise<'OK'>} */
-async function quitGracefully(core) {
-  const { connection, deadline, auxPool } = core;
-  const others = auxPool.pendingReplies();
-  // QUIT is sent after commands that still wait for a connection, and those of other connections may need this one.
-  if (core.status === 'ready' || connection.hasPendingRequests || others.length > 0) {
-    const quit = () => connection.request('quit', ['quit'], withRetry(WRITE | LOCAL, 'never'), deadline);
-    const last = others.length > 0 ? Promise.allSettled(others).then(quit) : quit();
-    core.beginClosing();
-    await waitWhileProgressing(core, last);
-  }
-  // Not after `disconnect()` and `connect()`, which Bull calls when this takes long.
-  if (core.connection === connection) core.disconnect();
-  return 'OK';
-}
-
-/**
- * Waits for the last of many commands, whatever its reply is, as long as others are answered meanwhile, or the first
- * attempt to connect is under way.
- * @param {Core} core
- * @param {Promise<unknown>} last
- */
-async function waitWhileProgressing(core, last) {
-  const isOver = () => true;
-  const over = last.then(isOver, isOver);
-  const progress = () =>
-    [core.node, ...core.connections.map(({ native }) => native.health().receivedBytes)].join();
-  for (let before = ''; before !== progress() || !(core.node || core.lastError); ) {
-    before = progress();
-    // The connection keeps the process alive, and this must not do so after its end.
-    const limit = new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref());
-    if (await Promise.race([over, limit])) return;
-  }
 }
 
 /**

@@ -44,8 +44,7 @@ const quit = async ({ client }, _, __, ___, flags) => {
 const endTransaction = (core, handle, name, args, flags) => {
   const { transaction } = core;
   if (transaction === undefined) return sendToSink(core, handle, name, args, flags);
-  core.transaction = undefined;
-  core.updateSink();
+  core.setTransaction(undefined);
   if (name === 'discard') return core.watches.unwatch(flags & BYTES, handle.deadline);
   if (flags & BYTES) for (const queued of transaction.pipeline._queue.slice(1)) queued.asBytes = true;
   return transaction.pipeline.exec();

@@ -11,7 +11,7 @@ const { Pipeline } = require('./pipeline');
 const { nodeify, takeCallback } = require('./callbacks');
 const { send } = require('./routes');
 
-/** @typedef {import('./redis').Redis} Client */
+/** @typedef {import('./redis').Redis} Redis */
 /** @typedef {Record<string, (...args: any[]) => any>} Methods by name */
 /** @typedef {import('../..').ScriptDefinition} Definition */
 
@@ -72,7 +72,7 @@ class Scripts {
    * overtake the script, as they would if it were only loaded after an error. If the server does not know the
    * script anyway (a failover, SCRIPT FLUSH), EVAL follows. A queued transaction sends the text of the
    * script.
-   * @param {Client} client
+   * @param {Redis} client
    * @param {Script} script
    * @param {import('../connection/encode').Argument[]} evalsha
    * @param {boolean} asBytes
@@ -95,7 +95,7 @@ class Scripts {
   }
 
   /**
-   * @param {Client} client
+   * @param {Redis} client
    * @param {Script} script
    */
   load(client, { sha, lua }) {
@@ -114,7 +114,7 @@ const isUnknownScript = (error) =>
   error instanceof ReplyError && error.message.startsWith('NOSCRIPT No matching script');
 
 /**
- * @param {Client} client
+ * @param {Redis} client
  * @param {string} name
  * @param {any} definition
  * @returns {Definition}
@@ -136,7 +136,7 @@ function checkDefinition(client, name, definition) {
 
 /**
  * Adds a script as a method to a client and its pipelines.
- * @param {Client} client
+ * @param {Redis} client
  * @param {string} name
  * @param {Definition} given
  */
@@ -148,7 +148,7 @@ function defineScript(client, name, given) {
 }
 
 /**
- * @param {Client} client
+ * @param {Redis} client
  * @param {string} name
  * @param {(...args: any[]) => any} method
  * @param {(...args: any[]) => any} bufferMethod for the name that ends in `Buffer`

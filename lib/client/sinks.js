@@ -5,7 +5,7 @@
 const { BYTES, IDEMPOTENT } = require('../commands/delivery');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
-const { RedisError, ReplyError, closedError } = require('../errors');
+const { RedisError, closedError } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 /**
@@ -33,27 +33,20 @@ const QUIT = new Set(['quit']);
 const SUBSCRIPTIONS = new Set(
   'quit subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe'.split(' ')
 );
-/** An open transaction does not take these. */
-const BESIDE = new Set(['exec', 'discard', 'quit']);
-/** What Redis 7 answers to these within a transaction, which goes on. @type {Record<string, string>} */
-const NOT_QUEUED = {
-  multi: 'ERR MULTI calls can not be nested',
-  watch: 'ERR WATCH inside MULTI is not allowed'
-};
 
 /**
  * @param {Core} core
- * @param {'closed' | 'offline' | 'monitoring' | 'subscriber'} why
+ * @param {'closed' | 'offline' | 'monitoring' | 'subscriber'} reason
  * @param {Promise<void>} [when]
  * @returns {CommandSink} refuses every command
  */
-function rejectingSink(core, why, when = Promise.resolve()) {
-  const refuse = (/** @type {string} */ name) => {
-    const error = REJECTIONS[why](name);
+function rejectingSink(core, reason, when = Promise.resolve()) {
+  const reject = (/** @type {string} */ name) => {
+    const error = REJECTIONS[reason](name);
     core.metrics.failed(error);
     return core.reportUnhandled(when.then(() => Promise.reject(error)));
   };
-  return { request: refuse, requestGroup: refuse, allowedCommands: QUIT };
+  return { request: reject, requestGroup: reject, allowedCommands: QUIT };
 }
 
 /** @param {Core} core @returns {CommandSink} opens the client with the first command */
@@ -70,12 +63,12 @@ function lazyConnectSink(core) {
 
 /** @param {Core} core @returns {CommandSink} while the client has subscriptions */
 function subscriberSink(core) {
-  const refused = rejectingSink(core, 'subscriber');
+  const rejecting = rejectingSink(core, 'subscriber');
   return {
-    ...refused,
+    ...rejecting,
     allowedCommands: SUBSCRIPTIONS,
     request(name, args, flags, timeout) {
-      if (name !== 'ping') return refused.request(name, args, flags, timeout);
+      if (name !== 'ping') return rejecting.request(name, args, flags, timeout);
       const reply = core.connection.request(name, args, flags | IDEMPOTENT, timeout);
       // In RESP2, a subscriber gets an array: `pong`, and the argument.
       const pong = reply
@@ -86,47 +79,4 @@ function subscriberSink(core) {
   };
 }
 
-/**
- * Collects commands since `multi({ pipeline: false })`, whoever calls them, as in ioredis.
- * @param {Core} core
- * @param {import('./pipeline').Pipeline} pipeline an empty `multi()`
- * @param {Promise<unknown>} begun
- */
-const transactionSink = (core, pipeline, begun) => ({
-  pipeline,
-  allowedCommands: BESIDE,
-  /** @type {(name: string, args: Argument[], asBytes: boolean, script?: import('./scripts').DefinedScript) => Promise<any>} */
-  add(name, args, asBytes, script) {
-    pipeline._enqueue({ name, args, asBytes, callback: undefined, script });
-    return begun.then(() => (asBytes ? Buffer.from('QUEUED') : 'QUEUED'));
-  },
-  /** @type {CommandSink['request']} */
-  request(name, args, flags) {
-    if (Object.hasOwn(NOT_QUEUED, name))
-      return core.reportUnhandled(begun.then(() => Promise.reject(new ReplyError(NOT_QUEUED[name], name))));
-    return this.add(name, args, (flags & BYTES) !== 0);
-  },
-  /** @type {CommandSink['requestGroup']} */
-  requestGroup: (...commands) => (core.redirect ?? core.connection).requestGroup(...commands)
-});
-
-/**
- * Is refused where MULTI would be, and answered when that would be: after earlier commands, so that what their callbacks
- * call is a part of the transaction.
- * @param {Core} core
- * @param {import('./pipeline').Pipeline} pipeline an empty `multi()`
- */
-function beginTransaction(core, pipeline) {
-  if (core.status === 'wait') core.open();
-  const { deadline, sink } = core;
-  if (sink.allowedCommands !== undefined) return sink.request('multi', ['multi'], 0, deadline);
-  // If there is no answer, `exec()` tells.
-  const begun = (core.redirect?.connection() ?? core.connection)
-    .waitForPending(deadline)
-    .catch(() => undefined);
-  core.transaction = transactionSink(core, pipeline, begun);
-  core.updateSink();
-  return begun.then(() => 'OK');
-}
-
-module.exports = { beginTransaction, transactionSink, rejectingSink, subscriberSink, lazyConnectSink };
+module.exports = { rejectingSink, subscriberSink, lazyConnectSink };

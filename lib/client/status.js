@@ -1,173 +1,176 @@
 'use strict';
 
+// Turns the notices of the addon into the status and the events of ioredis.
+
 const { channel } = require('node:diagnostics_channel');
 const { nextTick } = require('../clock');
-const { ConnectionError } = require('../errors');
-const { handleNativeRequest } = require('./native-callbacks');
 const { IDEMPOTENT, NO_RETRY } = require('../commands/delivery');
-const { restoreTracking } = require('./connection-state');
 const { defaultRetryDelay, retryDelay } = require('../options/retry-strategy');
+const { restoreTracking } = require('./connection-state');
+const { handleNativeRequest } = require('./native-callbacks');
 
-/** @typedef {import('./core').Core} Client */
+/** @typedef {import('./core').Core} Core */
 /** @typedef {import('../types').Notice} Notice */
 
-/** Publishes `{client, report}` to observers of the whole process. */
+/** Publishes `{client, report}` for each failover of any client in the process. */
 const failovers = channel('jambonz:redis-native:failover');
 
+/** ioredis needs two round trips between `connect` and `ready`: one to send its name, and one for the ready check. */
+const ROUND_TRIPS_BEFORE_READY = 2;
+
+/** @param {Core} core @param {Notice} notice */
+function handleNotice(core, notice) {
+  const handler = /** @type {(core: Core, notice: Notice) => void} */ (HANDLERS[notice.kind]);
+  handler(core, notice);
+}
+
 /**
- * Turns notices of the native half into the status and the events of ioredis.
- * @param {Client} client
+ * After `disconnect()`, the client reports only its end. After `quit()`, it may still have to connect.
+ * @param {Core} core
  * @param {Notice} notice
  */
-function handleNotice(client, notice) {
-  if (notice.kind === 'error')
-    client.lastError = new ConnectionError(notice.message, notice.code, notice.node);
-  if (client.closing && !isHandledWhileClosing(client, notice)) return;
-  const handle = /** @type {(client: Client, notice: Notice) => void} */ (HANDLERS[notice.kind]);
-  handle(client, notice);
+function isHandledWhileClosing({ isQuitting, lastError, status }, { kind }) {
+  switch (kind) {
+    case 'ended':
+      return true;
+    case 'connecting':
+      // `open()` has set the status of the first attempt, and its event must still follow.
+      return status === 'connecting' && lastError === undefined;
+    case 'ready':
+      return isQuitting && (status === 'connecting' || status === 'reconnecting');
+    case 'retry':
+    case 'translate':
+    case 'login':
+      return isQuitting;
+    default:
+      return false;
+  }
 }
 
-/** After `disconnect()` only the end is reported. But `quit()` may wait for a connection. @param {Client} client @param {Notice} notice */
-function isHandledWhileClosing({ lastError, quitting, status }, { kind }) {
-  // The status is set by the call that opens the client, and the event follows.
-  if (kind === 'ended' || (kind === 'connecting' && status === 'connecting' && !lastError)) return true;
-  return (
-    quitting &&
-    (kind === 'ready' ? status.endsWith('connecting') : ['retry', 'translate', 'login'].includes(kind))
-  );
-}
-
-/** @type {{[K in Notice['kind']]: (client: Client, notice: import('../types').NoticeOf<K>) => void}} */
+/** @type {{[K in Notice['kind']]: (core: Core, notice: import('../types').NoticeOf<K>) => void}} */
 const HANDLERS = {
-  connecting(client) {
-    client.skipRetryDelay = false;
-    setStatus(client, 'connecting');
+  connecting(core) {
+    emitStatus(core, 'connecting');
   },
-  ready(client, { message }) {
-    if (client.node !== '') client.cursors.connected();
-    client.node = message;
-    client.scripts.forget();
-    if (client.options.connectionName !== client.connection.name) sendConnectionName(client);
-    restoreTracking(client);
-    client.subscriber.connected();
-    client.emit('node', message);
-    setStatus(client, 'connect');
-    emitReadyAfter(client, ROUND_TRIPS_BEFORE_READY);
+  ready(core, { message: node }) {
+    core.scripts.forget();
+    if (core.options.connectionName !== core.connection.name) sendConnectionName(core);
+    restoreTracking(core);
+    core.subscriber.connected();
+    core.emit('node', node);
+    emitStatus(core, 'connect');
+    emitReadyAfter(core, ROUND_TRIPS_BEFORE_READY);
   },
-  disconnected(client, { message }) {
-    client.subscriber.lost(message);
-    client.emit('lost', message);
-    emitClose(client);
+  disconnected(core, { message: reason }) {
+    core.subscriber.lost(reason);
+    core.emit('lost', reason);
+    emitClose(core);
   },
-  reconnecting(client, { delay }) {
-    // As in ioredis, a failed attempt emits `close`, too.
-    if (client.status === 'connecting') emitClose(client);
-    setStatus(client, 'reconnecting', delay);
+  reconnecting(core, { delay }) {
+    emitReconnecting(core, delay);
   },
-  retry(client, { failures, sentinels = false }) {
-    const isReported = !client.closing;
-    const delay = client.skipRetryDelay ? 0 : nextRetryDelay(client, failures, sentinels);
-    if (delay === undefined) return client.disconnect();
-    if (isReported && client.status === 'connecting') emitClose(client);
-    if (isReported) setStatus(client, 'reconnecting', delay);
-    client.connection.native.retryIn(delay);
+  retry(core, { failures, sentinels = false }) {
+    // The application's strategy may close the client, so the state is read first.
+    const shouldEmit = !core.isClosing;
+    const delay = core.skipRetryDelay ? 0 : nextRetryDelay(core, failures, sentinels);
+    if (delay === undefined) return core.disconnect();
+    if (shouldEmit) emitReconnecting(core, delay);
+    core.connection.native.retryIn(delay);
   },
-  ended(client) {
-    client.context?.emitDestroy();
-    // After a panic of the native half, the client ends although nobody has closed it.
-    client.beginClosing();
-    client.auxPool.close();
-    // While reconnecting, `close` was already emitted.
-    const isTold = client.status === 'reconnecting';
-    client.status = 'end';
-    if (!isTold) client.emit('close');
-    // Without setting the status again: a listener of `close` may have called `connect()`.
-    client.emit('end');
+  ended(core) {
+    const hasEmittedClose = core.status === 'reconnecting';
+    core.setStatus('end');
+    if (!hasEmittedClose) core.emit('close');
+    // The status is not set again, because a `close` listener may have called `connect()`.
+    core.emit('end');
   },
-  error(client) {
-    client.emitError(client.lastError);
+  error(core) {
+    core.emitError(core.lastError);
   },
-  warning(client, { code, message }) {
-    client.warn(code, message);
+  warning(core, { code, message }) {
+    core.warn(code, message);
   },
   login: handleNativeRequest,
   translate: handleNativeRequest,
-  failover(client, { failover }) {
-    client.lastFailover = failover;
-    failovers.publish({ client: client.client, report: failover });
-    client.emit('failover', failover);
+  failover(core, { failover }) {
+    failovers.publish({ client: core.client, report: failover });
+    core.emit('failover', failover);
   }
 };
 
-/** Between `connect` and `ready`: ioredis tells its name, and then asks for the state of the server. */
-const ROUND_TRIPS_BEFORE_READY = 2;
-
 /**
- * BullMQ asks at `ready` whether a job has ended, and listens for its end a moment later. If `ready` came
- * sooner than with ioredis, short jobs would end in between.
- * @param {Client} client
- * @param {number} roundTrips that are left
+ * Emits `ready` as late as ioredis does. At `ready`, BullMQ checks whether a job has finished, and it starts to
+ * listen for the job a moment later. With an earlier `ready`, short jobs would finish in that gap.
+ * @param {Core} core
+ * @param {number} roundTrips the number of round trips that remain
  */
-function emitReadyAfter(client, roundTrips) {
-  const { closing, connection, deadline } = client;
-  // Replies to commands of the application come after `ready`, also those that wait behind what is delivered now.
-  if (roundTrips > 0 && !closing && connection.pending.size === 0 && connection.pushes.isEmpty) {
-    const next = () => emitReadyAfter(client, roundTrips - 1);
+function emitReadyAfter(core, roundTrips) {
+  const { connection, deadline, isClosing } = core;
+  // `ready` must precede all replies to the application, so it is not delayed while any are pending.
+  const isIdle = connection.pending.size === 0 && connection.pushes.isEmpty;
+  if (roundTrips > 0 && !isClosing && isIdle) {
+    const next = () => emitReadyAfter(core, roundTrips - 1);
     connection.requestInternal('ping', ['ping'], IDEMPOTENT | NO_RETRY, deadline, 1, next).catch(next);
     return;
   }
-  // In a turn of its own, so that code that awaits `connect` can listen for it, and code that awaits `ready` goes on first.
+  // `ready` gets its own event loop iteration. Code that awaits `connect` can then listen for it, and code that
+  // awaits `ready` resumes before any reply is delivered.
   connection.pushes.unshift(() => {
-    if (client.status === 'connect' && (client.quitting || !client.closing)) setStatus(client, 'ready');
+    const isDisconnecting = core.isClosing && !core.isQuitting;
+    if (core.status === 'connect' && !isDisconnecting) emitStatus(core, 'ready');
     connection.pushes.pause();
   });
 }
 
-/** Another name was assigned to the options. As in the handshake, a server may refuse it. @param {Client} client */
+/** Sends a name that was assigned to `options.connectionName`. As in the handshake, an error is ignored. @param {Core} core */
 function sendConnectionName({ connection, deadline, options }) {
   const args = ['client', 'setname', String(options.connectionName ?? '')];
   connection.requestInternal('client', args, 0, deadline).catch(() => undefined);
 }
 
 /**
- * The delay before the next attempt, by the application's strategy.
- * @param {Client} client
+ * Calls the application's retry strategy. If it throws, the default delay applies.
+ * @param {Core} core
  * @param {number} failures
- * @param {boolean} bySentinels
+ * @param {boolean} isSentinelFailure
  */
-function nextRetryDelay(client, failures, bySentinels) {
+function nextRetryDelay(core, failures, isSentinelFailure) {
   try {
-    return retryDelay(client.options, failures, bySentinels);
+    return retryDelay(core.options, failures, isSentinelFailure);
   } catch (error) {
-    client.emitError(error);
-    return defaultRetryDelay(client.options, failures);
+    core.emitError(error);
+    return defaultRetryDelay(core.options, failures);
   }
 }
 
-/**
- * A client that was never used has no connection to close, and can connect again at once.
- * @param {Client} client
- */
-function endUnused(client) {
-  client.connection.markEnded();
-  client.status = 'end';
+/** Ends a lazy client that has never connected. It has no socket to wait for. @param {Core} core */
+function endUnused(core) {
+  core.connection.markEnded();
+  core.setStatus('end');
   nextTick(() => {
-    client.emit('close');
-    client.emit('end');
+    core.emit('close');
+    core.emit('end');
   });
 }
 
-/** As in ioredis, the status already has its next value at the event `close`. @param {Client} client */
-function emitClose(client) {
-  client.status = 'reconnecting';
-  client.auxPool.queueInAddon();
-  client.emit('close');
+/** @param {Core} core @param {number} delay */
+function emitReconnecting(core, delay) {
+  // As in ioredis, a failed attempt emits `close`, too.
+  if (core.status === 'connecting') emitClose(core);
+  emitStatus(core, 'reconnecting', delay);
 }
 
-/** @param {Client} client @param {string} status @param {...unknown} details */
-function setStatus(client, status, ...details) {
-  client.status = status;
-  client.emit(status, ...details);
+/** As in ioredis, the status is already `reconnecting` when `close` is emitted. @param {Core} core */
+function emitClose(core) {
+  core.setStatus('reconnecting');
+  core.auxPool.queueInAddon();
+  core.emit('close');
 }
 
-module.exports = { endUnused, handleNotice };
+/** @param {Core} core @param {string} status @param {...unknown} details */
+function emitStatus(core, status, ...details) {
+  core.setStatus(status);
+  core.emit(status, ...details);
+}
+
+module.exports = { endUnused, handleNotice, isHandledWhileClosing };

@@ -24,9 +24,10 @@ const MESSAGE = /^[ps]?message$/;
  * old one ends.
  */
 class Subscriber {
-  /** @param {import('./core').Core} core */
-  constructor(core) {
+  /** @param {import('./core').Core} core @param {() => void} onCountChange */
+  constructor(core, onCountChange) {
     this.core = core;
+    this.onCountChange = onCountChange;
     /** What the application wants, by the bytes of the name. @type {Record<Kind, Map<string, Argument>>} */
     this.desired = { subscribe: new Map(), psubscribe: new Map(), ssubscribe: new Map() };
     /** As the server counts them: channels with patterns, and channels of shards. */
@@ -95,8 +96,9 @@ class Subscriber {
         throw new RedisError(`the server does not confirm ${name.toUpperCase()}`, 'ERR_REDIS_PROTOCOL');
       }
       const [, , count] = reply;
-      counts[/^s(?:s|un)/.test(name) ? 'sharded' : 'shared'] = count;
-      core.updateSink();
+      const isSharded = name === 'ssubscribe' || name === 'sunsubscribe';
+      counts[isSharded ? 'sharded' : 'shared'] = count;
+      this.onCountChange();
       return count;
     };
     const { connection } = core;
@@ -115,7 +117,12 @@ class Subscriber {
     }
     for (const kind of KINDS) this.desired[kind].clear();
     this.counts = { shared: 0, sharded: 0 };
-    this.core.updateSink();
+    this.onCountChange();
+  }
+
+  /** Suppresses the warning about missed messages, because the application has closed the connection itself. */
+  closedByApplication() {
+    this.loss = null;
   }
 
   /** A new connection is ready. */

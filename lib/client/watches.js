@@ -4,14 +4,21 @@ const { clearTimeout, performance, setTimeout } = require('../clock');
 const { WATCH, IDEMPOTENT, UNWATCH } = require('../commands/delivery');
 const { keyPositions } = require('../commands/key-positions');
 const { bytesOf } = require('../connection/encode');
-const { MIN_WATCH_TIMEOUT_MS } = require('../connection/durations');
+const { MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../connection/durations');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../connection/encode').Argument} Argument */
 /** @typedef {() => Promise<any[]>} Send */
 
 /** Round trips that a function may need between WATCH and EXEC. */
-const ROUND_TRIPS = 10;
+const ROUND_TRIPS_BEFORE_EXEC = 10;
+/** A watch that a transaction may have consumed is forgotten after this many timeouts. */
+const CONSUMED_WATCH_TIMEOUTS = 3;
+/**
+ * When a key is invalidated, watches older than this fraction of the timeout are dropped. It is below 1, so that every
+ * watch from before the invalidation is dropped when the timeout ends.
+ */
+const STALE_WATCH_FRACTION = 0.9;
 
 /**
  * A key, and the functions that have watched it and have not sent their transaction yet. Nobody knows which function a
@@ -22,7 +29,7 @@ class WatchedKey {
   constructor(key) {
     this.key = key;
     /** When each of them has watched it. @type {number[]} */
-    this.users = [];
+    this.watchTimes = [];
     /** Keys that were watched together. */
     this.keyGroup = '';
     /** A transaction without the key came behind the last WATCH, and may have been that of the function. */
@@ -32,7 +39,7 @@ class WatchedKey {
     /** Set when the key may have changed; settles when none is left who read it before. @type {Promise<void> | undefined} */
     this.invalidated = undefined;
     /** @type {() => void} */
-    this.end = () => undefined;
+    this.endInvalidation = () => undefined;
   }
 }
 
@@ -50,9 +57,9 @@ class Watches {
     /** Something was watched since the last transaction. */
     this.watchedSinceExec = false;
     /** The last transaction, until its result is known. @type {Promise<unknown> | undefined} */
-    this.running = undefined;
+    this.runningExec = undefined;
     /** Milliseconds that others wait for a function that has watched the same key and never sends a transaction. */
-    this.limit = MIN_WATCH_TIMEOUT_MS;
+    this.timeout = MIN_WATCH_TIMEOUT_MS;
     /** The connection that watched was given up. */
     this.isLost = false;
   }
@@ -76,24 +83,21 @@ class Watches {
     const start = performance.now();
     const names = keys.map(bytesOf);
     const watched = names.map((name, i) => {
-      const one = this.keys.get(name) ?? new WatchedKey(keys[i]);
-      this.keys.set(name, one);
-      one.users.push(start);
-      one.keyGroup = names.join();
-      one.maybeConsumed = false;
-      return one;
+      const entry = this.keys.get(name) ?? new WatchedKey(keys[i]);
+      this.keys.set(name, entry);
+      entry.watchTimes.push(start);
+      entry.keyGroup = names.join();
+      entry.maybeConsumed = false;
+      return entry;
     });
     this.watchedSinceExec = true;
     try {
       const reply = await this.core.sink.request('watch', ['watch', ...keys], WATCH | flags, deadline);
-      // What takes longer than a second is an outage, and no round trip.
-      this.limit = Math.max(
-        MIN_WATCH_TIMEOUT_MS,
-        ROUND_TRIPS * Math.min(performance.now() - start, MIN_WATCH_TIMEOUT_MS)
-      );
+      const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
+      this.timeout = Math.max(MIN_WATCH_TIMEOUT_MS, ROUND_TRIPS_BEFORE_EXEC * roundTrip);
       return reply;
     } catch (error) {
-      for (const one of watched) this.dropUser(one);
+      for (const entry of watched) this.releaseWatch(entry);
       throw error;
     }
   }
@@ -104,9 +108,9 @@ class Watches {
     const open = [...this.keys.values()].filter(({ maybeConsumed }) => !maybeConsumed);
     // Whose it is can only be told if all have watched the same.
     if (open.every(({ keyGroup }) => keyGroup === open[0].keyGroup))
-      for (const one of open) this.dropUser(one);
+      for (const entry of open) this.releaseWatch(entry);
     this.watchedSinceExec = false;
-    this.isLost &&= this.isActive;
+    if (!this.isActive) this.isLost = false;
     this.rewatch();
     return reply;
   }
@@ -118,19 +122,20 @@ class Watches {
    * @returns {Promise<any[]>} the replies; the last one is null if a key has changed
    */
   execute(commands, send, isHelper) {
-    return this.isActive ? this.executeInTurn(commands, send, isHelper) : send();
+    return this.isActive ? this.executeAfterRunning(commands, send, isHelper) : send();
   }
 
   /** @type {Watches['execute']} */
-  async executeInTurn(commands, send, isHelper) {
+  async executeAfterRunning(commands, send, isHelper) {
     // A WATCH is forgotten some time after a transaction, which would have ended it in ioredis.
-    const recently = performance.now() - 3 * this.limit;
-    for (const [name, { maybeConsumed, invalidated, users }] of this.keys)
-      if (maybeConsumed && !invalidated && users[users.length - 1] < recently) this.keys.delete(name);
-    const used = () => (isHelper ? [] : this.usedBy(commands));
+    const recently = performance.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
+    for (const [name, { maybeConsumed, invalidated, watchTimes }] of this.keys)
+      if (maybeConsumed && !invalidated && watchTimes[watchTimes.length - 1] < recently)
+        this.keys.delete(name);
+    const used = () => (isHelper ? [] : this.watchedKeysOf(commands));
     // What the one before finds decides about those that use the same keys.
-    while (this.running !== undefined && used().some((one) => one.isRewatched && !one.invalidated))
-      await this.running;
+    while (this.runningExec !== undefined && used().some((entry) => entry.isRewatched && !entry.invalidated))
+      await this.runningExec;
     return this.executeWith(used(), send, isHelper);
   }
 
@@ -141,50 +146,71 @@ class Watches {
    * @returns {Promise<any[]>}
    */
   async executeWith(used, send, isHelper) {
-    const isSpoilt = used.some(({ invalidated }) => invalidated !== undefined);
-    const isProtected = used.length > 0 || (this.watchedSinceExec && !isHelper);
-    // First, because commands may change to another connection as soon as nothing is watched.
-    const answered = isSpoilt ? undefined : this.isLost ? Promise.resolve([null]) : send();
-    this.isLost &&= isSpoilt;
-    for (const one of used) this.dropUser(one);
+    const isConditional = used.length > 0 || (this.watchedSinceExec && !isHelper);
+    // The transaction is sent first, because the sink may change to another connection once nothing is watched.
+    const reply = this.sendUnlessInvalidated(used, send);
+    for (const entry of used) this.releaseWatch(entry);
     if (!isHelper) {
       this.watchedSinceExec = false;
-      for (const one of this.keys.values()) one.maybeConsumed = true;
+      for (const entry of this.keys.values()) entry.maybeConsumed = true;
     }
-    if (answered !== undefined) {
-      const decided = this.decide(answered);
-      const isOver = () => undefined;
-      const running = decided.then(isOver, isOver);
-      this.running = running;
-      running.then(() => {
-        if (this.running === running) this.running = undefined;
-      });
-      const replies = await decided;
+    if (reply !== undefined) {
+      const replies = await this.markRunning(this.awaitVerdict(reply));
       if (replies.at(-1) !== null) return replies;
-      // The WATCH of others stops nobody.
-      if (!isProtected) return this.executeWith([], send, isHelper);
+      // Another caller's WATCH has aborted a transaction that depends on no key, so it is sent again.
+      if (!isConditional) return this.executeWith([], send, isHelper);
     }
-    await Promise.all(used.map((one) => one.invalidated));
+    // The conflict is reported only when all callers that read the old value have sent their transactions. Otherwise
+    // this caller's next attempt could not be told from theirs.
+    await Promise.all(used.map((entry) => entry.invalidated));
     return [null];
   }
 
-  /** The server decides whether a transaction is executed. @param {ReturnType<Send>} answered */
-  async decide(answered) {
+  /**
+   * @param {WatchedKey[]} used
+   * @param {Send} send
+   * @returns {Promise<any[]> | undefined} undefined if one of the keys is known to have changed
+   */
+  sendUnlessInvalidated(used, send) {
+    if (used.some(({ invalidated }) => invalidated !== undefined)) return undefined;
+    if (!this.isLost) return send();
+    this.isLost = false;
+    return Promise.resolve([null]);
+  }
+
+  /**
+   * Sets `runningExec` until the transaction has a result.
+   * @param {Promise<any[]>} result
+   */
+  markRunning(result) {
+    const ignore = () => undefined;
+    const running = result.then(ignore, ignore);
+    this.runningExec = running;
+    running.then(() => {
+      if (this.runningExec === running) this.runningExec = undefined;
+    });
+    return result;
+  }
+
+  /** The server decides whether a transaction is executed. @param {ReturnType<Send>} reply */
+  async awaitVerdict(reply) {
     const others = this.rewatch();
-    const replies = await answered;
+    const replies = await reply;
     if (replies.at(-1) !== null) return replies;
     // What is known to have changed must not stop those that begin now. Unless another key was watched since then.
-    const areAll = [...this.keys.values()].every((one) => one.invalidated || others.includes(one));
-    if (areAll && !this.watchedSinceExec) this.send('unwatch', [], IDEMPOTENT | UNWATCH);
+    const hasNoNewKeys = [...this.keys.values()].every(
+      (entry) => entry.invalidated || others.includes(entry)
+    );
+    if (hasNoNewKeys && !this.watchedSinceExec) this.send('unwatch', [], IDEMPOTENT | UNWATCH);
     // Which key has changed is not said.
-    for (const one of others) this.invalidate(one);
+    for (const entry of others) this.invalidate(entry);
     return replies;
   }
 
   /** Watches on the server what functions still need. @returns {WatchedKey[]} */
   rewatch() {
     const others = [...this.keys.values()].filter(({ invalidated }) => invalidated === undefined);
-    for (const one of others) one.isRewatched = true;
+    for (const entry of others) entry.isRewatched = true;
     const keys = others.map(({ key }) => key);
     if (keys.length > 0) this.send('watch', keys, WATCH);
     return others;
@@ -198,7 +224,7 @@ class Watches {
   }
 
   /** @param {Argument[][]} commands @returns {WatchedKey[]} */
-  usedBy(commands) {
+  watchedKeysOf(commands) {
     const names = new Set(
       commands.flatMap((args) =>
         keyPositions(String(args[0]).toLowerCase(), args).map((at) => bytesOf(args[at]))
@@ -207,32 +233,31 @@ class Watches {
     return [...names].flatMap((name) => this.keys.get(name) ?? []);
   }
 
-  /** One of its users has sent a transaction with the key, or does not need it any more. @param {WatchedKey} one */
-  dropUser(one) {
-    one.users.shift();
-    this.invalidate(one);
+  /** One of its users has sent a transaction with the key, or does not need it any more. @param {WatchedKey} entry */
+  releaseWatch(entry) {
+    entry.watchTimes.shift();
+    this.invalidate(entry);
   }
 
-  /** The key may have changed since its users read it. @param {WatchedKey} one */
-  invalidate(one) {
-    const name = bytesOf(one.key);
+  /** The key may have changed since its users read it. @param {WatchedKey} entry */
+  invalidate(entry) {
+    const name = bytesOf(entry.key);
     // Forgotten; another one may be in its place.
-    if (this.keys.get(name) !== one) return;
-    // Below the limit, so that nobody who had watched before the change still counts at its end.
-    const recently = performance.now() - 0.9 * this.limit;
-    one.users = one.users.filter((since) => since > recently);
-    if (one.users.length === 0) {
+    if (this.keys.get(name) !== entry) return;
+    const recently = performance.now() - STALE_WATCH_FRACTION * this.timeout;
+    entry.watchTimes = entry.watchTimes.filter((since) => since > recently);
+    if (entry.watchTimes.length === 0) {
       this.keys.delete(name);
-      one.end();
-    } else if (one.invalidated === undefined) {
-      one.invalidated = new Promise((resolve) => {
+      entry.endInvalidation();
+    } else if (entry.invalidated === undefined) {
+      entry.invalidated = new Promise((resolve) => {
         const timer = setTimeout(() => {
-          one.end();
-          this.invalidate(one);
-        }, this.limit).unref();
-        one.end = () => {
+          entry.endInvalidation();
+          this.invalidate(entry);
+        }, this.timeout).unref();
+        entry.endInvalidation = () => {
           clearTimeout(timer);
-          one.invalidated = undefined;
+          entry.invalidated = undefined;
           resolve();
         };
       });

@@ -23,8 +23,10 @@ const UNFLAGGED_WRITES = /^(?:eval|evalsha|fcall|xgroup)$/;
 const READS_DATA = 1;
 const READS_EXPIRY = 2;
 const READS = READS_DATA | READS_EXPIRY;
-const CHANGES_EXPIRY = READS_EXPIRY << 2;
-const CHANGES = READS << 2;
+/** Each CHANGES bit is the matching READS bit, shifted left by this much. */
+const CHANGES_SHIFT = 2;
+const CHANGES_EXPIRY = READS_EXPIRY << CHANGES_SHIFT;
+const CHANGES = READS << CHANGES_SHIFT;
 /** Depends on the arguments. */
 const DEPENDS_ON_ARGUMENTS = 16;
 
@@ -118,7 +120,7 @@ function writesAfterReads(queue) {
   for (let at = first; at <= last; at++) {
     const command = queue[at];
     const effects = effectsOf(command);
-    if (reads.has(command, effects >> 2)) changes.add(command);
+    if (reads.has(command, effects >> CHANGES_SHIFT)) changes.add(command);
     if (effects & READS) reads.add(command, effects & READS);
   }
   return changes.size > 0 ? changes : undefined;
@@ -142,10 +144,13 @@ function unsafeToRetry(queue) {
   let isInTransaction = false;
   for (let at = queue.length - 1; at >= 0; at--) {
     const command = queue[at];
-    isInTransaction = command.name === 'exec' || (isInTransaction && command.name !== 'multi');
+    if (command.name === 'exec') isInTransaction = true;
+    else if (command.name === 'multi') isInTransaction = false;
     const effects = effectsOf(command);
-    if (unretriedWrites.has(command, ((effects << 2) | effects) & CHANGES)) unsafe.add(command);
-    if (effects & CHANGES && (isInTransaction || unsafe.has(command) || !isRetrySafe(command)))
+    const conflicting = ((effects << CHANGES_SHIFT) | effects) & CHANGES;
+    if (unretriedWrites.has(command, conflicting)) unsafe.add(command);
+    if (!(effects & CHANGES)) continue;
+    if (isInTransaction || unsafe.has(command) || !isRetrySafe(command))
       unretriedWrites.add(command, effects & CHANGES);
   }
   return unsafe.size > 0 ? unsafe : undefined;

@@ -1,20 +1,28 @@
 'use strict';
 
-// The times of clients and their connections that are no options, in milliseconds.
+// Durations of clients and connections that are not options.
 
 module.exports = {
-  /** How long a closing client waits for a silent server; `disconnectTimeout` of ioredis is as long. */
-  CLOSE_TIMEOUT_MS: 2000,
-  /** How long an exiting process waits for replies: three round trips around the world. */
-  EXIT_FLUSH_TIMEOUT_MS: 1000,
-  /** When an unused second connection is closed. A worker that blocks in a loop keeps its one. */
+  /** An auxiliary connection is closed after this idle time. A worker that blocks in a loop keeps its connection. */
   AUX_IDLE_TIMEOUT_MS: 10_000,
-  /** Between TCP probes. Without them, nobody would notice that a firewall has dropped a silent connection. */
-  TCP_KEEP_ALIVE_MS: 5000,
-  /** For listeners of messages in one turn of the event loop: timers and other sockets need their turns, too. */
-  PUSH_DELIVERY_BUDGET_MS: 10,
-  /** Between checks of deadlines in JavaScript, which only matter if the native thread gets no CPU. */
+  /** A closing client waits this long for a silent server. It is the default `disconnectTimeout` of ioredis. */
+  CLOSE_TIMEOUT_MS: 2000,
+  /** JavaScript checks deadlines at this interval, which matters only if the addon's thread gets no CPU time. */
   DEADLINE_SWEEP_INTERVAL_MS: 2000,
-  /** What a function may need between WATCH and EXEC, unless ten round trips take longer. */
-  MIN_WATCH_TIMEOUT_MS: 1000
+  /** The default `blockingTimeoutGrace` of ioredis. */
+  DEFAULT_BLOCKING_GRACE_MS: 100,
+  /** An exiting process waits this long for replies, which allows three intercontinental round trips. */
+  EXIT_FLUSH_TIMEOUT_MS: 1000,
+  /** The longest delay that `setTimeout` accepts. */
+  MAX_TIMER_MS: 2 ** 31 - 1,
+  /** A WATCH that takes longer indicates an outage, so its time is not taken for the round-trip time. */
+  MAX_WATCH_ROUND_TRIP_MS: 1000,
+  /** A caller has at least this long between WATCH and EXEC. */
+  MIN_WATCH_TIMEOUT_MS: 1000,
+  /** Message listeners may run this long in one event loop iteration, so that timers and other sockets are served. */
+  PUSH_DELIVERY_BUDGET_MS: 10,
+  /** If delivering a batch of messages has taken this long, the next batch waits for the next iteration. */
+  PUSH_YIELD_THRESHOLD_MS: 1,
+  /** The interval of TCP keepalive probes, which detect that a firewall has dropped an idle connection. */
+  TCP_KEEP_ALIVE_MS: 5000
 };

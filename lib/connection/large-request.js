@@ -23,7 +23,7 @@ function encodeInParts(commands) {
       text += `$${size}\r\n`;
       if (isAscii && size <= MAX_INLINE_BYTES) text += `${arg}\r\n`;
       else {
-        list.push(text, isAscii ? arg : isText ? Buffer.from(arg) : checkedView(arg));
+        list.push(text, isAscii ? arg : toBytes(arg));
         text = '\r\n';
       }
     }
@@ -31,6 +31,9 @@ function encodeInParts(commands) {
   list.push(text);
   return { bytes: list.reduce((sum, { length }) => sum + length, 0), list };
 }
+
+/** @param {import('./encode').Argument} arg */
+const toBytes = (arg) => (typeof arg === 'string' ? Buffer.from(arg) : checkedView(arg));
 
 /**
  * Throws if the bytes were transferred to another thread: their length would be 0.

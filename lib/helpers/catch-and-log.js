@@ -1,17 +1,6 @@
 'use strict';
 
 /**
- * @template {any[]} A
- * @template R
- * @template [F=undefined]
- * @callback Swallowing
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
- * @param {...A} args
- * @returns {Promise<R | F>}
- */
-
-/**
  * Creates a helper that logs errors and resolves to `fallback` instead of rejecting.
  *
  * Callers rely on the difference between null (Redis has no such value) and undefined (an error): api-server

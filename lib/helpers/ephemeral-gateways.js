@@ -81,7 +81,8 @@ async function queryEphemeralGateways(client, logger, ipAddress) {
     /** @type {string[]} */
     const expired = [];
     for (const [sid, expiresAt] of Object.entries(await client.hgetall(key))) {
-      (Number.parseInt(expiresAt, 10) > now ? active : expired).push(sid);
+      if (Number.parseInt(expiresAt, 10) > now) active.push(sid);
+      else expired.push(sid);
     }
     if (expired.length) await client.hdel(key, ...expired);
     return active;

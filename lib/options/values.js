@@ -8,15 +8,19 @@ const { ConfigurationError, masked } = require('./configuration-error');
 /** Words in URLs and variables that mean false. */
 const FALSE_WORDS = new Set('0 false f no n off none null nil undefined disabled disable never'.split(' '));
 
+/** @param {unknown} value */
+function describeValue(value) {
+  if (typeof value === 'string') return `'${masked(value)}'`;
+  return Object(value) === value ? 'an object' : String(value);
+}
+
 /**
  * @param {string} option
  * @param {unknown} value
  * @param {string} expected
  */
 function invalidOption(option, value, expected) {
-  const shown =
-    typeof value === 'string' ? `'${masked(value)}'` : Object(value) === value ? 'an object' : String(value);
-  return new ConfigurationError(`option ${option}`, `is ${shown}, but ${expected}`);
+  return new ConfigurationError(`option ${option}`, `is ${describeValue(value)}, but ${expected}`);
 }
 
 /**

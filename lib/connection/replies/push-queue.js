@@ -1,7 +1,7 @@
 'use strict';
 
 const { nextTick, performance, setImmediate } = require('../../clock');
-const { PUSH_DELIVERY_BUDGET_MS } = require('../durations');
+const { PUSH_DELIVERY_BUDGET_MS, PUSH_YIELD_THRESHOLD_MS } = require('../durations');
 
 /** Messages of a server, and the replies that arrived after them, in their order. */
 class PushQueue {
@@ -58,7 +58,7 @@ class PushQueue {
     this.waiting.splice(0, this.delivered);
     this.delivered = 0;
     // After a longer batch the event loop gets a turn, because the next batch may already be there.
-    if (this.isEmpty && elapsed < PUSH_DELIVERY_BUDGET_MS / 10) return true;
+    if (this.isEmpty && elapsed < PUSH_YIELD_THRESHOLD_MS) return true;
     this.pause();
     return false;
   }

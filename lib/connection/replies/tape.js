@@ -195,12 +195,10 @@ class TapeReader {
   narrow(length) {
     if (length === 0) return '';
     const { text } = this;
-    if (length === text.length) {
-      // Either the chunk is only this string, or `textAt` is at its end.
-      if (this.textAt === 0) {
-        this.textAt = length;
-        return text;
-      }
+    // The string fills the whole chunk.
+    if (length === text.length && this.textAt === 0) {
+      this.textAt = length;
+      return text;
     }
     if (this.textAt === text.length) return this.nextChunk(length);
     const start = this.textAt;

@@ -36,10 +36,25 @@ async function* pages(read, first) {
     const { found, next } = await nextPage;
     if (next !== undefined) nextPage = markHandled(read(next));
     const isOnly = next === undefined && seen.size === 0;
-    const unseen = isOnly ? found : found.filter((element) => !seen.has(element) && seen.add(element));
+    const unseen = isOnly ? found : takeUnseen(found, seen);
     if (unseen.length) yield unseen;
     if (next === undefined) return;
   }
+}
+
+/**
+ * Returns the elements that are not in `seen`, and adds them to it.
+ * @param {string[]} elements
+ * @param {Set<string>} seen
+ */
+function takeUnseen(elements, seen) {
+  const unseen = [];
+  for (const element of elements) {
+    if (seen.has(element)) continue;
+    seen.add(element);
+    unseen.push(element);
+  }
+  return unseen;
 }
 
 /** @param {(cursor: string) => Promise<[next: string, found: string[]]>} read */

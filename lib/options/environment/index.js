@@ -12,6 +12,8 @@ const { TUNING, tuningOptions } = require('./tuning');
 
 const HOST = 'JAMBONES_REDIS_HOST';
 const PORT = 'JAMBONES_REDIS_PORT';
+const DEFAULT_CALL_LIFETIME_SECONDS = 12 * 60 * 60;
+const DEFAULT_COMPLETED_CALL_LIFETIME_SECONDS = 60 * 60;
 
 /** @param {Environment} env */
 function standaloneOptions(env) {
@@ -57,8 +59,12 @@ function optionsFromEnvironment(given = process.env) {
 function callLifetimes(given = process.env) {
   const env = normalizeNames(given);
   return {
-    ringing: readSeconds(env, 'JAMBONES_MAX_CALL_LIFETIME', 12 * 60 * 60),
-    final: readSeconds(env, 'JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED', 60 * 60)
+    ringing: readSeconds(env, 'JAMBONES_MAX_CALL_LIFETIME', DEFAULT_CALL_LIFETIME_SECONDS),
+    final: readSeconds(
+      env,
+      'JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED',
+      DEFAULT_COMPLETED_CALL_LIFETIME_SECONDS
+    )
   };
 }
 

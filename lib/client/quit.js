@@ -1,0 +1,50 @@
+'use strict';
+
+const { setTimeout } = require('../clock');
+const { LOCAL, WRITE, withRetry } = require('../commands/delivery');
+const { CLOSE_TIMEOUT_MS } = require('../connection/durations');
+
+/** @typedef {import('./core').Core} Core */
+
+/**
+ * Sends QUIT after all pending commands, and closes the client.
+ * @param {Core} core
+ * @returns {Promise<'OK'>}
+ */
+async function quitGracefully(core) {
+  const { connection, deadline, auxPool } = core;
+  const auxReplies = auxPool.pendingReplies();
+  if (core.status === 'ready' || connection.hasPendingRequests || auxReplies.length > 0) {
+    const sendQuit = () => connection.request('quit', ['quit'], withRetry(WRITE | LOCAL, 'never'), deadline);
+    // QUIT waits for the auxiliary connections, because their commands may fall back to the main one.
+    const reply = auxReplies.length > 0 ? Promise.allSettled(auxReplies).then(sendQuit) : sendQuit();
+    core.beginClosing();
+    await waitWhileProgressing(core, reply);
+  }
+  // Bull calls `disconnect()` and `connect()` if `quit()` takes long. The new connection must stay open.
+  if (core.connection === connection) core.disconnect();
+  return 'OK';
+}
+
+/**
+ * Waits until `reply` has settled or the server has been silent for CLOSE_TIMEOUT_MS. The first connection attempt
+ * is always awaited.
+ * @param {Core} core
+ * @param {Promise<unknown>} reply
+ */
+async function waitWhileProgressing(core, reply) {
+  const yes = () => true;
+  const settled = reply.then(yes, yes);
+  const progress = () =>
+    [core.node, ...core.connections.map(({ native }) => native.health().receivedBytes)].join();
+  for (;;) {
+    const before = progress();
+    // The timer must not keep the process alive after the connection has ended.
+    const timeout = new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref());
+    if (await Promise.race([settled, timeout])) return;
+    const isFirstAttempt = core.node === '' && core.lastError === undefined;
+    if (progress() === before && !isFirstAttempt) return;
+  }
+}
+
+module.exports = { quitGracefully };
