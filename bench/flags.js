@@ -1,45 +1,62 @@
 'use strict';
 
-const { readArguments, refuse } = require('../scripts/lib');
-const { latestOf } = require('../scripts/other-node');
+const { readArguments, readPattern, refuse } = require('../scripts/lib');
+const { VERSIONS, latestOf } = require('../scripts/other-node');
+const { CLIENTS } = require('./clients');
 const { HISTORY } = require('./history');
 
 /** What jambonz runs. */
 const NODE = '24';
+const CLIENT_IDS = CLIENTS.map(({ id }) => id);
 
 const USAGE = `usage: npm run bench -- [options]
 
-  --quick          fewer cases and rounds, a minute or two
-  --only REGEX     only cases, helpers and sections whose id matches (see below)
-  --clients A,B    only these clients (ids as printed in the tables)
-  --rounds N       rounds per case, 3 unless told; two more for what a call costs
-  --slice MS       length of one slice, 250 unless told (120 with --quick)
-  --node LINE      measure with this line of Node.js, 24 unless told, which is installed where needed
-  --growth         how cost grows, and nothing else: with commands in flight, size of values, number of clients
-  --check          exit 1 if a ratio lost more than 20 % against the recorded ones
-  --history FILE   those ratios, and where a full run adds its own (docs/performance/history.json)
-  --write          write docs/performance also after a partial run
+Without options, measures everything in docs/performance on Node.js 24 and
+rewrites its tables (about four minutes). Partial runs only print their results.
 
-A full run writes docs/performance by itself; one with --quick, --only or --clients does not. One with --growth
-writes docs/performance/growth.md only.
-Ids look like call@200-60k, get64@100, get64-tls@100, background, updateCallStatus@50, listCalls, listCalls-rtt, memory-in-flight,
-loading, observers, growth-clients, extreme-clients.`;
+  --quick          fewer cases and shorter rounds (about a minute)
+  --only REGEX     run the cases whose id matches, including unpublished ones;
+                   --only . runs all of them (about half an hour)
+  --growth         measure how cost grows with concurrency, value size and clients
+  --clients A,B    compare only these clients in the command cases:
+                   ${CLIENT_IDS.slice(0, 4).join(', ')},
+                   ${CLIENT_IDS.slice(4).join(', ')}
+  --rounds N       rounds per case (default 3; more for phone calls and writes)
+  --slice MS       length of a round per client (default 250, with --quick 120)
+  --node MAJOR     use this version of Node.js, installed if necessary (default 24)
+  --check          exit with 1 if a ratio is over 20 % worse than in earlier full
+                   runs, or if a waitReplicas case misses its target
+  --history FILE   where full runs record their ratios
+                   (default target/bench-history.json)
+  --write          rewrite docs/performance even after a partial run
+
+Example ids: call-sentinel@200-60k, write-sentinel-tls-incr@1, wait-near, get64@100,
+background, updateCallStatus@50, listCalls-rtt, memory-in-flight, loading, observers,
+growth-clients, extreme-clients.`;
 
 /**
+ * @param {string} flag
  * @param {string | undefined} text
  * @param {number} otherwise
  */
-function positive(text, otherwise) {
+function positive(flag, text, otherwise) {
   if (text === undefined) return otherwise;
   const value = Number(text);
-  if (!Number.isInteger(value) || value < 1) refuse(USAGE, `not a positive whole number: ${text}`);
+  if (!Number.isInteger(value) || value < 1)
+    refuse(USAGE, `${flag} must be a positive integer, not "${text}"`);
   return value;
 }
 
 /** @param {string} line such as 24 */
 function versionOf(line) {
   const version = latestOf(line);
-  return version ?? refuse(USAGE, `no line of Node.js that it can install: ${line}`);
+  return (
+    version ??
+    refuse(
+      USAGE,
+      `--node must be one of ${VERSIONS.map((one) => one.split('.')[0]).join(', ')}, not "${line}"`
+    )
+  );
 }
 
 function readFlags() {
@@ -58,13 +75,16 @@ function readFlags() {
     }
   });
   const quick = Boolean(values.quick);
-  const partial = quick || values.only !== undefined || values.clients !== undefined;
+  const partial = quick || values.growth || values.only !== undefined || values.clients !== undefined;
+  const clients = values.clients?.split(',') ?? null;
+  const unknown = clients?.find((id) => !CLIENT_IDS.includes(id));
+  if (unknown !== undefined) refuse(USAGE, `--clients: unknown client "${unknown}"`);
   return {
     quick,
-    only: values.only === undefined ? null : new RegExp(values.only),
-    clients: values.clients === undefined ? null : values.clients.split(','),
-    rounds: positive(values.rounds, 3),
-    slice: positive(values.slice, quick ? 120 : 250),
+    only: values.only === undefined ? null : readPattern(USAGE, '--only', values.only),
+    clients,
+    rounds: positive('--rounds', values.rounds, 3),
+    slice: positive('--slice', values.slice, quick ? 120 : 250),
     node: versionOf(values.node),
     growth: Boolean(values.growth),
     history: values.history,

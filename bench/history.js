@@ -6,15 +6,11 @@ const { quantile } = require('./stats');
 
 /** @typedef {{date: string, versions: string, ratios: Record<string, number>}} Entry */
 
-const HISTORY = path.join(__dirname, '..', 'docs', 'performance', 'history.json');
+const HISTORY = path.join(__dirname, '..', 'target', 'bench-history.json');
 const LOSS = 0.2;
 /** Compared with the median of so many runs on the same line of Node.js, for one alone may have had a good day. */
 const RECENT = 5;
 const KEPT = 100;
-
-/**
- * Ratios in which more is better, whatever the machine is like.
- *
 
 /**
  * @param {string} file
@@ -48,6 +44,7 @@ function addToHistory(run, file) {
   const measured = Object.entries(run.ratios).filter(([, ratio]) => Number.isFinite(ratio));
   const ratios = Object.fromEntries(measured.map(([name, ratio]) => [name, Number(ratio.toFixed(3))]));
   const history = [...readHistory(file), { ...run, ratios }].slice(-KEPT);
+  fs.mkdirSync(path.dirname(file), { recursive: true });
   fs.writeFileSync(file, `${JSON.stringify(history, null, 2)}\n`);
 }
 

@@ -15,7 +15,7 @@ const REST_ABOVE = 4;
 const REPEAT_ABOVE = 15;
 const LONGEST_REST_MS = 10_000;
 /** Of rests and repetitions in one run; on a host that withholds them all the time both are in vain. */
-const MOST_SPENT_MS = 10 * 60_000;
+const MAX_EXTRA_MS = 40_000;
 
 /** Of the rounds that count, in percent. @type {number[]} */
 const withheld = [];
@@ -48,7 +48,7 @@ async function measureRound(measure, mayRepeat) {
   const took = performance.now() - begin;
   const after = ticks();
   const percentage = (100 * (after.steal - before.steal)) / Math.max(1, after.all - before.all);
-  if (percentage > REST_ABOVE && spent < MOST_SPENT_MS) {
+  if (percentage > REST_ABOVE && spent < MAX_EXTRA_MS) {
     const rest = Math.min(took, LONGEST_REST_MS);
     spent += rest;
     await sleep(rest);

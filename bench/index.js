@@ -15,7 +15,7 @@ async function main() {
   await ensureDependencies();
   await ensureBuilt();
   if (process.versions.node !== flags.node) {
-    say(`measured with Node ${flags.node}`);
+    say(`switching to Node.js ${flags.node}`);
     const { code } = await start(await nodeProgram(flags.node), process.argv.slice(1));
     return code;
   }

@@ -1,8 +1,8 @@
 'use strict';
 
 const os = require('node:os');
-const { execFileSync } = require('node:child_process');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { measuredVersion } = require('../scripts/published-figures');
 const { findRedis } = require('../scripts/servers/redis-binary');
 const { CLIENTS, versionOf } = require('./clients');
 const { REPEAT_ABOVE, reportHost } = require('./host');
@@ -40,17 +40,14 @@ async function busyPercentage() {
  * @param {number[]} busy percentages
  */
 function describeLoad(busy) {
-  const said = [];
+  const sentences = [];
   const usual = quantile(busy, 0.5);
   if (busy.length > 0)
-    said.push(`Other programs took ${usual} % of the processors, at most ${Math.max(...busy)} %`);
+    sentences.push(`Other processes used ${usual} % of the CPU (at most ${Math.max(...busy)} %)`);
   const { withheld, most, repeated } = reportHost();
-  said.push(
-    `The host of this machine withheld ${withheld} % of them in the rounds that count, at most ${most} %`
-  );
-  if (repeated > 0)
-    said.push(`${repeated} rounds were measured again, because it withheld more than ${REPEAT_ABOVE} %`);
-  return { sentences: `${said.join('. ')}.`, isQuiet: usual <= QUIET && withheld <= QUIET };
+  sentences.push(`CPU steal was ${withheld} % (at most ${most} %)`);
+  if (repeated > 0) sentences.push(`${repeated} rounds were repeated because it exceeded ${REPEAT_ABOVE} %`);
+  return { sentences: `${sentences.join('. ')}.`, isQuiet: usual <= QUIET && withheld <= QUIET };
 }
 
 async function describeVersions() {
@@ -59,23 +56,9 @@ async function describeVersions() {
   modules.delete('.');
   const peers = [...modules.keys()].map((name) => `${name} ${versionOf(name)}`);
   const server = `${flavour}-server ${version}`;
-  const own = `@jambonz/redis-native ${versionOf('.')}${revision()}`;
+  const own = `@jambonz/redis-native ${measuredVersion()}`;
   const original = `@jambonz/realtimedb-helpers ${versionOf('@jambonz/realtimedb-helpers')}`;
   return [`Node ${process.versions.node}`, server, own, ...peers, original].join(', ');
-}
-
-/** The commit that was measured, where this is a clone with one. */
-function revision() {
-  try {
-    const git = (/** @type {string[]} */ ...args) =>
-      execFileSync('git', args, { cwd: __dirname, stdio: ['ignore', 'pipe', 'ignore'] })
-        .toString()
-        .trim();
-    const isChanged = git('status', '--porcelain', '--untracked-files=no') !== '';
-    return ` (${git('rev-parse', '--short', 'HEAD')}${isChanged ? ' and changes' : ''})`;
-  } catch {
-    return '';
-  }
 }
 
 module.exports = { QUIET, busyPercentage, describeLoad, describeMachine, describeVersions };

@@ -1,13 +1,10 @@
 'use strict';
 
-const fs = require('node:fs');
 const path = require('node:path');
 const { say } = require('../scripts/lib');
-const { temporaryFolder } = require('../scripts/servers/child-registry');
-const { startRedis } = require('../scripts/servers/redis-server');
-const { makeCertificates } = require('../scripts/servers/tls-certificates');
 const { Worker } = require('../scripts/worker');
 const { OWN } = require('./clients');
+const { SETUPS, startDeployment } = require('./deployments');
 const { markdownTable, terminalTable } = require('./report/format');
 const { interleave } = require('./rounds');
 
@@ -28,6 +25,8 @@ class Run {
   page = [];
   /** By the name of their file. @type {Record<string, string>} */
   charts = {};
+  /** Values for the README's table, by the label of the row. @type {Record<string, string[]>} */
+  readme = {};
   /** @type {Array<() => unknown>} */
   #toEnd = [];
 
@@ -42,25 +41,29 @@ class Run {
     return only ? only.test(id) : when === 'quick' || (when === 'full' && !quick);
   }
 
-  /** An empty Redis, until `clear()`. @returns {Promise<Target>} */
-  async server(isEncrypted = false) {
-    const files = isEncrypted ? await makeCertificates(temporaryFolder('bench-tls-')) : undefined;
-    const server = await startRedis(files && { tls: { ca: files.ca, ...files.server } });
-    this.#toEnd.push(() => server.stop());
-    const { host, port } = server;
-    return files ? { host: 'localhost', port, ca: fs.readFileSync(files.ca, 'utf8') } : { host, port };
+  /** Starts empty servers, which run until `clear()`. @param {import('./types').Setup} setup */
+  async deploy(setup) {
+    const deployment = await startDeployment(setup);
+    this.#toEnd.push(() => deployment.stop());
+    return deployment;
+  }
+
+  /** Starts an empty standalone Redis, which runs until `clear()`. @returns {Promise<Target>} */
+  async server(tls = false) {
+    return (await this.deploy({ ...SETUPS.standalone, tls })).target;
   }
 
   /**
    * A process for each, until `clear()`. A peer that does not run on this machine is a remark, this package a failure.
    * @param {Named[]} all
    * @param {{target: Target, [more: string]: unknown}} details for the request `open`
-   * @param {string} [file] that serves it
+   * @param {string} [file] the worker's script
+   * @param {NodeJS.ProcessEnv} [env]
    * @returns {Promise<Contender[]>} those that run
    */
-  async open(all, details, file = 'worker.js') {
+  async open(all, details, file = 'worker.js', env = process.env) {
     const opened = all.map(async ({ id, label }) => {
-      const worker = new Worker(path.join(__dirname, file));
+      const worker = new Worker(path.join(__dirname, file), { env });
       this.#toEnd.push(() => worker.end());
       /** @type {Contender['ask']} */
       const ask = (type, request) => {
@@ -71,7 +74,7 @@ class Run {
         await ask('open', { id, ...details });
         return [{ id, label, ask }];
       } catch (error) {
-        const remark = `${label} does not run here: ${String(error).split('\n')[0]}`;
+        const remark = `${label} failed to start: ${String(error).split('\n')[0]}`;
         say(remark);
         (id === OWN ? this.failures : this.page).push(remark);
         return [];
@@ -106,11 +109,16 @@ class Run {
     return this.compare(id, all, measure, { rounds, warmUp: false });
   }
 
-  /** A table for the terminal and the page. @param {string} title @param {Row[]} rows */
-  show(title, rows) {
+  /**
+   * Prints a table, and adds it to the page.
+   * @param {string} title
+   * @param {Row[]} rows
+   * @param {string} [caption]
+   */
+  show(title, rows, caption) {
     if (rows.length === 0) return;
-    say(terminalTable(title, rows));
-    this.page.push(`### ${title}`, markdownTable(rows));
+    say(terminalTable(caption ? `${title}. ${caption}` : title, rows));
+    this.page.push(`### ${title}`, ...(caption ? [caption] : []), markdownTable(rows));
   }
 }
 

@@ -1,10 +1,35 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: each client and library has types of its own
 
+import type { RedisServer } from '../scripts/servers/redis-server';
+import type { SentinelCluster } from '../scripts/servers/sentinel-cluster';
+
 export interface Target {
+  /** Of the master. */
   host: string;
   port: number;
-  /** PEM of the authority that signed the server's certificate; absent means plain TCP. */
+  /** The CA certificate as PEM. Without it, the connection is plain TCP. */
   ca?: string;
+  sentinels?: { host: string; port: number }[];
+  /** The master name that the Sentinels use. */
+  name?: string;
+}
+
+/** A kind of deployment. */
+export interface Setup extends Named {
+  sentinels?: boolean;
+  replicas?: number;
+  tls?: boolean;
+  /** The clients run with ENABLE_METRICS=1. */
+  metrics?: boolean;
+}
+
+export interface Deployment {
+  target: Target;
+  /** For the processes of the clients. */
+  env: NodeJS.ProcessEnv;
+  master: RedisServer;
+  cluster?: SentinelCluster;
+  stop(): Promise<void>;
 }
 
 /** What every client offers to the benchmark. */

@@ -39,8 +39,9 @@ serve({
     target = given;
     subject = await (isLibrary ? openLibrary(id, target) : connect(id, target, count));
   },
-  async slice({ operation, ...load }) {
-    const sample = await measureSlice(await operationOf(operation), load);
+  async slice({ operation, unprepared, ...load }) {
+    const chosen = await operationOf(operation);
+    const sample = await measureSlice(unprepared ? { ...chosen, prepare: undefined } : chosen, load);
     if (operation.bytes >= HEAVY_BYTES) globalThis.gc?.();
     return sample;
   },

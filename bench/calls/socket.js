@@ -2,6 +2,7 @@
 
 const { once } = require('node:events');
 const net = require('node:net');
+const tls = require('node:tls');
 const { ascii } = require('../data');
 
 const OK_BYTES = '+OK\r\n'.length;
@@ -16,9 +17,9 @@ const encode = (...words) =>
  * is parsed, checked or given to anybody, so that what is left is the kernel, libuv and a promise.
  * @param {import('../types').Target} target
  */
-async function openSocket({ host, port }) {
-  const socket = net.connect(port, host).setNoDelay();
-  await once(socket, 'connect');
+async function openSocket({ host, port, ca }) {
+  const socket = ca ? tls.connect({ host, port, ca }) : net.connect(port, host);
+  await once(socket.setNoDelay(), ca ? 'secureConnect' : 'connect');
   /** @type {{left: number, resolve: () => void}[]} */
   const waiting = [];
   socket.on('data', ({ length }) => {

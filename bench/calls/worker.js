@@ -53,6 +53,7 @@ async function measure({ perSecond, ms }) {
   await Promise.all(calls);
   const after = readClocks();
   return {
+    operations: count,
     mainCpu: (after.main - before.main) / count,
     processCpu: (after.process - before.process) / count,
     p50: quantile(times, 0.5),

@@ -51,10 +51,25 @@ async function glide({ host, port, ca }) {
   return adapted(client, { hashOf });
 }
 
-/** The helpers. Both libraries log each call; an application would drop these lines too. @param {string} id @param {Target} target */
-async function openLibrary(id, target) {
+/** @param {Target} target @returns {object} options as ioredis takes them */
+function optionsFor({ host, port, ca, sentinels, name }) {
+  const tls = ca ? { ca } : undefined;
+  if (!sentinels) return { host, port, ...(tls && { tls }) };
+  return { sentinels, name, ...(tls && { tls, sentinelTLS: tls, enableTLSForSentinelMode: true }) };
+}
+
+/**
+ * Creates the helpers of one library. The logger drops the debug line of each call, as that of an app does.
+ * @param {string} id
+ * @param {Target} target
+ * @param {object} [options]
+ */
+async function openLibrary(id, target, options) {
   const create = require(id === 'original' ? '@jambonz/realtimedb-helpers' : '../..');
-  const helpers = create(target, { info() {}, debug() {}, error() {}, warn() {} });
+  const helpers = create(
+    { ...optionsFor(target), ...options },
+    { info() {}, debug() {}, error() {}, warn() {} }
+  );
   await helpers.client.ping();
   return helpers;
 }

@@ -12,7 +12,7 @@ const { glide, likeIoredis, nodeRedis } = require('./connect');
 const CLIENTS = [
   {
     id: 'redis-native',
-    label: '@jambonz/redis-native',
+    label: 'this package',
     module: '.',
     settings: 'defaults',
     connect: likeIoredis('../..')
@@ -62,10 +62,11 @@ const CLIENTS = [
   },
   {
     id: 'bare-socket',
-    label: 'promises on a bare socket',
+    label: 'raw socket',
     module: '.',
-    settings: 'no client: it parses nothing, and shows what any client in JavaScript needs',
-    connect: require('./bare-socket').connect
+    settings: 'baseline: one promise per command, no parsing',
+    // Loaded late, because it needs ioredis, which may not be installed yet.
+    connect: (/** @type {import('../types').Target} */ target) => require('./bare-socket').connect(target)
   }
 ];
 
@@ -75,7 +76,7 @@ const BASELINE = 'ioredis';
 const LIMIT = 'bare-socket';
 const ORIGINAL = 'original';
 const HELPERS = '@jambonz/realtimedb-helpers';
-const LIBRARIES = [CLIENTS[0], { id: ORIGINAL, label: HELPERS, module: HELPERS }];
+const LIBRARIES = [CLIENTS[0], { id: ORIGINAL, label: 'realtimedb-helpers', module: HELPERS }];
 
 /** The difference between the first two is noise. @type {Record<string, (client: any) => void>} */
 const OBSERVERS = {
@@ -87,7 +88,7 @@ const OBSERVERS = {
     tracingChannel('jambonz:redis-native:command').subscribe(
       /** @type {any} */ ({ start() {}, asyncEnd() {} })
     ),
-  'OpenTelemetry, which keeps nothing': () => require('../../lib/telemetry').instrument()
+  'OpenTelemetry without an exporter': () => require('../../lib/telemetry').instrument()
 };
 const OBSERVED = Object.entries(OBSERVERS).map(([id, observe]) => ({
   id,
@@ -106,7 +107,7 @@ const beside = (other) => CLIENTS.filter(({ id }) => id === OWN || id === other)
  */
 async function connect(id, target, count = 1) {
   const entry = [...CLIENTS, ...OBSERVED].find((client) => client.id === id);
-  if (!entry) throw new Error(`no client is called ${id}, only ${CLIENTS.map((client) => client.id)}`);
+  if (!entry) throw new Error(`unknown client ${id}; the clients are ${CLIENTS.map((client) => client.id)}`);
   const clients = await Promise.all(Array.from({ length: count }, () => entry.connect(target)));
   if (count === 1) return clients[0];
   let turn = 0;

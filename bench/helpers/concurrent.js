@@ -27,6 +27,7 @@ const CONCURRENT = {
   retrieveCall: [(h, i) => h.retrieveCall(ACCOUNT, CALLS[i].callSid), isCall],
   getCallCount: [(h) => h.getCallCount(ACCOUNT), is({ inbound: 0, outbound: 0 })],
   incrKey: [(h, i) => h.incrKey(`bench:counter:${i}`, SECONDS), isNumber],
+  incr: [(h, i) => h.incrKey(`bench:lone-counter:${i}`), isNumber],
   decrKey: [(h, i) => h.decrKey(`bench:counter:${i}`), isNumber],
   addKey: [(h, i) => h.addKey(`bench:key:${i}`, MEMBERS[0], SECONDS), is('OK')],
   addKeyNx: [(h) => h.addKeyNx(uniqueKey(), MEMBERS[0], SECONDS), is('OK')],

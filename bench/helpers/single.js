@@ -40,7 +40,7 @@ const SINGLE = {
   listCalls: {
     label: 'listCalls, 10,000 calls',
     when: 'quick',
-    whenFar: 'full',
+    whenFar: 'asked',
     seed: calls(10_000),
     run: (h) => h.listCalls(accountSid),
     check: has(10_000, callFields(5000))
@@ -53,7 +53,7 @@ const SINGLE = {
     check: has(100_000, callFields(5000))
   },
   nothing: {
-    label: 'the same objects, made without Redis',
+    label: 'the same objects, created without Redis',
     once: true,
     seed: () => [],
     run: makeCalls,
@@ -67,6 +67,7 @@ const SINGLE = {
   },
   listConferences: {
     label: 'listConferences, 10 among 200,000 keys',
+    when: 'full',
     whenFar: 'asked',
     seed: () => [OTHER_KEYS, ...range(10).map((i) => ['hset', `conf:${accountSid}:room-${i}`, 'sip', 'a'])],
     run: (h) => h.listConferences(accountSid),
@@ -99,7 +100,7 @@ const SINGLE = {
   purgeCalls: {
     label: 'purgeCalls, 10,000 dead calls',
     when: 'quick',
-    whenFar: 'full',
+    whenFar: 'asked',
     consumes: true,
     seed: () => range(10_000).map(entryOf),
     run: (h) => h.purgeCalls(),

@@ -5,12 +5,8 @@ const { readClocks } = require('./clocks');
 
 const TICK_MS = 1;
 /** A client that cannot keep up is not sent more than this; it would only measure how much memory there is. */
-const MOST_IN_FLIGHT = 3_000;
-const PATIENCE_MS = 10_000;
-/** Fifty times what is due goes out in it, and between two interruptions there is often as much. */
-const WINDOW_MS = 50;
-/** Of the commands that are due in a window, so many must have been answered; else it is still for lack of work. */
-const FULL = 0.9;
+const MAX_IN_FLIGHT = 3_000;
+const SETTLE_LIMIT_MS = 10_000;
 
 /**
  * What an event that comes at a random moment waits until the event loop turns to it, when the turns were as long as
@@ -49,55 +45,35 @@ function arrivalDelay(lengths, fraction) {
  */
 async function measurePaced(operation, { perSecond, ms }) {
   const load = startLoad(operation, perSecond);
-  const turns = watchTurns(load.answered);
+  const stopTiming = timeIterations();
   const before = readClocks();
   await sleep(ms);
   const after = readClocks();
-  const { lengths, windows } = turns.stop();
+  const lengths = stopTiming();
   const sent = await load.stop();
-  const delayP99 = arrivalDelay(lengths, 0.99);
-  // Other programs can only make the wait longer: the window in which it is shortest says what the work costs.
-  const full = windows.filter((window) => window.perSecond >= FULL * perSecond);
-  const delays = full.map((window) => arrivalDelay(window.lengths, 0.99));
   return {
     opsPerSecond: (sent / (after.wall - before.wall)) * 1e6,
-    delayP99: delayP99 * 1000,
-    stillP99: (full.length > 0 ? Math.min(...delays) : delayP99) * 1000,
-    longestTurn: lengths.reduce((longest, length) => Math.max(longest, length), 0) * 1000
+    delayP50: arrivalDelay(lengths, 0.5) * 1000,
+    delayP99: arrivalDelay(lengths, 0.99) * 1000,
+    longestIteration: lengths.reduce((longest, length) => Math.max(longest, length), 0) * 1000
   };
 }
 
-/**
- * Times all turns of the event loop; milliseconds.
- * @param {() => number} answered commands so far
- */
-function watchTurns(answered) {
+/** @returns {() => number[]} stops, and returns the length of each event loop iteration in milliseconds */
+function timeIterations() {
   /** @type {number[]} */
   const lengths = [];
   let last = performance.now();
   let stopped = false;
-  /** Beginnings of windows. */
-  const marks = [{ turn: 0, answered: answered(), at: last }];
-  let mark = marks[0];
-  setImmediate(function turn() {
+  setImmediate(function iteration() {
     const now = performance.now();
     lengths.push(now - last);
     last = now;
-    if (now - mark.at >= WINDOW_MS) {
-      mark = { turn: lengths.length, answered: answered(), at: now };
-      marks.push(mark);
-    }
-    if (!stopped) setImmediate(turn);
+    if (!stopped) setImmediate(iteration);
   });
-  return {
-    stop() {
-      stopped = true;
-      const windows = marks.slice(1).map((end, i) => ({
-        lengths: lengths.slice(marks[i].turn, end.turn),
-        perSecond: ((end.answered - marks[i].answered) * 1000) / (end.at - marks[i].at)
-      }));
-      return { lengths, windows };
-    }
+  return () => {
+    stopped = true;
+    return lengths;
   };
 }
 
@@ -121,16 +97,15 @@ function startLoad(operation, perSecond) {
   };
   const timer = setInterval(() => {
     const due = Math.floor(((performance.now() - start) * perSecond) / 1000);
-    while (sent < due && sent - settled < MOST_IN_FLIGHT) send();
+    while (sent < due && sent - settled < MAX_IN_FLIGHT) send();
   }, TICK_MS);
   return {
-    answered: () => settled,
     async stop() {
       clearInterval(timer);
-      const latest = performance.now() + PATIENCE_MS;
+      const latest = performance.now() + SETTLE_LIMIT_MS;
       while (settled < sent && performance.now() < latest) await sleep(TICK_MS);
       if (failure) throw failure;
-      if (settled < sent) throw new Error(`${sent - settled} replies did not come`);
+      if (settled < sent) throw new Error(`${sent - settled} commands got no reply`);
       return sent;
     }
   };

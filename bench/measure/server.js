@@ -67,4 +67,22 @@ async function withServerLoad(seeder, action) {
   return { ...sample, serverBusy: serverBusy * 100 };
 }
 
-module.exports = { withServerLoad, withSlowLog };
+/** @param {import('../../scripts/servers/redis-server').RedisServer} master @returns {Promise<number>} microseconds */
+async function cpuTime(master) {
+  const times = String(await master.cli('INFO', 'cpu')).matchAll(/^used_cpu_(?:user|sys):([\d.]+)/gm);
+  return [...times].reduce((sum, [, seconds]) => sum + Number(seconds) * 1e6, 0);
+}
+
+/**
+ * Adds `masterCpu`: the CPU time of the master's process, in microseconds for each of the sample's `operations`.
+ * @param {import('../../scripts/servers/redis-server').RedisServer} master
+ * @param {() => Promise<import('../types').Sample>} action
+ * @returns {Promise<import('../types').Sample>}
+ */
+async function withMasterCpu(master, action) {
+  const before = await cpuTime(master);
+  const sample = await action();
+  return { ...sample, masterCpu: ((await cpuTime(master)) - before) / sample.operations };
+}
+
+module.exports = { withMasterCpu, withServerLoad, withSlowLog };

@@ -26,10 +26,14 @@ const cells = (seen, id, headings) =>
     (what === 'opsPerSecond' ? rate : decimal)(seen.of(id, what))
   ]);
 
-/** Each figure of this package, with another's beside it. @param {Samples} seen @param {Record<string, string>} headings */
-function pairs(seen, headings, other = ORIGINAL, name = other) {
+/**
+ * Each figure of this package, followed by that of another contender.
+ * @param {Samples} seen
+ * @param {Record<string, string>} headings
+ */
+function pairs(seen, headings, other = ORIGINAL, name = 'realtimedb-helpers') {
   const theirs = cells(seen, other, headings);
-  return cells(seen, OWN, headings).flatMap((own, i) => [own, [name, theirs[i][1]]]);
+  return cells(seen, OWN, headings).flatMap((own, i) => [own, [`${own[0]}, ${name}`, theirs[i][1]]]);
 }
 
 /** Headings and rows, of equal width; the first column to the left, numbers to the right. @param {Row[]} rows */

@@ -1,64 +1,94 @@
 'use strict';
 
 const { LIBRARIES, ORIGINAL, OWN } = require('../clients');
+const { SETUPS } = require('../deployments');
+const { withMasterCpu } = require('../measure/server');
 const { decimal, times } = require('../report/format');
 
-/** Where jambonz apps are: a call now and then, one command at a time, and audio between small ones. */
-const LOADS = [
-  { perSecond: 20, kilobytes: 60, when: 'full' },
-  ...[0.4, 20, 60].map((kilobytes) => ({ perSecond: 200, kilobytes, when: 'quick' })),
-  { perSecond: 200, kilobytes: 300, when: 'full' },
-  { perSecond: 800, kilobytes: 60, when: 'full' }
-];
-const LIMITS = [
-  { id: 'nothing', label: 'the measuring program' },
-  { id: 'socket', label: 'a bare socket' }
-];
-const SHOWN = { [ORIGINAL]: 'original', [OWN]: 'this package', socket: 'a bare socket' };
-const MEASURES = {
-  mainCpu: 'main-thread CPU, us',
-  processCpu: 'process CPU, us',
-  p50: 'p50 of a helper, us',
-  p99: 'p99, us',
-  megabytes: 'RSS, MB'
-};
-const SLICES = 4;
-/** At the slowest pace a round takes longer. */
-const LEAST_CALLS = 60;
+/** @import { Run } from '../run' */
 
-/** What a call costs an application. @param {import('../run').Run} run */
+const TYPICAL = { perSecond: 200, kilobytes: 60 };
+const CASES = [
+  { setup: SETUPS.sentinel, ...TYPICAL, when: 'quick' },
+  { setup: SETUPS.secure, ...TYPICAL, when: 'full' },
+  { setup: SETUPS.standalone, ...TYPICAL, when: 'full' },
+  ...[
+    { perSecond: 20, kilobytes: 60 },
+    ...[0.4, 20, 300].map((kilobytes) => ({ perSecond: 200, kilobytes })),
+    { perSecond: 800, kilobytes: 60 }
+  ].map((load) => ({ setup: SETUPS.standalone, ...load, when: 'asked' }))
+];
+/** The workload without any Redis. Its CPU time is subtracted from that of the others. */
+const IDLE = { id: 'nothing', label: 'the workload alone' };
+const SOCKET = { id: 'socket', label: 'raw socket' };
+const SLICES = 4;
+/** This is the most important table, so it gets more rounds than the others. */
+const EXTRA_ROUNDS = 4;
+/** At the lowest rate, a round is extended to this many calls. */
+const MIN_CALLS = 60;
+
+/** @param {Run} run @param {string} name @param {typeof CASES[0]} load */
+async function measure(run, name, { setup, perSecond, kilobytes }) {
+  const { target, env, master } = await run.deploy(setup);
+  const contenders = await run.open(
+    [...LIBRARIES, SOCKET, IDLE],
+    { target, kilobytes },
+    'calls/worker.js',
+    env
+  );
+  const ms = Math.max(SLICES * run.flags.slice, (MIN_CALLS * 1000) / perSecond);
+  const rounds = run.flags.rounds + (run.flags.quick ? 0 : EXTRA_ROUNDS);
+  const seen = await run.compare(
+    name,
+    contenders,
+    ({ id, ask }) =>
+      withMasterCpu(master, () => ask('measure', { perSecond, ms: id === IDLE.id ? ms / 2 : ms })),
+    { rounds, warmUp: false }
+  );
+  await run.clear();
+  /** @param {string} id @param {string} what */
+  return (id, what) => seen.of(id, what) - (what.endsWith('Cpu') ? seen.of(IDLE.id, what) : 0);
+}
+
+/** Measures what the Redis requests of one phone call cost the app and the master. @param {Run} run */
 async function calls(run) {
   const rows = [];
-  for (const { perSecond, kilobytes, when } of LOADS) {
-    const name = `call@${perSecond}-${kilobytes}k`;
+  for (const load of CASES) {
+    const { setup, perSecond, kilobytes, when } = load;
+    const name = `call${setup.id && `-${setup.id}`}@${perSecond}-${kilobytes}k`;
     if (!run.wants(name, when)) continue;
-    const details = { target: await run.server(), kilobytes };
-    const contenders = await run.open([...LIBRARIES, ...LIMITS], details, 'calls/worker.js');
-    const ms = Math.max(SLICES * run.flags.slice, (LEAST_CALLS * 1000) / perSecond);
-    // The table that matters most gets more rounds. What the limits cost varies less: half the time will do.
-    const seen = await run.compare(
-      name,
-      contenders,
-      ({ id, ask }) => ask('measure', { perSecond, ms: id === OWN || id === ORIGINAL ? ms : ms / 2 }),
-      { rounds: run.flags.rounds + 2, warmUp: false }
-    );
-    await run.clear();
-    /** Without the CPU that the measuring program takes by itself. @param {string} id @param {string} what */
-    const cost = (id, what) => seen.of(id, what) - (what.endsWith('Cpu') ? seen.of('nothing', what) : 0);
+    const cost = await measure(run, name, load);
     run.ratios[`${name} process CPU saved`] = cost(ORIGINAL, 'processCpu') / cost(OWN, 'processCpu');
-    for (const [id, label] of Object.entries(SHOWN)) {
-      const isFirst = id === ORIGINAL;
-      const cell = (/** @type {string} */ what) =>
-        isFirst ? decimal(cost(id, what)) : times(cost(id, what) / cost(ORIGINAL, what));
+    if (setup === SETUPS.sentinel) {
+      run.readme['Main-thread CPU per phone call'] = [OWN, ORIGINAL].map(
+        (id) => `${decimal(cost(id, 'mainCpu'))} µs`
+      );
+    }
+    const title = when === 'asked' ? `${setup.label}, ${perSecond} calls/s, ${kilobytes} kB` : setup.label;
+    for (const { id, label } of [...LIBRARIES, SOCKET]) {
+      const relative = (/** @type {string} */ what) => times(cost(id, what) / cost(ORIGINAL, what));
+      // The raw socket sends other commands, so the master's time is not comparable.
+      const isClient = id !== SOCKET.id;
       rows.push([
-        ['calls a second', isFirst ? `${perSecond}` : ''],
-        ['audio', isFirst ? `${kilobytes} kB` : ''],
-        ['', label],
-        ...Object.entries(MEASURES).map(([what, heading]) => [heading, cell(what)])
+        ['setup', id === OWN ? title : ''],
+        ['client', label],
+        ['main CPU µs', decimal(cost(id, 'mainCpu'))],
+        ['main CPU ratio', relative('mainCpu')],
+        ['process CPU µs', decimal(cost(id, 'processCpu'))],
+        ['master CPU µs', isClient ? decimal(cost(id, 'masterCpu')) : '-'],
+        ['master CPU ratio', isClient ? relative('masterCpu') : '-'],
+        ['p50 µs', decimal(cost(id, 'p50'))],
+        ['p99 µs', decimal(cost(id, 'p99'))],
+        ['RSS MB', decimal(cost(id, 'megabytes'))]
       ]);
     }
   }
-  run.show('What a call costs', rows);
+  const { perSecond, kilobytes } = TYPICAL;
+  run.show(
+    'Phone calls',
+    rows,
+    `${perSecond} calls per second, with a prompt of ${kilobytes} kB. CPU is per call, latency per helper. Ratios are relative to realtimedb-helpers.`
+  );
 }
 
 module.exports = { calls };

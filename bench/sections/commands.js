@@ -12,12 +12,12 @@ const { decimal, rate, terminalTable, times } = require('../report/format');
 const GET = { command: 'get', bytes: 64 };
 /** @type {Array<[id: string, label: string, operation: object, whenByInFlight: Record<number, string>]>} */
 const CASES = [
-  ['get64', 'GET 64 B', GET, { 1: 'quick', 10: 'quick', 100: 'quick', 1000: 'quick' }],
+  ['get64', 'GET 64 B', GET, { 1: 'quick', 10: 'asked', 100: 'quick', 1000: 'asked' }],
   [
     'set64',
     'SET 64 B',
     { command: 'set', bytes: 64 },
-    { 1: 'full', 10: 'asked', 100: 'quick', 1000: 'full' }
+    { 1: 'asked', 10: 'asked', 100: 'quick', 1000: 'asked' }
   ],
   [
     'hgetall',
@@ -25,32 +25,33 @@ const CASES = [
     { command: 'hgetall' },
     { 1: 'asked', 10: 'asked', 100: 'quick', 1000: 'asked' }
   ],
-  ['get200k', 'GET 200 kB', { command: 'get', bytes: 200_000 }, { 1: 'full', 10: 'quick', 100: 'asked' }],
-  ['get-utf8', 'GET 64 B, not ASCII', { ...GET, isAscii: false }, { 100: 'full' }],
-  ['set200k', 'SET 200 kB', { command: 'set', bytes: 200_000 }, { 10: 'full' }],
+  ['get200k', 'GET 200 kB', { command: 'get', bytes: 200_000 }, { 1: 'asked', 10: 'quick', 100: 'asked' }],
+  ['get-utf8', 'GET 64 B, not ASCII', { ...GET, isAscii: false }, { 100: 'asked' }],
+  ['set200k', 'SET 200 kB', { command: 'set', bytes: 200_000 }, { 10: 'asked' }],
   ['get1m', 'GET 1 MB', { command: 'get', bytes: 1e6 }, { 10: 'asked' }],
   ['set1m', 'SET 1 MB', { command: 'set', bytes: 1e6 }, { 10: 'asked' }],
-  ['get64-tls', 'GET 64 B over TLS', GET, { 100: 'quick' }]
+  ['get64-tls', 'GET 64 B over TLS', GET, { 100: 'full' }]
 ];
-const TIMES = { mainCpu: 'main CPU us', processCpu: 'process CPU us', p50: 'p50 us', stillP99: 'p99 us' };
-/** Long enough for some collections of garbage to fall into it, and for windows in which nothing else runs. */
+/** Long enough to include some garbage collections. */
 const BACKGROUND_SLICES = 6;
 
-/** Each with its ratio to ioredis 5. @param {Samples} seen @param {string} id */
-const timesOf = (seen, id) =>
-  Object.entries(TIMES).flatMap(([what, heading]) => [
-    [heading, decimal(seen.of(id, what))],
-    ['x', times(seen.ratio(id, BASELINE, what))]
-  ]);
+/** @param {Samples} seen @param {string} id */
+const figuresOf = (seen, id) => [
+  ['ops/s', rate(seen.of(id, 'opsPerSecond'))],
+  ['ops/s ratio', times(seen.ratio(id, BASELINE, 'opsPerSecond'))],
+  ['main CPU µs', decimal(seen.of(id, 'mainCpu'))],
+  ['main CPU ratio', times(seen.ratio(id, BASELINE, 'mainCpu'))],
+  ['process CPU µs', decimal(seen.of(id, 'processCpu'))],
+  ['p50 µs', decimal(seen.of(id, 'p50'))],
+  ['p99 µs', decimal(seen.of(id, 'p99'))]
+];
 
 /** @param {Samples} seen @param {import('../types').Named} client */
 const clientRow = (seen, { id, label }) => [
   ['client', label],
-  ['ops/s', rate(seen.of(id, 'opsPerSecond'))],
-  ['(min to max)', [0, 1].map((end) => rate(seen.of(id, 'opsPerSecond', end))).join(' to ')],
-  ['x', times(seen.ratio(id, BASELINE, 'opsPerSecond'))],
-  ...timesOf(seen, id),
-  ['p99 of the whole slice', decimal(seen.of(id, 'p99'))]
+  ...figuresOf(seen, id),
+  ['min ops/s', rate(seen.of(id, 'opsPerSecond', 0))],
+  ['max ops/s', rate(seen.of(id, 'opsPerSecond', 1))]
 ];
 
 /** @param {{title: string, seen: Samples}} measured */
@@ -59,12 +60,8 @@ function ownRow({ title, seen }) {
   const [fastest] = others.sort((a, b) => seen.of(b, 'opsPerSecond') - seen.of(a, 'opsPerSecond'));
   return [
     ['case', title],
-    ['ops/s', rate(seen.of(OWN, 'opsPerSecond'))],
-    ['x', times(seen.ratio(OWN, BASELINE, 'opsPerSecond'))],
-    ['x of the fastest other', times(seen.ratio(OWN, fastest, 'opsPerSecond'))],
-    ...timesOf(seen, OWN),
-    ['main CPU: x of it', times(seen.ratio(OWN, fastest, 'mainCpu'))],
-    ['x of a bare socket', times(seen.ratio(OWN, LIMIT, 'mainCpu'))]
+    ...figuresOf(seen, OWN),
+    ['ops/s vs fastest other client', times(seen.ratio(OWN, fastest, 'opsPerSecond'))]
   ];
 }
 
@@ -76,19 +73,16 @@ async function background(run, clients) {
   const rows = clients.map(({ id, label }) => [
     ['client', label],
     ['commands/s', rate(seen.of(id, 'opsPerSecond'))],
-    ['undisturbed p99 us', decimal(seen.of(id, 'stillP99'))],
-    ['(min to max)', [0, 1].map((end) => decimal(seen.of(id, 'stillP99', end))).join(' to ')],
-    ['x', times(seen.ratio(id, BASELINE, 'stillP99'))],
-    ['p99 us', decimal(seen.of(id, 'delayP99'))],
-    ['longest turn us', decimal(seen.of(id, 'longestTurn'))]
+    ['delay p50 µs', decimal(seen.of(id, 'delayP50'))],
+    ['delay p99 µs', decimal(seen.of(id, 'delayP99'))],
+    ['longest iteration µs', decimal(seen.of(id, 'longestIteration'))]
   ]);
-  run.show('What waits for the event loop under 20,000 GETs per second', rows);
+  run.show('Event loop delay at 20,000 GETs per second', rows);
 }
 
 /** Every case with every client. The terminal shows them all, the page this package. @param {Run} run */
 async function commands(run) {
   const chosen = CLIENTS.filter(({ id }) => run.flags.clients?.includes(id) ?? true);
-  if (chosen.length === 0) throw new Error(`--clients takes ${CLIENTS.map(({ id }) => id)}`);
   const open = async (isEncrypted = false) => run.open(chosen, { target: await run.server(isEncrypted) });
   let plain;
   const measured = [];
@@ -101,7 +95,7 @@ async function commands(run) {
       const busy = await busyPercentage();
       const load = { operation, inFlight: Number(inFlight) };
       const seen = await run.compare(id, clients, ({ ask }, ms) => ask('slice', { ...load, ms }));
-      const remark = busy > QUIET ? ` (other programs took ${busy} % of the processors)` : '';
+      const remark = busy > QUIET ? ` (other processes used ${busy} % of the CPU)` : '';
       const title = `${label}, ${inFlight} in flight${remark}`;
       const rows = chosen.map((client) => clientRow(seen, client));
       say(terminalTable(title, rows));
@@ -111,7 +105,11 @@ async function commands(run) {
       run.ratios[`${id} main-thread CPU saved`] = seen.ratio(BASELINE, OWN, 'mainCpu');
     }
   }
-  run.show('Commands', measured.map(ownRow));
+  run.show(
+    'Commands',
+    measured.map(ownRow),
+    'Figures of this package on a standalone Redis. Ratios are relative to ioredis 5.'
+  );
   charts(run, measured);
   const settings = chosen.map(({ id, label, module, settings }) => [
     ['client', label],
@@ -119,7 +117,7 @@ async function commands(run) {
     ['settings', settings]
   ]);
   if (plain) run.show('Clients', settings);
-  if (run.wants('background')) await background(run, plain ?? (await open()));
+  if (run.wants('background', 'asked')) await background(run, plain ?? (await open()));
 }
 
 /** What metrics and traces cost, for docs/observability.md. @param {Run} run */
@@ -130,10 +128,10 @@ async function observers(run) {
   const seen = await run.compare('observers', clients, ({ ask }, ms) => ask('slice', { ...load, ms }));
   const rows = clients.map(({ id }) => [
     ['observer', id],
-    ['main CPU us', decimal(seen.of(id, 'mainCpu') / 100)],
-    ['x', times(seen.ratio(id, clients[0].id, 'mainCpu'))]
+    ['main CPU µs', decimal(seen.of(id, 'mainCpu') / 100)],
+    ['main CPU ratio', times(seen.ratio(id, clients[0].id, 'mainCpu'))]
   ]);
-  run.show('Observers, GET 64 B, 100 at once', rows);
+  run.show('Observers, GET 64 B, 100 in flight', rows);
 }
 
 module.exports = { commands, observers };

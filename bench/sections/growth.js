@@ -10,8 +10,8 @@ const MOST_ROUNDS = 3;
 const GET = { command: 'get', bytes: 64 };
 const MEASURES = {
   opsPerSecond: 'ops/s',
-  mainCpu: 'main CPU us/op',
-  processCpu: 'process CPU us/op',
+  mainCpu: 'main CPU µs',
+  processCpu: 'process CPU µs',
   megabytes: 'RSS MB'
 };
 
@@ -48,11 +48,11 @@ const DIMENSIONS = [
 
 const EXTREMES = {
   clients: 'One of 1,000 clients in a process, kB',
-  waiting: '1,000 BLPOP that wait on one client, RSS of the process, MB',
+  waiting: '1,000 pending BLPOPs on one client, RSS of the process, MB',
   subscribe: 'Subscribing to 10,000 channels at once, ms',
   hgetall: 'HGETALL of 100,000 fields, ms',
   // Counted in /proc.
-  ...(process.platform === 'linux' && { idle: 'Wake-ups a second of an idle process' })
+  ...(process.platform === 'linux' && { idle: 'Wake-ups per second of an idle process' })
 };
 
 /** Each point in new processes, so that the memory is that of this point alone. @param {Run} run */
@@ -76,7 +76,7 @@ async function extremes(run) {
   const clients = beside(BASELINE);
   for (const [name, what] of Object.entries(EXTREMES).filter(([name]) => run.wants(`extreme-${name}`))) {
     const seen = await run.compareFresh(name, clients, 'extremes.js');
-    rows.push([['', what], ...clients.map(({ id, label }) => [label, decimal(seen.of(id, 'value'))])]);
+    rows.push([['case', what], ...clients.map(({ id, label }) => [label, decimal(seen.of(id, 'value'))])]);
   }
   run.show('Extremes', rows);
 }

@@ -1,39 +1,21 @@
 'use strict';
 
-const { once } = require('node:events');
-const net = require('node:net');
 const { Redis: Seeder } = require('ioredis');
+const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
 const { LIBRARIES, ORIGINAL, OWN } = require('../clients');
 const { CONCURRENT, LOOPS } = require('../helpers/concurrent');
 const { SINGLE } = require('../helpers/single');
 const { withServerLoad, withSlowLog } = require('../measure/server');
-const { pairs, times } = require('../report/format');
+const { cells, pairs, times } = require('../report/format');
 
 /** @import { Run } from '../run' */
-/** @import { Contender, Target } from '../types' */
+/** @import { Contender } from '../types' */
 
 /** The others cost what their single commands cost, and are measured when `--only` asks for them. */
 const USUAL = ['updateCallStatus', 'retrieveCall', 'incrKey', 'createHash', 'retrieveKey'];
 /** The original takes seconds. */
 const QUICK_ROUNDS = 2;
-const COSTS = {
-  mainCpu: 'main CPU ms',
-  longestBlock: 'longest block ms',
-  serverBusy: 'server busy, %',
-  slowAgain: 'slow commands'
-};
-
-/** Replies are delayed by the whole round trip of 1 ms, for timers know no halves. @param {Target} target */
-async function farFrom({ host, port }) {
-  const proxy = net.createServer({ noDelay: true }, (client) => {
-    const server = client.pipe(net.connect({ host, port, noDelay: true }));
-    server.on('data', (chunk) => setTimeout(() => client.write(chunk), 1));
-    // Both ends are killed when the section is over.
-    for (const socket of [client, server]) socket.unref().on('error', () => undefined);
-  });
-  await once(proxy.listen(0, host).unref(), 'listening');
-  return { host, port: /** @type {net.AddressInfo} */ (proxy.address()).port };
-}
+const COSTS = { mainCpu: 'main CPU ms', longestBlock: 'longest block ms' };
 
 /** Many calls at once. @param {Run} run @param {Seeder} seeder @param {Contender[]} libraries */
 async function concurrent(run, seeder, libraries) {
@@ -46,10 +28,12 @@ async function concurrent(run, seeder, libraries) {
     );
     run.ratios[id] = seen.ratio(OWN, ORIGINAL, 'opsPerSecond');
     rows.push([
-      ['helper', `${operation}, ${LOOPS} at once`],
-      ...pairs(seen, { opsPerSecond: 'ops/s' }),
-      ['faster', times(run.ratios[id])],
-      ...pairs(seen, { mainCpu: 'main CPU us/op', serverBusy: COSTS.serverBusy })
+      ['helper', `${operation}, ${LOOPS} in flight`],
+      ...cells(seen, OWN, { opsPerSecond: 'ops/s' }),
+      ['ops/s ratio', times(run.ratios[id])],
+      ...cells(seen, OWN, { mainCpu: 'main CPU µs' }),
+      ['main CPU ratio', times(seen.ratio(OWN, ORIGINAL, 'mainCpu'))],
+      ...cells(seen, OWN, { serverBusy: 'server busy %' })
     ]);
   }
   return rows;
@@ -59,7 +43,7 @@ async function concurrent(run, seeder, libraries) {
 async function single(run, seeder, libraries, isFar = false) {
   const rows = [];
   const rounds = Math.min(run.flags.rounds, run.flags.quick ? QUICK_ROUNDS : Infinity);
-  for (const [name, { label, seed, when = 'full', whenFar, consumes, once }] of Object.entries(SINGLE)) {
+  for (const [name, { label, seed, when = 'asked', whenFar, consumes, once }] of Object.entries(SINGLE)) {
     const id = isFar ? `${name}-rtt` : name;
     if (!(isFar ? whenFar && run.wants(id, whenFar) : run.wants(id, when))) continue;
     const fill = () => seeder.pipeline([['flushall'], ...seed()]).exec();
@@ -77,8 +61,9 @@ async function single(run, seeder, libraries, isFar = false) {
     rows.push([
       ['helper', title],
       ...pairs(seen, { ms: 'ms' }),
-      ['faster', times(faster)],
-      ...pairs(seen, COSTS)
+      ['speed-up', times(faster)],
+      ...cells(seen, OWN, COSTS),
+      ['slow commands', seen.of(OWN, 'slowAgain').toFixed(0)]
     ]);
   }
   return rows;
@@ -89,10 +74,17 @@ async function helpers(run) {
   const target = await run.server();
   const seeder = new Seeder(target);
   const near = await run.open(LIBRARIES, { target, isLibrary: true });
-  const far = await run.open(LIBRARIES, { target: await farFrom(target), isLibrary: true });
-  run.show('Helpers, against `@jambonz/realtimedb-helpers`', await concurrent(run, seeder, near));
+  // Timers have a resolution of 1 ms, so the proxy adds the whole round trip to the replies.
+  const proxy = await startDelayProxy(target, 1);
+  const far = await run.open(LIBRARIES, { target: { host: proxy.host, port: proxy.port }, isLibrary: true });
+  run.show(
+    'Helpers',
+    await concurrent(run, seeder, near),
+    'Figures of this package on a standalone Redis. Ratios are relative to realtimedb-helpers.'
+  );
   const rows = [...(await single(run, seeder, near)), ...(await single(run, seeder, far, true))];
-  run.show('Helpers that walk over many keys', rows);
+  run.show('Helpers that scan many keys', rows);
+  proxy.stop();
   await seeder.quit();
 }
 

@@ -2,7 +2,8 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { say } = require('../../scripts/lib');
+const { ROOT, say } = require('../../scripts/lib');
+const { writeReadmeRow, writeSection } = require('../../scripts/published-figures');
 const { addToHistory, findLosses } = require('../history');
 const { describeLoad, describeMachine, describeVersions } = require('../machine');
 const { Run } = require('../run');
@@ -11,30 +12,22 @@ const { commands, observers } = require('./commands');
 const { extremes, growth } = require('./growth');
 const { helpers } = require('./helpers');
 const { loading, memory } = require('./memory');
+const { waitReplicas } = require('./wait-replicas');
+const { writes } = require('./writes');
 
-const FOLDER = path.join(__dirname, '../../docs/performance');
-const BEGIN = '<!-- bench:begin, written by npm run bench -->';
-const END = '<!-- bench:end -->';
-
-/** Replaces what stands between the two markers. @param {string} name @param {string[]} paragraphs */
-function writePage(name, paragraphs) {
-  const file = path.join(FOLDER, name);
-  const [before, rest] = fs.readFileSync(file, 'utf8').split(BEGIN);
-  const after = rest?.split(END)[1];
-  if (after === undefined) throw new Error(`${file} has lost its markers, ${BEGIN} and ${END}`);
-  fs.writeFileSync(file, [before + BEGIN, ...paragraphs, END + after].join('\n\n'));
-  say(`Written to ${file}`);
-}
+const FOLDER = 'docs/performance';
 
 /** @param {import('../types').Flags} flags @returns {Promise<number>} exit code */
 async function measureAll(flags) {
   const run = new Run(flags);
   const date = new Date().toISOString().slice(0, 10);
   const versions = await describeVersions();
-  const where = `${date}. ${describeMachine()}. ${versions}.`;
-  const how = `${flags.rounds} rounds of ${flags.slice} ms for each client and case, interleaved; medians of the rounds.`;
+  const where = `Measured on ${date}: ${describeMachine()}. ${versions}.`;
+  const how = `Each figure is the median of at least ${flags.rounds} interleaved rounds of ${flags.slice} ms or more.`;
   say(`${where}\n${how}`);
-  const sections = flags.growth ? [] : [calls, commands, observers, helpers, memory, loading];
+  const sections = flags.growth
+    ? []
+    : [calls, writes, waitReplicas, commands, observers, helpers, memory, loading];
   if (flags.growth || flags.only) sections.push(growth, extremes);
   for (const section of sections) await section(run).finally(() => run.clear());
 
@@ -47,12 +40,13 @@ async function measureAll(flags) {
   if (run.failures.length > 0) return 1;
   if (!flags.write) return 0;
 
-  const took = `The run took ${Math.round(process.uptime() / 60)} minutes.`;
-  writePage(flags.growth ? 'growth.md' : 'README.md', [where, `${how} ${took} ${sentences}`, ...run.page]);
-  for (const [name, svg] of Object.entries(run.charts)) fs.writeFileSync(path.join(FOLDER, name), svg);
-  if (flags.growth) return 0;
+  const took = `The run took ${Math.round(process.uptime())} s.`;
+  writeSection(`${FOLDER}/README.md`, 'bench', [where, `${how} ${took} ${sentences}`, ...run.page]);
+  for (const [name, svg] of Object.entries(run.charts)) fs.writeFileSync(path.join(ROOT, FOLDER, name), svg);
+  for (const [label, values] of Object.entries(run.readme)) writeReadmeRow(label, values);
+  say(`Updated ${FOLDER} and README.md.`);
   if (isQuiet) addToHistory(entry, flags.history);
-  else say(`Not added to ${flags.history}: the machine was busy with other things`);
+  else say(`Not added to ${flags.history}: other processes used too much CPU.`);
   return 0;
 }
 

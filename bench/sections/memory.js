@@ -21,18 +21,18 @@ const MEMORY = [
   // Any other client takes a minute.
   ['memory-dropped', '1,000,000 hashes of 20 fields read and dropped', LIMIT]
 ];
-const RSS = { idle: 'idle', peak: 'peak', atOnce: 'above idle at once', growth: 'after 6 s' };
+const RSS = { idle: 'idle', peak: 'peak', atOnce: 'above idle afterwards', growth: 'above idle 6 s later' };
 const LOADING = {
   ms: 'require() ms',
-  megabytes: 'RSS MB',
-  clientMs: 'and first client ms',
-  clientMegabytes: 'RSS MB'
+  megabytes: 'require() RSS MB',
+  clientMs: 'with a client, ms',
+  clientMegabytes: 'with a client, RSS MB'
 };
 
 /** @param {Run} run */
 async function memory(run) {
   const rows = [];
-  for (const [name, what, other] of MEMORY.filter(([name]) => run.wants(name, 'full'))) {
+  for (const [name, what, other] of MEMORY.filter(([name]) => run.wants(name, 'asked'))) {
     const clients = beside(other);
     const seen = await run.compareFresh(name, clients, 'worker.js', Math.min(run.flags.rounds, MOST_ROUNDS));
     run.ratios[`${name} saved`] = seen.ratio(BASELINE, OWN, 'peak');
@@ -93,7 +93,7 @@ async function loading(run) {
   const seen = await run.compare('loading', all, measure, { rounds: 2 * run.flags.rounds });
   run.ratios['loading time saved'] = seen.ratio(BASELINE, OWN, 'ms');
   run.ratios['loading memory saved'] = seen.ratio(BASELINE, OWN, 'megabytes');
-  const rows = all.map(({ id, label }) => [['', label], ...cells(seen, id, LOADING)]);
+  const rows = all.map(({ id, label }) => [['package', label], ...cells(seen, id, LOADING)]);
   run.show('Loading', rows);
 }
 
