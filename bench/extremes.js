@@ -51,7 +51,7 @@ async function waiting() {
   const rss = await settledRss();
   for (const key of keys) await other.rpush(key, 'x');
   for (const [i, [key]] of (await Promise.all(replies)).entries())
-    if (key !== keys[i]) throw new Error(`reply ${i} is that of ${key}`);
+    if (key !== keys[i]) throw new Error(`reply ${i} belongs to ${key}`);
   return { value: rss / 1e6 };
 }
 
@@ -71,7 +71,7 @@ async function hgetall() {
   const taken = await milliseconds(async () => {
     hash = await client.hgetall(HASH);
   });
-  if (Object.keys(hash).length !== FIELDS) throw new Error(`${HASH} has not its ${FIELDS} fields`);
+  if (Object.keys(hash).length !== FIELDS) throw new Error(`${HASH} does not have ${FIELDS} fields`);
   return { value: taken };
 }
 

@@ -59,7 +59,7 @@ async function build() {
   const flags = ['--target', TARGET, '--target-dir', TARGET_DIR];
   const library = await buildLibrary({ flags, env: { ...process.env, ...BUILD_ENV } });
   if (!fs.readFileSync(library).includes('__asan_report_store8'))
-    throw new Error('the library is not instrumented: something else than this program has set RUSTFLAGS');
+    throw new Error('the library is not instrumented: RUSTFLAGS is already set in the environment');
   copyPackage(PACKAGE, PARTS, library);
 }
 

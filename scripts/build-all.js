@@ -13,8 +13,13 @@ const { projectWith, tryBinary } = require('./cross/try-binary');
 const { report } = require('./gates');
 const { ensureDependencies, fail, readArguments, refuse, ROOT, say, since } = require('./lib');
 
-const USAGE =
-  'usage: npm run build:all -- [--only PLATFORM ...] [--rust debian|installed] [--no-compile] [--no-trial] [--debug-symbols]';
+const USAGE = `usage: npm run build:all -- [options]
+  Builds the Linux addons and runs a smoke test on each.
+  --only PLATFORM   build only this platform; may be repeated
+  --rust WHICH      debian (default), or installed for this machine's Rust and its targets
+  --no-compile      only test the existing addons
+  --no-trial        skip the smoke test
+  --debug-symbols   keep the symbols in target/debug-symbols`;
 
 /** @typedef {import('../lib/connection/native/platforms').Platform} Platform */
 
@@ -60,7 +65,8 @@ async function compileAll({ platforms, rust, keepsSymbols }) {
 /** @param {Platform[]} platforms */
 async function checkAll(platforms) {
   for (const platform of platforms)
-    if (!(await report(placed(platform)))) throw new Error(`the binary for ${platform.abi} fails the gates`);
+    if (!(await report(placed(platform))))
+      throw new Error(`the addon for ${platform.abi} fails the release checks`);
 }
 
 /** @param {Platform[]} platforms */

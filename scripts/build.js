@@ -10,9 +10,9 @@ const { fail, readArguments, ROOT, since } = require('./lib');
 const { checkRequirements } = require('./requirements');
 
 const USAGE = `usage: npm run build [-- options]
-  --debug  without optimization, into target/debug
-  --quick  with little optimization, unless there is a binary of the present sources
-  --force  even if there is one`;
+  --debug  build without optimization, in target/debug
+  --quick  build with little optimization, unless the addon is up to date
+  --force  build even if the addon is up to date`;
 
 /** @typedef {'release' | 'debug' | 'quick'} Profile */
 

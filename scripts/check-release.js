@@ -6,7 +6,7 @@ const { version } = require('../package.json');
 const { fail, readArguments, ROOT, say } = require('./lib');
 
 const USAGE = `usage: node scripts/check-release.js TAG [--notes]
-  Whether the tag may be released. With --notes it prints the section of the changelog.`;
+  Checks the tag against the version and the changelog. --notes prints the release notes.`;
 
 async function main() {
   const { values, positionals } = readArguments(USAGE, {

@@ -4,12 +4,12 @@ const { BUILD_ENV, TARGET, checkBinding } = require('./binding-check');
 const { fail, readArguments, refuse, run, say, since } = require('./lib');
 
 /**
- * Each builds into a folder of its own, because its flags are others.
+ * Each check has its own target folder, because the compiler flags differ.
  * @type {Record<string, { what: string, execute: () => Promise<boolean> }>} `execute`: whether nothing was found
  */
 const CHECKS = {
   loom: {
-    what: 'every order in which two threads may use the outbox and its wake, and two broken orders that must be found',
+    what: 'every interleaving of two threads on the outbox, and two deliberate bugs that loom must find',
     execute: () =>
       testCore(['--release', '--target-dir', 'target/loom', '--lib', 'model'], {
         RUSTFLAGS: '--cfg loom_model'
@@ -24,7 +24,7 @@ const CHECKS = {
     execute: checkBinding
   },
   valgrind: {
-    what: 'tests of the core under memcheck, without those that are many executions of the same',
+    what: 'tests of the core under memcheck, except the long randomized ones',
     execute: () =>
       testCore(['--target-dir', 'target/valgrind', '--lib', '--', '--test-threads=1', ...skip()], {
         CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER:
@@ -54,8 +54,8 @@ function skip() {
 async function main() {
   const usage = `usage: npm run deep-checks [-- ${Object.keys(CHECKS).join(' | ')} ...]`;
   const { positionals } = readArguments(usage, { allowPositionals: true });
-  const stranger = positionals.find((name) => !Object.hasOwn(CHECKS, name));
-  if (stranger) refuse(usage, `no such check: ${stranger}`);
+  const unknown = positionals.find((name) => !Object.hasOwn(CHECKS, name));
+  if (unknown) refuse(usage, `no such check: ${unknown}`);
   const wanted = positionals.length > 0 ? positionals : Object.keys(CHECKS);
   for (const name of wanted) {
     const { what, execute } = CHECKS[name];

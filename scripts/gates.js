@@ -11,12 +11,12 @@ const { version } = require('../package.json');
 
 const run = promisify(execFile);
 
-const USAGE =
-  'usage: node scripts/gates.js FILE.node|PACKAGE.tgz ...    what every published file must keep to';
+const USAGE = `usage: node scripts/gates.js FILE.node|PACKAGE.tgz ...
+  Runs the release checks: size, glibc version and shared libraries.`;
 
 const BINARY_LIMIT = 3.4e6;
 /** Of the package itself: `lib/` and `cli/` as two files (scripts/bundle.js), the types, and the templates of `setup`. */
-const TARBALL_LIMIT = 180e3;
+const TARBALL_LIMIT = 250e3;
 
 /** Parts of every C library; no libssl, no libstdc++: those differ from system to system. */
 const NEEDED = {

@@ -14,10 +14,10 @@ const { ensureDependencies, fail, readArguments, ROOT, say } = require('./lib');
 const run = promisify(execFile);
 
 const USAGE = `usage: node scripts/pack.js [options] [DESTINATION]
-  Makes the tarballs that are published: the package, and the binary of this machine.
-  --with-binary      one tarball instead, with the binary in it, for machines without a registry (npm run pack)
-  --all              the same for every platform
-  --binaries FOLDER  where the binaries are`;
+  Builds the tarballs for npm: the main package, and the addon for this platform.
+  --with-binary      build one tarball that includes the addon (npm run pack)
+  --all              build the tarballs of all platforms
+  --binaries FOLDER  take the addons from FOLDER`;
 
 /**
  * @param {string} folder where npm runs

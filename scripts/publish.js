@@ -9,8 +9,8 @@ const { name, version } = require('../package.json');
 const { PLATFORMS } = require('../lib/connection/native/platforms');
 
 const USAGE = `usage: node scripts/publish.js FOLDER [--dry-run | --by-hand]
-  Publishes those tarballs of scripts/pack.js that the registry does not have yet.
-  --by-hand  in a terminal, where npm asks for the second factor`;
+  Publishes the tarballs in FOLDER that the registry does not have yet.
+  --by-hand  publish from a terminal, so that npm can ask for the second factor`;
 
 /** The registry scans a version before it shows it: usually for five minutes, at times for more than 15. */
 const VISIBLE_WITHIN_MS = 30 * 60_000;
@@ -32,7 +32,9 @@ async function untilVisible(packages) {
     say(`waiting until the registry shows ${one}@${version}`);
     while (!isPublished(one)) {
       if (Date.now() > end)
-        throw new Error(`The registry took ${one}@${version}. Run this again when it shows it.`);
+        throw new Error(
+          `The registry accepted ${one}@${version} but does not list it yet. Run this command again later.`
+        );
       await sleep(ASK_AGAIN_MS);
     }
   }

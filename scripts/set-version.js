@@ -6,7 +6,7 @@ const path = require('node:path');
 const { readArguments, refuse, ROOT } = require('./lib');
 
 const USAGE = `usage: node scripts/set-version.js VERSION
-  Writes it into all manifests and lock files, and with today's date over the unreleased section of CHANGELOG.md.`;
+  Sets the version in all manifests and lock files, and dates the unreleased section of CHANGELOG.md.`;
 
 /** In JSON and TOML: what stands before a version of ours, and the version. */
 const OWN_VERSION = /("(?:@jambonz\/redis-native[\w-]*|redis-native)",?\s+"?version"? ?[:=] ")[^"]+/g;
@@ -19,7 +19,7 @@ function replaceIn(name, old, text) {
 }
 
 const [version = ''] = readArguments(USAGE, { allowPositionals: true }).positionals;
-if (!/^\d+\.\d+\.\d+$/.test(version)) refuse(USAGE, `A version is three numbers, and not "${version}".`);
+if (!/^\d+\.\d+\.\d+$/.test(version)) refuse(USAGE, `VERSION must look like 1.2.3, not "${version}".`);
 const names = execFileSync('git', ['ls-files', ...FILES], { cwd: ROOT, encoding: 'utf8' });
 for (const name of names.trim().split('\n')) replaceIn(name, OWN_VERSION, `$01${version}`);
 replaceIn('CHANGELOG.md', /^## .*unreleased$/im, `## ${version} - ${new Date().toISOString().slice(0, 10)}`);

@@ -81,7 +81,7 @@ function main() {
     say(`${path.relative(ROOT, FILE)} written`);
   } else if (!fs.existsSync(FILE) || fs.readFileSync(FILE, 'utf8') !== text) {
     process.stderr.write(
-      'docs/THIRD_PARTY.md is not what Cargo.lock says; run `node scripts/third-party.js`\n'
+      'docs/THIRD_PARTY.md does not match Cargo.lock; run `node scripts/third-party.js`\n'
     );
     process.exitCode = 1;
   }

@@ -65,7 +65,7 @@ class Worker extends EventEmitter {
 
   #gone() {
     const { exitCode, signalCode } = this.process;
-    return new Error(`its process ended (${signalCode ?? exitCode}) ${this.stderr}`.trim());
+    return new Error(`the child process exited (${signalCode ?? exitCode}) ${this.stderr}`.trim());
   }
 
   /** @param {{serial?: number, result?: unknown, error?: string, event?: string, detail?: unknown}} message */

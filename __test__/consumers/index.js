@@ -16,7 +16,7 @@ const { startServers } = require('../../scripts/trial/servers');
 const { version } = require('../../package.json');
 
 const USAGE = `usage: npm run consumers [-- PART OF A NAME ...]
-Installs the packed tarballs as users will, and uses them; only the cases with such a name, if any is given.`;
+Installs the tarballs as users do, and runs an app with each. Arguments select cases by name.`;
 
 /**
  * @typedef {object} Context

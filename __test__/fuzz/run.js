@@ -26,10 +26,10 @@ const CARGO_FUZZ = '0.13.2';
 const TOOLS = path.join(ROOT, 'target', 'tools');
 
 const USAGE = `usage: npm run fuzz -- [options]
-  --executions N   of each target (default 1,000,000)
-  --seconds N      no longer than this for each target (default: no limit)
-  --only NAME      of ${TARGETS.join(', ')}
-  --seed N         of libFuzzer (default 1)`;
+  --executions N   executions per target (default 1,000,000)
+  --seconds N      time limit per target (default: no limit)
+  --only NAME      run one of ${TARGETS.join(', ')}
+  --seed N         seed for libFuzzer (default 1)`;
 
 function readFlags() {
   const { values } = readArguments(USAGE, {

@@ -7,13 +7,13 @@ const { STREAM_BOUND, streamAll } = require('./streams');
 
 const USAGE = `usage: npm run leaks -- [--count N] [--rounds N]
        npm run leaks -- --reconnects N | --failovers N [--rounds N] | --stream MEGABYTES
-  --count N        commands in a round (default 20,000; slow families take a share of it)
-  --rounds N       measured, an even number (default 20)
-  --reconnects N   instead: N lost connections of one client, with commands in flight
-  --failovers N    instead: N planned failovers of a Redis with Sentinels, under one client
-  --stream N       instead: N MB of messages and replies to a process that takes them too slowly
-Prints by how many bytes a process grew from the first half of its rounds to the second; of streams, the most memory
-that the process ever had.`;
+  --count N        commands per round (default 20,000; slow cases run fewer)
+  --rounds N       measured rounds, an even number (default 20)
+  --reconnects N   instead, drop one client's connection N times with commands in flight
+  --failovers N    instead, run N planned failovers under one client
+  --stream N       instead, send N MB of messages and replies to a slow consumer
+Prints how many bytes the process grew between the first and the second half of the rounds.
+With --stream, prints its peak memory.`;
 
 /** @param {number} bytes */
 const kilobytes = (bytes) => `${(bytes / 1024).toFixed(0).padStart(8)} kB`;
@@ -23,7 +23,7 @@ async function streams(megabytes) {
   const all = await streamAll({ megabytes }, ({ kind, bytes, pauses, before, peak }) => {
     const [taken, ...memory] = [bytes / 2 ** 20, before, peak].map((number) => number.toFixed(0));
     process.stdout.write(
-      `${kind.padEnd(28)} ${taken} MB taken; memory ${memory[0]} MB before, ${memory[1]} MB at most; reading paused ${pauses.count} times\n`
+      `${kind.padEnd(28)} ${taken} MB received; memory ${memory[0]} MB before, ${memory[1]} MB at most; reading paused ${pauses.count} times\n`
     );
   });
   if (all.some(({ before, peak }) => peak - before > STREAM_BOUND)) process.exitCode = 1;

@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { test } = require('node:test');
 const { findLeaks, findSlowLeak } = require('./run');
 
-test('no family of commands, errors or ends of connections leaves anything behind', async () => {
+test('commands, errors and closed connections leak no memory', async () => {
   const findings = await findLeaks({ rounds: 2, count: 1_500 });
   assert.deepEqual(
     findings.filter(({ leaks }) => leaks),
@@ -15,7 +15,7 @@ test('no family of commands, errors or ends of connections leaves anything behin
 });
 
 for (const [family, total] of Object.entries({ reconnects: 200, failovers: 2 })) {
-  test(`${total} ${family} leave nothing behind`, async () => {
+  test(`${total} ${family} leak no memory`, async () => {
     const { leaks, ...grown } = await findSlowLeak(family, { rounds: 2, total });
     assert.equal(leaks, false, JSON.stringify(grown));
   });

@@ -36,7 +36,7 @@ describe('docs/api.md: the example of', { concurrency: 4 }, () => {
   after(() => redis.stop());
 
   for (const { title, example } of examples) {
-    it(`${title} prints what it says`, async () => {
+    it(`${title} prints the documented output`, async () => {
       const env = {
         ...process.env,
         JAMBONES_REDIS_HOST: redis.host,
@@ -50,7 +50,7 @@ describe('docs/api.md: the example of', { concurrency: 4 }, () => {
     });
   }
 
-  it('every chapter is there', () => {
+  it('every chapter exists', () => {
     const chapters = PAGE.split(/^## /m).slice(1);
     const without = chapters.filter((chapter) => !chapter.includes('```js'));
     assert.deepEqual([chapters.length, without], [8, []]);

@@ -38,7 +38,7 @@ const FIRST_TIMES = {
   quit: (redis) => redis.quit()
 };
 
-test('a package that is replaced under a running app has everything in memory', async (t) => {
+test('a running app keeps working when the package is replaced on disk', async (t) => {
   const server = await startRedis();
   t.after(() => server.stop());
   const folder = temporaryFolder('replaced-');

@@ -104,18 +104,18 @@ function assertError(error, reason, headline) {
   );
 }
 
-describe('a package whose native half cannot be had says so when', () => {
+describe('LoadError names the cause when', () => {
   const bytes = fs.readFileSync(BINARY);
   before(() => stageRoot(published));
 
-  it('its platform package is not installed', async () => {
+  it('the platform package is not installed', async () => {
     const error = await errorOf(project());
     assertError(error, 'missing', new RegExp(`the package with its binary for ${abi} is not installed$`));
     assert.ok(error.lines.some((line) => line.includes(`@jambonz/redis-native-${abi}: not installed`)));
     assert.match(error.message, /--omit=optional/);
   });
 
-  it('it was installed from a checkout, with --ignore-scripts', async () => {
+  it('the package was installed from a clone with --ignore-scripts', async () => {
     const folder = temporaryFolder('load-error-');
     const target = path.join(folder, 'node_modules/@jambonz/redis-native');
     for (const part of ['package.json', 'index.js', 'lib'])
@@ -146,7 +146,7 @@ describe('a package whose native half cannot be had says so when', () => {
     assert.match(error.lines[0], /there is no binary for sunos-\w+, only for linux-x64-gnu, /);
   });
 
-  it('the binary needs a newer glibc', { skip: OTHER[0] !== 'musl' && 'needs glibc' }, async () => {
+  it('the addon needs a newer glibc', { skip: OTHER[0] !== 'musl' && 'needs glibc' }, async () => {
     const names = bytes.toString('latin1').match(/GLIBC_2\.\d\d\0/g);
     const newest = names.sort().at(-1);
     // As long as the name it replaces, so that nothing else in the file moves.
@@ -160,7 +160,7 @@ describe('a package whose native half cannot be had says so when', () => {
     );
   });
 
-  it('the two halves have different versions', async () => {
+  it('the JavaScript and the addon have different versions', async () => {
     const error = await errorOf(projectWith(bytes, abi, { version: '0.8.99' }));
     assertError(
       error,
@@ -169,23 +169,23 @@ describe('a package whose native half cannot be had says so when', () => {
     );
   });
 
-  it('the binary is something else, as what a proxy answered', async () => {
+  it('the addon is an error page of a proxy', async () => {
     const error = await errorOf(projectWith(Buffer.from('<html>403 Forbidden</html>')));
     if (process.platform === 'linux') assertError(error, 'corrupt', /is not a binary \(26 bytes\)$/);
     else assert.equal(error.code, 'ERR_REDIS_NATIVE_LOAD');
   });
 
-  it('the binary is not in its package', async () => {
+  it('the addon is not in its package', async () => {
     assertError(await errorOf(projectWith()), 'corrupt', /its package is there, but without .*\.node$/);
   });
 
   // Loading such a file would end the process with a bus error.
-  it('the binary was cut short', onLinux, async () => {
+  it('the addon is truncated', onLinux, async () => {
     const error = await errorOf(projectWith(bytes.subarray(0, bytes.length / 2)));
     assertError(error, 'corrupt', /ends too early, after \d+ bytes$/);
   });
 
-  it('the binary is for another processor', onLinux, async () => {
+  it('the addon is for another processor', onLinux, async () => {
     const binary = Buffer.from(bytes);
     const E_MACHINE = 18;
     binary.writeUInt16LE(process.arch === 'x64' ? 183 : 62, E_MACHINE);
@@ -193,12 +193,12 @@ describe('a package whose native half cannot be had says so when', () => {
     assertError(error, 'foreign', new RegExp(`is for (?:x64|arm64), and this Node.js for ${process.arch}$`));
   });
 
-  it('the dynamic loader refuses the binary for a reason of its own', onLinux, async () => {
+  it('the dynamic loader rejects the addon for another reason', onLinux, async () => {
     // A program is an ELF file for this machine, too, but not one that can be loaded into another.
     assertError(await errorOf(projectWith(fs.readFileSync('/bin/sh'))), 'refused', /./);
   });
 
-  it('the file in vendor/ was made for other systems', async () => {
+  it('the vendored tarball was built for other platforms', async () => {
     const folder = temporaryFolder('load-error-');
     const target = path.join(folder, 'node_modules/@jambonz/redis-native');
     await stageRoot(target, vendoredManifest);
@@ -209,7 +209,7 @@ describe('a package whose native half cannot be had says so when', () => {
     assert.doesNotMatch(error.message, /cannot be copied/);
   });
 
-  it('a bundler has taken the JavaScript away from it', async () => {
+  it('a bundler has separated the JavaScript from the addon', async () => {
     const folder = temporaryFolder('load-error-');
     const app = project();
     const entryPoints = [writeApp(app)];
@@ -220,7 +220,7 @@ describe('a package whose native half cannot be had says so when', () => {
     assert.match(error.message, /--external:@jambonz\/realtimedb-helpers/);
   });
 
-  it('Node.js may load no addons', async () => {
+  it('Node.js is not allowed to load addons', async () => {
     const error = await errorOf(projectWith(bytes), '', [process.execPath, '--no-addons']);
     assertError(error, 'addons', /told to load no addons$/);
     assert.match(error.message, /without --no-addons/);
@@ -228,7 +228,7 @@ describe('a package whose native half cannot be had says so when', () => {
 
   const notRoot = process.getuid?.() !== 0 && 'only root may do that';
 
-  it('its volume runs no programs', { skip: onLinux.skip || notRoot }, async (t) => {
+  it('the volume is mounted with noexec', { skip: onLinux.skip || notRoot }, async (t) => {
     const volume = temporaryFolder('load-error-noexec ');
     if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'noexec', 'tmpfs', volume]).status !== 0)
       return t.skip('this container may mount nothing');
@@ -238,7 +238,7 @@ describe('a package whose native half cannot be had says so when', () => {
     assertError(error, 'noexec', new RegExp(`its binary is on ${volume}, which is mounted with noexec$`));
   });
 
-  it('the process may start no thread', { skip: onLinux.skip || notRoot }, async () => {
+  it('the process cannot start a thread', { skip: onLinux.skip || notRoot }, async () => {
     const folder = projectWith(bytes);
     // That of these tests may be in a folder which only its user can enter.
     const program = path.join(folder, 'node');

@@ -66,18 +66,18 @@ describe('the types', () => {
     ]
   };
   for (const [title, [files, flags]] of Object.entries(WAYS)) {
-    it(`suit their users under ${title}`, async () => assert.equal(await compile(files, flags), ''));
+    it(`compile in user code with ${title}`, async () => assert.equal(await compile(files, flags), ''));
   }
 
-  it('know all commands: run scripts/generate-types.js after a change', () => {
+  it('declare all commands: run scripts/generate-types.js after a change', () => {
     assert.equal(TYPES, withCommands(TYPES));
   });
 
-  it('are docs/api.md: run scripts/generate-api.js after a change', () => {
+  it('match docs/api.md: run scripts/generate-api.js after a change', () => {
     assert.equal(fs.readFileSync(path.join(ROOT, 'docs/api.md'), 'utf8'), apiPage());
   });
 
-  it('know no command that there is not', () => {
+  it('declare no unknown command', () => {
     const [, body] = /interface RedisCommands<[^\n]*\n([\s\S]*?)\n {2}\}/.exec(TYPES);
     const names = new Set([...body.matchAll(/\*\/ '?([\w-]+)/g)].map(([, name]) => name));
     assert.ok(names.size > 300);
@@ -91,7 +91,7 @@ describe('the types', () => {
     }
   });
 
-  it('know all options and no other', () => {
+  it('declare exactly the supported options', () => {
     const declared = propertiesOf('RedisOptions', '?');
     // That the table of options and the types are the same, options/options.test.js knows.
     const library = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });
@@ -103,7 +103,7 @@ describe('the types', () => {
     }
   });
 
-  it('know all helpers', () => {
+  it('declare all helpers', () => {
     const { client, ...helpers } = createHelpers({ lazyConnect: true });
     client.disconnect();
     const [, body] = /interface Helpers \{\n([\s\S]*?)\n {2}\}/.exec(TYPES);
@@ -111,7 +111,7 @@ describe('the types', () => {
     assert.deepEqual(declared.sort(), Object.keys(helpers).sort());
   });
 
-  it('know the fields of health() and of failover reports', () => {
+  it('declare the fields of health() and of failover reports', () => {
     const [, made] = source('src/binding/objects.rs').split(/^fn report|^#\[allow/m);
     const fields = [...made.matchAll(/,\s+(\w+) =(>?) /g)].map(([, name, maybe]) => name + maybe);
     const types = ['CoreHealth', 'SentinelHealth', 'FailoverReport', 'FailoverMoment', 'FailoverToll'];
@@ -120,7 +120,7 @@ describe('the types', () => {
     assert.deepEqual(fields.sort(), declared.sort());
   });
 
-  it('know all codes', () => {
+  it('declare all codes', () => {
     const everything = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });
     const files = everything.filter((file) => file.endsWith('.js'));
     const library = files.map((file) => source(`lib/${file}`)).join('\n');
@@ -137,12 +137,12 @@ describe('the types', () => {
     assert.deepEqual(unionNamed('FailoverStep'), steps.toLowerCase().match(/\w+/g).sort());
   });
 
-  it('say of every command what it does, wherever it is called', () => {
+  it('document every command', () => {
     const [, body] = /interface RedisCommands<[^\n]*\n([\s\S]*?)\n {2}\}/.exec(TYPES);
     for (const line of body.split('\n')) assert.match(line, /^ {4}\/\*\* [A-Z].*[.] \*\/ '?[\w-]+'?[<(]/);
   });
 
-  it('say of every helper what it does', () => {
+  it('document every helper', () => {
     const [, body] = /interface Helpers \{\n([\s\S]*?)\n {2}\}/.exec(TYPES);
     const silent = [...body.matchAll(/(.*)\n {4}(\w+)\(/g)].filter(([, before]) => !before.endsWith('*/'));
     assert.deepEqual(silent, []);

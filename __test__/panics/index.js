@@ -13,7 +13,7 @@ const PACKAGE = path.join(ROOT, 'target', 'panics');
 const PARTS = ['package.json', 'index.js', 'lib'];
 
 const USAGE = `usage: npm run panics
-Builds a native half that panics at chosen points, and tests what an application sees of it.`;
+Builds an addon that panics at chosen points, and tests how the client behaves afterwards.`;
 
 async function build() {
   const start = performance.now();

@@ -13,10 +13,10 @@ const { FILE, shared } = require('../../scripts/generate-shared');
 const ROOT = path.join(__dirname, '../..');
 const read = (file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
 
-it('numbers are generated: run scripts/generate-shared.js after a change', () =>
+it('the shared constants are up to date: run scripts/generate-shared.js after a change', () =>
   assert.equal(read(FILE), shared()));
 
-it('codes of failures', () => {
+it('every failure of the Rust core maps to an error code', () => {
   const failures = Object.entries(FAILURES);
   assert.ok(failures.length > 5);
   for (const [name, index] of failures) {
@@ -31,7 +31,7 @@ it('codes of failures', () => {
 const camelCase = (name) => name.replace(/_(\w)/g, (_, letter) => letter.toUpperCase());
 const types = read('lib/types.d.ts');
 
-it('methods of the native client', () => {
+it('lib/types.d.ts declares the methods of the native client', () => {
   const [, body] = /impl NativeClient \{([\s\S]*?)\n\}/.exec(read('src/binding/client.rs'));
   const defined = Array.from(body.matchAll(/pub fn (\w+)/g), ([, name]) => camelCase(name));
   const [, declared] = /interface Native \{([\s\S]*?)\n\}/.exec(types);
@@ -40,7 +40,7 @@ it('methods of the native client', () => {
   assert.deepEqual(methods.sort(), defined.filter((name) => name !== 'new').sort());
 });
 
-it('kinds of notices', () => {
+it('lib/types.d.ts declares every kind of notice', () => {
   const created = Array.from(read('src/binding/objects.rs').matchAll(/kind = "(\w+)"/g), ([, kind]) => kind);
   const declared = Array.from(types.matchAll(/^\s+\|? ?\{? ?kind: '(\w+)'/gm), ([, kind]) => kind);
   assert.ok(created.length > 10);

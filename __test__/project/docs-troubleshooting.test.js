@@ -33,7 +33,7 @@ const all = (text, pattern) => [...new Set([...text.matchAll(pattern)].map(([, c
 const javascript = sourceOf('lib', '.js');
 const rust = sourceOf('src', '.rs');
 
-it('index.d.ts names each warning; in lib/, the compiler looks there', () => {
+it('index.d.ts declares every warning code', () => {
   const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
   const declared = all(/type WarningCode =[\s\S]*?';/.exec(types)[0], /'(\w+)'/g);
   assert.ok(declared.length > 10);
@@ -42,7 +42,7 @@ it('index.d.ts names each warning; in lib/, the compiler looks there', () => {
 });
 
 describe('docs/troubleshooting.md', () => {
-  it('has every code of this package', () => {
+  it('documents every code that the package uses', () => {
     // What begins with REDIS_NATIVE_ is a variable.
     const codes = all(`${javascript}\n${rust}`, /['"]((?:ERR_)?REDIS_(?!NATIVE_)[A-Z_]+)['"]/g);
     assert.ok(codes.includes('ERR_REDIS_DEADLINE') && codes.includes('REDIS_SENTINEL_POLLING'));
@@ -52,7 +52,7 @@ describe('docs/troubleshooting.md', () => {
     );
   });
 
-  it('has every code of the types', () => {
+  it('documents every code that the types declare', () => {
     const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
     const codes = all(types, /^ {4}\| '([A-Z_]+)'/gm);
     assert.ok(codes.length > 20);
@@ -63,7 +63,7 @@ describe('docs/troubleshooting.md', () => {
     );
   });
 
-  it('has no code that does not exist', () => {
+  it('documents no unknown code', () => {
     const known = `${javascript}\n${rust}`;
     assert.deepEqual(
       [...headings].filter((code) => !known.includes(code)),

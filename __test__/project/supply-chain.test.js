@@ -26,7 +26,7 @@ describe('the supply chain', () => {
     }
   });
 
-  it('has no page or message with a command that npx would take from a stranger', () => {
+  it('has no page or message that passes an unowned package name to npx', () => {
     const files = execFileSync('git', ['ls-files', '*.md', 'cli', 'lib', '*.d.ts'], {
       cwd: ROOT,
       encoding: 'utf8'
@@ -43,11 +43,11 @@ describe('the supply chain', () => {
     );
   });
 
-  it('tells every crate of the binary in THIRD_PARTY.md', () => {
+  it('lists every crate of the addon in THIRD_PARTY.md', () => {
     execFileSync(process.execPath, ['scripts/third-party.js', '--check'], { cwd: ROOT, stdio: 'pipe' });
   });
 
-  it('has only licences that an MIT package may be published under', () => {
+  it('includes only licences that are compatible with MIT', () => {
     const [, list] = /^allow = \[(.*)\]/m.exec(read('deny.toml')) ?? [];
     const allowed = new Set([...list.matchAll(/"([^"]+)"/g)].map(([, name]) => name));
     const rows = [...read('docs/THIRD_PARTY.md').matchAll(/^\| [\w-]+ \| [\d.]+\S* \| ([^|]+) \|/gm)];

@@ -16,7 +16,9 @@ const { onlyRegistry, run } = require('../consumers/project');
 const { startRegistry } = require('../consumers/registry');
 const { noTerminal, shellInTerminal } = require('../support/in-terminal');
 
-it('publishing goes on where it stopped, and asks for the second factor', { skip: noTerminal }, async (t) => {
+it('publishing resumes after an interruption, and asks for the second factor', {
+  skip: noTerminal
+}, async (t) => {
   const cwd = temporaryFolder('publish-');
   const [, ...platforms] = await packAll(cwd);
   const registry = await startRegistry(platforms, { otp: '123456' });
@@ -31,7 +33,7 @@ it('publishing goes on where it stopped, and asks for the second factor', { skip
   assert.match(text, /Enter OTP.*\+ @jambonz\/redis-native@/s);
 });
 
-it('the workflows are sound, and the GitHub release does not wait for the registry', async () => {
+it('the workflows pass actionlint, and the GitHub release does not wait for the registry', async () => {
   for (const name of fs.readdirSync(path.join(ROOT, '.github/workflows'))) {
     const text = textOf(`.github/workflows/${name}`);
     // A linter that is used again runs out of memory; its list of runners is older than ours.
@@ -44,7 +46,7 @@ it('the workflows are sound, and the GitHub release does not wait for the regist
   assert.doesNotMatch(textOf('.github/workflows/artifacts.yml'), /publish\.js/);
 });
 
-it('the servers for tests are those that README names, and each runs nightly', () => {
+it('every server that the README lists is tested nightly', () => {
   const [, redis, valkey] = /Tested servers: Redis (.+), Valkey (\S+)\.$/m.exec(textOf('README.md')) ?? [];
   const named = [...redis.split(/, | and /).map((line) => `redis-${line}`), `valkey-${valkey}`];
   assert.deepEqual(SERVERS, named);

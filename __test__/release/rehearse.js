@@ -19,8 +19,8 @@ const { WorkflowRun } = require('./workflow');
 const { name: NAME, version: FIRST } = require('../../package.json');
 
 const USAGE = `usage: npm run rehearse [-- --binaries FOLDER]
-  Releases a copy of this checkout twice, with the commands of docs/building.md and the workflows, to a Verdaccio
-  on this machine. Then apps install what was published. Without FOLDER, only this machine's binary is built.`;
+  Releases a copy of this clone to a local Verdaccio registry, with the commands of docs/building.md and the
+  workflows, then installs the result in apps. Without FOLDER, only this platform's addon is built.`;
 
 const HELPERS = '@jambonz/realtimedb-helpers';
 const SECOND = FIRST.replace(/\d+$/, (patch) => String(Number(patch) + 1));

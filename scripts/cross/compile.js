@@ -45,7 +45,7 @@ async function compile(platform, env, rust) {
   const { code } = await run(cargo, [...LIBRARY, '--release', '--target', target], {
     env: { ...env, ...settings(platform, rust), CARGO_TARGET_DIR: TARGET }
   });
-  if (code !== 0) throw new Error(`cargo ended with code ${code}`);
+  if (code !== 0) throw new Error(`cargo failed with exit code ${code}`);
 }
 
 /**

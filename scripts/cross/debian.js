@@ -21,7 +21,7 @@ async function mirrors() {
     '$(ORIGIN) $(RELEASE) $(REPO_URI)',
     'Created-By: Packages'
   ]).catch(() => {
-    throw new Error('there is no apt-get: build this on Debian, where the compilers are taken from');
+    throw new Error('apt-get was not found: this build takes its compilers from Debian');
   });
   const debian = stdout
     .split('\n')

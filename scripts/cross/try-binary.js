@@ -41,7 +41,7 @@ async function tryBinary(platform, project, servers) {
   });
   const { arch, libc, where } = judge(stdout);
   if (arch !== platform.cpu || !libc.startsWith(String(platform.libc)))
-    throw new Error(`it ran in the wrong place: ${where}`);
+    throw new Error(`the smoke test ran on the wrong platform: ${where}`);
   return where;
 }
 

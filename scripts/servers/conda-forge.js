@@ -81,7 +81,7 @@ async function install(name, folder) {
  */
 async function condaServer(name, log = () => {}) {
   if (!Object.hasOwn(SERVERS, name))
-    throw new Error(`there is no server ${name}, only ${Object.keys(SERVERS).join(', ')}`);
+    throw new Error(`unknown server ${name}; the servers are ${Object.keys(SERVERS).join(', ')}`);
   const home = await cached(name, async (staging) => {
     log(`downloading ${name} from conda-forge`);
     await install(name, staging);

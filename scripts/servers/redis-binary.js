@@ -70,7 +70,7 @@ async function search(log) {
   } catch (error) {
     const { message, stderr } = /** @type {Error & {stderr?: string}} */ (error);
     throw new Error(
-      `neither redis-server nor valkey-server is on PATH, and conda-forge gives none: ${stderr?.trim() || message}\n` +
+      `neither redis-server nor valkey-server is on PATH, and the download from conda-forge failed: ${stderr?.trim() || message}\n` +
         'Install redis-server (or valkey-server), or set REDIS_SERVER_BIN to the path of one.'
     );
   }

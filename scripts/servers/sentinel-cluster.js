@@ -57,7 +57,7 @@ class SentinelGroup {
   async masterNode() {
     const port = await this.masterPort();
     const node = this.nodes.find((candidate) => candidate.port === port);
-    if (!node) throw new Error(`Sentinels name port ${port}, which is no node of ${this.name}`);
+    if (!node) throw new Error(`the Sentinels report port ${port}, which is not a node of ${this.name}`);
     return node;
   }
 

@@ -53,7 +53,7 @@ async function currentMaster(sentinels, name) {
   const running = sentinels.filter((sentinel) => sentinel.alive);
   const answers = await Promise.all(running.map((sentinel) => within(addressSeenBy(sentinel, name))));
   const known = answers.filter((answer) => answer !== undefined);
-  if (known.length === 0) throw new Error(`no Sentinel answers for ${name}`);
+  if (known.length === 0) throw new Error(`no Sentinel replies for ${name}`);
   return known.reduce((a, b) => (b.epoch > a.epoch ? b : a)).port;
 }
 
@@ -93,7 +93,7 @@ async function whyWritesDoNotArrive(master, replicas) {
 async function whyGroupIsNotReady({ sentinels, nodes, name }) {
   const master = await currentMaster(sentinels, name);
   const node = nodes.find(({ port }) => port === master);
-  if (!node) return `Sentinels name port ${master}, which is none of its nodes`;
+  if (!node) return `the Sentinels report port ${master}, which is not one of its nodes`;
   const replicas = nodes.filter((other) => other !== node);
   const unlinked = await whyReplicasAreNotLinked(node, replicas);
   if (unlinked) return unlinked;

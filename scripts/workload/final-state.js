@@ -51,7 +51,7 @@ async function finalState(cluster) {
     node = await agreedMaster(cluster);
     return node !== undefined;
   }, LIMIT_MS);
-  if (!node) throw new Error('the Sentinels do not agree on a master in the end');
+  if (!node) throw new Error('the Sentinels did not agree on a master after the fault');
   const [list, state] = await Promise.all([node.cli('LRANGE', 'log', 0, -1), node.cli('HGETALL', 'state')]);
   return { node, list, state: toObject(state) };
 }

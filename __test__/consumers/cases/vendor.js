@@ -97,6 +97,6 @@ async function thereAndBack({ root, servers }, name) {
 }
 
 module.exports = Object.keys(MANAGERS).map((name) => ({
-  name: `${name}, from the file in vendor/, and back`,
+  name: `${name}, swap to the vendored tarball and undo`,
   try: (/** @type {Context} */ context) => thereAndBack(context, /** @type {keyof typeof MANAGERS} */ (name))
 }));

@@ -45,7 +45,7 @@ function repeat(target, executions, seed, until) {
       TARGETS[target](new Random(seed + i));
     } catch (cause) {
       const again = `npm run fuzz -- --only ${target} --executions 1 --seed ${seed + i}`;
-      throw new Error(`${target} found something; ${again} repeats it`, { cause });
+      throw new Error(`${target} failed; reproduce it with ${again}`, { cause });
     }
   }
   return executions;
