@@ -1,7 +1,7 @@
 'use strict';
 
-// One app of the demo, a process of its own. It learns where Redis is from the environment alone, as an app of jambonz
-// does; its arguments only say what load to make.
+// One app of the demo, in its own process. Like a jambonz app, it reads the address of Redis from the environment.
+// Its arguments only select the load.
 
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { setTimeout: sleep } = require('node:timers/promises');
@@ -11,15 +11,15 @@ const { openLoop } = require('../scripts/workload/open-loop');
 const { serve, tell } = require('../scripts/worker');
 const { APPS } = require('./calls');
 
-/** All that differs between the two clients: what is required. @type {Record<string, string>} */
+/** The required package is the only difference between the two clients. @type {Record<string, string>} */
 const PACKAGES = { native: '..', rdh: '@jambonz/realtimedb-helpers' };
 /** Longer than any client should leave a command unanswered. */
 const SETTLE_MS = 17_000;
 const REPORT_MS = 100;
 
-/** The calls of an app to the helpers, and what became of each. */
+/** Makes the helper calls of one app, and records their outcomes. */
 class App extends Ledger {
-  /** Most helpers log an error and return nothing: this tells whose error it was. @type {AsyncLocalStorage<{error?: any}>} */
+  /** Most helpers log an error and return undefined. This links a logged error to its call. @type {AsyncLocalStorage<{error?: any}>} */
   #current = new AsyncLocalStorage();
   #lines = 0;
 
@@ -27,7 +27,7 @@ class App extends Ledger {
   constructor([name, client, keys, list]) {
     super();
     this.name = name;
-    /** In the name of every key. */
+    /** Part of every key name. */
     this.keys = keys;
     this.list = list;
     this.phoneCalls = 0;
@@ -46,7 +46,7 @@ class App extends Ledger {
     this.helpers = require(PACKAGES[client])({}, logger);
   }
 
-  /** Appends a line that must be there once in the end. RPUSH is not idempotent: a client that resends it blindly writes it twice. */
+  /** Appends a unique item. RPUSH is not idempotent, so a blind retry shows up as a duplicate. */
   journal() {
     const line = `${this.name}-${++this.#lines}`;
     return this.#issue('rpush', line, () => this.helpers.pushBack(this.list, line));
@@ -69,7 +69,7 @@ class App extends Ledger {
   /** @param {number} ms */
   async pause(ms) {
     await sleep(ms);
-    // What runs in the end stays where it is.
+    // Calls that are in progress when the run ends issue no further commands.
     if (!this.running) await new Promise(() => undefined);
   }
 
@@ -119,7 +119,7 @@ class App extends Ledger {
   }
 }
 
-// Ctrl-C reaches the whole group; the parent decides in which order things end.
+// Ctrl-C reaches the whole process group. The parent stops the apps in the right order.
 process.on('SIGINT', () => undefined);
 const app = new App(process.argv.slice(2));
 APPS[app.name](app, Number(process.argv[6]));

@@ -1,6 +1,6 @@
 'use strict';
 
-// What three apps of jambonz ask of Redis while calls come and go.
+// The Redis requests of three jambonz apps during phone calls.
 
 const { randomBytes, randomUUID } = require('node:crypto');
 
@@ -13,10 +13,10 @@ const USERS = 60;
 const REGISTRATIONS_PER_SECOND = 10;
 const LISTINGS_PER_SECOND = 4;
 const SERVICE_URL = 'http://192.0.2.1:3000';
-/** Of a prompt, as speech-utils caches it. */
+/** An audio prompt, as speech-utils caches it. */
 const AUDIO = randomBytes(60_000).toString('base64');
 
-/** How a call comes along: status, SIP status, and the ms until the next one. */
+/** The states of a call: status, SIP status, and the ms until the next state. */
 const LIFE = /** @type {const} */ ([
   ['trying', 100, 150],
   ['ringing', 180, 400],
@@ -27,7 +27,7 @@ const LIFE = /** @type {const} */ ([
 /** @param {App} app @param {number} n */
 const accountOf = ({ keys }, n) => `${keys}-acct${n % ACCOUNTS}`;
 
-/** The feature server tells the state of a call, and plays a prompt. @param {App} app @param {number} n */
+/** The feature server stores each state of a call, and plays a prompt. @param {App} app @param {number} n */
 async function serveCall(app, n) {
   const { helpers } = app;
   const accountSid = accountOf(app, n);
@@ -75,7 +75,7 @@ async function register(app, n) {
   await app.read(() => client.get(user));
 }
 
-/** Somebody logs in to the API server. @param {App} app */
+/** A user logs in to the API server. @param {App} app */
 async function login(app) {
   const { helpers, keys } = app;
   const token = `jwt:${keys}-${randomUUID()}`;

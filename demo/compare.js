@@ -16,7 +16,7 @@ const DEEDS = {
 };
 
 /**
- * The same apps on both clients, at the same time, and the same fault. Each client has servers of its own.
+ * Runs the same apps and the same fault with both clients at once. Each client has its own servers.
  * @param {import('./options').Options} options
  * @param {string} name of the run
  * @param {Run[]} runs takes both

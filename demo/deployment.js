@@ -3,7 +3,7 @@
 const { randomBytes } = require('node:crypto');
 
 /**
- * The Redis of a run, our own or one that was there before.
+ * The Redis of a run: started by the demo, or named by the environment.
  * @typedef {object} Deployment
  * @property {string} description
  * @property {NodeJS.ProcessEnv} env   of the apps
@@ -15,16 +15,16 @@ const { randomBytes } = require('node:crypto');
  * @property {() => Promise<void>} stop
  */
 
-/** A second is what the Redis documentation calls quick; production often has 5 s or more. */
+/** Production deployments often use 5 s or more. */
 const DOWN_AFTER_MS = 1000;
 
 /**
- * One master, two replicas, three Sentinels, in folders that go away with this process.
+ * Starts one master, two replicas and three Sentinels in temporary folders.
  * @param {(line: string) => void} say
  * @returns {Promise<Deployment>}
  */
 async function startOwn(say) {
-  // Not at the top: with a Redis in the environment nothing needs to be found or installed.
+  // Loaded here because a Redis from the environment needs none of this.
   const { finalState } = require('../scripts/workload/final-state');
   const { findRedis } = require('../scripts/servers/redis-binary');
   const { startCluster } = require('../scripts/servers/sentinel-cluster');
@@ -33,7 +33,7 @@ async function startOwn(say) {
   const password = randomBytes(12).toString('hex');
   const cluster = await startCluster({ binary: server, password, downAfter: DOWN_AFTER_MS });
   await cluster.settled();
-  // A leftover variable must not decide.
+  // Inherited variables must not override the demo's own.
   const rest = Object.entries(process.env).filter(([name]) => !/^(ENABLE_)?JAMBONES_REDIS_/.test(name));
   return {
     description: `${flavour} ${version}, 1 master, 2 replicas, 3 Sentinels, down-after-milliseconds ${DOWN_AFTER_MS}`,
@@ -48,8 +48,8 @@ async function startOwn(say) {
 }
 
 /**
- * Uses what the environment names, and removes what a run left there: its name is in every key, and in the members of a
- * sorted set that all apps share.
+ * Uses the Redis from the environment, and cleans up afterwards. The run's name is part of every key, and of the
+ * members that it adds to the shared sorted set.
  * @param {string} run
  * @param {(line: string) => void} say
  * @returns {Promise<Deployment>}

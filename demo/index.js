@@ -17,8 +17,7 @@ const { Run } = require('./run');
 const INTERRUPTED = 130;
 
 /**
- * Gets ready what the apps are to use. The package is compiled in a process of its own, because the compiler's output must
- * not get between the JSON.
+ * Installs and builds what the apps need. The build runs in a child process to keep its output out of the JSON.
  * @param {Options} options
  * @param {NodeJS.WriteStream & {fd: number}} out
  */
@@ -32,8 +31,7 @@ async function prepare({ client, compare }, out) {
 }
 
 /**
- * Ctrl-C ends everything at once: the apps, then what they wrote, then the Redis servers. A second one
- * does not wait for that.
+ * Ctrl-C stops the apps, removes their data and stops the servers. A second Ctrl-C exits at once.
  * @param {(line: string) => void} say
  * @param {() => Promise<void>} abort
  */
@@ -53,7 +51,7 @@ function onInterrupt(say, abort) {
 async function main(options) {
   const out = options.json ? process.stderr : process.stdout;
   const say = (/** @type {string} */ line) => void out.write(`${escapeControlChars(line)}\n`);
-  // Letters and digits only: it also stands in patterns.
+  // Letters and digits only, because the name is used in glob patterns.
   const name = `demo${Date.now().toString(36)}`;
   /** @type {Run[]} */
   const runs = [];

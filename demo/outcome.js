@@ -1,12 +1,12 @@
 'use strict';
 
-// What became of the calls of the apps, under the names that --json prints.
+// Computes the results of a run, with the field names that --json prints.
 
 const { firstWriteAfter, judge } = require('../scripts/workload/oracle');
 
 /** @import { Entry, Ledger } from '../scripts/workload/types' */
 
-/** The longest time without an acknowledged write, one that still lasts included. @param {Ledger} ledger */
+/** The longest time without an acknowledged write, including a gap that lasts until the end. @param {Ledger} ledger */
 function longestGap({ entries, stoppedAt }) {
   const writes = entries.filter(({ kind, code }) => kind !== 'read' && !code);
   const times = writes.map(({ settled = stoppedAt }) => settled).sort((a, b) => a - b);
@@ -55,7 +55,7 @@ function account(ledgers, list, { faultAt, oldUntil, promotion }) {
       ...rowOf('all writes', writes),
       lostAcknowledgedBeforeFault: judged(({ settled }) => Number(settled) < oldUntil).lost,
       codes: writes.failed,
-      // Only lines are looked for in Redis at the end.
+      // Only the list items are checked in Redis.
       rows: [lines, { ...rowOf('other writes', ofKind('write')), lost: null, twice: null }],
       findings: findings.filter(({ count }) => count > 0),
       apps

@@ -19,7 +19,7 @@ const APP = path.join(__dirname, 'app.js');
 const APPS = ['feature-server', 'sbc', 'api-server'];
 const MASTER_POLL_MS = 250;
 const ELECTION_LIMIT_MS = 20_000;
-/** The Sentinel events that tell the story, out of some twenty. */
+/** The Sentinel events that the demo shows. */
 const TOLD = new Set(['+sdown', '+odown', '+selected-slave', '+promoted-slave', '+switch-master']);
 const DEEDS = {
   kill: 'killed (SIGKILL)',
@@ -27,7 +27,7 @@ const DEEDS = {
   failover: 'is being replaced (SENTINEL FAILOVER)'
 };
 
-/** The last second of an app. */
+/** The figures of one app for the last second. */
 class Meter {
   /** @type {{at: number, report: Report}[]} */
   #reports = [];
@@ -55,7 +55,7 @@ class Meter {
   }
 }
 
-/** One run from the start of the apps to the accounts. */
+/** One run, from starting the apps to checking the data. */
 class Run {
   /**
    * @param {import('./options').Options} options
@@ -86,7 +86,7 @@ class Run {
     this.ended = false;
   }
 
-  /** Until the apps make calls. */
+  /** Resolves when all apps are making calls. */
   async start() {
     const { cluster } = this.deployment;
     this.master = await this.deployment.master();
@@ -94,7 +94,7 @@ class Run {
       this.sentinels = await watchSentinels(cluster);
       this.promotions = new PromotionWatch(cluster.nodes);
     }
-    // A busy machine may take seconds to start three processes; that is no part of the run.
+    // A busy machine may take seconds to start three processes. That time does not count.
     await Promise.all(this.apps.map(({ worker }) => Promise.race([once(worker, 'report'), worker.ended])));
     const dead = this.apps.find(({ worker }) => !worker.process.connected);
     if (dead) throw new Error(`The ${dead.name} did not start:\n${dead.worker.stderr}`);
@@ -102,7 +102,7 @@ class Run {
     this.#followMaster();
   }
 
-  /** The fault, and what became of all calls. */
+  /** Injects the fault, and returns the results. */
   async perform() {
     const before = this.master;
     const half = (this.options.seconds * 1000) / 2;
@@ -129,7 +129,7 @@ class Run {
     return { ...this.#account(before, await this.deployment.master(), ledgers, list), counterError };
   }
 
-  /** Ends whatever runs and removes whatever is left; may be called again. */
+  /** Stops all processes and cleans up. It is safe to call twice. */
   async abort() {
     if (this.ended) return;
     this.ended = true;
@@ -166,7 +166,7 @@ class Run {
     this.#tell('fault', fault, `master :${master.port} ${DEEDS[fault]}`);
     const seen = new Set();
     this.sentinels?.on('event', ({ channel, message }) => {
-      // Three Sentinels say most things; the first one counts.
+      // All three Sentinels publish most events. Only the first is shown.
       if (!TOLD.has(channel) || seen.has(channel)) return;
       seen.add(channel);
       const words = message.split(' ');
@@ -189,7 +189,7 @@ class Run {
     return this.promotions?.turns.find(({ role, at }) => role === 'master' && at >= Number(this.faultAt));
   }
 
-  /** Asks Sentinels, as the apps' clients must: the demo does not know better than they do. */
+  /** Polls the Sentinels for the current master. */
   async #followMaster() {
     while (!this.ended) {
       this.master = await this.deployment.master().catch(() => this.master);
@@ -205,7 +205,7 @@ class Run {
   }
 
   /**
-   * Everything the run showed, as --json prints it.
+   * The results, as --json prints them.
    * @param {string} before
    * @param {string} after
    * @param {Array<import('../scripts/workload/types').Ledger | undefined>} ledgers of the apps; none of one that crashed
@@ -214,7 +214,7 @@ class Run {
   #account(before, after, ledgers, list) {
     const { options, deployment } = this;
     const faultAt = toWall(this.faultAt ?? 0);
-    // No other node answers before the master counts as down.
+    // No other node replies before the master is marked as down.
     const oldUntil = faultAt + (options.fault === 'failover' ? 0 : DOWN_AFTER_MS);
     const named = ledgers.flatMap((ledger, i) => (ledger ? [{ ...ledger, name: APPS[i] }] : []));
     const crashed = this.apps.flatMap(({ name, worker: { stderr } }, i) =>

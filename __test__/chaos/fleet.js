@@ -13,12 +13,12 @@ const { Workload } = require('./workload');
 /** @typedef {import('./types').ClientName} ClientName */
 /** @typedef {{workload: Workload, list: string}} Member */
 
-/** What an app of each kind finds on a deployment that has apps of all kinds. @type {ClientName[]} */
+/** The client libraries that share one deployment. @type {ClientName[]} */
 const FLEET = ['native', 'ioredis', 'ioredis-6', 'node-redis', 'redis-py'];
 
 const START_LIMIT_MS = 10_000;
 const CALM_MS = 1000;
-/** node-redis rests for whole seconds between two looks for a new master. */
+/** node-redis waits whole seconds between attempts to find a new master. */
 const TAIL_MS = 5000;
 const SETTLE_MS = 5000;
 
@@ -84,7 +84,7 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
 }
 
 /**
- * One fault, once, with clients of all kinds on the same deployment.
+ * Runs one fault once, with all client libraries on the same deployment.
  * @param {Fault} fault
  * @param {{clients?: ClientName[], tail?: number}} [changes] for tests
  * @returns {Promise<import('./types').Outcome[]>} in the order of the clients

@@ -23,9 +23,9 @@ const CONNECT_LIMIT_MS = 10_000;
 const WARM_UP_MS = 400;
 /** The load of each app but the first, which has that of the fault. */
 const PEER_LOAD = { writers: 2 };
-/** What comes late after a fault, such as the announcement by the leader, still belongs to it. */
+/** The load continues this long after the fault, to include late events such as +switch-master. */
 const TAIL_MS = 1_300;
-/** The native client promises to settle everything by its deadline; the others promise nothing. */
+/** How long commands get to settle after the load stops. */
 const SETTLE_MS = { native: 16_500, other: 1_500 };
 
 /** @param {Stage} stage @param {Fault} fault */
@@ -58,7 +58,7 @@ function firstWrite({ promotions, faultAt }, { entries }, final, { reference, fi
   if (reference === undefined) return undefined;
   if (reference === null) return null;
   const at = toWall(reference.at);
-  // The node that was announced may be succeeded by yet another one before the end.
+  // A second failover may have replaced the announced node.
   const promoted = reference.message ? Number(reference.message.split(' ')[4]) : final.node.port;
   const first =
     firstWriteOn === 'same'

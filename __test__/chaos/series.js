@@ -22,7 +22,7 @@ const line = (mode, ms) => async (stage) => {
   await proxy?.setMode('pass');
 };
 
-/** Too small for a row in the table of faults. @type {Record<string, (stage: Stage) => Promise<unknown>>} */
+/** Minor faults that only the soak test runs. @type {Record<string, (stage: Stage) => Promise<unknown>>} */
 const SMALL = {
   'client-kill': ({ cluster }) => cluster.master.cli('CLIENT', 'KILL', 'TYPE', 'normal'),
   'client-pause': ({ cluster }) => cluster.master.cli('CLIENT', 'PAUSE', 400, 'WRITE'),

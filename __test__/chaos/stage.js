@@ -49,7 +49,7 @@ async function connectionTo(cluster, { proxied, options, login }) {
 }
 
 /**
- * Starts everything a fault needs: servers, the clock, and the process of the client.
+ * Starts the servers, the observers and the client processes for a fault.
  * @param {import('./types').ClientName} client
  * @param {Settings} settings
  * @param {{limit?: number, apps?: number}} [bounds]

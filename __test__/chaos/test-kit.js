@@ -1,6 +1,6 @@
 'use strict';
 
-// What the tests of failovers need beside the faults: servers and clients that go away with their test.
+// Servers and clients for tests. They stop when their test ends.
 
 const { once } = require('node:events');
 const { startRedis } = require('../../scripts/servers/redis-server');
@@ -10,7 +10,7 @@ const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 /** @typedef {import('node:test').TestContext} TestContext */
 /** @typedef {import('../../scripts/servers/sentinel-cluster').SentinelCluster} SentinelCluster */
 
-/** Tests do not measure time, so Sentinels may be quick to judge. */
+/** Short Sentinel timeouts, for tests that do not measure time. */
 const QUICK = { downAfter: 500, failoverTimeout: 3_000 };
 
 /**

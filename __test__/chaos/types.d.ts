@@ -1,4 +1,4 @@
-// Shapes shared by the chaos program, its workers and the tests.
+// Types shared by the chaos test, its workers and the failover tests.
 
 import type { ChaosProxy } from '../../scripts/servers/chaos-proxy';
 import type { ClusterOptions, SentinelCluster } from '../../scripts/servers/sentinel-cluster';
@@ -16,13 +16,13 @@ export interface Address {
   port: number;
 }
 
-/** Where the client under test finds its Sentinels, and what else it is told. */
+/** The Sentinel addresses and options of the client under test. */
 export interface Connection {
   sentinels: Address[];
   name: string;
   username?: string;
   password?: string;
-  /** Path of the certificate of the authority: TLS to nodes and Sentinels. */
+  /** Path of the CA certificate. It enables TLS to nodes and Sentinels. */
   ca?: string;
   sentinelUsername?: string;
   sentinelPassword?: string;
@@ -35,7 +35,7 @@ export interface Connection {
 export interface Load {
   /** What the writers push to; default `log`. */
   list?: string;
-  /** Before each id, if others push to the same list. */
+  /** Makes ids unique if several apps push to the same list. */
   prefix?: string;
   writers?: number;
   readers?: number;
@@ -82,7 +82,7 @@ export interface Stage {
   limit: number;
 }
 
-/** What a fault found out beside the ledger; shown in the last column and judged by its targets. */
+/** Further measurements of a fault. They are shown in the results and checked by its targets. */
 export type Extras = Record<string, number | null>;
 
 export interface Injected {
@@ -91,18 +91,18 @@ export interface Injected {
   /** Where the first write is looked for: on the node that was promoted (default), or on the same one. */
   firstWriteOn?: 'promoted' | 'same';
   extras?: Extras;
-  /** Extras that only the ledger can tell. */
+  /** Further measurements that are computed from the ledger. */
   extrasOf?(ledger: Ledger): Extras;
 }
 
 export interface Fault {
   id: string;
-  /** In plain words, as the table and the progress line say it. */
+  /** Shown in the tables and in the progress output. */
   title: string;
   cluster?: ClusterOptions;
-  /** Of the clients, where the servers ask for one. */
+  /** Credentials for the clients. */
   login?: Partial<Connection>;
-  /** What servers and clients must agree on for one run: certificates, users. */
+  /** Creates the certificates and users that servers and clients share in one run. */
   prepare?(folder: string): Promise<{ cluster: ClusterOptions; login: Partial<Connection> }>;
   load?: Load;
   /** Put proxies between the client and the nodes, and the Sentinels too. */
@@ -110,11 +110,11 @@ export interface Fault {
   /** The peers get their own proxies. */
   separateRoutes?: boolean;
   options?: Record<string, unknown>;
-  /** Clients of all kinds at once; `all`: the targets are promises to each of them, not to this package's alone. */
+  /** Runs all client libraries at once. With `all`, the targets apply to each of them. */
   fleet?: 'native' | 'all';
-  /** Started by the fault itself, because the fault comes first. */
+  /** The fault starts the client itself, because the fault comes first. */
   startsWorkload?: boolean;
-  /** Against what the first write is timed, for the table. */
+  /** The name of the event that the first write is timed from. */
   against?: string;
   /** A reason why it cannot be run on this server. */
   unless?(server: { version: string; flavour: string; tls: boolean }): string | undefined;

@@ -19,7 +19,7 @@ const title = (app) => TITLES[app] ?? app;
 const clientName = (client) => (client === 'rdh' ? '@jambonz/realtimedb-helpers' : '@jambonz/redis-native');
 
 /**
- * The first column to the left, the others to the right.
+ * Aligns the first column left and the others right.
  * @param {string[][]} rows
  * @param {number[]} widths
  */

@@ -5,14 +5,14 @@ const { frame, plainLine, stepLine } = require('./frame');
 
 const REDRAW_MS = 200;
 const LINE_MS = 1000;
-/** Of a terminal that does not say how high it is. */
+/** Used if the terminal does not report its height. */
 const DEFAULT_ROWS = 24;
 const HIDE_CURSOR = '\u001b[?25l';
 const SHOW_CURSOR = '\u001b[?25h';
 const TO_END_OF_LINE = '\u001b[K';
 const TO_END_OF_SCREEN = '\u001b[J';
 
-/** A picture that is drawn over the last one; on anything but a terminal a line a second. */
+/** Redraws the status in a terminal. Other streams get one line per second. */
 class Screen {
   /**
    * @param {NodeJS.WriteStream} stream
@@ -29,7 +29,7 @@ class Screen {
 
   start() {
     if (this.live) this.stream.write(HIDE_CURSOR);
-    // A terminal without a cursor is a bad thing to leave behind.
+    // Restores the cursor.
     process.once('exit', () => this.stop());
     const show = () => (this.live ? this.#draw() : this.stream.write(`${plainLine(this.picture())}\n`));
     this.timer = setInterval(show, this.live ? REDRAW_MS : LINE_MS);

@@ -2,7 +2,7 @@
 
 const { performance } = require('node:perf_hooks');
 
-/** ms since 1970, with fractions: the one clock that parent and workers can compare. */
+/** Fractional ms since 1970, comparable between the parent and its workers. */
 const wallNow = () => performance.timeOrigin + performance.now();
 
 /** @param {number} at on the clock of this process' `performance.now()` */

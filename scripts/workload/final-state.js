@@ -23,8 +23,7 @@ async function settledMaster(sentinel, name) {
 }
 
 /**
- * Sentinels that have just been through a failover are prone to take the new master for dead and to start
- * another one: as long as they do, nobody can say who the master is.
+ * Returns the master only if all Sentinels agree on it. Right after a failover, they sometimes start a second one.
  * @param {SentinelCluster} cluster
  * @returns {Promise<RedisServer | undefined>}
  */
@@ -39,7 +38,7 @@ async function agreedMaster({ sentinels, nodes, name }) {
 }
 
 /**
- * What the data look like on the node that is the master in the end, by its own word and all Sentinels'.
+ * Reads the data from the final master, once it and all Sentinels agree on its role.
  * @param {SentinelCluster} cluster
  * @returns {Promise<FinalState>}
  */

@@ -5,13 +5,13 @@ const { wallNow } = require('./clock');
 
 /** @typedef {import('./types').Entry} Entry */
 
-/** What a failed command is counted under. @param {any} error */
+/** The code under which a failed command is counted. @param {any} error */
 function codeOf(error) {
   const text = String(error?.message ?? error);
   return String(error?.code ?? /^[A-Z]{3,}(?= )/.exec(text)?.[0] ?? text.slice(0, 60));
 }
 
-/** Commands, and what became of each. */
+/** Records each command and its outcome. */
 class Ledger {
   constructor() {
     /** @type {Entry[]} */
@@ -21,7 +21,7 @@ class Ledger {
     this.running = true;
   }
 
-  /** Issues nothing more; resolves when all is settled, at the latest after `limit` ms. */
+  /** Stops issuing commands, and waits at most `limit` ms for the pending ones. */
   async stop(/** @type {number} */ limit) {
     this.running = false;
     const deadline = wallNow() + limit;

@@ -55,7 +55,7 @@ function longestStall({ entries, stoppedAt }) {
 }
 
 /**
- * When the first write was acknowledged by a node in its life as a master.
+ * Finds when the promoted node first acknowledged a write as master.
  * @param {Entry[]} entries
  * @param {string[]} list of that node
  * @param {{at: number, length: number} | undefined} promotion
@@ -63,7 +63,7 @@ function longestStall({ entries, stoppedAt }) {
  */
 function firstWriteAfter(entries, list, promotion) {
   if (!promotion) return null;
-  // What was replicated between two looks was settled by the old master, before the promotion was seen.
+  // Items that were replicated between two polls were acknowledged by the old master, before the promotion was seen.
   return earliest(entries, new Set(list.slice(promotion.length)), toWall(promotion.at));
 }
 
@@ -104,7 +104,7 @@ function staleReads(entries, demotedAt) {
 }
 
 /**
- * What was acknowledged before the fault and is lost was lost by the replication of Redis itself.
+ * When the lost writes were acknowledged, relative to the fault.
  * @param {Entry[]} lost
  * @param {number} faultAt wall clock
  */

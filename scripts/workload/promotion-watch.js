@@ -6,7 +6,7 @@ const { connectResp } = require('../servers/resp-client');
 /** @typedef {import('../servers/redis-server').RedisServer} RedisServer */
 
 const INTERVAL_MS = 6;
-/** A node that hangs is no replica that is being promoted. */
+/** Reconnects to a node that does not reply within this time. */
 const TIMEOUT_MS = 1500;
 
 /**
@@ -18,8 +18,8 @@ const TIMEOUT_MS = 1500;
  */
 
 /**
- * Asks all nodes for role and length of the list: what stands in the list behind the length that a node
- * had when it was still a replica was written to it as the master.
+ * Polls each node for its role and the length of the list. Items beyond the length that a node last had as a replica
+ * were written to it as the master.
  */
 class PromotionWatch {
   /** @param {RedisServer[]} nodes */

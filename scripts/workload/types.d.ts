@@ -10,7 +10,7 @@ export interface Entry {
   issued: number;
   /** Undefined until the promise settles. */
   settled?: number;
-  /** '' when it succeeded, else why not. */
+  /** '' on success, otherwise the error code. */
   code?: string;
   /** For a read: it showed less than had been acknowledged before it was issued. */
   stale?: boolean;
@@ -32,7 +32,7 @@ export interface Ledger {
   counters?: Record<string, number>;
 }
 
-/** What became of a BLPOP that was answered again and again, and of a subscription. */
+/** The outcome of a repeated BLPOP and of a subscription. */
 export interface Waited {
   /** Acknowledged items of the queue. */
   pushed: string[];

@@ -1,6 +1,6 @@
 'use strict';
 
-// A failover begins and comes to nothing: the old master stays.
+// A failover starts and is aborted, so the old master stays.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { SAFE, writesWithin } = require('../targets');
@@ -25,7 +25,7 @@ const noGoodReplica = {
   targets: [writesWithin(100), ...SAFE]
 };
 
-/** It comes back as a master that nobody wants. */
+/** The replica resumes this long after the abort, and promotes itself although the Sentinels no longer want it. */
 const LATE_MS = 300;
 
 /** @type {Fault} */

@@ -1,6 +1,6 @@
 'use strict';
 
-// The network swallows packets: no reset, no end, nothing.
+// The network drops packets without closing any connection.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { until } = require('../../../scripts/workload/clock');
@@ -14,7 +14,7 @@ const { announced, isolate, oldMasterDemoted } = require('./steps');
 const CUT_MS = 3_000;
 
 /**
- * A client that has noticed tries another connection; that it does is the sign to wait for.
+ * Waits for a new connection attempt, which shows that the client has detected the fault.
  * @param {ChaosProxy[]} proxies
  * @param {number} since
  * @returns {Promise<number | null>} ms after the cut

@@ -1,6 +1,6 @@
 'use strict';
 
-// The master becomes a replica under the client's feet: writes are refused, the connection stays.
+// The master becomes a replica. It rejects writes, but keeps its connections open.
 
 const { SAFE, nothingFails, staleAtMost } = require('../targets');
 const { announced, oldMasterDemoted } = require('./steps');
@@ -9,7 +9,7 @@ const { announced, oldMasterDemoted } = require('./steps');
 /** @typedef {import('../types').Stage} Stage */
 
 /**
- * The data node is told directly, past the Sentinels, which are only then asked for a failover.
+ * Sends REPLICAOF directly to the master, and only then asks the Sentinels for a failover.
  * @param {Stage} stage
  */
 async function demoteByHand(stage) {

@@ -1,6 +1,6 @@
 'use strict';
 
-// The master is changed while apps with clients of all kinds use it.
+// Planned failovers while apps with different client libraries use the master.
 
 const { execFile } = require('node:child_process');
 const path = require('node:path');

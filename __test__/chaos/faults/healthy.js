@@ -1,6 +1,6 @@
 'use strict';
 
-// Nothing is wrong: the master keeps its clients waiting, or the line is slow, and whoever waits is served.
+// The master is healthy but slow to reply. The client must wait instead of reconnecting.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { SAFE, exactly, nothingFails } = require('../targets');
@@ -9,7 +9,7 @@ const { announced, connectionsOf, heard } = require('./steps');
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').Stage} Stage */
 
-/** Longer than any client should need to lose patience. */
+/** Longer than the client's stall timeout. */
 const WAIT_MS = 3_000;
 
 /**
@@ -29,7 +29,7 @@ const writesPaused = {
   id: 'writes-paused',
   title: `healthy master: writes are paused for ${WAIT_MS / 1000} s (CLIENT PAUSE)`,
   load: { writers: 20, hashers: 2 },
-  // Sentinels write to the master, too (PUBLISH), and would take it for dead.
+  // Sentinels also write to the master (PUBLISH), so a shorter timeout would mark it as down.
   cluster: { downAfter: 3 * WAIT_MS },
   inject: (stage) =>
     replacedDuring(stage, async () => {
@@ -57,7 +57,8 @@ const slowLine = {
 };
 
 /**
- * What charts do before a pod ends: writes wait, another master is asked for, and once it is named the process ends.
+ * The steps of a Helm chart before a pod stops: pause writes, request a failover, and stop the old master after
+ * +switch-master.
  * @type {Fault}
  */
 const rollingUpdate = {

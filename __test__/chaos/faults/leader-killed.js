@@ -1,7 +1,6 @@
 'use strict';
 
-// The Sentinel that leads the failover dies after it has chosen the next master, and before it has told
-// anybody: what the others do then decides.
+// The Sentinel that leads the failover is killed after selecting a replica and before announcing it.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { SAFE, UNPLANNED, allowingResend, writesWithin } = require('../targets');
@@ -10,7 +9,7 @@ const { announced, heard } = require('./steps');
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').Stage} Stage */
 
-/** After its death the others keep the old master; what they decide later would be another fault. */
+/** How long to observe the remaining Sentinels, which keep the old master. */
 const WATCH_MS = 1_500;
 const TARGETS = [...allowingResend(SAFE), writesWithin(50)];
 const CRASH_TARGETS = [...allowingResend(UNPLANNED), writesWithin(50)];
@@ -26,11 +25,11 @@ async function killLeaderOn(stage, channel) {
   return performance.now();
 }
 
-/** The leader has chosen, and has told nobody else; the replica has been told to be the master. */
+/** The events after the leader has selected a replica, and after it has sent REPLICAOF NO ONE. */
 const [SELECTED, PROMOTING] = ['+selected-slave', '+failover-state-wait-promotion'];
 
 /**
- * A planned failover: the old master is well, and the others keep it.
+ * In a planned failover the old master is healthy, and the remaining Sentinels keep it.
  * @param {string} channel
  * @returns {Pick<Fault, 'against' | 'inject'>}
  */
@@ -46,7 +45,7 @@ const planned = (channel) => ({
 });
 
 /**
- * The old master is dead: the others elect another leader.
+ * The old master is dead, so the remaining Sentinels elect another leader.
  * @param {string} channel
  * @returns {Pick<Fault, 'cluster' | 'inject'>}
  */
@@ -85,8 +84,8 @@ const withDeadMaster = {
 };
 
 /**
- * The others name a dead node until they have elected another leader, who may choose another replica: what the
- * promoted one acknowledged until then is made again there.
+ * The Sentinels report the dead master until they elect another leader, which may select another replica. The client
+ * then resends what the first promoted replica had acknowledged.
  * @type {Fault}
  */
 const promotedOrphan = {

@@ -41,7 +41,7 @@ const shutdown = {
   targets: [earlierBy(600), ...UNPLANNED]
 };
 
-/** Long enough for clients with time-outs of some seconds to have an opinion. */
+/** Long enough for the timeouts of the other clients to fire. */
 const HANG_MS = 2_000;
 
 /** @type {Fault} */

@@ -1,6 +1,6 @@
 'use strict';
 
-// Somebody wants another master, and the old one is well.
+// Planned failovers, in which the old master is healthy.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Workload } = require('../workload');
@@ -59,7 +59,7 @@ const newcomers = {
   async inject(stage) {
     const { cluster, client, connection } = stage;
     stage.newcomers.push(...STEPS.map(() => new Workload()));
-    // Their answer shows that they have loaded everything.
+    // A reply shows that the process has finished loading.
     await Promise.all(stage.newcomers.map((workload) => workload.ask('events')));
     stage.faultAt = performance.now();
     const starting = stage.newcomers.map(async (workload, i) => {
@@ -76,7 +76,7 @@ const newcomers = {
   targets: [stallAtMost(500), nothingFails, ...SAFE]
 };
 
-/** Asks a Sentinel until it accepts: it has to know a replica of the new master. @param {Stage} stage */
+/** Retries until the Sentinel has discovered a replica of the new master. @param {Stage} stage */
 async function failOverAgain({ cluster, limit }) {
   const [, other] = cluster.sentinels;
   const until = performance.now() + limit;

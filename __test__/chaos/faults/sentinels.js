@@ -1,6 +1,6 @@
 'use strict';
 
-// It is the Sentinels that fail, or that are busy with somebody else.
+// The Sentinels fail, or run a failover of another master.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { watchSentinels } = require('../../../scripts/servers/sentinel-events');

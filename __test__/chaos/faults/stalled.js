@@ -1,10 +1,10 @@
 'use strict';
 
-// A failover begins, and goes on only after a while, because the leading Sentinel or the selected replica hangs. Beside
-// this client others wait for the announcement: it must not fare worse than they.
+// A failover stalls because the leading Sentinel or the selected replica hangs. This client must do no worse than
+// clients that wait for +switch-master.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { startWaiting, stopWaiting } = require('../beside');
+const { startWaiting, stopWaiting } = require('../baseline-clients');
 const { SAFE, noWorseThanWaiting, nothingFails } = require('../targets');
 const { announced, heard, oldMasterDemoted, portIn } = require('./steps');
 const { coordinated } = require('./planned');

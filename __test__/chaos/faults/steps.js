@@ -23,7 +23,7 @@ function heard({ watch, faultAt, limit: bound }, channel, limit = bound) {
 }
 
 /**
- * The first announcement, and then the client's next write: it is given up after the stage's limit.
+ * Waits for the first +switch-master and then for the client's next write, each for at most the stage's limit.
  * @param {Stage} stage
  * @returns {Promise<SentinelEvent | null>}
  */
@@ -38,8 +38,8 @@ async function announced(stage) {
 }
 
 /**
- * Sentinels turn a former master into a replica only after eight seconds and more; what a client writes to it
- * until then is thrown away.
+ * Waits until the Sentinels demote the old master, which takes eight seconds or more. Writes to it until then are
+ * discarded.
  * @param {Stage} stage
  */
 async function oldMasterDemoted({ promotions, cluster, limit }) {

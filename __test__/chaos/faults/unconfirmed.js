@@ -1,10 +1,10 @@
 'use strict';
 
-// A replica is promoted, and Sentinels do not confirm it. Beside this client, which has followed, others wait for the
-// announcement: it must not fare worse than they.
+// A replica is promoted, but the Sentinels never confirm it. This client follows the promotion, and must do no worse
+// than clients that wait for +switch-master.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { startWaiting, stopWaiting } = require('../beside');
+const { startWaiting, stopWaiting } = require('../baseline-clients');
 const { until } = require('../../../scripts/workload/clock');
 const { SAFE, UNPLANNED, allowingResend, noWorseThanWaiting } = require('../targets');
 const { heard, portIn } = require('./steps');
@@ -13,9 +13,9 @@ const { heard, portIn } = require('./steps');
 /** @typedef {import('../types').Stage} Stage */
 /** @typedef {import('../../../scripts/servers/redis-server').RedisServer} RedisServer */
 
-/** Two seconds until the client gives the promotion up, and some for what follows. */
+/** The client abandons an unconfirmed promotion after two seconds; the rest is for its recovery. */
 const WATCH_MS = 5_000;
-/** Longer than that: the leader is busy all the while. */
+/** Longer than WATCH_MS, so that the leader's failover stays in progress. */
 const FAILOVER_TIMEOUT_MS = 6_000;
 
 /** @typedef {Partial<Fault> & {begin?: (cluster: Stage['cluster']) => unknown}} Changes */
@@ -50,7 +50,7 @@ const unconfirmed = (id, title, spoil, { begin = (cluster) => cluster.failover()
     }, stage.limit);
     await spoil({ leader, promoted, cluster });
     await sleep(WATCH_MS);
-    // It would be busy for long; without it the others agree.
+    // The leader would stay in its failover for a long time. Without it, the other Sentinels agree.
     leader.kill();
     return { extras: await stopWaiting(stage, waiting) };
   },
@@ -58,7 +58,7 @@ const unconfirmed = (id, title, spoil, { begin = (cluster) => cluster.failover()
   ...changes
 });
 
-/** Nobody may say anything without a login, so that a leader with a wrong one hears nothing from the nodes. */
+/** The default user is disabled, so a leader with a wrong password gets no replies from the nodes. */
 const LOGINS = {
   cluster: { failoverTimeout: FAILOVER_TIMEOUT_MS, users: ['default off', 'app on >app ~* &* +@all'] },
   login: { username: 'app', password: 'app' }
@@ -103,7 +103,7 @@ const leaderHangs = unconfirmed('hung', 'the leading Sentinel hangs', ({ leader 
 
 const leaderInTilt = unconfirmed('tilt', "the leading Sentinel's clock jumps (TILT)", async ({ leader }) => {
   leader.pause();
-  // It distrusts its clock when its timer comes two seconds late.
+  // A Sentinel enters TILT mode when its timer fires two seconds late.
   await sleep(3_000);
   leader.resume();
 });

@@ -5,7 +5,7 @@ const fs = require('node:fs');
 /** @typedef {import('../types').Connection} Connection */
 
 /**
- * What the load needs of a client, whichever it is.
+ * The interface that the load uses for every client library.
  * @typedef {object} Adapter
  * @property {(name: string, ...args: any[]) => Promise<any>} call one command, lower case
  * @property {(commands: any[][]) => Promise<any>} transaction rejects if one of the commands failed
@@ -154,7 +154,7 @@ function nodeRedis(connection, tell) {
   };
 }
 
-/** Those that are written in JavaScript. @type {Record<string, (connection: Connection, tell: Tell) => Adapter>} */
+/** The JavaScript clients. redis-py has its own worker. @type {Record<string, (connection: Connection, tell: Tell) => Adapter>} */
 const CLIENTS = {
   native,
   ioredis: (connection, tell) => ioredis(connection, tell),

@@ -1,6 +1,6 @@
 'use strict';
 
-// The process of one client under test. It connects, runs the load, and answers what `../workload.js` asks for.
+// The process of one client under test. It connects, runs the load, and serves the requests of `../workload.js`.
 
 const { serve, tell } = require('../../../scripts/worker');
 const { wallNow } = require('../../../scripts/workload/clock');
@@ -53,7 +53,7 @@ serve({
   }
 });
 
-// A peer's stray rejection is that peer's affair; the ledger shows what its callers got.
+// An unhandled rejection inside another library must not end the run. The ledger records what its callers received.
 process.on('unhandledRejection', (reason) => {
   events.push({ at: wallNow(), name: 'unhandledRejection', detail: String(reason) });
 });

@@ -6,7 +6,7 @@ const { codeOf } = require('../../../scripts/workload/ledger');
 
 const FEED_MS = 100;
 
-/** The connections of an app that do nothing but wait: one in BLPOP, one for messages. Both are fed all the time. */
+/** One connection that waits in BLPOP and one subscriber. Both receive items throughout the run. */
 class Waiting {
   /** @param {import('./clients').Adapter} client @param {string} list */
   constructor(client, list) {

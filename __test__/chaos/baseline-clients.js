@@ -1,6 +1,6 @@
 'use strict';
 
-// Clients that wait for the announcement of a new master, on the deployment of the client under test.
+// Runs clients that wait for +switch-master on the same deployment, as a baseline for the client under test.
 
 const { finalState } = require('../../scripts/workload/final-state');
 const { until } = require('../../scripts/workload/clock');
@@ -31,7 +31,7 @@ async function startWaiting({ connection }) {
 }
 
 /**
- * What the best of them lost, and how long the best of them stalled.
+ * Stops the clients, and returns the smallest loss and the shortest stall among them.
  * @param {Stage} stage
  * @param {Workload[]} workloads
  * @returns {Promise<import('./types').Extras>}
