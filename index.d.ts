@@ -563,6 +563,8 @@ declare namespace createHelpers {
     | 'REDIS_READING_PAUSED'
     /** Renewed files of `tls.files` cannot be used; the last usable ones stay in use. */
     | 'REDIS_TLS_FILES'
+    /** A server, CA or client certificate in use expires within 30 days. Repeated daily. */
+    | 'REDIS_TLS_EXPIRING'
     /** A command took longer than the option `slowCommand`. */
     | 'REDIS_SLOW_COMMAND'
     /**
@@ -719,6 +721,8 @@ declare namespace createHelpers {
     node: string | null;
     /** How many Sentinels are known, and how many of them answer; 0 without Sentinels. */
     sentinels: { known: number; reached: number };
+    /** Seconds until the first certificate of each kind expires. Empty without TLS and before the first connection. */
+    certificateExpiry: { server?: number; ca?: number; client?: number };
     /** As in `CoreHealth`. */
     commands: Pick<
       CoreHealth,

@@ -77,6 +77,9 @@ const METRICS = [
   metric('sentinels_reached', 'gauge', 'Sentinels that answer.', ({ sentinels: { known, reached } }) =>
     known > 0 ? singleSample(reached) : []
   ),
+  metric('certificate_expiry_seconds', 'gauge', 'Time until a certificate in use expires.', (stats) =>
+    samplesByLabel('kind', stats.certificateExpiry)
+  ),
   counter('commands', 'Commands the application submitted.', ({ commands }) => commands.submitted),
   counter(
     'replies',

@@ -1,11 +1,11 @@
 //! The validated configuration of a client.
 
 use crate::address::Address;
-use crate::connection::TlsContext;
 use crate::login::Login;
 use crate::nat::Nat;
 use crate::outbox::Server;
 use crate::time::Millis;
+use crate::tls::TlsContext;
 use std::{sync::Arc, time::Duration};
 
 /// The server or servers that a client connects to.
@@ -167,9 +167,12 @@ impl Config {
         [(Server::Node, &self.login)].into_iter().chain(sentinels)
     }
 
-    /// The TLS settings for data nodes and for Sentinels.
+    /// The TLS contexts for data nodes and for Sentinels; one if they share it.
     pub fn tls_contexts(&self) -> impl Iterator<Item = &Arc<TlsContext>> {
-        self.tls.iter().chain(self.group().and_then(|group| group.tls.as_ref()))
+        let sentinels = self.group().and_then(|group| group.tls.as_ref());
+        let is_separate =
+            |tls: &&Arc<TlsContext>| self.tls.as_ref().is_none_or(|own| !Arc::ptr_eq(own, tls));
+        self.tls.iter().chain(sentinels.filter(is_separate))
     }
 
     /// For a client that only has a server.

@@ -118,7 +118,7 @@ impl Error {
     }
 
     /// A step that has exceeded this time limit, with a question that leads to the cause.
-    pub fn late(what: &str, limit: Duration, question: &str) -> Self {
+    pub fn timed_out_after(what: &str, limit: Duration, question: &str) -> Self {
         let colon = if question.is_empty() { "" } else { ": " };
         let message = format!("{what} timed out after {limit:?} (ETIMEDOUT){colon}{question}");
         Self::new(Kind::TimedOut, message)
@@ -126,7 +126,7 @@ impl Error {
 
     /// A server that hangs or is paused: its system accepts connections, and nobody reads from them.
     pub fn unanswered(limit: Duration) -> Self {
-        Self::late("the login", limit, "connected, but does the server hang?")
+        Self::timed_out_after("the login", limit, "connected, but does the server hang?")
     }
 
     /// A failed TLS handshake or a broken TLS stream.
@@ -219,6 +219,11 @@ impl Error {
     /// True if the server has started, and takes commands once it has read its data.
     pub fn is_loading(&self) -> bool {
         self.0.kind == Kind::Loading
+    }
+
+    /// True if a TLS handshake failed or a TLS stream broke.
+    pub fn is_tls(&self) -> bool {
+        self.0.kind == Kind::Tls
     }
 
     /// True if the peer has closed the connection.

@@ -33,4 +33,4 @@ mod sentinel;
 mod session;
 mod sync;
 mod time;
-mod wipe;
+mod tls;

@@ -2,21 +2,21 @@
 //! client runs.
 
 use crate::error::Error;
-use crate::wipe::wipe;
 use std::fmt;
 use std::sync::OnceLock;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::timeout;
+use zeroize::Zeroizing;
 
 /// A password, which is never printed.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Secret(String);
+pub struct Secret(Zeroizing<String>);
 
 impl Secret {
     /// Wraps a secret.
     pub fn new(secret: impl Into<String>) -> Self {
-        Self(secret.into())
+        Self(Zeroizing::new(secret.into()))
     }
 
     /// The secret itself, to be sent to the server.
@@ -54,12 +54,6 @@ impl Secret {
     }
 }
 
-impl Drop for Secret {
-    fn drop(&mut self) {
-        wipe(std::mem::take(&mut self.0).into_bytes());
-    }
-}
-
 impl fmt::Debug for Secret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Secret(***)")
@@ -78,6 +72,25 @@ pub struct Credentials {
 }
 
 impl Credentials {
+    /// The `AUTH` command in RESP, or `None` if there is nothing to authenticate with.
+    ///
+    /// It is encoded here because a `redis::Cmd` would leave copies of the password in memory.
+    pub fn auth_command(&self) -> Option<Zeroizing<Vec<u8>>> {
+        let password = self.password.as_ref().map(Secret::expose);
+        let arguments = match (&self.username, password) {
+            (Some(user), password) => vec![user, password.unwrap_or_default()],
+            (None, password) => vec![password?],
+        };
+        let name = format!("*{}\r\n$4\r\nauth\r\n", arguments.len() + 1);
+        let lengths: Vec<_> = arguments.iter().map(|text| format!("${}\r\n", text.len())).collect();
+        let mut parts = vec![name.as_bytes()];
+        for (length, text) in lengths.iter().zip(arguments) {
+            parts.extend([length.as_bytes(), text.as_bytes(), b"\r\n"]);
+        }
+        // `concat` allocates once, so no partial copy is freed.
+        Some(Zeroizing::new(parts.concat()))
+    }
+
     /// The error for a refused login, with the server's reply.
     pub fn refused(&self, text: &str) -> Error {
         self.blame(Error::login(text))

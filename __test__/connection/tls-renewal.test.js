@@ -113,7 +113,7 @@ describe('files of certificates that are renewed while a client runs', () => {
   });
 
   const BROKEN = {
-    'that are half written': [() => fs.truncateSync(files.cert, 100), /tls\.cert: n/],
+    'that are half written': [() => fs.truncateSync(files.cert, 100), /tls\.cert: truncated PEM/],
     'that are gone': [() => fs.rmSync(files.key), /tls\.key: .*key\.pem: No such file/],
     'of which one is still the old one': [
       () => replace(files.cert, pem(certificates.server.cert)),

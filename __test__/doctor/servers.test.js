@@ -328,7 +328,9 @@ describe('doctor with TLS', async () => {
     const names = ['-subj', '/CN=p521', '-addext', 'subjectAltName=IP:127.0.0.1'];
     const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-521', '-nodes', '-keyout', own.key];
     execFileSync('openssl', ['req', '-x509', ...key, ...names, '-out', own.cert], { stdio: 'ignore' });
-    const report = await examine(secure(await serverWith(t, own), own.cert));
+    const server = await startRedis({ tls: { ca: own.cert, ...own }, args: ['tls-protocols TLSv1.2'] });
+    t.after(() => server.stop());
+    const report = await examine(secure(server, own.cert));
     assertFinding(report, 'node-unreachable', 'failure', /P-521/);
     assert.deepEqual(
       report.facts.tls.map(({ authorized }) => authorized),

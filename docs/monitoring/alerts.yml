@@ -59,6 +59,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: a Sentinel has not answered for 5 minutes"
           runbook_url: https://github.com/jambonz/redis-native/blob/HEAD/docs/monitoring/README.md#redissentinelunreachable
+      - alert: RedisCertificateExpires
+        # An app notices a renewed certificate within an hour.
+        expr: min by (instance, kind) (redis_native_certificate_expiry_seconds) < 2592000
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: a {{ $labels.kind }} certificate expires in {{ $value | humanizeDuration }}"
+          runbook_url: https://github.com/jambonz/redis-native/blob/HEAD/docs/monitoring/README.md#rediscertificateexpires
       - alert: RedisFailover
         expr: increase(redis_native_failovers_total{outcome="followed"}[5m]) > 0
         labels: { severity: info }

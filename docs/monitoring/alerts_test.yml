@@ -69,6 +69,13 @@ tests:
     promql_expr_test:
       - { expr: *firing, eval_time: 14m, exp_samples: [] }
       - { expr: *firing, eval_time: 16m, exp_samples: [{ labels: '{alertname="RedisSentinelUnreachable"}', value: 1 }] }
+  - name: RedisCertificateExpires, the server certificate has 30 days left after one hour
+    interval: 1m
+    input_series:
+      - { series: 'redis_native_certificate_expiry_seconds{instance="app",client="1",kind="server"}', values: '2595600-60x240' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 170m, exp_samples: [] }
+      - { expr: *firing, eval_time: 190m, exp_samples: [{ labels: '{alertname="RedisCertificateExpires"}', value: 1 }] }
   - name: RedisFailover
     interval: 15s
     input_series:

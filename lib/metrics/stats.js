@@ -29,10 +29,17 @@ function statsOf({ connections: all, metrics, number, options, status }) {
     pauses: { count: sum('readPauses'), seconds: sum('readPausedMs') / 1000 },
     connections: { made: connections, again: Math.max(0, connections - 1) },
     failovers: { ...failovers },
+    certificateExpiry: secondsUntil(all[0].native.certificateExpiry()),
     latency: latency?.snapshot() ?? null,
     slow: [...(metrics.slow?.found.values() ?? [])].map((slow) => ({ ...slow }))
   };
 }
+
+/** @param {Record<string, number>} dates in seconds since 1970 */
+const secondsUntil = (dates) =>
+  Object.fromEntries(
+    Object.entries(dates).map(([kind, date]) => [kind, Math.floor(date - Date.now() / 1000)])
+  );
 
 /** @param {{status: string}} stats @returns {0 | 1} whether a client has a connection, as a gauge */
 const connected = ({ status }) => (status === 'ready' || status === 'monitoring' ? 1 : 0);

@@ -9,11 +9,13 @@ use super::runtime;
 use crate::address::Address;
 use crate::client::Input;
 use crate::config::Config;
+use crate::connection::watch_certificates;
 use crate::error::Error;
 use crate::login::Login;
 use crate::nat::Nat;
 use crate::outbox::{Notice, Server};
 use crate::session::{SessionHandle, reconnect, run};
+use crate::tls::TlsContext;
 use napi::Result;
 use napi::bindgen_prelude::{Array, Env, Function, Object, Uint8Array, Uint32Array, Unknown};
 use napi::threadsafe_function::ThreadsafeFunctionCallMode;
@@ -22,6 +24,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::runtime::Handle;
+use tokio::task::AbortHandle;
 
 /// One client.
 #[napi]
@@ -29,6 +32,7 @@ pub struct NativeClient {
     session: SessionHandle,
     nat: Arc<Nat>,
     logins: Vec<(Server, Arc<Login>)>,
+    tls_contexts: Vec<Arc<TlsContext>>,
     exchange: Rc<Exchange>,
     listening: bool,
     loop_reader: Option<LoopReader>,
@@ -53,6 +57,8 @@ impl NativeClient {
         let tls_contexts: Vec<_> = config.tls_contexts().cloned().collect();
         let runtime =
             runtime::handle().map_err(|error| invalid(&format!("no runtime: {error}")))?;
+        let certificates =
+            (!tls_contexts.is_empty()).then(|| Box::pin(watch_certificates(config.clone())));
         let (session, work) = {
             let _context = runtime.enter();
             run(config)
@@ -73,14 +79,21 @@ impl NativeClient {
             let (server, notify) = (*server, notify.clone());
             login.ask_with(Box::new(move || notify(Notice::Login(server))));
         }
-        for context in tls_contexts {
+        for context in &tls_contexts {
             let notify = notify.clone();
-            context.tell_with(Box::new(move |trouble| {
-                notify(Notice::Warning("REDIS_TLS_FILES", trouble));
-            }));
+            context.on_warning(Box::new(move |code, text| notify(Notice::Warning(code, text))));
         }
-        supervise(runtime, session.clone(), work);
-        Ok(Self { session, nat, logins, exchange, listening: false, loop_reader: None })
+        let certificates = certificates.map(|task| runtime.spawn(task).abort_handle());
+        supervise(runtime, session.clone(), work, certificates);
+        Ok(Self {
+            session,
+            nat,
+            logins,
+            tls_contexts,
+            exchange,
+            listening: false,
+            loop_reader: None,
+        })
     }
 
     /// Sets the function that the event loop calls when there is something to drain. If the replies are
@@ -225,6 +238,12 @@ impl NativeClient {
         self.session.client.pipeline().remembers_writes()
     }
 
+    /// The earliest expiry date for each kind of certificate in use, in seconds since 1970.
+    #[napi(catch_unwind)]
+    pub fn certificate_expiry<'env>(&self, env: &'env Env) -> Result<Object<'env>> {
+        objects::certificate_expiry(env, &self.tls_contexts)
+    }
+
     /// The state of the client.
     #[napi(catch_unwind)]
     pub fn health<'env>(&self, env: &'env Env) -> Result<Object<'env>> {
@@ -245,10 +264,13 @@ fn supervise(
     runtime: &Handle,
     session: SessionHandle,
     work: impl Future<Output = ()> + Send + 'static,
+    certificate_checks: Option<AbortHandle>,
 ) {
     let running = runtime.spawn(work);
     runtime.spawn(async move {
-        if let Err(error) = running.await {
+        let result = running.await;
+        certificate_checks.inspect(AbortHandle::abort);
+        if let Err(error) = result {
             session.client.close();
             session.client.outbox.notify(Notice::Error(Error::internal(error)));
             session.client.outbox.notify(Notice::Ended);

@@ -15,6 +15,7 @@ mod event_loop;
 mod exchange;
 mod large;
 mod objects;
+mod openssl;
 mod options;
 mod runtime;
 mod uv;

@@ -5,8 +5,10 @@ use super::options::NativeAddress;
 use crate::address::Address;
 use crate::outbox::{FailoverReport, Notice, Server};
 use crate::session::SessionHandle;
+use crate::tls::TlsContext;
 use napi::Result;
 use napi::bindgen_prelude::{Env, Object};
+use std::sync::Arc;
 
 /// An object with these fields. Those with `=>` are left out if they are `None`.
 macro_rules! object {
@@ -112,6 +114,21 @@ pub(super) fn health<'env>(env: &'env Env, session: &SessionHandle) -> Result<Ob
         overflowed = number(load.counters.overflowed),
         refused = number(load.counters.refused),
     ))
+}
+
+/// The earliest expiry date for each kind of certificate.
+pub(super) fn certificate_expiry<'env>(
+    env: &'env Env,
+    contexts: &[Arc<TlsContext>],
+) -> Result<Object<'env>> {
+    let mut dates: Vec<_> = contexts.iter().flat_map(|context| context.expiry_dates()).collect();
+    dates.sort_unstable();
+    dates.dedup_by_key(|(kind, _)| *kind);
+    let mut object = Object::new(env)?;
+    for (kind, not_after) in dates {
+        object.set(kind.name(), number(not_after))?;
+    }
+    Ok(object)
 }
 
 #[allow(clippy::cast_precision_loss, reason = "exact up to 2^53, like any number of JavaScript")]

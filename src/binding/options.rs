@@ -4,10 +4,10 @@ use crate::address::Address;
 use crate::config::{
     Config, Dialect, Endpoint, QueueLimits, RetryRules, SentinelGroup, Timings, WantedRole,
 };
-use crate::connection::{TlsContext, TlsFiles, TlsOptions};
 use crate::error::Error;
 use crate::login::{Credentials, Login, Secret};
 use crate::nat::Nat;
+use crate::tls::{TlsContext, TlsFiles, TlsOptions};
 use napi_derive::napi;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -163,6 +163,11 @@ impl TryFrom<NativeOptions> for Config {
         let nat = options.nat_map.into_iter().map(|nat| (nat.from.into(), nat.to.into())).collect();
         let tls = options.tls.map(context).transpose()?;
         let sentinel_tls = options.sentinel_tls.map(context).transpose()?;
+        // Equal settings share one context, so that each warning is emitted once.
+        let sentinel_tls = match (&tls, sentinel_tls) {
+            (Some(own), Some(other)) if own.settings_hash == other.settings_hash => tls.clone(),
+            (_, other) => other,
+        };
         let endpoint = if options.sentinels.is_empty() {
             match options.path {
                 Some(path) => Endpoint::Unix(path),
@@ -263,5 +268,5 @@ fn context(tls: NativeTls) -> Result<Arc<TlsContext>, Error> {
         cert: tls.cert_file.map(PathBuf::from),
         key: tls.key_file.map(PathBuf::from),
     };
-    TlsContext::new(options, files).map(Arc::new)
+    TlsContext::new(options, files, super::openssl::fallback()).map(Arc::new)
 }

@@ -1,14 +1,13 @@
 //! Connects to an address: name resolution, TCP, socket options, TLS.
 
 use super::stream::{Blocking, Stream};
-use super::tls::TlsContext;
-use super::tls_error::{handshake_error, handshake_timed_out, plain_text};
 use super::{Conversation, Link, Replication};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::error::Error;
 use crate::faults::Faults;
 use crate::time::{HEAD_START, PERIOD, SLOW, duration};
+use crate::tls::{TlsContext, handshake_error, handshake_timed_out, plain_text};
 use futures_util::future::ok;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use rustls::ClientConnection;
@@ -54,7 +53,7 @@ pub async fn dial(
     let late = |_| match config.timings.connect {
         limit if securing.load(Ordering::Relaxed) => handshake_timed_out(limit),
         limit if connected.load(Ordering::Relaxed) => Error::unanswered(limit),
-        limit => Error::late("connecting", limit, ""),
+        limit => Error::timed_out_after("connecting", limit, ""),
     };
     let result = timeout(config.timings.connect, work).await.map_err(late);
     match result.and_then(|outcome| outcome) {
@@ -77,6 +76,8 @@ async fn open(
         () = answers_in_plain_text(config, reachable) => return Err(plain_text(&reachable.host)),
     };
     securing.store(false, Ordering::Relaxed);
+    context.record_handshake(reachable, &tls);
+    context.warn_about_expiry();
     Ok(stream.with_tls(tls))
 }
 

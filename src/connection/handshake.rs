@@ -7,10 +7,10 @@ use crate::error::Error;
 use crate::login::Credentials;
 use crate::outbox::Notice;
 use crate::resp::{DecodeError, Decoder, Progress, Reply, Tape, read_reply};
-use crate::wipe::Wiped;
 use redis::Cmd;
 use std::io::{self, IoSlice};
 use std::time::Instant;
+use zeroize::Zeroizing;
 
 /// Limit for a reply. The longest one, to `INFO`, has a few kilobytes.
 const MOST_UNREAD: usize = 256 * 1024;
@@ -35,8 +35,10 @@ impl<'a> Conversation<'a> {
     pub async fn greet(&mut self, config: &Config) -> Result<Replication, Error> {
         let credentials = config.login.credentials(config.timings.connect).await?;
         let greeting = Greeting::new(config, &credentials, self.link.database);
+        let auth = credentials.auth_command().unwrap_or_default();
+        let bytes = Zeroizing::new([&auth[..], &greeting.bytes].concat());
         let asked = Instant::now();
-        let replies = self.exchange(greeting.bytes.bytes(), greeting.steps.len()).await?;
+        let replies = self.exchange(&bytes, greeting.steps.len()).await?;
         self.link.takes(asked.elapsed());
         self.link.introduce(identity(&replies, &greeting.steps));
         let mut said = Replication::default();
@@ -229,14 +231,14 @@ enum Step {
 /// The commands of the handshake, and what each is for.
 struct Greeting {
     /// In RESP, with the password.
-    bytes: Wiped,
+    bytes: Vec<u8>,
     steps: Vec<Step>,
 }
 
 impl Greeting {
     fn new(config: &Config, credentials: &Credentials, database: u32) -> Self {
-        let mut greeting = Self { bytes: Wiped::default(), steps: Vec::new() };
-        greeting.authenticate(credentials);
+        let mut greeting = Self { bytes: Vec::new(), steps: Vec::new() };
+        greeting.steps.extend(credentials.auth_command().map(|_| Step::Login));
         if config.dialect == Dialect::Resp3 {
             // Servers before Redis 6 and some ACLs refuse it; then the connection uses RESP2.
             greeting.say("hello", Step::Courtesy, |cmd| cmd.arg("3"));
@@ -268,28 +270,6 @@ impl Greeting {
             greeting.steps.push(Step::Probe(probe));
         }
         greeting
-    }
-
-    fn authenticate(&mut self, credentials: &Credentials) {
-        match (&credentials.username, &credentials.password) {
-            (Some(user), password) => {
-                let password = password.as_ref().map_or("", |secret| secret.expose());
-                self.log_in(&[user, password]);
-            }
-            (None, Some(password)) => self.log_in(&[password.expose()]),
-            (None, None) => {}
-        }
-    }
-
-    /// Without a [`Cmd`], which would leave copies of the password in memory.
-    fn log_in(&mut self, credentials: &[&str]) {
-        self.bytes.extend(format!("*{}\r\n$4\r\nauth\r\n", credentials.len() + 1).as_bytes());
-        for text in credentials {
-            self.bytes.extend(format!("${}\r\n", text.len()).as_bytes());
-            self.bytes.extend(text.as_bytes());
-            self.bytes.extend(b"\r\n");
-        }
-        self.steps.push(Step::Login);
     }
 
     fn say(&mut self, name: &str, step: Step, args: impl FnOnce(&mut Cmd) -> &mut Cmd) {

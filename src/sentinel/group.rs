@@ -141,7 +141,7 @@ impl Group {
     /// True if a client with this configuration can share it.
     fn serves(&self, config: &Config) -> bool {
         let Some(settings) = config.group() else { return false };
-        let tls = |settings: &SentinelGroup| settings.tls.as_ref().map(|tls| tls.settings);
+        let tls = |settings: &SentinelGroup| settings.tls.as_ref().map(|tls| tls.settings_hash);
         let own = &self.settings;
         own.name == settings.name
             && own.seeds == settings.seeds

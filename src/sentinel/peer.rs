@@ -5,12 +5,13 @@ use super::event::{SentinelEvent, parse};
 use super::metered::{Allowance, Metered};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
-use crate::connection::{connect_stream, handshake_error, handshake_timed_out};
+use crate::connection::connect_stream;
 use crate::contain::contain_task;
 use crate::error::Error;
 use crate::faults::Faults;
 use crate::login::Credentials;
 use crate::time::{LIMIT, Millis, PERIOD, SENTINEL_ANSWER, SLOW, TICK, duration, millis, patience};
+use crate::tls::{handshake_error, handshake_timed_out};
 use futures_util::{FutureExt, StreamExt};
 use redis::aio::{MultiplexedConnection, PubSub};
 use redis::{AsyncConnectionConfig, RedisConnectionInfo};
@@ -226,13 +227,17 @@ impl Peer {
 
     async fn stream(&self) -> Result<Wire, Error> {
         // Nothing tells yet how long the name and the line take.
-        let late = |limit| Error::late("connecting", limit, "");
+        let late = |limit| Error::timed_out_after("connecting", limit, "");
         let tcp = self.in_time(LIMIT, connect_stream(&self.config, &self.address), late).await?;
         let Some(tls) = &self.group.tls else { return Ok(Box::new(tcp)) };
-        let host = self.config.nat.reachable(&self.address).await.host;
-        let securing = TlsConnector::from(tls.config().await).connect(tls.name_for(&host)?, tcp);
-        let securing = async { securing.await.map_err(|error| handshake_error(&host, &error)) };
-        Ok(Box::new(self.in_time(SLOW, Box::pin(securing), handshake_timed_out).await?))
+        let reachable = self.config.nat.reachable(&self.address).await;
+        let host = &reachable.host;
+        let securing = TlsConnector::from(tls.config().await).connect(tls.name_for(host)?, tcp);
+        let securing = async { securing.await.map_err(|error| handshake_error(host, &error)) };
+        let stream = self.in_time(SLOW, Box::pin(securing), handshake_timed_out).await?;
+        tls.record_handshake(&reachable, stream.get_ref().1);
+        tls.warn_about_expiry();
+        Ok(Box::new(stream))
     }
 
     /// Asks and listens until the Sentinel is lost.

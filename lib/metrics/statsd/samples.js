@@ -92,6 +92,10 @@ function gaugeSamples(now) {
     ...(status === 'wait' ? [] : [gauge('redis.ready', connected(now))]),
     gauge('redis.state', 1, { state }),
     ...(node ? [gauge('redis.master', 1, { node })] : []),
+    // StatsD reads a negative gauge as a decrement.
+    ...Object.entries(now.certificateExpiry).map(([kind, seconds]) =>
+      gauge('redis.certificate.expiry', Math.max(0, seconds), { kind })
+    ),
     ...(sentinels.known > 0
       ? [gauge('redis.sentinels.known', sentinels.known), gauge('redis.sentinels.reached', sentinels.reached)]
       : [])

@@ -3,10 +3,10 @@
 //!
 //! Error messages never quote the text, because it may be a private key.
 
-use crate::login::Secret;
-use crate::wipe::{Wiped, wipe};
+use super::certificate::first_element;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use zeroize::Zeroizing;
 
 const BEGIN: &str = "-----BEGIN ";
 const END: &str = "-----END ";
@@ -14,12 +14,12 @@ const DASHES: &str = "-----";
 
 /// All certificates of a text, in their order. Other contents are ignored.
 pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, &'static str> {
-    let text = plain(pem);
+    let text = normalize(pem);
     let mut found = Vec::new();
-    for block in blocks(text.expose())? {
+    for block in blocks(&text)? {
         if matches!(block.label, "CERTIFICATE" | "X509 CERTIFICATE" | "TRUSTED CERTIFICATE") {
-            let der = CertificateDer::from_pem_slice(block.rewritten("CERTIFICATE").bytes())
-                .map_err(|_| "no valid PEM: a certificate in it is damaged")?;
+            let der = CertificateDer::from_pem_slice(&block.rewritten("CERTIFICATE"))
+                .map_err(|_| "invalid PEM: a certificate is damaged")?;
             found.push(without_trust(&der));
         }
     }
@@ -28,26 +28,26 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, &'static
 
 /// The first private key of a text.
 pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, &'static str> {
-    let text = plain(pem);
-    let blocks = blocks(text.expose())?;
+    let text = normalize(pem);
+    let blocks = blocks(&text)?;
     let Some(key) = blocks.iter().find(|block| block.label.ends_with("PRIVATE KEY")) else {
         return Err("no PEM private key in it");
     };
     if key.label.starts_with("ENCRYPTED") || key.body.contains("ENCRYPTED") {
-        return Err("no usable private key in it: it is encrypted, and a passphrase is needed");
+        return Err("the private key is encrypted, and a passphrase is needed");
     }
-    PrivateKeyDer::from_pem_slice(key.rewritten(key.label).bytes())
-        .map_err(|_| "no valid PEM: the private key in it is damaged, or of an unknown kind")
+    PrivateKeyDer::from_pem_slice(&key.rewritten(key.label))
+        .map_err(|_| "invalid PEM: the private key is damaged or of an unknown type")
 }
 
 /// The text without the additions of editors and terminals.
-fn plain(pem: &[u8]) -> Secret {
+fn normalize(pem: &[u8]) -> Zeroizing<String> {
     // PEM is ASCII. This removes byte-order marks, and the zero bytes of UTF-16.
     let ascii = pem.iter().copied().filter(|byte| (1..128).contains(byte)).map(char::from);
-    let ascii = Secret::new(ascii.collect::<String>());
+    let ascii = Zeroizing::new(ascii.collect::<String>());
     // JSON and env files contain `\n` as two characters.
-    let half = Secret::new(ascii.expose().replace("\\r", "\n"));
-    Secret::new(half.expose().replace("\\n", "\n"))
+    let without_returns = Zeroizing::new(ascii.replace("\\r", "\n"));
+    Zeroizing::new(without_returns.replace("\\n", "\n"))
 }
 
 struct Block<'a> {
@@ -56,47 +56,44 @@ struct Block<'a> {
 }
 
 impl Block<'_> {
-    /// In standard form, with this label.
-    fn rewritten(&self, label: &str) -> Wiped {
-        let mut text = Wiped::default();
-        text.extend(format!("{BEGIN}{label}{DASHES}\n").as_bytes());
+    /// The block in standard form, with this label.
+    fn rewritten(&self, label: &str) -> Zeroizing<Vec<u8>> {
+        let (begin, end) =
+            (format!("{BEGIN}{label}{DASHES}\n"), format!("\n{END}{label}{DASHES}\n"));
+        // The capacity suffices, so no partial copy of a key is freed.
+        let mut text =
+            Zeroizing::new(Vec::with_capacity(begin.len() + self.body.len() + end.len()));
+        text.extend(begin.as_bytes());
         // A line with a colon is a header.
         for line in self.body.split(['\n', '\r']).filter(|line| !line.contains(':')) {
-            let is_data = |byte: &u8| byte.is_ascii_alphanumeric() || b"+/=".contains(byte);
-            let data: Vec<u8> = line.bytes().filter(is_data).collect();
-            text.extend(&data);
-            wipe(data);
+            text.extend(
+                line.bytes().filter(|byte| byte.is_ascii_alphanumeric() || b"+/=".contains(byte)),
+            );
         }
-        text.extend(format!("\n{END}{label}{DASHES}\n").as_bytes());
+        text.extend(end.as_bytes());
         text
     }
 }
 
 fn blocks(text: &str) -> Result<Vec<Block<'_>>, &'static str> {
-    const CUT: &str = "no whole PEM: a block in it has no end";
+    const TRUNCATED: &str = "truncated PEM: the END line is missing";
     let mut found = Vec::new();
     let mut rest = text;
     while let Some((_, begun)) = rest.split_once(BEGIN) {
-        let (label, behind) = begun.split_once(DASHES).ok_or(CUT)?;
-        let (body, behind) = behind.split_once(END).ok_or(CUT)?;
+        let (label, after) = begun.split_once(DASHES).ok_or(TRUNCATED)?;
+        let (body, after) = after.split_once(END).ok_or(TRUNCATED)?;
         if body.contains(BEGIN) {
-            return Err(CUT);
+            return Err(TRUNCATED);
         }
         found.push(Block { label: label.trim(), body });
-        rest = behind;
+        rest = after;
     }
     Ok(found)
 }
 
 /// `openssl x509 -trustout` adds its trust settings after the certificate.
 fn without_trust(der: &[u8]) -> CertificateDer<'static> {
-    let length = match der {
-        [0x30, 0x81, one, ..] => 3 + usize::from(*one),
-        [0x30, 0x82, high, low, ..] => 4 + usize::from(u16::from_be_bytes([*high, *low])),
-        [0x30, short, ..] if *short < 0x80 => 2 + usize::from(*short),
-        _ => der.len(),
-    };
-    CertificateDer::from(der.get(..length).unwrap_or(der).to_vec())
+    CertificateDer::from(first_element(der).unwrap_or(der).to_vec())
 }
 
 #[cfg(test)]
@@ -112,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_is_the_same_however_it_was_saved() {
+    fn reads_a_certificate_in_any_encoding_and_layout() {
         let forms = [
             CERTIFICATE.into(),
             format!("\u{feff}{CERTIFICATE}").into_bytes(),
@@ -140,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn what_openssl_trusts_a_certificate_for_is_no_part_of_it() {
+    fn drops_the_trust_settings_that_openssl_appends() {
         let trusted =
             "-----BEGIN TRUSTED CERTIFICATE-----\nMAUCAwEAATAA\n-----END TRUSTED CERTIFICATE-----";
         assert_eq!(certificates(trusted.as_bytes()), Ok(vec![CertificateDer::from(DER)]));
@@ -158,9 +155,9 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_used_is_refused_in_fixed_words() {
+    fn rejects_unusable_input_without_quoting_it() {
         let cut = &CERTIFICATE[..40];
-        assert_eq!(certificates(cut.as_bytes()), Err("no whole PEM: a block in it has no end"));
+        assert_eq!(certificates(cut.as_bytes()), Err("truncated PEM: the END line is missing"));
         assert_eq!(certificates(b"MAUCAwEAAQ=="), Err("no PEM certificate in it"));
         let damaged = CERTIFICATE.replace("MAUC", "MA=C");
         assert!(certificates(damaged.as_bytes()).is_err_and(|why| why.contains("damaged")));

@@ -1,0 +1,249 @@
+'use strict';
+
+// Compares the client with Node's own `tls` on valid and invalid certificates.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const fs = require('node:fs');
+const path = require('node:path');
+const tls = require('node:tls');
+const { afterEach, describe, it } = require('node:test');
+const { metricsText } = require('../../lib/metrics');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { freePort } = require('../../scripts/servers/free-ports');
+const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { CA_EXTENSIONS, SERVER_EXTENSIONS, certificateChain } = require('../support/certificate-chain');
+const { clientMaker } = require('../support/client-maker');
+const { listenTls } = require('../support/tls-server');
+
+const { create, disconnectAll } = clientMaker();
+afterEach(disconnectAll);
+
+/** The server itself must not refuse weak keys. */
+const ANY_STRENGTH = { ciphers: 'DEFAULT@SECLEVEL=0' };
+const ca = (/** @type {string} */ more) => ({ extensions: `${CA_EXTENSIONS}\n${more}` });
+const leaf = (/** @type {string} */ more) => ({ extensions: `${SERVER_EXTENSIONS}\n${more}` });
+const onlyFirm = (/** @type {string} */ name) =>
+  ca(`nameConstraints=critical,permitted;dirName:firm\n[firm]\nO=${name}`);
+const COMMON_NAME_ONLY = { subject: '/O=Firm/CN=localhost', extensions: 'basicConstraints=CA:FALSE' };
+/** rustls does not support this root, so every chain below it is checked by OpenSSL. */
+const P521 = { key: 'P-521' };
+
+async function listen(t, options) {
+  const server = await listenTls({ ...ANY_STRENGTH, ...options });
+  t.after(server.close);
+  return server;
+}
+
+/** @returns {Promise<string>} 'accepted', or the error message */
+function resultOfClient(port, options) {
+  const client = create({ host: '127.0.0.1', port, tls: options });
+  return new Promise((resolve) => {
+    client.on('error', ({ code, message }) => resolve(`${code} ${message}`));
+    client.echo('accepted').then(resolve, () => undefined);
+  });
+}
+
+async function nodeAccepts(port, options) {
+  const socket = tls.connect({ host: '127.0.0.1', port, ...options });
+  const accepted = await once(socket, 'secureConnect').then(
+    () => true,
+    () => false
+  );
+  socket.destroy();
+  return accepted;
+}
+
+async function compare(t, chain, { server = {}, client = {} } = {}) {
+  const { port } = await listen(t, { cert: chain.cert, key: chain.key, ...server });
+  const options = { ca: chain.ca, servername: 'localhost', ...client };
+  return { node: await nodeAccepts(port, options), ours: await resultOfClient(port, options) };
+}
+
+describe('connects, as Node.js does, with', () => {
+  const VALID = {
+    'a P-384 CA that signs with SHA-512': [{ key: 'P-384' }, { digest: 'sha512' }],
+    'a P-256 CA that signs with SHA-224': [{}, { digest: 'sha224' }],
+    'a P-521 CA': [P521, {}],
+    'a P-521 intermediate CA': [{}, P521, {}],
+    'an Ed448 CA': [{ key: 'Ed448' }, {}],
+    'an RSA CA that signs with PSS': [{ key: 'RSA-2048' }, { pss: true }],
+    'an RSA-PSS CA': [{ key: 'RSA-PSS' }, {}],
+    'a P-521 server key': [{}, P521],
+    'an RSA-PSS server key': [{}, { key: 'RSA-PSS' }],
+    'a dirName constraint': [onlyFirm('Firm'), {}],
+    'a critical policy': [{}, leaf('certificatePolicies=critical,1.2.3.4')],
+    'a critical policy constraint': [{}, ca('policyConstraints=critical,inhibitPolicyMapping:0'), {}],
+    'CA:TRUE on the server': [{}, leaf(CA_EXTENSIONS)],
+    'a trusted self-signed certificate': [leaf(CA_EXTENSIONS)],
+    'only a common name': [{}, COMMON_NAME_ONLY],
+    'X.509 version 1': [{ extensions: null }, { ...COMMON_NAME_ONLY, extensions: null }]
+  };
+  for (const [title, specs] of Object.entries(VALID)) {
+    it(title, async (t) => {
+      assert.deepEqual(await compare(t, certificateChain(...specs)), { node: true, ours: 'accepted' });
+    });
+  }
+
+  for (const key of ['P-256', 'RSA-2048']) {
+    it(`X.509 version 1 and ${key} over TLS 1.2`, async (t) => {
+      const chain = certificateChain({}, { ...COMMON_NAME_ONLY, key, extensions: null });
+      const result = await compare(t, chain, { server: { maxVersion: 'TLSv1.2' } });
+      assert.deepEqual(result, { node: true, ours: 'accepted' });
+    });
+  }
+
+  it('a P-521 CA among the system CAs, and an IP address', async (t) => {
+    const chain = certificateChain(P521, {}, {});
+    const client = { ca: [...tls.rootCertificates, chain.ca], servername: undefined };
+    assert.deepEqual(await compare(t, chain, { client }), { node: true, ours: 'accepted' });
+  });
+
+  for (const key of ['P-521', 'RSA-PSS']) {
+    it(`a ${key} client key`, async (t) => {
+      const own = certificateChain({}, { key });
+      const { ca, ...pair } = certificateChain({}, {});
+      const { port } = await listen(t, { ...pair, ca: own.ca, requestCert: true });
+      assert.equal(await resultOfClient(port, { ...own, ca }), 'accepted');
+      const otherKey = certificateChain({ key }).key;
+      assert.throws(() => create({ tls: { ...own, key: otherKey }, lazyConnect: true }), /no pair/);
+    });
+  }
+});
+
+it('connects to a Redis that has an Ed448 key and requires one of the client', async (t) => {
+  if (!(await supportsTls((await findRedis()).server))) return t.skip('this server was built without TLS');
+  const chain = certificateChain({}, { key: 'Ed448' });
+  const folder = temporaryFolder('ed448-');
+  const files = Object.fromEntries(Object.keys(chain).map((name) => [name, path.join(folder, name)]));
+  for (const [name, file] of Object.entries(files)) fs.writeFileSync(file, chain[name]);
+  // The plain port stays open for the startup check, because Node.js 20 cannot use Ed448 in TLS.
+  const port = await freePort();
+  const settings = [
+    `port ${port}`,
+    `ca-cert-file ${files.ca}`,
+    `cert-file ${files.cert}`,
+    `key-file ${files.key}`
+  ];
+  const redis = await startRedis({ args: settings.map((line) => `tls-${line}`) });
+  t.after(() => redis.stop());
+  assert.equal(await resultOfClient(port, chain), 'accepted');
+});
+
+describe('follows the security level of this Node.js for', () => {
+  const WEAK = {
+    'an RSA-1024 server key': [{}, { key: 'RSA-1024' }],
+    'an RSA-1024 CA': [{ key: 'RSA-1024' }, {}],
+    'a SHA-1 signature': [{ key: 'RSA-2048' }, { digest: 'sha1' }]
+  };
+  for (const [title, specs] of Object.entries(WEAK)) {
+    it(title, async (t) => {
+      const { node, ours } = await compare(t, certificateChain(...specs));
+      assert.match(ours, node ? /^accepted$/ : /ERR_REDIS_TLS .*too weak/);
+    });
+  }
+});
+
+describe('rejects, as Node.js does, and names the cause:', () => {
+  const INVALID = {
+    'an expired certificate': [[P521, { days: [-9, -3] }], /server's certificate expired 3 days ago/],
+    'an expired intermediate CA': [[{}, { days: [-9, -2] }, {}], /CA certificate .* expired 2 days ago/],
+    'an expired self-signed certificate': [[{ ...leaf(CA_EXTENSIONS), days: [-9, -3] }], /expired/],
+    'a certificate that is not valid yet': [[P521, { days: [5.5, 9] }], /not valid yet, for 5 days/],
+    'another name': [[P521, { extensions: 'subjectAltName=DNS:other' }], /not valid for name "localhost"/],
+    'a common name beside another DNS name': [
+      [{}, { ...COMMON_NAME_ONLY, extensions: 'subjectAltName=DNS:other' }],
+      /not valid for name "localhost", only for other:/
+    ],
+    'a violated dirName constraint': [[onlyFirm('Other'), {}], /permitted subtree violation/],
+    'a common name outside of a DNS constraint': [
+      [ca('nameConstraints=permitted;DNS:example.com'), { ...COMMON_NAME_ONLY, subject: '/CN=redis.test' }],
+      /permitted subtree violation/,
+      { servername: 'redis.test' }
+    ],
+    'an unknown critical extension': [[{}, leaf('1.2.3.4=critical,ASN1:NULL')], /critical extension/],
+    'a certificate for clients only': [[{}, leaf('extendedKeyUsage=clientAuth')], /purpose/],
+    'an intermediate that is not a CA': [[{}, { extensions: 'basicConstraints=CA:FALSE' }, {}], /invalid CA/],
+    'an exceeded path length': [[{}, { extensions: `${CA_EXTENSIONS},pathlen:0` }, {}, {}], /path length/]
+  };
+  for (const [title, [specs, cause, client]] of Object.entries(INVALID)) {
+    it(title, async (t) => {
+      const { node, ours } = await compare(t, certificateChain(...specs), { client });
+      assert.equal(node, false);
+      assert.match(ours, /^ERR_REDIS_TLS /);
+      assert.match(ours, cause);
+      assert.doesNotMatch(ours, /Other\(|Error\(|\d+, \d+, \d+/);
+    });
+  }
+
+  it('a CA with the trusted name and another key', async (t) => {
+    const client = { ca: certificateChain(P521, {}).ca };
+    const { node, ours } = await compare(t, certificateChain(P521, {}), { client });
+    assert.equal(node, false);
+    assert.match(ours, /UnknownIssuer|signature failure/);
+  });
+
+  it('a self-signed certificate that is not trusted', async (t) => {
+    const client = { ca: certificateChain({}, {}).ca };
+    const chain = certificateChain({ ...leaf(CA_EXTENSIONS), subject: '/CN=own' });
+    const { node, ours } = await compare(t, chain, { client });
+    assert.equal(node, false);
+    assert.match(ours, /not signed by a trusted CA .* add the root CA to tls\.ca/);
+  });
+});
+
+describe('names the remedy for a server that only Node.js can reach:', () => {
+  const UNSUPPORTED = {
+    'a P-521 key over TLS 1.2': [P521, {}, /needs TLS 1\.3/],
+    'an RSA-PSS key over TLS 1.2': [{ key: 'RSA-PSS' }, {}, /needs TLS 1\.3/],
+    'only CBC ciphers': [{}, { ciphers: 'ECDHE-ECDSA-AES128-SHA256' }, /AES-GCM or ChaCha20/]
+  };
+  for (const [title, [spec, more, remedy]] of Object.entries(UNSUPPORTED)) {
+    it(title, async (t) => {
+      const server = { maxVersion: 'TLSv1.2', ...more };
+      assert.match((await compare(t, certificateChain({}, spec), { server })).ours, remedy);
+    });
+  }
+});
+
+describe('certificate expiry', () => {
+  const SOON = { days: [-1, 20.5] };
+
+  async function connect(t, serverSpecs, clientSpecs) {
+    const { ca, ...pair } = certificateChain(...serverSpecs);
+    const { cert, key } = clientSpecs ? certificateChain(...clientSpecs) : {};
+    const server = await listen(t, pair);
+    const client = create({ host: '127.0.0.1', port: server.port, tls: { ca, cert, key } });
+    const warnings = [];
+    client.on('warning', ({ code, message }) => code === 'REDIS_TLS_EXPIRING' && warnings.push(message));
+    await client.ping();
+    return { client, server, warnings };
+  }
+
+  const CASES = {
+    'the server certificate': ['server', [{}, SOON], undefined, /^the server certificate of 127\.0\.0\.1:/],
+    'the root CA': ['ca', [SOON, {}], undefined, /^a CA certificate in the chain of 127\.0\.0\.1:/],
+    'an intermediate CA': ['ca', [{}, SOON, {}], undefined, /^a CA certificate/],
+    'the client certificate': ['client', [{}, {}], [{}, SOON], /^the client certificate/]
+  };
+  for (const [title, [kind, serverSpecs, clientSpecs, subject]] of Object.entries(CASES)) {
+    it(`warns once about ${title}, and reports the time left as a metric`, async (t) => {
+      const { client, server, warnings } = await connect(t, serverSpecs, clientSpecs);
+      const reconnected = once(client, 'ready');
+      server.drop();
+      await reconnected;
+      assert.equal(warnings.length, 1);
+      assert.match(warnings[0], subject);
+      assert.match(warnings[0], /expires in 20 days \(\d{4}-\d\d-\d\d/);
+      const sample = new RegExp(`^redis_native_certificate_expiry_seconds\\{.*kind="${kind}"\\} (.+)$`, 'm');
+      assert.equal(Math.floor(Number(sample.exec(metricsText([client]))[1]) / 86_400), 20);
+    });
+  }
+
+  it('does not warn more than 30 days ahead', async (t) => {
+    const { client, warnings } = await connect(t, [{}, { days: [-1, 31] }], [{}, {}]);
+    assert.deepEqual(warnings, []);
+    assert.deepEqual(Object.keys(client.stats().certificateExpiry), ['server', 'ca', 'client']);
+  });
+});
