@@ -1,6 +1,6 @@
 'use strict';
 
-// A process that takes one thing to its extreme. No other client is loaded here.
+// The process that runs one extreme case. It loads no other client.
 
 const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
@@ -10,7 +10,7 @@ const CLIENTS = 1000;
 const WAITING = 1000;
 const CHANNELS = 10_000;
 const FIELDS = 100_000;
-/** That many in one HSET. */
+/** Fields per HSET. */
 const AT_ONCE = 1000;
 const SETTLE_MS = 1000;
 const IDLE_MS = 5000;
@@ -35,7 +35,7 @@ async function settledRss() {
   return process.memoryUsage.rss();
 }
 
-/** Kilobytes of one among many. */
+/** Memory per client, in kB. */
 async function clients() {
   await connect().ping();
   const before = await settledRss();
@@ -43,7 +43,7 @@ async function clients() {
   return { value: ((await settledRss()) - before) / CLIENTS / 1e3 };
 }
 
-/** Megabytes of the process while they wait. */
+/** Memory of the process while the commands wait, in MB. */
 async function waiting() {
   const [client, other] = [connect(), connect()];
   const keys = times(WAITING, (i) => `bench:extreme:${process.pid}:${i}`);

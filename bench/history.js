@@ -8,7 +8,7 @@ const { quantile } = require('./stats');
 
 const HISTORY = path.join(__dirname, '..', 'target', 'bench-history.json');
 const LOSS = 0.2;
-/** Compared with the median of so many runs on the same line of Node.js, for one alone may have had a good day. */
+/** A run is compared with the median of this many earlier runs on the same major version of Node.js. */
 const RECENT = 5;
 const KEPT = 100;
 
@@ -21,7 +21,7 @@ function readHistory(file) {
 }
 
 /**
- * Ratios that this run lost against the recorded ones, a sentence for each.
+ * Returns a message for each ratio that is worse than in the recorded runs.
  *
  * @param {Entry} run
  * @param {string} file

@@ -1,23 +1,23 @@
 'use strict';
 
-// The host of a virtual machine may withhold processor time, often after some time at full load. This would
-// affect busy clients more than others, so such rounds are followed by a pause or measured again.
+// The host of a virtual machine may steal CPU time, often after a period of full load. That affects busy clients more
+// than others, so such rounds are followed by a pause or repeated.
 
 const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { quantile } = require('./stats');
 
-/** Column of the time that was withheld, "steal" in proc(5). */
+/** The index of the "steal" column in proc(5). */
 const STEAL = 7;
-/** Percentage of the processors, withheld in a round, from which on the machine is left alone for a while. */
+/** The steal percentage above which a round is followed by a pause. */
 const REST_ABOVE = 4;
-/** From here on the round is measured again. */
+/** The steal percentage above which a round is repeated. */
 const REPEAT_ABOVE = 15;
 const LONGEST_REST_MS = 10_000;
-/** Of rests and repetitions in one run; on a host that withholds them all the time both are in vain. */
+/** The time limit for all pauses and repetitions of one run. */
 const MAX_EXTRA_MS = 40_000;
 
-/** Of the rounds that count, in percent. @type {number[]} */
+/** The steal percentage of each counted round. @type {number[]} */
 const withheld = [];
 let repeated = 0;
 let spent = 0;
@@ -35,7 +35,7 @@ function ticks() {
 }
 
 /**
- * Measures one round, and lets the machine rest if the host withheld processors.
+ * Measures one round, and pauses if the host stole CPU time.
  * @template T
  * @param {() => Promise<T>} measure
  * @param {boolean} mayRepeat
@@ -62,7 +62,7 @@ async function measureRound(measure, mayRepeat) {
   return measured;
 }
 
-/** What was withheld in the rounds that count, in percent: the median and the most. */
+/** The median and maximum steal percentage of the counted rounds. */
 function reportHost() {
   if (withheld.length === 0) return { withheld: 0, most: 0, repeated };
   return {

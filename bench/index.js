@@ -1,8 +1,7 @@
 'use strict';
 
 /**
- * `npm run bench`: this package against the other Redis clients of Node.js, on a server of its own.
- * How it measures: docs/performance/method.md. How to read the numbers: README.md beside it.
+ * `npm run bench` compares this package with other Redis clients. See docs/performance/method.md.
  */
 
 const { ensureBuilt } = require('../scripts/build');
@@ -19,7 +18,7 @@ async function main() {
     const { code } = await start(await nodeProgram(flags.node), process.argv.slice(1));
     return code;
   }
-  // Only now, for it needs what the line before may have had to install.
+  // Loaded late, because it requires packages that may have just been installed.
   return require('./sections').measureAll(flags);
 }
 

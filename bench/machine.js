@@ -9,7 +9,7 @@ const { REPEAT_ABOVE, reportHost } = require('./host');
 const { quantile } = require('./stats');
 
 const PROBE_MS = 200;
-/** Percentage of the processors that others may take before numbers should not be trusted. */
+/** Results are unreliable if other processes use more than this percentage of the CPU. */
 const QUIET = 10;
 
 function describeMachine() {
@@ -18,7 +18,7 @@ function describeMachine() {
   return `${cpus.length} x ${cpus[0]?.model.trim()}, ${memory} GB, ${os.type()} ${os.release()} ${os.arch()}`;
 }
 
-/** Time of all processors until now, and the part of it in which they had nothing to do. */
+/** The total and idle time of all CPUs. */
 function processorTimes() {
   const times = os.cpus().map((cpu) => cpu.times);
   const idle = times.reduce((sum, each) => sum + each.idle, 0);
@@ -26,7 +26,7 @@ function processorTimes() {
 }
 
 /**
- * Percentage of the processors' time that other programs take; to be asked while nothing is being measured.
+ * The CPU percentage that other processes use. Call it between measurements.
  */
 async function busyPercentage() {
   const before = processorTimes();
@@ -36,7 +36,7 @@ async function busyPercentage() {
 }
 
 /**
- * A machine that others use gives numbers that cannot be trusted, and the reader should know.
+ * Describes how much other processes disturbed the run.
  * @param {number[]} busy percentages
  */
 function describeLoad(busy) {

@@ -11,8 +11,7 @@ const COLLECTIONS = 2;
 /** Allocators give memory back with some delay. */
 const SETTLE_MS = 250;
 /**
- * V8 keeps the room of its young generation, some 30 MB after work of any kind, as long as it remembers that the process
- * was busy; the first full collection after five seconds gives it back.
+ * V8 keeps about 30 MB for its young generation until the first full collection after five idle seconds.
  */
 const IDLE_MS = 6_000;
 const MEGABYTE = 1e6;

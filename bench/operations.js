@@ -5,7 +5,7 @@ const { askOnce } = require('../scripts/servers/resp-client');
 const { ascii, callFields, nonAscii, range } = require('./data');
 
 /**
- * Stores what a command reads. Each of `count` keys has a value of its own, so that replies which were mixed up are noticed.
+ * Stores the data that a command reads. Each key has a different value, so that swapped replies are detected.
  * @param {import('./types').Client} client
  * @param {import('./types').Target} target
  * @param {{command: string, bytes?: number, isAscii?: boolean, count?: number}} what
@@ -30,7 +30,7 @@ async function commandOperation(client, target, { command, bytes = 0, isAscii = 
   };
   if (command === 'set') {
     return {
-      // So that what is found afterwards was written by this client.
+      // Clears the keys, so that `verify` proves that this client wrote them.
       prepare: () => Promise.all(keys.map((key) => client.set(key, ''))),
       run: set,
       check: (_, reply) => assert.equal(reply, 'OK'),

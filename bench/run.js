@@ -10,14 +10,14 @@ const { interleave } = require('./rounds');
 
 /** @import { Contender, Flags, Named, Row, Sample, Target } from './types' */
 
-/** Nothing that a worker is asked takes this long, the original helpers with a round trip included. */
+/** A worker that takes longer than this for one request is killed. */
 const STUCK_MS = 180_000;
 
-/** What the sections of a run measure with, and what they have found. */
+/** The state of one benchmark run: its servers, its workers and its results. */
 class Run {
   /** @type {string[]} */
   failures = [];
-  /** More is better in each, whatever the machine is like. @type {Record<string, number>} */
+  /** The ratios that --check compares. Higher is better. @type {Record<string, number>} */
   ratios = {};
   /** Percentage of the processors that other programs took before each case. @type {number[]} */
   busy = [];
@@ -54,7 +54,8 @@ class Run {
   }
 
   /**
-   * A process for each, until `clear()`. A peer that does not run on this machine is a remark, this package a failure.
+   * Starts a process for each contender, until `clear()`. If another client fails to start, the page notes it; if
+   * this package does, the run fails.
    * @param {Named[]} all
    * @param {{target: Target, [more: string]: unknown}} details for the request `open`
    * @param {string} [file] the worker's script

@@ -13,7 +13,7 @@ function quantile(values, fraction) {
   return sorted[below] + (sorted[above] - sorted[below]) * (position - below);
 }
 
-/** What the rounds have measured. What was not measured is NaN. */
+/** The samples of all rounds. A missing measure is NaN. */
 class Samples {
   /** @param {Map<string, import('./types').Sample[]>} byId */
   constructor(byId) {

@@ -55,14 +55,14 @@ export interface Operation {
 /** A helper that walks over many keys. */
 export interface Single {
   label: string;
-  /** See `Run.wants`; the second is for one more measurement, with a round trip as in a network. */
+  /** See `Run.wants`. `whenFar` applies to the variant with a round trip of 1 ms. */
   when?: string;
   whenFar?: string;
-  /** The original takes so long that one run is enough. */
+  /** realtimedb-helpers takes so long that one round is enough. */
   once?: boolean;
   /** It is repeated for so long, because one run is too short to time. */
   repeatMs?: number;
-  /** The run takes the data away, so that `seed` is sent again before each. */
+  /** The helper deletes its data, so `seed` is sent again before each round. */
   consumes?: boolean;
   seed(): unknown[][];
   run(helpers: any): Promise<unknown>;

@@ -1,6 +1,6 @@
 'use strict';
 
-// Process of one client, or of one library of helpers: connects once, and measures what it is asked for.
+// The process of one client or helper library. It connects once, and runs the measurements that the parent requests.
 
 const { serve } = require('../scripts/worker');
 const { connect } = require('./clients');
@@ -13,14 +13,14 @@ const { measureSlice } = require('./measure/slice');
 const memory = require('./memory');
 const { commandOperation } = require('./operations');
 
-/** From here on the garbage of a slice must not be collected on the time of the next. */
+/** With values of this size, garbage is collected after each slice so that it does not slow down the next. */
 const HEAVY_BYTES = 100_000;
 
 /** @type {any} */
 let subject;
 /** @type {import('./types').Target} */
 let target;
-/** They are kept, so that the code they run stays compiled from round to round. */
+/** Operations are cached, so that their code stays optimized between rounds. */
 const operations = new Map();
 
 /** @param {any} what the name of a helper, or a command @returns {Promise<import('./types').Operation>} */

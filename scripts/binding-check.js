@@ -1,7 +1,7 @@
 'use strict';
 
-// The binding inside Node.js under AddressSanitizer. Node.js itself is not instrumented, but uses the sanitizer's
-// malloc: what the binding does wrong with memory of either is found.
+// Runs the binding's tests in Node.js under AddressSanitizer. Node.js is not instrumented but uses the sanitizer's
+// malloc, so the binding's misuse of either's memory is detected.
 
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
@@ -14,26 +14,26 @@ const TARGET = 'x86_64-unknown-linux-gnu';
 const TARGET_DIR = path.join(ROOT, 'target', 'asan');
 const PACKAGE = path.join(ROOT, 'target', 'binding');
 const PARTS = ['package.json', 'index.js', 'lib', '__test__', 'scripts'];
-/** A file for each process that it finds something in: tests do not show what their children wrote. */
+/** The sanitizer writes one report file per process, because tests hide the output of their children. */
 const REPORTS = path.join(ROOT, 'target', 'binding-reports');
 const TEST_LIMIT_MS = 5 * 60_000;
 
-/** Whatever calls the binding in ways of its own. */
+/** The tests that exercise the binding. */
 const FILES = /^(?:binding|client|commands|connection|failover|pipeline|resp|session)\/.*\.test\.js$/;
 const SKIPPED = new Set([
-  // These judge the memory or the speed of a process.
+  // These measure memory or speed.
   'binding/back-pressure.test.js',
   'binding/collection.test.js',
   'client/costs.test.js',
   'client/outage-memory.test.js',
   'binding/wipe.test.js',
-  // Limits the addresses of a process, of which a sanitizer needs terabytes.
+  // Limits the address space, of which a sanitizer needs terabytes.
   'pipeline/server-errors.test.js',
   // Reads files of the checkout that are not in the copy.
   'session/clocks.test.js'
 ]);
 
-/** Sanitizers are not for stable compilers, unless told so. */
+/** A stable compiler accepts sanitizer flags only with this setting. */
 const BUILD_ENV = {
   RUSTC_BOOTSTRAP: '1',
   RUSTFLAGS: '-Zsanitizer=address',

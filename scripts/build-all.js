@@ -1,7 +1,7 @@
 'use strict';
 
-// Builds the binaries for Linux on one Debian machine, checks them against the gates, and runs each in the
-// Node.js that it is for, against a real Redis. See docs/building.md.
+// Builds the Linux addons on one Debian machine, runs the release checks, and runs a smoke test on each. See
+// docs/building.md.
 
 const path = require('node:path');
 const { startServers } = require('./trial/servers');

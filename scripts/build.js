@@ -16,7 +16,7 @@ const USAGE = `usage: npm run build [-- options]
 
 /** @typedef {'release' | 'debug' | 'quick'} Profile */
 
-/** What is asked of cargo. @type {Record<Profile, string[]>} */
+/** The cargo flags of each profile. @type {Record<Profile, string[]>} */
 const FLAGS = {
   release: ['--release'],
   debug: [],
@@ -31,10 +31,10 @@ const FLAGS = {
 
 const STAMP = path.join(ROOT, 'target', '.native-stamp');
 
-/** Not on the standard output, which `npm pack --json` needs. @param {string} line */
+/** Writes to stderr, because `npm pack --json` needs stdout. @param {string} line */
 const say = (line) => process.stderr.write(`${line}\n`);
 
-/** What the binary is made from, folders with all that is below them. */
+/** The files and folders that the addon is built from. */
 const SOURCES = ['Cargo.toml', 'Cargo.lock', 'build.rs', 'rust-toolchain.toml', '.cargo/config.toml', 'src'];
 
 /** @returns {string[]} the existing source files, relative to the root, in a fixed order */
@@ -93,7 +93,7 @@ async function build(profile) {
   checkRequirements();
   say(`building the native addon (${profile}); the first time takes a minute or more`);
   const start = performance.now();
-  // Removed first: a build that fails half-way must not leave a stamp that vouches for the old binary.
+  // Removed first, so that a failed build does not leave a valid stamp for the old addon.
   fs.rmSync(STAMP, { force: true });
   installBinary(await buildLibrary({ flags: [...FLAGS[profile], ...platformFlags()] }));
   fs.mkdirSync(path.dirname(STAMP), { recursive: true });
@@ -102,7 +102,7 @@ async function build(profile) {
 }
 
 /**
- * Builds the native addon unless it is there and made from the present sources.
+ * Builds the addon unless it is up to date.
  * @param {{debug?: boolean, quick?: boolean, force?: boolean}} [options]
  * @returns {Promise<void>}
  */

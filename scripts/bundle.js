@@ -15,14 +15,14 @@ const { ROOT } = require('./lib');
 const LIBRARY = 'lib/redis-native.js';
 const COMMAND = 'cli/main.js';
 
-/** What an app may require. Each stays a file of its own, which asks the library for its part. */
+/** The entry points. Each stays a small file that re-exports its part of the bundle. */
 const PUBLIC = ['index.js', 'lib/metrics.js', 'lib/telemetry.js', 'lib/utils.js'];
 
 /** @param {string} file @returns {string} its name in the repository, with slashes */
 const nameOf = (file) => path.relative(ROOT, file).split(path.sep).join('/');
 
 /**
- * The manifest is not copied into the code: what was installed is what its own manifest says. @type {Plugin}
+ * package.json is not bundled, so the version is always that of the installed manifest. @type {Plugin}
  */
 const manifestOutside = {
   name: 'package.json stays outside',

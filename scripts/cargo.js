@@ -10,8 +10,7 @@ const { ROOT } = require('./lib');
 /** @typedef {{flags?: string[], env?: NodeJS.ProcessEnv}} How `flags`: of `cargo rustc` */
 
 /**
- * Arguments of cargo for the library alone, without the form in which benchmarks and the fuzzer link it: where both are made,
- * cargo ignores `lto`.
+ * The cargo arguments for the cdylib alone. If the rlib for benchmarks and fuzzing is built too, cargo ignores `lto`.
  */
 const LIBRARY = ['rustc', '--lib', '--crate-type', 'cdylib', '--locked'];
 
@@ -31,8 +30,8 @@ async function messagesOf({ flags = [], env = process.env }) {
 }
 
 /**
- * Checkouts that share a build folder write over each other's library, and cargo does not notice. So the last one leaves
- * its name there.
+ * Clones that share a build folder overwrite each other's library without cargo noticing, so each build records its
+ * clone there.
  * @param {string} output of this package's build script: a folder for this checkout alone, below the one that is shared
  */
 function lastCheckout(output) {
@@ -44,7 +43,7 @@ function lastCheckout(output) {
 }
 
 /**
- * Compiles the native half. Where the library is, cargo says: variables, flags and configuration files decide that.
+ * Compiles the addon. The path of the library comes from cargo's output, because it depends on cargo's configuration.
  * @param {How} how
  * @returns {Promise<string>} the path of the library
  */

@@ -11,7 +11,7 @@ const ROOT = path.resolve(__dirname, '..');
 /** @typedef {{code: number, output: string}} Outcome */
 
 /**
- * Runs a program at the root of the repository, its output going through.
+ * Runs a program in the root of the repository, and passes its output through.
  * @param {string} command
  * @param {string[]} args
  * @param {{capture?: boolean, aside?: boolean, env?: NodeJS.ProcessEnv, timeout?: number}} [options] capture: keep a copy
@@ -40,7 +40,7 @@ function run(command, args, { capture = false, aside = false, env = process.env,
 /** @param {string} line */
 const say = (line) => process.stdout.write(`${line}\n`);
 
-/** How a script ends that has failed. @param {Error} error */
+/** Prints the error and sets exit code 1. @param {Error} error */
 function fail(error) {
   process.stderr.write(`${error.message}\n`);
   process.exitCode = 1;
@@ -112,7 +112,7 @@ async function ensureDependencies(wanted) {
 }
 
 /**
- * Ends a script that was asked for something that it cannot do.
+ * Prints the problem and the usage, and exits with code 2.
  * @param {string} usage
  * @param {string} problem
  * @returns {never}
@@ -123,7 +123,7 @@ function refuse(usage, problem) {
 }
 
 /**
- * The flags of a script, which ends here if it is asked for help, or for something that it does not know.
+ * Parses the flags of a script. Exits on --help or an unknown flag.
  * @template {import('node:util').ParseArgsConfig} T
  * @param {string} usage
  * @param {T} config

@@ -9,12 +9,12 @@ const { PLATFORMS } = require('../lib/connection/native/platforms');
 /** What only a checkout can use. */
 const DEVELOPMENT = ['scripts', 'files', 'devDependencies'];
 
-/** npm asks the registry for them, also where they are optional; without a network it does so for minutes. */
+/** npm queries the registry even for optional peers, and retries for minutes without a network. */
 const PEERS = ['peerDependencies', 'peerDependenciesMeta'];
 
 /** @typedef {import('../lib/connection/native/platforms').Platform} Platform */
 
-/** What npm refuses to install elsewhere. @param {Platform} platform */
+/** The fields that restrict a package to one platform. @param {Platform} platform */
 const system = ({ os, cpu, libc }) => ({ os: [os], cpu: [cpu], ...(libc && { libc: [libc] }) });
 
 /** @param {Record<string, any>} manifest @param {string[]} fields @returns {Record<string, any>} */
@@ -22,7 +22,7 @@ const without = (manifest, fields) =>
   Object.fromEntries(Object.entries(manifest).filter(([name]) => !fields.includes(name)));
 
 /**
- * Of a package that has its binaries inside, and installs anywhere, without a registry.
+ * The manifest of a tarball that includes its addons and installs without a registry.
  * @param {Record<string, any>} manifest of the repository
  */
 const vendoredManifest = (manifest) => without(manifest, [...DEVELOPMENT, ...PEERS]);
@@ -56,7 +56,7 @@ function platformManifest(platform, manifest) {
     ...system(platform),
     main: file,
     files: [file, 'THIRD_PARTY.md'],
-    // Never tighter than the root's: npm leaves an optional package out without a word if its engines do not match.
+    // Never stricter than the main package: npm silently skips an optional package whose engines do not match.
     engines: manifest.engines
   };
 }

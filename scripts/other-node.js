@@ -6,7 +6,7 @@ const path = require('node:path');
 const { npm } = require('./lib');
 const { cached } = require('./servers/cache');
 
-/** The last of each line that is there. */
+/** The latest release of each major version. */
 const VERSIONS = ['20.20.2', '22.23.3', '24.21.0', '25.9.0', '26.10.0'];
 
 /** @param {string} line such as 24 @returns {string | undefined} */

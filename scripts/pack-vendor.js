@@ -1,6 +1,6 @@
 'use strict';
 
-// One tarball with the binaries of several systems, which an app keeps in its folder `vendor`.
+// Builds one tarball with the addons of one or more platforms, for an app's `vendor` folder.
 
 const { execFileSync } = require('node:child_process');
 const { createHash } = require('node:crypto');

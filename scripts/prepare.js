@@ -1,7 +1,7 @@
 'use strict';
 
-// npm, pnpm and yarn run this in a checkout, in a folder that an app depends on, and in what they cloned from a git URL,
-// before they take the package from there. An old Node.js has to understand this file, to be told that it is too old.
+// npm, pnpm and yarn run this in a clone, in a linked folder, and when they install from a git URL. It must parse on
+// old versions of Node.js, so that it can report that they are too old.
 
 const { engines } = require('../package.json');
 

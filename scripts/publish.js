@@ -16,7 +16,7 @@ const USAGE = `usage: node scripts/publish.js FOLDER [--dry-run | --by-hand]
 const VISIBLE_WITHIN_MS = 30 * 60_000;
 const ASK_AGAIN_MS = 10_000;
 
-/** Who installs the package while a platform package is missing gets a lock file without that one, and no warning. */
+/** An install while a platform package is missing silently writes a lock file without that package. */
 const STAGES = [PLATFORMS.map(({ abi }) => `${name}-${abi}`), [name]];
 
 /** @param {string} one of the packages */

@@ -40,7 +40,7 @@ function missingRust() {
 
 /** @returns {string | undefined} */
 function missingCompiler() {
-  // Somebody who names a compiler in a variable has one.
+  // Skips the check if an environment variable names a compiler.
   const isNamed = Object.keys(process.env).some((name) => /^(?:(?:HOST|TARGET)_)?CC(?:_|$)/.test(name));
   if (isNamed || versionOf('cc')) return undefined;
   return `a C compiler (\`cc --version\` does not run): ${C_COMPILER}`;

@@ -20,7 +20,7 @@ function choice() {
     options: { only: { type: 'string' }, also: { type: 'string' } },
     allowPositionals: true
   });
-  // Naming a test file means to want that one.
+  // Naming a test file implies --only js.
   const only = values.only ?? (positionals.length > 0 ? 'js' : undefined);
   if (only !== undefined && !['js', 'rust', 'lint'].includes(only))
     return refuse(USAGE, `--only must be js, rust or lint, not "${only}"`);
@@ -51,7 +51,7 @@ async function step(name, execute) {
 async function redisServer() {
   const { server, version, flavour } = await findRedis({ log: say });
   say(`${flavour} ${version}: ${server}`);
-  // So that not every test file has to search, or to install, again.
+  // Saves each test file the search for a server.
   process.env.REDIS_SERVER_BIN = server;
 }
 

@@ -1,6 +1,7 @@
 'use strict';
 
-// A client in a process of its own, so that nothing else takes the time of its event loop. Both ends of the channel.
+// Runs a client in its own process, so that nothing else uses its event loop. This file has both ends of the IPC
+// channel.
 
 const { fork } = require('node:child_process');
 const { EventEmitter } = require('node:events');
@@ -8,7 +9,7 @@ const { adopt } = require('./servers/child-registry');
 
 const STDERR_TAIL = 4000;
 
-/** The parent's end; emits what the process tells without being asked. */
+/** The parent's end. It emits the events that the child sends. */
 class Worker extends EventEmitter {
   /** @type {Map<number, {resolve: (value: any) => void, reject: (error: Error) => void}>} */
   #waiting = new Map();
@@ -52,7 +53,7 @@ class Worker extends EventEmitter {
     const serial = ++this.#serial;
     return new Promise((resolve, reject) => {
       this.#waiting.set(serial, { resolve, reject });
-      // An error comes with the end of the process, which says more.
+      // A send error means that the process is exiting, which is reported with more detail.
       this.process.send({ ...details, type, serial }, () => undefined);
     });
   }
@@ -79,7 +80,7 @@ class Worker extends EventEmitter {
 }
 
 /**
- * Tells the parent something that it did not ask for.
+ * Sends an event to the parent.
  * @param {string} event
  * @param {unknown} [detail]
  */
@@ -88,7 +89,7 @@ function tell(event, detail) {
 }
 
 /**
- * The end of the process: answers requests by their type, and ends with its parent.
+ * The child's end. It serves requests by their type, and exits with its parent.
  * @param {Record<string, (details: any) => unknown>} requests
  */
 function serve(requests) {

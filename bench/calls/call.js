@@ -7,10 +7,10 @@ const SET = 'bench:calls:set';
 const COUNTER = 'bench:calls:counter';
 const AUDIO = 'bench:calls:audio';
 const STATES = ['trying', 'early-media', 'in-progress', 'completed'];
-/** Calls at the same time have keys of their own. */
+/** Concurrent calls use different keys. */
 const CALLS = Array.from({ length: 500 }, (_, index) => callFields(index));
 
-/** In the place of a library. */
+/** Helpers that resolve at once, to measure the workload without Redis. */
 const answered = (/** @type {unknown} */ value) => () => Promise.resolve(value);
 const NO_HELPERS = {
   updateCallStatus: answered(true),
@@ -22,7 +22,7 @@ const NO_HELPERS = {
 };
 
 /**
- * What an application asks of Redis in the course of one call.
+ * Prepares the Redis requests of one phone call.
  * @param {any} helpers
  * @param {number} kilobytes of the prompt that is played
  */

@@ -13,8 +13,8 @@ const encode = (...words) =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 
 /**
- * What any client pays that uses a socket of Node.js: one write for each helper, and as many bytes of an answer. Nothing
- * is parsed, checked or given to anybody, so that what is left is the kernel, libuv and a promise.
+ * The raw-socket baseline: one write per helper call, and a reply of the same size that is not parsed. Only the cost
+ * of the kernel, libuv and a promise remains.
  * @param {import('../types').Target} target
  */
 async function openSocket({ host, port, ca }) {
@@ -50,7 +50,7 @@ async function openSocket({ host, port, ca }) {
 }
 
 /**
- * In the place of a library.
+ * Helpers that use the raw socket instead of a client.
  * @param {import('../types').Target} target
  * @param {number} kilobytes of the prompt
  */

@@ -1,6 +1,6 @@
 'use strict';
 
-/** Process of one library and one row; see `sections/calls.js` for the other end. */
+/** The process of one library in one case. `sections/calls.js` controls it. */
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { readClocks } = require('../measure/clocks');
@@ -34,7 +34,7 @@ async function open(request) {
 }
 
 /**
- * Calls come at a steady pace, whatever becomes of those before; times in microseconds, CPU for each call.
+ * Starts calls at a fixed rate, without waiting for earlier ones. Times are microseconds, CPU is per call.
  * @param {{perSecond: number, ms: number}} load
  */
 async function measure({ perSecond, ms }) {

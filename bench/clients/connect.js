@@ -1,6 +1,6 @@
 'use strict';
 
-// Each package is required when it is used: one that does not load on this machine is its own failure only.
+// Each package is required on first use, so one that does not load affects only its own row.
 
 const { once } = require('node:events');
 

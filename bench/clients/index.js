@@ -6,8 +6,7 @@ const { tracingChannel } = require('node:diagnostics_channel');
 const { glide, likeIoredis, nodeRedis } = require('./connect');
 
 /**
- * The clients compared, each in the best settings its documentation offers and, where that differs, as it
- * comes. `id` is what `--clients` takes.
+ * The compared clients, with their defaults and with their fastest documented settings. `--clients` takes the `id`.
  */
 const CLIENTS = [
   {
@@ -66,13 +65,13 @@ const CLIENTS = [
     module: '.',
     settings: 'baseline: one promise per command, no parsing',
     // Loaded late, because it needs ioredis, which may not be installed yet.
-    connect: (/** @type {import('../types').Target} */ target) => require('./bare-socket').connect(target)
+    connect: (/** @type {import('../types').Target} */ target) => require('./raw-socket').connect(target)
   }
 ];
 
 const OWN = 'redis-native';
 const BASELINE = 'ioredis';
-/** A client cannot be compared with it, but shows how much is left to gain. */
+/** The raw-socket baseline. It is not a client, but shows how much is left to gain. */
 const LIMIT = 'bare-socket';
 const ORIGINAL = 'original';
 const HELPERS = '@jambonz/realtimedb-helpers';
@@ -100,7 +99,7 @@ const OBSERVED = Object.entries(OBSERVERS).map(([id, observe]) => ({
 const beside = (other) => CLIENTS.filter(({ id }) => id === OWN || id === other);
 
 /**
- * One client, or several as one: each command goes to the next of them.
+ * Connects one client, or `count` clients that take turns.
  * @param {string} id
  * @param {import('../types').Target} target
  * @returns {Promise<import('../types').Client>}

@@ -4,9 +4,9 @@ const assert = require('node:assert/strict');
 const { setImmediate: turn } = require('node:timers/promises');
 const { callFields, range } = require('../data');
 
-/** One call in a hundred is from this number. */
+/** One call in a hundred comes from this number. */
 const { accountSid, from } = callFields(0);
-/** The server makes them in a fraction of the time that sending them would take. */
+/** A script creates the keys, which is much faster than sending them. */
 const OTHER_KEYS = [
   'eval',
   "for i = 1, 200000 do redis.call('SET', 'other:key:' .. i, 'value ' .. i) end",

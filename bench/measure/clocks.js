@@ -24,7 +24,7 @@ function mainThreadClock() {
   }
 }
 
-/** Node 23.9 and later know the time of a thread; before that, off Linux, there is no number to give. */
+/** Outside Linux, only Node.js 23.9 and later report the CPU time of a thread. */
 function threadUsage() {
   const usage = /** @type {{threadCpuUsage?: () => NodeJS.CpuUsage}} */ (process).threadCpuUsage?.();
   return usage ? usage.user + usage.system : Number.NaN;

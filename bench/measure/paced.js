@@ -4,15 +4,14 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { readClocks } = require('./clocks');
 
 const TICK_MS = 1;
-/** A client that cannot keep up is not sent more than this; it would only measure how much memory there is. */
+/** Caps the backlog of a client that cannot keep up. */
 const MAX_IN_FLIGHT = 3_000;
 const SETTLE_LIMIT_MS = 10_000;
 
 /**
- * What an event that comes at a random moment waits until the event loop turns to it, when the turns were as long as
- * given: one that comes during a turn of length d waits for what is left of it, anything from 0 to d, alike. So
- * the share of moments from which the wait is longer than w is the sum of (d - w) over the turns longer than w,
- * divided by the whole time.
+ * Computes a quantile of how long an event that arrives at a random moment waits for the event loop. An event that
+ * arrives during an iteration of length d waits between 0 and d, uniformly. So the share of events that wait longer
+ * than w is the sum of (d - w) over all iterations longer than w, divided by the total time.
  *
  * @param {number[]} lengths
  * @param {number} fraction 0.99 is the 99th percentile
@@ -25,7 +24,7 @@ function arrivalDelay(lengths, fraction) {
   let longer = 0;
   for (let count = 1; count <= descending.length; count++) {
     longer += descending[count - 1];
-    // If exactly `count` turns are longer than w, then longer - count * w = share.
+    // If exactly `count` iterations are longer than w, then longer - count * w = share.
     const wait = (longer - share) / count;
     if (wait >= (descending[count] ?? 0)) return wait;
   }
@@ -33,8 +32,7 @@ function arrivalDelay(lengths, fraction) {
 }
 
 /**
- * How long other things wait for the event loop while commands go out at a fixed pace, whatever the replies do:
- * each millisecond those that are due, as an application sends them that lives on what its sockets bring.
+ * Measures the event loop delay while commands are sent at a fixed rate, without waiting for replies.
  *
  * The loop is kept turning, so that each turn can be timed. Node's own monitor of delays goes by timers, which are
  * late by up to a millisecond in a process that does nothing; here that would be more than what is measured.

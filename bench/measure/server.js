@@ -1,19 +1,18 @@
 'use strict';
 
-/** Other clients wait as long as the longest command takes; the server is to be free again after this. */
+/** A command that takes longer than this counts as slow, because it blocks all other clients. */
 const SLOW_MICROSECONDS = 2000;
-/** A command that is over the bound even so often, on its own, needs the time itself. */
+/** A command counts as slow only if it is slow this many more times. */
 const REPETITIONS = 5;
-/** In place of what is too long for the log. */
+/** SLOWLOG truncates long arguments like this. */
 const CUT = /\.\.\. \(\d+ more (bytes|arguments)\)$/;
 
 /** @typedef {import('ioredis').Redis} Seeder */
-/** Its number, when it was, for how many microseconds, and the command. @typedef {[number, number, number, string[]]} Entry */
+/** A SLOWLOG entry: id, timestamp, microseconds and command. @typedef {[number, number, number, string[]]} Entry */
 
 /**
- * Commands that blocked the server for longer than 2 ms while `action` ran, from Redis' own log of them. That log goes by
- * the clock, and has those, too, in which the server had to wait for a processor: counted are those that do not become
- * faster when they are sent once more.
+ * Counts the commands that blocked the server for more than 2 ms while `action` ran. SLOWLOG measures wall time,
+ * which includes waiting for a CPU, so each entry is checked by sending the command again.
  *
  * @param {Seeder} seeder
  * @param {() => Promise<import('../types').Sample>} action
@@ -31,7 +30,7 @@ async function withSlowLog(seeder, action) {
 }
 
 /**
- * What cannot be sent once more has no excuse.
+ * A command that cannot be sent again counts as slow.
  * @param {Seeder} seeder
  * @param {string[]} command
  */
@@ -46,15 +45,14 @@ async function isSlowAgain(seeder, [name, ...args]) {
   return true;
 }
 
-/** Its only thread that executes commands, in seconds. @param {Seeder} seeder */
+/** The CPU time of the server's main thread, in seconds. @param {Seeder} seeder */
 async function busySeconds(seeder) {
   const times = (await seeder.info('cpu')).matchAll(/^used_cpu_(?:user|sys)_main_thread:([\d.]+)/gm);
   return [...times].reduce((sum, [, seconds]) => sum + Number(seconds), 0);
 }
 
 /**
- * Also measures for which part of the time the server was busy: a client that works for the rest of it cannot be faster,
- * unless both work at once.
+ * Adds `serverBusy`: the percentage of the time in which the server's main thread was running.
  *
  * @param {Seeder} seeder
  * @param {() => Promise<import('../types').Sample>} action

@@ -7,8 +7,7 @@ const { readClocks } = require('./clocks');
 const RESOLUTION_MS = 1;
 
 /**
- * Runs something that is long by itself, one at a time, and also says for how long it kept the event loop
- * from serving anything else. Times are milliseconds.
+ * Times one long operation, and the longest event loop delay that it causes. Times are milliseconds.
  *
  * @param {import('../types').Single} single
  * @param {unknown} helpers
@@ -28,7 +27,7 @@ async function measureSingle(single, helpers) {
     end = readClocks();
     times.push((end.wall - begin) / 1000);
   } while ((end.wall - start.wall) / 1000 < (single.repeatMs ?? 0));
-  // One more turn of the loop, or a block at the very end would not be seen.
+  // One more iteration is needed to record a delay at the very end.
   await new Promise((resolve) => setTimeout(resolve, 2 * RESOLUTION_MS));
   delay.disable();
   single.check(result);

@@ -4,7 +4,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { quantile } = require('../stats');
 const { readClocks } = require('./clocks');
 
-/** A slice is prolonged until every loop had about two turns, but not beyond this. */
+/** A slice is extended until each loop has run about two operations, but at most by this long. */
 const LONGEST_SLICE_MS = 5_000;
 
 /**
@@ -14,7 +14,7 @@ const LONGEST_SLICE_MS = 5_000;
  * @returns {Promise<import('../types').Sample>} times are microseconds, per operation
  */
 async function measureSlice(operation, { inFlight, ms }) {
-  // One in so many is timed: reading the clock twice for each would be a visible part of the cost.
+  // Only a sample is timed, because reading the clock for every operation would distort the result.
   const every = inFlight === 1 ? 1 : inFlight < 100 ? 4 : 16;
   let [begun, done, stopped] = [0, 0, false];
   /** @type {number[]} */
@@ -33,7 +33,7 @@ async function measureSlice(operation, { inFlight, ms }) {
     operation.check(index, await operation.run(index));
   }
 
-  /** Only while all loops are running. */
+  /** Measures only while all loops are running. */
   async function count() {
     while (begun < inFlight && !stopped) await sleep(1);
     const start = readClocks();

@@ -80,7 +80,7 @@ async function background(run, clients) {
   run.show('Event loop delay at 20,000 GETs per second', rows);
 }
 
-/** Every case with every client. The terminal shows them all, the page this package. @param {Run} run */
+/** Runs each case with each client. The terminal shows all clients, the page only this package. @param {Run} run */
 async function commands(run) {
   const chosen = CLIENTS.filter(({ id }) => run.flags.clients?.includes(id) ?? true);
   const open = async (isEncrypted = false) => run.open(chosen, { target: await run.server(isEncrypted) });

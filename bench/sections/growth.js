@@ -5,7 +5,7 @@ const { decimal, pairs } = require('../report/format');
 
 /** @import { Run } from '../run' */
 
-/** How cost grows is seen without as many rounds as a ratio needs. */
+/** A trend needs fewer rounds than a ratio. */
 const MOST_ROUNDS = 3;
 const GET = { command: 'get', bytes: 64 };
 const MEASURES = {
@@ -70,7 +70,7 @@ async function growth(run) {
   }
 }
 
-/** What few applications do, and then once. @param {Run} run */
+/** Measures unusual loads. @param {Run} run */
 async function extremes(run) {
   const rows = [];
   const clients = beside(BASELINE);

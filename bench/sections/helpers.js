@@ -11,9 +11,9 @@ const { cells, pairs, times } = require('../report/format');
 /** @import { Run } from '../run' */
 /** @import { Contender } from '../types' */
 
-/** The others cost what their single commands cost, and are measured when `--only` asks for them. */
+/** The other helpers are single commands, and run only when `--only` selects them. */
 const USUAL = ['updateCallStatus', 'retrieveCall', 'incrKey', 'createHash', 'retrieveKey'];
-/** The original takes seconds. */
+/** realtimedb-helpers takes seconds for each round. */
 const QUICK_ROUNDS = 2;
 const COSTS = { mainCpu: 'main CPU ms', longestBlock: 'longest block ms' };
 
@@ -52,7 +52,7 @@ async function single(run, seeder, libraries, isFar = false) {
       return withSlowLog(seeder, () => withServerLoad(seeder, () => ask('single', { name })));
     };
     await fill();
-    // Nothing to warm up where the round trips take the time, or the number of calls.
+    // A warm-up makes no difference where round trips or the number of calls dominate.
     const how = isFar || once ? { rounds: 1, warmUp: false } : { rounds };
     const seen = await run.compare(id, libraries, measure, how);
     const faster = seen.ratio(ORIGINAL, OWN, 'ms');

@@ -14,7 +14,7 @@ const { cells } = require('../report/format');
 
 /** @import { Run } from '../run' */
 
-/** One takes ten seconds. */
+/** Each round takes ten seconds. */
 const MOST_ROUNDS = 2;
 const MEMORY = [
   ['memory-in-flight', '100,000 SETs of 100 bytes in flight', BASELINE],
@@ -44,8 +44,8 @@ async function memory(run) {
 }
 
 /**
- * No worker, because nothing may have been loaded before. The first client is made as well: what a package puts off
- * until then, such as loading a binary, an application has to wait for all the same.
+ * Runs in a plain process, in which nothing has been loaded yet. It also creates a client, because a package may
+ * defer work until then, such as loading its addon.
  */
 const SCRIPT = `
 const rss = process.memoryUsage.rss;
@@ -65,8 +65,7 @@ process.stdout.write(JSON.stringify({
 `;
 
 /**
- * Installs the package as npm would: what is published is a few files, and loads in half the time of this
- * checkout.
+ * Installs the published bundle, which loads faster than the files of a clone.
  * @returns {Promise<string>} what an application requires
  */
 async function installPublished() {

@@ -7,10 +7,10 @@ const { ROOT, run } = require('../lib');
 
 /** @typedef {import('../../lib/connection/native/platforms').Platform} Platform */
 
-/** As low as zig goes for both processors; Node 20 itself asks for 2.28. */
+/** The oldest glibc that zig supports on both architectures. Node.js 20 itself needs 2.28. */
 const GLIBC_FLOOR = '2.17';
 
-/** Build folder of its own: another compiler would throw away what `npm run build` made. */
+/** A separate build folder, because another compiler would invalidate the output of `npm run build`. */
 const TARGET = path.join(ROOT, 'target', 'cross');
 
 /**
@@ -28,7 +28,7 @@ function settings({ libc, triple }, rust) {
   if (libc !== 'musl') return {};
   const flags = { [`CARGO_TARGET_${triple.toUpperCase().replaceAll('-', '_')}_RUSTFLAGS`]: MUSL_FLAGS };
   if (rust !== 'debian') return flags;
-  // Debian has no standard library for musl: it is built along, which cargo offers to nightly compilers only.
+  // Debian has no standard library for musl, so cargo builds it. That is a nightly feature.
   return { ...flags, RUSTC_BOOTSTRAP: '1', CARGO_UNSTABLE_BUILD_STD: 'std,panic_unwind' };
 }
 
@@ -39,7 +39,7 @@ function settings({ libc, triple }, rust) {
  */
 async function compile(platform, env, rust) {
   const { os, libc, triple } = platform;
-  // Apple's own linker is the only one whose work can be tried; such a build runs on macOS.
+  // Only a build with Apple's linker can be tested, so this build runs on macOS.
   const cargo = os === 'darwin' ? 'cargo' : 'cargo-zigbuild';
   const target = libc === 'glibc' ? `${triple}.${GLIBC_FLOOR}` : triple;
   const { code } = await run(cargo, [...LIBRARY, '--release', '--target', target], {
@@ -49,7 +49,7 @@ async function compile(platform, env, rust) {
 }
 
 /**
- * Puts what was compiled where its package is made from.
+ * Copies the addon into the folder of its platform package.
  * @param {Platform} platform
  * @returns {string} its path there
  */

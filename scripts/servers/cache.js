@@ -4,7 +4,7 @@ const fs = require('node:fs/promises');
 const os = require('node:os');
 const path = require('node:path');
 
-/** Where what was downloaded outlives a checkout. */
+/** The cache for downloads, shared by all clones. */
 function cacheFolder() {
   const base = process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache');
   return path.join(base, 'jambonz-redis-native');
@@ -27,7 +27,7 @@ async function cached(name, fill) {
   const home = path.join(cacheFolder(), name);
   if (await exists(home)) return home;
   await fs.mkdir(cacheFolder(), { recursive: true });
-  // Filled beside its final place and renamed: two runs at once, or a Ctrl-C, leave no half of it.
+  // Filled under a temporary name and then renamed, so that concurrent or interrupted runs leave no partial folder.
   const staging = await fs.mkdtemp(path.join(cacheFolder(), 'staging-'));
   try {
     await fill(staging);

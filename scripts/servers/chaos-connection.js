@@ -14,8 +14,8 @@ const HANDSHAKE = new Set(
   )
 );
 
-/** One direction: chunks leave in order, none before its time. */
-class Lane {
+/** One direction of a connection. Chunks are delivered in order, each after its delay. */
+class Direction {
   /**
    * @param {net.Socket} destination
    * @param {import('./chaos-proxy').ChaosProxy} proxy
@@ -65,8 +65,8 @@ class ProxyConnection {
     this.client = client;
     this.proxy = proxy;
     this.upstream = net.connect({ ...proxy.target, noDelay: true });
-    this.toServer = new Lane(this.upstream, proxy);
-    this.toClient = new Lane(client, proxy);
+    this.toServer = new Direction(this.upstream, proxy);
+    this.toClient = new Direction(client, proxy);
     this.requests = new RespParser();
     this.replies = new RespParser();
     /** @type {boolean[]} for each request without a reply yet: is it a handshake command? */
@@ -99,7 +99,7 @@ class ProxyConnection {
     upstream.on('close', () => this.toClient.push(undefined));
   }
 
-  /** In its order behind what was held back: a kernel, too, delivers the bytes of a closed socket after a partition. */
+  /** The close follows the held bytes, because a kernel also delivers the bytes of a closed socket after a partition. */
   #clientGone() {
     this.toClient.clear();
     this.toServer.push(undefined);
@@ -126,7 +126,7 @@ class ProxyConnection {
   }
 
   /**
-   * Replies pass whole: what belongs to the one before a cut must arrive, nothing of the next one may.
+   * Forwards whole replies only, so that a cut falls exactly between two replies.
    * @param {unknown} value
    * @param {Buffer} bytes
    */

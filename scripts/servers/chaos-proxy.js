@@ -72,7 +72,7 @@ class ChaosProxy {
     return true;
   }
 
-  /** Cuts all connections, both sides; new ones are welcome. */
+  /** Closes all connections on both sides. New connections are still accepted. */
   dropConnections() {
     for (const connection of this.open) connection.destroy();
   }

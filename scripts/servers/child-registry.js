@@ -19,7 +19,7 @@ function cleanUp() {
 
 /** @param {NodeJS.Signals} signal */
 function onSignal(signal) {
-  // A program with a handler of its own wants to shut down its way; the exit hook comes after it.
+  // A program with its own handler shuts down by itself; the exit hook runs afterwards.
   if (process.listenerCount(signal) > 1) return;
   cleanUp();
   process.removeListener(signal, onSignal);

@@ -5,7 +5,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const INTERVAL_MS = 10;
 
 /**
- * Asks again and again until there is nothing to complain about.
+ * Polls until `complaint` returns nothing.
  * @param {() => Promise<string | undefined>} complaint what is still wrong; an exception counts as one
  * @param {{timeout: number, what: string}} options timeout in ms; `what` begins the message of the error
  * @returns {Promise<void>}

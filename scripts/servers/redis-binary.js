@@ -12,7 +12,7 @@ const run = promisify(execFile);
 /** @typedef {{server: string, version: string, flavour: 'redis' | 'valkey'}} RedisBinary */
 /** @typedef {(line: string) => void} Log */
 
-/** What runs where none is installed: the line that Debian 12 and Ubuntu 24.04 have. */
+/** Downloaded if no server is installed. Debian 12 and Ubuntu 24.04 have this version. */
 const DEFAULT = 'redis-7.0';
 
 /** @type {Log} */
@@ -100,7 +100,7 @@ function findRedis({ log = logToStderr } = {}) {
  * @returns {Promise<boolean>}
  */
 async function supportsTls(server) {
-  // A TLS port without a certificate makes every build exit at once; what it complains about tells.
+  // With a TLS port and no certificate, every build exits at once. Its error message shows whether it supports TLS.
   const args = ['--port', '0', '--tls-port', '1', '--bind', '127.0.0.1'];
   const { stdout = '', stderr = '' } = await run(server, args, { timeout: 5000 }).catch((error) => error);
   return !/bad directive|missing implement|finding tls support/i.test(stdout + stderr);

@@ -68,7 +68,7 @@ class RedisServer {
     return `${this.tls ? 'rediss' : 'redis'}://${secret}${this.host}:${this.port}`;
   }
 
-  /** How the tools themselves connect; the certificate is not judged, the process is our own child. */
+  /** Connection options for the tools. The certificate is not verified, because the server is a child of this process. */
   get connection() {
     const { host, port } = this;
     if (!this.tls) return { host, port, ...TOOLS_USER };
@@ -105,7 +105,7 @@ class RedisServer {
     this.process?.kill(signal);
   }
 
-  /** As a hung machine: connections stay open, nothing answers. */
+  /** Simulates a hung machine: connections stay open, but nothing replies. */
   pause() {
     this.kill('SIGSTOP');
   }
@@ -114,14 +114,14 @@ class RedisServer {
     this.kill('SIGCONT');
   }
 
-  /** Starts the process anew, on the same port and with what it had written into its configuration. */
+  /** Restarts the process on the same port, with its rewritten configuration. */
   async restart() {
     this.kill();
     await this.exited;
     await this.start();
   }
 
-  /** Ends the process the hard way, there is nothing to save, and removes its folder. */
+  /** Kills the process and removes its folder. */
   async stop() {
     this.kill();
     await this.exited;
@@ -138,7 +138,7 @@ class RedisServer {
     const deadline = Date.now() + READY_LIMIT_MS;
     let lastError = 'no answer';
     while (this.alive && Date.now() < deadline) {
-      // Asking for the process id tells our server from a stranger who got the port first.
+      // The process id distinguishes this server from another one that took the port first.
       const answer = await this.cli('INFO', 'server').catch((error) => {
         lastError = error.message;
       });
@@ -160,7 +160,7 @@ class RedisServer {
 }
 
 /**
- * Starts what `create` makes, and starts again on another port when somebody else was faster.
+ * Starts the server that `create` returns, and retries on another port if the first one was taken.
  * @param {number | undefined} fixedPort
  * @param {string} host
  * @param {(port: number) => RedisServer} create

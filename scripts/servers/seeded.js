@@ -1,7 +1,7 @@
 'use strict';
 
 /**
- * Numbers that are the same for the same seed (mulberry32): a run that failed can be had again.
+ * A seeded random number generator (mulberry32), so that a failed run can be reproduced.
  * @param {number} seed
  * @returns {(bound: number) => number} an integer from 0 to `bound - 1`
  */

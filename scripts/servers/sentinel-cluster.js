@@ -62,7 +62,7 @@ class SentinelGroup {
   }
 
   /**
-   * Resolves when Sentinels name another master and that one says so itself.
+   * Resolves when the Sentinels report another master and that node confirms its role.
    * @param {number} oldPort
    * @param {{timeout?: number}} [options] ms, default 20000
    * @returns {Promise<RedisServer>} the new master
@@ -133,8 +133,8 @@ class SentinelCluster extends SentinelGroup {
   }
 
   /**
-   * Resolves when Sentinels would see a death as fast as they ever do. A Sentinel connects to a node at most
-   * once a second; one that dies in the first second is therefore seen up to a second late.
+   * Resolves when the Sentinels would detect a failure at full speed. A Sentinel connects to a node at most once per
+   * second, so a failure in the first second is detected up to a second late.
    */
   async settled() {
     const age = performance.now() - this.startedAt;
@@ -170,7 +170,7 @@ async function stopAll(servers) {
 }
 
 /**
- * Starts all, and if one fails stops the others before it says so.
+ * Waits for all servers. If one fails to start, stops the others and rethrows.
  * @param {Array<Promise<RedisServer>>} starting
  */
 async function allStarted(starting) {

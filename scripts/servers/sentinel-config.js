@@ -68,8 +68,8 @@ function sentinelLines(options, id) {
 }
 
 /**
- * What a Sentinel says about itself every two seconds. Said on its behalf as soon as all are up, they know one
- * another at once. (`known-sentinel` lines do not do: whoever starts first finds the others down.)
+ * The hello message that a Sentinel publishes every two seconds. Publishing it on each Sentinel's behalf makes them
+ * discover each other at once. With `known-sentinel` lines, the first to start would mark the others as down.
  * @param {Peer} sentinel
  * @param {Group} group
  * @param {string} address

@@ -31,8 +31,8 @@ function within(promise) {
 }
 
 /**
- * Two questions, because in a failover the leader's config-epoch rises a second before its `SENTINEL MASTER`
- * names the new port, while get-master-addr-by-name is right at once.
+ * Uses two commands: in a failover, the leader's config-epoch rises a second before `SENTINEL MASTER` reports the new
+ * port, while GET-MASTER-ADDR-BY-NAME is current at once.
  * @param {RedisServer} sentinel
  * @param {string} name
  */

@@ -63,7 +63,7 @@ function commonLines({ host, port, dir, tls, users = [] }) {
 function dataNodeLines(options) {
   const { password, replicaOf, unixSocket, args = [] } = options;
   const lines = [...commonLines(options), "save ''", 'appendonly no'];
-  // A full resynchronisation waits 5 s for more replicas by default: a test has nobody to wait for.
+  // By default, a full resynchronization waits 5 s for more replicas.
   lines.push('repl-diskless-sync-delay 0');
   lines.push(`masteruser ${TOOLS_USER.username}`, `masterauth ${TOOLS_USER.password}`);
   if (password !== undefined) lines.push(`requirepass ${quoted(password)}`);

@@ -2,7 +2,7 @@
 
 // What the drawings of the benchmark and the dashboard have in common.
 
-/** Text and lines can be read on white and on black; this package stands out from the others, what is no client does not. */
+/** These colours are readable on white and on black, and highlight this package. */
 const GREY = '#7d8590';
 const OWN_COLOURS = ['#e8590c', '#f4a574'];
 const OTHER_COLOURS = ['#4c8eda', '#a3c4ea'];

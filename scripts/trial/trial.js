@@ -1,7 +1,7 @@
 'use strict';
 
-// What an installed package must be able to do: copied into a project and run there, as
-// `node trial.js '{"plain": options, "tls": options}'`. It prints what it saw as JSON.
+// The smoke test of an installed package. It is copied into a project and run there as `node trial.js '{"plain":
+// options, "tls": options}'`, and prints its results as JSON.
 
 const { Redis } = require('@jambonz/redis-native');
 

@@ -12,8 +12,8 @@ function encode(value) {
 }
 
 /**
- * What no client on a socket of Node.js can do without: the commands of a turn in one write, and a promise for each. It
- * knows the replies already, and only counts the bytes that come.
+ * The raw-socket baseline for commands: one write per event loop iteration, and one promise per command. The replies
+ * are known in advance, so it only counts the bytes that arrive.
  * @param {import('../types').Target} target
  * @returns {Promise<import('../types').Client>}
  */
