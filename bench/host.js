@@ -15,7 +15,7 @@ const REST_ABOVE = 4;
 const REPEAT_ABOVE = 15;
 const LONGEST_REST_MS = 10_000;
 /** The time limit for all pauses and repetitions of one run. */
-const MAX_EXTRA_MS = 40_000;
+const MAX_EXTRA_MS = 20_000;
 
 /** The steal percentage of each counted round. @type {number[]} */
 const withheld = [];

@@ -17,6 +17,8 @@ const { randomBytes } = require('node:crypto');
 
 /** Production deployments often use 5 s or more. */
 const DOWN_AFTER_MS = 1000;
+/** After an election without a winner, the Sentinels wait twice this long before the next one. */
+const FAILOVER_TIMEOUT_MS = 3000;
 
 /**
  * Starts one master, two replicas and three Sentinels in temporary folders.
@@ -31,7 +33,12 @@ async function startOwn(say) {
   const { server, version, flavour } = await findRedis({ log: say });
   say(`Starting 1 master, 2 replicas and 3 Sentinels (${flavour} ${version}) on free ports of 127.0.0.1 ...`);
   const password = randomBytes(12).toString('hex');
-  const cluster = await startCluster({ binary: server, password, downAfter: DOWN_AFTER_MS });
+  const cluster = await startCluster({
+    binary: server,
+    password,
+    downAfter: DOWN_AFTER_MS,
+    failoverTimeout: FAILOVER_TIMEOUT_MS
+  });
   await cluster.settled();
   // Inherited variables must not override the demo's own.
   const rest = Object.entries(process.env).filter(([name]) => !/^(ENABLE_)?JAMBONES_REDIS_/.test(name));

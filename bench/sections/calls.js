@@ -23,7 +23,7 @@ const IDLE = { id: 'nothing', label: 'the workload alone' };
 const SOCKET = { id: 'socket', label: 'raw socket' };
 const SLICES = 4;
 /** This is the most important table, so it gets more rounds than the others. */
-const EXTRA_ROUNDS = 4;
+const EXTRA_ROUNDS = 3;
 /** At the lowest rate, a round is extended to this many calls. */
 const MIN_CALLS = 60;
 
