@@ -1,17 +1,20 @@
 'use strict';
 
-// Time as Node.js has it. Tests of an application replace its functions, those of the modules too, with some that stand
-// still, and the connections must go on.
+// The real timers and clock. Tests of an application replace them with fakes, even in `node:timers`, and
+// connections must keep working.
 
 const { performance } = require('node:perf_hooks');
 const timers = require('node:timers');
 const { runInThisContext } = require('node:vm');
 
-/** The real `process`; modules that Jest loads get a copy. @type {NodeJS.Process} */
+/**
+ * Modules that Jest loads get a copy of `process`. This is the original.
+ * @type {NodeJS.Process}
+ */
 const realProcess = runInThisContext('process');
 
 /**
- * The package may have been loaded in such a test. Sinon's functions know what they replace.
+ * Returns the original of a function that Sinon had replaced before this package was loaded.
  * @template {object} Owner
  * @template {keyof Owner & string} Name
  * @param {Owner} owner

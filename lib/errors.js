@@ -32,7 +32,7 @@ class ReplyError extends RedisError {
     super(message.replace(QUOTED_ARGUMENTS, ''));
     const code = /^[A-Z][A-Z0-9_]*(?= |$)/.exec(message);
     if (code) this.code = code[0];
-    // Without arguments, so that passwords, tokens and SDPs do not get into logs.
+    // The arguments are left out, so that passwords, tokens and SDPs do not reach the logs.
     if (command) this.command = { name: command };
   }
 }
@@ -82,11 +82,15 @@ class ConnectionError extends RedisError {
   }
 }
 
-// If there is nothing to add, the whole text is that of Node.js: log filters and tests of apps compare it.
+// Messages that match these patterns are rewritten to the text of Node.js, because log filters and tests
+// compare it.
 const UNREACHABLE = /^(\S+): (connect \w+): [^()]+ \(os error \d+\)$/;
 const UNKNOWN_HOST = /^\S+: (getaddrinfo \w+ [^\s:]+): [^()]+$/;
 
-/** `syscall` as in errors of Node.js. @type {Record<string, string>} */
+/**
+ * The `syscall` that Node.js reports for each error code.
+ * @type {Record<string, string>}
+ */
 const SYSCALLS = {
   ECONNREFUSED: 'connect',
   ETIMEDOUT: 'connect',
@@ -97,12 +101,12 @@ const SYSCALLS = {
   EAI_AGAIN: 'getaddrinfo'
 };
 
-/** For calls on a closed client. */
+/** Creates the error for a call on a closed client. */
 const closedError = () => new RedisError('Connection is closed.', 'ERR_REDIS_CLOSED');
 
 /**
  * @param {ReplyError} error
- * @param {string} name of the command that it answers
+ * @param {string} name the name of the command that has failed
  */
 function withCommandName(error, name) {
   error.command = { name };
@@ -110,13 +114,13 @@ function withCommandName(error, name) {
 }
 
 /**
- * The message, with the code unless it is already in there.
+ * Returns the message, followed by the code unless the message contains it.
  * @param {{message?: string, code?: string}} error
  */
 const messageWithCode = ({ message = '', code }) =>
   code === undefined || message.includes(code) ? message : `${message} (${code})`;
 
-// One by one, because TypeScript 7 exports types of classes only in this form.
+// TypeScript 7 exports the type of a class only from an assignment of this form.
 exports.RedisError = RedisError;
 exports.ReplyError = ReplyError;
 exports.CommandError = CommandError;

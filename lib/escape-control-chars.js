@@ -1,8 +1,8 @@
 'use strict';
 
 /**
- * Control and format characters, characters without width, and all blanks except for the ordinary one. A
- * terminal interprets or hides them.
+ * Matches characters that a terminal interprets or hides: control, format and zero-width characters, and all
+ * whitespace except the space.
  */
 const INVISIBLE = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu;
 
@@ -18,8 +18,8 @@ const escapeCharacter = (character) =>
     .join('');
 
 /**
- * Text from outside, such as names, error replies or paths, as one line. Invisible characters are escaped as
- * in JSON.
+ * Makes untrusted text, such as names, error replies and paths, safe to print on one line. Invisible
+ * characters are escaped as in JSON.
  * @param {unknown} text
  * @returns {string}
  */

@@ -1,6 +1,6 @@
 'use strict';
 
-// Prometheus' text format, version 0.0.4: `require('@jambonz/redis-native/metrics')`.
+// Exports metrics in the Prometheus text format 0.0.4: `require('@jambonz/redis-native/metrics')`.
 
 const { openClients } = require('./metrics/registry');
 const { connected, statsOf } = require('./metrics/stats');
@@ -10,19 +10,29 @@ const { connected, statsOf } = require('./metrics/stats');
 /** @typedef {{suffix?: string, labels?: Labels, value: number}} Sample */
 /**
  * @typedef {{name: string, type: 'counter' | 'gauge' | 'histogram', help: string, of: (stats: Stats) =>
- * Sample[]}} Metric
+ *   Sample[]}} Metric
  */
 
 const contentType = 'text/plain; version=0.0.4; charset=utf-8';
 
-/** @param {number} value @returns {Sample[]} */
+/**
+ * @param {number} value
+ * @returns {Sample[]}
+ */
 const singleSample = (value) => [{ value }];
 
-/** @param {string} label @param {Record<string, number>} values @returns {Sample[]} */
+/**
+ * @param {string} label
+ * @param {Record<string, number>} values
+ * @returns {Sample[]}
+ */
 const samplesByLabel = (label, values) =>
   Object.entries(values).map(([name, value]) => ({ labels: { [label]: name }, value }));
 
-/** @param {Stats} stats @returns {Sample[]} */
+/**
+ * @param {Stats} stats
+ * @returns {Sample[]}
+ */
 function latencySamples({ latency }) {
   if (latency === null) return [];
   const { buckets, count, sum } = latency;
@@ -47,16 +57,24 @@ function latencySamples({ latency }) {
  */
 const metric = (name, type, help, of) => ({ name: `redis_native_${name}`, type, help, of });
 
-/** @param {string} name @param {string} help @param {(stats: Stats) => number} of */
+/**
+ * @param {string} name
+ * @param {string} help
+ * @param {(stats: Stats) => number} of
+ */
 const counter = (name, help, of) =>
   metric(`${name}_total`, 'counter', help, (stats) => singleSample(of(stats)));
 
-/** @param {string} name @param {string} help @param {(stats: Stats) => number} of */
+/**
+ * @param {string} name
+ * @param {string} help
+ * @param {(stats: Stats) => number} of
+ */
 const gauge = (name, help, of) => metric(name, 'gauge', help, (stats) => singleSample(of(stats)));
 
 /**
- * What may happen to many commands at once. These start at 0, because Prometheus sees no increase in a series that
- * begins with its first errors.
+ * These errors can hit many commands at once. Their counters start at 0, because Prometheus sees no increase
+ * in a series that begins with its first errors.
  */
 const PRESET_ERROR_COUNTS = Object.fromEntries(
   (
@@ -136,7 +154,11 @@ function labelText(labels) {
     .join(',');
 }
 
-/** @param {Metric} metric @param {Stats[]} all @returns {string[]} */
+/**
+ * @param {Metric} metric
+ * @param {Stats[]} all
+ * @returns {string[]}
+ */
 function linesOf({ name, type, help, of }, all) {
   const lines = all.flatMap((stats) => {
     const common = { client: stats.client, ...(stats.name && { name: stats.name }) };
@@ -148,13 +170,19 @@ function linesOf({ name, type, help, of }, all) {
   return lines.length === 0 ? [] : [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...lines];
 }
 
-/** @param {any[]} [clients] those of this thread that are not closed, if left out @returns {string} */
+/**
+ * @param {any[]} [clients] defaults to the open clients of this thread
+ * @returns {string}
+ */
 function metricsText(clients = openClients()) {
   const all = clients.map(({ core }) => statsOf(core));
   return `${METRICS.flatMap((metric) => linesOf(metric, all)).join('\n')}\n`;
 }
 
-/** @param {any} client @param {boolean} [on] */
+/**
+ * @param {any} client
+ * @param {boolean} [on]
+ */
 function measureLatency({ core }, on = true) {
   core.metrics.measureLatency(on, core.connection);
 }

@@ -3,7 +3,9 @@
 /** Options that must not appear in a log. */
 const SECRETS = ['password', 'sentinelPassword', 'tls', 'sentinelTLS', 'url'];
 
-/** Marks the `options` of a client. The symbol is global, so that other copies of the package recognize them. */
+/**
+ * Marks the `options` of a client. The symbol is global, so that other copies of the package recognize them.
+ */
 const HAS_HIDDEN_SECRETS = Symbol.for('@jambonz/redis-native/hidden-secrets');
 
 /**

@@ -2,5 +2,5 @@
 
 const path = require('node:path');
 
-/** The folder of the package: the parent folder of this file, also when it is bundled. */
+/** The package folder. It is the parent of this file's folder, in the bundle too. */
 exports.ROOT = path.join(__dirname, '..');

@@ -12,7 +12,11 @@ function setField(object, field, value) {
   else Object.defineProperty(object, field, dataDescriptor(value));
 }
 
-/** @param {unknown} value @returns {PropertyDescriptor} without a prototype, which may have a `get` of somebody else */
+/**
+ * @param {unknown} value
+ * @returns {PropertyDescriptor} a descriptor without a prototype, because `Object.prototype` may have been
+ *   given a `get`
+ */
 const dataDescriptor = (value) =>
   Object.assign(Object.create(null), { value, configurable: true, enumerable: true, writable: true });
 

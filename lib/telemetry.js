@@ -1,6 +1,7 @@
 'use strict';
 
-// OpenTelemetry, by its conventions for databases: `require('@jambonz/redis-native/telemetry')`.
+// Adds OpenTelemetry spans and metrics that follow its database conventions:
+// `require('@jambonz/redis-native/telemetry')`.
 
 const { channel } = require('node:diagnostics_channel');
 const { performance } = require('./clock');
@@ -14,7 +15,7 @@ const { version } = require('../package.json');
 const NAME = '@jambonz/redis-native';
 const failovers = channel('jambonz:redis-native:failover');
 
-/** Seconds, from the conventions for `db.client.operation.duration`. */
+/** The conventions recommend these bounds, in seconds, for `db.client.operation.duration`. */
 const DURATION_BOUNDS = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
 
 /** @returns {typeof import('@opentelemetry/api')} */
@@ -38,7 +39,10 @@ function errorAttributes(error) {
   return { 'error.type': type, ...(error.name === 'ReplyError' && { 'db.response.status_code': type }) };
 }
 
-/** @param {Record<string, any>} attributes @returns {string} the operation and where it went */
+/**
+ * @param {Record<string, any>} attributes
+ * @returns {string} the operation and its target
+ */
 function spanName(attributes) {
   const [address, port] = [attributes['server.address'], attributes['server.port']];
   const target = port ? `${address}:${port}` : address;
@@ -47,7 +51,7 @@ function spanName(attributes) {
 
 /** @typedef {Record<string, any>} Attributes */
 /**
- * Where dashboards of earlier versions expect the node.
+ * Puts the node's address into `server.*` and sets the system to `redis`, for the option `formerAttributes`.
  * @param {Attributes} attributes
  * @returns {Attributes}
  */
@@ -61,7 +65,10 @@ function withFormerAttributes(attributes) {
   return copy;
 }
 
-/** @typedef {(command: any) => () => void} Observer called when a command begins; returns what is called at its end */
+/**
+ * @typedef {(command: any) => () => void} Observer is called when a command starts, and returns a function to
+ *   call when it ends
+ */
 
 /**
  * @param {typeof import('@opentelemetry/api')} api
@@ -76,12 +83,12 @@ const spanObserver =
     const attributes = mapAttributes(first);
     const span = tracer.startSpan(spanName(attributes), { kind: SpanKind.CLIENT, attributes });
     return () => {
-      // The node was not known yet, or another one has taken its place.
+      // The node was unknown when the command started, or has changed since.
       if (command.attributes !== first) span.setAttributes(mapAttributes(command.attributes));
       if (command.error) {
         const failure = errorAttributes(command.error);
         span.setAttributes(failure);
-        // Without the server's message, which may quote arguments.
+        // The server's message is left out, because it may quote arguments.
         span.setStatus({ code: SpanStatusCode.ERROR, message: failure['error.type'] });
       }
       span.end();
@@ -104,14 +111,17 @@ function durationObserver(meter, mapAttributes) {
     return () => {
       const attributes = { ...mapAttributes(command.attributes) };
       if (command.error) Object.assign(attributes, errorAttributes(command.error));
-      // As in the conventions, without the batch size, because each size would create separate series.
+      // The conventions leave out the batch size, because each size would create a separate series.
       delete attributes['db.operation.batch.size'];
       histogram.record((performance.now() - start) / 1000, attributes);
     };
   };
 }
 
-/** @param {import('@opentelemetry/api').Meter} meter @returns {() => void} to stop it */
+/**
+ * @param {import('@opentelemetry/api').Meter} meter
+ * @returns {() => void} a function that stops the metrics
+ */
 function poolMetrics(meter) {
   const connections = meter.createObservableUpDownCounter('db.client.connection.count', {
     unit: '{connection}'
@@ -132,7 +142,11 @@ function poolMetrics(meter) {
   return () => meter.removeBatchObservableCallback(observe, [connections, pending]);
 }
 
-/** @param {import('@opentelemetry/api').Meter} meter @param {boolean} isCurrent @returns {() => void} to stop it */
+/**
+ * @param {import('@opentelemetry/api').Meter} meter
+ * @param {boolean} isCurrent
+ * @returns {() => void} a function that stops the metrics
+ */
 function failoverMetrics(meter, isCurrent) {
   const histogram = meter.createHistogram('jambonz.redis_native.failover.duration', {
     unit: 's',
@@ -152,7 +166,10 @@ function failoverMetrics(meter, isCurrent) {
   return () => failovers.unsubscribe(record);
 }
 
-/** @param {Observer[]} observers @returns {() => void} to stop it */
+/**
+ * @param {Observer[]} observers
+ * @returns {() => void} a function that unsubscribes
+ */
 function subscribe(observers) {
   /** @type {WeakMap<object, Array<() => void>>} */
   const open = new WeakMap();
@@ -174,9 +191,9 @@ function subscribe(observers) {
 }
 
 /**
- * @param {{tracerProvider?: any, meterProvider?: any, spans?: boolean, metrics?: boolean,
- *   formerAttributes?: boolean}} [options]
- * @returns {() => void} ends it
+ * @param {{tracerProvider?: any, meterProvider?: any, spans?: boolean, metrics?: boolean, formerAttributes?:
+ *   boolean}} [options]
+ * @returns {() => void} a function that removes the instrumentation
  */
 function instrument({
   tracerProvider,

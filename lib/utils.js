@@ -27,8 +27,7 @@ const makePatternForQueueScan = (accountSid, glob) => `queue:${accountSid}:${glo
 const makePatternForConferenceScan = (accountSid, glob) => `conf:${accountSid}:${glob || '*'}`;
 
 /**
- * Unlike RFC 7617, the user name is percent-encoded, as in `@jambonz/realtimedb-helpers`.
- *
+ * Percent-encodes the user name, as `@jambonz/realtimedb-helpers` does, although RFC 7617 does not.
  * @param {string} [username]
  * @param {string} [password]
  * @returns {{ Authorization?: string }}
@@ -41,7 +40,6 @@ function makeBasicAuthHeader(username, password) {
 
 /**
  * Copies the properties that can be stored in a hash.
- *
  * @param {Record<string, unknown>} obj
  * @returns {Record<string, any>}
  */
@@ -57,7 +55,10 @@ function filterNullsAndObjects(obj) {
 
 module.exports = {
   CALL_SET,
-  /** What BullMQ 5 takes from `ioredis/built/utils`, also when this package has that name. */
+  /**
+   * BullMQ 5 imports this from `ioredis/built/utils`, which is this file if the package is installed as
+   * `ioredis`.
+   */
   CONNECTION_CLOSED_ERROR_MSG: closedError().message,
   PURGE_CALLS_LOCK_KEY,
   filterNullsAndObjects,

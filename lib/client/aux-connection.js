@@ -10,33 +10,47 @@ const { handleNativeRequest } = require('./native-callbacks');
 const { WAITS } = require('../options');
 
 /**
- * A request with all that is needed to send it later, or elsewhere.
- * @typedef {{pending: import('../connection/pending').Pending, commands: import('../connection/encode').Argument[][],
- *   flags: number, timeout: number, since: number, database: number, timer?: NodeJS.Timeout}} Request
+ * A request holds everything that is needed to send it later, or on another connection.
+ * @typedef {{pending: import('../connection/pending').Pending, commands:
+ *   import('../connection/encode').Argument[][], flags: number, timeout: number, since: number, database:
+ *   number, timer?: NodeJS.Timeout}} Request
  */
 
-/** Errors of requests that have waited for a connection in vain. */
+/** A request fails with one of these codes when no connection could be made for it. */
 const CONNECT_FAILURES = new Set(['ERR_REDIS_AUTH', 'ERR_REDIS_MAX_RETRIES']);
 
 /**
- * A connection beside the client's own one. It finds its node and follows a failover by itself. It is a convenience:
- * if it cannot connect while the own connection works, that one gets its requests.
+ * An additional connection of a client, used while a blocking command occupies the main one. It finds its
+ * node and follows a failover by itself. If it cannot connect while the main connection works, its requests
+ * fall back to the main connection.
  */
 class AuxConnection extends Connection {
-  /** @param {import('./core').Core} core @param {number} database */
+  /**
+   * @param {import('./core').Core} core
+   * @param {number} database
+   */
   constructor(core, database) {
-    // Inherited, because secret options are not enumerable. The sink has applied `enableOfflineQueue`.
+    // The options are inherited, because a copy would lack the secrets. The sink has already applied
+    // `enableOfflineQueue`.
     const options = Object.assign(Object.create(core.options), { enableOfflineQueue: true, db: database });
-    // Only the own connection has the client's own name: Bull and BullMQ count workers by it in CLIENT LIST.
+    // Only the main connection has the configured name, because Bull and BullMQ count workers by it in CLIENT
+    // LIST.
     if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
     super(options, (notice) => this.onAuxNotice(notice), core.onUnhandled, core.metrics);
     this.core = core;
     this.database = database;
-    /** It was given a SELECT, and has had the client's database since. */
+    /** After a SELECT on this connection, it uses the client's current database instead of `database`. */
     this.hasSelected = false;
     /**
-     * Where requests go. `new`: they are kept until it has connected; `open`, `closed`: to the native half; `failing`:
-     * they are kept until the native half has returned earlier ones; `failed`: to the own connection.
+     * The state decides where requests go.
+     *
+     * `new`: they are held in JavaScript until the connection is ready.
+     *
+     * `open`, `closed`: they go to the addon.
+     *
+     * `failing`: they are held until the addon has returned the earlier ones.
+     *
+     * `failed`: they go to the main connection.
      * @type {'new' | 'open' | 'closed' | 'failing' | 'failed'}
      */
     this.state = 'new';
@@ -45,13 +59,19 @@ class AuxConnection extends Connection {
     /** @type {Request[]} */
     this.returned = [];
     this.now = 0;
-    /** Failed attempts in a row while the own connection worked. */
+    /** Counts consecutive failed connection attempts while the main connection was working. */
     this.failures = 0;
-    /** The node it was last connected to. */
+    /** The address of the node that this connection last connected to. */
     this.node = '';
-    /** The blocking command that has it for itself. @type {Promise<any> | undefined} */
+    /**
+     * The reply to the blocking command for which this connection is reserved.
+     * @type {Promise<any> | undefined}
+     */
     this.blockingReply = undefined;
-    /** Closes it when it has been idle for long. @type {NodeJS.Timeout | undefined} */
+    /**
+     * Closes the connection after its idle timeout.
+     * @type {NodeJS.Timeout | undefined}
+     */
     this.timer = undefined;
   }
 
@@ -61,17 +81,23 @@ class AuxConnection extends Connection {
     return this.pending.size + this.held.size + this.returned.length > 0;
   }
 
-  /** @override @type {Connection['request']} */
+  /**
+   * @override
+   * @type {Connection['request']}
+   */
   request(name, args, flags, timeout) {
     return this.requestGroup(name, [args], flags, timeout);
   }
 
-  /** @override @type {Connection['submit']} */
+  /**
+   * @override
+   * @type {Connection['submit']}
+   */
   submit(pending, commands, flags, timeout) {
     const { core, state } = this;
     const { database } = this.hasSelected ? core : this;
     if (flags & SELECT) this.hasSelected = true;
-    // Once for each batch, because reading the clock takes time, too.
+    // The clock is read only once for each batch, to save time.
     if (this.batch.size === 0) this.now = performance.now();
     /** @type {Request} */
     const request = { pending, commands, flags, timeout, database, since: this.now };
@@ -83,7 +109,7 @@ class AuxConnection extends Connection {
     request.timer = setTimeout(() => this.expire(request), Math.min(limit, MAX_TIMER_MS)).unref();
   }
 
-  /** @param {Request} request was kept until its deadline */
+  /** @param {Request} request a held request that has reached its deadline */
   expire(request) {
     if (this.blockingReply && this.core.isConnected) return this.fallBackToMain();
     this.held.delete(request);
@@ -91,14 +117,16 @@ class AuxConnection extends Connection {
     this.fail(request.pending, commandError(FAILURES.DEADLINE, cause, request.pending.name));
   }
 
-  /** @returns {Request[]} those that are with no native half, in order, with the time that remains */
+  /**
+   * @returns {Request[]} the requests that are not in the addon, in order and with their remaining timeouts
+   */
   takeRequests() {
     const requests = [...this.returned.splice(0), ...this.held];
     const now = performance.now();
     this.held.clear();
     for (const request of requests) {
       clearTimeout(request.timer);
-      // The server counts the time of a blocking command from its arrival.
+      // The server starts the timeout of a blocking command when the command arrives.
       if (request.flags & BLOCKING && this.core.isConnected) continue;
       request.timeout = Math.max(1, Math.ceil(request.timeout - (now - request.since)));
       request.since = now;
@@ -106,13 +134,19 @@ class AuxConnection extends Connection {
     return requests;
   }
 
-  /** From now on the native half gets the requests. @param {'open' | 'closed'} state */
+  /**
+   * Passes the held requests, and all later ones, to the addon.
+   * @param {'open' | 'closed'} state
+   */
   submitHeld(state) {
     this.state = state;
     for (const one of this.takeRequests()) super.submit(one.pending, one.commands, one.flags, one.timeout);
   }
 
-  /** Passes the kept requests to the own connection, each in the database that it was called for. */
+  /**
+   * Passes the held requests to the main connection, each in the database that was selected when it was
+   * issued.
+   */
   moveRequestsToMain() {
     const { connection, database: current } = this.core;
     let selected = current;
@@ -130,7 +164,10 @@ class AuxConnection extends Connection {
     select(current);
   }
 
-  /** Ends the native half, unless that has connected meanwhile or must repeat writes at the next master. */
+  /**
+   * Closes this connection, so that its requests move to the main one. It stays open if it has connected in
+   * the meantime, or has writes to replay after a failover.
+   */
   fallBackToMain() {
     const isStuck = this.state === 'open' && !this.native.health().node && !this.native.remembersWrites();
     if (this.state !== 'new' && !isStuck) return;
@@ -139,7 +176,11 @@ class AuxConnection extends Connection {
     super.close();
   }
 
-  /** @override @param {any} pending @param {any} error */
+  /**
+   * @override
+   * @param {any} pending
+   * @param {any} error
+   */
   fail(pending, error) {
     const { request } = pending;
     const isConnectFailure = CONNECT_FAILURES.has(error.code);
@@ -172,7 +213,7 @@ class AuxConnection extends Connection {
       this.node = core.node;
       this.moveRequestsToMain();
     } else if (kind === 'error') this.attemptFailed(notice);
-    // The own connection reports all other warnings.
+    // The main connection reports all other warnings.
     else if (kind === 'warning' && notice.code === 'REDIS_READING_PAUSED')
       core.warn(notice.code, notice.message);
     if ((kind === 'error' || kind === 'disconnected') && core.auxPool.idle.includes(this))
@@ -183,11 +224,12 @@ class AuxConnection extends Connection {
   attemptFailed({ code, message }) {
     const { core, state } = this;
     this.failures = core.isConnected ? this.failures + 1 : 0;
-    // When a server stops or starts, one connection notices it before the other.
+    // When a server stops or starts, one connection notices it first. An established connection therefore
+    // tolerates one failure, unless that is a timeout.
     const toleratedFailures = state === 'new' || code === 'ETIMEDOUT' ? 0 : 1;
     if (state === 'closed' || this.failures <= toleratedFailures) return;
     core.auxPool.warn(message);
-    // Ordinary commands that are kept take whichever connection is first to be free.
+    // Held non-blocking commands go to whichever connection is available first.
     if (state !== 'new' || this.blockingReply) this.fallBackToMain();
   }
 }

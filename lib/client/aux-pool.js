@@ -6,10 +6,10 @@ const { AUX_IDLE_TIMEOUT_MS } = require('../connection/durations');
 const { ReplyError } = require('../errors');
 const { AuxConnection } = require('./aux-connection');
 
-/** Idle connections that are kept. A worker that calls a blocking command in a loop needs one. */
+/** The pool keeps this many idle connections. A worker that calls a blocking command in a loop needs one. */
 const MAX_IDLE_CONNECTIONS = 4;
 
-/** The connections of a client beside its own one. Each is used for one thing at a time. */
+/** The auxiliary connections of a client. Each has one user at a time. */
 class AuxPool {
   /** @param {import('./core').Core} core */
   constructor(core) {
@@ -18,14 +18,15 @@ class AuxPool {
     this.all = new Set();
     /** @type {AuxConnection[]} */
     this.idle = [];
-    /** Since one has last connected. */
+    /** A failure was reported, and no auxiliary connection has connected since. */
     this.hasWarned = false;
   }
 
   /**
    * @param {number} database
-   * @param {Promise<unknown>} [after] what its commands must not overtake
-   * @returns {AuxConnection} used only by the caller, until `release` or `discard`
+   * @param {Promise<unknown>} [after] the connection opens only after this promise has resolved, so that its
+   *   commands do not overtake earlier ones
+   * @returns {AuxConnection} a connection that is reserved for the caller until `release` or `discard`
    */
   acquire(database, after) {
     const mayReuse = after === undefined && database === this.core.database;
@@ -43,10 +44,11 @@ class AuxPool {
   }
 
   /**
-   * Runs a command on a connection of its own, behind everything that the client was called for before.
+   * Runs a command on a dedicated connection, after all earlier commands of the client have their replies.
    * @template T
    * @param {(aux: AuxConnection) => Promise<T>} send
-   * @param {{limit?: number, database?: number}} [options] `limit`: milliseconds that the application has set
+   * @param {{limit?: number, database?: number}} [options] `limit` is a timeout of the application, in
+   *   milliseconds
    * @returns {Promise<T>}
    */
   async run(send, { limit, database = this.core.database } = {}) {
@@ -61,7 +63,8 @@ class AuxPool {
       this.release(aux);
       return reply;
     } catch (/** @type {any} */ error) {
-      // Without a reply, the command may still block on the server, and would take an element that nobody gets.
+      // Without a reply, the command may still be blocking on the server, where it would pop an element that
+      // no caller receives.
       if (aux.state === 'failed' && error.code === 'ERR_REDIS_DEADLINE') connection.native.reconnect();
       if (error instanceof ReplyError) this.release(aux);
       else this.discard(aux);
@@ -69,20 +72,20 @@ class AuxPool {
     }
   }
 
-  /** @param {AuxConnection} aux has no unanswered commands */
+  /** @param {AuxConnection} aux a connection without pending commands */
   release(aux) {
     aux.blockingReply = undefined;
     const isUsable = ['new', 'open'].includes(aux.state) && aux.failures === 0 && !this.core.isClosing;
     const hasCurrentDatabase = !aux.hasSelected && aux.database === this.core.database;
     if (!isUsable || !hasCurrentDatabase || this.idle.length >= MAX_IDLE_CONNECTIONS)
       return this.discard(aux);
-    // An idle one does not keep the process alive.
+    // An idle connection does not keep the process alive.
     aux.release();
     aux.timer = setTimeout(() => this.discard(aux), AUX_IDLE_TIMEOUT_MS).unref();
     this.idle.push(aux);
   }
 
-  /** @param {AuxConnection} aux is closed, whatever it is doing */
+  /** @param {AuxConnection} aux the connection to close, even if it has pending commands */
   discard(aux) {
     clearTimeout(aux.timer);
     this.idle = this.idle.filter((one) => one !== aux);
@@ -90,12 +93,15 @@ class AuxPool {
     aux.close();
   }
 
-  /** Idle connections have the previous database or login. */
+  /** Closes the idle connections, which have the previous database or credentials. */
   discardIdle() {
     for (const aux of this.idle) this.discard(aux);
   }
 
-  /** The own connection is down, too: requests wait in the native half, with its deadlines and limits. */
+  /**
+   * Passes held requests to the addon when the main connection is down, too. The addon's deadlines and queue
+   * limits then apply to them.
+   */
   queueInAddon() {
     for (const aux of this.all) if (aux.state === 'new') aux.submitHeld('open');
   }
@@ -105,7 +111,7 @@ class AuxPool {
     this.hasWarned = false;
   }
 
-  /** @param {string} cause why one cannot connect */
+  /** @param {string} cause the reason why an auxiliary connection cannot connect */
   warn(cause) {
     if (this.hasWarned) return;
     this.hasWarned = true;
@@ -113,19 +119,19 @@ class AuxPool {
     this.core.warn('REDIS_NO_SECOND_CONNECTION', message);
   }
 
-  /** @returns {Promise<unknown>[]} settle when all requests are answered */
+  /** @returns {Promise<unknown>[]} promises that settle when the pending requests have their replies */
   pendingReplies() {
     return [...this.all].flatMap(
       (aux) => aux.blockingReply ?? (aux.hasPendingRequests ? aux.waitForPending(this.core.deadline) : [])
     );
   }
 
-  /** The client has ended: rejects unanswered commands. */
+  /** Closes all connections and rejects their pending commands. */
   close() {
     for (const aux of this.all) this.discard(aux);
   }
 
-  /** The client is closing: lets commands finish that were sent, unless they block. */
+  /** Closes each connection after its pending replies. Blocking commands are rejected at once. */
   finish() {
     for (const aux of this.all) {
       if (aux.blockingReply) aux.close();

@@ -11,13 +11,17 @@ const { flushAtExit, forgetAtExit } = require('../connection/exit');
 /** @typedef {import('./handle').ClientHandle} ClientHandle */
 /** @typedef {import('../connection/connection').Connection} Connection */
 
-/** Where commands have their timeout in seconds, unless it is the last argument. @type {Record<string, number>} */
+/**
+ * The position of the timeout, for commands that do not have it as their last argument.
+ * @type {Record<string, number>}
+ */
 const TIMEOUT_POSITION = { blmpop: 1, bzmpop: 1, blmovem: 5, bzmove: 4 };
 
 /**
  * @param {string} name
- * @param {Argument[]} args with the name first
- * @returns {number | undefined} milliseconds, 0 without a limit; undefined if it does not block
+ * @param {Argument[]} args the command name, followed by its arguments
+ * @returns {number | undefined} the timeout in milliseconds, 0 for no limit, or undefined if the command does
+ *   not block
  */
 function blockingTimeoutOf(name, args) {
   if (!name.startsWith('xread')) return Number(String(args.at(TIMEOUT_POSITION[name] ?? -1))) * 1000;
@@ -26,8 +30,8 @@ function blockingTimeoutOf(name, args) {
 }
 
 /**
- * The deadline of a blocking command: its own timeout, plus the time that any command has.
- * `blockingTimeout` is the application's limit, as in ioredis.
+ * Returns the deadline of a blocking command, which is its own timeout plus the usual deadline. As in
+ * ioredis, the option `blockingTimeout` sets a shorter limit.
  * @param {Core} core
  * @param {ClientHandle} handle
  * @param {number} timeout
@@ -35,24 +39,25 @@ function blockingTimeoutOf(name, args) {
  */
 function blockingDeadline(core, handle, timeout, limits = core.options) {
   const { blockingTimeout = 0, blockingTimeoutGrace = DEFAULT_BLOCKING_GRACE_MS } = limits;
-  // Not a valid timeout: the server rejects it at once.
+  // The server rejects an invalid timeout at once.
   if (Number.isNaN(timeout) || timeout < 0) return handle.deadline;
   if (timeout === 0) return blockingTimeout > 0 ? blockingTimeout : FOR_EVER;
-  // Without a connection, there is no server that would end the command after its own timeout.
+  // Without a connection, no server ends the command when its timeout expires.
   if (blockingTimeout > 0 && core.status !== 'ready') return blockingTimeout;
   const grace = blockingTimeout > 0 ? blockingTimeoutGrace : handle.deadline;
   return Math.min(Math.ceil(timeout) + grace, FOR_EVER);
 }
 
 /**
- * Takes ordinary commands while the client's own connection waits in a blocking one. The first of them opens another
- * connection. They return when both have answered everything, so that the order of the calls is kept; or when the own
- * one is free before the other has connected.
+ * The sink while a blocking command occupies the main connection. The first other command opens an auxiliary
+ * connection. Commands return to the main connection when neither has pending replies, which preserves their
+ * order. They also return if the main connection is free before the auxiliary one has connected.
  */
 class BlockingRedirect {
   /**
    * @param {Core} core
-   * @param {Promise<unknown> | undefined} earlier settles when commands before the blocking one are answered
+   * @param {Promise<unknown> | undefined} earlier settles when the commands before the blocking one have
+   *   their replies
    */
   constructor(core, earlier) {
     this.core = core;
@@ -72,7 +77,7 @@ class BlockingRedirect {
     return this.connection().requestGroup(name, commands, flags, timeout);
   }
 
-  /** @returns {Connection} that for the next ordinary command */
+  /** @returns {Connection} the connection for the next non-blocking command */
   connection() {
     if (this.tryEnd()) return this.core.connection;
     if (this.aux === undefined) {
@@ -82,13 +87,13 @@ class BlockingRedirect {
     return this.aux;
   }
 
-  /** The blocking command is answered. */
+  /** Records that the blocking command has ended. */
   unblock() {
     this.isBlocked = false;
     this.tryEnd();
   }
 
-  /** @returns {boolean} whether ordinary commands use the client's own connection again */
+  /** @returns {boolean} whether non-blocking commands use the main connection again */
   tryEnd() {
     const { core, aux } = this;
     if (this.isBlocked) return false;
@@ -105,8 +110,8 @@ class BlockingRedirect {
   }
 
   /**
-   * During a failover, both connections may have to repeat writes at the next master. If commands had changed from
-   * one to the other meanwhile, older values could come last.
+   * After a failover, both connections may replay writes on the new master. If commands had switched
+   * connections in between, an older value could be written last.
    * @param {import('./aux-connection').AuxConnection} aux
    */
   canReturnToMain(aux) {
@@ -118,7 +123,7 @@ class BlockingRedirect {
 }
 
 /**
- * Sends a command that blocks on the client's own connection, and all others on another one meanwhile.
+ * Sends a blocking command on the main connection, and redirects other commands until it has ended.
  * @template T
  * @param {Core} core
  * @param {() => Promise<T>} send
@@ -130,14 +135,14 @@ function sendBlocking(core, send) {
     ? connection.waitForPending(FOR_EVER).catch(() => undefined)
     : undefined;
   const reply = send();
-  // Not at the end of this turn: what others add to a stream meanwhile would be missed.
+  // The command is sent at once, because XREAD would miss entries that are added before the end of the tick.
   connection.batch.flush();
   const redirect = new BlockingRedirect(core, earlier);
   core.beginRedirect(redirect);
   reply.then(
     () => redirect.unblock(),
     (error) => {
-      // Given up: the server would still execute it, and take an element that nobody gets.
+      // The server is still running the expired command, and would pop an element that no caller receives.
       if (error.code === 'ERR_REDIS_DEADLINE') connection.native.reconnect();
       redirect.unblock();
     }
@@ -146,7 +151,8 @@ function sendBlocking(core, send) {
 }
 
 /**
- * Whether the own connection can take a command that blocks: not if its state matters to the commands that come next.
+ * Returns whether a blocking command may use the main connection. It may not if later commands depend on the
+ * state of that connection.
  * @param {Core} core
  */
 function canBlockMain(core) {
@@ -155,7 +161,10 @@ function canBlockMain(core) {
   return core.redirect === undefined && !hasConnectionState && !core.connection.native.remembersWrites();
 }
 
-/** Runs a blocking command so that no other command waits behind it. @type {import('./routes').Handler} */
+/**
+ * Runs a blocking command so that no other command has to wait for it.
+ * @type {import('./routes').Handler}
+ */
 function runBlocking(core, handle, name, args, flags) {
   const timeout = blockingTimeoutOf(name, args);
   if (timeout === undefined) return core.sink.request(name, args, flags, handle.deadline);
@@ -164,8 +173,9 @@ function runBlocking(core, handle, name, args, flags) {
   const blockingFlags = flags | BLOCKING | TAKING | (isBounded ? STRICT : 0);
   const send = (/** @type {Connection} */ connection) =>
     connection.request(name, args, blockingFlags, deadline);
-  // With `blockingTimeout`, the connection is closed when the time is up, so it must not be the main one. An idle
-  // auxiliary connection is preferred if it is connected, because other commands can then stay where they are.
+  // With `blockingTimeout`, the connection is closed when the time is up, so it must not be the main one. An
+  // idle auxiliary connection is preferred if it is connected, because other commands can then stay where
+  // they are.
   const hasIdleAux = () => Boolean(core.auxPool.idle.at(-1)?.node);
   if (!isBounded && canBlockMain(core) && !hasIdleAux())
     return core.reportUnhandled(sendBlocking(core, () => send(core.connection)));
@@ -176,7 +186,7 @@ function runBlocking(core, handle, name, args, flags) {
   return core.reportUnhandled(reply);
 }
 
-// One by one, because TypeScript 7 exports types of classes only in this form.
+// TypeScript 7 exports the type of a class only from an assignment of this form.
 exports.BlockingRedirect = BlockingRedirect;
 exports.blockingDeadline = blockingDeadline;
 exports.canBlockMain = canBlockMain;

@@ -1,11 +1,11 @@
 'use strict';
 
-// What an application adds to calls: Node.js callbacks, and transformers of arguments and replies.
+// Node.js callbacks, and the argument and reply transformers of ioredis.
 
 const { nextTick } = require('../clock');
 
 /**
- * Also passes the result of a promise to a Node.js callback. An exception in the callback is an uncaught
+ * Passes the result of a promise to a Node.js callback. An exception from the callback becomes an uncaught
  * exception.
  * @template T
  * @param {Promise<T>} promise
@@ -22,8 +22,8 @@ function nodeify(promise, callback) {
 }
 
 /**
- * Called directly: as in ioredis, the callback runs before code that awaits the promise. Its exception must
- * not affect the caller.
+ * Calls the callback synchronously, so that it runs before code that awaits the promise, as in ioredis. An
+ * exception is rethrown in the next tick.
  * @param {(error: any, value?: any) => void} callback
  * @param {unknown} error
  * @param {unknown} [value]
@@ -47,13 +47,19 @@ function takeCallback(given) {
   return typeof given[given.length - 1] === 'function' ? given.pop() : undefined;
 }
 
-/** Those of `Command.setArgumentTransformer`, for all clients of the process. @type {Map<string, (args: any[]) => any[]>} */
+/**
+ * The transformers from `Command.setArgumentTransformer` apply to all clients of the process.
+ * @type {Map<string, (args: any[]) => any[]>}
+ */
 const argumentTransformers = new Map();
-/** Those of `Command.setReplyTransformer`. @type {Map<string, (reply: any) => any>} */
+/**
+ * The transformers from `Command.setReplyTransformer` apply to all clients of the process.
+ * @type {Map<string, (reply: any) => any>}
+ */
 const replyTransformers = new Map();
 
 /**
- * @param {string} name of a command
+ * @param {string} name the command name
  * @param {(args: any[]) => any[]} transform receives the flat list of arguments and returns those to send
  */
 function setArgumentTransformer(name, transform) {
@@ -61,7 +67,7 @@ function setArgumentTransformer(name, transform) {
 }
 
 /**
- * @param {string} name of a command
+ * @param {string} name the command name
  * @param {(reply: any) => any} transform receives the server's reply and returns the value for the caller
  */
 function setReplyTransformer(name, transform) {
@@ -74,17 +80,20 @@ function setReplyTransformer(name, transform) {
  */
 function transformArguments(name, given) {
   const transform = argumentTransformers.size > 0 ? argumentTransformers.get(name) : undefined;
-  // As one list, so that lists in it are not flattened again.
+  // The result is wrapped in one array, so that arrays inside it are not flattened again.
   return transform === undefined ? given : [transform(given.flat())];
 }
 
-/** @param {string} name @returns {((reply: any) => any) | undefined} */
+/**
+ * @param {string} name
+ * @returns {((reply: any) => any) | undefined}
+ */
 const replyTransformer = (name) => (replyTransformers.size > 0 ? replyTransformers.get(name) : undefined);
 
 /**
  * @param {import('./pipeline').QueuedCommand[]} queue
  * @param {import('./pipeline').Result[]} results
- * @param {number} first position of the command that the first outcome belongs to
+ * @param {number} first the position of the command that the first result belongs to
  */
 function invokeCallbacks(queue, results, first) {
   for (let i = 0; i < results.length; i++) {

@@ -28,7 +28,7 @@ class Command {
     nodeify(this.promise, callback);
   }
 
-  /** @returns {any[]} the keys among its arguments, with their prefix */
+  /** @returns {any[]} the keys among the arguments, with the key prefix */
   getKeys() {
     const args = commandArguments(this.name, [this.args], this.keyPrefix);
     return keyPositions(this.name, args).map((at) => args[at]);

@@ -1,6 +1,7 @@
 'use strict';
 
-// SELECT, AUTH and CLIENT TRACKING change the state of a connection, and the client keeps it over the next one.
+// SELECT, AUTH and CLIENT TRACKING change the state of a connection. The client restores that state after a
+// reconnect.
 
 const { BYTES, FOR_EVER, IDEMPOTENT, SELECT } = require('../commands/delivery');
 const { RedisError } = require('../errors');
@@ -10,12 +11,11 @@ const { openClients } = require('../metrics/registry');
 /** @typedef {import('./routes').Handler} Handler */
 /** @typedef {import('../connection/encode').Argument} Argument */
 
-/** Why CLIENT REPLY is refused. */
 const CLIENT_REPLY_ADVICE = 'every command here is answered';
 
 /**
- * Sends a command that changes the state of the connection where ordinary commands go, and also behind the blocking
- * one on the own connection.
+ * Sends a command that changes the state of the connection. During a blocking command, it goes to both the
+ * main and the auxiliary connection.
  * @param {Core} core
  * @param {string} name
  * @param {Argument[]} args
@@ -25,13 +25,14 @@ const CLIENT_REPLY_ADVICE = 'every command here is answered';
 function sendStateChange(core, name, args, flags, deadline) {
   const { connection, redirect } = core;
   if (redirect === undefined) return connection.request(name, args, flags, deadline);
-  // As late as the blocking command is answered.
+  // The reply arrives only after that of the blocking command, so there is no deadline.
   connection.request(name, args, flags, FOR_EVER).catch(() => undefined);
   return redirect.connection().request(name, args, flags, deadline);
 }
 
 /**
- * The native half repeats SELECT on each new connection. Further connections use the database at once.
+ * Runs SELECT. The addon repeats it after each reconnect, and new auxiliary connections use the database at
+ * once.
  * @type {Handler}
  */
 async function selectDatabase(core, { deadline }, _, args, flags) {
@@ -44,15 +45,15 @@ async function selectDatabase(core, { deadline }, _, args, flags) {
     if (chosen !== before) core.emit('select', chosen);
     return reply;
   } catch (error) {
-    // Unless another database was selected meanwhile.
+    // A later SELECT takes precedence.
     if (core.database === chosen) core.setDatabase(before);
     throw error;
   }
 }
 
 /**
- * For tokens that expire while the connection is open. Later connections log in with the credentials that the server
- * has accepted.
+ * Runs AUTH, for example with a renewed token. If the server accepts the credentials, later connections use
+ * them.
  * @type {Handler}
  */
 async function authenticate(core, { deadline }, _, args, flags) {
@@ -68,14 +69,17 @@ async function authenticate(core, { deadline }, _, args, flags) {
 const asText = (arg) => (typeof arg === 'string' ? arg : Buffer.from(arg).toString());
 
 /**
- * CLIENT TRACKING ON of a client.
+ * The CLIENT TRACKING ON command of a client.
  * @typedef {object} Tracking
  * @property {Argument[]} args
- * @property {number} at position of the number after REDIRECT; 0 without it
- * @property {Core | undefined} listener the client of this process with that number
+ * @property {number} at the position of the client ID after REDIRECT, or 0 without REDIRECT
+ * @property {Core | undefined} listener the client in this process that has that ID
  */
 
-/** Clients whose reads are tracked. @type {Set<Core>} */
+/**
+ * The clients that have tracking turned on.
+ * @type {Set<Core>}
+ */
 const tracked = new Set();
 
 /** @type {Handler} */
@@ -92,7 +96,11 @@ function runClientCommand(core, { deadline }, _, args, flags) {
   return sendStateChange(core, 'client', args, flags, deadline);
 }
 
-/** A connection is new: the server has forgotten who tracks on it, or listens there. @param {Core} core */
+/**
+ * Turns tracking on again after a reconnect, for this client and for those that redirect their invalidations
+ * to it.
+ * @param {Core} core
+ */
 function restoreTracking(core) {
   for (const tracker of tracked) {
     if (tracker.isClosing) tracked.delete(tracker);
@@ -106,10 +114,16 @@ function restoreTracking(core) {
   }
 }
 
-/** @param {string} id @returns {Core | undefined} the client of this process with that number */
+/**
+ * @param {string} id
+ * @returns {Core | undefined} the client in this process that has this ID
+ */
 const findByClientId = (id) => openClients().find(({ core }) => clientIdOf(core) === id)?.core;
 
-/** @param {Core} core @returns {string | undefined} what CLIENT ID says there */
+/**
+ * @param {Core} core
+ * @returns {string | undefined} the CLIENT ID of the main connection
+ */
 const clientIdOf = ({ connection }) => connection.native.identity()?.[1];
 
 /**

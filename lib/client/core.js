@@ -29,14 +29,16 @@ const { Watches } = require('./watches');
 /** @typedef {import('./connection-state').Tracking} Tracking */
 /** @typedef {import('../types').Notice} Notice */
 
-/** Before Node.js 24, a store that a listener sets with `AsyncLocalStorage.enterWith` stays on the resource. */
+/**
+ * Before Node.js 24, a store that a listener sets with `AsyncLocalStorage.enterWith` stays on the resource.
+ */
 const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
 
 /**
  * The state of a client, which all handles from `withOptions()` share.
  *
- * A client has one main connection, and opens auxiliary connections while a blocking command occupies it. Commands
- * go to `sink`, which is the main connection unless the state requires something else.
+ * A client has one main connection, and opens auxiliary connections while a blocking command occupies it.
+ * Commands go to `sink`, which is the main connection unless the state requires something else.
  *
  * Other modules read the state through getters and change it through methods. Each method that affects where
  * commands go updates the sink, so sending a command checks no state.
@@ -65,7 +67,10 @@ class Core {
   #transaction;
   /** @type {Tracking | undefined} */
   #tracking;
-  /** The async context in which the client was opened. Listeners run in it. @type {AsyncResource | undefined} */
+  /**
+   * The async context in which the client was opened. Listeners run in it.
+   * @type {AsyncResource | undefined}
+   */
   #context;
 
   /**
@@ -73,19 +78,34 @@ class Core {
    * @param {import('../types').Options} options
    */
   constructor(client, options) {
-    /** The object that emits the events. @readonly */
+    /**
+     * The object that emits the events.
+     * @readonly
+     */
     this.client = client;
     /** @readonly */
     this.options = options;
-    /** The default deadline of a command, in milliseconds. @readonly */
+    /**
+     * The default deadline of a command, in milliseconds.
+     * @readonly
+     */
     this.deadline = options.commandDeadline ?? WAITS.refused;
-    /** The client speaks RESP3 and converts replies to their RESP2 shapes. @readonly */
+    /**
+     * The client speaks RESP3 and converts replies to their RESP2 shapes.
+     * @readonly
+     */
     this.hasLegacyShapes = needsLegacyShapes(options);
-    /** Receives the errors of rejected promises that the application does not handle. @readonly */
+    /**
+     * Receives the errors of rejected promises that the application does not handle.
+     * @readonly
+     */
     this.onUnhandled = (/** @type {any} */ error) => this.emitError(error);
     /** @readonly */
     this.metrics = new ClientMetrics(this);
-    /** Identifies the client in metrics. @readonly */
+    /**
+     * Identifies the client in metrics.
+     * @readonly
+     */
     this.number = register(client);
     /** @readonly */
     this.subscriber = new Subscriber(this, () => this.#updateSink());
@@ -134,7 +154,10 @@ class Core {
     return this.#database;
   }
 
-  /** The address of the node that the main connection last connected to. It is empty before the first connection. */
+  /**
+   * The address of the node that the main connection last connected to. It is empty before the first
+   * connection.
+   */
   get node() {
     return this.#node;
   }
@@ -164,7 +187,9 @@ class Core {
     return this.#skipRetryDelay;
   }
 
-  /** An auxiliary connection has taken commands, so WAIT on the main connection may not cover the last write. */
+  /**
+   * An auxiliary connection has taken commands, so WAIT on the main connection may not cover the last write.
+   */
   get lastWriteMayBeOnAux() {
     return this.#lastWriteMayBeOnAux;
   }
@@ -193,13 +218,19 @@ class Core {
     return this.#tracking;
   }
 
-  /** Changes the status without emitting an event. @param {string} status */
+  /**
+   * Changes the status without emitting an event.
+   * @param {string} status
+   */
   setStatus(status) {
     this.client.status = status;
     this.#updateSink();
   }
 
-  /** Sets the database for connections that are opened from now on. @param {number} database */
+  /**
+   * Sets the database for connections that are opened from now on.
+   * @param {number} database
+   */
   setDatabase(database) {
     if (database === this.#database) return;
     this.#database = database;
@@ -232,7 +263,8 @@ class Core {
 
   /** Starts to connect. */
   open() {
-    // As in ioredis, a lazy client uses the options that it has now, which may have changed since its creation.
+    // As in ioredis, a lazy client uses the options that it has now, which may have changed since its
+    // creation.
     if (this.options.lazyConnect && this.status === 'wait') {
       this.#database = this.options.db;
       this.#connection = this.#createConnection();
@@ -303,7 +335,10 @@ class Core {
     return reportUnhandled(promise, this.onUnhandled);
   }
 
-  /** Emits `error`. Without a listener that would end the process, so the error is printed instead. @param {any} thrown */
+  /**
+   * Emits `error`. Without a listener that would end the process, so the error is printed instead.
+   * @param {any} thrown
+   */
   emitError(thrown) {
     const error = thrown instanceof Error ? thrown : new ConnectionError(thrown.message, thrown.code);
     if (this.client.listenerCount('error') > 0) this.emit('error', error);
@@ -311,8 +346,8 @@ class Core {
   }
 
   /**
-   * Calls listeners in the async context in which the client was opened. An exception from a listener is rethrown in
-   * the next tick, so that the other replies of the batch are still delivered.
+   * Calls listeners in the async context in which the client was opened. An exception from a listener is
+   * rethrown in the next tick, so that the other replies of the batch are still delivered.
    * @param {string} event
    * @param {...any} details
    */
@@ -331,7 +366,10 @@ class Core {
     scope.runInAsyncScope(call);
   }
 
-  /** @param {import('../..').WarningCode} code @param {string} message */
+  /**
+   * @param {import('../..').WarningCode} code
+   * @param {string} message
+   */
   warn(code, message) {
     this.emit('warning', { code, message });
   }
@@ -344,7 +382,8 @@ class Core {
   #chooseSink() {
     const { options } = this;
     if (this.status === 'wait') return lazyConnectSink(this);
-    // Reject only after the `end` event, as ioredis does, so that the caller can call `connect()` in its error handler.
+    // Reject only after the `end` event, as ioredis does, so that the caller can call `connect()` in its
+    // error handler.
     if (this.#isClosing) return rejectingSink(this, 'closed', this.#connection.ended);
     if (options.monitor) return rejectingSink(this, 'monitoring');
     if (!options.enableOfflineQueue && !this.isConnected) return rejectingSink(this, 'offline');
@@ -384,7 +423,10 @@ class Core {
     if (notice.kind === 'ready' && this.options.monitor) startMonitoring(this);
   }
 
-  /** Updates the state before the application's listeners are called. @param {Notice} notice */
+  /**
+   * Updates the state before the application's listeners are called.
+   * @param {Notice} notice
+   */
   #record(notice) {
     switch (notice.kind) {
       case 'connecting':

@@ -2,36 +2,48 @@
 
 const { CURSOR_AT, IDEMPOTENT } = require('../commands/delivery');
 
-/** How many cursors are remembered, because some scans are never finished. */
+/** The number of remembered cursors is limited, because some scans are never finished. */
 const MAX_CURSORS = 10_000;
 
-/** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
+/**
+ * @typedef {import('../connection/encode').Argument[]} Arguments a command name, followed by its arguments
+ */
 
-/** @typedef {{runId: string}} ServerProcess a server process by its run id; empty if unknown */
+/** @typedef {{runId: string}} ServerProcess a server process; `runId` is empty if it is unknown */
 
 /**
- * The scans of a client. A cursor is only valid for one server process: another one, after a restart or
- * failover, has its keys in another order, and would silently skip some. So the scan starts again there at 0.
- * The caller need not know, because any scan may return an element twice, but must not miss one that exists
- * all the time.
+ * Restarts scans after a server restart or a failover. A cursor is valid only in the server process that
+ * returned it: another process orders its keys differently and would skip some. The scan therefore restarts
+ * at 0. Callers need not be told, because a scan is allowed to return an element twice.
  */
 class Cursors {
   /** @param {import('./core').Core} core */
   constructor(core) {
     this.core = core;
-    /** The server process of this connection, once a scan has asked. @type {Promise<ServerProcess> | undefined} */
+    /**
+     * The server process of the current connection. It is set by the first scan.
+     * @type {Promise<ServerProcess> | undefined}
+     */
     this.process = undefined;
-    /** That of the previous connection. @type {Promise<ServerProcess> | undefined} */
+    /**
+     * The server process of the previous connection.
+     * @type {Promise<ServerProcess> | undefined}
+     */
     this.previousProcess = undefined;
-    /** How often the connection was replaced. */
     this.reconnectCount = 0;
-    /** Cursors from this process. @type {Set<string>} */
+    /**
+     * The cursors that the current server process has returned.
+     * @type {Set<string>}
+     */
     this.own = new Set();
-    /** Cursors from earlier processes. @type {Set<string>} */
+    /**
+     * The cursors that earlier server processes have returned.
+     * @type {Set<string>}
+     */
     this.stale = new Set();
   }
 
-  /** The next scan checks whether this connection leads to the same process. */
+  /** Makes the next scan check whether the new connection leads to the same server process. */
   reconnected() {
     this.reconnectCount++;
     this.previousProcess = this.process ?? this.previousProcess;
@@ -42,7 +54,7 @@ class Cursors {
    * @param {string} name
    * @param {Arguments} args
    * @param {(args: Arguments) => Promise<any>} send
-   * @returns {Promise<[string | Buffer, any[]]>} a page, and a cursor of the same process
+   * @returns {Promise<[string | Buffer, any[]]>} a cursor and a page, both from the same server process
    */
   async page(name, args, send) {
     const at = CURSOR_AT[name];
@@ -53,11 +65,12 @@ class Cursors {
     for (;;) {
       const isKnown = this.process !== undefined;
       const processAtSend = this.identify();
-      // In other cases the scan is sent at once, so that later commands cannot overtake it.
+      // Only a cursor that may be stale waits for INFO. Other scans are sent at once, so that later commands
+      // cannot overtake them.
       if (!isKnown && cursor !== '0' && this.own.size > 0) await processAtSend;
       if (pages.length === 0 && this.stale.has(`${scanId} ${cursor}`)) cursor = '0';
       const reply = await send(args.with(at, cursor));
-      // The connection was replaced meanwhile, so it is unknown which process has answered.
+      // The connection was replaced in the meantime, so it is unknown which process has replied.
       if ((await processAtSend) !== (await this.identify())) {
         cursor = '0';
         pages = [];
@@ -65,7 +78,7 @@ class Cursors {
       }
       cursor = String(reply[0]);
       pages.push(reply[1]);
-      // An older scan may still use the same cursor from an earlier process, so this one must not be
+      // An older scan may still hold the same cursor from an earlier process, so this cursor must not be
       // returned.
       if (this.stale.has(`${scanId} ${cursor}`)) continue;
       if (cursor !== '0') remember(this.own, `${scanId} ${cursor}`);
@@ -73,7 +86,7 @@ class Cursors {
     }
   }
 
-  /** Asks once per connection. */
+  /** Identifies the server process, with one INFO for each connection. */
   identify() {
     this.process ??= this.compare(this.previousProcess);
     return this.process;
@@ -81,7 +94,7 @@ class Cursors {
 
   /**
    * @param {Promise<ServerProcess> | undefined} previousProcess
-   * @returns {Promise<ServerProcess>} the same object for the same process
+   * @returns {Promise<ServerProcess>} the previous object if the process is the same
    */
   async compare(previousProcess) {
     const { reconnectCount } = this;

@@ -11,15 +11,18 @@ const { ReplyError } = require('../errors');
 /** These commands run their own handlers instead of being queued. */
 const NOT_QUEUED = new Set(['exec', 'discard', 'quit']);
 
-/** Redis 7 replies with these errors inside a transaction, and the transaction stays open. @type {Record<string, string>} */
+/**
+ * Redis 7 replies with these errors inside a transaction, and the transaction stays open.
+ * @type {Record<string, string>}
+ */
 const ERROR_REPLIES = {
   multi: 'ERR MULTI calls can not be nested',
   watch: 'ERR WATCH inside MULTI is not allowed'
 };
 
 /**
- * The sink after `multi({ pipeline: false })`. As in ioredis, it takes the commands of all callers. They are collected
- * here and sent together by `exec()`.
+ * The sink after `multi({ pipeline: false })`. As in ioredis, it takes the commands of all callers. They are
+ * collected here and sent together by `exec()`.
  */
 class InlineTransaction {
   allowedCommands = NOT_QUEUED;
@@ -54,15 +57,18 @@ class InlineTransaction {
     return this.core.reportUnhandled(rejected);
   }
 
-  /** Groups, such as other transactions, are sent at once. @type {CommandSink['requestGroup']} */
+  /**
+   * Groups, such as other transactions, are sent at once.
+   * @type {CommandSink['requestGroup']}
+   */
   requestGroup(...group) {
     return (this.core.redirect ?? this.core.connection).requestGroup(...group);
   }
 }
 
 /**
- * Behaves as if MULTI were sent. It is rejected when MULTI would be, and resolves after the replies to earlier
- * commands, so that commands from their callbacks become part of the transaction.
+ * Behaves as if MULTI were sent. It is rejected when MULTI would be, and resolves after the replies to
+ * earlier commands, so that commands from their callbacks become part of the transaction.
  * @param {Core} core
  * @param {Pipeline} pipeline an empty `multi()`
  */

@@ -1,6 +1,6 @@
 'use strict';
 
-// Members of an ioredis instance, beside its commands, that other packages use.
+// The members of an ioredis instance, other than commands, that other packages use.
 
 const table = require('../commands/command-table');
 const { RedisError, ReplyError } = require('../errors');
@@ -10,7 +10,7 @@ const { Command } = require('./command');
 const { sendCommand } = require('./routes');
 const { addMethods } = require('./scripts');
 
-/** Not supported. Throws at once, instead of failing later. */
+/** Redis Cluster is not supported, so the constructor throws. */
 class Cluster {
   constructor() {
     throw new RedisError(
@@ -20,7 +20,11 @@ class Cluster {
   }
 }
 
-/** A callback for trying things out. @param {unknown} error @param {unknown} [reply] */
+/**
+ * A callback that prints the reply, as `Redis.print` of ioredis does.
+ * @param {unknown} error
+ * @param {unknown} [reply]
+ */
 const print = (error, reply) => console.log(error ? `Error: ${error}` : `Reply: ${reply}`);
 
 /** @type {object & ThisType<any>} */
@@ -31,7 +35,9 @@ const MEMBERS = {
     if (this.options.monitor) return 'monitor';
     return this.core.subscriber.isSubscriberMode ? 'subscriber' : 'normal';
   },
-  /** Commands are always sent together; ioredis counts them only with this option. */
+  /**
+   * This client always batches commands. As in ioredis, they are counted only with `enableAutoPipelining`.
+   */
   get autoPipelineQueueSize() {
     return this.options.enableAutoPipelining ? this.core.connection.batch.size : 0;
   },
@@ -39,7 +45,7 @@ const MEMBERS = {
     return this.core.isClosing;
   },
   getBuiltinCommands: () => Object.keys(table),
-  /** Adds a command that the table does not have as a method to this client and its pipelines. */
+  /** Adds a method for a command to this client and its pipelines. */
   addBuiltinCommand(/** @type {string} */ name) {
     if (name in this && !Object.hasOwn(table, name)) {
       const what = 'has the name of another member of the client; use call()';
@@ -49,11 +55,17 @@ const MEMBERS = {
     addMethods(this.core.client, name, string, buffer);
   },
   createBuiltinCommand: (/** @type {string} */ name) => ({
-    /** @this {any} @param {...any} args */
+    /**
+     * @this {any}
+     * @param {...any} args
+     */
     string(...args) {
       return this.call(name, ...args);
     },
-    /** @this {any} @param {...any} args */
+    /**
+     * @this {any}
+     * @param {...any} args
+     */
     buffer(...args) {
       return this.callBuffer(name, ...args);
     }

@@ -1,6 +1,6 @@
 'use strict';
 
-// As in ioredis, new values that are assigned to `core.options` are used by the next connection of any kind.
+// As in ioredis, values that are assigned to `client.options` apply to the next connection.
 
 const { SECRETS } = require('../non-enumerable');
 const { readHost, readRange } = require('../options/values');
@@ -12,7 +12,7 @@ const { updateCredentials } = require('./native-callbacks');
 
 /**
  * @param {any} options
- * @param {string} name of an option
+ * @param {string} name the option name
  * @param {() => void} changed
  */
 function onAssignment(options, name, changed) {
@@ -34,7 +34,10 @@ function onAssignment(options, name, changed) {
   });
 }
 
-/** @param {Core} core @param {() => void} onMiddlewareChange */
+/**
+ * @param {Core} core
+ * @param {() => void} onMiddlewareChange
+ */
 function applyOptionChanges(core, onMiddlewareChange) {
   const { options } = core;
   for (const names of [NODE, SENTINEL])
@@ -44,7 +47,7 @@ function applyOptionChanges(core, onMiddlewareChange) {
     onAssignment(options, name, () => core.connection.native.askRetry());
   onAssignment(options, 'reconnectOnError', onMiddlewareChange);
   if (options.sentinels || options.path) return;
-  // A connection keeps the address with which it was created, and is told where that leads now.
+  // The addon keeps its original address, so all earlier addresses are mapped to the new one.
   const used = new Map();
   const use = (/** @type {import('../..').Address} */ address) =>
     used.set(`${address.host}:${address.port}`, address);

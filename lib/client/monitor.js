@@ -6,7 +6,7 @@ const { closedError } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 
-/** @param {Core} core whose connection has just become ready */
+/** @param {Core} core a client whose connection has just become ready */
 async function startMonitoring(core) {
   const { connection } = core;
   connection.pushes.onFrame = (/** @type {Buffer} */ line) => {
@@ -24,7 +24,8 @@ async function startMonitoring(core) {
 
 /**
  * @param {import('./redis').Redis} client
- * @returns {Promise<import('./redis').Redis>} a second client, which emits `monitor` for every command that the server executes
+ * @returns {Promise<import('./redis').Redis>} a second client, which emits `monitor` for every command that
+ *   the server executes
  */
 function monitor(client) {
   const second = client.duplicate({ monitor: true, lazyConnect: false });
@@ -49,7 +50,10 @@ const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const HEX = 0x78;
 
-/** Escape sequences of the server. @type {Record<string, string>} */
+/**
+ * The escape sequences in the output of MONITOR.
+ * @type {Record<string, string>}
+ */
 const ESCAPES = { n: '\n', r: '\r', t: '\t', a: '\x07', b: '\b' };
 const ESCAPED = new Map(
   Object.entries(ESCAPES).map(([char, byte]) => [char.charCodeAt(0), byte.charCodeAt(0)])
@@ -57,8 +61,8 @@ const ESCAPED = new Map(
 
 /**
  * Decodes arguments in place, without a copy, because they may have millions of bytes.
- * @param {Buffer} line is overwritten
- * @param {number} at the first quote
+ * @param {Buffer} line is overwritten by the decoded arguments
+ * @param {number} at the position of the first quote
  */
 function readArguments(line, at) {
   const args = [];
@@ -77,7 +81,7 @@ function readArguments(line, at) {
       line[end++] = byte;
     }
     args.push(line.toString('utf8', start, Math.min(end, start + constants.MAX_STRING_LENGTH)));
-    // The quote and the space after it.
+    // Skip the closing quote and the space.
     at += 2;
   }
   return args;
@@ -85,7 +89,7 @@ function readArguments(line, at) {
 
 /**
  * Reads a line of MONITOR: `1339518083.107412 [0 127.0.0.1:60866] "keys" "*"`.
- * @param {Buffer} line is overwritten
+ * @param {Buffer} line is overwritten by the decoded arguments
  * @returns {{time: string, args: string[], source: string, database: string}}
  */
 function readMonitorLine(line) {

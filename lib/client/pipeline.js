@@ -15,39 +15,49 @@ const { execPipeline, execTransaction } = require('./pipeline-exec');
  */
 
 /** @typedef {import('./scripts').DefinedScript} DefinedScript */
-/** @typedef {[error: unknown, value?: unknown]} Result of one command */
+/** @typedef {[error: unknown, value?: unknown]} Result the result of one command */
 
-/** MULTI and EXEC are the same objects in all transactions. @param {string} name @returns {QueuedCommand} */
+/**
+ * All transactions share the same objects for MULTI and EXEC.
+ * @param {string} name
+ * @returns {QueuedCommand}
+ */
 const sharedCommand = (name) => ({ name, args: [name], asBytes: false, callback: undefined });
 const MULTI = sharedCommand('multi');
 const EXEC = sharedCommand('exec');
 
 /**
- * Commands collected by `pipeline()` or `multi()`. Every command is a method that returns the
- * pipeline; `exec()` resolves to `[[error, value], ...]`. Scripts are methods, too, so what is only for this package begins with
- * `_`, and they do not.
+ * Collects the commands of `pipeline()` or `multi()`. Every command is a method that returns the pipeline,
+ * and `exec()` resolves to `[[error, value], ...]`. Internal members begin with `_`, so that they cannot
+ * collide with the methods of scripts.
  */
 class Pipeline {
   /**
    * @param {import('./redis').Redis} client
-   * @param {boolean} atomic `multi()`
+   * @param {boolean} atomic true for `multi()`
    */
   constructor(client, atomic) {
     this.redis = client;
     this._atomic = atomic;
     /** @type {QueuedCommand[]} */
     this._queue = [];
-    /** Commands that `exec()` has sent. */
+    /** The number of commands that `exec()` has sent. */
     this._sent = 0;
-    /** What `exec()` returned last. @type {Promise<unknown> | undefined} */
+    /**
+     * The promise that `exec()` returned last.
+     * @type {Promise<unknown> | undefined}
+     */
     this._result = undefined;
-    /** Set if code has asked for `promise` before `exec()`. @type {Promise<any> | undefined} */
+    /**
+     * The promise that was handed out if `promise` was read before `exec()`.
+     * @type {Promise<any> | undefined}
+     */
     this._earlyPromise = undefined;
     /** @type {((result: Promise<unknown>) => void) | undefined} */
     this._resolveEarlyPromise = undefined;
-    /** Transactions that `multi()` began and no `exec()` has ended. */
+    /** The number of `multi()` calls that no `exec()` has closed yet. */
     this._openTransactions = 0;
-    // Scripts of this client are methods, too.
+    // The scripts of this client are methods, too.
     const scriptMethods = client.core?.scripts.pipelineMethods;
     if (scriptMethods) Object.setPrototypeOf(this, scriptMethods);
     // As in ioredis, `length` includes MULTI.
@@ -69,7 +79,10 @@ class Pipeline {
     return this.redis.options;
   }
 
-  /** What `exec()` returns, also for code that is called before it. @returns {Promise<any>} */
+  /**
+   * The promise that `exec()` returns. It can be read before `exec()` is called.
+   * @returns {Promise<any>}
+   */
   get promise() {
     if (this._result !== undefined) return this._result;
     this._earlyPromise ??= this.redis.core.reportUnhandled(
@@ -84,7 +97,7 @@ class Pipeline {
    * @param {string} name
    * @param {any[]} given
    * @param {boolean} [asBytes]
-   * @param {string} [spelling] the name as it is sent
+   * @param {string} [spelling] the command name as it is sent
    */
   _add(name, given, asBytes = false, spelling = name) {
     const callback = takeCallback(given);
@@ -95,7 +108,7 @@ class Pipeline {
 
   /** @param {QueuedCommand} queued */
   _enqueue(queued) {
-    // After `exec()` another transaction begins.
+    // A command after `exec()` begins another transaction.
     if (this._atomic && this._openTransactions === 0) {
       this._openTransactions = 1;
       this._queue.push(MULTI);
@@ -104,17 +117,29 @@ class Pipeline {
     return this;
   }
 
-  /** Any command by its name. @param {string} name @param {...any} args */
+  /**
+   * Sends any command by name.
+   * @param {string} name
+   * @param {...any} args
+   */
   call(name, ...args) {
     return this._add(String(name).toLowerCase(), args, false, String(name));
   }
 
-  /** The name of `call()` in node_redis. @param {string} name @param {...any} args */
+  /**
+   * An alias of `call()`, as in node_redis.
+   * @param {string} name
+   * @param {...any} args
+   */
   send_command(name, ...args) {
     return this.call(name, ...args);
   }
 
-  /** Any command by its name, with Buffers instead of strings in the reply. @param {string} name @param {...any} args */
+  /**
+   * Sends any command by name, and returns Buffers instead of strings.
+   * @param {string} name
+   * @param {...any} args
+   */
   callBuffer(name, ...args) {
     return this._add(String(name).toLowerCase(), args, true, String(name));
   }
@@ -125,7 +150,7 @@ class Pipeline {
     return this._add('multi', []);
   }
 
-  /** @param {any[][]} commands name, arguments and perhaps a callback */
+  /** @param {any[][]} commands each has a name, arguments and an optional callback */
   addBatch(commands) {
     checkListLength(commands);
     for (const command of commands) {
@@ -161,12 +186,18 @@ class Pipeline {
     return nodeify(this._result, callback);
   }
 
-  /** The same as `exec()`: each command has its own kind of reply. @param {(error: any, results?: any) => void} [callback] */
+  /**
+   * An alias of `exec()`, because each command decides the type of its own reply.
+   * @param {(error: any, results?: any) => void} [callback]
+   */
   execBuffer(callback) {
     return this.exec(callback);
   }
 
-  /** @param {QueuedCommand[]} queue @returns {Promise<Result[] | null>} */
+  /**
+   * @param {QueuedCommand[]} queue
+   * @returns {Promise<Result[] | null>}
+   */
   _run(queue) {
     if (queue.length === 0) return Promise.resolve([]);
     return (this._atomic ? execTransaction : execPipeline)(this.redis, queue);
@@ -176,7 +207,10 @@ class Pipeline {
 addCommandMethods(
   Pipeline,
   (name, asBytes) =>
-    /** @this {Pipeline} @param {...any} args */
+    /**
+     * @this {Pipeline}
+     * @param {...any} args
+     */
     function (...args) {
       return this._add(name, args, asBytes);
     }

@@ -27,8 +27,8 @@ async function quitGracefully(core) {
 }
 
 /**
- * Waits until `reply` has settled or the server has been silent for CLOSE_TIMEOUT_MS. The first connection attempt
- * is always awaited.
+ * Waits until `reply` has settled or the server has been silent for CLOSE_TIMEOUT_MS. The first connection
+ * attempt is always awaited.
  * @param {Core} core
  * @param {Promise<unknown>} reply
  */

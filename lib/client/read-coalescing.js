@@ -6,22 +6,22 @@ const { ReplyError, withCommandName } = require('../errors');
 const { replyTransformer } = require('./callbacks');
 const { sendCommand } = require('./routes');
 
-/** All replies of a run are decoded without a turn of the event loop, so it must not be too long. */
+/** The replies of a group are decoded in one event loop iteration, so its size is limited. */
 const MAX_COALESCED_READS = 128;
 
 /** @typedef {import('./redis').Redis} Redis */
 /** @typedef {import('./pipeline').QueuedCommand} QueuedCommand */
 
 /**
- * Plain reads can share one request and one promise, because it is safe to repeat them together. Not scans,
- * which may have to start again at another server.
+ * Plain reads can share one request and one promise, because they can be retried together. Scans cannot,
+ * because they may have to restart on another server.
  * @param {string} name
  */
 const isPlainRead = (name) => table[name] !== undefined && table[name][0] === 'r' && !(name in CURSOR_AT);
 
 /**
- * Whether reads may share a request. Not if an open transaction collects them, and not if the application or an option
- * handles each command or reply.
+ * Reads are not coalesced if an open transaction collects them, or if the application or an option handles
+ * each command or reply.
  * @param {Redis & {sendCommand?: Function}} client
  */
 const canCoalesce = ({ core, sendCommand: ownSendCommand }) =>
@@ -31,7 +31,8 @@ const canCoalesce = ({ core, sendCommand: ownSendCommand }) =>
   !core.hasLegacyShapes;
 
 /**
- * The end of the run of equal reads that begins at `start`. Other commands are runs of one.
+ * Returns the end of the group of reads with the same name that begins at `start`. Any other command is a
+ * group of one.
  * @param {Redis & {sendCommand?: Function}} client
  * @param {QueuedCommand[]} queue
  * @param {number} start
@@ -54,10 +55,10 @@ function endOfReadGroup(client, queue, start, unsafe) {
 }
 
 /**
- * Sends the same read with different arguments.
+ * Sends reads that differ only in their arguments as one request.
  * @param {Redis & {sendCommand?: Function}} client
  * @param {QueuedCommand[]} reads
- * @param {Set<QueuedCommand> | undefined} unsafe contains the whole run or none of it
+ * @param {Set<QueuedCommand> | undefined} unsafe contains either all of the reads or none
  * @returns {Promise<import('./pipeline').Result[]>}
  */
 async function sendReadGroup(client, reads, unsafe) {

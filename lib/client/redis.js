@@ -27,7 +27,7 @@ const { beginTransaction } = require('./inline-transaction');
  * callback. Strings are returned as strings, hashes as objects, missing keys as `null`.
  */
 class Redis extends ClientHandle {
-  /** @param {...any} args as ioredis: port, host and options, a URL, a socket path, or options */
+  /** @param {...any} args as in ioredis: port, host and options, a URL, a socket path, or options */
   constructor(...args) {
     super();
     checkNode();
@@ -44,7 +44,8 @@ class Redis extends ClientHandle {
   }
 
   /**
-   * Resolves when the client is ready, and rejects if the next attempt fails. The client goes on trying then.
+   * Resolves when the client is ready. Rejects if the next connection attempt fails, but the client keeps
+   * retrying.
    * @param {(error?: unknown) => void} [callback]
    * @returns {Promise<void>}
    */
@@ -71,17 +72,29 @@ class Redis extends ClientHandle {
     return nodeify(this.core.reportUnhandled(monitor(this)), callback);
   }
 
-  /** Any command by its name. @param {string} name @param {...any} args */
+  /**
+   * Sends any command by name.
+   * @param {string} name
+   * @param {...any} args
+   */
   call(name, ...args) {
     return runCommand(this, String(name).toLowerCase(), args, false, String(name));
   }
 
-  /** The name of `call()` in node_redis. @param {string} name @param {...any} args */
+  /**
+   * An alias of `call()`, as in node_redis.
+   * @param {string} name
+   * @param {...any} args
+   */
   send_command(name, ...args) {
     return this.call(name, ...args);
   }
 
-  /** Any command by its name, with Buffers instead of strings in the reply. @param {string} name @param {...any} args */
+  /**
+   * Sends any command by name, and returns Buffers instead of strings.
+   * @param {string} name
+   * @param {...any} args
+   */
   callBuffer(name, ...args) {
     return runCommand(this, String(name).toLowerCase(), args, true, String(name));
   }
@@ -100,14 +113,17 @@ class Redis extends ClientHandle {
     return new Pipeline(this, false).addBatch(commands ?? []);
   }
 
-  /** @param {any} [commands] a list of commands, or options @param {{pipeline?: boolean}} [options] */
+  /**
+   * @param {any} [commands] a list of commands, or options
+   * @param {{pipeline?: boolean}} [options]
+   */
   multi(commands, options = commands) {
     const multi = new Pipeline(this, true);
     if (options?.pipeline === false) return this.core.reportUnhandled(beginTransaction(this.core, multi));
     return multi.addBatch(Array.isArray(commands) ? commands : []);
   }
 
-  /** @param {Record<string, any>} [overrides] a second client with the same options and these */
+  /** @param {Record<string, any>} [overrides] options that differ in the new client */
   duplicate(overrides) {
     // As in ioredis, overrides count only if they are own properties.
     const own = typeof overrides === 'object' ? { ...overrides } : overrides;
@@ -116,27 +132,27 @@ class Redis extends ClientHandle {
   }
 
   /**
-   * A second client that reads from a replica, and from another one if that is lost. Replicas may have older data
-   * than the master, and refuse writes.
+   * Creates a second client that reads from a replica, and switches to another replica if that one is lost.
+   * Replicas may have stale data, and they reject writes.
    * @param {Record<string, any>} [overrides]
    */
   replica(overrides) {
     return this.duplicate({ ...overrides, role: 'slave' });
   }
 
-  /** The state of the client, for liveness probes. */
+  /** Returns the state of the client, for health probes. */
   health() {
     const { connection, lastFailover } = this.core;
     return { ...connection.native.health(), lastFailover: lastFailover ?? null };
   }
 
-  /** Counters since the client was created, for metrics. */
+  /** Returns the counters since the client was created. */
   stats() {
     return statsOf(this.core);
   }
 
   /**
-   * Waits until all commands are answered, and closes. Rejects if the client is already closed or closing.
+   * Waits for the replies to all commands, and closes. Rejects if the client is already closed or closing.
    * @param {(error: unknown, reply?: 'OK') => void} [callback]
    */
   quit(callback) {
@@ -149,7 +165,7 @@ class Redis extends ClientHandle {
     return nodeify(core.reportUnhandled(result), callback);
   }
 
-  /** @param {boolean} [reconnect] connect again instead of closing */
+  /** @param {boolean} [reconnect] true to reconnect instead of closing */
   disconnect(reconnect = false) {
     const { core } = this;
     if (!reconnect) core.disconnect();
@@ -158,7 +174,7 @@ class Redis extends ClientHandle {
     else if (!core.isClosing) core.reconnect();
   }
 
-  /** The name of `disconnect()` in node_redis. */
+  /** An alias of `disconnect()`, as in node_redis. */
   end() {
     this.disconnect();
   }
@@ -195,7 +211,7 @@ function waitForNextAttempt(core) {
  * @param {string} name
  * @param {any[]} given
  * @param {boolean} asBytes
- * @param {string} [spelling] the name as it is sent
+ * @param {string} [spelling] the command name as it is sent
  */
 function runCommand(client, name, given, asBytes, spelling = name) {
   const callback = takeCallback(given);
@@ -208,7 +224,10 @@ function runCommand(client, name, given, asBytes, spelling = name) {
 addCommandMethods(
   Redis,
   (name, asBytes) =>
-    /** @this {Redis} @param {...any} args */
+    /**
+     * @this {Redis}
+     * @param {...any} args
+     */
     function (...args) {
       return runCommand(this, name, args, asBytes);
     }

@@ -1,6 +1,6 @@
 'use strict';
 
-// Where a command goes is decided once for each name. Most have no route of their own: they take the client's `sink`.
+// Dispatches commands by name. Most go straight to the client's sink; some have a handler.
 
 const { commandArguments } = require('../commands/arguments');
 const { BYTES, OBJECT, contractOf, flagsUnder, wantedAs, withRetry } = require('../commands/delivery');
@@ -21,7 +21,10 @@ const { Command } = require('./command');
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('./handle').ClientHandle} ClientHandle */
 /** @typedef {import('../connection/encode').Argument} Argument */
-/** @typedef {(core: Core, handle: ClientHandle, name: string, args: Argument[], flags: number) => Promise<any>} Handler */
+/**
+ * @typedef {(core: Core, handle: ClientHandle, name: string, args: Argument[], flags: number) =>
+ *   Promise<any>} Handler
+ */
 
 /** @type {Handler} */
 const sendToSink = (core, handle, name, args, flags) => core.sink.request(name, args, flags, handle.deadline);
@@ -34,13 +37,19 @@ const subscription = (core, { deadline }, name, args) =>
 const scan = (core, handle, name, args, flags) =>
   core.cursors.page(name, args, (own) => sendToSink(core, handle, name, own, flags));
 
-/** Closes the client, too: otherwise it would connect again when the server ends the connection. @type {Handler} */
+/**
+ * QUIT also closes the client, which would otherwise reconnect when the server closes the connection.
+ * @type {Handler}
+ */
 const quit = async ({ client }, _, __, ___, flags) => {
   const reply = await client.quit();
   return flags & BYTES ? Buffer.from(reply) : reply;
 };
 
-/** Ends the transaction of `multi({ pipeline: false })`. @type {Handler} */
+/**
+ * Ends the transaction of `multi({ pipeline: false })`.
+ * @type {Handler}
+ */
 const endTransaction = (core, handle, name, args, flags) => {
   const { transaction } = core;
   if (transaction === undefined) return sendToSink(core, handle, name, args, flags);
@@ -50,7 +59,10 @@ const endTransaction = (core, handle, name, args, flags) => {
   return transaction.pipeline.exec();
 };
 
-/** Commands that would break the connection, and what to do instead. @type {Record<string, string>} */
+/**
+ * These commands would break the shared connection. The values are the advice in the error message.
+ * @type {Record<string, string>}
+ */
 const UNSUPPORTED = {
   hello: 'the protocol is chosen with the connection',
   reset: 'use disconnect() and connect()',
@@ -65,7 +77,11 @@ const UNSUPPORTED = {
 const unsupported = (core, _, name) =>
   core.reportUnhandled(Promise.reject(unsupportedCommand(name.toUpperCase(), UNSUPPORTED[name])));
 
-/** For routes with a promise of their own; those of a connection report themselves. @type {(run: Handler) => Handler} */
+/**
+ * Wraps a handler that creates its own promise. Promises from a connection report unhandled errors
+ * themselves.
+ * @type {(run: Handler) => Handler}
+ */
 const reportingUnhandled =
   (run) =>
   (core, ...command) =>
@@ -92,20 +108,27 @@ const ROUTES = {
   ...routeAll(unsupported, Object.keys(UNSUPPORTED).join(' '))
 };
 
-/** @param {Handler} run @param {string} names @returns {Record<string, Handler>} */
+/**
+ * @param {Handler} run
+ * @param {string} names
+ * @returns {Record<string, Handler>}
+ */
 function routeAll(run, names) {
   return Object.fromEntries(names.split(' ').map((name) => [name, run]));
 }
 
 /**
- * What is known about a command: how it may be delivered, and its route.
+ * The retry flags of a command, and its handler if it has one.
  * @typedef {import('../commands/delivery').Contract & {run: Handler | undefined}} Route
  */
 
 /** @type {Map<string, Route>} */
 const routes = new Map();
 
-/** @param {string} name lower case @returns {Route} */
+/**
+ * @param {string} name in lower case
+ * @returns {Route}
+ */
 function routeOf(name) {
   let route = routes.get(name);
   if (route === undefined) {
@@ -118,26 +141,29 @@ function routeOf(name) {
 /**
  * Sends one command, through `sendCommand()` if the application has overridden it.
  * @param {import('./redis').Redis & {sendCommand?: Function}} handle
- * @param {string} name lower case
- * @param {Argument[]} args with the name first
+ * @param {string} name in lower case
+ * @param {Argument[]} args the command name, followed by its arguments
  * @param {boolean} asBytes
- * @param {number} [given] flags; by default those of the command
+ * @param {number} [given] the request flags, which default to those of the command
  * @returns {Promise<any>}
  */
 function send(handle, name, args, asBytes, given) {
   if (handle.sendCommand === sendCommand) return dispatch(handle, name, args, asBytes, given);
   const command = new Command(name, args.slice(1), { replyEncoding: asBytes ? null : 'utf8' });
   explicitFlags.set(command, given);
-  // What is put in its place may settle the command and return nothing.
+  // An override may settle the command itself and return nothing.
   return handle.sendCommand?.(command) ?? command.promise;
 }
 
-/** Flags of commands that `send` has made. @type {WeakMap<Command, number | undefined>} */
+/**
+ * The flags for `Command` objects that `send` has created.
+ * @type {WeakMap<Command, number | undefined>}
+ */
 const explicitFlags = new WeakMap();
 
 /**
- * The method of ioredis: sends a command and settles its promise. If the application overrides it and calls this one,
- * all commands of the client pass here.
+ * Sends a command and settles its promise, as in ioredis. If the application overrides this method, every
+ * command of the client passes through it.
  * @this {import('./redis').Redis}
  * @param {Command} command
  * @returns {Promise<any>}
@@ -165,7 +191,7 @@ function dispatch(handle, name, args, asBytes, given) {
   if (handle.retry !== 'idempotent') flags = withRetry(flags, handle.retry);
   flags |= wantedAs(name, asBytes) | handle.deadlineFlags;
   const transform = replyTransformer(name);
-  // As in ioredis, it gets a hash as a list.
+  // As in ioredis, a transformer receives a hash as a flat array.
   if (transform !== undefined) flags &= ~OBJECT;
   const reply =
     route.run === undefined
@@ -176,21 +202,24 @@ function dispatch(handle, name, args, asBytes, given) {
   return core.reportUnhandled(transform === undefined ? shaped : shaped.then(transform));
 }
 
-/** For commands that have a route of their own. @type {Handler} */
+/**
+ * Runs the handler of a command, unless the sink intercepts the command.
+ * @type {Handler}
+ */
 function runHandler(core, handle, name, args, flags) {
   if (core.status === 'wait') core.open();
   const run = core.sink.allowedCommands?.has(name) === false ? sendToSink : ROUTES[name];
   return run(core, handle, name, args, flags);
 }
 
-/** Commands that change the connection, which a transaction shares with all others. */
+/** These commands change the state of the shared connection, so a transaction must not contain them. */
 const NOT_IN_TRANSACTION = new Set([subscription, ROUTES.quit, ROUTES.select]);
 
 /**
  * @param {string} name
- * @param {Argument[]} args with the name first
- * @returns {number} its flags in a transaction
- * @throws {Error} if it is not allowed there
+ * @param {Argument[]} args the command name, followed by its arguments
+ * @returns {number} the flags of the command inside a transaction
+ * @throws {Error} if the command is not allowed in a transaction
  */
 function flagsInTransaction(name, args) {
   const route = routeOf(name);

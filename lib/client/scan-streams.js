@@ -11,7 +11,7 @@ const { CURSOR_AT } = require('../commands/delivery');
  * @property {boolean} [noValues] only for HSCAN: without values; Redis 7.4 or later
  */
 
-/** The pages of a scan. Each is requested when the reader wants it. */
+/** Streams the pages of a scan. A page is requested when the consumer reads. */
 class ScanStream extends Readable {
   /**
    * @param {(args: any[]) => Promise<[string | Buffer, any[]]>} scan
@@ -57,10 +57,16 @@ class ScanStream extends Readable {
   }
 }
 
-/** Adds `scanStream`, `scanBufferStream` and so on. @param {any} Class */
+/**
+ * Adds `scanStream`, `scanBufferStream` and so on.
+ * @param {any} Class
+ */
 function addScanStreams(Class) {
   for (const method of Object.keys(CURSOR_AT).flatMap((name) => [name, `${name}Buffer`])) {
-    /** @this {any} @param {...any} args a key, except for SCAN, and options */
+    /**
+     * @this {any}
+     * @param {...any} args a key, except for SCAN, and options
+     */
     Class.prototype[`${method}Stream`] = function (...args) {
       const key = method.startsWith('scan') ? undefined : args.shift();
       const given = Object.entries(args[0] ?? {}).filter(

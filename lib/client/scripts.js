@@ -12,7 +12,7 @@ const { nodeify, takeCallback } = require('./callbacks');
 const { send } = require('./routes');
 
 /** @typedef {import('./redis').Redis} Redis */
-/** @typedef {Record<string, (...args: any[]) => any>} Methods by name */
+/** @typedef {Record<string, (...args: any[]) => any>} Methods methods by name */
 /** @typedef {import('../..').ScriptDefinition} Definition */
 
 /** A Lua script that was added as a method. */
@@ -21,11 +21,13 @@ class Script {
   constructor({ lua, numberOfKeys, readOnly }) {
     this.lua = lua;
     this.numberOfKeys = numberOfKeys;
-    // A script that only reads is safe to repeat, and need not wait during a failover.
+    // A read-only script can be retried, and need not wait during a failover.
     this.flags = CODE | (readOnly ? IDEMPOTENT : WRITE);
   }
 
-  /** Its digest. Most clients of a queue library define scripts that they never call. */
+  /**
+   * The digest is computed on first use, because queue libraries define many scripts that they never call.
+   */
   get sha() {
     const sha = createHash('sha1').update(this.lua).digest('hex');
     Object.defineProperty(this, 'sha', { value: sha });
@@ -34,8 +36,8 @@ class Script {
 
   /**
    * @param {any[]} given
-   * @param {string | Buffer} prefix of keys
-   * @returns {import('../connection/encode').Argument[]} EVALSHA
+   * @param {string | Buffer} prefix the key prefix
+   * @returns {import('../connection/encode').Argument[]} the EVALSHA command
    */
   evalsha(given, prefix) {
     const counted = typeof this.numberOfKeys === 'number' ? [this.numberOfKeys, ...given] : given;
@@ -44,7 +46,7 @@ class Script {
 
   /**
    * @param {import('../connection/encode').Argument[]} evalsha
-   * @returns {import('../connection/encode').Argument[]} EVAL with the text of the script
+   * @returns {import('../connection/encode').Argument[]} the EVAL command, with the text of the script
    */
   eval(evalsha) {
     return ['eval', this.lua, ...evalsha.slice(2)];
@@ -56,22 +58,27 @@ class Script {
 /** The scripts of one client. */
 class Scripts {
   constructor() {
-    /** Digests of scripts that were loaded on the present connection. @type {Set<string>} */
+    /**
+     * The digests of the scripts that were loaded on the current connection.
+     * @type {Set<string>}
+     */
     this.loaded = new Set();
-    /** Prototype for pipelines of this client, created with the first script. @type {Methods | undefined} */
+    /**
+     * The prototype for this client's pipelines. It is created with the first script.
+     * @type {Methods | undefined}
+     */
     this.pipelineMethods = undefined;
   }
 
-  /** The connection may lead to another server now. */
+  /** Forgets which scripts are loaded, because a new connection may lead to another server. */
   forget() {
     this.loaded.clear();
   }
 
   /**
-   * Sends EVALSHA, and SCRIPT LOAD before it in the same batch if necessary. So later commands cannot
-   * overtake the script, as they would if it were only loaded after an error. If the server does not know the
-   * script anyway (a failover, SCRIPT FLUSH), EVAL follows. A queued transaction sends the text of the
-   * script.
+   * Sends EVALSHA, preceded by SCRIPT LOAD in the same batch if necessary. If the script were loaded only
+   * after an error, later commands could overtake it. If the server still lacks the script, after a failover
+   * or SCRIPT FLUSH, EVAL follows.
    * @param {Redis} client
    * @param {Script} script
    * @param {import('../connection/encode').Argument[]} evalsha
@@ -108,7 +115,8 @@ class Scripts {
 }
 
 /**
- * @param {unknown} error @returns {boolean} whether the server does not know the script, and has not executed it
+ * @param {unknown} error
+ * @returns {boolean} whether the server does not know the script, and has not executed it
  */
 const isUnknownScript = (error) =>
   error instanceof ReplyError && error.message.startsWith('NOSCRIPT No matching script');
@@ -173,7 +181,10 @@ function addMethods(client, name, method, bufferMethod) {
  * @param {boolean} asBytes
  */
 function scriptMethod(script, asBytes) {
-  /** @this {any} a client or a pipeline @param {...any} given */
+  /**
+   * @this {any} a client or a pipeline
+   * @param {...any} given
+   */
   return function (...given) {
     const callback = takeCallback(given);
     const args = script.evalsha(given, this.options.keyPrefix);

@@ -1,6 +1,7 @@
 'use strict';
 
-// What stands in the place of a connection while commands cannot simply be sent.
+// A command sink takes the commands of a client. Normally it is the main connection. The sinks in this file
+// replace it while commands cannot simply be sent.
 
 const { BYTES, IDEMPOTENT } = require('../commands/delivery');
 const { FAILURES } = require('../connection/native/shared');
@@ -11,8 +12,10 @@ const { RedisError, closedError } = require('../errors');
 /**
  * @typedef {object} CommandSink
  * @property {(name: string, args: Argument[], flags: number, timeout: number) => Promise<any>} request
- * @property {(name: string, commands: Argument[][], flags: number, timeout: number) => Promise<any[]>} requestGroup
- * @property {Set<string>} [allowedCommands] commands that take their own route nevertheless; all, if it is missing
+ * @property {(name: string, commands: Argument[][], flags: number, timeout: number) => Promise<any[]>}
+ *   requestGroup
+ * @property {Set<string>} [allowedCommands] the commands that still run their handlers; without this
+ *   property, all do
  */
 /** @typedef {import('../connection/encode').Argument} Argument */
 
@@ -38,7 +41,7 @@ const SUBSCRIPTIONS = new Set(
  * @param {Core} core
  * @param {'closed' | 'offline' | 'monitoring' | 'subscriber'} reason
  * @param {Promise<void>} [when]
- * @returns {CommandSink} refuses every command
+ * @returns {CommandSink} a sink that rejects every command
  */
 function rejectingSink(core, reason, when = Promise.resolve()) {
   const reject = (/** @type {string} */ name) => {
@@ -49,7 +52,10 @@ function rejectingSink(core, reason, when = Promise.resolve()) {
   return { request: reject, requestGroup: reject, allowedCommands: QUIT };
 }
 
-/** @param {Core} core @returns {CommandSink} opens the client with the first command */
+/**
+ * @param {Core} core
+ * @returns {CommandSink} a sink that opens the client at the first command
+ */
 function lazyConnectSink(core) {
   const opened = () => {
     core.open();
@@ -61,7 +67,10 @@ function lazyConnectSink(core) {
   };
 }
 
-/** @param {Core} core @returns {CommandSink} while the client has subscriptions */
+/**
+ * @param {Core} core
+ * @returns {CommandSink} a sink for subscriber mode, which allows only PING and subscription commands
+ */
 function subscriberSink(core) {
   const rejecting = rejectingSink(core, 'subscriber');
   return {
@@ -70,7 +79,7 @@ function subscriberSink(core) {
     request(name, args, flags, timeout) {
       if (name !== 'ping') return rejecting.request(name, args, flags, timeout);
       const reply = core.connection.request(name, args, flags | IDEMPOTENT, timeout);
-      // In RESP2, a subscriber gets an array: `pong`, and the argument.
+      // In RESP2, a subscriber receives an array of `pong` and the argument.
       const pong = reply
         .then((value) => (Array.isArray(value) ? value[1] : value))
         .then((text) => (text.length > 0 ? text : 'PONG'));

@@ -15,10 +15,16 @@ const { handleNativeRequest } = require('./native-callbacks');
 /** Publishes `{client, report}` for each failover of any client in the process. */
 const failovers = channel('jambonz:redis-native:failover');
 
-/** ioredis needs two round trips between `connect` and `ready`: one to send its name, and one for the ready check. */
+/**
+ * ioredis needs two round trips between `connect` and `ready`: one to send its name, and one for the ready
+ * check.
+ */
 const ROUND_TRIPS_BEFORE_READY = 2;
 
-/** @param {Core} core @param {Notice} notice */
+/**
+ * @param {Core} core
+ * @param {Notice} notice
+ */
 function handleNotice(core, notice) {
   const handler = /** @type {(core: Core, notice: Notice) => void} */ (HANDLERS[notice.kind]);
   handler(core, notice);
@@ -99,8 +105,8 @@ const HANDLERS = {
 };
 
 /**
- * Emits `ready` as late as ioredis does. At `ready`, BullMQ checks whether a job has finished, and it starts to
- * listen for the job a moment later. With an earlier `ready`, short jobs would finish in that gap.
+ * Emits `ready` as late as ioredis does. At `ready`, BullMQ checks whether a job has finished, and it starts
+ * to listen for the job a moment later. With an earlier `ready`, short jobs would finish in that gap.
  * @param {Core} core
  * @param {number} roundTrips the number of round trips that remain
  */
@@ -113,8 +119,8 @@ function emitReadyAfter(core, roundTrips) {
     connection.requestInternal('ping', ['ping'], IDEMPOTENT | NO_RETRY, deadline, 1, next).catch(next);
     return;
   }
-  // `ready` gets its own event loop iteration. Code that awaits `connect` can then listen for it, and code that
-  // awaits `ready` resumes before any reply is delivered.
+  // `ready` gets its own event loop iteration. Code that awaits `connect` can then listen for it, and code
+  // that awaits `ready` resumes before any reply is delivered.
   connection.pushes.unshift(() => {
     const isDisconnecting = core.isClosing && !core.isQuitting;
     if (core.status === 'connect' && !isDisconnecting) emitStatus(core, 'ready');
@@ -122,7 +128,10 @@ function emitReadyAfter(core, roundTrips) {
   });
 }
 
-/** Sends a name that was assigned to `options.connectionName`. As in the handshake, an error is ignored. @param {Core} core */
+/**
+ * Sends a name that was assigned to `options.connectionName`. As in the handshake, an error is ignored.
+ * @param {Core} core
+ */
 function sendConnectionName({ connection, deadline, options }) {
   const args = ['client', 'setname', String(options.connectionName ?? '')];
   connection.requestInternal('client', args, 0, deadline).catch(() => undefined);
@@ -143,7 +152,10 @@ function nextRetryDelay(core, failures, isSentinelFailure) {
   }
 }
 
-/** Ends a lazy client that has never connected. It has no socket to wait for. @param {Core} core */
+/**
+ * Ends a lazy client that has never connected. It has no socket to wait for.
+ * @param {Core} core
+ */
 function endUnused(core) {
   core.connection.markEnded();
   core.setStatus('end');
@@ -153,21 +165,31 @@ function endUnused(core) {
   });
 }
 
-/** @param {Core} core @param {number} delay */
+/**
+ * @param {Core} core
+ * @param {number} delay
+ */
 function emitReconnecting(core, delay) {
   // As in ioredis, a failed attempt emits `close`, too.
   if (core.status === 'connecting') emitClose(core);
   emitStatus(core, 'reconnecting', delay);
 }
 
-/** As in ioredis, the status is already `reconnecting` when `close` is emitted. @param {Core} core */
+/**
+ * As in ioredis, the status is already `reconnecting` when `close` is emitted.
+ * @param {Core} core
+ */
 function emitClose(core) {
   core.setStatus('reconnecting');
   core.auxPool.queueInAddon();
   core.emit('close');
 }
 
-/** @param {Core} core @param {string} status @param {...unknown} details */
+/**
+ * @param {Core} core
+ * @param {string} status
+ * @param {...unknown} details
+ */
 function emitStatus(core, status, ...details) {
   core.setStatus(status);
   core.emit(status, ...details);

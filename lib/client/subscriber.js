@@ -7,7 +7,6 @@ const { bytesOf } = require('../connection/encode');
 
 /** @typedef {import('../connection/encode').Argument} Argument */
 
-/** Each kind of subscription, and the command that ends it. */
 const UNSUBSCRIBE_COMMANDS = {
   subscribe: 'unsubscribe',
   psubscribe: 'punsubscribe',
@@ -16,30 +15,37 @@ const UNSUBSCRIBE_COMMANDS = {
 /** @typedef {keyof typeof UNSUBSCRIBE_COMMANDS} Kind */
 const KINDS = /** @type {Kind[]} */ (Object.keys(UNSUBSCRIBE_COMMANDS));
 
-/** What the server says unasked. */
+/** The types of push message that carry a published message. */
 const MESSAGE = /^[ps]?message$/;
 
-/**
- * The subscriptions of a client. They are made again on each new connection, because the server forgets them when the
- * old one ends.
- */
+/** The subscriptions of a client. They are restored on each new connection. */
 class Subscriber {
-  /** @param {import('./core').Core} core @param {() => void} onCountChange */
+  /**
+   * @param {import('./core').Core} core
+   * @param {() => void} onCountChange
+   */
   constructor(core, onCountChange) {
     this.core = core;
     this.onCountChange = onCountChange;
-    /** What the application wants, by the bytes of the name. @type {Record<Kind, Map<string, Argument>>} */
+    /**
+     * The application's subscriptions, indexed by the bytes of the channel or pattern.
+     * @type {Record<Kind, Map<string, Argument>>}
+     */
     this.desired = { subscribe: new Map(), psubscribe: new Map(), ssubscribe: new Map() };
-    /** As the server counts them: channels with patterns, and channels of shards. */
+    /**
+     * The counts that the server has reported. It counts channels and patterns together, and shard channels
+     * separately.
+     */
     this.counts = { shared: 0, sharded: 0 };
     /**
-     * When and why the connection was lost, until all subscriptions are back; null if the application has closed it.
+     * The time and reason of a lost connection, until the subscriptions are restored. It is null if the
+     * application has closed the connection.
      * @type {{at: number, reason: string} | null | undefined}
      */
     this.loss = undefined;
   }
 
-  /** Subscriber mode, as ioredis calls it: in RESP2, a connection with subscriptions takes no other commands. */
+  /** In RESP2, a connection with subscriptions accepts no other commands. */
   get isSubscriberMode() {
     return this.size > 0 && this.core.options.protocol === 2;
   }
@@ -50,16 +56,16 @@ class Subscriber {
 
   /**
    * @param {string} name
-   * @param {Argument[]} args with the name first
+   * @param {Argument[]} args the command name, followed by its arguments
    * @param {number} deadline
-   * @returns {Promise<number>} subscriptions that the server counts now
+   * @returns {Promise<number>} the number of subscriptions that the server reports
    */
   async run(name, args, deadline) {
     const kind = KINDS.find((one) => UNSUBSCRIBE_COMMANDS[one] === name);
     if (kind === undefined) return this.subscribe(/** @type {Kind} */ (name), args, deadline);
     const desired = this.desired[kind];
     const channels = args.length > 1 ? args.slice(1) : [...desired.values()];
-    // At once, so that they are not made again if the connection is lost now.
+    // The channels are removed before the reply, so that they are not restored if the connection is lost now.
     const ended = channels.filter((channel) => desired.delete(bytesOf(channel)));
     return ended.length === 0 ? this.size : this.send(name, ended, deadline);
   }
@@ -90,7 +96,7 @@ class Subscriber {
   send(name, channels, deadline) {
     const { core, counts } = this;
     const flags = IDEMPOTENT | SUBSCRIPTION;
-    // The server confirms each channel, and counts.
+    // The server confirms each channel separately. The last confirmation has the final count.
     const read = (/** @type {unknown} */ reply) => {
       if (!Array.isArray(reply)) {
         throw new RedisError(`the server does not confirm ${name.toUpperCase()}`, 'ERR_REDIS_PROTOCOL');
@@ -103,12 +109,16 @@ class Subscriber {
     };
     const { connection } = core;
     const reply = connection.request(name, [name, ...channels], flags, deadline, channels.length, read);
-    // Not at the end of this turn: what is published meanwhile would be missed.
+    // The command is sent at once, because messages that are published before the end of the tick would be
+    // missed.
     connection.batch.flush();
     return reply;
   }
 
-  /** The connection is lost. @param {string} reason */
+  /**
+   * Records that the connection is lost.
+   * @param {string} reason
+   */
   lost(reason) {
     if (this.size === 0) return;
     if (this.core.options.autoResubscribe !== false) {
@@ -120,16 +130,18 @@ class Subscriber {
     this.onCountChange();
   }
 
-  /** Suppresses the warning about missed messages, because the application has closed the connection itself. */
+  /**
+   * Suppresses the warning about missed messages, because the application has closed the connection itself.
+   */
   closedByApplication() {
     this.loss = null;
   }
 
-  /** A new connection is ready. */
+  /** Restores the subscriptions on a new connection. */
   async connected() {
     const { core } = this;
     if (this.size === 0) return;
-    // In a failover, a connection may be replaced without a notice that the old one is lost.
+    // In a failover, a connection may be replaced without a notice that the old one was lost.
     if (this.loss === undefined) this.lost('another server is used now');
     const { loss } = this;
     let [restored, failed] = [0, 0];
@@ -138,7 +150,7 @@ class Subscriber {
         await this.send(kind, channels, core.deadline);
         restored += channels.length;
       } catch (error) {
-        // One that is forbidden now forbids the whole command.
+        // One forbidden channel fails the whole command, so the channels are tried one by one.
         if (error instanceof ReplyError && channels.length > 1) {
           await Promise.all(channels.map((channel) => resubscribe(kind, [channel])));
           return;
@@ -161,8 +173,8 @@ class Subscriber {
   }
 
   /**
-   * @param {any} frame what the server said unasked
-   * @returns {boolean} whether it was a message to a subscriber
+   * @param {any} frame a push message from the server
+   * @returns {boolean} whether it was a published message
    */
   deliver(frame) {
     const event = String(frame[0]);

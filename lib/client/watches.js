@@ -10,33 +10,42 @@ const { MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../connection
 /** @typedef {import('../connection/encode').Argument} Argument */
 /** @typedef {() => Promise<any[]>} Send */
 
-/** Round trips that a function may need between WATCH and EXEC. */
+/** A caller may need this many round trips between WATCH and EXEC. */
 const ROUND_TRIPS_BEFORE_EXEC = 10;
 /** A watch that a transaction may have consumed is forgotten after this many timeouts. */
 const CONSUMED_WATCH_TIMEOUTS = 3;
 /**
- * When a key is invalidated, watches older than this fraction of the timeout are dropped. It is below 1, so that every
- * watch from before the invalidation is dropped when the timeout ends.
+ * When a key is invalidated, watches older than this fraction of the timeout are dropped. It is below 1, so
+ * that every watch from before the invalidation is dropped when the timeout ends.
  */
 const STALE_WATCH_FRACTION = 0.9;
 
 /**
- * A key, and the functions that have watched it and have not sent their transaction yet. Nobody knows which function a
- * call comes from, so they are only counted.
+ * A key that callers have watched without having sent their transactions yet. Callers cannot be told apart,
+ * so only the times of their WATCH commands are recorded.
  */
 class WatchedKey {
   /** @param {Argument} key */
   constructor(key) {
     this.key = key;
-    /** When each of them has watched it. @type {number[]} */
+    /**
+     * The time of each outstanding WATCH.
+     * @type {number[]}
+     */
     this.watchTimes = [];
-    /** Keys that were watched together. */
+    /** Identifies the set of keys in the last WATCH of this key. */
     this.keyGroup = '';
-    /** A transaction without the key came behind the last WATCH, and may have been that of the function. */
+    /** A transaction without this key followed the last WATCH, and may have come from the same caller. */
     this.maybeConsumed = false;
-    /** It was watched again behind a transaction, whose result tells whether it had changed before. */
+    /**
+     * The key was watched again after a transaction. The result of that transaction tells whether the key had
+     * changed.
+     */
     this.isRewatched = false;
-    /** Set when the key may have changed; settles when none is left who read it before. @type {Promise<void> | undefined} */
+    /**
+     * This is set when the key may have changed. It resolves when no caller that read the old value is left.
+     * @type {Promise<void> | undefined}
+     */
     this.invalidated = undefined;
     /** @type {() => void} */
     this.endInvalidation = () => undefined;
@@ -44,39 +53,47 @@ class WatchedKey {
 }
 
 /**
- * WATCH for functions that share a client. On the server, WATCH and EXEC are those of one connection: what was watched
- * protects the next transaction. That ends all of them; so keys that others still need are watched again right behind
- * it. If several functions have watched the same key, the first transaction with it counts, and the others conflict.
+ * Implements WATCH for callers that share a connection. EXEC clears all watches of the connection, so the
+ * keys that other callers still need are watched again after each EXEC. If several callers have watched the
+ * same key, the first transaction with that key succeeds and the others conflict.
  */
 class Watches {
   /** @param {Core} core */
   constructor(core) {
     this.core = core;
-    /** By the bytes of the key. @type {Map<string, WatchedKey>} */
+    /**
+     * The watched keys, indexed by their bytes.
+     * @type {Map<string, WatchedKey>}
+     */
     this.keys = new Map();
-    /** Something was watched since the last transaction. */
     this.watchedSinceExec = false;
-    /** The last transaction, until its result is known. @type {Promise<unknown> | undefined} */
+    /**
+     * Resolves when the last transaction has its result.
+     * @type {Promise<unknown> | undefined}
+     */
     this.runningExec = undefined;
-    /** Milliseconds that others wait for a function that has watched the same key and never sends a transaction. */
+    /**
+     * Other callers wait this many milliseconds for a caller that has watched the same key and sends no
+     * transaction.
+     */
     this.timeout = MIN_WATCH_TIMEOUT_MS;
-    /** The connection that watched was given up. */
+    /** The connection that carried the WATCH was closed. */
     this.isLost = false;
   }
 
-  /** The next transaction conflicts, because it is sent on another connection than its WATCH. */
+  /** Makes the next transaction conflict, because it will be sent on another connection than its WATCH. */
   lose() {
     this.isLost = this.isActive;
   }
 
-  /** While it is true, transactions depend on their connection. */
+  /** While keys are watched, transactions must stay on the same connection. */
   get isActive() {
     return this.keys.size > 0;
   }
 
   /**
    * @param {Argument[]} keys
-   * @param {number} flags of the reply
+   * @param {number} flags the flags for the type of the reply
    * @param {number} deadline
    */
   async watch(keys, flags, deadline) {
@@ -102,11 +119,14 @@ class Watches {
     }
   }
 
-  /** @param {number} flags of the reply @param {number} deadline */
+  /**
+   * @param {number} flags the flags for the type of the reply
+   * @param {number} deadline
+   */
   unwatch(flags, deadline) {
     const reply = this.core.sink.request('unwatch', ['unwatch'], IDEMPOTENT | UNWATCH | flags, deadline);
     const open = [...this.keys.values()].filter(({ maybeConsumed }) => !maybeConsumed);
-    // Whose it is can only be told if all have watched the same.
+    // UNWATCH can be attributed to a caller only if all callers have watched the same keys.
     if (open.every(({ keyGroup }) => keyGroup === open[0].keyGroup))
       for (const entry of open) this.releaseWatch(entry);
     this.watchedSinceExec = false;
@@ -116,9 +136,9 @@ class Watches {
   }
 
   /**
-   * @param {Argument[][]} commands of a transaction
+   * @param {Argument[][]} commands the commands of a transaction
    * @param {Send} send
-   * @param {boolean} isHelper of the helpers, which know of no WATCH
+   * @param {boolean} isHelper true for a transaction of a helper function, which no WATCH may affect
    * @returns {Promise<any[]>} the replies; the last one is null if a key has changed
    */
   execute(commands, send, isHelper) {
@@ -127,27 +147,28 @@ class Watches {
 
   /** @type {Watches['execute']} */
   async executeAfterRunning(commands, send, isHelper) {
-    // A WATCH is forgotten some time after a transaction, which would have ended it in ioredis.
+    // A watch expires some time after a transaction that would have cleared it in ioredis.
     const recently = performance.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
     for (const [name, { maybeConsumed, invalidated, watchTimes }] of this.keys)
       if (maybeConsumed && !invalidated && watchTimes[watchTimes.length - 1] < recently)
         this.keys.delete(name);
     const used = () => (isHelper ? [] : this.watchedKeysOf(commands));
-    // What the one before finds decides about those that use the same keys.
+    // The result of the running transaction decides whether a transaction with the same keys conflicts.
     while (this.runningExec !== undefined && used().some((entry) => entry.isRewatched && !entry.invalidated))
       await this.runningExec;
     return this.executeWith(used(), send, isHelper);
   }
 
   /**
-   * @param {WatchedKey[]} used keys of the transaction that are watched
+   * @param {WatchedKey[]} used the watched keys that the transaction uses
    * @param {Send} send
    * @param {boolean} isHelper
    * @returns {Promise<any[]>}
    */
   async executeWith(used, send, isHelper) {
     const isConditional = used.length > 0 || (this.watchedSinceExec && !isHelper);
-    // The transaction is sent first, because the sink may change to another connection once nothing is watched.
+    // The transaction is sent first, because the sink may change to another connection once nothing is
+    // watched.
     const reply = this.sendUnlessInvalidated(used, send);
     for (const entry of used) this.releaseWatch(entry);
     if (!isHelper) {
@@ -160,8 +181,8 @@ class Watches {
       // Another caller's WATCH has aborted a transaction that depends on no key, so it is sent again.
       if (!isConditional) return this.executeWith([], send, isHelper);
     }
-    // The conflict is reported only when all callers that read the old value have sent their transactions. Otherwise
-    // this caller's next attempt could not be told from theirs.
+    // The conflict is reported only when all callers that read the old value have sent their transactions.
+    // Otherwise this caller's next attempt could not be told from theirs.
     await Promise.all(used.map((entry) => entry.invalidated));
     return [null];
   }
@@ -192,22 +213,29 @@ class Watches {
     return result;
   }
 
-  /** The server decides whether a transaction is executed. @param {ReturnType<Send>} reply */
+  /**
+   * Watches the remaining keys again, and invalidates them if the server has aborted the transaction.
+   * @param {ReturnType<Send>} reply
+   */
   async awaitVerdict(reply) {
     const others = this.rewatch();
     const replies = await reply;
     if (replies.at(-1) !== null) return replies;
-    // What is known to have changed must not stop those that begin now. Unless another key was watched since then.
+    // Keys that are known to have changed must not abort new transactions. UNWATCH is skipped if another key
+    // has been watched in the meantime.
     const hasNoNewKeys = [...this.keys.values()].every(
       (entry) => entry.invalidated || others.includes(entry)
     );
     if (hasNoNewKeys && !this.watchedSinceExec) this.send('unwatch', [], IDEMPOTENT | UNWATCH);
-    // Which key has changed is not said.
+    // The server does not report which key has changed.
     for (const entry of others) this.invalidate(entry);
     return replies;
   }
 
-  /** Watches on the server what functions still need. @returns {WatchedKey[]} */
+  /**
+   * Sends WATCH for the keys that callers still need.
+   * @returns {WatchedKey[]}
+   */
   rewatch() {
     const others = [...this.keys.values()].filter(({ invalidated }) => invalidated === undefined);
     for (const entry of others) entry.isRewatched = true;
@@ -216,14 +244,21 @@ class Watches {
     return others;
   }
 
-  /** @param {string} name @param {Argument[]} keys @param {number} flags */
+  /**
+   * @param {string} name
+   * @param {Argument[]} keys
+   * @param {number} flags
+   */
   send(name, keys, flags) {
     const { deadline, sink } = this.core;
-    // As a group, which an open transaction does not collect.
+    // The command is sent as a group, so that an inline transaction does not collect it.
     sink.requestGroup(name, [[name, ...keys]], flags, deadline).catch(() => undefined);
   }
 
-  /** @param {Argument[][]} commands @returns {WatchedKey[]} */
+  /**
+   * @param {Argument[][]} commands
+   * @returns {WatchedKey[]}
+   */
   watchedKeysOf(commands) {
     const names = new Set(
       commands.flatMap((args) =>
@@ -233,16 +268,22 @@ class Watches {
     return [...names].flatMap((name) => this.keys.get(name) ?? []);
   }
 
-  /** One of its users has sent a transaction with the key, or does not need it any more. @param {WatchedKey} entry */
+  /**
+   * Removes one watch, because its caller has sent a transaction with the key or no longer needs it.
+   * @param {WatchedKey} entry
+   */
   releaseWatch(entry) {
     entry.watchTimes.shift();
     this.invalidate(entry);
   }
 
-  /** The key may have changed since its users read it. @param {WatchedKey} entry */
+  /**
+   * Records that the key may have changed since its remaining callers read it.
+   * @param {WatchedKey} entry
+   */
   invalidate(entry) {
     const name = bytesOf(entry.key);
-    // Forgotten; another one may be in its place.
+    // The entry has expired, and a new one may have replaced it.
     if (this.keys.get(name) !== entry) return;
     const recently = performance.now() - STALE_WATCH_FRACTION * this.timeout;
     entry.watchTimes = entry.watchTimes.filter((since) => since > recently);

@@ -3,7 +3,7 @@
 const { types } = require('node:util');
 const { keyPositions } = require('./key-positions');
 
-/** Commands that accept an object or a Map of fields and values, and its position. */
+/** These commands accept an object or a Map of fields and values, at the given position. */
 const OBJECT_POSITION = new Map([
   ['hset', 1],
   ['hmset', 1],
@@ -11,7 +11,7 @@ const OBJECT_POSITION = new Map([
   ['msetnx', 0]
 ]);
 
-/** Items in one list. Redis 6 accepts no more than a million arguments. */
+/** An array argument may have this many items. Redis 6 accepts only a million arguments. */
 const MAX_LIST_ITEMS = 2 ** 24;
 
 /** @param {unknown} value */
@@ -21,9 +21,9 @@ const isPlainObject = (value) =>
 /**
  * Converts the arguments of a method call to RESP arguments, with the name first. Arrays are flattened by one
  * level; objects and Maps become fields and values if the command accepts them.
- * @param {string} name lower case
+ * @param {string} name in lower case
  * @param {any[]} given
- * @param {string | Buffer} prefix of keys
+ * @param {string | Buffer} prefix the key prefix
  * @returns {import('../connection/encode').Argument[]}
  */
 function commandArguments(name, given, prefix) {
@@ -33,14 +33,14 @@ function commandArguments(name, given, prefix) {
 }
 
 /**
- * The fast path for strings, which most calls have: nothing to expand, flatten or convert.
+ * The fast path for calls whose arguments are all strings, which is the usual case.
  * @param {string} name
  * @param {any[]} given
  * @returns {import('../connection/encode').Argument[] | undefined} undefined if there are other types
  */
 function textArguments(name, given) {
   for (let i = 0; i < given.length; i++) if (typeof given[i] !== 'string') return undefined;
-  // Faster than a spread, which grows the array element by element.
+  // An array literal is faster than a spread, which grows the array element by element.
   switch (given.length) {
     case 1:
       return [name, given[0]];
@@ -69,7 +69,7 @@ function flatArguments(name, given) {
 
 /**
  * @param {import('../connection/encode').Argument[]} args
- * @param {any[]} items a getter or `toString()` may add items meanwhile; these are ignored
+ * @param {any[]} items items that a getter or `toString()` appends during the loop are ignored
  */
 function pushItems(args, items) {
   checkListLength(items);
@@ -85,7 +85,7 @@ function checkListLength({ length }) {
 }
 
 /**
- * Unlike arguments, the values of an object are not flattened: an array is one value.
+ * Expands an object or a Map into fields and values. Its values are not flattened, so an array is one value.
  * @param {string} name
  * @param {any[]} given
  * @returns {import('../connection/encode').Argument[] | undefined} undefined if there is no object to expand
@@ -93,7 +93,7 @@ function checkListLength({ length }) {
 function expandObject(name, given) {
   const at = OBJECT_POSITION.get(name);
   if (at === undefined || given.length > at + 1) return undefined;
-  // Arrays are for `flatArguments`, except for one around all arguments: hset(['key', {}]).
+  // `flatArguments` handles arrays, except for one array around all arguments, as in `hset(['key', {}])`.
   if (given.some((value) => Array.isArray(value) && value.length > at + 1)) return undefined;
   const flat = given.some(Array.isArray) ? given.flat() : given;
   const last = flat[at];
@@ -102,7 +102,7 @@ function expandObject(name, given) {
   const args = [name];
   for (let i = 0; i < at; i++) args.push(toArgument(flat[i]));
   if (types.isMap(last)) for (const pair of last) args.push(toArgument(pair[0]), toArgument(pair[1]));
-  // Not `Object.entries`, which creates an array for each field.
+  // `Object.entries` would create an array for each field.
   else for (const field of Object.keys(last)) args.push(field, toArgument(last[field]));
   return args;
 }
@@ -123,16 +123,16 @@ function prefixKeys(name, args, prefix) {
 }
 
 /**
- * ioredis' rule for everything that is not a string: bytes stay bytes, nothing becomes nothing,
- * and the rest is converted as string concatenation would.
+ * Converts a value as ioredis does: bytes stay bytes, null and undefined become an empty string, and anything
+ * else is passed to `String()`.
  * @param {unknown} value
  * @returns {import('../connection/encode').Argument}
  */
 function toArgument(value) {
   if (typeof value === 'string') return value;
   if (value === null || value === undefined) return '';
-  // A view of its own: that of the caller may lie about its length, or change it while other arguments are
-  // read. Lengths are written before bytes are, and where they differ the whole batch would be lost.
+  // The caller's view may report a wrong length, or change it while other arguments are read. A length that
+  // does not match the bytes would corrupt the whole batch, so a new view is created.
   if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   return String(value);
 }

@@ -2,12 +2,18 @@
 
 const table = require('./command-table');
 
-/** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
+/**
+ * @typedef {import('../connection/encode').Argument[]} Arguments a command name, followed by its arguments
+ */
 
-/** @param {number} at @param {string} names @returns {[string, number][]} */
+/**
+ * @param {number} at
+ * @param {string} names
+ * @returns {[string, number][]}
+ */
 const countedAt = (at, names) => names.split(' ').map((name) => [name, at]);
 
-/** Commands with an argument that says how many keys follow, and the position of that argument. */
+/** These commands have a key count at the given position, followed by the keys. */
 const COUNTED_KEYS = new Map([
   ...countedAt(1, 'zunion zinter zdiff sintercard sunioncard sdiffcard zintercard lmpop zmpop'),
   ...countedAt(2, 'blmpop bzmpop zunionstore zinterstore zdiffstore'),
@@ -15,13 +21,13 @@ const COUNTED_KEYS = new Map([
 ]);
 
 /**
- * Commands whose further keys follow words among their options.
+ * These commands have keys that follow certain keywords.
  * @type {Map<string, (args: Arguments) => number[]>}
  */
 const KEYS_AFTER_WORDS = new Map([
   ['georadius', (args) => [1, ...positionsAfter(args, 6, /^store(?:dist)?$/i)]],
   ['georadiusbymember', (args) => [1, ...positionsAfter(args, 5, /^store(?:dist)?$/i)]],
-  // Patterns of keys, except for GET #, which means the element itself.
+  // The arguments are key patterns, except in `GET #`, which means the element itself.
   ['sort', (args) => [1, ...positionsAfter(args, 2, /^(?:by|get|store)$/i).filter((at) => args[at] !== '#')]],
   ['sort_ro', (args) => [1, ...positionsAfter(args, 2, /^(?:by|get)$/i).filter((at) => args[at] !== '#')]],
   ['himport', (args) => (/^set$/i.test(String(args[1])) ? [2] : [])],
@@ -48,9 +54,10 @@ function positionsAfter(args, start, words) {
 }
 
 /**
- * @param {Arguments} args of XREAD or XREADGROUP, whose keys, groups and consumers may be called like options
- * @param {string} option lower case
- * @returns {number | undefined} the position behind it
+ * @param {Arguments} args an XREAD or XREADGROUP command, whose keys, groups and consumers may have the same
+ *   names as options
+ * @param {string} option in lower case
+ * @returns {number | undefined} the position after the option
  */
 function streamOption(args, option) {
   for (let at = 1; at < args.length; at++) {
@@ -62,7 +69,7 @@ function streamOption(args, option) {
   return undefined;
 }
 
-/** @param {Arguments} args STREAMS is followed by the keys, then by as many ids */
+/** @param {Arguments} args STREAMS is followed by the keys, and then by the same number of IDs */
 function keysOfStreams(args) {
   const first = streamOption(args, 'streams');
   return first === undefined ? [] : range(first, first + Math.floor((args.length - first) / 2));
@@ -72,7 +79,7 @@ function keysOfStreams(args) {
 function keysOfMigrate(args) {
   if (args[3] !== '') return [3];
   let at = 6;
-  // A user or a password may be called `keys`.
+  // A user name or a password may be the word `keys`.
   for (; at < args.length && !/^keys$/i.test(String(args[at])); at++)
     at += ['auth', 'auth2'].indexOf(String(args[at]).toLowerCase()) + 1;
   return range(at + 1, args.length);
@@ -92,7 +99,7 @@ const range = (start, end) => Array.from({ length: Math.max(0, end - start) }, (
 function keyPositions(name, args) {
   const counted = COUNTED_KEYS.get(name);
   if (counted !== undefined) {
-    // The number may be wrong.
+    // The count may exceed the number of arguments.
     const keys = range(counted + 1, Math.min(args.length, counted + 1 + (Number(args[counted]) || 0)));
     return name.endsWith('store') ? [1, ...keys] : keys;
   }
@@ -100,7 +107,10 @@ function keyPositions(name, args) {
   return afterWords === undefined ? keysOfTable(name, args) : afterWords(args);
 }
 
-/** First key, last key and step, by command. @type {Map<string, number[]>} */
+/**
+ * Caches the first key, the last key and the step of each command.
+ * @type {Map<string, number[]>}
+ */
 const rows = new Map();
 
 /** @param {string} name */

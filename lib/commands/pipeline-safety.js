@@ -1,8 +1,9 @@
 'use strict';
 
-// Commands that are safe to repeat alone, but not together. If the connection is lost after all of them, the
-// first one runs again on data that later ones have changed. LRANGE, then DEL: the list would be empty.
-// EXPIRE on a missing key, then HSET: now the key would expire.
+// Finds commands that are safe to retry alone, but not together. If the connection is lost after all of them
+// have run, the first one is retried on data that later ones have changed. After LRANGE and DEL, the retried
+// LRANGE would return an empty list. After EXPIRE on a missing key and HSET, the retried EXPIRE would make
+// the key expire.
 
 const table = require('./command-table');
 const { READS_DATA_WITH } = require('./unsafe-arguments');
@@ -10,16 +11,17 @@ const { IDEMPOTENT, deliveryFlags } = require('./delivery');
 const { keyPositions } = require('./key-positions');
 const { keyOfSubcommand, readerOf } = require('./read-only');
 
-/** Writes that are safe to repeat, but whose effect or reply depends on the data that they find. */
+/** These writes are safe to retry, but their effect or reply depends on existing data. */
 const READING_WRITES = new Set(
   `bitfield expire expireat georadius georadiusbymember getex hexpire hexpireat hgetex hpexpire hpexpireat lset pexpire pexpireat pfmerge
   setrange sinterstore sort sunionstore xsetid`.split(/\s+/)
 );
 
-/** The server calls them neither reads nor writes, but they change data. Others of this kind do not. */
+/** These commands change data, although the server flags them as neither reads nor writes. */
 const UNFLAGGED_WRITES = /^(?:eval|evalsha|fcall|xgroup)$/;
 
-// What a command does with its keys. Their data and their expiry count separately: GET, then EXPIRE is safe.
+// The effects of a command on its keys, as bits. Data and expiry are separate, so GET followed by EXPIRE is
+// safe.
 const READS_DATA = 1;
 const READS_EXPIRY = 2;
 const READS = READS_DATA | READS_EXPIRY;
@@ -27,17 +29,16 @@ const READS = READS_DATA | READS_EXPIRY;
 const CHANGES_SHIFT = 2;
 const CHANGES_EXPIRY = READS_EXPIRY << CHANGES_SHIFT;
 const CHANGES = READS << CHANGES_SHIFT;
-/** Depends on the arguments. */
 const DEPENDS_ON_ARGUMENTS = 16;
 
 /**
  * @typedef {object} Command
- * @property {string} name lower case
- * @property {import('../connection/encode').Argument[]} args with the name first
+ * @property {string} name in lower case
+ * @property {import('../connection/encode').Argument[]} args the command name, followed by its arguments
  * @property {{flags: number}} [script]
  */
 
-/** @type {Map<string, number>} by name */
+/** @type {Map<string, number>} */
 const effectsByName = new Map();
 
 /** @param {string} name */
@@ -59,15 +60,18 @@ function effectsOf({ name, args, script }) {
   if (script) return script.flags & IDEMPOTENT ? READS_DATA : CHANGES;
   const effects = effectsByName.get(name) ?? classify(name);
   if (!(effects & DEPENDS_ON_ARGUMENTS)) return effects;
-  // Information about the server, not about a key, does not depend on writes.
+  // Information about the server does not depend on writes to keys.
   if (readerOf(name)?.(args))
     return name === 'xread' || keyOfSubcommand(name, args).length > 0 ? READS_DATA : 0;
   if (READS_DATA_WITH[name]?.(args)) return READS_DATA | CHANGES;
-  // A time in the past deletes.
+  // An expiry in the past deletes the key.
   return name.endsWith('expire') && Number(args[2]) > 0 ? READS_DATA | CHANGES_EXPIRY : effects;
 }
 
-/** @param {Command} command @returns {string[]} none: any key */
+/**
+ * @param {Command} command
+ * @returns {string[]} an empty array if the command may access any key
+ */
 function keysOf({ name, args }) {
   const keys = keyPositions(name, args).map((at) => String(args[at]));
   // SORT BY weight_* reads all keys that match.
@@ -75,14 +79,17 @@ function keysOf({ name, args }) {
   return keys.length > 0 ? keys : keyOfSubcommand(name, args);
 }
 
-/** What some of the commands do, by key. */
+/** Accumulates the effects of commands for each key. */
 class KeyEffects {
   /** @type {Map<string, number> | undefined} */
   byKey;
   onAnyKey = 0;
   onAllKeys = 0;
 
-  /** @param {Command} command @param {number} effects */
+  /**
+   * @param {Command} command
+   * @param {number} effects
+   */
   add(command, effects) {
     const keys = keysOf(command);
     this.byKey ??= new Map();
@@ -91,7 +98,11 @@ class KeyEffects {
     if (keys.length === 0) this.onAllKeys |= effects;
   }
 
-  /** @param {Command} command @param {number} effects @returns {boolean} whether one of them did so to a key of this command */
+  /**
+   * @param {Command} command
+   * @param {number} effects
+   * @returns {boolean} whether an added command has one of these effects on a key of this command
+   */
   has(command, effects) {
     if (!(this.onAnyKey & effects)) return false;
     const keys = keysOf(command);
@@ -104,11 +115,11 @@ const isRetrySafe = ({ name, args, script }) =>
   Boolean((script ? script.flags : deliveryFlags(name, args)) & IDEMPOTENT);
 
 /**
- * Finds writes to what an earlier command has read: repeated, that one would return something else. So neither of
- * them may be repeated.
+ * Finds writes to keys that an earlier command has read. A retry of that read would return something else, so
+ * neither command may be retried.
  * @template {Command} T
  * @param {T[]} queue in the order of execution
- * @returns {Set<T> | undefined} undefined if there are none, as in most queues
+ * @returns {Set<T> | undefined} undefined if there are none, which is the usual case
  */
 function writesAfterReads(queue) {
   const first = queue.findIndex((command) => effectsOf(command) & READS);
@@ -127,11 +138,11 @@ function writesAfterReads(queue) {
 }
 
 /**
- * Finds commands of a pipeline that must not be repeated because of others: those that `writesAfterReads` finds, and
- * what reads or writes a key to which a later command writes that is not repeated.
+ * Finds the commands of a pipeline that must not be retried because of other commands. These are the results
+ * of `writesAfterReads`, and all commands that access a key before a write to it that is not retried.
  * @template {Command} T
  * @param {T[]} queue in the order of execution
- * @returns {Set<T> | undefined} undefined if there are none, as in most queues
+ * @returns {Set<T> | undefined} undefined if there are none, which is the usual case
  */
 function unsafeToRetry(queue) {
   if (!queue.some((command) => effectsOf(command) & CHANGES)) return undefined;
@@ -140,7 +151,7 @@ function unsafeToRetry(queue) {
     return undefined;
   const unsafe = changes ?? new Set();
   const unretriedWrites = new KeyEffects();
-  // A transaction in a pipeline is repeated as a whole or not at all.
+  // A transaction in a pipeline is retried as a whole or not at all.
   let isInTransaction = false;
   for (let at = queue.length - 1; at >= 0; at--) {
     const command = queue[at];

@@ -1,13 +1,15 @@
 'use strict';
 
-// Commands that only read, although neither their name nor the server's COMMAND reply shows it.
+// Finds commands that only read, although neither their name nor the server's COMMAND reply shows it.
 
 const { keyPositions } = require('./key-positions');
 
-/** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
+/**
+ * @typedef {import('../connection/encode').Argument[]} Arguments a command name, followed by its arguments
+ */
 
 /**
- * Subcommands that change nothing.
+ * The read-only subcommands of each command.
  * @type {Record<string, Set<string>>}
  */
 const SUBCOMMANDS = Object.fromEntries(
@@ -35,14 +37,15 @@ const SUBCOMMANDS = Object.fromEntries(
   }).map(([name, words]) => [name, new Set(['help', ...words.split(/\s+/)])])
 );
 
-/** Their subcommands are followed by a key. */
+/** The subcommands of these commands take a key. */
 const TAKES_KEY = new Set(['memory', 'object', 'xinfo']);
 
 /** @param {import('../connection/encode').Argument | undefined} word */
 const lower = (word) => String(word ?? '').toLowerCase();
 
 /**
- * Not with `$`, which means entries after this command: repeated, it would miss those in between.
+ * The ID `$` means entries that arrive after the command, so a retry would miss those that arrived in
+ * between.
  * @param {Arguments} args
  */
 function readsFromFixedId(args) {
@@ -51,9 +54,9 @@ function readsFromFixedId(args) {
 }
 
 /**
- * @param {string} name lower case
- * @returns {((args: Arguments) => boolean) | undefined} whether a command of that name only reads; undefined
- *   if that does not depend on its arguments
+ * @param {string} name in lower case
+ * @returns {((args: Arguments) => boolean) | undefined} a function that tells whether the command only reads,
+ *   or undefined if that does not depend on its arguments
  */
 function readerOf(name) {
   if (name === 'xread') return readsFromFixedId;
@@ -62,7 +65,12 @@ function readerOf(name) {
   return words && ((args) => words.has(lower(args[1])) || (name === 'command' && args.length === 1));
 }
 
-/** The key that a subcommand is about. @param {string} name @param {Arguments} args @returns {string[]} */
+/**
+ * Returns the key of a subcommand, if it has one.
+ * @param {string} name
+ * @param {Arguments} args
+ * @returns {string[]}
+ */
 const keyOfSubcommand = (name, args) => (TAKES_KEY.has(name) && args.length > 2 ? [String(args[2])] : []);
 
 module.exports = { keyOfSubcommand, readerOf };

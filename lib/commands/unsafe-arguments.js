@@ -1,13 +1,18 @@
 'use strict';
 
-// Arguments that make a write depend on existing data or on the time.
+// Finds arguments that make a write depend on existing data or on the time.
 
-/** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
+/**
+ * @typedef {import('../connection/encode').Argument[]} Arguments a command name, followed by its arguments
+ */
 
-/** Milliseconds. A value that expires earlier may be gone when the command is repeated. */
+/** A value with a shorter TTL may have expired when the command is retried. */
 const MIN_SAFE_TTL_MS = 60_000;
 
-/** @param {import('../connection/encode').Argument | undefined} arg a string or bytes @param {RegExp} words */
+/**
+ * @param {import('../connection/encode').Argument | undefined} arg a string or bytes
+ * @param {RegExp} words
+ */
 const isWord = (arg, words) =>
   arg !== undefined &&
   arg.length < 10 &&
@@ -16,7 +21,8 @@ const isWord = (arg, words) =>
 /**
  * @param {RegExp} words
  * @param {number} from
- * @returns {(args: Arguments) => boolean} whether one of them is at this position or later
+ * @returns {(args: Arguments) => boolean} a function that tells whether one of the words is at position
+ *   `from` or later
  */
 const hasOption = (words, from) => (args) => {
   for (let at = from; at < args.length; at++) if (isWord(args[at], words)) return true;
@@ -26,7 +32,8 @@ const hasOption = (words, from) => (args) => {
 const ZADD_OPTIONS = /^(?:nx|xx|gt|lt|ch|incr)$/i;
 
 /**
- * ZADD and GEOADD have their options before scores and members. Members may have the same names.
+ * ZADD and GEOADD have their options before the scores and members. A member may have the same name as an
+ * option.
  * @param {RegExp} words
  * @returns {(args: Arguments) => boolean}
  */
@@ -35,7 +42,10 @@ const hasLeadingOption = (words) => (args) => {
   return false;
 };
 
-/** Milliseconds from now, by the unit of the option. @type {Record<string, (value: number) => number>} */
+/**
+ * Converts the value of an expiry option to milliseconds from now.
+ * @type {Record<string, (value: number) => number>}
+ */
 const TTL_MS_BY_UNIT = {
   ex: (value) => value * 1000,
   px: (value) => value,
@@ -47,7 +57,7 @@ const TTL_MS_BY_UNIT = {
 const numberOf = (arg) => Number(String(arg));
 
 /**
- * GETEX and HGETEX return a value once, and then it expires.
+ * GETEX and HGETEX with a short TTL may not find the value again when they are retried.
  * @param {Arguments} args
  */
 function expiresSoon(args) {
@@ -57,11 +67,11 @@ function expiresSoon(args) {
   );
 }
 
-/** @param {Arguments} args of HEXPIRE and similar: whether only fields follow the time */
+/** @param {Arguments} args an HEXPIRE or similar command, which is plain if it has no condition */
 const isPlainHashExpiry = (args) => isWord(args[3], /^fields$/i) && args.length === 5 + numberOf(args[4]);
 
 /**
- * EXPIRE and similar, with a condition, or with a time in the past, which deletes.
+ * EXPIRE and similar commands are unsafe with a condition, or with a time in the past, which deletes the key.
  * @param {string} unit
  * @param {(args: Arguments) => boolean} isPlain whether there is no condition
  * @returns {(args: Arguments) => boolean}
@@ -72,8 +82,7 @@ const isUnsafeExpiry = (unit, isPlain) => (args) =>
 const isPlainExpiry = (/** @type {Arguments} */ args) => args.length === 3;
 
 /**
- * Whether these arguments make a command unsafe that is otherwise safe to repeat, because its reply or the
- * data would differ.
+ * These commands are safe to retry unless the function returns true. Then the reply or the data could differ.
  * @type {Record<string, (args: Arguments) => boolean>}
  */
 const UNSAFE_WITH = {
@@ -99,7 +108,8 @@ const UNSAFE_WITH = {
 };
 
 /**
- * Whether the effect depends on existing data, which a later command of the same pipeline may have changed.
+ * With these arguments, the effect depends on existing data, which a later command of the pipeline may
+ * change.
  * @type {Record<string, (args: Arguments) => boolean>}
  */
 const READS_DATA_WITH = {

@@ -5,55 +5,64 @@ const { closedError } = require('../errors');
 const { Encoder, checkArgumentSizes, sizeBound } = require('./encode');
 const { encodeInParts } = require('./large-request');
 
-/** Room for the commands of one turn. If there are more, they are sent in several batches. */
+/** The size of the arena, the buffer for encoded commands. When it is full, the batch is sent early. */
 const ARENA_BYTES = 64 * 1024;
-/** Words of an entry: id, bytes, flags, replies, milliseconds. `src/binding/exchange.rs` reads them. */
+/**
+ * An entry consists of the request ID, the byte count, the flags, the number of replies and the timeout.
+ * `src/binding/exchange.rs` reads the entries.
+ */
 const ENTRY_WORDS = 5;
 const MAX_ENTRIES = 1024;
-/** Words before the entries: how many there are, the number of the batch that the native half will fetch without a call, and whose they are. */
+/**
+ * The header has the number of entries, the number of the batch that the addon will fetch without being
+ * called, and the number of the batch that owns the entries.
+ */
 const HEADER_WORDS = 3;
 const COUNT_INDEX = 0;
 const AUTO_FETCH_INDEX = 1;
 const OWNER_INDEX = 2;
 
 /**
- * Commands are collected for one client at a time, so all clients of a thread use the same memory. The native half
- * reads it.
+ * All clients of a thread share this memory with the addon, because only one client collects commands at a
+ * time.
  */
 const arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
 const entries = new Uint32Array(HEADER_WORDS + MAX_ENTRIES * ENTRY_WORDS);
 const encoder = new Encoder(arena);
-/** How many batches there were. */
 let batchCount = 0;
 /** Smaller requests cannot contain an argument that is too large for Redis. */
 const SIZE_CHECK_BYTES = 256 * 1024 * 1024;
-/** With fewer commands in flight, another write costs more than it gains. */
+/** With fewer commands in flight, splitting a batch costs more than it gains. */
 const MIN_IN_FLIGHT_TO_SPLIT = 48;
-/** Longer arguments are passed to the native half directly, without a copy into a buffer. */
+/** Longer arguments are passed to the addon directly, without a copy into a buffer. */
 const LARGE_ARGUMENT_LENGTH = 16 * 1024;
 
 /**
- * The batch of the client that was called last. When another one is called, it is sent first: commands reach the
- * server in the order of the calls, whichever clients of the process they were called on.
+ * The batch that owns the arena. It is sent before another client adds a command, so commands are sent in the
+ * order of the calls across all clients of the thread.
  * @type {Batch | undefined}
  */
 let currentBatch;
 
-/**
- * Collects the commands of one turn of the event loop, to pass them to the native half in one call.
- */
+/** Collects the commands of one tick, and passes them to the addon in one call. */
 class Batch {
-  /** @param {(error: Error) => void} onFailure called if the native half does not accept a batch */
+  /** @param {(error: Error) => void} onFailure called if the addon does not accept a batch */
   constructor(onFailure) {
     this.onFailure = onFailure;
-    /** Not 0, which means none. */
+    /** Identifies the batch to the addon. The number 0 means no batch. */
     this.number = ++batchCount;
-    /** Set later: the native half is created with the memory above. @type {any} */
+    /**
+     * The connection sets this after it has created the addon's client.
+     * @type {any}
+     */
     this.native = undefined;
-    /** This many collected commands are sent without waiting for the end of the turn. */
+    /** When this many commands are collected, they are sent without waiting for the end of the tick. */
     this.flushThreshold = Infinity;
     this.scheduled = false;
-    /** Sends each command at once while the process exits. @type {(() => void) | undefined} */
+    /**
+     * Sends each command at once while the process exits.
+     * @type {(() => void) | undefined}
+     */
     this.flushAtExit = undefined;
     this.onTick = () => {
       this.scheduled = false;
@@ -87,7 +96,7 @@ class Batch {
   }
 
   /**
-   * As `add`, but faster for a single command.
+   * A faster version of `add` for a single command.
    * @param {number} id
    * @param {import('./encode').Argument[]} command
    * @param {number} flags
@@ -104,7 +113,7 @@ class Batch {
   }
 
   /**
-   * Sends a request that does not fit into the arena separately, after those collected so far.
+   * Sends the collected commands, and then a request that does not fit into the arena.
    * @param {number} id
    * @param {import('./encode').Argument[][]} commands
    * @param {number} flags
@@ -123,20 +132,23 @@ class Batch {
     try {
       this.native.submitLarge(parts.list);
     } catch (error) {
-      // After any other error, the native half may have accepted the request.
+      // After any other error, the addon may have accepted the request.
       if (/** @type {any} */ (error).code === 'InvalidArg') throw error;
       this.onFailure(/** @type {Error} */ (error));
     }
   }
 
-  /** Takes over the shared memory. What another client has collected there was called earlier, and is sent first. */
+  /** Takes over the arena. The commands that another client has collected there are sent first. */
   acquireArena() {
     currentBatch?.flush();
     currentBatch = this;
     entries[OWNER_INDEX] = this.number;
   }
 
-  /** Drops what its client has not sent, which must not go out with the commands of another one. @returns {number[]} their ids */
+  /**
+   * Drops the unsent commands, so that they are not sent with those of another client.
+   * @returns {number[]} the IDs of the dropped requests
+   */
   end() {
     const ids = Array.from({ length: this.size }, (_, i) => entries[HEADER_WORDS + i * ENTRY_WORDS]);
     if (currentBatch !== this) return ids;
@@ -145,9 +157,9 @@ class Batch {
     return ids;
   }
 
-  /** @param {number} bytes that the next request may need */
+  /** @param {number} bytes the most that the next request may need */
   reserve(bytes) {
-    // The native half may also have fetched the entries without a call.
+    // The addon may have fetched the entries without being called.
     if (entries[COUNT_INDEX] === 0) encoder.at = 0;
     else if (bytes > ARENA_BYTES - encoder.at || entries[COUNT_INDEX] === MAX_ENTRIES) {
       this.flush();
@@ -172,9 +184,10 @@ class Batch {
   }
 
   /**
-   * Replies have arrived, so the application will probably send as many commands now. The first half of them is sent
-   * early, so that the server works on it while the others are made.
-   * @param {number} inFlight commands, including those that were answered
+   * After a batch of replies, the application will probably send as many commands again. The first half is
+   * sent early, so that the server executes it while the application issues the second half.
+   * @param {number} inFlight the number of commands in flight, including those whose replies have just
+   *   arrived
    */
   onReplies(inFlight) {
     this.flushThreshold = inFlight < MIN_IN_FLIGHT_TO_SPLIT ? Infinity : inFlight / 2;
@@ -188,16 +201,15 @@ class Batch {
     }
     if (this.scheduled || entries[AUTO_FETCH_INDEX] === this.number) return;
     this.scheduled = true;
-    // After the microtasks of this turn, whose commands belong to the same batch.
+    // The callback runs after the current microtasks, so their commands join the same batch.
     nextTick(this.onTick);
   }
 
-  /** How many commands are collected. */
   get size() {
     return currentBatch === this ? entries[COUNT_INDEX] : 0;
   }
 
-  /** Passes the collected commands to the native half. */
+  /** Passes the collected commands to the addon. */
   flush() {
     const count = entries[COUNT_INDEX];
     if (count === 0 || currentBatch !== this) return;
@@ -228,7 +240,10 @@ const throwClosed = () => {
   throw closedError();
 };
 
-/** Replaces the batch after the native half has ended, where commands would wait for ever. @type {any} */
+/**
+ * Replaces the batch after the addon's client has ended, so that commands fail instead of waiting forever.
+ * @type {any}
+ */
 const CLOSED_BATCH = {
   size: 0,
   add: throwClosed,

@@ -17,21 +17,25 @@ const { CLOSE_TIMEOUT_MS } = require('./durations');
 const { rejectOrReport } = require('./unhandled');
 
 /**
- * The reply tape, which all clients of a thread share, because each takes its replies in one go. Longer batches of
- * replies arrive in an array of their own.
+ * The addon writes decoded replies to this array as tokens. All clients of a thread share it, because each
+ * reads all its replies at once. A batch that does not fit arrives in a separate array.
  */
 const tape = new Uint32Array(16 * 1024);
-/** The id of messages that answer no request; `src/client/messages.rs` writes it. */
+/** The request ID that marks push messages on the tape. `src/client/messages.rs` writes it. */
 const PUSH_MESSAGE_ID = 2 ** 32 - 1;
 
 /** @typedef {import('./pending').Pending} Pending */
 
-/** One native client and its pending promises. Commands are only arrays and flags here. */
+/**
+ * Wraps one client of the addon, and settles the promises of its requests. The addon replaces the socket when
+ * it reconnects, so a Connection outlives its sockets.
+ */
 class Connection {
   /**
    * @param {import('../types').Options} options
    * @param {(notice: import('../types').Notice) => void} onNotice
-   * @param {(error: any) => void} onUnhandled receives errors of promises that nobody handles
+   * @param {(error: any) => void} onUnhandled receives the errors of rejected promises that the application
+   *   does not handle
    * @param {import('../metrics/client-metrics').ClientMetrics} metrics
    */
   constructor(options, onNotice, onUnhandled, metrics) {
@@ -39,27 +43,33 @@ class Connection {
     this.batch = new Batch((error) => this.abort(error));
     this.onNotice = onNotice;
     this.onUnhandled = onUnhandled;
-    /** No new commands are accepted, and it closes when all are answered. */
+    /** The connection closes when all pending requests have their replies. */
     this.isFinishing = false;
     this.metrics = metrics;
-    /** What the native half has reported and `onNotice` was not told yet. @type {import('../types').Notice[]} */
+    /**
+     * Notices from the addon that `onNotice` has not received yet.
+     * @type {import('../types').Notice[]}
+     */
     this.notices = [];
     /** Each command is measured or traced. */
     this.isObserved = false;
-    /** The client asks for itself. */
+    /** The request that is being added is the client's own, not the application's. */
     this.isSendingInternal = false;
-    /** What the native half calls every new connection. */
+    /** The name that the addon gives each new socket with CLIENT SETNAME. */
     this.name = options.connectionName;
     this.showFriendlyErrorStack = Boolean(options.showFriendlyErrorStack);
     this.reader = createReader(options, tape, (number) => this.native.fieldsOfShape(number));
     /** @type {import('../types').Native} */
     this.native = createNative(options, this.batch, tape);
     this.batch.native = this.native;
-    /** Messages that answer no request, until the batch has been read. */
+    /** Holds push messages, and the replies after them, until they can be delivered. */
     this.pushes = new PushQueue(() => this.resume());
-    /** Lets the process exit. @type {(() => void) | undefined} */
+    /**
+     * Stops keeping the process alive.
+     * @type {(() => void) | undefined}
+     */
     this.allowExit = undefined;
-    /** Settles when `markEnded` was called. @type {Promise<void>} */
+    /** @type {Promise<void>} */
     this.ended = new Promise((resolve) => {
       this.end = resolve;
     });
@@ -73,22 +83,20 @@ class Connection {
     this.native.connect();
   }
 
-  /** Begins or ends to measure and trace commands, as needed. */
+  /** Turns measuring and tracing on or off, depending on whether there are observers. */
   refreshObservers() {
     this.isObserved = isObserved(this.metrics);
   }
 
   /**
-   * Not in the constructor: the native half keeps this function alive, and with it a client that nobody uses.
+   * The constructor does not call this, because the callback would keep an unused client from being
+   * collected.
    */
   listen() {
     this.native.listen((texts) => this.drain(texts));
   }
 
-  /**
-   * Closes when everything that was sent is answered, like a half-closed socket. Waits only for a limited
-   * time.
-   */
+  /** Closes when all sent commands have their replies, or after CLOSE_TIMEOUT_MS. */
   finish() {
     this.batch.flush();
     if (this.pending.size === 0 || this.allowExit === undefined) return this.close();
@@ -97,8 +105,8 @@ class Connection {
   }
 
   /**
-   * Rejects pending promises and closes. The process stays alive until the native half has done so, for a
-   * limited time.
+   * Rejects pending promises and closes. The process stays alive until the addon has finished, for at most
+   * CLOSE_TIMEOUT_MS.
    */
   close() {
     this.isFinishing = false;
@@ -110,8 +118,8 @@ class Connection {
   }
 
   /**
-   * Sends the batch and blocks until the replies have arrived. Other versions of the package call this method, too
-   * (see exit.js).
+   * Sends the batch and blocks until the replies have arrived. Other versions of the package call this
+   * method, too (see exit.js).
    * @param {number} deadline a time of `performance.now()`
    */
   settleBeforeExit(deadline) {
@@ -129,13 +137,16 @@ class Connection {
     });
   }
 
-  /** The commands of this turn are not sent, and rejected at the end. */
+  /** Drops the unsent commands of this tick. They are rejected when the connection has ended. */
   rejectUnsentBatch() {
     for (const pending of this.batch.end().flatMap((id) => this.pending.take(id) ?? []))
       this.fail(pending, commandError(FAILURES.CLOSED, closedError().message, pending.name));
   }
 
-  /** Keeps the process alive for a limited time. @param {() => void} then */
+  /**
+   * Keeps the process alive for CLOSE_TIMEOUT_MS, and then calls `then`.
+   * @param {() => void} then
+   */
   keepAliveUntilTimeout(then) {
     this.release();
     const timer = setTimeout(then, CLOSE_TIMEOUT_MS);
@@ -150,12 +161,12 @@ class Connection {
 
   /**
    * @param {string} name
-   * @param {import('./encode').Argument[]} args with the name first
+   * @param {import('./encode').Argument[]} args the command name, followed by its arguments
    * @param {number} flags
    * @param {number} timeout
-   * @param {number} [replies] if there are several, the last one tells the result
-   * @param {(reply: any) => any} [read] makes the result, or throws why there is none; called before anybody who awaits it
-   *   goes on
+   * @param {number} [replies] the number of replies, of which the last is the result
+   * @param {(reply: any) => any} [read] converts the reply or throws; it runs before any code that awaits the
+   *   promise
    * @returns {Promise<any>}
    */
   request(name, args, flags, timeout, replies = 1, read = undefined) {
@@ -180,7 +191,10 @@ class Connection {
     return promise;
   }
 
-  /** As `request`, for what the client asks for itself. @type {Connection['request']} */
+  /**
+   * Sends a request of the client itself, which is left out of metrics and traces.
+   * @type {Connection['request']}
+   */
   requestInternal(...args) {
     this.isSendingInternal = true;
     try {
@@ -191,7 +205,7 @@ class Connection {
   }
 
   /**
-   * Sends commands in one piece; resolves to all replies, errors included.
+   * Sends commands as one request, and resolves to all their replies, including error replies.
    * @param {string} name
    * @param {import('./encode').Argument[][]} commands
    * @param {number} flags
@@ -207,7 +221,10 @@ class Connection {
     return promise;
   }
 
-  /** @type {(pending: Pending, commands: import('./encode').Argument[][], flags: number, timeout: number) => void} */
+  /**
+   * @type {(pending: Pending, commands: import('./encode').Argument[][], flags: number, timeout: number) =>
+   *   void}
+   */
   submit(pending, commands, flags, timeout) {
     const id = this.pending.add(pending);
     try {
@@ -217,26 +234,28 @@ class Connection {
     }
   }
 
-  /** Whether it has unanswered requests. */
   get hasPendingRequests() {
     return this.pending.size > 0;
   }
 
-  /** Resolves when all earlier requests are answered. @param {number} timeout */
+  /**
+   * Resolves when all earlier requests have their replies.
+   * @param {number} timeout
+   */
   waitForPending(timeout, flags = 0) {
     return this.requestInternal('ping', ['ping'], IDEMPOTENT | flags, timeout).catch((error) => {
-      // Replies come in order, and an error is a reply, too.
+      // Replies arrive in order, so an error reply proves this, too.
       if (!(error instanceof ReplyError)) throw error;
     });
   }
 
   /**
-   * Settles all replies that are ready. Called by the native half, once for each batch.
-   * @param {import('../types').Texts} [texts] the result of the native `drain`, if it was called already
+   * Settles all replies that are ready. The addon calls this once for each batch.
+   * @param {import('../types').Texts} [texts] the result of the addon's `drain`, if that was already called
    */
   drain(texts) {
-    // Earlier messages are delivered first; then `resume` calls this again. Batches with messages never
-    // arrive with `texts`.
+    // Earlier messages are delivered first, and `resume` then calls this method again. A batch with messages
+    // never arrives with `texts`.
     if (texts === undefined && this.pushes.isBusy) return;
     const { reader } = this;
     try {
@@ -246,7 +265,7 @@ class Connection {
       this.abort(/** @type {Error} */ (error));
     }
     if (reader.hasMore) this.batch.onReplies(this.pending.size);
-    // The application is told of a new connection before it gets the replies of that.
+    // The application is notified of a new connection before it receives replies from it.
     const isNewConnection = reader.notices > 0 && this.notices.some(({ kind }) => kind === 'ready');
     if (isNewConnection) this.pushes.pause();
     try {
@@ -255,12 +274,12 @@ class Connection {
       this.rejectAllAsInternal(/** @type {Error} */ (error));
     }
     reader.release();
-    // Only now: a listener may call any method here, and the reader is not re-entrant.
+    // Listeners run only after the reader is done, because they may call any method and it is not re-entrant.
     if (isNewConnection || this.pushes.deliver()) this.handleNotices();
     if (this.isFinishing && this.pending.size === 0) this.close();
   }
 
-  /** All messages were delivered; more may have arrived meanwhile. */
+  /** Continues after all queued messages were delivered. More may have arrived in the meantime. */
   resume() {
     this.handleNotices();
     this.drain();
@@ -270,13 +289,13 @@ class Connection {
     if (this.notices.length === 0) return;
     for (const notice of this.notices.splice(0)) {
       if (notice.kind === 'ended') this.markEnded();
-      // Nobody is left who could answer.
+      // The pending replies can no longer arrive.
       if (this.isFinishing && notice.kind === 'disconnected') this.close();
       this.onNotice(notice);
     }
   }
 
-  /** The native half has ended and settled all its requests. Rejects commands that were called since then. */
+  /** Rejects the commands that were issued after the addon's client had ended. */
   markEnded() {
     this.batch.end();
     this.batch = CLOSED_BATCH;
@@ -286,7 +305,7 @@ class Connection {
   }
 
   /**
-   * The native half has failed, and accepts nothing any more.
+   * Closes after a failure of the addon, which accepts no more requests.
    * @param {Error} cause
    */
   abort(cause) {
@@ -295,7 +314,7 @@ class Connection {
   }
 
   /**
-   * A reply cannot be decoded, so the beginning of the next one is unknown: rejects all pending promises.
+   * Rejects all pending promises. After a reply that cannot be decoded, the start of the next one is unknown.
    * @param {Error} cause
    */
   rejectAllAsInternal(cause) {
@@ -315,7 +334,8 @@ class Connection {
     }
     const isGroup = pending.replies > 1 && !(value instanceof NativeFailure);
     const values = isGroup ? this.readGroup(value, pending) : undefined;
-    // Only now: if the reply cannot be decoded, `rejectAllAsInternal` must still find its promise.
+    // The entry is removed only after decoding, so that `rejectAllAsInternal` still finds it if decoding
+    // fails.
     this.pending.take(id);
     if (this.pushes.isBusy) this.pushes.push(() => this.settle(pending, values ?? value));
     else this.settle(pending, values ?? value);
@@ -335,11 +355,16 @@ class Connection {
     }
   }
 
-  /** @param {Pending} pending @param {Error & {code?: string}} error @param {Promise<void>} [ended] the end of its client */
+  /**
+   * @param {Pending} pending
+   * @param {Error & {code?: string}} error
+   * @param {Promise<void>} [ended] resolves when the client has ended
+   */
   fail(pending, error, ended = this.ended) {
     if (!pending.isInternal) this.metrics.failed(error);
     applyCallerStack(pending, error);
-    // As in ioredis, not before the end: who has awaited a command that fails can connect again.
+    // Reject only after the `end` event, as ioredis does, so that the caller can call `connect()` in its
+    // error handler.
     if (error.code === 'ERR_REDIS_CLOSED') ended.then(() => this.reject(pending, error));
     else this.reject(pending, error);
   }

@@ -3,11 +3,18 @@
 // Durations of clients and connections that are not options.
 
 module.exports = {
-  /** An auxiliary connection is closed after this idle time. A worker that blocks in a loop keeps its connection. */
+  /**
+   * An auxiliary connection is closed after this idle time. A worker that blocks in a loop keeps its
+   * connection.
+   */
   AUX_IDLE_TIMEOUT_MS: 10_000,
-  /** A closing client waits this long for a silent server. It is the default `disconnectTimeout` of ioredis. */
+  /**
+   * A closing client waits this long for a silent server. It is the default `disconnectTimeout` of ioredis.
+   */
   CLOSE_TIMEOUT_MS: 2000,
-  /** JavaScript checks deadlines at this interval, which matters only if the addon's thread gets no CPU time. */
+  /**
+   * JavaScript checks deadlines at this interval, which matters only if the addon's thread gets no CPU time.
+   */
   DEADLINE_SWEEP_INTERVAL_MS: 2000,
   /** The default `blockingTimeoutGrace` of ioredis. */
   DEFAULT_BLOCKING_GRACE_MS: 100,
@@ -19,7 +26,10 @@ module.exports = {
   MAX_WATCH_ROUND_TRIP_MS: 1000,
   /** A caller has at least this long between WATCH and EXEC. */
   MIN_WATCH_TIMEOUT_MS: 1000,
-  /** Message listeners may run this long in one event loop iteration, so that timers and other sockets are served. */
+  /**
+   * Message listeners may run this long in one event loop iteration, so that timers and other sockets are
+   * served.
+   */
   PUSH_DELIVERY_BUDGET_MS: 10,
   /** If delivering a batch of messages has taken this long, the next batch waits for the next iteration. */
   PUSH_YIELD_THRESHOLD_MS: 1,

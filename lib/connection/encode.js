@@ -8,24 +8,27 @@ const ZERO = 48;
 
 /** For shorter strings a loop in JavaScript is faster than a call into C++. */
 const MAX_LOOP_LENGTH = 48;
-/** `$`, up to 10 digits, and twice CR LF around an argument. */
+/** An argument is framed by `$`, up to 10 digits, and two CR LF. */
 const MAX_FRAMING_BYTES = 15;
 
 const NON_ASCII = /[\u0080-\uffff]/;
 
-/** The limit of Redis (`proto-max-bulk-len`), and of `src/resp/decode/limits.rs`. */
+/** This is the default `proto-max-bulk-len` of Redis, and the limit in `src/resp/decode/limits.rs`. */
 const MAX_ARGUMENT_BYTES = 512 * 1024 * 1024;
 
-/** @typedef {string | Uint8Array} Argument of a command in RESP */
+/** @typedef {string | Uint8Array} Argument an argument of a command */
 
-/** @param {Argument} arg @returns {string} the same text for the same bytes */
+/**
+ * @param {Argument} arg
+ * @returns {string} a string that is equal for equal bytes, for use as a Map key
+ */
 const bytesOf = (arg) =>
   typeof arg === 'string' && !NON_ASCII.test(arg)
     ? arg
     : Buffer.from(/** @type {string} */ (arg)).toString('latin1');
 
 /**
- * An upper limit for the bytes of a command in RESP.
+ * Returns an upper bound for the size of a command in RESP.
  * @param {Argument[]} args
  */
 function sizeBound(args) {
@@ -45,9 +48,10 @@ class Encoder {
 
   /**
    * Writes a command. The caller has checked that there is room (`sizeBound`).
-   * @param {Argument[]} args with the name first
-   * @returns {number} bytes written
-   * @throws {Error} if the application has transferred a Buffer to another thread; earlier commands are not affected
+   * @param {Argument[]} args the command name, followed by its arguments
+   * @returns {number} the number of bytes written
+   * @throws {Error} if the application has transferred a Buffer to another thread; earlier commands are not
+   *   affected
    */
   command(args) {
     const { buffer, at: start } = this;
@@ -63,7 +67,7 @@ class Encoder {
   }
 }
 
-// All of these return where the next byte goes.
+// The following functions return the position after the bytes that they have written.
 
 /**
  * @param {Buffer} buffer
@@ -110,7 +114,7 @@ function text(buffer, start, text) {
  * @param {string} text
  */
 function writeLongText(buffer, start, text) {
-  // First as if it were ASCII, which most strings are: one call into C++ instead of two.
+  // Most strings are ASCII. Assuming that saves a call into C++, and the header is corrected otherwise.
   const begin = writeHeader(buffer, start, DOLLAR, text.length);
   const size = buffer.write(text, begin);
   if (size === text.length) return begin + size;
@@ -132,8 +136,8 @@ function bytes(buffer, at, bytes) {
 
 /**
  * @param {Argument[][]} commands
- * @throws {RangeError} if an argument is too large: the server would close the connection with all commands
- *   in flight
+ * @throws {RangeError} if an argument is too large, because the server would close the connection and fail
+ *   all commands in flight
  */
 function checkArgumentSizes(commands) {
   for (const [name, ...args] of commands) {

@@ -1,12 +1,13 @@
 'use strict';
 
-// jambonz apps deregister with a write that they do not await, and call `process.exit()` in the same tick. ioredis
-// has written the command to the socket by then. This client batches the commands of a tick, so an `exit` listener
-// sends the batch and waits for the replies.
+// jambonz apps deregister with a write that they do not await, and call `process.exit()` in the same tick.
+// ioredis has written the command to the socket by then. This client batches the commands of a tick, so an
+// `exit` listener sends the batch and waits for the replies.
 //
-// All copies of the package in a process share one listener, because tests reload an app many times and Node.js
-// warns at the eleventh listener. The copies may be of different versions, so this contract must not change:
-// the listener has a Set under the symbol CONNECTIONS, and calls `settleBeforeExit(deadline)` on each member.
+// All copies of the package in a process share one listener, because tests reload an app many times and
+// Node.js warns at the eleventh listener. The copies may be of different versions, so this contract must not
+// change: the listener has a Set under the symbol CONNECTIONS, and calls `settleBeforeExit(deadline)` on each
+// member.
 
 const { nextTick, performance } = require('../clock');
 const { EXIT_FLUSH_TIMEOUT_MS } = require('./durations');
@@ -14,7 +15,9 @@ const { EXIT_FLUSH_TIMEOUT_MS } = require('./durations');
 /** @typedef {import('./connection').Connection} Connection */
 
 const CONNECTIONS = Symbol.for('@jambonz/redis-native/exit');
-/** Marks a listener that handles the connections of every version. Listeners of the first two releases do not. */
+/**
+ * Marks a listener that handles the connections of every version. Listeners of the first two releases do not.
+ */
 const HANDLES_ALL_VERSIONS = Symbol.for('@jambonz/redis-native/exit/all-versions');
 
 /** @returns {any} */
@@ -34,8 +37,8 @@ function flushAtExit(connection) {
 /** @param {Set<any>} connections */
 function addListener(connections) {
   const listener = () => {
-    // The connections share one deadline, so that hundreds of clients of a hung server do not delay the exit for
-    // minutes.
+    // The connections share one deadline, so that hundreds of clients of a hung server do not delay the exit
+    // for minutes.
     const deadline = performance.now() + EXIT_FLUSH_TIMEOUT_MS;
     for (const connection of connections) {
       if (typeof connection.settleBeforeExit === 'function') connection.settleBeforeExit(deadline);
@@ -55,7 +58,8 @@ function forgetAtExit(connection) {
 }
 
 /**
- * Flushes a connection of the second release, which has no `settleBeforeExit`. The field names are that release's.
+ * Flushes a connection of the second release, which has no `settleBeforeExit`. The field names are that
+ * release's.
  * @param {any} connection
  * @param {number} deadline a time of `performance.now()`
  */

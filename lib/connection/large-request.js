@@ -6,8 +6,8 @@
 const MAX_INLINE_BYTES = 1024;
 
 /**
- * A large request in RESP, as a list of ASCII strings and bytes that the native half joins. So a large value
- * is copied only once.
+ * Encodes a large request as a list of ASCII strings and bytes. The addon joins them, so a large value is
+ * copied only once.
  * @param {import('./encode').Argument[][]} commands
  */
 function encodeInParts(commands) {
@@ -36,7 +36,7 @@ function encodeInParts(commands) {
 const toBytes = (arg) => (typeof arg === 'string' ? Buffer.from(arg) : checkedView(arg));
 
 /**
- * Throws if the bytes were transferred to another thread: their length would be 0.
+ * Throws if the bytes were transferred to another thread, in which case their length would read as 0.
  * @param {Uint8Array} bytes
  */
 const checkedView = ({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength);

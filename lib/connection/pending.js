@@ -5,24 +5,25 @@ const { BLOCKING } = require('../commands/delivery');
 const { observe } = require('../metrics/trace');
 const { ROOT } = require('../root');
 
-/** Of the package, in a checkout and when published. */
+/** Stack frames from this folder belong to the package, both in a checkout and in the tarball. */
 const LIB_FOLDER = path.join(ROOT, 'lib') + path.sep;
 
 /**
  * @typedef {object} Pending the promise of a request
  * @property {(value: any) => void} resolve
  * @property {(error: any) => void} reject
- * @property {string} name for errors, in the application's spelling
+ * @property {string} name the command name for error messages, as the application spelled it
  * @property {number} replies
- * @property {Error | undefined} origin its stack shows the application's call, with `showFriendlyErrorStack`
- * @property {boolean} isInternal what the client asks for itself: neither counted nor measured nor traced
+ * @property {Error | undefined} origin has the stack of the application's call, if `showFriendlyErrorStack`
+ *   is set
+ * @property {boolean} isInternal true for the client's own requests, which are left out of metrics and traces
  * @property {import('../metrics/trace').OnSettled | undefined} onSettled called before the promise is settled
- * @property {unknown} [request] on a second connection: what is needed to send it elsewhere
+ * @property {unknown} [request] what an auxiliary connection needs to move the request to the main one
  */
 
 const ignore = () => undefined;
 
-/** Finds the promise of a reply by its id. Ids are small and reused, because arrays are fast with those. */
+/** Maps request IDs to promises. IDs are small and reused, so that an array can serve as the map. */
 class PendingTable {
   constructor() {
     /** @type {Array<Pending | undefined>} */
@@ -32,7 +33,10 @@ class PendingTable {
     this.size = 0;
   }
 
-  /** @param {Pending} pending @returns {number} its id */
+  /**
+   * @param {Pending} pending
+   * @returns {number} the request ID
+   */
   add(pending) {
     this.size++;
     const id = this.free.pop();
@@ -41,7 +45,10 @@ class PendingTable {
     return id;
   }
 
-  /** @param {number} id @returns {Pending | undefined} without removing it */
+  /**
+   * @param {number} id
+   * @returns {Pending | undefined} the entry, which stays in the table
+   */
   get(id) {
     return this.slots[id];
   }
@@ -60,8 +67,8 @@ class PendingTable {
   }
 
   /**
-   * For promises that are settled without a reply. The native half may still settle this id, so it stays in
-   * use: the reply must not settle another command.
+   * Takes a promise that is settled without a reply. Its ID stays in use, so that a late reply cannot settle
+   * another command.
    * @param {number} id
    * @returns {Pending | undefined}
    */
@@ -78,7 +85,7 @@ class PendingTable {
   }
 }
 
-/** The functions of the last promise. Cheaper than a closure for each promise. */
+/** Holds the functions of the last promise, which is cheaper than a closure for each promise. */
 const captured = { resolve: (/** @type {any} */ _) => {}, reject: (/** @type {any} */ _) => {} };
 
 /**
@@ -91,7 +98,7 @@ function capture(resolve, reject) {
 }
 
 /**
- * What is known about the promise that `capture` has seen last.
+ * Creates the entry for the last promise that was created with `capture`.
  * @param {import('./connection').Connection} connection
  * @param {string} name
  * @param {any} spelling
@@ -109,7 +116,7 @@ function newPending(connection, name, spelling, replies, flags, observed) {
     replies,
     origin: showFriendlyErrorStack ? new Error() : undefined,
     isInternal: isSendingInternal,
-    // Last: subscribers may send commands, and `captured` is theirs then.
+    // This comes last, because a tracing subscriber may send a command, which overwrites `captured`.
     onSettled:
       observed && !isSendingInternal ? observe(metrics, name, observed, (flags & BLOCKING) !== 0) : undefined
   };
@@ -122,7 +129,7 @@ function newPending(connection, name, spelling, replies, flags, observed) {
 function applyCallerStack({ origin }, error) {
   if (origin) {
     const frames = String(origin.stack).split('\n').slice(1);
-    // Without this package's own frames, so that the application's call comes first.
+    // The package's frames are removed, so that the application's call comes first.
     const outside = frames.filter((frame) => !frame.includes(LIB_FOLDER));
     error.stack = [`${error.name}: ${error.message}`, ...outside].join('\n');
   }

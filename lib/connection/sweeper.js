@@ -8,7 +8,10 @@ const { DEADLINE_SWEEP_INTERVAL_MS } = require('./durations');
 /** @type {Set<Connection>} */
 const connections = new Set();
 
-/** One for all connections. It keeps the process alive as an open socket would. @type {NodeJS.Timeout | undefined} */
+/**
+ * One timer checks the deadlines of all connections. It keeps the process alive, as an open socket would.
+ * @type {NodeJS.Timeout | undefined}
+ */
 let timer;
 
 function sweepAll() {
@@ -22,7 +25,10 @@ function sweepAll() {
   }
 }
 
-/** @param {Connection} connection @returns {() => void} stops it */
+/**
+ * @param {Connection} connection
+ * @returns {() => void} a function that removes the connection again
+ */
 function sweepRegularly(connection) {
   timer ??= setInterval(sweepAll, DEADLINE_SWEEP_INTERVAL_MS);
   connections.add(connection);

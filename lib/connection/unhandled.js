@@ -1,8 +1,9 @@
 'use strict';
 
-// An error that nobody handles is reported, and does not end the process: Node.js passes an unhandled rejection to the
-// domain in which it happened, if there is one. Nothing that Node.js documents does this for single promises, so this is
-// tried when the module is loaded. Where it does not work, Node's default holds.
+// Reports an unhandled rejection of a command instead of letting it end the process. Node.js passes an
+// unhandled rejection to the domain that was active when the promise was rejected. Using that for single
+// promises is undocumented, so it is tested when this module loads. If it does not work, the default of
+// Node.js applies.
 
 const { realProcess } = require('../clock');
 
@@ -11,7 +12,8 @@ const supportsDomains = hasDomains();
 /** @returns {boolean} whether Node.js looks for a domain when a promise is rejected */
 function hasDomains() {
   const own = Object.getOwnPropertyDescriptor(realProcess, 'domain');
-  // Without the property there are none. It cannot be replaced if the module `domain` is in use.
+  // A runtime without the property has no domains. The property is not configurable if the `domain` module is
+  // in use.
   if (!own?.configurable) return own !== undefined;
   let isAsked = false;
   const get = () => {
@@ -24,10 +26,10 @@ function hasDomains() {
 }
 
 /**
- * Rejects a promise.
+ * Rejects a promise, and reports the error if the rejection is not handled.
  * @param {(error: unknown) => void} reject
  * @param {unknown} error
- * @param {(error: any) => void} report called if nobody handles the rejection
+ * @param {(error: any) => void} report called if the rejection is not handled
  */
 function rejectOrReport(reject, error, report) {
   if (!supportsDomains) return reject(error);
@@ -44,7 +46,7 @@ function rejectOrReport(reject, error, report) {
 }
 
 /**
- * The same for a promise that already exists.
+ * Applies `rejectOrReport` to an existing promise.
  * @template T
  * @param {Promise<T>} promise
  * @param {(error: any) => void} report

@@ -1,9 +1,8 @@
 'use strict';
 
 /**
- * Loads `node:assert` only if an assertion fails, because it takes longer to load than this package. As a
- * part of Node.js, it needs no file.
- *
+ * Loads `node:assert` only if an assertion fails, because it takes longer to load than this package. It is
+ * built in, so loading it late needs no file access.
  * @param {unknown} condition
  * @param {string} message
  */

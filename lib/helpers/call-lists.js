@@ -7,8 +7,7 @@ const { purgeDeadCalls } = require('./multi-step/purge-dead-calls');
 const { PURGE_CALLS_LOCK_KEY } = require('../utils');
 
 /**
- * After an error, returns the calls that were read before it.
- *
+ * Lists the calls of an account. After an error, it returns the calls that were read before the error.
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {string | import('./multi-step/read-calls').CallQuery} query the sid of an account, or a filter
@@ -24,8 +23,8 @@ async function listCalls(client, logger, query) {
 }
 
 /**
- * Every worker of api-server purges at startup and every 10 minutes. After a crash, the others wait this
- * long.
+ * Every api-server worker purges at startup and every 10 minutes. If one crashes during a purge, the others
+ * wait this long.
  */
 const LOCK_TTL_SECONDS = 60;
 

@@ -36,7 +36,7 @@ function assertIsCallInfo(callInfo) {
  * @param {string} [serviceUrl]
  */
 function writeCall(client, lifetimes, callInfo, serviceUrl) {
-  // Strict: only the number 100 from the SIP stack adds a call to the set, not the string.
+  // The comparison is strict, as in realtimedb-helpers: the string '100' does not add the call to the set.
   const isNew = callInfo.sipStatus === 100;
   const key = makeCallKey(callInfo.accountSid, callInfo.callSid);
   const transaction = client
@@ -56,7 +56,8 @@ function writeCall(client, lifetimes, callInfo, serviceUrl) {
  * @returns {Promise<boolean>}
  */
 async function updateCallStatus(client, logger, lifetimes, callInfo, serviceUrl) {
-  // Outside of `try`: without a callInfo it rejects, as the original does; other errors resolve to false.
+  // This is outside `try`, so a missing callInfo rejects, as in realtimedb-helpers. Other errors resolve to
+  // false.
   const { callSid } = callInfo;
   try {
     assertIsCallInfo(callInfo);

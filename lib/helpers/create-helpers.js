@@ -27,7 +27,7 @@ const HELPERS = {
   ...require('./sorted-sets')
 };
 
-/** Helpers that reject; the others resolve to a value on an error. */
+/** These helpers reject on an error. The others log it and resolve to a fallback value. */
 const REJECTING_HELPERS = [
   'createHash',
   'createEphemeralGateway',
@@ -38,7 +38,6 @@ const REJECTING_HELPERS = [
 
 /**
  * Binds each helper to its client and logger, because apps destructure the helpers.
- *
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {import('./types').CallLifetimes} lifetimes
@@ -58,7 +57,6 @@ function bindHelpers(client, logger, lifetimes) {
  *
  * Looks up the method for each line, because pino replaces its methods when `logger.level` is set, as
  * feature-server does after it has created the helpers.
- *
  * @param {any} logger
  * @returns {import('./types').Logger}
  */
@@ -74,11 +72,11 @@ function tolerantLogger(logger) {
 const hasOptions = (opts) => Boolean(opts) && Object.keys(opts).length > 0;
 
 /**
- * Creates a client and the helper functions. Any options replace all connection variables of the environment;
- * the lifetimes of calls are always read from there.
+ * Creates a client and the helper functions. If any options are given, the connection variables of the
+ * environment are ignored. The call lifetimes are always read from the environment.
  *
- * With `new` it is the class `Redis`, as what ioredis exports, so that an npm alias can replace that, too.
- *
+ * Called with `new`, it constructs a `Redis`, so that the package can also replace ioredis through an npm
+ * alias.
  * @param {Record<string, any> | string | null} [opts] ioredis options, or a URL
  * @param {unknown} [logger] pino, or an object with some of `debug`, `info` and `error`
  * @param {...any} rest
@@ -86,7 +84,7 @@ const hasOptions = (opts) => Boolean(opts) && Object.keys(opts).length > 0;
 function createHelpers(opts, logger, ...rest) {
   checkNode();
   if (new.target) return Reflect.construct(Redis, [opts, logger, ...rest], new.target);
-  // First, so that a malformed variable does not leave an open client.
+  // This comes first, so that a malformed variable does not leave an open client.
   const lifetimes = callLifetimes();
   const log = explaining(tolerantLogger(logger));
   if (!hasOptions(opts))
@@ -97,7 +95,7 @@ function createHelpers(opts, logger, ...rest) {
     : withVariableErrors(() => new Redis(optionsFromEnvironment()));
   if (!hasOptions(opts)) for (const note of environmentNotes()) log.info(`redis: ${note}`);
   logEvents(client, log);
-  // Parsed as in @jambonz/stats-collector, which the apps use for their own metrics.
+  // The variable is parsed as in @jambonz/stats-collector, which the apps use for their own metrics.
   if (Number.parseInt(process.env.ENABLE_METRICS ?? '', 10) === 1)
     require('../metrics/statsd').sendMetrics(client, log);
   // An application's WATCH must not affect transactions of the helpers. The cast is needed because the
@@ -106,7 +104,7 @@ function createHelpers(opts, logger, ...rest) {
   const helpers = bindHelpers(commands, log, lifetimes);
   for (const name of REJECTING_HELPERS) {
     const helper = helpers[name];
-    // Its errors must not end the process if nobody handles them.
+    // An unhandled rejection of a helper must not end the process.
     helpers[name] = (...args) => client.core.reportUnhandled(helper(...args));
   }
   return { client, ...helpers };

@@ -2,7 +2,7 @@
 
 const { firstError } = require('./results');
 
-/** Seconds after which the whole entry of a gateway expires, whatever its carriers requested. */
+/** The whole entry of a gateway expires after this time, whatever TTL its carriers have requested. */
 const ENTRY_TTL_SECONDS = 7200;
 
 /** @param {string} ipAddress */
@@ -12,7 +12,6 @@ const nowInSeconds = () => Math.floor(Date.now() / 1000);
 
 /**
  * These helpers reject, because sbc-inbound and sbc-sip-sidecar catch errors and have a fallback.
- *
  * @template T
  * @param {import('./types').Logger} logger
  * @param {string} message
@@ -52,7 +51,6 @@ async function createEphemeralGateway(client, logger, ipAddress, voipCarrierSid,
 
 /**
  * Redis removes the hash together with its last field.
- *
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {string} ipAddress

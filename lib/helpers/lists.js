@@ -24,7 +24,7 @@ const removeFromList = catchAndLog(
   (name) => `removeFromList: error removing from list ${name}`
 );
 
-// LPOS would do this on the server, but needs Redis 6.0.6. Redis 5 is supported.
+// LPOS would do this on the server, but it needs Redis 6.0.6 and this package supports Redis 5.
 const getListPosition = catchAndLog(
   async (client, _logger, /** @type {ListName} */ name, /** @type {string} */ item) =>
     (await client.lrange(name, 0, -1)).indexOf(item),

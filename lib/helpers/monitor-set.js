@@ -2,7 +2,7 @@
 
 const { assertThat } = require('./assertion');
 
-/** Seconds. The monitored sets only change when a server starts or stops. */
+/** The monitored sets change only when a server starts or stops, so faster polling is not needed. */
 const MIN_INTERVAL_SECONDS = 10;
 
 /** @param {number} seconds */
@@ -19,15 +19,14 @@ function haveSameMembers(a, b) {
 }
 
 /**
- * Calls back with the members of the set, at once and after each change. An error does not stop the monitoring.
- *
+ * Calls back with the members of the set, at once and after each change. An error does not stop the
+ * monitoring.
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {string} setName
- * @param {number} interval seconds
+ * @param {number} interval in seconds
  * @param {(members: string[]) => void} callback
- * @returns {Promise<(() => void) & { [Symbol.dispose](): void }>} stops the monitoring; the callback is not
- *   called any more
+ * @returns {Promise<(() => void) & { [Symbol.dispose](): void }>} a function that stops the monitoring
  */
 async function monitorSet(client, logger, setName, interval, callback) {
   assertThat(Number.isInteger(interval), `monitorSet: interval is not an integer: ${interval}`);

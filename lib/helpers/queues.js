@@ -7,7 +7,7 @@ const { catchAndLog } = require('./catch-and-log');
 const { makePatternForConferenceScan, makePatternForQueueScan } = require('../utils');
 
 /** @typedef {string} AccountSid */
-/** @typedef {string | null | undefined} Glob `*` by default; not escaped */
+/** @typedef {string | null | undefined} Glob a glob pattern, which defaults to `*` */
 
 /** @param {string} key */
 const lastSegment = (key) => key.slice(key.lastIndexOf(':') + 1);
@@ -74,9 +74,8 @@ const listQueues = catchAndLog(
 );
 
 /**
- * Resolves to undefined if the scan fails, but rejects if the length of a queue cannot be read, unlike
- * `listQueues`. The original does the same.
- *
+ * Resolves to undefined if the scan fails. Unlike `listQueues`, it rejects if the length of a queue cannot be
+ * read, as realtimedb-helpers does.
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {AccountSid} accountSid
@@ -87,8 +86,8 @@ async function listSortedSets(client, logger, accountSid, glob) {
   return keys && withLengths(client, 'zcard', keys);
 }
 
-// Returns whole keys, also those of waiting lists (`conf:<account>:<name>:waitlist`): callers extract the
-// names.
+// Returns whole keys, including those of waiting lists (`conf:<account>:<name>:waitlist`). Callers extract
+// the names.
 const listConferences = catchAndLog(
   async (client, logger, /** @type {AccountSid} */ accountSid, /** @type {Glob} */ glob) => {
     const keys = await scanKeys(client, makePatternForConferenceScan(accountSid, glob));

@@ -4,7 +4,6 @@
 
 /**
  * EXEC succeeds even if one of its commands fails, for example on a key of the wrong type.
- *
  * @param {Result[] | null} results
  * @returns {Error | null | undefined}
  */
@@ -20,9 +19,8 @@ function unwrap([err, value]) {
 }
 
 /**
- * HGETALL returns an empty object for a missing key. Checks only the first property, because this runs for
- * each of thousands of calls.
- *
+ * HGETALL returns an empty object for a missing key. Only the first property is checked, because this runs
+ * for thousands of calls.
  * @param {object} hash
  */
 function isEmpty(hash) {

@@ -6,7 +6,7 @@ const { catchAndLog } = require('./catch-and-log');
 
 /** @param {unknown} members */
 const asArray = (members) => {
-  // Not copied: a list that is too long could exhaust the memory before it is refused.
+  // The array is not copied, because an oversized one could exhaust the memory before it is rejected.
   if (Array.isArray(members)) return members;
   return members instanceof Set ? [...members] : [members];
 };

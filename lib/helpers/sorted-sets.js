@@ -8,10 +8,10 @@ const { takeMatching } = require('./multi-step/take-matching');
 
 /** @typedef {string} SetName */
 
-/** After every priority that an app assigns. */
+/** The default priority sorts after every priority that an app assigns. */
 const LOWEST_PRIORITY = 999;
 
-// Members with equal priority are sorted by name, so they begin with the time: first in, first out.
+// Redis sorts members with equal scores by name. The timestamp prefix makes that first in, first out.
 /** @param {unknown} item */
 const withTimestamp = (item) => `${Date.now()}:${item}`;
 
@@ -39,13 +39,12 @@ async function findMatching(client, sortedSet, pattern) {
 }
 
 /**
- * The ranks of matching members. They are read after the scan, so that all belong to the same state of the
- * set. A member that was removed meanwhile has the rank null.
- *
+ * Returns the ranks of the matching members. The ranks are read after the scan, so that they reflect the same
+ * state of the set. A member that was removed in the meantime has the rank null.
  * @param {import('./types').Client} client
  * @param {string} sortedSet
  * @param {string} pattern
- * @returns {Promise<{ ranks: (number | null)[], error?: unknown }>} after an error, those found before it
+ * @returns {Promise<{ ranks: (number | null)[], error?: unknown }>} after an error, the ranks found before it
  */
 async function rankMatching(client, sortedSet, pattern) {
   const { members, error } = await findMatching(client, sortedSet, pattern);
@@ -69,7 +68,7 @@ const addToSortedSet = catchAndLog(
   (name) => `addToSortedSet: error adding to sorted set ${name}`
 );
 
-// ZPOPMIN instead of ZRANGE and ZREM, so that two processes never get the same caller.
+// ZPOPMIN is atomic, so two processes never receive the same queued call.
 const retrieveFromSortedSet = catchAndLog(
   async (client, _logger, /** @type {SetName} */ name) => {
     const [member] = await client.zpopmin(name);
@@ -84,8 +83,8 @@ const sortedSetLength = catchAndLog(
 );
 
 /**
- * After an error, returns the items that were already removed, because Redis does not have them any more.
- *
+ * Removes and returns the matching items. After an error, it still returns the items that were already
+ * removed.
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {SetName} name

@@ -2,7 +2,6 @@
 
 /**
  * A hash contains only strings; a nested object would be stored as "[object Object]".
- *
  * @param {unknown} value
  */
 const isStorable = (value) => value !== null && value !== undefined && typeof value !== 'object';

@@ -5,8 +5,8 @@ const { normalizeNames } = require('../options/environment/read');
 const { TUNING } = require('../options/environment/tuning');
 
 /**
- * All variables that an app reads, and in which mode. `__test__/doctor/configuration.test.js` compares this
- * list with the variables that are read.
+ * The variables that an app reads, and the mode in which each applies.
+ * `__test__/doctor/configuration.test.js` checks that the list is complete.
  * @type {Record<string, {mode: 'both' | 'sentinel' | 'standalone', secret?: boolean}>}
  */
 const VARIABLES = {
@@ -37,14 +37,20 @@ const VARIABLES = {
   JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED: { mode: 'both' }
 };
 
-/** Names that older versions and other programs of jambonz use. @type {Record<string, string>} */
+/**
+ * Older versions and other jambonz programs use these names.
+ * @type {Record<string, string>}
+ */
 const OTHER_SPELLINGS = {
   JAMBONES_REDIS_SENTINEL_SENTINAL_PASSWORD: 'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD',
   JAMBONES_REDIS_USE_TLS: 'ENABLE_JAMBONES_REDIS_TLS',
   JAMBONES_REDIS_TLS: 'ENABLE_JAMBONES_REDIS_TLS'
 };
 
-/** @param {string} variable @returns {string | undefined} the nearest name, up to two typing errors away */
+/**
+ * @param {string} variable
+ * @returns {string | undefined} the closest known name, if it is within two typing errors
+ */
 function closestVariable(variable) {
   const known = Object.keys(VARIABLES).map((name) => ({ name, edits: editDistance(variable, name) }));
   const [best] = known.sort((a, b) => a.edits - b.edits);
@@ -54,7 +60,10 @@ function closestVariable(variable) {
 /** Kubernetes sets variables for each service, for example JAMBONES_REDIS_SERVICE_HOST. */
 const KUBERNETES_SERVICE_VARIABLE = /_SERVICE_(?:HOST|PORT)|_PORT_\d+_/;
 
-/** Variables that look like those of the apps, and that nobody reads. @param {NodeJS.ProcessEnv} env */
+/**
+ * Returns the variables that look like Redis settings of jambonz but are not read.
+ * @param {NodeJS.ProcessEnv} env
+ */
 const unknownVariables = (env) =>
   Object.keys(normalizeNames(env))
     .filter((name) => /^\w*(?:REDIS|JAMBON\w*_(?:R|ER|MAX_CALL))\w*$/i.test(name))

@@ -1,14 +1,14 @@
 'use strict';
 
-// Names for metrics and traces, from a limited set. Names that a caller or a script invents would each create a
-// time series, and may contain a key or a password.
+// Restricts the names in metrics and traces to a fixed set. Each name that a caller or a script invents would
+// create a time series, and it might contain a key or a password.
 
 const table = require('../commands/command-table');
 
-/** The name for all others by OpenTelemetry's conventions. */
+/** OpenTelemetry's conventions use this value for unknown names. */
 const OTHER = '_OTHER';
 
-/** First words of the server's own errors. Scripts and modules may use any others. */
+/** These are the server's own error codes. Scripts and modules may use any others. */
 const SERVER_CODES = new Set(
   (
     'ASK BUSY BUSYGROUP BUSYKEY CLUSTERDOWN CROSSSLOT DENIED ERR EXECABORT INPROG INVALIDOBJ IOERR LOADING ' +
@@ -17,13 +17,19 @@ const SERVER_CODES = new Set(
   ).split(' ')
 );
 
-/** Commands of modules: `JSON.GET`, `FT.SEARCH`. */
+/** Matches module commands, such as `JSON.GET` and `FT.SEARCH`. */
 const MODULES = /^(?:bf|cf|cms|ft|json|tdigest|topk|ts)\.[a-z_]{1,20}$/;
 
-/** @param {string} name as it was sent, lower case @returns {string} */
+/**
+ * @param {string} name the command name in lower case
+ * @returns {string}
+ */
 const commandName = (name) => (Object.hasOwn(table, name) || MODULES.test(name) ? name : OTHER);
 
-/** @param {Error & {code?: string}} error of a command @returns {string} */
+/**
+ * @param {Error & {code?: string}} error the error of a command
+ * @returns {string}
+ */
 function errorCode({ name, code }) {
   if (name === 'ReplyError' && !SERVER_CODES.has(code ?? '')) return OTHER;
   return code ?? name;

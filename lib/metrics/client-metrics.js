@@ -6,17 +6,15 @@ const { SlowCommands } = require('./slow-commands');
 
 /** @typedef {import('../connection/encode').Argument} Argument */
 
-/**
- * Upper bounds in seconds: a local Redis answers within the first ones, and a failover takes up to the last ones.
- */
+/** The smallest buckets cover a local Redis, and the largest cover a failover. */
 const BUCKET_BOUNDS_SECONDS = Object.freeze([
   0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 15
 ]);
 
-/** How long commands took, in buckets. */
+/** A histogram of command latencies. */
 class Histogram {
   constructor() {
-    /** One more than there are bounds: what took longer than the last. */
+    /** The extra bucket counts the values above the last bound. */
     this.buckets = new Float64Array(BUCKET_BOUNDS_SECONDS.length + 1);
     this.count = 0;
     this.sum = 0;
@@ -31,7 +29,10 @@ class Histogram {
     this.sum += seconds;
   }
 
-  /** @returns {{count: number, sum: number, buckets: Array<{upTo: number, count: number}>}} `count`s are cumulative */
+  /**
+   * @returns {{count: number, sum: number, buckets: Array<{upTo: number, count: number}>}} the bucket counts
+   *   are cumulative
+   */
   snapshot() {
     let cumulative = 0;
     const buckets = BUCKET_BOUNDS_SECONDS.map((upTo, i) => {
@@ -43,8 +44,8 @@ class Histogram {
 }
 
 /**
- * Counts errors, connections and failovers of one client. The native half counts commands, so this costs nothing
- * while commands succeed.
+ * Counts the errors, connections and failovers of one client. The addon counts the commands, so a successful
+ * command costs nothing here.
  */
 class ClientMetrics {
   /** @param {import('../client/core').Core} core */
@@ -56,12 +57,12 @@ class ClientMetrics {
     this.failovers = { followed: 0, aborted: 0, seconds: 0, longest: 0, last: 0 };
     /** @type {string | undefined} */
     this.node = undefined;
-    /** @type {Histogram | undefined} while latency is measured */
+    /** @type {Histogram | undefined} set while latency is measured */
     this.latency = undefined;
     const { slowCommand } = core.options;
     /** @type {import('./slow-commands').SlowCommands | undefined} */
     this.slow = slowCommand > 0 ? new SlowCommands(core, slowCommand) : undefined;
-    /** Where commands go, for traces. */
+    /** The trace attributes that describe the server. */
     this.target = targetOf(core.options);
   }
 
@@ -88,29 +89,32 @@ class ClientMetrics {
     failovers.longest = Math.max(failovers.longest, failovers.last);
   }
 
-  /** @param {Error} error of a command */
+  /** @param {Error} error the error of a command */
   failed(error) {
     const code = errorCode(error);
     this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
   }
 
-  /** @param {boolean} on @param {import('../connection/connection').Connection} connection */
+  /**
+   * @param {boolean} on
+   * @param {import('../connection/connection').Connection} connection
+   */
   measureLatency(on, connection) {
     this.latency = on ? (this.latency ?? new Histogram()) : undefined;
     connection.refreshObservers();
   }
 
   /**
-   * What subscribers of the tracing channel get, with the attribute names of OpenTelemetry. Without arguments,
-   * which may contain tokens and passwords.
+   * Creates the context for the tracing channel, with the attribute names of OpenTelemetry. Arguments are
+   * left out, because they may contain tokens and passwords.
    * @param {string} name
-   * @param {Argument[][]} group commands that are sent in one piece, MULTI and EXEC among them
+   * @param {Argument[][]} group the commands of one request, including MULTI and EXEC
    */
   contextOf(name, group) {
     const inTransaction = name === 'exec' ? group.slice(1, -1) : [];
     const operations = new Set(inTransaction.map(([own]) => commandName(String(own).toLowerCase())));
     const command = operations.size > 0 ? 'multi' : commandName(name);
-    // A transaction of equal commands has their name, too.
+    // If all commands of a transaction have the same name, the operation includes it.
     const operation = operations.size === 1 ? `${command} ${[...operations][0]}` : command;
     return {
       command,
@@ -118,13 +122,16 @@ class ClientMetrics {
         ...this.target,
         'db.operation.name': operation.toUpperCase(),
         'db.namespace': String(this.core.database),
-        // OpenTelemetry counts a batch from two commands on.
+        // OpenTelemetry sets a batch size only for two or more commands.
         ...(inTransaction.length > 1 && { 'db.operation.batch.size': inTransaction.length })
       }
     };
   }
 
-  /** The same for subscribers of ioredis' channel, with the keys. @param {Argument[]} command with its name first */
+  /**
+   * Creates the context for the tracing channel of ioredis. Arguments other than keys are replaced by `?`.
+   * @param {Argument[]} command the command name, followed by its arguments
+   */
   ioredisContextOf(command) {
     const { options, database } = this.core;
     const [serverAddress, serverPort] = splitNode(this.node ?? `${options.host}:${options.port}`);
@@ -136,8 +143,8 @@ class ClientMetrics {
 }
 
 /**
- * Milliseconds from the first sign of a failover until commands were sent again, or to the last step if they were
- * never held.
+ * Returns the milliseconds from the first sign of a failover until commands resumed, or until its last step
+ * if commands were never held.
  * @param {import('../..').FailoverReport} report
  */
 function failoverTime({ moments }) {
@@ -145,12 +152,16 @@ function failoverTime({ moments }) {
   return end?.at ?? 0;
 }
 
-/** @param {{host: string, port?: number}} address @returns {string} */
+/**
+ * @param {{host: string, port?: number}} address
+ * @returns {string}
+ */
 const withPort = ({ host, port }) => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
 
 /**
- * Attributes of OpenTelemetry: `server` is what was configured, which a failover does not change, `network.peer` the
- * node in use. The list of Sentinels is sorted, because its order means nothing.
+ * Returns OpenTelemetry attributes. `server.*` is the configured address, which a failover does not change,
+ * and `network.peer.*` is the node in use. The Sentinels are sorted, so that their order does not create
+ * separate series.
  * @param {import('../types').Options} options
  * @param {string} [node] unknown before the first connection
  * @param {string} [product]
@@ -168,7 +179,10 @@ function targetOf({ host, name, path, port, sentinels }, node, product = 'redis'
   };
 }
 
-/** @param {string | undefined} node `host:port`, `[address]:port` or a path @returns {[string?, number?]} */
+/**
+ * @param {string | undefined} node `host:port`, `[address]:port` or a path
+ * @returns {[string?, number?]}
+ */
 function splitNode(node) {
   const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(node ?? '') ?? [];
   return host ? [host, Number(port)] : [node, undefined];

@@ -5,15 +5,15 @@ const { keyPositions } = require('../commands/key-positions');
 
 /** @typedef {{command: string, keys: string, count: number, longest: number}} Slow `longest` in seconds */
 
-/** Names that are counted. Each needs memory and a time series. */
+/** The number of names is limited, because each needs memory and a time series. */
 const MAX_TRACKED_NAMES = 100;
-/** Milliseconds between two warnings, because a slow server has many slow commands. */
+/** Warnings are rate-limited, because a slow server makes many commands slow. */
 const WARNING_INTERVAL_MS = 10_000;
-/** Commands that a warning names. */
 const MAX_NAMES_PER_WARNING = 5;
 
 /**
- * The part of a key before its first `:`, because the rest may be a token or a number. Empty without a `:`.
+ * Returns the part of the first key before `:`, or an empty string. The rest of a key may be a token or a
+ * phone number.
  * @param {string} name
  * @param {import('../connection/encode').Argument[]} args
  */
@@ -22,15 +22,21 @@ function keyPrefixOf(name, args) {
   return /^([^:]{1,64}):/.exec(String(args[at] ?? ''))?.[1] ?? '';
 }
 
-/** Commands that took longer than the option `slowCommand`. */
+/** Counts and reports the commands that took longer than the option `slowCommand`. */
 class SlowCommands {
-  /** @param {import('../client/core').Core} core @param {number} limit milliseconds */
+  /**
+   * @param {import('../client/core').Core} core
+   * @param {number} limit in milliseconds
+   */
   constructor(core, limit) {
     this.core = core;
     this.limit = limit;
     /** @type {Map<string, Slow>} */
     this.found = new Map();
-    /** The longest time of each name since the last warning, in milliseconds. @type {Map<string, number>} */
+    /**
+     * The longest time of each name since the last warning, in milliseconds.
+     * @type {Map<string, number>}
+     */
     this.unreported = new Map();
     /** @type {NodeJS.Timeout | undefined} */
     this.warningTimer = undefined;
@@ -39,7 +45,7 @@ class SlowCommands {
   /**
    * @param {string} name
    * @param {import('../connection/encode').Argument[]} args
-   * @param {number} elapsedMs milliseconds
+   * @param {number} elapsedMs
    */
   note(name, args, elapsedMs) {
     if (elapsedMs < this.limit) return;
@@ -57,7 +63,7 @@ class SlowCommands {
     if (!this.warningTimer) this.warn();
   }
 
-  /** Warns at once of the first slow command, then of all since the last warning. */
+  /** The first slow command is reported at once. Later ones are reported together after each interval. */
   warn() {
     this.warningTimer = undefined;
     if (this.unreported.size === 0) return;

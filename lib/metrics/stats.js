@@ -1,7 +1,7 @@
 'use strict';
 
 /**
- * The counters of a client. Durations are in seconds.
+ * Returns the counters of a client. Durations are in seconds.
  * @param {import('../client/core').Core} client
  */
 function statsOf({ connections: all, metrics, number, options, status }) {
@@ -41,7 +41,10 @@ const secondsUntil = (dates) =>
     Object.entries(dates).map(([kind, date]) => [kind, Math.floor(date - Date.now() / 1000)])
   );
 
-/** @param {{status: string}} stats @returns {0 | 1} whether a client has a connection, as a gauge */
+/**
+ * @param {{status: string}} stats
+ * @returns {0 | 1} 1 if the client is connected
+ */
 const connected = ({ status }) => (status === 'ready' || status === 'monitoring' ? 1 : 0);
 
 module.exports = { connected, statsOf };

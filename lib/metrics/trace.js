@@ -1,24 +1,30 @@
 'use strict';
 
-// A Node.js without it is too old, and has to get as far as the LoadError that says so.
+// The fallback lets an unsupported Node.js version get as far as the LoadError that explains the problem.
 const { tracingChannel = () => /** @type {never} */ ({}) } = require('node:diagnostics_channel');
 const { performance } = require('../clock');
 
 /** @typedef {import('./client-metrics').ClientMetrics} ClientMetrics */
-/** @typedef {(error: unknown, reply?: unknown) => void} OnSettled called with what became of a request */
+/** @typedef {(error: unknown, reply?: unknown) => void} OnSettled receives the outcome of a request */
 
-/** For tracers: `tracing:jambonz:redis-native:command:start` and the others of its kind. */
+/** Publishes `tracing:jambonz:redis-native:command:start` and the related events. */
 const commands = tracingChannel('jambonz:redis-native:command');
-/** For tracers that know ioredis. */
+/** Publishes the same events as ioredis, for tracers that support it. */
 const ioredisCommands = tracingChannel('ioredis:command');
 
 const ignore = () => undefined;
 
-/** Node 20 has this as a property in its later versions only. @param {typeof commands} channel */
+/**
+ * `TracingChannel.hasSubscribers` is missing in early releases of Node.js 20.
+ * @param {typeof commands} channel
+ */
 const hasSubscribers = ({ start, end, asyncStart, asyncEnd, error }) =>
   [start, end, asyncStart, asyncEnd, error].some((channel) => channel.hasSubscribers);
 
-/** @param {ClientMetrics} metrics @returns {boolean} whether anybody wants to know of each command */
+/**
+ * @param {ClientMetrics} metrics
+ * @returns {boolean} whether commands have to be measured or traced
+ */
 const isObserved = ({ latency, slow }) =>
   latency !== undefined || slow !== undefined || hasSubscribers(commands) || hasSubscribers(ioredisCommands);
 
@@ -26,8 +32,8 @@ const isObserved = ({ latency, slow }) =>
  * Measures and traces one request.
  * @param {ClientMetrics} metrics
  * @param {string} name
- * @param {import('../connection/encode').Argument[][]} group commands that are sent in one piece
- * @param {boolean} isBlocking on purpose: how long it takes says nothing
+ * @param {import('../connection/encode').Argument[][]} group the commands of the request
+ * @param {boolean} isBlocking blocking commands are not timed, because they wait on purpose
  * @returns {OnSettled}
  */
 function observe(metrics, name, group, isBlocking) {
@@ -43,8 +49,8 @@ function observe(metrics, name, group, isBlocking) {
 }
 
 /**
- * Traces a promise of its own, so that subscribers are called in the async context of the caller, and the
- * application's promise stays as it is.
+ * Traces a separate promise, so that subscribers run in the caller's async context and the application's
+ * promise is unchanged.
  * @param {ClientMetrics} metrics
  * @param {string} name
  * @param {import('../connection/encode').Argument[][]} group
@@ -66,7 +72,7 @@ function trace(metrics, name, group) {
   // As in ioredis, each command of a transaction has its own trace.
   if (isTracedAsIoredis) for (const args of group) begin(ioredisCommands, metrics.ioredisContextOf(args));
   return (error, reply) => {
-    // It was sent by a later connection than the one at the time of the call.
+    // The client has reconnected since the call, possibly to another node.
     if (context && target !== metrics.target)
       context.attributes = { ...context.attributes, ...metrics.target };
     settle(error, reply);

@@ -1,15 +1,15 @@
 'use strict';
 
-// The authorities that Node.js trusts by default.
+// Finds the CA certificates that Node.js trusts by default.
 
 const fs = require('node:fs');
 const path = require('node:path');
 
-/** Default paths of OpenSSL in the distributions. */
+/** These are OpenSSL's default paths in common Linux distributions. */
 const FILES = ['/etc/ssl/cert.pem', '/usr/lib/ssl/cert.pem', '/etc/pki/tls/cert.pem'];
 const FOLDERS = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
 
-/** In such a folder, OpenSSL reads files whose name is the hash of a subject. */
+/** In a certificate folder, OpenSSL reads only files that are named after a subject hash. */
 const HASHED_NAME = /^[0-9a-f]{8}\.\d+$/;
 
 /** @param {string} flag */
@@ -18,14 +18,17 @@ function hasFlag(flag) {
   return given.some((word) => word.replaceAll('_', '-') === flag);
 }
 
-/** By the flag, or because Node.js was built this way, as in some distributions. */
+/** Node.js uses OpenSSL's store if a flag says so, or if it was built that way, as in some distributions. */
 function usesOpenssl() {
   if (hasFlag('--use-openssl-ca')) return true;
   const built = /** @type {any} */ (process.config).target_defaults?.defines ?? [];
   return built.includes('NODE_OPENSSL_CERT_STORE') && !hasFlag('--use-bundled-ca');
 }
 
-/** @param {string | undefined} file @returns {string[]} empty if it cannot be read, as in OpenSSL */
+/**
+ * @param {string | undefined} file
+ * @returns {string[]} an empty array if the file cannot be read, as in OpenSSL
+ */
 function read(file) {
   try {
     return file ? [fs.readFileSync(file, 'latin1')] : [];
@@ -57,8 +60,8 @@ function opensslCaCertificates() {
 let cached;
 
 /**
- * Certificates in PEM. Like Node.js, this reads them only once; Node.js warns about unreadable files when it
- * starts.
+ * Returns the certificates as PEM. Like Node.js, this reads them only once. Node.js itself warns about
+ * unreadable files at startup.
  */
 function defaultCaCertificates() {
   cached ??= readCaCertificates();
@@ -71,7 +74,7 @@ function readCaCertificates() {
   const extra = () => read(process.env.NODE_EXTRA_CA_CERTS);
   if (usesOpenssl())
     return [...opensslCaCertificates(), ...extra()].filter((pem) => pem.includes('CERTIFICATE'));
-  // Since Node.js 22.15. Includes --use-system-ca.
+  // This function exists since Node.js 22.15, and honours --use-system-ca.
   if (tls.getCACertificates) return tls.getCACertificates('default');
   return [...tls.rootCertificates, ...extra().filter((pem) => pem.includes('CERTIFICATE'))];
 }

@@ -10,11 +10,11 @@ const { CLIENT } = require('./option-names');
 const MAX_EDIT_DISTANCE = 2;
 
 /**
- * Throws for refused options. Unknown options only cause a warning, because ioredis ignores them, and some
- * libraries pass on options that are not for the client.
+ * Throws for unsupported options. Unknown options cause only a warning, because ioredis ignores them and some
+ * libraries pass on options that are not meant for the client.
  * @param {Record<string, any>} given
  * @param {import('./option-names').Known} [known]
- * @param {string} [prefix] the option that contains them, with a dot
+ * @param {string} [prefix] the enclosing option, followed by a dot
  */
 function checkOptions(given, known = CLIENT, prefix = '') {
   for (const [name, value] of Object.entries(given)) {
@@ -30,14 +30,14 @@ function checkOptions(given, known = CLIENT, prefix = '') {
 const isUnset = (value) => !value || (Array.isArray(value) && value.length === 0);
 
 /**
- * @param {string} name of an unknown option
+ * @param {string} name the name of an unknown option
  * @param {import('./option-names').Known} known
  * @param {string} prefix
  */
 function reportUnknown(name, known, prefix) {
   const suggestion = closestOption(name, known);
   const question = suggestion ? `; is ${suggestion} meant?` : '';
-  // In `tls`, the misspelt option may be important for security.
+  // A misspelt option inside `tls` may matter for security, so it is an error.
   if (suggestion && prefix)
     throw new ConfigurationError(`option ${prefix}${name}`, `does not exist${question}`);
   warnOnce(
@@ -68,7 +68,8 @@ function closestOption(name, { taken, refused }) {
 }
 
 /**
- * How many letters to insert, delete, replace or swap with their neighbour to turn one word into the other.
+ * Returns the number of insertions, deletions, replacements and swaps of adjacent letters that turn one word
+ * into the other.
  * @param {string} a
  * @param {string} b
  */

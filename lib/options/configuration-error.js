@@ -4,8 +4,8 @@ const fs = require('node:fs');
 const path = require('node:path');
 
 /**
- * An option or variable is invalid. Thrown when a client is created, so that an app stops at startup with the
- * name of the variable instead of trying a wrong address for ever.
+ * An option or variable is invalid. It is thrown when a client is created, so that an app stops at startup
+ * with the name of the setting instead of retrying a wrong address forever.
  */
 class ConfigurationError extends Error {
   /**
@@ -21,19 +21,22 @@ class ConfigurationError extends Error {
   }
 }
 
-/** A certificate or key: PEM, or PEM or DER encoded as base64, hexadecimal or decimal numbers. */
+/** Matches a certificate or key, as PEM or encoded as base64, hexadecimal or decimal numbers. */
 const KEY_MATERIAL =
   /-----|^(?:LS0t|MI|MC|30[0-9a-fA-F]{2})[\w+/=\\]{30}|[\w+/=\\]{60}|(?:(?:0x)?[\da-fA-F]{1,3}[:,]){12}/;
 
-/** @param {string} value @returns {boolean} whether it may be a private key, which must not be shown */
+/**
+ * @param {string} value
+ * @returns {boolean} whether the value may be a private key, which must not be shown
+ */
 const looksLikeKeyMaterial = (value) => KEY_MATERIAL.test(value.replace(/\s/g, ''));
 
-/** Two folders or more, from the root, the home or the present folder, also as in Windows; or the name of a PEM file. */
+/** Matches a Unix or Windows path with at least two components, or the name of a PEM file. */
 const PATH =
   /^(?:~|\.{1,2}|[a-z]:)?(?:[\\/][\w. -]{1,40}){2,}$|^~?[\w. \\/-]{1,200}\.(?:pem|crt|cer|cert|key|der|txt)$/i;
 
 /**
- * A path for error messages. A variable for a path may contain a password or a key by mistake.
+ * Makes a path safe for an error message. By mistake, a variable for a path may contain a password or a key.
  * @param {string} file
  * @returns {string} the path if its folder exists or it looks like a path, otherwise ***
  */
@@ -44,9 +47,8 @@ function maskedPath(file) {
 }
 
 /**
- * A value for error messages. It may be a URL with a password, which ends at the last `@`; without an `@`,
- * everything but a host and port is hidden.
- *
+ * Makes a value safe for an error message. It may be a URL with a password, so everything before the last `@`
+ * is hidden. A URL without an `@` is shown only if it is just a host and a port.
  * @param {string} value
  * @returns {string}
  */

@@ -5,8 +5,8 @@ const { copyOptions } = require('./inherited');
 const { CLIENT } = require('./option-names');
 
 /**
- * Parses the arguments of ioredis: port, host and options in this order, each optional; a URL; the path of a
- * Unix domain socket; an object.
+ * Parses the constructor arguments of ioredis: a port, a host and options, each optional; a URL; the path of
+ * a Unix socket; or an options object.
  * @param {any[]} args
  * @returns {Record<string, any>}
  */
@@ -31,11 +31,11 @@ function parseArguments(args) {
 function addMissing(options, more) {
   const { tls } = more;
   for (const name of Object.keys(more)) options[name] ??= more[name];
-  // `rediss:` only enables TLS; its settings are in the options after it.
+  // `rediss:` only enables TLS. The TLS settings come from the options after the URL.
   if (tls && options.tls !== tls) options.tls = { ...settingsOf(tls), ...settingsOf(options.tls) };
 }
 
-/** @param {unknown} tls in a URL it is a word, which only enables TLS */
+/** @param {unknown} tls a string from a URL only enables TLS */
 const settingsOf = (tls) => (typeof tls === 'object' ? tls : {});
 
 /** @param {string} text any form of an address that ioredis accepts */
@@ -78,8 +78,8 @@ function fromUrl(text) {
 }
 
 /**
- * If a password contains a ? or # that is not encoded, a part of it would be taken for options, whose names
- * are shown in warnings.
+ * If a password contains an unencoded ? or #, part of it would be parsed as option names, which appear in
+ * warnings.
  * @param {URL} url
  */
 function checkQuery({ search, hash, searchParams }) {
@@ -108,7 +108,7 @@ function parse(text) {
   try {
     return new URL(text);
   } catch {
-    // Without the parser's message, which quotes the whole URL with its password.
+    // The parser's message is left out, because it quotes the whole URL with its password.
     throw new ConfigurationError('the URL', 'is invalid; redis://user:password@host:port/db is expected');
   }
 }

@@ -1,9 +1,9 @@
 'use strict';
 
-// Four options have no fixed value unless the application sets them: for example, `sentinelTimeout` then grows with
-// the round-trip time, and the number of queued commands is unlimited. Applications still expect to read a number
-// from `client.options`. The numbers are not enumerable, so neither the addon nor a copy of the options mistakes them
-// for settings of the application.
+// Four options have no fixed value unless the application sets them: for example, `sentinelTimeout` then
+// grows with the round-trip time, and the number of queued commands is unlimited. Applications still expect
+// to read a number from `client.options`. The numbers are not enumerable, so neither the addon nor a copy of
+// the options mistakes them for settings of the application.
 
 const IMPLICIT_DEFAULTS = {
   answerDeadline: 600_000,

@@ -31,7 +31,7 @@ const DEFAULTS = {
   enableOfflineQueue: true,
   autoResubscribe: true,
   autoResendUnfulfilledCommands: true,
-  /** No effect here, but some packages read them. */
+  /** These have no effect, but some packages read them. */
   enableAutoPipelining: false,
   enableReadyCheck: true,
   stringNumbers: false,
@@ -56,20 +56,29 @@ const DEFAULTS = {
   scripts: {}
 };
 
-/** How long a command waits if the application names no deadline. */
+/** A command waits this many milliseconds if the application sets no deadline. */
 const WAITS = {
-  /** For a server that refuses it for now. A replaced master is made a replica within ten seconds. */
+  /**
+   * Applies while the server rejects the command temporarily. A replaced master becomes a replica within ten
+   * seconds.
+   */
   refused: 15_000,
-  /** For a connection: an ordinary failover, with Sentinel's default of 30 s until a master counts as dead. */
+  /**
+   * Applies while there is no connection. It covers a failover with Sentinel's default
+   * `down-after-milliseconds` of 30 s.
+   */
   connection: 60_000,
-  /** For a connected server, which may be paused or busy: no other one could answer. */
+  /** Applies while a connected server is paused or busy, because no other server could reply. */
   answer: IMPLICIT_DEFAULTS.answerDeadline
 };
 
-/** Between heartbeats with Sentinels, which look at a node once a second. Without them an idle client asks nothing. */
+/**
+ * Sentinels check a node once a second, and the client twice. Without Sentinels, an idle client sends no
+ * heartbeats.
+ */
 const SENTINEL_HEARTBEAT_MS = 500;
 
-/** Smallest and largest value. */
+/** The minimum and maximum of each numeric option. */
 const RANGES = /** @type {const} */ ([
   ['port', 1, 65_535],
   ['db', 0, 2 ** 31],
@@ -90,7 +99,10 @@ const RANGES = /** @type {const} */ ([
   ['queueMaxBytes', 0, Number.MAX_SAFE_INTEGER]
 ]);
 
-/** ioredis' names of options that have another name here. @type {Record<string, string>} */
+/**
+ * The names that ioredis has for some options.
+ * @type {Record<string, string>}
+ */
 const ALIASES = {
   commandDeadline: 'commandTimeout',
   suspectAfter: 'socketTimeout',
@@ -101,20 +113,23 @@ const BOOLEAN_OPTIONS =
   `autoResendUnfulfilledCommands autoResubscribe disableClientInfo enableOfflineQueue lazyConnect
   noDelay readOnly showFriendlyErrorStack stringNumbers updateSentinels`.split(/\s+/);
 
-/** Limits that may be absent. */
+/** These limits may be absent. */
 const OPTIONAL_LIMITS = ['maxRetriesPerRequest', 'blockingTimeout', 'blockingTimeoutGrace'];
 
 const FUNCTION_OPTIONS = ['retryStrategy', 'sentinelRetryStrategy', 'reconnectOnError'];
 
 const NAME_OPTIONS = ['connectionName', 'clientInfoTag'];
 
-/** For these, ioredis treats 0, false and NaN as absent. */
+/** For these options, ioredis treats 0, false and NaN as absent. */
 const FALSY_MEANS_UNSET = new Set([
   ...['host', 'path', 'name', 'sentinels', 'natMap', ...NAME_OPTIONS],
   ...['username', 'password', 'sentinelUsername', 'sentinelPassword']
 ]);
 
-/** As Node.js calls them. @type {Record<string, number>} */
+/**
+ * Node.js also accepts these names for `family`.
+ * @type {Record<string, number>}
+ */
 const FAMILIES = { ipv4: 4, ipv6: 6 };
 
 /**
@@ -125,11 +140,12 @@ const FAMILIES = { ipv4: 4, ipv6: 6 };
 function readOptions(args) {
   const raw = parseArguments(args);
   const given = withoutEmptyValues(raw);
-  // From `duplicate()`: the delays may differ here.
+  // A default strategy comes from `duplicate()`. It is recreated, because the new client may have other
+  // delays.
   if (isDefaultStrategy(given.retryStrategy)) delete given.retryStrategy;
   checkOptions(given);
   const options = /** @type {any} */ ({ ...DEFAULTS, ...given });
-  // The variables that options come from, for error messages.
+  // `origins` has the variables that the options come from, for error messages.
   const { origins } = args.find((arg) => arg?.origins) ?? {};
   if (origins) Object.defineProperty(options, 'origins', { value: origins });
   if (options.path === undefined) options.host = readHost('host', options.host);
@@ -148,7 +164,10 @@ function readOptions(args) {
   return options;
 }
 
-/** @param {any} options afterwards without aliases, so that `duplicate()` can override them */
+/**
+ * @param {any} options its aliases are removed, so that `duplicate()` can override an option under either
+ *   name
+ */
 function readNumbers(options) {
   for (const [option, min, max] of RANGES) {
     const isIoredisOption = option === 'connectTimeout' || option === 'keepAlive';
@@ -165,7 +184,7 @@ function readNumbers(options) {
 
 /**
  * @param {any} options
- * @param {Record<string, any>} raw before empty values were removed
+ * @param {Record<string, any>} raw the options before empty values were removed
  */
 function readOptional(options, raw) {
   // As in ioredis, `null` differs from an absent option only here.
@@ -193,7 +212,7 @@ function readChoices(options) {
     options[option] = readOrIgnore(options, option, read) ?? DEFAULTS[option];
   };
   const roles = ['master', 'slave', 'replica', 'slave-master'];
-  // Without Sentinels a wrong value has no effect.
+  // Without Sentinels, an invalid role is only ignored.
   if (options.sentinels) oneOf('role', options.role, roles);
   else choose('role', roles);
   choose('protocol', [2, 3]);
@@ -219,7 +238,10 @@ function withoutEmptyValues(object) {
   return Object.fromEntries(Object.entries(object).filter(([name, value]) => !isEmpty(name, value)));
 }
 
-/** @param {any} options @returns {Array<{host: string, port: number}> | null} */
+/**
+ * @param {any} options
+ * @returns {Array<{host: string, port: number}> | null}
+ */
 function readSentinels({ sentinels, name }) {
   if (sentinels === undefined) return null;
   if (!Array.isArray(sentinels) || sentinels.length === 0) {

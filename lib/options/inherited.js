@@ -4,8 +4,8 @@ const { hiddenSecretsOf } = require('../non-enumerable');
 const { CLIENT } = require('./option-names');
 
 /**
- * Returns the enumerable properties of an object, including inherited ones, which is what ioredis reads. Additions to
- * `Object.prototype` are left out.
+ * Returns the enumerable properties of an object, including inherited ones, which is what ioredis reads.
+ * Additions to `Object.prototype` are left out.
  * @param {Record<string, any>} object
  * @returns {Array<[string, any]>}
  */

@@ -3,11 +3,14 @@
 const { escapeControlChars } = require('../escape-control-chars');
 const { ConfigurationError } = require('./configuration-error');
 
-/** Warnings that were already given. @type {Set<string>} */
+/**
+ * Each warning is emitted only once.
+ * @type {Set<string>}
+ */
 const emitted = new Set();
 
 /**
- * A warning of the process, which Node.js prints.
+ * Emits a process warning, which Node.js prints.
  * @param {string} message
  * @param {string} code
  */
@@ -18,8 +21,9 @@ function warnOnce(message, code) {
 }
 
 /**
- * Reads a value, and ignores invalid ones with a warning, because an app that works with ioredis must start
- * here, too. Values from variables are for this client only, so a mistake there stops the app.
+ * Reads an option, and ignores an invalid value with a warning, because an app that starts with ioredis must
+ * start with this client. The tuning variables exist only in this package, so an invalid value from the
+ * environment is an error.
  * @template T
  * @param {any} options
  * @param {string} option

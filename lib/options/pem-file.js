@@ -6,7 +6,7 @@ const { ConfigurationError, looksLikeKeyMaterial, maskedPath } = require('./conf
 /**
  * @param {string} source the variable or the option that names the file
  * @param {any} file
- * @param {'variable' | 'option'} kind of source
+ * @param {'variable' | 'option'} kind the kind of `source`
  * @returns {Buffer}
  */
 function readPemFile(source, file, kind) {

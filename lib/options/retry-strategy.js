@@ -2,11 +2,11 @@
 
 /** @typedef {import('../types').Options} Options */
 
-/** The native half takes delays as 32-bit numbers: 49 days. */
+/** The addon takes delays as 32-bit numbers, which allows 49 days. */
 const MAX_DELAY_MS = 2 ** 32 - 1;
 
 /**
- * Default strategies. Clients have one in their options, because some packages call it.
+ * Recognizes default strategies. Every client has a strategy in its options, because some packages call it.
  * @type {WeakSet<object>}
  */
 const DEFAULT_STRATEGIES = new WeakSet();
@@ -22,18 +22,18 @@ function defaultStrategy(options) {
 const isDefaultStrategy = (strategy) => DEFAULT_STRATEGIES.has(strategy);
 
 /**
- * The delay before the next attempt to connect.
+ * Returns the delay before the next connection attempt.
  * @param {Options} options
- * @param {number} failures consecutive lost connections and failed attempts
- * @param {boolean} bySentinels no Sentinel answers, or none knows the name
- * @returns {number | undefined} milliseconds; undefined: the client closes
+ * @param {number} failures the number of consecutive lost connections and failed attempts
+ * @param {boolean} bySentinels true if no Sentinel replies, or none knows the master name
+ * @returns {number | undefined} milliseconds, or undefined if the client is to close
  */
 function retryDelay(options, failures, bySentinels) {
   const strategy = bySentinels ? options.sentinelRetryStrategy : options.retryStrategy;
   if (strategy === undefined) return defaultRetryDelay(options, failures);
   const delay = strategy === null ? undefined : strategy(failures);
   if (typeof delay !== 'number') return undefined;
-  // From a calculation with something that is not set. ioredis tries again at once, and for ever.
+  // NaN usually comes from an unset variable. ioredis would retry without any delay, forever.
   if (Number.isNaN(delay)) return defaultRetryDelay(options, failures);
   return Math.min(Math.max(Math.ceil(delay), 0), MAX_DELAY_MS);
 }

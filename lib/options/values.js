@@ -5,7 +5,7 @@
 const { domainToASCII } = require('node:url');
 const { ConfigurationError, masked } = require('./configuration-error');
 
-/** Words in URLs and variables that mean false. */
+/** These words mean false in URLs and variables. */
 const FALSE_WORDS = new Set('0 false f no n off none null nil undefined disabled disable never'.split(' '));
 
 /** @param {unknown} value */
@@ -67,12 +67,11 @@ function readNatMap(option, value) {
   return value;
 }
 
-/** `9.000`: nine thousand, where a point stands between thousands. */
+/** Matches numbers such as `9.000`, which is nine thousand in some locales. */
 const THOUSANDS = /^\s*\d{1,3}(?:\.\d{3})+\s*$/;
 
 /**
- * Does not convert arrays and symbols, which `Number()` would accept or throw for, nor text that means another number
- * to some of its readers.
+ * Converts a value to a number. Arrays, symbols and ambiguous strings become NaN.
  * @param {unknown} value
  */
 function numberOf(value) {
@@ -81,7 +80,7 @@ function numberOf(value) {
   return ['number', 'string', 'bigint'].includes(typeof value) ? Number(value) : Number.NaN;
 }
 
-/** These are not rounded: decimals are a mistake. */
+/** These options are not rounded, because a fraction is a mistake. */
 const INTEGER_OPTION = /port$|^db$/;
 
 /**
@@ -97,7 +96,7 @@ function readRange(option, value, min, max) {
 }
 
 /**
- * A duration. As in ioredis, a value outside the range becomes the nearest one in it.
+ * Reads a duration. As with ioredis, a value outside the range is accepted; it is clamped.
  * @param {string} option
  * @param {unknown} value
  * @param {number} min
@@ -129,7 +128,7 @@ function readLimit(option, value) {
 function readHost(option, value) {
   if (typeof value !== 'string' || value === '')
     throw invalidOption(option, value, 'a host name or an IP address is expected');
-  // Not quoted: it may be a part of a URL, with a password.
+  // The value is not quoted, because it may be part of a URL with a password.
   if (/[@\s]/.test(value)) {
     throw new ConfigurationError(
       `option ${option}`,
@@ -137,7 +136,7 @@ function readHost(option, value) {
     );
   }
   const host = value.replace(/^\[(.*)\]$/, '$1');
-  // As Node.js does before it asks for the address of a name such as redis.münchen.example.
+  // Node.js also converts names such as redis.münchen.example to ASCII before it resolves them.
   return /\P{ASCII}/u.test(host) ? domainToASCII(host) || host : host;
 }
 
@@ -145,7 +144,7 @@ function readHost(option, value) {
  * @param {string} option
  * @param {unknown} value
  * @param {any[]} allowed
- * @returns {any} the allowed value, also if it was given as a string
+ * @returns {any} the matching allowed value; a string matches the number that it spells
  */
 function oneOf(option, value, allowed) {
   const found = allowed.find((one) => one === value || (typeof value === 'string' && String(one) === value));

@@ -5,8 +5,8 @@
 const { setField } = require('../../set-field');
 
 /**
- * The fields of similar hashes, in order. `template` is an object that has them, to be copied and filled: V8
- * turns an object that grows property by property into a dictionary, which is slow to fill and to read.
+ * The field names that several hashes have in common, in order. `template` is an object with these fields,
+ * which is copied and filled. V8 would turn an object that grows property by property into a slow dictionary.
  * @typedef {{ names: string[], template?: Record<string, any> }} Shape
  */
 
@@ -15,8 +15,8 @@ const { setField } = require('../../set-field');
  * @returns {Shape}
  */
 function shapeOf(names) {
-  // JSON.parse creates objects with the layout of literals. Repeated names disappear, and numbers come first
-  // in any object: then the keys differ from the names.
+  // JSON.parse creates objects with the fast layout of literals. The template is unusable if its keys differ
+  // from the names, which happens with duplicate or numeric names.
   const template = JSON.parse(`{${names.map((name) => `${JSON.stringify(name)}:""`).join(',')}}`);
   const keys = Object.keys(template);
   const keepsOrder = keys.length === names.length && keys.every((key, i) => key === names[i]);

@@ -3,22 +3,22 @@
 // RESP3 groups some replies that are flat lists in RESP2. With RESP3 but without `replyMapping: 'resp3'`,
 // they get the RESP2 form.
 
-/** Commands that return pairs in RESP3, and a flat list in RESP2. */
+/** These commands return pairs in RESP3, and a flat array in RESP2. */
 const PAIRED = new Set(
   `hrandfield vsim zdiff zinter zpopmax zpopmin zrandmember zrange zrangebyscore zrevrange
   zrevrangebyscore zunion`.split(/\s+/)
 );
 
-/** Commands that return a map in RESP3, and an array of pairs in RESP2. */
+/** These commands return a map in RESP3, and an array of pairs in RESP2. */
 const MAPPED = new Set(['xread', 'xreadgroup']);
 
-/** @param {{protocol: number, replyMapping: string}} options whether replies may have to be converted */
+/** @param {{protocol: number, replyMapping: string}} options */
 const needsLegacyShapes = ({ protocol, replyMapping }) => protocol === 3 && replyMapping === 'legacy';
 
 /**
  * @param {string} name
  * @param {unknown} reply
- * @returns {any} in the form of RESP2
+ * @returns {any} the reply in its RESP2 form
  */
 function legacyShape(name, reply) {
   if (!Array.isArray(reply)) return reply;

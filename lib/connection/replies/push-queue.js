@@ -3,18 +3,26 @@
 const { nextTick, performance, setImmediate } = require('../../clock');
 const { PUSH_DELIVERY_BUDGET_MS, PUSH_YIELD_THRESHOLD_MS } = require('../durations');
 
-/** Messages of a server, and the replies that arrived after them, in their order. */
+/** Delivers push messages, and the replies that arrived after them, in order. */
 class PushQueue {
-  /** @param {() => void} onDrained called when everything was delivered, unless `deliver` has returned true */
+  /**
+   * @param {() => void} onDrained called when everything was delivered, unless `deliver` has returned true
+   */
   constructor(onDrained) {
     this.onDrained = onDrained;
-    /** Receives each message. @type {(frame: any) => void} */
+    /**
+     * Receives each message.
+     * @type {(frame: any) => void}
+     */
     this.onFrame = () => undefined;
-    /** Messages, and functions that settle a reply. @type {any[]} */
+    /**
+     * Messages, and functions that settle a reply.
+     * @type {any[]}
+     */
     this.waiting = [];
-    /** How many of them were delivered in this turn. */
+    /** The number of items in `waiting` that have been delivered. */
     this.delivered = 0;
-    /** True until the event loop has turned. */
+    /** Delivery is paused until the next event loop iteration. */
     this.isPaused = false;
   }
 
@@ -22,7 +30,7 @@ class PushQueue {
     return this.waiting.length === this.delivered;
   }
 
-  /** No more messages must be fetched for now. */
+  /** While this is true, no more messages may be fetched from the addon. */
   get isBusy() {
     return this.isPaused || !this.isEmpty;
   }
@@ -32,13 +40,13 @@ class PushQueue {
     this.waiting.push(item);
   }
 
-  /** @param {() => void} item comes before all that were not delivered yet, in the next turn of the event loop */
+  /** @param {() => void} item is called in the next event loop iteration, before all undelivered items */
   unshift(item) {
     this.waiting.splice(this.delivered, 0, item);
     this.pause();
   }
 
-  /** Delivers nothing until the event loop has turned. */
+  /** Pauses delivery until the next event loop iteration. */
   pause() {
     if (this.isPaused) return;
     this.isPaused = true;
@@ -57,7 +65,7 @@ class PushQueue {
     } while (!this.isEmpty && elapsed < PUSH_DELIVERY_BUDGET_MS && !this.isPaused);
     this.waiting.splice(0, this.delivered);
     this.delivered = 0;
-    // After a longer batch the event loop gets a turn, because the next batch may already be there.
+    // After a slow batch, the queue yields to the event loop, because the next batch may already be waiting.
     if (this.isEmpty && elapsed < PUSH_YIELD_THRESHOLD_MS) return true;
     this.pause();
     return false;

@@ -1,6 +1,6 @@
 'use strict';
 
-// Readers of the tape for options that change the type of some replies.
+// Tape readers for the options that change the types of replies.
 
 const { toObject } = require('./hash-object');
 const { TOKENS } = require('../native/shared');
@@ -9,9 +9,12 @@ const { KIND_MASK, TapeReader } = require('./tape');
 const { BIG_NUMBER, BOOLEAN, DOUBLE, INTEGER, INTEGER64 } = TOKENS;
 const NUMBERS = [INTEGER, INTEGER64, DOUBLE, BIG_NUMBER];
 
-/** Returns RESP3 types as values of their own (`replyMapping: 'resp3'`) instead of those of RESP2. */
+/** Returns booleans, doubles, big numbers and maps as JavaScript values (`replyMapping: 'resp3'`). */
 class TypedTapeReader extends TapeReader {
-  /** @override @param {any[]} flat */
+  /**
+   * @override
+   * @param {any[]} flat
+   */
   finishMap(flat) {
     return toObject(flat);
   }
@@ -40,7 +43,7 @@ const withStringNumbers = (Base) =>
     /** @override */
     value() {
       const kind = this.words[this.at] & KIND_MASK;
-      // Its text follows.
+      // The next token is the text of the double.
       if (kind === DOUBLE) this.at++;
       return NUMBERS.includes(kind) ? String(super.value()) : super.value();
     }
@@ -48,7 +51,7 @@ const withStringNumbers = (Base) =>
 
 /**
  * @param {{stringNumbers?: boolean, replyMapping?: string}} options
- * @param {Uint32Array} memory shared with the native half
+ * @param {Uint32Array} memory shared with the addon
  * @param {(number: number) => string[]} fieldsOfShape see `TapeReader`
  */
 function createReader({ stringNumbers, replyMapping }, memory, fieldsOfShape) {

@@ -33,7 +33,7 @@ const HEADER_WORDS = 2;
 /** More deeply nested arrays are read without recursion. */
 const MAX_RECURSION_DEPTH = 256;
 
-/** The native half rejects a command; this is not a reply of the server. */
+/** A request that the addon has failed. It is not a reply from the server. */
 class NativeFailure {
   /**
    * @param {number} code
@@ -47,31 +47,38 @@ class NativeFailure {
 
 /** @typedef {{chunks: any[], index: number, chunk: any, at: number}} Cursor */
 
-/** In the place of chunks that a batch does not have: nothing on its tape refers to them. @type {any[]} */
+/**
+ * A placeholder for chunks that a batch does not have. No token refers to it.
+ * @type {any[]}
+ */
 const NO_CHUNKS = [];
 /** @type {Cursor} */
 const EMPTY_CURSOR = { chunks: NO_CHUNKS, index: 0, chunk: '', at: 0 };
 
 /**
- * Reads replies from the tape of the native half: tokens in a typed array, strings in a few large chunks.
+ * Reads replies from the addon's tape, which has tokens in a typed array and strings in a few large chunks.
  * Each connection has a reader. It is not re-entrant, and never calls the application.
  */
 class TapeReader {
   /**
-   * @param {Uint32Array} memory shared with the native half
+   * @param {Uint32Array} memory shared with the addon
    * @param {(number: number) => string[]} fieldsOfShape returns the field names of a shape
    */
   constructor(memory, fieldsOfShape) {
     this.memory = memory;
     this.fieldsOfShape = fieldsOfShape;
-    /** Lists of fields that several hashes have, by number (`src/resp/shapes.rs`). @type {import('./hash-object').Shape[]} */
+    /**
+     * The field lists of hashes, by their numbers (`src/resp/shapes.rs`).
+     * @type {import('./hash-object').Shape[]}
+     */
     this.shapes = [];
     this.words = memory;
     this.at = 0;
     this.end = 0;
     this.notices = 0;
     this.depth = 0;
-    // Most strings are in the first ASCII chunk, so it has properties of its own instead of an object.
+    // Most strings are in the first ASCII chunk, so its position is kept in plain fields instead of a cursor
+    // object.
     this.text = '';
     this.textAt = 0;
     /** @type {string[]} */
@@ -79,7 +86,10 @@ class TapeReader {
     this.nextText = 0;
     this.wide = EMPTY_CURSOR;
     this.bytes = EMPTY_CURSOR;
-    /** Values with their own memory. @type {Array<string | Buffer>} */
+    /**
+     * Large values arrive separately instead of in a chunk.
+     * @type {Array<string | Buffer>}
+     */
     this.large = NO_CHUNKS;
     this.nextLarge = 0;
   }
@@ -180,7 +190,7 @@ class TapeReader {
     }
   }
 
-  /** A hash with the same fields as an earlier one: the native half omits their names. */
+  /** Reads a hash with the same fields as an earlier one. The addon has omitted the field names. */
   shaped() {
     const number = this.words[this.at++];
     this.shapes[number] ??= shapeOf(this.fieldsOfShape(number));
@@ -221,10 +231,13 @@ class TapeReader {
     return length === 0 ? '' : take(this.wide, length, (chunk, from, to) => chunk.substring(from, to));
   }
 
-  /** @param {number} length @returns {Buffer} */
+  /**
+   * @param {number} length
+   * @returns {Buffer}
+   */
   rawBytes(length) {
     if (length === 0) return Buffer.alloc(0);
-    // A copy, unless the chunk is only this value: a view would keep the whole chunk in memory.
+    // The value is copied unless it fills the chunk, because a view would keep the whole chunk in memory.
     return take(this.bytes, length, (chunk, from, to) =>
       to - from === chunk.length ? chunk : Buffer.from(chunk.subarray(from, to))
     );
@@ -237,7 +250,10 @@ class TapeReader {
     return Number.isSafeInteger(value) ? value : (BigInt(high) << 32n) | BigInt(low);
   }
 
-  /** @param {number} length @returns {any[]} */
+  /**
+   * @param {number} length
+   * @returns {any[]}
+   */
   array(length) {
     if (this.depth === MAX_RECURSION_DEPTH) return readDeepArray(this, length);
     this.depth++;
@@ -249,7 +265,7 @@ class TapeReader {
 
   /**
    * @returns {{isMap: boolean, left: number} | undefined} the header of the next value, if it is an array or
-   * a map
+   *   a map
    */
   openNested() {
     const word = this.words[this.at];

@@ -2,7 +2,7 @@
 
 /**
  * @param {any} value a reply
- * @returns {any} the same with strings instead of Buffers, also in arrays and objects (RESP3)
+ * @returns {any} the reply with strings instead of Buffers, including those in arrays and objects
  */
 function toText(value) {
   if (Buffer.isBuffer(value)) return value.toString('utf8');

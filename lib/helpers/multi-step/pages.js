@@ -6,24 +6,22 @@ const { unwrap } = require('../results');
 /** @typedef {import('../types').Client} Client */
 /**
  * @template C
- * @typedef {{ found: string[], next?: C }} Page without `next`: the last one
+ * @typedef {{ found: string[], next?: C }} Page a page of results; the last page has no `next`
  */
 
-/** Elements per pipeline, for fast commands. */
+/** A pipeline of fast commands has this many commands. */
 const PIPELINE_SIZE = 1000;
 /**
- * Keys per page of a scan. Each page needs a round trip, so large ones are faster, but no command may occupy
- * the server for 2 ms. `npm run bench -- --only listConferences` checks both.
+ * Each page needs a round trip, so large pages are faster, but no command may block the server for 2 ms.
+ * `npm run bench -- --only listConferences` checks both.
  */
 const SCAN_COUNT = 1500;
-/** Members per page of a sorted set. They take longer than keys, because the reply contains their scores. */
+/** ZSCAN pages are smaller than SCAN pages, because the reply also contains the scores. */
 const ZSCAN_COUNT = 500;
 
 /**
- * Yields pages without repeated elements: a scan may return one twice, if the table is resized or the scan
- * starts again after a failover. A single page needs no such check. The next page is requested before the
- * caller gets this one.
- *
+ * Yields pages without duplicates. A scan may return an element twice if the hash table is resized, or if the
+ * scan restarts after a failover. The next page is requested before the caller receives the current one.
  * @template C
  * @param {(cursor: C) => Promise<Page<C>>} read
  * @param {C} first
@@ -80,25 +78,24 @@ const keyPages = (client, pattern) =>
 const memberPages = (client, sortedSet, pattern) =>
   scanPages(async (cursor) => {
     const [next, found] = await client.zscan(sortedSet, cursor, 'MATCH', pattern, 'COUNT', ZSCAN_COUNT);
-    // Alternating members and scores.
+    // The reply alternates between members and scores.
     return [next, found.filter((_, i) => i % 2 === 0)];
   });
 
 /** @typedef {{ from: string, size: number }} Cursor the lowest score of a page, and its maximum size */
 
 /**
- * Yields the members of a sorted set in the order of their scores, each once. Each page begins at the last
- * score of the previous one, not at a rank, so no member is missed if others are removed meanwhile or if its
- * score grows. Unlike a cursor of ZSCAN, a score is also valid on another server, and this is faster.
- *
+ * Yields the members of a sorted set once each, ordered by score. Each page begins at the last score of the
+ * previous page, so no member is missed if others are removed or if its score grows. This is faster than
+ * ZSCAN, and a score stays valid on another server.
  * @param {Client} client
  * @param {string} sortedSet
  * @param {(member: string) => boolean} wanted
  */
 function scorePages(client, sortedSet, wanted) {
   const read = async (/** @type {Cursor} */ { from, size }) => {
-    // A transaction, so that both replies belong to the same state of the set. The second one returns only
-    // the score of the last member, because it takes the server much longer to return all scores.
+    // The transaction makes both commands see the same set. Only the last member's score is requested,
+    // because returning all scores takes the server much longer.
     const transaction = client
       .multi()
       .zrangebyscore(sortedSet, from, '+inf', 'LIMIT', 0, size)
@@ -106,10 +103,9 @@ function scorePages(client, sortedSet, wanted) {
     const [members, end] = ((await transaction.exec()) ?? []).map(unwrap);
     const found = members.filter(wanted);
     if (end.length === 0) return { found };
-    // In RESP3 these are pairs, with numbers as scores.
+    // RESP3 returns pairs, with numbers as scores.
     const last = String(end.flat()[1]);
-    // If all members of a page have the same score, the next page must be larger, or it would be the same
-    // one.
+    // If all members of a page have the same score, the next page must be larger to make progress.
     return { found, next: { from: last, size: last === from ? 2 * size : PIPELINE_SIZE } };
   };
   return pages(read, { from: '-inf', size: PIPELINE_SIZE });

@@ -25,13 +25,13 @@ async function* slices(lists, size) {
 /**
  * Sends the same command for every element, in pipelines of `size`, so that a long list does not block the
  * event loop.
- *
  * @template T
  * @param {import('../types').Client} client
  * @param {Lists<T>} lists
  * @param {number} size
  * @param {(batch: Batch, element: T) => unknown} queue
- * @param {number} [inFlight] pipelines at a time; one if no reply may be lost when the caller stops early
+ * @param {number} [inFlight] the number of concurrent pipelines; use 1 if no reply may be lost when the
+ *   caller stops early
  * @returns {AsyncGenerator<{ slice: T[], results: Result[] }>}
  */
 function pipelined(client, lists, size, queue, inFlight = 1) {

@@ -1,7 +1,8 @@
 'use strict';
 
-// Removes the entries of expired calls from the sorted set of calls. The fast method finds the keys inside a script.
-// Some servers, such as Dragonfly, let a script access only the keys in KEYS; the second method works there.
+// Removes the entries of expired calls from the sorted set of calls. The fast method finds the keys inside a
+// script. Some servers, such as Dragonfly, let a script access only the keys in KEYS; the second method works
+// there.
 
 const { CALL_SET } = require('../../utils');
 const { runAhead } = require('./run-ahead');
@@ -15,12 +16,12 @@ const ENTRIES_PER_SCRIPT = 250;
 /** Enough scripts are in flight to keep the server busy (`npm run bench -- --only purgeCalls`). */
 const SCRIPTS_IN_FLIGHT = 40;
 
-// Removes the entries from rank ARGV[2] to ARGV[3] whose keys do not exist. Returns their number, and 1 if it stopped
-// because EXISTS failed.
+// Removes the entries from rank ARGV[2] to ARGV[3] whose keys do not exist. Returns their number, and 1 if it
+// stopped because EXISTS failed.
 //
-// The set is ordered by time, so in most groups of 50 either all calls or none have expired, and one EXISTS decides
-// the group. Entries are removed from the end, so that the ranks of the others do not change. Members lack the
-// client's keyPrefix, which the script takes from KEYS[1].
+// The set is ordered by time, so in most groups of 50 either all calls or none have expired, and one EXISTS
+// decides the group. Entries are removed from the end, so that the ranks of the others do not change. Members
+// lack the client's keyPrefix, which the script takes from KEYS[1].
 const PURGE_BY_RANK = `
 local calls, first, last = KEYS[1], tonumber(ARGV[2]), tonumber(ARGV[3])
 local prefix = string.sub(calls, 1, #calls - #ARGV[1])
@@ -43,8 +44,8 @@ end
 for to = #keys, 1, -50 do purge(math.max(1, to - 49), to) end
 return {purged, failed}`;
 
-// Removes each member ARGV[i] whose key KEYS[i + 1] does not exist. The script checks the key again, so that a call
-// that was stored in the meantime keeps its entry.
+// Removes each member ARGV[i] whose key KEYS[i + 1] does not exist. The script checks the key again, so that
+// a call that was stored in the meantime keeps its entry.
 const PURGE_DECLARED_KEYS = `
 local purged = 0
 for i = 1, #ARGV do
@@ -116,8 +117,8 @@ async function purgeWithDeclaredKeys(client, progress) {
 }
 
 /**
- * Pages start at the end of the set, so that removals do not change the ranks of the remaining pages. Unlike the
- * pages of ZSCAN, they can be requested in parallel.
+ * Pages start at the end of the set, so that removals do not change the ranks of the remaining pages. Unlike
+ * the pages of ZSCAN, they can be requested in parallel.
  * @param {number} size the number of entries in the set
  * @returns {Generator<Ranks>}
  */

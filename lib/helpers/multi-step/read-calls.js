@@ -8,14 +8,14 @@ const { CALL_SET, makeCallKey, makePatternForCallScan } = require('../../utils')
 /** @typedef {Record<string, string>} Call */
 /**
  * @typedef {{ accountSid: any, direction?: string, from?: string, to?: string, callStatus?: string }}
- * CallQuery
+ *   CallQuery
  */
 
-/** Hashes per pipeline. All replies that are ready are decoded in one turn of the event loop. */
+/** Pipelines are small, because all replies that are ready are decoded in one event loop iteration. */
 const HASHES_PER_PIPELINE = 50;
 /**
- * Pipelines in flight. With one, server and client would wait for each other; with many, their replies could
- * arrive at once and block the event loop.
+ * With one pipeline in flight, the server and the client would wait for each other. With many, their replies
+ * could arrive together and block the event loop.
  */
 const PIPELINES_IN_FLIGHT = 3;
 
@@ -31,10 +31,9 @@ const matches = (call, query) => FILTERS.every((name) => !query[name] || query[n
 const GLOB = /[*?[\]\\]/;
 
 /**
- * The keys of an account's calls, oldest first. Calls of other accounts are filtered out here, which is
- * cheaper than on the server. If the account contains a pattern, the server has to match it, as with the
- * original.
- *
+ * Yields the keys of an account's calls, oldest first. The client filters out other accounts, which is
+ * cheaper than matching on the server. An account SID that contains a glob pattern is matched by the server,
+ * as in realtimedb-helpers.
  * @param {import('../types').Client} client
  * @param {any} accountSid
  */
@@ -45,9 +44,8 @@ function callPages(client, accountSid) {
 }
 
 /**
- * With a filter, only the fields that it needs are read first. If they are missing, the whole hash is read
- * later.
- *
+ * Applies the query's filters by reading only the fields that they need. A key without those fields is passed
+ * on, so that the caller reads the whole hash.
  * @param {import('../types').Client} client
  * @param {CallQuery} query
  * @param {AsyncIterable<string[]>} pages
@@ -73,9 +71,8 @@ async function* candidates(client, query, pages) {
 }
 
 /**
- * The calls of one account that match the query. When a call expires, its entry in the set of calls remains;
- * such entries are removed here.
- *
+ * Reads the calls of one account that match the query. Entries of expired calls are removed from the set of
+ * calls on the way.
  * @param {import('../types').Client} client
  * @param {CallQuery} query
  * @returns {Promise<{ calls: Call[], error?: unknown }>} after an error, the calls read before it

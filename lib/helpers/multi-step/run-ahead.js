@@ -2,7 +2,6 @@
 
 /**
  * Prevents an unhandled rejection of a promise that is awaited later.
- *
  * @template T
  * @param {Promise<T>} promise
  */
@@ -26,13 +25,12 @@ async function* untilFailure(steps, onFailure) {
 }
 
 /**
- * Runs several steps at a time and yields their results in order, so that the server is busy while the caller
- * handles one. When the caller stops, or a step fails, the others are awaited first. If `steps` itself fails,
- * the caller first gets the results of earlier steps.
- *
+ * Runs several steps concurrently and yields their results in order, so that the server works while the
+ * caller handles a result. If the caller stops or a step fails, the running steps are awaited first. If
+ * `steps` throws, the caller first receives the results of the earlier steps.
  * @template S, T
  * @param {Iterable<S> | AsyncIterable<S>} steps
- * @param {number} inFlight steps at a time
+ * @param {number} inFlight the number of concurrent steps
  * @param {(step: S) => Promise<T>} work
  * @returns {AsyncGenerator<T>}
  */

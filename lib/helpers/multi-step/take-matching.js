@@ -5,10 +5,9 @@ const { pipelined } = require('./pipelined');
 const { unwrap } = require('../results');
 
 /**
- * Removes matching members from a sorted set and returns those that this process has removed. If ZREM returns
- * 0, another process has taken the member after the scan. So ZREM is not retried after a lost reply: the
- * second one would return 0, and the caller in the queue would be lost.
- *
+ * Removes the matching members from a sorted set, and returns those that this process has removed. ZREM
+ * returns 0 if another process has taken the member since the scan. ZREM is not retried after a lost reply,
+ * because the retry would return 0 and the queued call would be lost.
  * @param {import('../types').Client} client
  * @param {string} sortedSet
  * @param {string} pattern
@@ -37,9 +36,8 @@ async function takeMatching(client, sortedSet, pattern) {
 const mayHaveExecuted = (error) => error?.executed === 'maybe';
 
 /**
- * Checks all replies of a slice before an error ends the scan, because a removed member that is not returned
- * would be a lost caller.
- *
+ * Returns the members of a slice that were removed. All replies are checked, even after an error, because a
+ * member that is removed and not returned would be a lost call.
  * @param {import('../types').Client} client
  * @param {string} sortedSet
  * @param {string[]} slice
@@ -50,7 +48,7 @@ async function removedMembers(client, sortedSet, slice, results) {
   for (let i = 0; i < slice.length; i++) {
     const [error, count] = results[i];
     if (count === 1) members.push(slice[i]);
-    // No reply arrived: if the member is gone, this process has removed it.
+    // The reply was lost. If the member is gone, this process is taken to have removed it.
     else if (mayHaveExecuted(error) && (await client.zscore(sortedSet, slice[i])) === null)
       members.push(slice[i]);
   }

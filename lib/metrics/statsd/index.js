@@ -1,6 +1,6 @@
 'use strict';
 
-// Sends the metrics of a client to the collector of jambonz' apps, if the variable ENABLE_METRICS is set.
+// Sends the metrics of a client to the StatsD collector of the jambonz apps, if ENABLE_METRICS is set.
 
 const { clearInterval, setInterval } = require('../../clock');
 const { cleanValue, readFlag } = require('../../options/environment/read');
@@ -22,13 +22,20 @@ const REPORT_INTERVAL_MS = 10_000;
  * @property {string[]} tags
  */
 
-/** @param {NodeJS.ProcessEnv} env @returns {boolean} whether these metrics are wanted beside those of the app */
+/**
+ * @param {NodeJS.ProcessEnv} env
+ * @returns {boolean} false if the operator has turned off only these metrics
+ */
 const isEnabled = (env) => readFlag(env, 'REDIS_NATIVE_METRICS') !== false;
 
-/** @param {string} tag without what would end it, or its line */
+/** @param {string} tag a tag, whose separators and whitespace are replaced */
 const sanitizeTag = (tag) => tag.trim().replace(/[|\s]/g, '_');
 
-/** The variables of @jambonz/stats-collector, with its defaults. @param {NodeJS.ProcessEnv} env @returns {Settings} */
+/**
+ * Reads the variables of @jambonz/stats-collector, with the same defaults.
+ * @param {NodeJS.ProcessEnv} env
+ * @returns {Settings}
+ */
 function readSettings(env) {
   const read = (/** @type {string} */ name) => cleanValue(env[name] ?? '');
   return {
@@ -40,13 +47,19 @@ function readSettings(env) {
   };
 }
 
-/** @param {Settings} settings @returns {string | undefined} what to correct */
+/**
+ * @param {Settings} settings
+ * @returns {string | undefined} a description of the invalid setting
+ */
 function settingsError({ port, protocol }) {
   if (!Object.hasOwn(TRANSPORTS, protocol)) return 'STATS_PROTOCOL is neither udp nor tcp';
   return /^\d+$/.test(port) && Number(port) > 0 && Number(port) < 65536 ? undefined : 'STATS_PORT is no port';
 }
 
-/** Collectors that were reported as unreachable: once per process. @type {Set<string>} */
+/**
+ * An unreachable collector is logged only once for each process.
+ * @type {Set<string>}
+ */
 const reported = new Set();
 
 /**
@@ -86,7 +99,7 @@ function sendMetrics(client, log, env = process.env) {
     transport?.send(samples.map((sample) => lineOf(sample, common)));
   const report = () => {
     const now = statsOf(core);
-    // Not for a closed client, which would look like one that has lost its connection.
+    // A closed client sends no gauges, because it would look like one that has lost its connection.
     const state = timer ? gaugeSamples(now) : [];
     send([...counterSamples(now, before), ...state]);
     before = now;

@@ -1,6 +1,6 @@
 'use strict';
 
-// Lines in the format of hot-shots, with tags as in DogStatsD. Telegraf reads them with `datadog_extensions`.
+// Formats lines as hot-shots does, with DogStatsD tags. Telegraf reads them with `datadog_extensions`.
 
 const fs = require('node:fs');
 const os = require('node:os');
@@ -9,10 +9,13 @@ const path = require('node:path');
 /** @typedef {Record<string, string | number>} Tags */
 /** @typedef {{name: string, type: 'c' | 'g' | 'ms', value: number, tags?: Tags}} Sample */
 
-/** Without the characters that separate the parts of a line. @param {string | number} value */
+/**
+ * Replaces the characters that separate the parts of a line.
+ * @param {string | number} value
+ */
 const sanitize = (value) => String(value).replace(/[:|@,\s]/g, '_');
 
-/** To three decimal places. @param {number} value */
+/** @param {number} value */
 const rounded = (value) => Math.round(value * 1000) / 1000;
 
 /**
@@ -27,7 +30,10 @@ function lineOf({ name, type, value, tags = {} }, common) {
   return `${common.prefix}${name}:${rounded(value)}|${type}${all.length > 0 ? `|#${all.join(',')}` : ''}`;
 }
 
-/** @param {string} folder @returns {string | undefined} the name in its package.json */
+/**
+ * @param {string} folder
+ * @returns {string | undefined} the name in its package.json
+ */
 function packageName(folder) {
   try {
     return JSON.parse(fs.readFileSync(path.join(folder, 'package.json'), 'utf8')).name;
@@ -36,7 +42,10 @@ function packageName(folder) {
   }
 }
 
-/** @returns {string} of the package that was started, or else of its folder, which in containers is often the same */
+/**
+ * @returns {string} the name of the running package, or else its folder name, which is often the same in
+ *   every container
+ */
 function appName() {
   const main = require.main?.filename ?? process.argv[1];
   const home = main ? path.dirname(main) : process.cwd();
@@ -46,9 +55,10 @@ function appName() {
 }
 
 /**
- * Who sends: gauges of the same name and tags would replace one another.
+ * Returns tags that identify the sender. Without them, the gauges of different clients would overwrite each
+ * other.
  * @param {any} client
- * @param {string[]} given by the operator, who knows better
+ * @param {string[]} given the operator's tags, which take precedence
  * @returns {string[]}
  */
 function tagsOf({ number, options }, given) {

@@ -7,13 +7,27 @@ const { connected } = require('../stats');
 /** @typedef {import('./lines').Sample} Sample */
 /** @typedef {NonNullable<Stats['latency']>} Latency */
 
-/** @param {string} name @param {number} value @param {import('./lines').Tags} [tags] @returns {Sample} */
+/**
+ * @param {string} name
+ * @param {number} value
+ * @param {import('./lines').Tags} [tags]
+ * @returns {Sample}
+ */
 const gauge = (name, value, tags) => ({ name, type: 'g', value, tags });
 
-/** @param {string} name @param {number} value @param {import('./lines').Tags} [tags] @returns {Sample} */
+/**
+ * @param {string} name
+ * @param {number} value
+ * @param {import('./lines').Tags} [tags]
+ * @returns {Sample}
+ */
 const counter = (name, value, tags) => ({ name, type: 'c', value, tags });
 
-/** Counters of the native half start again at 0 if a closed client is connected again. @param {number} now @param {number} [before] */
+/**
+ * The addon's counters restart at 0 when a closed client connects again.
+ * @param {number} now
+ * @param {number} [before]
+ */
 const increase = (now, before = 0) => (now >= before ? now - before : now);
 
 /**
@@ -30,7 +44,7 @@ const countersByTag = (name, tag, now, before = {}) =>
 /**
  * @param {Latency} now
  * @param {Latency | null} [before]
- * @returns {Sample[]} median, 95th and 99th percentile of the commands since then, in milliseconds
+ * @returns {Sample[]} the median, 95th and 99th percentile since the last report, in milliseconds
  */
 function percentiles(now, before) {
   const counts = now.buckets.map(({ count }, i) => count - (before?.buckets[i].count ?? 0));
@@ -40,7 +54,7 @@ function percentiles(now, before) {
   return [50, 95, 99].map((percent) => {
     const rank = (total * percent) / 100;
     const i = counts.findIndex((count) => count >= rank);
-    // Slower than the last bound.
+    // The percentile is above the last bound.
     if (i < 0) return gauge(`redis.latency.p${percent}`, bounds[bounds.length - 1] * 1000);
     const [below, from] = i > 0 ? [counts[i - 1], bounds[i - 1]] : [0, 0];
     const seconds = from + ((bounds[i] - from) * (rank - below)) / (counts[i] - below);
@@ -48,7 +62,10 @@ function percentiles(now, before) {
   });
 }
 
-/** @param {Stats} now @param {Stats} [before] */
+/**
+ * @param {Stats} now
+ * @param {Stats} [before]
+ */
 const slowCommands = (now, before) =>
   now.slow
     .map(({ command, keys, count }) => {
@@ -58,7 +75,7 @@ const slowCommands = (now, before) =>
     .filter(({ value }) => value > 0);
 
 /**
- * Counters since the last report.
+ * Returns the increases since the last report.
  * @param {Stats} now
  * @param {Stats} [before]
  * @returns {Sample[]}
@@ -77,7 +94,7 @@ const counterSamples = (now, before) => [
 const outcomesOf = ({ failovers: { followed, aborted } }) => ({ followed, aborted });
 
 /**
- * The present state.
+ * Returns the current state.
  * @param {Stats} now
  * @returns {Sample[]}
  */
@@ -88,7 +105,7 @@ function gaugeSamples(now) {
     gauge('redis.queue.commands', queue.commands),
     gauge('redis.queue.bytes', queue.bytes),
     gauge('redis.queue.oldest', queue.oldest * 1000),
-    // With `lazyConnect`, a client that is not used yet is no problem.
+    // A lazy client that has not connected yet must not trigger an alert.
     ...(status === 'wait' ? [] : [gauge('redis.ready', connected(now))]),
     gauge('redis.state', 1, { state }),
     ...(node ? [gauge('redis.master', 1, { node })] : []),
@@ -102,7 +119,10 @@ function gaugeSamples(now) {
   ];
 }
 
-/** @param {import('../../..').FailoverReport} report @returns {Sample[]} */
+/**
+ * @param {import('../../..').FailoverReport} report
+ * @returns {Sample[]}
+ */
 function failoverSamples(report) {
   if (report.aborted) return [];
   const { commands } = report;

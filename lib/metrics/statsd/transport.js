@@ -5,18 +5,21 @@ const dns = require('node:dns');
 const net = require('node:net');
 const { setTimeout } = require('../../clock');
 
-/** Fits into one Ethernet frame. */
+/** A packet of this size fits into one Ethernet frame. */
 const MAX_PACKET_BYTES = 1400;
-/** Data that may wait for a slow collector. Beyond that, new data are dropped. */
+/** When this much is waiting for a slow collector, new data is dropped. */
 const MAX_BACKLOG_BYTES = 64 * 1024;
 const MAX_BACKLOG_PACKETS = 16;
-/** Milliseconds for the ICMP error that nobody listens on the port. */
+/** The socket stays open this long to receive an ICMP "port unreachable" error. */
 const ICMP_WAIT_MS = 1000;
 
 /** @typedef {{send: (lines: string[]) => void, close: () => void}} Transport */
 /** @typedef {{host: string, port: number, failed: (error: Error) => void}} Target */
 
-/** @param {string[]} lines @returns {string[]} as many lines in each as fit */
+/**
+ * @param {string[]} lines
+ * @returns {string[]} packets with as many lines as fit
+ */
 function packets(lines) {
   /** @type {string[]} */
   const all = [];
@@ -29,17 +32,26 @@ function packets(lines) {
   return all;
 }
 
-/** @param {Target} target @returns {Transport} */
+/**
+ * @param {Target} target
+ * @returns {Transport}
+ */
 function overUdp({ host, port, failed }) {
-  /** Packets that wait for the address. @type {string[]} */
+  /**
+   * These packets wait for the DNS lookup.
+   * @type {string[]}
+   */
   const waiting = [];
 
-  /** @param {string} address @param {string[]} ready */
+  /**
+   * @param {string} address
+   * @param {string[]} ready
+   */
   const sendTo = (address, ready) => {
     const socket = dgram.createSocket(net.isIPv6(address) ? 'udp6' : 'udp4');
     socket.unref();
     socket.on('error', failed);
-    // Only a connected socket gets that ICMP error.
+    // Only a connected socket receives ICMP errors.
     socket.on('connect', () => {
       for (const packet of ready) socket.send(packet, (error) => error && failed(error));
     });
@@ -52,10 +64,10 @@ function overUdp({ host, port, failed }) {
       const isLookingUp = waiting.length > 0;
       if (waiting.length > MAX_BACKLOG_PACKETS) return failed(new Error(`looking up ${host} takes too long`));
       waiting.push(...packets(lines));
-      // One lookup at a time, because each occupies one of the few threads of the process until the name server
-      // answers. The address is not kept, because the collector may move.
+      // Only one lookup runs at a time, because each blocks a thread of libuv's small pool. The address is
+      // not cached, because the collector may move.
       if (isLookingUp) return;
-      // IPv4 first, as in hot-shots: a collector on `localhost` may not listen on ::1.
+      // IPv4 comes first, as in hot-shots, because a collector on `localhost` may not listen on ::1.
       dns.lookup(host, { verbatim: false }, (error, address) => {
         const ready = waiting.splice(0);
         if (error) failed(error);
@@ -66,7 +78,10 @@ function overUdp({ host, port, failed }) {
   };
 }
 
-/** @param {Target} target @returns {Transport} */
+/**
+ * @param {Target} target
+ * @returns {Transport}
+ */
 function overTcp({ host, port, failed }) {
   /** @type {net.Socket | undefined} */
   let socket;
@@ -77,7 +92,7 @@ function overTcp({ host, port, failed }) {
     newSocket.on('close', () => {
       if (socket === newSocket) socket = undefined;
     });
-    // Reads and ignores data, because otherwise the end of the connection would not be noticed.
+    // The socket must be read, or the end of the connection would go unnoticed.
     newSocket.resume();
     return newSocket;
   };

@@ -6,19 +6,18 @@ const { quoteMasked } = require('./read');
 
 /** @typedef {{host: string, port?: number}} Address */
 
-/** Addresses are often pasted with their scheme, and with database 0, which is the one that is used. */
+/** Addresses are often pasted with a scheme and with database 0, which is the default. */
 const SCHEME = /^(?:redis|valkey|sentinel|tcp):\/\/([^/]*)(?:\/0?)?$/i;
 
-/** Nobody can tell its end from a port. */
+/** Without brackets, the end of an IPv6 address cannot be told from a port. */
 const BARE_IPV6 = /^[\da-f.]*:[\da-f.]*:[\da-f:.]*$/i;
 
 /**
- * As for ioredis, what follows the digits does not count: `6380/tcp`, `6380:6379`. A letter, a comma, or a point in the
- * number (`6.379`) is a typing error.
- *
+ * As in ioredis, text after the digits is ignored, as in `6380/tcp` and `6380:6379`. A letter, a comma or a
+ * point inside the number, as in `6.379`, is an error.
  * @param {string} variable
  * @param {string} value
- * @param {{ within?: string, meaning: string }} context `within`: the entry that contains the value
+ * @param {{ within?: string, meaning: string }} context `within` is the list entry that contains the value
  * @returns {number}
  */
 function parsePort(variable, value, { within, meaning }) {
@@ -33,8 +32,7 @@ function parsePort(variable, value, { within, meaning }) {
 }
 
 /**
- * `host`, `host:port` or `[IPv6]:port`, also with `redis://` before it.
- *
+ * Splits `host`, `host:port` or `[IPv6]:port`, with an optional `redis://` prefix.
  * @param {string} value
  * @returns {{host: string, port?: string} | undefined} undefined for anything else
  */
@@ -45,7 +43,7 @@ function splitAddress(value) {
     /^(?:\[([^\]]*)\]|([^\s:[\]/@,;|"'`\\$(){}<>]+))(?::([^\s/@]*))?$/.exec(bare) ?? [];
   if (ipv6 !== undefined && !isIPv6(ipv6)) return undefined;
   const host = ipv6 ?? name;
-  // A number would be taken for an address: 6379 for 0.0.24.235.
+  // A number would be resolved as an IP address: 6379 means 0.0.24.235.
   return host === undefined || /^\d+$/.test(host) ? undefined : { host, port };
 }
 

@@ -35,15 +35,15 @@ function standaloneOptions(env) {
 }
 
 /**
- * Reads the options of the client from the environment, at each call: a process or test may set variables
- * after it has loaded the package.
- *
+ * Reads the client options from the environment. Nothing is cached, because a process or a test may set
+ * variables after it has loaded the package.
  * @param {Environment} [given]
  * @returns {Record<string, any>} throws ConfigurationError for missing or malformed variables
  */
 function optionsFromEnvironment(given = process.env) {
   const env = normalizeNames(given);
-  // Only blanks: probably a template without its value, so this must not mean a single local Redis.
+  // A value of only whitespace is probably an unfilled template, so it is an error instead of meaning a local
+  // Redis.
   const list = /^\s*(""|'')\s*$/.test(env[SENTINELS] ?? '') ? undefined : env[SENTINELS];
   const connection = list ? sentinelOptions(env, list) : standaloneOptions(env);
   const options = { ...connection, ...tuningOptions(env), ...tlsOptions(env, Boolean(list)) };
@@ -51,8 +51,7 @@ function optionsFromEnvironment(given = process.env) {
 }
 
 /**
- * How many seconds a call is kept after its last update.
- *
+ * Returns how many seconds a call is kept after its last update.
  * @param {Environment} [given]
  * @returns {import('../../helpers/types').CallLifetimes} throws ConfigurationError for malformed variables
  */
@@ -68,7 +67,10 @@ function callLifetimes(given = process.env) {
   };
 }
 
-/** Errors name the operator's variables, not the options that are read from them. @type {Record<string, string>} */
+/**
+ * Maps options to the variables that they come from, for error messages.
+ * @type {Record<string, string>}
+ */
 const FILE_VARIABLES = { 'option tls.ca': CA_FILE, 'option tls.key': KEY_FILE, 'option tls.cert': CERT_FILE };
 
 /** @type {Record<string, string>} */
@@ -79,7 +81,7 @@ const TUNING_VARIABLES = Object.fromEntries(
 /**
  * @param {import('./read').Environment} env
  * @param {boolean} hasSentinels
- * @returns {Record<string, string>} the variables of the passwords, by option
+ * @returns {Record<string, string>} the variable that each password option comes from
  */
 function originsIn(env, hasSentinels) {
   const from = (/** @type {string} */ variable) =>
@@ -91,9 +93,8 @@ function originsIn(env, hasSentinels) {
 }
 
 /**
- * Some values, and the contents of files, are only checked when a client is created. Translates such errors
- * to variables.
- *
+ * Runs `create`, and makes its errors name the variable instead of the option. Some values, and the contents
+ * of files, are checked only when a client is created.
  * @template T
  * @param {() => T} create
  * @returns {T}
@@ -118,15 +119,15 @@ function withVariableErrors(create) {
 }
 
 const STANDALONE_VARIABLE = /^JAMBONES_REDIS_(?:HOST|PORT|USERNAME|PASSWORD(?:_FILE)?)$/;
-/** The others with this beginning tune any client. */
+/** Other variables with this prefix are tuning options that apply in both modes. */
 const SENTINEL_VARIABLE = /^JAMBONES_REDIS_SENTINEL_(?:MASTER_NAME|USERNAME|PASSWORD|SERVER|TLS)/;
 
 /** @param {string[]} names */
 const haveNoEffect = (names) => `${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} no effect`;
 
 /**
- * What the log says about variables of which each is right, and all together mean something else.
- *
+ * Returns log lines about variables that are valid on their own, but probably not what the operator meant in
+ * combination.
  * @param {Environment} [given]
  */
 function environmentNotes(given = process.env) {

@@ -5,9 +5,8 @@ const { ConfigurationError, maskedPath } = require('../configuration-error');
 const { word } = require('./read');
 
 /**
- * The unchanged password, because a blank may be a part of it. For a file, as with secrets of Docker and
- * Kubernetes, a function that reads it again for each connection.
- *
+ * Returns the password unchanged, because whitespace may be part of it. For a password file, such as a Docker
+ * or Kubernetes secret, it returns a function that reads the file again at each call.
  * @param {import('./read').Environment} env
  * @param {string} variable
  * @param {string} source the variable that names a file
@@ -24,7 +23,7 @@ function readPassword(env, variable, source) {
     );
   }
   const read = () => readPasswordFile(source, file);
-  // If it cannot be read, the app stops at startup.
+  // Reading the file now stops the app at startup if it is unreadable.
   read();
   return read;
 }
@@ -32,7 +31,7 @@ function readPassword(env, variable, source) {
 /**
  * @param {string} source
  * @param {string} file
- * @returns {string} without the line break that `echo` leaves, as a shell's `$(cat file)` has it
+ * @returns {string} the content without trailing line breaks, like `$(cat file)` in a shell
  */
 function readPasswordFile(source, file) {
   /** @param {string} problem */
@@ -53,7 +52,10 @@ function readPasswordFile(source, file) {
   return password;
 }
 
-/** @param {Buffer} content Windows' shell writes UTF-16 @returns {string} */
+/**
+ * @param {Buffer} content may be UTF-16, which PowerShell writes
+ * @returns {string}
+ */
 function decoded(content) {
   const isUtf16 = content[0] === 0xff && content[1] === 0xfe;
   return content.toString(isUtf16 ? 'utf16le' : 'utf8').replace(/^\uFEFF/, '');

@@ -1,32 +1,35 @@
 'use strict';
 
-// Values as people type them, and as compose files, env files and editors store them.
+// Reads environment variables, and tolerates what editors, env files and compose files add to their values.
 
 const { ConfigurationError, masked } = require('../configuration-error');
 const { readBoolean } = require('../values');
 
 /** @typedef {Record<string, string | undefined>} Environment */
 
-/** Opening and closing quotation marks. @type {Record<string, string>} */
+/**
+ * Maps each opening quotation mark to its closing marks.
+ * @type {Record<string, string>}
+ */
 const QUOTES = { '"': '"', "'": "'", '`': '`', '“': '”', '„': '“”', '‘': '’', '‚': '‘’', '«': '»', '»': '«' };
 
-/** Invisible characters: byte-order marks, zero-width blanks, direction marks. */
+/** Matches invisible characters, such as byte-order marks, zero-width spaces and direction marks. */
 const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]/gu;
 
-/** The name of the variable, pasted with its value. */
+/** Matches a variable name that was pasted together with its value. */
 const ASSIGNMENT = /^(?:(?:export\s+)?(?:ENABLE_)?JAMBONES_\w+\s*)?=\s*/;
 
-/** After a value: a separator from the list that it was copied from, and a comment. */
+/** Matches what may follow a pasted value: a list separator and a comment. */
 const TRAILING_TEXT = /^\s*[,;]*\s*(?:#.*)?$/;
 
 /**
- * Without blanks around it, the quotation marks that docker and systemd leave, a comment behind it, and
- * whatever is invisible. Not for passwords: any of it may be a part of one.
+ * Removes surrounding whitespace, the quotation marks that Docker and systemd leave in place, a trailing
+ * comment and invisible characters. It must not be used for passwords, which may contain any of these.
  * @param {string} raw
  * @returns {string}
  */
 function cleanValue(raw) {
-  // In strings of JSON or YAML, quotation marks are preceded by a \.
+  // JSON and YAML strings escape quotation marks with a backslash.
   const text = raw
     .replace(INVISIBLE, '')
     .replace(/\\(["'])/g, '$1')
@@ -42,13 +45,15 @@ function cleanValue(raw) {
     .replace(/[,;]+$/, '');
 }
 
-/** What an env file leaves around a name: its byte-order mark, the empty line or the tab before it, quotation marks. */
+/**
+ * Matches what an env file may leave around a name: preceding lines, whitespace, quotation marks and
+ * `export`.
+ */
 const AROUND_NAMES = /^(?:[\s\S]*[\r\n])?[\s"']*(?:export\s+)?|[\s"']+$/g;
 
 /**
- * Node's `--env-file` takes what stands before a name for a part of it, if that is a byte-order mark, a tab, or a
- * line of blanks.
- *
+ * Repairs variable names. The `--env-file` option of Node.js makes a preceding byte-order mark, tab or
+ * whitespace-only line part of the name.
  * @param {Environment} env
  * @returns {Environment}
  */
@@ -60,8 +65,8 @@ function normalizeNames(env) {
 }
 
 /**
- * A variable that is empty counts as not set: compose files and charts hand over optional values so.
- *
+ * Reads a variable. An empty one counts as unset, because compose files and Helm charts pass optional values
+ * that way.
  * @param {Environment} env
  * @param {string} variable
  * @returns {string | undefined}
@@ -75,12 +80,11 @@ function text(env, variable) {
   );
 }
 
-/** What pm2, Python and templates make of a value that is missing, or no text. */
+/** pm2, Python and templates write these words for a value that is missing or not a string. */
 const MISSING_VALUE_WORD = /^(?:null|undefined|none|nil|nan|false|\[object Object\])$/i;
 
 /**
- * A name, an address or a path.
- *
+ * Reads a name, an address or a path.
  * @param {Environment} env
  * @param {string} variable
  * @returns {string | undefined}
@@ -95,9 +99,8 @@ function word(env, variable) {
 }
 
 /**
- * The first word counts. Any other than a no is a yes, as every word was before ("0" and "false" too, which
- * no one meant).
- *
+ * Reads a boolean from the first word of a variable. Any word that does not mean "no" is true. In
+ * realtimedb-helpers, even "0" and "false" were true.
  * @param {Environment} env
  * @param {string} variable
  * @returns {boolean | undefined} undefined when not set
@@ -126,12 +129,14 @@ function readSeconds(env, variable, fallback) {
   );
 }
 
-/** @param {string} value @returns {string} fit for an error message */
+/**
+ * @param {string} value
+ * @returns {string} the value in quotes, with secrets masked
+ */
 const quoteMasked = (value) => `"${masked(value)}"`;
 
 /**
- * Only the properties that are set: a client tells an absent option from one that is undefined.
- *
+ * Removes undefined properties, so that they do not override other options.
  * @template {Record<string, unknown>} T
  * @param {T} options
  * @returns {Partial<T>}

@@ -11,7 +11,10 @@ const MASTER_NAME = 'JAMBONES_REDIS_SENTINEL_MASTER_NAME';
 const DEFAULT_PORT = 26379;
 const WITHOUT_CREDENTIALS = 'Separate the Sentinels by commas and leave out schemes, paths and credentials.';
 
-/** An entry that a template leaves behind for a Sentinel that does not exist: nothing, `${SENTINEL_3}`, `$(SENTINEL_3)`. */
+/**
+ * Matches what a template leaves for a Sentinel that does not exist: an empty entry, `${SENTINEL_3}` or
+ * `$(SENTINEL_3)`.
+ */
 const PLACEHOLDER = /^(?:-|\$?[({<].*)?$/;
 
 /**
@@ -32,7 +35,7 @@ function throwInvalidEntry(entry, advice) {
  */
 function parseSentinel(entry) {
   if (BARE_IPV6.test(entry)) throwInvalidEntry(entry, 'Put the IPv6 address in brackets: [::1]:26379.');
-  // As for the original, what follows the port does not count.
+  // As in realtimedb-helpers, text after the port is ignored.
   const address = splitAddress(entry.replace(/(:\d+)\/.*$/, '$1'));
   if (address === undefined && entry.startsWith('['))
     throwInvalidEntry(entry, 'What stands in brackets is not an IPv6 address.');
@@ -45,14 +48,13 @@ function parseSentinel(entry) {
 }
 
 /**
- * Commas are expected; people also use what other lists have, down to those of JSON and YAML. In Helm's, commas are
- * preceded by a \.
- *
+ * Splits the list at commas, and also at the separators of JSON, YAML and other lists. Helm escapes commas
+ * with a backslash.
  * @param {string} list
  * @returns {string[]}
  */
 function entriesOf(list) {
-  // The list itself may be in brackets, and an IPv6 address is, too.
+  // Brackets may enclose the whole list, or an IPv6 address.
   const [, inside] = /^[[{]([^[\]{}]*)[\]}]$/.exec(list) ?? [];
   return (inside === undefined || isIPv6(inside) ? list : inside)
     .replace(/\s*[:：]\s*/g, ':')
@@ -67,10 +69,10 @@ function entriesOf(list) {
  */
 function parseSentinels(raw) {
   const list = cleanValue(raw);
-  // A password before an `@` may contain a comma, so the parts cannot be quoted.
+  // A password before an `@` may contain a comma, so single entries must not be quoted in an error.
   if (list.includes('@')) throwInvalidEntry(list, WITHOUT_CREDENTIALS);
   const entries = MISSING_VALUE_WORD.test(list) ? [] : entriesOf(list);
-  // Such parts may also look like host names.
+  // Pieces of a key or a certificate may look like host names.
   if (list.includes('-----') || entries.some(looksLikeKeyMaterial))
     throwInvalidEntry('***', WITHOUT_CREDENTIALS);
   if (entries.length) return entries.map(parseSentinel);
@@ -98,7 +100,7 @@ function sentinelOptions(env, list) {
   return omitUndefined({
     sentinels,
     name,
-    // Mind the names: the shorter ones are for the data nodes, those with SERVER for the Sentinels.
+    // The variables without SERVER are for the data nodes, and those with SERVER are for the Sentinels.
     username: word(env, 'JAMBONES_REDIS_SENTINEL_USERNAME'),
     password: readPassword(env, 'JAMBONES_REDIS_SENTINEL_PASSWORD', 'JAMBONES_REDIS_SENTINEL_PASSWORD_FILE'),
     sentinelUsername: word(env, 'JAMBONES_REDIS_SENTINEL_SERVER_USERNAME'),

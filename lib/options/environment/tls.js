@@ -27,7 +27,10 @@ function readPath(env, variable) {
   return word(env, variable)?.replace(/^file:\/\//, '');
 }
 
-/** @param {Buffer} content @returns {string} its ASCII text, also if the file is in UTF-16 */
+/**
+ * @param {Buffer} content
+ * @returns {string} the ASCII text of the file, even if it is UTF-16
+ */
 const asciiText = (content) => content.toString('latin1').replaceAll('\0', '');
 
 /**
@@ -67,7 +70,7 @@ function throwIncompletePair(present, file, missing) {
 function readCertificates(env) {
   const ca = readPath(env, CA_FILE);
   let [cert, key] = [readPath(env, CERT_FILE), readPath(env, KEY_FILE)];
-  // Both may be in one file.
+  // The certificate and the key may be in one file.
   if (cert && !key && fileContains(CERT_FILE, cert, PRIVATE_KEY)) key = cert;
   if (key && !cert && fileContains(KEY_FILE, key, CERTIFICATE)) cert = key;
   if (cert && !key) throwIncompletePair(CERT_FILE, cert, KEY_FILE);
@@ -77,7 +80,7 @@ function readCertificates(env) {
     ca: readPem(CA_FILE, ca, CERTIFICATE),
     key: readPem(KEY_FILE, key, PRIVATE_KEY),
     cert: readPem(CERT_FILE, cert, CERTIFICATE),
-    // For renewed certificates.
+    // The paths let the addon load renewed certificates.
     files: Object.keys(files).length > 0 ? files : undefined,
     servername: word(env, SERVER_NAME)
   });
@@ -93,9 +96,8 @@ const fileContains = (variable, file, { mark }) =>
   mark.test(asciiText(readPemFile(variable, file, 'variable')));
 
 /**
- * With Sentinels, TLS applies to them and to the data nodes. ioredis needs an option for each, which the
- * original helpers did not set.
- *
+ * With Sentinels, TLS applies to both the Sentinels and the data nodes. ioredis needs an option for each,
+ * which realtimedb-helpers did not set.
  * @param {import('./read').Environment} env
  * @param {boolean} hasSentinels
  */

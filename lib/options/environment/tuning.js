@@ -4,7 +4,7 @@ const { ConfigurationError } = require('../configuration-error');
 const { splitAddress } = require('./address');
 const { cleanValue, omitUndefined, quoteMasked, text } = require('./read');
 
-/** Variables for options that an operator may want to change without a new release of an app. */
+/** These variables let an operator change options without a new release of an app. */
 const TUNING = {
   JAMBONES_REDIS_COMMAND_DEADLINE: 'commandDeadline',
   JAMBONES_REDIS_ANSWER_DEADLINE: 'answerDeadline',
@@ -31,7 +31,7 @@ const TUNING = {
 const NAT_MAP = 'JAMBONES_REDIS_NAT_MAP';
 
 /**
- * Values are checked with the options.
+ * The values are validated later, together with the other options.
  * @param {import('./read').Environment} env
  * @returns {Record<string, any>}
  */
