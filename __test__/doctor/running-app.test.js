@@ -5,85 +5,307 @@ const { spawn, spawnSync } = require('node:child_process');
 const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
-const { describe, it } = require('node:test');
-const { adopt, removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
+const { after, before, describe, it } = require('node:test');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { findRedis } = require('../../scripts/servers/redis-binary');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
+const { npmTool, run } = require('../consumers/project');
+const { pollUntil } = require('../support/poll-until');
 const { BIN, inOneLine, runCommand } = require('../support/run-command');
 
-const skip = process.platform !== 'linux' && 'it reads /proc';
+const ROOT = JSON.stringify(path.join(__dirname, '../..'));
+const PATH = `${path.dirname(process.execPath)}:${process.env.PATH}`;
+const PASSWORD = 'the-password';
+const WORKS = /^jambonz works/;
 
-/**
- * @param {import('node:test').TestContext} t
- * @param {{env: Record<string, string>, flags?: string[], cwd?: string}} how
- * @returns {Promise<string>} the number of a process that runs as an app does
- */
-async function startApp(t, { env, flags = [], cwd }) {
-  const script = 'console.log("up"); setInterval(() => {}, 1000)';
-  const app = spawn(process.execPath, [...flags, '-e', script], {
-    cwd,
-    env,
-    stdio: ['ignore', 'pipe', 'inherit']
+/** Writes its process id to a file after its first write. `SETUP` is code that runs before it connects. */
+const APP = `
+  eval(process.env.SETUP ?? '');
+  require(${ROOT})({}).addKey('key', 'value').then(() => {
+    const file = (process.env.name ?? 'app') + '.pid';
+    require('fs').writeFileSync(file + '.tmp', String(process.pid));
+    require('fs').renameSync(file + '.tmp', file);
   });
-  adopt(app);
-  t.after(() => app.kill('SIGKILL'));
-  await once(app.stdout, 'data');
-  return String(app.pid);
+  setTimeout(process.exit, 120_000);`;
+
+const needsNamespaces = spawnSync('unshare', ['--mount', '--net', 'true']).status !== 0 && 'needs root';
+
+function folderWith(files) {
+  const cwd = temporaryFolder('running-app-');
+  for (const [name, text] of Object.entries({ 'app.js': APP, ...files }))
+    fs.writeFileSync(path.join(cwd, name), text);
+  return cwd;
 }
 
-describe('doctor --pid', { skip }, () => {
-  const variablesOf = async (/** @type {string} */ pid) => {
-    // Its own variables are without effect.
-    const env = { JAMBONES_REDIS_HOST: 'elsewhere', JAMBONES_REDIS_PASSWORD: 'x' };
-    const { stdout, stderr } = await runCommand(['doctor', '--pid', pid, '--json'], { env });
-    assert.equal(stderr, '');
-    return JSON.parse(stdout).facts.configuration.variables;
-  };
-  const env = { JAMBONES_REDIS_HOST: '127.0.0.1', JAMBONES_REDIS_PORT: '1' };
+/** Waits until the app has written to Redis, and returns its process id. */
+async function pidOf(cwd, name = 'app') {
+  const file = path.join(cwd, `${name}.pid`);
+  await pollUntil(async () => fs.existsSync(file));
+  const pid = fs.readFileSync(file, 'utf8');
+  fs.rmSync(file);
+  return pid;
+}
 
-  it('has the variables of a running app', async (t) => {
-    assert.deepEqual(await variablesOf(await startApp(t, { env })), env);
+/** Starts a command in its own process group, which is killed after the test. */
+function launch(t, [program, ...args], env, cwd) {
+  const child = spawn(program, args, {
+    cwd,
+    detached: true,
+    env: { PATH, HOME: cwd, ...env },
+    stdio: 'ignore'
   });
-
-  it('has those that pm2 hands over in its cluster mode', async (t) => {
-    const handed = { name: 'app', env: {}, ...env, JAMBONES_REDIS_PORT: 1 };
-    const pid = await startApp(t, { env: { pm2_env: JSON.stringify(handed) } });
-    assert.deepEqual(await variablesOf(pid), env);
+  t.after(() => {
+    if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid, 'SIGKILL');
   });
+  return child;
+}
 
-  it('has those of --env-file, and finds files where the app finds them', async (t) => {
-    const cwd = temporaryFolder('running-app-');
-    t.after(() => removeFolder(cwd));
-    fs.writeFileSync(path.join(cwd, 'app.env'), 'JAMBONES_REDIS_HOST=127.0.0.1\nJAMBONES_REDIS_PORT=2\n');
-    fs.writeFileSync(path.join(cwd, 'password'), 'secret');
-    const more = { JAMBONES_REDIS_PORT: '1', JAMBONES_REDIS_PASSWORD_FILE: 'password' };
+async function startApp(t, command, env, files = {}) {
+  const cwd = folderWith(files);
+  const launcher = launch(t, command, env, cwd);
+  return { cwd, launcher: String(launcher.pid), pid: await pidOf(cwd) };
+}
+
+async function doctor(pid, ...flags) {
+  // Doctor must ignore its own variables.
+  const env = { JAMBONES_REDIS_HOST: 'not a host', JAMBONES_REDIS_USERNAME: 'nobody' };
+  const { stdout, stderr } = await runCommand(['doctor', '--pid', pid, ...flags], { env });
+  assert.ok(!(stdout + stderr).includes(PASSWORD));
+  return inOneLine(stdout + stderr);
+}
+
+describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', timeout: 300_000 }, () => {
+  let server;
+  let address;
+  let complete;
+  const passwordLine = `JAMBONES_REDIS_PASSWORD=${PASSWORD}\n`;
+
+  before(async () => {
+    server = await startRedis({ password: PASSWORD });
+    address = { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) };
+    complete = { ...address, JAMBONES_REDIS_PASSWORD: PASSWORD };
+  });
+  after(() => server.stop());
+
+  it('uses the variables of --env-file, and resolves paths from the folder of the app', async (t) => {
+    const files = {
+      'app.env': 'JAMBONES_REDIS_PORT=ignored\nJAMBONES_REDIS_PASSWORD_FILE=secret\n',
+      secret: PASSWORD
+    };
     for (const flags of [['--env-file=app.env'], ['--env-file', 'app.env']]) {
-      const pid = await startApp(t, { env: more, flags, cwd });
-      const { JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: port } = await variablesOf(pid);
-      assert.deepEqual([host, port], ['127.0.0.1', '1'], 'the environment wins, as in Node.js');
-      const { stdout } = await runCommand(['doctor', '--pid', pid]);
-      assert.match(stdout, /ECONNREFUSED/);
-      assert.doesNotMatch(stdout, /_FILE/, 'the file is there');
+      const { pid } = await startApp(t, ['node', ...flags, 'app.js'], address, files);
+      assert.match(await doctor(pid), WORKS);
     }
   });
 
-  it('is not needed where Node.js itself reads the file', (t) => {
-    const cwd = temporaryFolder('running-app-');
-    t.after(() => removeFolder(cwd));
-    fs.writeFileSync(path.join(cwd, '.env'), 'JAMBONES_REDIS_HOST=127.0.0.1\nJAMBONES_REDIS_PORT=3\n');
-    fs.symlinkSync(BIN, path.join(cwd, 'redis-native'));
-    const { stdout } = spawnSync(process.execPath, ['--env-file=.env', 'redis-native', 'doctor'], {
-      ...{ cwd, encoding: 'utf8' },
-      env: {}
-    });
-    assert.match(stdout, /127\.0\.0\.1:3 cannot be used/);
+  it('is not needed if doctor itself is started with --env-file', () => {
+    const cwd = folderWith({ '.env': passwordLine });
+    const { stdout } = spawnSync(process.execPath, ['--env-file=.env', BIN, 'doctor'], { cwd, env: address });
+    assert.match(String(stdout), WORKS);
   });
 
-  it('says why it cannot', async () => {
-    const said = async (/** @type {string} */ pid) => {
-      const { code, stderr } = await runCommand(['doctor', '--pid', pid]);
-      assert.equal(code, 2);
-      return inOneLine(stderr);
+  it("does not load the modules in the app's NODE_OPTIONS", async (t) => {
+    const env = { ...complete, NODE_OPTIONS: '--require ./tracing.js --use-openssl-ca' };
+    const files = { 'tracing.js': 'require("fs").appendFileSync(__dirname + "/loads", "x")', 'app.env': '' };
+    const { pid, cwd } = await startApp(t, ['node', '--env-file=app.env', 'app.js'], env, files);
+    assert.match(await doctor(pid), WORKS);
+    assert.equal(fs.readFileSync(path.join(cwd, 'loads'), 'utf8'), 'x');
+  });
+
+  it('trusts the same CAs as the app', async (t) => {
+    const { ca, server: own } = await makeCertificates(temporaryFolder('running-app-'));
+    const secure = await startRedis({ tls: { ca, ...own } });
+    t.after(() => secure.stop());
+    const env = { JAMBONES_REDIS_HOST: `${secure.host}:${secure.port}`, ENABLE_JAMBONES_REDIS_TLS: '1' };
+    for (const [flags, trust] of [
+      [[], { NODE_EXTRA_CA_CERTS: 'ca.pem' }],
+      [['--use-openssl-ca'], { SSL_CERT_FILE: ca }],
+      [[], { NODE_TLS_REJECT_UNAUTHORIZED: '0' }]
+    ]) {
+      const files = { 'ca.pem': fs.readFileSync(ca) };
+      const { pid } = await startApp(t, ['node', ...flags, 'app.js'], { ...env, ...trust }, files);
+      assert.match(await doctor(pid), WORKS);
+    }
+  });
+
+  it('finds the app under npm start and a shell', async (t) => {
+    const files = {
+      'package.json': JSON.stringify({ scripts: { start: 'node --env-file=app.env app.js' } }),
+      '.npmrc': 'update-notifier=false',
+      'app.env': passwordLine
     };
-    assert.match(await said('4194305'), /there is no process 4194305/);
-    assert.match(await said('sbc'), /--pid takes the number of a process, not "sbc"/);
+    const { launcher, pid } = await startApp(t, ['sh', '-c', 'npm start; true'], address, files);
+    assert.match(await doctor(launcher), new RegExp(`^jambonz works.* process ${pid}\\.`));
+  });
+
+  it('reports that an app with a wrong password does not work', async (t) => {
+    const script = `require(${ROOT})({}).client.once('error', () => require('fs').writeFileSync('app.pid', ''))`;
+    const env = { ...address, JAMBONES_REDIS_PASSWORD: 'wrong' };
+    const { launcher } = await startApp(t, ['node', '-e', script], env);
+    assert.match(await doctor(launcher), /^jambonz does not work.*WRONGPASS/);
+  });
+
+  it('gives no verdict if the app is connected with settings that it has set itself', async (t) => {
+    const SETUP = `process.env.JAMBONES_REDIS_PASSWORD = '${PASSWORD}'`;
+    const { pid, cwd } = await startApp(t, ['node', 'app.js'], { ...address, SETUP });
+    assert.match(await doctor(pid), /^doctor cannot tell.*the app is connected to .*dotenv/);
+    const { works, survives, exitCode } = JSON.parse(await doctor(pid, '--json'));
+    assert.deepEqual([works, survives, exitCode], [null, null, 1]);
+    assert.match(await doctor(pid, '--failover', '--yes'), /No failover was started/);
+    fs.writeFileSync(path.join(cwd, '.env'), passwordLine);
+    assert.match(await doctor(pid), /\.env file sets JAMBONES_REDIS_PASSWORD,/);
+  });
+
+  it('gives no verdict if the --env-file has disappeared', async (t) => {
+    const { pid, cwd } = await startApp(t, ['node', '--env-file=app.env', 'app.js'], address, {
+      'app.env': passwordLine
+    });
+    fs.rmSync(path.join(cwd, 'app.env'));
+    assert.match(
+      await doctor(pid),
+      /^doctor cannot tell.*app\.env \(--env-file\) has changed or disappeared/
+    );
+  });
+
+  it('explains an invalid process id', async () => {
+    assert.match(await doctor('4194305'), /there is no process 4194305/);
+    assert.match(await doctor('sbc'), /--pid takes a process id, not "sbc"/);
+  });
+
+  describe('for an app in a container', { skip: needsNamespaces }, () => {
+    const inContainer = (namespaces, script, args = '') => [
+      'unshare',
+      ...namespaces,
+      'sh',
+      '-ec',
+      `${script}; exec node ${args} app.js`
+    ];
+
+    it('reads files that only the app sees, also through absolute links', async (t) => {
+      const mount = temporaryFolder('running-app-');
+      const script = `mount -t tmpfs none ${mount}; mkdir ${mount}/run; mv secret app.env ${mount}/run; ln -s ${mount}/run ${mount}/link`;
+      const files = { secret: PASSWORD, 'app.env': `JAMBONES_REDIS_PASSWORD_FILE=${mount}/link/secret` };
+      const { pid } = await startApp(
+        t,
+        inContainer(['--mount'], script, `--env-file=${mount}/link/app.env`),
+        address,
+        files
+      );
+      assert.match(await doctor(pid), WORKS);
+    });
+
+    it("connects from the app's network namespace", async (t) => {
+      const sidecar = `ip link set lo up; ${(await findRedis()).server} --port ${server.port} --save '' & true`;
+      const { pid } = await startApp(t, inContainer(['--net'], sidecar), address);
+      assert.match(await doctor(pid), WORKS, 'outside the namespace, this address requires a password');
+    });
+
+    it('gives no verdict if the app resolves the host name differently', async (t) => {
+      const env = { ...complete, JAMBONES_REDIS_HOST: 'redis.test' };
+      const files = { hosts: `${server.host} redis.test\n`, 'outside-hosts': '127.0.0.2 redis.test\n' };
+      const { pid, cwd } = await startApp(
+        t,
+        inContainer(['--mount'], 'mount --bind hosts /etc/hosts'),
+        env,
+        files
+      );
+      const script = 'mount --bind outside-hosts /etc/hosts; exec "$@"';
+      const command = [process.execPath, BIN, 'doctor', '--pid', pid];
+      const { stdout } = spawnSync('unshare', ['--mount', 'sh', '-ec', script, 'sh', ...command], { cwd });
+      assert.match(
+        inOneLine(String(stdout)),
+        /^doctor cannot tell.*resolves redis\.test with its own \/etc\/hosts/
+      );
+    });
+  });
+
+  describe('for an app under pm2', () => {
+    const quiet = { PM2_DISABLE_VERSION_CHECK: 'true', PM2_DISCRETE_MODE: 'true' };
+    const ecosystem = (...apps) =>
+      `module.exports = ${JSON.stringify({ apps: apps.map((app) => ({ script: 'app.js', ...app })) })}`;
+    let bin;
+    before(async () => {
+      bin = await npmTool('pm2@6', 'bin');
+    });
+
+    /** Returns a function that runs pm2 commands against a private daemon. */
+    function daemonIn(t, cwd) {
+      const env = { ...quiet, PM2_HOME: path.join(cwd, '.pm2') };
+      const pm2 = (...args) => run(cwd, [process.execPath, path.join(bin, 'pm2'), ...args], env);
+      t.after(() => pm2('kill'));
+      return pm2;
+    }
+
+    it('reads the --env-file in node_args, in fork mode and in cluster mode', async (t) => {
+      const modes = ['fork', 'cluster'];
+      const apps = modes.map((mode) => ({
+        name: mode,
+        exec_mode: mode,
+        node_args: '--env-file=app.env',
+        env: address
+      }));
+      const cwd = folderWith({ 'ecosystem.config.js': ecosystem(...apps), 'app.env': passwordLine });
+      await daemonIn(t, cwd)('start', 'ecosystem.config.js');
+      for (const mode of modes) assert.match(await doctor(await pidOf(cwd, mode)), WORKS);
+    });
+
+    it('finds the app under pm2-runtime, and lists the apps if their settings differ', async (t) => {
+      const other = { ...complete, JAMBONES_REDIS_USERNAME: 'default' };
+      const cwd = folderWith({
+        'ecosystem.config.js': ecosystem({ name: 'inbound', env: complete }),
+        'other.config.js': ecosystem({ name: 'outbound', env: other })
+      });
+      const runtime = launch(t, ['node', path.join(bin, 'pm2-runtime'), 'ecosystem.config.js'], quiet, cwd);
+      try {
+        const inbound = await pidOf(cwd, 'inbound');
+        assert.match(await doctor(String(runtime.pid)), new RegExp(`^jambonz works.* process ${inbound}\\.`));
+        await run(cwd, ['node', path.join(bin, 'pm2'), 'start', 'other.config.js'], {
+          ...quiet,
+          PM2_HOME: path.join(cwd, '.pm2')
+        });
+        const outbound = await pidOf(cwd, 'outbound');
+        const choice = await doctor(String(runtime.pid));
+        for (const line of [`--pid ${inbound} for inbound`, `--pid ${outbound} for outbound`])
+          assert.ok(choice.includes(line), choice);
+      } finally {
+        // pm2 starts its apps in their own process groups, so it has to stop them itself.
+        runtime.kill('SIGINT');
+        await once(runtime, 'exit');
+      }
+    });
+
+    it('warns while the saved process list has other Redis variables than the running apps', async (t) => {
+      const names = ['fork', 'cluster'];
+      const config = (env) => ecosystem(...names.map((name) => ({ name, exec_mode: name, env })));
+      const cwd = folderWith({
+        'old.config.js': config(complete),
+        'new.config.js': config({ ...address, JAMBONES_REDIS_PASSWORD_FILE: 'secret' }),
+        secret: PASSWORD
+      });
+      const pm2 = daemonIn(t, cwd);
+      const start = async (file) => {
+        await pm2('start', file);
+        return Promise.all(names.map((name) => pidOf(cwd, name)));
+      };
+      const outdated = async () => {
+        const { stdout } = await runCommand(['doctor', '--json'], { env: complete });
+        return JSON.parse(stdout)
+          .facts.outdatedPm2Apps.map(({ name }) => name)
+          .sort();
+      };
+      await start('old.config.js');
+      await pm2('save');
+      assert.deepEqual(await outdated(), []);
+      await pm2('delete', 'all');
+      const [pid] = await start('new.config.js');
+      assert.deepEqual(await outdated(), ['cluster', 'fork']);
+      assert.match(
+        await doctor(pid),
+        /WARNING after a reboot.*dump\.pm2 differs in JAMBONES_REDIS_PASSWORD, JAMBONES_REDIS_PASSWORD_FILE.*pm2 save/
+      );
+      await pm2('save');
+      assert.deepEqual(await outdated(), []);
+    });
   });
 });

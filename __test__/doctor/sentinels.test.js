@@ -133,7 +133,7 @@ describe('doctor with Sentinels', () => {
     assert.ok(idsOf(failed, 'failure').includes('no-majority'));
     const refused = await runCommand(['doctor', '--failover', '--yes'], { env: cluster.env });
     assert.equal(refused.code, 2);
-    assert.match(refused.stderr, /No failover was started\. Fix the failures/);
+    assert.match(refused.stderr, /No failover was started\. Fix the problems/);
   });
 
   it('does not blame Sentinels and replicas while the master is dead', async (t) => {

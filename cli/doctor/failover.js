@@ -78,10 +78,10 @@ function show(findings, { json, failover }) {
  * @returns {Promise<number>} the exit code
  */
 async function run({ facts, options, findings: before }, { yes, json }) {
-  if (exitCode(before) === 2) {
+  if (exitCode(before) === 2 || facts.app?.blindSpots.length) {
     const reported = before.filter(({ level }) => level !== 'ok');
     show(reported, { json });
-    throw new CommandLineError('No failover was started. Fix the failures above first.');
+    throw new CommandLineError('No failover was started. Fix the problems above first.');
   }
   const { problems, prepared } = await prepare({ facts, findings: before, options }, { allowPlain: true });
   if (!prepared) throw new CommandLineError(describeRefusal(problems));

@@ -7,7 +7,10 @@ const { sayJson, write } = require('../terminal/say');
 const { collect } = require('../shared/collect');
 const { collectForApps } = require('./app-user');
 const { exitCode, runChecks, verdict } = require('../shared/checks');
-const { takeItsPlace } = require('./running-app');
+const { findFixedAddressClients, isProxyExamined } = require('./fixed-address-clients');
+const { findOutdatedPm2Apps } = require('./pm2');
+const { adoptProcessEnv, inspectApp } = require('./running-app');
+const { findBlindSpots } = require('./running-app/blind-spots');
 const { toText } = require('./report');
 
 const USAGE = `usage: redis-native doctor [options]
@@ -42,10 +45,15 @@ const OPTIONS = /** @type {const} */ ({
 
 /**
  * @param {Flags} flags
- * @param {(step: string) => void} [tell]
+ * @param {import('./running-app').RunningApp} [app]
+ * @param {(step: string) => void} [onProgress]
  */
-async function examine({ failover, pid }, tell) {
-  const { facts, options } = await (failover ? collect : collectForApps)(process.env, tell, pid);
+async function examine({ failover }, app, onProgress) {
+  const { facts, options } = await (failover ? collect : collectForApps)(process.env, onProgress, app?.pid);
+  if (app) facts.app = { pid: Number(app.pid), blindSpots: await findBlindSpots(app, facts, options) };
+  facts.configuration.isProxy = isProxyExamined(facts);
+  facts.fixedAddressClients = await findFixedAddressClients(facts, options);
+  facts.outdatedPm2Apps = findOutdatedPm2Apps(facts, app?.pid);
   const findings = runChecks(facts);
   return { facts, options, findings, verdict: verdict(facts, findings), exitCode: exitCode(findings) };
 }
@@ -58,7 +66,11 @@ function show({ facts, findings, verdict: answers, exitCode: code }, { json, ver
   if (json) sayJson({ exitCode: code, ...answers, findings, facts });
   else {
     const { variables } = facts.configuration;
-    write(toText({ findings, variables, verdict: answers }, coloursFor(process.stdout), { verbose }));
+    write(
+      toText({ findings, variables, verdict: answers, pid: facts.app?.pid }, coloursFor(process.stdout), {
+        verbose
+      })
+    );
   }
 }
 
@@ -73,12 +85,16 @@ async function run(flags, positionals) {
   if (watch && (failover || json)) {
     throw new CommandLineError('--watch cannot be combined with --failover or --json');
   }
-  if (pid !== undefined) takeItsPlace(pid);
+  const app = pid === undefined ? undefined : inspectApp(pid);
+  const childExitCode = app && (await adoptProcessEnv(app));
+  if (childExitCode !== undefined) return childExitCode;
   const { tell, end } = startProgress();
-  const report = await examine(flags, tell).finally(end);
+  const report = await examine(flags, app, tell).finally(end);
   if (failover) return require('./failover').run(report, flags);
   show(report, flags);
-  return watch && report.options ? require('./watch').run(report, () => examine(flags)) : report.exitCode;
+  return watch && report.options
+    ? require('./watch').run(report, () => examine(flags, app))
+    : report.exitCode;
 }
 
 module.exports = { OPTIONS, USAGE, run };

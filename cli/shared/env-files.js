@@ -2,25 +2,23 @@
 
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
+const util = require('node:util');
 
 /** The file with the apps' variables, in the folder that `setup` writes. */
 const APP_ENV = 'app.env';
 const CREDENTIALS = /^JAMBONES_REDIS_SENTINEL_(?:SERVER_)?(?:USERNAME|PASSWORD(?:_FILE)?)$/;
 
 /**
- * Applies the `--env-file` flags of a command line. Node.js parses the files, as it does for the app.
- * @param {string[]} commandLine
- * @param {NodeJS.ProcessEnv} env
- * @returns {NodeJS.ProcessEnv}
+ * Parses a file as `node --env-file` does.
+ * @param {string} file
+ * @returns {Record<string, string>}
  */
-function withEnvFiles(commandLine, env) {
-  const flags = commandLine.flatMap((word, i) => {
-    if (!/^--env-file(?:-if-exists)?(?:=|$)/.test(word)) return [];
-    return word.includes('=') ? [word] : [`${word}=${commandLine[i + 1]}`];
-  });
-  if (flags.length === 0) return env;
-  const print = ['-p', 'JSON.stringify(process.env)'];
-  return JSON.parse(execFileSync(process.execPath, [...flags, ...print], { env, encoding: 'utf8' }));
+function readEnvFile(file) {
+  const text = fs.readFileSync(file, 'utf8');
+  if (util.parseEnv) return /** @type {Record<string, string>} */ (util.parseEnv(text));
+  // Node.js before 20.12 has the parser only as an option. NODE_OPTIONS is set so that the file cannot load code.
+  const args = [`--env-file=${file}`, '-p', 'JSON.stringify(process.env)'];
+  return JSON.parse(execFileSync(process.execPath, args, { env: { NODE_OPTIONS: '' }, encoding: 'utf8' }));
 }
 
 /**
@@ -34,7 +32,7 @@ function withAppCredentials(env) {
   } catch {
     return undefined;
   }
-  const file = withEnvFiles([`--env-file=${APP_ENV}`], {});
+  const file = readEnvFile(APP_ENV);
   if (file.JAMBONES_REDIS_SENTINELS !== env.JAMBONES_REDIS_SENTINELS) return undefined;
   return Object.fromEntries([
     ...Object.entries(env).filter(([name]) => !CREDENTIALS.test(name)),
@@ -42,4 +40,4 @@ function withAppCredentials(env) {
   ]);
 }
 
-module.exports = { withAppCredentials, withEnvFiles };
+module.exports = { readEnvFile, withAppCredentials };

@@ -1,40 +1,22 @@
 'use strict';
 
-// What this machine knows when no server can be asked. Processes and connections are read from Linux's /proc: on
-// other systems there are none, and without root only the user's own processes.
+// Finds out from this machine's TCP connections what no server can report.
 
 const dgram = require('node:dgram');
 const dns = require('node:dns/promises');
 const { once } = require('node:events');
-const fs = require('node:fs');
 const { SocketAddress, isIPv6 } = require('node:net');
 const os = require('node:os');
 const path = require('node:path');
+const { commandNameOf, openFilesOf, processIds, readProc, readProcLink } = require('./processes');
 
 /** @typedef {import('./types').Address} Address */
+/** @typedef {{local: Address, remote: Address, socket: string}} Connection */
+
+const ESTABLISHED = '01';
 
 /**
- * @template T
- * @param {() => T} read
- * @returns {T | undefined} undefined if it is gone, or somebody else's
- */
-function ifReadable(read) {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
-/** @param {string} file */
-const readProc = (file) => ifReadable(() => fs.readFileSync(`/proc/${file}`, 'utf8')) ?? '';
-
-/** @param {string} folder */
-const numbersIn = (folder) =>
-  (ifReadable(() => fs.readdirSync(`/proc/${folder}`)) ?? []).filter((name) => /^\d+$/.test(name));
-
-/**
- * @param {string} text `0100007F:18EB`
+ * @param {string} text an address in the format of /proc/net/tcp, such as `0100007F:18EB`
  * @returns {Address}
  */
 function fromHex(text) {
@@ -45,26 +27,30 @@ function fromHex(text) {
   return { host, port: Number.parseInt(port, 16) };
 }
 
-const ESTABLISHED = '01';
-
-/** @returns {{local: Address, remote: Address, pid?: string}[]} the open TCP connections */
-function connections() {
-  const owners = new Map();
-  for (const pid of numbersIn('')) {
-    for (const fd of numbersIn(`${pid}/fd`)) {
-      const target = ifReadable(() => fs.readlinkSync(`/proc/${pid}/fd/${fd}`));
-      owners.set(target, pid);
-    }
-  }
-  return `${readProc('net/tcp')}${readProc('net/tcp6')}`
+/**
+ * @param {string} pid
+ * @returns {Connection[]} the established TCP connections in the network namespace of that process
+ */
+const connectionTable = (pid) =>
+  `${readProc(`${pid}/net/tcp`)}${readProc(`${pid}/net/tcp6`)}`
     .split('\n')
     .map((line) => line.trim().split(/\s+/))
     .filter((row) => row[3] === ESTABLISHED)
-    .map((row) => ({
-      local: fromHex(row[1]),
-      remote: fromHex(row[2]),
-      pid: owners.get(`socket:[${row[9]}]`)
-    }));
+    .map((row) => ({ local: fromHex(row[1]), remote: fromHex(row[2]), socket: `socket:[${row[9]}]` }));
+
+/**
+ * @param {string} pid
+ * @returns {Connection[]}
+ */
+function connectionsOfProcess(pid) {
+  const open = new Set(openFilesOf(pid));
+  return connectionTable(pid).filter(({ socket }) => open.has(socket));
+}
+
+/** @returns {(Connection & {pid?: string})[]} `pid` is undefined for the sockets of other users */
+function allConnections() {
+  const owners = new Map(processIds().flatMap((pid) => openFilesOf(pid).map((file) => [file, pid])));
+  return connectionTable('self').map((connection) => ({ ...connection, pid: owners.get(connection.socket) }));
 }
 
 /**
@@ -75,58 +61,71 @@ const addressesOf = async (host) =>
   (await dns.lookup(host, { all: true }).catch(() => [])).map(({ address }) => address);
 
 /**
- * Without its command line, which may hold a password.
+ * @param {Address} server
+ * @returns {Promise<(address: Address) => boolean>} tests whether an IP address and port belong to that server
+ */
+async function addressMatcher(server) {
+  const hosts = await addressesOf(server.host);
+  return ({ host, port }) => port === server.port && hosts.includes(host);
+}
+
+/**
+ * Describes a process without its command line, which may contain a password.
  * @param {string} [pid]
  */
-function processName(pid) {
+function describeProcess(pid) {
   if (!pid) return 'other users of this machine';
-  const folder = path.basename(ifReadable(() => fs.readlinkSync(`/proc/${pid}/cwd`)) ?? '');
-  return `process ${pid} (${readProc(`${pid}/comm`).trim()}${folder && ` in ${folder}`})`;
+  const folder = path.basename(readProcLink(`${pid}/cwd`));
+  return `process ${pid} (${commandNameOf(pid)}${folder && ` in ${folder}`})`;
 }
 
 /**
  * @param {Address} server
- * @returns {Promise<string[]>} a name for each connection to it: a process of this machine or, if the server runs
- *   here, another machine
+ * @returns {Promise<string[]>} for each connection to the server, the local process or, if the server runs on this
+ *   machine, the remote host
  */
 async function connectionOwners(server) {
-  const hosts = await addressesOf(server.host);
-  const isServer = (/** @type {Address} */ { host, port }) => port === server.port && hosts.includes(host);
-  const all = connections();
+  const isServer = await addressMatcher(server);
+  const all = allConnections();
   const outgoing = all.filter(({ remote }) => isServer(remote));
   const own = new Set(outgoing.map(({ local }) => local.host));
   const incoming = all.filter(({ local, remote }) => isServer(local) && !own.has(remote.host));
-  return [...outgoing.map(({ pid }) => processName(pid)), ...incoming.map(({ remote }) => remote.host)];
+  return [...outgoing.map(({ pid }) => describeProcess(pid)), ...incoming.map(({ remote }) => remote.host)];
 }
 
+/** @param {number} port */
+const isUsualRedisPort = (port) => port >= 6379 && port < 6390;
+
 /**
- * Apps also talk to MySQL and drachtio, which must not be disturbed: a Redis is known by a usual port, or by the
- * name of its process.
+ * Apps are also connected to MySQL and drachtio, which doctor must not contact. A server therefore counts as Redis
+ * only if it has a usual port, or is a local process with the name of Redis.
  * @param {string} sentinels the value of JAMBONES_REDIS_SENTINELS
  * @param {string} [app] the id of a process that is known to be an app
  * @returns {Address[]} the servers that running apps with these Sentinels are connected to
  */
 function nodesInUse(sentinels, app) {
-  const all = connections();
-  const pids = [...new Set(all.map(({ pid }) => pid))].filter(Boolean);
-  // The second form is that of pm2's cluster mode.
+  const all = allConnections();
+  const pids = [...new Set(all.flatMap(({ pid }) => pid ?? []))];
+  // The second form is used by pm2's cluster mode.
   const forms = [`JAMBONES_REDIS_SENTINELS=${sentinels}\0`, `"JAMBONES_REDIS_SENTINELS":"${sentinels}"`];
   const apps = pids.filter(
     (pid) => pid === app || forms.some((form) => readProc(`${pid}/environ`).includes(form))
   );
-  const servers = pids.filter((pid) => /^(?:redis|valkey)-server/.test(readProc(`${pid}/comm`)));
-  const here = all.filter(({ pid }) => servers.includes(pid)).map(({ local }) => local);
+  const servers = pids.filter((pid) => /^(?:redis|valkey)-server/.test(commandNameOf(pid)));
+  const localServers = all.filter(({ pid = '' }) => servers.includes(pid)).map(({ local }) => local);
   const isRedis = (/** @type {Address} */ { host, port }) =>
-    (port >= 6379 && port < 6390) || here.some((one) => one.host === host && one.port === port);
-  return all.filter(({ pid, remote }) => apps.includes(pid) && isRedis(remote)).map(({ remote }) => remote);
+    isUsualRedisPort(port) || localServers.some((one) => one.host === host && one.port === port);
+  return all
+    .filter(({ pid = '', remote }) => apps.includes(pid) && isRedis(remote))
+    .map(({ remote }) => remote);
 }
 
 /**
  * @param {Address} server
- * @returns {Promise<string>} this machine, with the address that a firewall on the way sees
+ * @returns {Promise<string>} the name of this machine, with the source address of its packets to that server
  */
 async function sourceAddressFor({ host, port }) {
-  // Connecting a UDP socket chooses the route, and sends nothing.
+  // Connecting a UDP socket selects the route without sending a packet.
   const socket = dgram.createSocket(isIPv6(host) ? 'udp6' : 'udp4');
   try {
     socket.connect(port, host);
@@ -139,4 +138,14 @@ async function sourceAddressFor({ host, port }) {
   }
 }
 
-module.exports = { addressesOf, connectionOwners, nodesInUse, sourceAddressFor };
+module.exports = {
+  addressMatcher,
+  addressesOf,
+  allConnections,
+  connectionOwners,
+  connectionsOfProcess,
+  describeProcess,
+  isUsualRedisPort,
+  nodesInUse,
+  sourceAddressFor
+};

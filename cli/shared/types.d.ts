@@ -46,6 +46,8 @@ export interface ConfigurationFacts {
   sentinels: Address[];
   masterName?: string;
   node?: Address;
+  /** Whether `node` is the proxy for clients without Sentinel support. */
+  isProxy?: boolean;
   tls: boolean;
   sentinelTls: boolean;
   tlsFiles: boolean;
@@ -151,6 +153,8 @@ export interface NodeFacts {
   maxClients?: number;
   /** Collected only when the server is close to `maxClients`. */
   holders?: ConnectionCount[];
+  /** The master's connections from the proxy for clients without Sentinel support, by host. */
+  proxyConnections?: ConnectionCount[];
   clockOffset?: number;
   /** Half of the round trip in which the clock was read. */
   clockError?: number;
@@ -203,7 +207,38 @@ export interface ClientFacts {
   needless?: string[];
 }
 
+/** Something that the app may see, but doctor cannot. */
+export interface BlindSpot {
+  text: string;
+  advice: string;
+}
+
+/** An app whose entry in pm2's saved process list differs from the running process. */
+export interface OutdatedPm2App {
+  name: string;
+  /** The path of the saved list. */
+  file: string;
+  /** The names of the variables that differ. */
+  variables: string[];
+}
+
+/** A process on this machine that uses Redis without Sentinel support. */
+export interface FixedAddressClient {
+  program: string;
+  pid: number;
+  /** `unknown` if the process belongs to another user. */
+  route: 'direct' | 'proxy' | 'unknown';
+  /** The address of the data node or of the proxy. */
+  address?: string;
+  /** Why the proxy cannot be used. */
+  problem?: string;
+}
+
 export interface Facts {
+  fixedAddressClients?: FixedAddressClient[];
+  /** The process that `--pid` selected. */
+  app?: { pid: number; blindSpots: BlindSpot[] };
+  outdatedPm2Apps?: OutdatedPm2App[];
   configuration: ConfigurationFacts;
   client?: ClientFacts;
   sentinels: SentinelFacts[];

@@ -8,7 +8,7 @@ const { mergeSimilar } = require('./merge-similar');
 
 /** @typedef {import('../../shared/types').Finding} Finding */
 /** @typedef {import('../../terminal/colours').Colours} Colours */
-/** @typedef {{works: boolean, survives: boolean | null}} Verdict */
+/** @typedef {{works: boolean | null, survives: boolean | null}} Verdict */
 
 /** @type {Record<import('../../shared/types').Topic, string>} */
 const TITLES = {
@@ -97,9 +97,16 @@ function rank({ id, level, concerns }) {
   return DESIGN_WARNINGS.has(id) ? 3 : 2;
 }
 
-/** @param {Verdict} verdict */
-function verdictText({ works, survives }) {
+/**
+ * @param {Verdict} verdict
+ * @param {Finding[]} findings
+ */
+function verdictText({ works, survives }, findings) {
+  if (works === null)
+    return 'doctor cannot tell whether this app works, because it cannot see all of its settings.';
   if (!works) return 'jambonz does not work with this Redis.';
+  if (findings.some(({ id }) => id === 'proxy'))
+    return 'jambonz works with this Redis. To check failover, run doctor with the Sentinel variables.';
   if (survives === null)
     return 'jambonz works with this Redis. Without Sentinels, Redis is a single point of failure.';
   return `jambonz works with this Redis, ${survives ? 'and would survive' : 'but would not survive'} a failover.`;
@@ -126,16 +133,17 @@ function details(findings, variables, colours) {
 
 /**
  * Formats the verdict and the problems, and with `verbose` all other findings too.
- * @param {{findings: Finding[], variables: Record<string, string>, verdict: Verdict}} report
+ * @param {{findings: Finding[], variables: Record<string, string>, verdict: Verdict, pid?: number}} report
  * @param {Colours} colours
  * @param {{verbose?: boolean}} [options]
  */
-function toText({ findings, variables, verdict }, colours, { verbose } = {}) {
+function toText({ findings, variables, verdict, pid }, colours, { verbose } = {}) {
   const problems = findings.filter(isProblem).sort((a, b) => rank(a) - rank(b));
-  const colour = verdict.works && verdict.survives !== false ? colours.bold : colours.red;
-  const lines = paragraph(verdictText(verdict)).split('\n').map(colour);
+  const colour = verdict.works !== false && verdict.survives !== false ? colours.bold : colours.red;
+  const lines = paragraph(verdictText(verdict, findings)).split('\n').map(colour);
   const examined = findings.find(({ id }) => id === 'configuration');
-  if (examined) lines.push(paragraph(`Examined: ${examined.text}.`));
+  if (examined)
+    lines.push(paragraph(`Examined: ${examined.text}${pid ? `, as used by process ${pid}` : ''}.`));
   if (problems.length > 0) lines.push('', ...linesOf(problems, colours));
   lines.push(...migrationHint(verdict, findings).map((text) => paragraph(text)));
   const rest = findings.filter((finding) => !isProblem(finding));

@@ -116,7 +116,7 @@ async function run(first, examine) {
   process.stdout.write(`${coloursFor(process.stdout).bold('Watching. Press Ctrl-C to stop.')}\n`);
   const screen = new Screen();
   const end = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort());
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => end.abort());
   const client = new Redis({ ...first.options });
   showEvents(client, screen);
   // The state has no event of its own, so it is polled.

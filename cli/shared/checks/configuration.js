@@ -17,7 +17,7 @@ const LOGINS = {
 };
 
 /** @param {ConfigurationFacts} facts */
-function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variables, appsUser }) {
+function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variables, appsUser, isProxy }) {
   const whereOn = sentinelTls || mode === 'standalone' ? 'TLS on' : 'TLS on for the data nodes only';
   const encrypted = tls ? whereOn : 'TLS off';
   if (mode === 'sentinel') {
@@ -26,7 +26,7 @@ function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variable
       `${counted(sentinels.length, 'Sentinel')}, master "${masterName}", ${encrypted}${LOGINS[appsUser ?? ''] ?? ''}`
     );
   }
-  const where = `standalone Redis at ${toText(/** @type {import('../types').Address} */ (node))}, ${encrypted}`;
+  const where = `${isProxy ? 'the proxy' : 'standalone Redis'} at ${toText(/** @type {import('../types').Address} */ (node))}, ${encrypted}`;
   if (Object.keys(variables).length > 0) return ok('configuration', where);
   return warning(
     'nothing-configured',

@@ -205,6 +205,7 @@ function checkFailoverReadiness(facts) {
   const { configuration, sentinels } = facts;
   if (configuration.mode === 'standalone') {
     if (!configuration.node) return [];
+    if (configuration.isProxy) return [ok('proxy', 'this address is the proxy, which follows the Sentinels')];
     return [ok('standalone', 'no Sentinels and no failover: this Redis is a single point of failure')];
   }
   const monitoring = sentinels.filter(({ names }) => names);

@@ -3,6 +3,8 @@
 const { checkAccess } = require('./access');
 const { checkAgreement } = require('./agreement');
 const { checkConfiguration } = require('./configuration');
+const { checkFixedAddressClients } = require('./fixed-address-clients');
+const { checkPm2, withBlindSpots } = require('./local-apps');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
 const { checkNodes } = require('./nodes');
@@ -21,16 +23,18 @@ const { checkTls } = require('./tls');
 function runChecks(facts) {
   const findings = [
     ...checkConfiguration(facts),
+    ...checkPm2(facts),
     ...checkSentinels(facts),
     ...checkAgreement(facts),
     ...checkFailoverReadiness(facts),
+    ...checkFixedAddressClients(facts),
     ...checkAccess(facts),
     ...checkTls(facts),
     ...checkNodes(facts),
     ...checkMemory(facts)
   ];
   findings.push(...checkClient(facts, findings), ...checkRoundTrips(facts), ...checkClocks(facts));
-  return withMigration(facts, findings);
+  return withBlindSpots(facts, withMigration(facts, findings));
 }
 
 /**
@@ -46,9 +50,10 @@ function exitCode(findings) {
  * Decides whether jambonz works, and whether it would survive a failover.
  * @param {Facts} facts
  * @param {Finding[]} findings
- * @returns {{works: boolean, survives: boolean | null}} `survives` is null without Sentinels
+ * @returns {{works: boolean | null, survives: boolean | null}} both are null if doctor could not see the app's settings, and `survives` is null without Sentinels
  */
-function verdict({ configuration }, findings) {
+function verdict({ configuration, app }, findings) {
+  if (app && app.blindSpots.length > 0) return { works: null, survives: null };
   const works = !findings.some(({ concerns }) => concerns === 'work');
   const survives = works && !findings.some(({ concerns }) => concerns === 'failover');
   return { works, survives: configuration.mode === 'sentinel' ? survives : null };

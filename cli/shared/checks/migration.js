@@ -14,14 +14,16 @@ const { warning, failoverFailure } = findingsAbout('failover');
  */
 
 /**
- * @param {{works: boolean, survives: boolean | null}} verdict
+ * @param {{works: boolean | null, survives: boolean | null}} verdict
  * @param {Finding[]} findings
  * @returns {string[]} a link to the migration guide, if a standalone Redis works
  */
-const migrationHint = ({ works, survives }, findings) =>
-  works && survives === null && !findings.some(({ id }) => id === 'move-unfinished')
-    ? ['', `To migrate from one Redis to three without downtime, see ${PAGE}`]
-    : [];
+function migrationHint({ works, survives }, findings) {
+  if (!works || survives !== null || findings.some(({ id }) => id === 'move-unfinished' || id === 'proxy'))
+    return [];
+  const directClients = findings.filter(({ id }) => id === 'client-direct').map(({ text }) => `${text}.`);
+  return ['', `To migrate from one Redis to three without downtime, see ${PAGE}`, ...directClients];
+}
 
 /**
  * @param {Facts} facts

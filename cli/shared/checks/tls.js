@@ -11,8 +11,8 @@ const { ok, warning, appFailure } = findingsAbout('tls');
 /** @typedef {import('../types').TlsFacts} TlsFacts */
 /** @typedef {import('../types').ConfigurationFacts} ConfigurationFacts */
 
-/** Certificates are usually renewed earlier than this. */
-const EXPIRY_WARNING_DAYS = 21;
+/** The same notice as in the apps' log. */
+const EXPIRY_WARNING_DAYS = 30;
 
 /** An expired certificate blocks every new connection, so a much older expiry date suggests a wrong clock. */
 const MAX_PLAUSIBLE_EXPIRED_DAYS = 30;

@@ -108,6 +108,15 @@ async function countClients(client, unseen) {
   return tally(clients.map(([, host, name]) => (name ? `${host} (${name})` : host)));
 }
 
+/**
+ * The proxy names its connections `haproxy` (docs/operations/haproxy.lua).
+ * @param {any} client
+ */
+async function countProxyConnections(client) {
+  const list = String(await ask(client, [], 'client', 'list', 'type', 'normal'));
+  return tally([...list.matchAll(/ addr=(\S+):\d+ .*? name=haproxy /g)].map(([, host]) => host));
+}
+
 /** A client id that no connection has. */
 const UNUSED_CLIENT_ID = String(Number.MAX_SAFE_INTEGER);
 
@@ -155,6 +164,7 @@ async function examine(client, canWrite) {
     ...tried,
     deniedAtParting: isTried ? await deniedClientCommands(client) : undefined,
     holders: isNearMaxClients(factsOfInfo(info)) ? await countClients(client, unseen) : undefined,
+    proxyConnections: role === 'master' ? await countProxyConnections(client) : undefined,
     unseen: [...new Set(unseen)]
   };
 }

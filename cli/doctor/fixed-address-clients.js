@@ -1,0 +1,182 @@
+'use strict';
+
+// Finds the programs on this machine that use Redis without Sentinel support, and how they reach it.
+
+const fs = require('node:fs');
+const { fromText, isLoopback, toText, translated } = require('../shared/address');
+const { dial } = require('../shared/dial');
+const { addressesOf, connectionsOfProcess } = require('../shared/local-sockets');
+const { TLS_ABOVE } = require('../shared/migration');
+const {
+  commandLineOf,
+  commandNameOf,
+  environmentOf,
+  ifReadable,
+  processIds
+} = require('../shared/processes');
+const { readProcLink, sharesNamespace } = require('../shared/processes');
+const { roleIn } = require('../shared/replies');
+const { locate } = require('./running-app/file-system');
+
+/** @typedef {import('../shared/types').Address} Address */
+/** @typedef {import('../shared/types').Facts} Facts */
+/** @typedef {import('../shared/types').FixedAddressClient} FixedAddressClient */
+
+const PROGRAMS = ['drachtio', 'mediajam', 'redis-cli', 'valkey-cli'];
+/** Where docs/operations/proxy.sh installs the configuration. */
+const PROXY_CONFIG = '/etc/jambonz-redis-proxy/haproxy.cfg';
+const DRACHTIO_CONFIG = '/etc/drachtio.conf.xml';
+const DEFAULT_PORT = 6379;
+
+/** @param {string} file */
+const readText = (file) => ifReadable(() => fs.readFileSync(file, 'utf8')) ?? '';
+
+/**
+ * @param {string[]} args
+ * @param {string} name
+ * @returns {string | undefined} the value in `NAME VALUE` or `NAME=VALUE`
+ */
+function optionValue(args, name) {
+  if (args.includes(name)) return args[args.indexOf(name) + 1];
+  return args.find((arg) => arg.startsWith(`${name}=`))?.slice(name.length + 1);
+}
+
+/**
+ * These programs may connect only now and then, so their settings count as well as their connections.
+ * @param {string} pid
+ * @returns {Address[]}
+ */
+function configuredAddresses(pid) {
+  const env = environmentOf(pid);
+  const args = commandLineOf(pid);
+  const settings = [[env.JAMBONES_REDIS_HOST, env.JAMBONES_REDIS_PORT]];
+  if (commandNameOf(pid) === 'drachtio') {
+    const file = optionValue(args, '-f') ?? optionValue(args, '--file') ?? DRACHTIO_CONFIG;
+    const xml = readText(locate(pid, file)).replace(/<!--.*?-->/gs, '');
+    const setting = (/** @type {string} */ name) =>
+      optionValue(args, `--blacklist-redis-${name}`) ??
+      env[`DRACHTIO_BLACKLIST_REDIS_${name.toUpperCase()}`] ??
+      new RegExp(`<redis-${name}>\\s*([^<\\s]+)`).exec(xml)?.[1];
+    // drachtio can find the master for its blacklist through Sentinels, and then connects to it directly.
+    if (setting('sentinels') && !env.JAMBONES_REDIS_HOST) return [];
+    settings.push([setting('address'), setting('port')]);
+  }
+  const isCli = commandNameOf(pid).endsWith('-cli');
+  const configured = isCli
+    ? []
+    : settings.flatMap(([host, port]) => (host ? { host, port: Number(port || DEFAULT_PORT) } : []));
+  return [...configured, ...connectionsOfProcess(pid).map(({ remote }) => remote)];
+}
+
+/**
+ * @param {Address} address
+ * @returns {Promise<string[]>} the address with each IP address of its host
+ */
+const resolved = async ({ host, port }) => (await addressesOf(host)).map((ip) => toText({ host: ip, port }));
+
+/**
+ * @param {string[]} pids
+ * @param {Facts} facts
+ * @returns {Address[]} the addresses of the local HAProxy configurations that follow this deployment's Sentinels
+ */
+function proxyAddresses(pids, { sentinels, nodes }) {
+  const running = pids.filter((pid) => commandNameOf(pid) === 'haproxy');
+  const files = running.map((pid) => locate(pid, optionValue(commandLineOf(pid), '-f') ?? PROXY_CONFIG));
+  // The proxy uses the TLS ports, while the apps may still use plain text.
+  const examined = [...sentinels, ...nodes].flatMap(({ address }) => {
+    const { host, port } = fromText(address);
+    return [`${host.replace('localhost', '127.0.0.1')}:${port}`, `${host}:${port + TLS_ABOVE}`];
+  });
+  return [...new Set([PROXY_CONFIG, ...files])].map(readText).flatMap((config) => {
+    const servers = [...config.matchAll(/^\s*server \S+ (\S+)/gm)].map(([, address]) =>
+      address.replace(/[[\]]/g, '')
+    );
+    const bound = [...config.matchAll(/^\s*bind (\S+)/gm)].map(([, address]) => address);
+    const isRelevant = [...servers, ...bound].some((address) => examined.includes(address));
+    if (!isRelevant || !/get-master-addr-by-name/i.test(config)) return [];
+    return bound.map(fromText).filter(({ host }) => isLoopback(host));
+  });
+}
+
+/**
+ * Connects without a password, as the proxy's clients do.
+ * @param {Address} proxy
+ * @returns {Promise<string | undefined>} why the proxy does not lead to a master
+ */
+async function proxyProblem(proxy) {
+  const { client, reach } = await dial(proxy);
+  if (!client) return reach.code;
+  try {
+    const role = roleIn(await client.call('role'));
+    return role === 'master' ? undefined : 'it leads to a replica';
+  } catch (error) {
+    const { code } = /** @type {any} */ (error);
+    return code === 'NOPERM' ? undefined : code;
+  } finally {
+    client.disconnect();
+  }
+}
+
+/**
+ * @param {string} pid
+ * @returns {boolean} false for the processes of other users, unless this one runs as root
+ */
+const isInspectable = (pid) => readProcLink(`${pid}/ns/net`) !== '';
+
+/** Leaves out containers with their own network, whose addresses mean something else. */
+const localProcesses = () => processIds().filter((pid) => !isInspectable(pid) || sharesNamespace(pid, 'net'));
+
+/**
+ * @param {Facts} facts
+ * @returns {boolean} whether the examined variables name the proxy instead of a standalone Redis
+ */
+function isProxyExamined(facts) {
+  const { node } = facts.configuration;
+  if (!node || !isLoopback(node.host)) return false;
+  return proxyAddresses(localProcesses(), facts).some(({ port }) => port === node.port);
+}
+
+/**
+ * @param {Facts} facts
+ * @param {any} options of the app
+ * @returns {Promise<FixedAddressClient[]>} the clients of this deployment, and those that cannot be inspected
+ */
+async function findFixedAddressClients(facts, options) {
+  const pids = localProcesses();
+  const candidates = pids.filter((pid) => PROGRAMS.includes(commandNameOf(pid)));
+  if (candidates.length === 0 || facts.nodes.length === 0) return [];
+
+  /** @type {Map<string, Pick<FixedAddressClient, 'route' | 'address'>>} by IP address and port */
+  const routes = new Map();
+  for (const { address } of facts.nodes) {
+    const { host, port } = translated(fromText(address), options?.natMap);
+    const ports = options?.tls ? [port, port - TLS_ABOVE] : [port];
+    for (const key of (await Promise.all(ports.map((one) => resolved({ host, port: one })))).flat())
+      routes.set(key, { route: 'direct', address });
+  }
+  for (const proxy of proxyAddresses(pids, facts))
+    for (const key of await resolved(proxy)) routes.set(key, { route: 'proxy', address: toText(proxy) });
+
+  const hasProxyProcess = pids.some((pid) => commandNameOf(pid) === 'haproxy');
+  /** @type {FixedAddressClient[]} */
+  const clients = [];
+  for (const pid of candidates) {
+    const client = { program: commandNameOf(pid), pid: Number(pid) };
+    const keys = (await Promise.all(configuredAddresses(pid).map(resolved))).flat();
+    const used = keys.flatMap((key) => routes.get(key) ?? []);
+    const route = used.find((one) => one.route === 'direct') ?? used[0];
+    if (route?.route === 'proxy')
+      clients.push({ ...client, ...route, problem: await proxyProblem(fromText(String(route.address))) });
+    else if (route) clients.push({ ...client, ...route });
+    // A process that has just exited has no command line.
+    else if (!isInspectable(pid) && !client.program.endsWith('-cli') && commandLineOf(pid).length > 0)
+      clients.push({
+        ...client,
+        route: 'unknown',
+        problem: hasProxyProcess ? undefined : 'no HAProxy runs on this host'
+      });
+  }
+  return clients;
+}
+
+module.exports = { findFixedAddressClients, isProxyExamined };

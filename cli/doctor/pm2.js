@@ -1,0 +1,81 @@
+'use strict';
+
+// After a reboot, pm2 starts the apps with the variables in its saved process list, not with those in their
+// configuration file.
+
+const fs = require('node:fs');
+const path = require('node:path');
+const { ifReadable, processIds, sharesNamespace } = require('../shared/processes');
+const { locate } = require('./running-app/file-system');
+const {
+  connectionVariables,
+  differingNames,
+  envFilesIn,
+  startupSettings
+} = require('./running-app/settings');
+
+/** @typedef {import('../shared/types').Facts} Facts */
+/** @typedef {import('../shared/types').OutdatedPm2App} OutdatedPm2App */
+
+/**
+ * @param {Record<string, unknown>} env
+ * @param {string[]} nodeArgs
+ * @returns {Record<string, string>} the Redis variables, and the files that may supply more of them
+ */
+function comparable(env, nodeArgs) {
+  const files = [...new Set(envFilesIn(nodeArgs).map(({ file }) => file))].join();
+  return { ...connectionVariables(env), ...(files && { '--env-file': files }) };
+}
+
+/**
+ * @param {string} pid
+ * @returns {{name: string, file: string, running: Record<string, string>, saved: Record<string, string>} | undefined}
+ *   undefined unless pm2 runs this process and has saved it
+ */
+function readSavedApp(pid) {
+  const { env, nodeArgs } = startupSettings(pid);
+  const { name, pm_id: id, PM2_HOME: home = path.join(env.HOME ?? '/', '.pm2') } = env;
+  if (id === undefined) return undefined;
+  const file = env.PM2_DUMP_FILE_PATH ?? path.join(home, 'dump.pm2');
+  const list = ifReadable(() => JSON.parse(fs.readFileSync(locate(pid, file), 'utf8')));
+  const entry = Array.isArray(list) ? list.find((app) => app?.name === name) : undefined;
+  if (!entry) return undefined;
+  // pm2 applies `env` on top of the entry when it starts the app.
+  const saved = comparable({ ...entry, ...entry.env }, [entry.node_args ?? []].flat().map(String));
+  // If pm2 runs `npm start`, the app's own options are not in the saved list.
+  const pm2Args = env.node_args?.split(',') ?? nodeArgs;
+  return { name, file, running: comparable(env, pm2Args), saved };
+}
+
+/**
+ * @param {Record<string, string>} variables of an app
+ * @param {Facts} facts
+ * @returns {boolean} whether they name one of the examined servers
+ */
+function usesDeployment(variables, { sentinels, nodes }) {
+  const { JAMBONES_REDIS_HOST: host = '', JAMBONES_REDIS_PORT: port = '6379' } = variables;
+  const listed = (variables.JAMBONES_REDIS_SENTINELS ?? '').split(',').map((entry) => entry.trim());
+  const addresses = [host, `${host}:${port}`, ...listed, ...listed.map((entry) => `${entry}:26379`)];
+  return [...sentinels, ...nodes].some(({ address }) => addresses.includes(address));
+}
+
+/**
+ * @param {Facts} facts
+ * @param {string} [pid] of the examined app, which is always compared
+ * @returns {OutdatedPm2App[]} the apps of this deployment whose saved Redis variables differ from the running ones
+ */
+function findOutdatedPm2Apps(facts, pid) {
+  /** @type {Map<string, OutdatedPm2App>} */
+  const outdated = new Map();
+  for (const id of processIds()) {
+    const app = id === pid || sharesNamespace(id, 'net') ? readSavedApp(id) : undefined;
+    if (!app) continue;
+    const { name, file, running, saved } = app;
+    const isRelevant = id === pid || usesDeployment(running, facts) || usesDeployment(saved, facts);
+    const variables = differingNames(running, saved).sort();
+    if (isRelevant && variables.length > 0) outdated.set(`${file} ${name}`, { name, file, variables });
+  }
+  return [...outdated.values()];
+}
+
+module.exports = { findOutdatedPm2Apps };

@@ -1,0 +1,117 @@
+'use strict';
+
+// Decides whether doctor has examined what the app really uses. If it may not have, the report has no verdict.
+
+const fs = require('node:fs');
+const { isIP } = require('node:net');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { fromText, toText, translated } = require('../../shared/address');
+const { readEnvFile } = require('../../shared/env-files');
+const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../../shared/local-sockets');
+const { ifReadable, sharesNamespace } = require('../../shared/processes');
+const { locate } = require('./file-system');
+const { connectionVariables } = require('./settings');
+
+/** @typedef {import('../../shared/types').Address} Address */
+/** @typedef {import('../../shared/types').BlindSpot} BlindSpot */
+/** @typedef {import('../../shared/types').Facts} Facts */
+/** @typedef {import('.').RunningApp} RunningApp */
+
+/** A client that the server rejects loses its connection sooner than this. */
+const STABLE_CONNECTION_MS = 500;
+/** A client with the same settings as doctor's could not have connected after one of these errors. */
+const REJECTED = /^(?:ERR_REDIS_AUTH|ERR_REDIS_TLS|ERR_REDIS_PROTOCOL|ECONNRESET|ECONNREFUSED)$/;
+
+const RUN_INSIDE = 'Run doctor inside the container, with docker exec or kubectl exec.';
+const RUN_WITH_SETTINGS =
+  'If the app sets variables itself (dotenv) or passes options in its code, run doctor without --pid and with those settings in its environment.';
+
+/**
+ * @param {string} pid
+ * @returns {Promise<Address[]>} the servers to which the process keeps a connection open
+ */
+async function stablePeers(pid) {
+  const before = new Set(connectionsOfProcess(pid).map(({ socket }) => socket));
+  if (before.size > 0) await sleep(STABLE_CONNECTION_MS);
+  return connectionsOfProcess(pid).flatMap(({ socket, remote }) => (before.has(socket) ? remote : []));
+}
+
+/**
+ * @param {RunningApp} app
+ * @param {Facts} facts
+ * @returns {BlindSpot[]}
+ */
+function inContainer({ pid }, { sentinels, nodes }) {
+  if (!sharesNamespace(pid, 'net'))
+    return [
+      { text: 'the app has its own network namespace, which doctor could not enter', advice: RUN_INSIDE }
+    ];
+  const hosts = [...sentinels, ...nodes].map(({ address }) => fromText(address).host);
+  const name = hosts.find((host) => !isIP(host) && host !== 'localhost');
+  const read = (/** @type {string} */ file) => ifReadable(() => fs.readFileSync(file, 'utf8'));
+  const ownFile = ['/etc/hosts', '/etc/resolv.conf'].find((file) => read(file) !== read(locate(pid, file)));
+  if (!name || !ownFile) return [];
+  return [
+    { text: `the app resolves ${name} with its own ${ownFile}, which doctor cannot use`, advice: RUN_INSIDE }
+  ];
+}
+
+/**
+ * @param {RunningApp} app
+ * @returns {BlindSpot[]}
+ */
+function inSettings({ pid, settings, nodeFlags }) {
+  const spots = [];
+  const visible = connectionVariables(settings.env);
+  const dotenv = ifReadable(() => readEnvFile(locate(pid, settings.env.DOTENV_CONFIG_PATH ?? '.env'))) ?? {};
+  const hidden = Object.keys(connectionVariables(dotenv)).filter((name) => !(name in visible));
+  if (hidden.length > 0) {
+    const text = `the app's .env file sets ${hidden.join(', ')}, and doctor cannot see whether the app has loaded it`;
+    spots.push({ text, advice: RUN_WITH_SETTINGS });
+  } else if (!visible.JAMBONES_REDIS_HOST && !visible.JAMBONES_REDIS_SENTINELS) {
+    const text = 'the process was started without JAMBONES_REDIS_HOST and JAMBONES_REDIS_SENTINELS';
+    spots.push({ text, advice: `Check that it is the app's process. ${RUN_WITH_SETTINGS}` });
+  }
+  for (const flag of nodeFlags.filter((one) => !process.allowedNodeEnvironmentFlags.has(one))) {
+    const text = `the app runs with ${flag}, which Node.js ${process.version} does not support`;
+    spots.push({ text, advice: 'Run doctor with the same version of Node.js as the app.' });
+  }
+  return spots;
+}
+
+/**
+ * @param {RunningApp} app
+ * @param {Facts} facts collected with the app's visible settings
+ * @param {any} options of the app; undefined if its variables are invalid
+ * @returns {Promise<BlindSpot[]>}
+ */
+async function findBlindSpots(app, facts, options) {
+  const peers = await stablePeers(app.pid);
+  const servers = [...facts.nodes, ...facts.sentinels];
+  const matchers = await Promise.all(
+    servers.map(({ address }) => addressMatcher(translated(fromText(address), options?.natMap)))
+  );
+  const inUse = servers.filter((_, i) => peers.some(matchers[i]));
+  if (facts.nodes.some((node) => node.reach.ok && inUse.includes(node))) return [];
+
+  const spots = [...inContainer(app, facts), ...inSettings(app)];
+  for (const file of app.settings.staleEnvFiles) {
+    const text = `${file} (--env-file) has changed or disappeared since the app started`;
+    spots.push({ text, advice: 'Check the file. The app reads it again when it restarts.' });
+  }
+  const rejecting = inUse.find(({ reach }) => REJECTED.test(reach.code ?? '') && !reach.holders);
+  if (rejecting && facts.client?.error) {
+    spots.push({
+      text: `the app is connected to ${rejecting.address}, but a new connection with the settings that doctor can see fails`,
+      advice: `${RUN_WITH_SETTINGS} Otherwise the server has changed since the app connected, and the app will fail when it reconnects.`
+    });
+  }
+  const otherRedis = peers.find(({ port }) => isUsualRedisPort(port));
+  if (otherRedis && options && inUse.length === 0 && facts.configuration.mode === 'standalone') {
+    const text = `the app is connected to ${toText(otherRedis)}, which is not the server in its variables`;
+    spots.push({ text, advice: RUN_WITH_SETTINGS });
+  }
+  return spots;
+}
+
+module.exports = { findBlindSpots };

@@ -1,0 +1,99 @@
+'use strict';
+
+// Reconstructs the Redis settings of a running Node.js process.
+
+const fs = require('node:fs');
+const { normalizeNames } = require('../../../lib/options/environment/read');
+const { readEnvFile } = require('../../shared/env-files');
+const { commandLineOf, environmentOf, ifReadable, parentOf, startTimeOf } = require('../../shared/processes');
+const { locate } = require('./file-system');
+
+/**
+ * @typedef {object} Settings
+ * @property {Record<string, string>} env all variables, including those from pm2 and `--env-file`
+ * @property {string[]} nodeArgs the options of Node.js, possibly followed by the app's own arguments
+ * @property {string[]} staleEnvFiles the `--env-file` files that have changed or disappeared since the start
+ */
+
+/** Covers the rounding of the start time of a process. */
+const START_TIME_TOLERANCE_MS = 1000;
+
+/**
+ * Includes misspelt names, which doctor reports.
+ * @param {string} name
+ */
+const isRedisVariable = (name) => /JAMBON\w*_(?:R|ER|MAX_CALL)|REDIS/i.test(name);
+
+/**
+ * @param {Record<string, unknown>} env
+ * @returns {Record<string, string>} the variables that decide how an app connects, except empty ones
+ */
+function connectionVariables(env) {
+  const entries = Object.entries(env).map(([name, value]) => [name, String(value)]);
+  const plain = Object.entries(normalizeNames(Object.fromEntries(entries)));
+  const relevant = plain.filter(([name, value]) => /^(?:ENABLE_)?JAMBONES_REDIS_/.test(name) && value);
+  return /** @type {Record<string, string>} */ (Object.fromEntries(relevant));
+}
+
+/**
+ * @param {Record<string, string>} a
+ * @param {Record<string, string>} b
+ * @returns {string[]} the names of the variables that differ
+ */
+const differingNames = (a, b) => Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
+
+/**
+ * @param {string[]} nodeArgs
+ * @returns {{file: string, isOptional: boolean}[]}
+ */
+const envFilesIn = (nodeArgs) =>
+  nodeArgs.flatMap((arg, i) => {
+    const match = /^--env-file(-if-exists)?(?:=(.*))?$/.exec(arg);
+    return match ? { file: match[2] ?? nodeArgs[i + 1] ?? '', isOptional: Boolean(match[1]) } : [];
+  });
+
+/**
+ * @param {string} pid
+ * @returns {{env: Record<string, string>, nodeArgs: string[], isClusterWorker: boolean}} without `--env-file`
+ */
+function startupSettings(pid) {
+  // In cluster mode, pm2 passes the variables as JSON.
+  const { pm2_env: json, ...env } = environmentOf(pid);
+  const passed = ifReadable(() => JSON.parse(json)) ?? {};
+  for (const [name, value] of Object.entries(passed)) env[name] = String(value);
+  // pm2 overwrites the command line with a process title, but keeps the options in `node_args`.
+  const pm2Args = env.pm_id === undefined ? [] : (env.node_args?.split(',') ?? []);
+  return { env, nodeArgs: [...pm2Args, ...commandLineOf(pid).slice(1)], isClusterWorker: json !== undefined };
+}
+
+/**
+ * @param {string} pid
+ * @returns {Settings}
+ */
+function settingsOf(pid) {
+  const { env, nodeArgs, isClusterWorker } = startupSettings(pid);
+  const fromFiles = {};
+  const staleEnvFiles = [];
+  for (const { file, isOptional } of envFilesIn(nodeArgs)) {
+    // A cluster worker starts in the working directory of pm2, and moves to that of the app later.
+    const path = locate(isClusterWorker ? parentOf(pid) : pid, file);
+    const variables = ifReadable(() => readEnvFile(path));
+    Object.assign(fromFiles, variables);
+    const isStale = variables
+      ? fs.statSync(path).mtimeMs > startTimeOf(pid) + START_TIME_TOLERANCE_MS
+      : !isOptional;
+    if (isStale) staleEnvFiles.push(file);
+  }
+  /** @type {Record<string, string>} */
+  const all = { ...fromFiles, ...env };
+  return { env: all, nodeArgs: [...(all.NODE_OPTIONS?.split(/\s+/) ?? []), ...nodeArgs], staleEnvFiles };
+}
+
+module.exports = {
+  connectionVariables,
+  differingNames,
+  envFilesIn,
+  isRedisVariable,
+  settingsOf,
+  startupSettings
+};
