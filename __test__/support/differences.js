@@ -3,16 +3,14 @@
 const { table } = require('./differences-table');
 
 /**
- * What this package does otherwise than the one it replaces, on purpose. Run this file to print the table of
- * MIGRATION.md. Each id is shown by a test: by the case of the differential test that names it, or by the file
- * under `test`.
+ * The deliberate differences from realtimedb-helpers. Run this file to print the table for MIGRATION.md. Each one is tested, either by the differential case with its id or by the file in `test`.
  */
 const DIFFERENCES = [
   {
     id: 'addKeyNx-atomic',
     theirs: '`SET NX`, then an `EXPIRE` that is not awaited',
-    ours: 'one `SET NX EX`; a malformed or negative expiry is logged, nothing is stored, and the result is `undefined`',
-    why: 'a crash in between left the key for ever (`regbot-token`: no trunk registered again)'
+    ours: 'one `SET NX EX`; with a malformed or negative expiry it logs an error, stores nothing and returns `undefined`',
+    why: 'a crash in between left a key without expiry (with `regbot-token`, no trunk was registered again)'
   },
   {
     id: 'decrKeyIfExists-atomic',
@@ -23,8 +21,7 @@ const DIFFERENCES = [
   },
   {
     id: 'transaction-errors-logged',
-    theirs:
-      '`incrKey`, `deleteCall`, `createEphemeralGateway`: an error of one command in the transaction is ignored',
+    theirs: '`incrKey`, `deleteCall` and `createEphemeralGateway` ignore an error inside their transaction',
     ours: 'same result, but the error is logged',
     why: 'a key of the wrong type went unnoticed'
   },
@@ -37,9 +34,9 @@ const DIFFERENCES = [
   },
   {
     id: 'createHash-expiry',
-    theirs: 'with a malformed expiry, resolves `false` and leaves the hash for ever',
-    ours: 'rejects with the error of Redis, and stores nothing',
-    why: 'a claim that seemed to fail stayed without an expiry'
+    theirs: 'with a malformed expiry, resolves `false` and leaves a hash that never expires',
+    ours: 'rejects with the Redis error and stores nothing',
+    why: 'a call that seemed to fail left a hash behind'
   },
   {
     id: 'retrieveFromSortedSet-atomic',
@@ -58,13 +55,13 @@ const DIFFERENCES = [
     id: 'listCalls-expired',
     theirs: 'an expired call is listed as `{}`, and its entry stays',
     ours: 'an expired call is left out, and its entry is removed',
-    why: "the original's code for this is never reached"
+    why: 'the cleanup code in realtimedb-helpers is unreachable'
   },
   {
     id: 'scan-no-duplicates',
-    theirs: 'lists an element twice if Redis returns it twice, as it may while a table is resized',
+    theirs: 'may list an element twice',
     ours: 'lists it once',
-    why: 'there is one such call or queue',
+    why: '`SCAN` may return duplicates',
     test: 'helpers/pages.test.js'
   },
   {
@@ -78,7 +75,7 @@ const DIFFERENCES = [
     id: 'purgeCalls-lock',
     theirs: 'deletes the lock even if another process holds it; after an error keeps it for up to 60 s',
     ours: 'always releases its own lock, and no other',
-    why: "a purge that took longer than its lock released the next one's"
+    why: 'a slow purge released the lock of the next one'
   },
   {
     id: 'monitorSet-survives',
@@ -104,14 +101,13 @@ const DIFFERENCES = [
     id: 'log-texts',
     theirs: "some helpers log errors under another helper's name (`decrKey` as `addKey`)",
     ours: 'each uses its own name; `@jambonz/realtimedb-helpers - redis error` is unchanged',
-    why: 'the line should say what failed'
+    why: 'the log should name the helper that failed'
   },
   {
     id: 'log-repeats',
-    theirs:
-      'an error line for each attempt to connect: 11 in the first 3 s of an outage, and none when it is over',
-    ours: 'the first error in full, then one line every ten seconds with their number, and `connected again after 4 s`',
-    why: 'the cause should not be lost among its repetitions',
+    theirs: 'logs every failed connection attempt (11 in the first 3 s of an outage), but not the recovery',
+    ours: 'logs the first error, a count every ten seconds, and the recovery',
+    why: 'repeated lines hid the cause',
     test: 'metrics/log-lines.test.js'
   },
   {
@@ -125,21 +121,21 @@ const DIFFERENCES = [
     id: 'environment-checked',
     theirs: 'connects to `NaN` or `" host"`, or fails later',
     ours: 'throws a `ConfigurationError` that names the variable and what to do',
-    why: 'a typing error is found at startup',
+    why: 'typos are found at startup',
     test: 'options/environment.test.js'
   },
   {
     id: 'environment-sentinel-list',
-    theirs: 'a blank after a comma, or `[::1]:26379`, makes an entry unusable',
+    theirs: 'a space after a comma, or `[::1]:26379`, makes an entry unusable',
     ours: 'both work',
-    why: 'charts and people write them',
+    why: 'Helm charts and operators write both forms',
     test: 'options/environment.test.js'
   },
   {
     id: 'environment-tls-words',
     theirs: '`ENABLE_JAMBONES_REDIS_TLS=0` (or `false`) enables TLS',
     ours: '0, false, no, off, none, disabled and similar words disable it',
-    why: 'that is what they mean',
+    why: 'operators use these values to turn TLS off',
     test: 'options/environment-tls.test.js'
   },
   {
