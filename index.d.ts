@@ -565,6 +565,8 @@ declare namespace createHelpers {
     | 'REDIS_TLS_FILES'
     /** A server, CA or client certificate in use expires within 30 days. Repeated daily. */
     | 'REDIS_TLS_EXPIRING'
+    /** The master has restarted, and may have lost acknowledged writes. */
+    | 'REDIS_WRITES_POSSIBLY_LOST'
     /** A command took longer than the option `slowCommand`. */
     | 'REDIS_SLOW_COMMAND'
     /**
@@ -612,11 +614,11 @@ declare namespace createHelpers {
     expired: number;
     /** Refused by a server without being executed, and sent again. */
     refused: number;
-    /** Acknowledged writes that the next master did not have, and that were repeated there. */
+    /** Writes that were replayed because the Sentinels abandoned the promotion of the node that had acknowledged them. */
     madeAgain: number;
-    /** Repeated writes with another reply than the first time, such as an INCR after somebody else's. */
+    /** Replayed writes whose reply differs from the first one, such as an INCR after another client's. */
     differing: number;
-    /** Acknowledged writes that it may lack, and that could not be repeated: they are possibly lost. */
+    /** Acknowledged writes that the new master may lack. The count may be too high. */
     abandoned: number;
   }
 
@@ -679,6 +681,8 @@ declare namespace createHelpers {
     overflowed: number;
     /** Refused by a server without being executed (READONLY, LOADING ...). */
     refused: number;
+    /** Acknowledged writes that the next master may lack. */
+    possiblyLost: number;
   }
 
   /**
@@ -742,6 +746,8 @@ declare namespace createHelpers {
     pauses: { count: number; seconds: number };
     /** Connections that were used, and how many of them were reconnections. */
     connections: { made: number; again: number };
+    /** Acknowledged writes that the next master may lack after a failover or restart. The count may be too high. */
+    possiblyLostWrites: number;
     /** Completed and aborted failovers; durations from the first sign until commands were sent again. */
     failovers: { followed: number; aborted: number; seconds: number; longest: number; last: number };
     /** `null` unless `measureLatency()` was called. Each bucket counts all commands up to its limit. */

@@ -132,6 +132,11 @@ const METRICS = [
     ({ failovers }) => failovers.seconds
   ),
   gauge('failover_longest_seconds', 'The longest failover.', ({ failovers }) => failovers.longest),
+  counter(
+    'possibly_lost_writes',
+    'Acknowledged writes that the next master may lack.',
+    ({ possiblyLostWrites }) => possiblyLostWrites
+  ),
   metric('slow_commands_total', 'counter', 'Commands above the option slowCommand.', ({ slow }) =>
     slow.map(({ command, keys, count }) => ({ labels: { command, keys }, value: count }))
   ),

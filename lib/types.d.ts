@@ -81,6 +81,7 @@ export interface Native {
   identity(): [server: string, connection: string, product?: 'redis' | 'valkey'] | null;
   /** The earliest expiry date for each kind of certificate in use, in seconds since 1970. */
   certificateExpiry(): Record<string, number>;
+  checkHealth(): void;
   health(): import('../index.js').CoreHealth;
 }
 

@@ -92,7 +92,8 @@ const ROWS = [
         influxdb: [influx(SUM, 'redis_failover_commands', ['outcome'])],
         prometheus: [
           prometheus(`sum(${added('redis_native_commands_retried_total')})`, 'retried'),
-          prometheus(`sum(${added('redis_native_commands_refused_total')})`, 'refused')
+          prometheus(`sum(${added('redis_native_commands_refused_total')})`, 'refused'),
+          prometheus(`sum(${added('redis_native_possibly_lost_writes_total')})`, 'possibly lost')
         ]
       },
       {

@@ -57,8 +57,8 @@ impl Queue {
 
     /// The first `count` requests were answered.
     pub fn answer(&mut self, count: usize, tape: &mut Tape) {
-        let answers = Answers { count, ..Answers::default() };
-        self.pipeline.answered(GENERATION, answers, tape);
+        let mut answers = Answers { count, ..Answers::default() };
+        self.pipeline.answered(GENERATION, &mut answers, tape);
     }
 
     /// Requests that are not settled.

@@ -86,6 +86,13 @@ impl QueueLimits {
     };
 }
 
+/// The options `waitReplicas` and `waitTimeout`.
+#[derive(Debug, Clone, Copy)]
+pub struct ReplicaWait {
+    pub replicas: u32,
+    pub timeout: Millis,
+}
+
 /// How the application controls attempts to connect.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct RetryRules {
@@ -139,6 +146,7 @@ pub struct Config {
     pub nat: Arc<Nat>,
     /// Limits for waiting commands.
     pub queue: QueueLimits,
+    pub replica_wait: Option<ReplicaWait>,
     /// The protocol.
     pub dialect: Dialect,
     /// How the application controls attempts to connect.
@@ -156,9 +164,9 @@ impl Config {
         }
     }
 
-    /// Whether promotions are followed early, and acknowledged writes are repeated at a master that lacks them.
-    pub fn has_journal(&self) -> bool {
-        self.group().is_some_and(|group| group.follows_early && group.role == WantedRole::Master)
+    /// Whether the client writes to a master that Sentinels may replace.
+    pub fn follows_master(&self) -> bool {
+        self.group().is_some_and(|group| group.role == WantedRole::Master)
     }
 
     /// The logins for data nodes and for Sentinels.
@@ -191,6 +199,7 @@ impl Config {
             no_delay: true,
             nat: Arc::default(),
             queue: QueueLimits::NONE,
+            replica_wait: None,
             dialect: Dialect::Resp2,
             retry: RetryRules::default(),
             timings: Timings {

@@ -49,10 +49,10 @@ pub fn knows(others: &[SentinelId]) -> PeerReport {
     PeerReport::Directory(others.iter().map(listed).collect())
 }
 
-/// What a Sentinel says of a master with two replicas.
+/// What a Sentinel says of a master.
 pub fn names(master: Address, epoch: u64) -> Answer {
     let nodes = vec![master.clone()];
-    Answer { node: Some(master), epoch: Some(epoch), nodes, replicas: 2, ..Answer::default() }
+    Answer { node: Some(master), epoch: Some(epoch), nodes, ..Answer::default() }
 }
 
 /// A Sentinel is connected, and allows subscriptions.

@@ -28,6 +28,7 @@ mod login;
 mod nat;
 mod outbox;
 mod pipeline;
+mod replication;
 mod resp;
 mod sentinel;
 mod session;

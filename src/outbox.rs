@@ -36,6 +36,8 @@ pub mod failure {
     pub const RETRIES_SENT: u32 = 9;
     /// The server closed the connection because of the command, twice in a row.
     pub const NO_REPLY: u32 = 10;
+    /// The write was executed, but too few replicas have confirmed it within `waitTimeout`.
+    pub const NOT_REPLICATED: u32 = 11;
 }
 
 /// With more bytes of uncollected replies, reading stops. JavaScript collects all at once; then reading

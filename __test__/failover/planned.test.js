@@ -33,10 +33,8 @@ describe('a failover with a master that is well', () => {
   it('a master that is made a replica in place: refused commands and transactions are sent again', () =>
     unnoticed('in-place', { ...SHORT, load: { writers: 10, transactions: 10, hashers: 2 } }));
 
-  it('the replica hangs before its promotion: writes do not wait for it, and it gets them afterwards', async () => {
-    const { longestStall } = await unnoticed('replica-stalls', { limit: 2_500 });
-    assert.ok(longestStall < 1_000, `a write took ${longestStall} ms, the replica hung for 1500`);
-  });
+  it('the replica hangs before its promotion: writes wait for it, and none is lost', () =>
+    unnoticed('replica-stalls', { limit: 2_500 }));
 
   it('aborted, because the chosen replica hangs: the old master goes on', async () => {
     const { firstWrite } = await unnoticed('aborted-timeout', { cluster: { downAfter: 500 } });

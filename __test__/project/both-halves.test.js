@@ -24,7 +24,8 @@ it('every failure of the Rust core maps to an error code', () => {
     const [, word, sent] = /^(.*?)(_SENT|_IN_FLIGHT)?$/.exec(name);
     assert.ok(code.startsWith('ERR_REDIS_') && code.endsWith(word), `${name} is ${code}`);
     const wasSent = sent || ['MAYBE_EXECUTED', 'NO_REPLY'].includes(word);
-    assert.equal(executed, wasSent ? 'maybe' : 'no', name);
+    const inDoubt = wasSent ? 'maybe' : 'no';
+    assert.equal(executed, word === 'NOT_REPLICATED' ? 'yes' : inDoubt, name);
   }
 });
 

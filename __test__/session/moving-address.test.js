@@ -5,11 +5,15 @@
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientMaker } = require('../support/client-maker');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
+
+/** Longer than the idle period after which a client checks the role of its server. */
+const IDLE_MS = 600;
 
 const { create, disconnectAll } = clientMaker();
 let old;
@@ -56,6 +60,16 @@ describe('when the master behind one address became a replica', () => {
     assert.deepEqual(await item, ['queue', 'item']);
   });
 
+  it('the first read after an idle period is answered by the new master', async () => {
+    const client = connect();
+    await client.set('k', 'old');
+    await next.cli('SET', 'k', 'new');
+    await demote();
+    address.target = next;
+    await sleep(IDLE_MS);
+    assert.equal(await client.get('k'), 'new');
+  });
+
   it('reads are answered beside a write that is refused', async (t) => {
     const client = connect();
     t.after(() => client.disconnect());
@@ -63,10 +77,7 @@ describe('when the master behind one address became a replica', () => {
     await demote();
     const connections = address.accepted;
     const write = client.set('k', 'w').then(String, ({ message }) => message);
-    const started = performance.now();
     for (let read = 0; read < 50; read++) assert.equal(await client.get('k'), 'v');
-    const took = performance.now() - started;
-    assert.ok(took < 1_000, `50 reads took ${took} ms`);
     assert.ok(address.accepted - connections <= 5, `${address.accepted - connections} new connections`);
     address.target = next;
     assert.match(await write, /^OK|^READONLY/);

@@ -34,6 +34,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: commands lost their connection, and may have been executed"
           runbook_url: https://github.com/jambonz/redis-native/blob/HEAD/docs/monitoring/README.md#redisoutcomeunknown
+      - alert: RedisWritesPossiblyLost
+        expr: sum by (instance) (increase(redis_native_possibly_lost_writes_total[5m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the new master may lack writes that the old one had acknowledged"
+          runbook_url: https://github.com/jambonz/redis-native/blob/HEAD/docs/monitoring/README.md#rediswritespossiblylost
       - alert: RedisSlow
         expr: >-
           histogram_quantile(0.99, sum by (instance, le) (rate(redis_native_command_duration_seconds_bucket[5m]))) > 0.25

@@ -43,6 +43,13 @@ tests:
       - { expr: *firing, eval_time: 9m, exp_samples: [] }
       - { expr: *firing, eval_time: 12m, exp_samples: [{ labels: '{alertname="RedisOutcomeUnknown"}', value: 1 }] }
       - { expr: *firing, eval_time: 20m, exp_samples: [] }
+  - name: RedisWritesPossiblyLost
+    interval: 15s
+    input_series:
+      - { series: 'redis_native_possibly_lost_writes_total{instance="app",client="1"}', values: '0x40 12x80' }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 9m, exp_samples: [] }
+      - { expr: *firing, eval_time: 12m, exp_samples: [{ labels: '{alertname="RedisWritesPossiblyLost"}', value: 1 }] }
   - name: RedisSlow, one command in ten takes half a second
     interval: 15s
     input_series:

@@ -1,7 +1,7 @@
 'use strict';
 
 const { EventEmitter } = require('node:events');
-const { STRICT } = require('../commands/delivery');
+const { HELPER, STRICT } = require('../commands/delivery');
 const { makeNonEnumerable } = require('../non-enumerable');
 
 /** Methods of an EventEmitter that change its listeners. */
@@ -30,11 +30,11 @@ class ClientHandle extends EventEmitter {
     this.retry = 'idempotent';
     /** Milliseconds that a command may take. */
     this.deadline = 0;
-    /** Flags of every command: `STRICT` if the application has named the deadline. */
-    this.deadlineFlags = 0;
+    /** Flags of every command: `STRICT` if the application has set the deadline, `HELPER` for the helpers. */
+    this.commandFlags = 0;
     /** Of the helper functions, whose transactions are none of the application's. */
     this.isHelper = false;
-    for (const property of ['core', 'strict', 'isOwn']) makeNonEnumerable(this, property);
+    for (const property of ['core', 'commandFlags', 'isHelper']) makeNonEnumerable(this, property);
   }
 
   /**
@@ -52,20 +52,20 @@ class ClientHandle extends EventEmitter {
         `deadline is ${String(deadline)}, but an integer from 1 to ${2 ** 31} is expected`
       );
     }
-    return deriveHandle(this, { retry, deadline, deadlineFlags: STRICT });
+    return deriveHandle(this, { retry, deadline, commandFlags: STRICT });
   }
 }
 
 /**
  * @template {ClientHandle} T
  * @param {T} client
- * @param {Partial<Pick<ClientHandle, 'retry' | 'deadline' | 'deadlineFlags' | 'isHelper'>>} changes
+ * @param {Partial<Pick<ClientHandle, 'retry' | 'deadline' | 'commandFlags' | 'isHelper'>>} changes
  * @returns {T}
  */
-function deriveHandle(client, { deadlineFlags, isHelper = client.isHelper, ...changes }) {
+function deriveHandle(client, { commandFlags = 0, isHelper = client.isHelper, ...changes }) {
   const handle = Object.assign(Object.create(client), changes);
   Object.defineProperties(handle, {
-    deadlineFlags: { value: deadlineFlags ?? client.deadlineFlags },
+    commandFlags: { value: client.commandFlags | commandFlags | (isHelper ? HELPER : 0) },
     isHelper: { value: isHelper }
   });
   return handle;

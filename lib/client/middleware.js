@@ -3,9 +3,8 @@
 // The options `waitReplicas`, `reconnectOnError` and `role` change how every command is sent.
 
 const { performance } = require('../clock');
-const { NO_RETRY, TRANSACTION, WAITED, WRITE } = require('../commands/delivery');
-const { TAKE_OFFSET } = require('./wait');
-const { CommandError, ReplyError, withCommandName } = require('../errors');
+const { DURABLE, LOCAL, NO_DATA, NO_RETRY, WRITE } = require('../commands/delivery');
+const { ReplyError } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
@@ -21,66 +20,28 @@ const RECONNECT_AND_RESEND = 2;
 function withMiddleware(core, sink) {
   const { role, waitReplicas, reconnectOnError } = core.options;
   let wrapped = sink;
-  if (waitReplicas > 0) wrapped = withReplicaWait(core, wrapped);
+  // The addon withholds the reply to a durable write until WAIT has confirmed it.
+  if (waitReplicas > 0) wrapped = withWriteFlag(wrapped, DURABLE, LOCAL | NO_DATA);
   // When reading from a replica, its refusal to write is final: another node would refuse, too.
-  if (role !== 'master') wrapped = withoutWriteRetry(wrapped);
+  if (role !== 'master') wrapped = withWriteFlag(wrapped, NO_RETRY);
   return reconnectOnError ? withReconnectOnError(core, wrapped) : wrapped;
 }
 
-/** @param {CommandSink} sink @returns {CommandSink} */
-function withoutWriteRetry(sink) {
-  const adjustFlags = (/** @type {number} */ flags) => (flags & WRITE ? flags | NO_RETRY : flags);
+/**
+ * Adds a flag to all writes.
+ * @param {CommandSink} sink
+ * @param {number} flag
+ * @param {number} [except] flags of writes that are left as they are
+ * @returns {CommandSink}
+ */
+function withWriteFlag(sink, flag, except = 0) {
+  const adjustFlags = (/** @type {number} */ flags) =>
+    (flags & (WRITE | except)) === WRITE ? flags | flag : flags;
   return {
     allowedCommands: sink.allowedCommands,
     request: (name, args, flags, timeout) => sink.request(name, args, adjustFlags(flags), timeout),
     requestGroup: (name, commands, flags, timeout) =>
       sink.requestGroup(name, commands, adjustFlags(flags), timeout)
-  };
-}
-
-/**
- * Sends WAIT after a write on the same connection, and resolves when enough replicas have the write. Other commands of
- * the connection wait meanwhile, for the replication delay or, without replicas, `waitTimeout`.
- * @param {Core} core
- * @param {CommandSink} sink
- * @returns {CommandSink}
- */
-function withReplicaWait(core, sink) {
-  const { waitReplicas, waitTimeout } = core.options;
-  const wait = ['wait', String(waitReplicas), String(waitTimeout)];
-  /** @type {CommandSink['requestGroup']} */
-  const requestGroup = async (name, commands, flags, timeout) => {
-    if (!(flags & WRITE)) return sink.requestGroup(name, commands, flags, timeout);
-    const isTransaction = (flags & TRANSACTION) !== 0;
-    const all = isTransaction ? flags | WAITED : flags;
-    const replies = await sink.requestGroup(name, [...commands, TAKE_OFFSET, wait], all, timeout);
-    const [, replicaCount] = replies.splice(-2);
-    const last = replies[replies.length - 1];
-    // EXEC returns nil if a watched key has changed.
-    const wasExecuted = !(last instanceof ReplyError || (isTransaction && last === null));
-    if (!wasExecuted || replicaCount >= waitReplicas) return replies;
-    const found =
-      replicaCount instanceof ReplyError
-        ? replicaCount.message
-        : `${replicaCount} of ${waitReplicas} replicas have it`;
-    throw new CommandError(
-      `${name.toUpperCase()} was executed, but ${found} after ${waitTimeout} ms`,
-      'ERR_REDIS_NOT_REPLICATED',
-      'yes',
-      name
-    );
-  };
-  return {
-    allowedCommands: sink.allowedCommands,
-    requestGroup: (...commands) => core.reportUnhandled(requestGroup(...commands)),
-    request(name, args, flags, timeout) {
-      if (!(flags & WRITE)) return sink.request(name, args, flags, timeout);
-      const spelling = requestGroup(name, [args], flags, timeout).then(([reply]) => {
-        if (reply instanceof ReplyError) throw withCommandName(reply, String(args[0]));
-        return reply;
-      });
-      return core.reportUnhandled(spelling);
-    }
   };
 }
 

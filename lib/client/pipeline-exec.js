@@ -2,7 +2,15 @@
 
 // Sends the commands of a pipeline, and assigns the replies.
 
-const { BYTES, IDEMPOTENT, TRANSACTION, WRITE, deliveryFlags, withRetry } = require('../commands/delivery');
+const {
+  BYTES,
+  IDEMPOTENT,
+  REPLAYABLE,
+  TRANSACTION,
+  WRITE,
+  deliveryFlags,
+  withRetry
+} = require('../commands/delivery');
 const { writesAfterReads, unsafeToRetry } = require('../commands/pipeline-safety');
 const { ReplyError, withCommandName } = require('../errors');
 const { applyReconnectOnError } = require('./middleware');
@@ -144,7 +152,7 @@ function requestTransaction(client, queue, unsafe) {
   try {
     const { commands, flags, asBytes } = toTransactionRequest(queue, unsafe);
     const { core } = client;
-    const all = withRetry(asBytes ? flags | BYTES : flags, client.retry) | client.deadlineFlags;
+    const all = withRetry(asBytes ? flags | BYTES : flags, client.retry) | client.commandFlags;
     const execute = () => core.sink.requestGroup('exec', commands, all, client.deadline);
     return core.watches.execute(commands, execute, client.isHelper);
   } catch (error) {
@@ -176,7 +184,7 @@ const wantsBytes = (queue) => queue.some(({ asBytes }) => asBytes);
 function toTransactionRequest(queue, unsafe) {
   /** @type {import('../connection/encode').Argument[][]} */
   const commands = [];
-  let flags = TRANSACTION;
+  let flags = TRANSACTION | REPLAYABLE;
   if (unsafe === undefined || !queue.some((queued) => unsafe.has(queued))) flags |= IDEMPOTENT;
   /** @type {Set<string> | undefined} scripts whose text is sent before */
   let withText;
@@ -186,7 +194,8 @@ function toTransactionRequest(queue, unsafe) {
     let own = args;
     if (i > 0 && i < last) {
       const within = script ? script.flags : flagsInTransaction(name, args);
-      flags = (flags & (within | ~IDEMPOTENT)) | (within & WRITE);
+      const lacking = ~within & (IDEMPOTENT | REPLAYABLE);
+      flags = (flags & ~lacking) | (within & WRITE);
     }
     if (script && !withText?.has(script.sha)) {
       // EVAL, because an unknown script would fail in the middle of the transaction, whose other commands are

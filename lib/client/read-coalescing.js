@@ -69,7 +69,7 @@ async function sendReadGroup(client, reads, unsafe) {
     const replies = await core.sink.requestGroup(
       name,
       reads.map(({ args }) => args),
-      flags | wantedAs(name, asBytes) | client.deadlineFlags,
+      flags | wantedAs(name, asBytes) | client.commandFlags,
       client.deadline
     );
     return replies.map((reply, i) =>

@@ -143,6 +143,7 @@ class Redis extends ClientHandle {
   /** Returns the state of the client, for health probes. */
   health() {
     const { connection, lastFailover } = this.core;
+    connection.native.checkHealth();
     return { ...connection.native.health(), lastFailover: lastFailover ?? null };
   }
 

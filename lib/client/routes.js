@@ -189,7 +189,7 @@ function dispatch(handle, name, args, asBytes, given) {
   const route = routeOf(name);
   let flags = given ?? flagsUnder(route, args);
   if (handle.retry !== 'idempotent') flags = withRetry(flags, handle.retry);
-  flags |= wantedAs(name, asBytes) | handle.deadlineFlags;
+  flags |= wantedAs(name, asBytes) | handle.commandFlags;
   const transform = replyTransformer(name);
   // As in ioredis, a transformer receives a hash as a flat array.
   if (transform !== undefined) flags &= ~OBJECT;

@@ -42,4 +42,4 @@ async function waitForReplicas(core, handle, name, args, flags) {
   throw new CommandError(text, 'ERR_REDIS_NOT_REPLICATED', 'maybe', name);
 }
 
-module.exports = { TAKE_OFFSET, waitForReplicas };
+module.exports = { waitForReplicas };

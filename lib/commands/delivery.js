@@ -11,7 +11,8 @@ const { readerOf } = require('./read-only');
 /** The longest deadline of a request, in milliseconds: 49 days. */
 const FOR_EVER = 2 ** 32 - 1;
 
-const { BYTES, CODE, IDEMPOTENT, LOCAL, NO_RETRY, OBJECT, UNWATCH, WATCH, WRITE } = FLAGS;
+const { BYTES, CODE, IDEMPOTENT, LOCAL, NO_DATA, NO_RETRY, OBJECT, REPLAYABLE, UNWATCH, WATCH, WRITE } =
+  FLAGS;
 
 /**
  * Writes that have the same result and the same reply if they run twice in a row. Only the number of changes
@@ -32,6 +33,17 @@ const IDEMPOTENT_WRITES = new Set(
     /\s+/
   )
 );
+
+/**
+ * Writes that are not idempotent, but have the same effect whatever they find. Like the idempotent ones, they are sent
+ * to a promoted replica before the Sentinels confirm it, because they can be replayed if the promotion is abandoned.
+ */
+const UNCONDITIONAL_WRITES = new Set(
+  'append decr decrby hincrby hincrbyfloat incr incrby incrbyfloat lpush ltrim rpush xtrim zincrby'.split(' ')
+);
+
+/** Held during a failover like writes, but they change no data that the failover could lose. */
+const WITHOUT_DATA = new Set('publish spublish wait waitaof'.split(' '));
 
 /** The server calls them neither reads nor writes; safe to repeat. */
 const HARMLESS = new Set('echo info lastsave ping role select time'.split(' '));
@@ -77,7 +89,9 @@ function classify(name) {
   if (ABOUT_SERVER.has(name)) return WRITE | LOCAL;
   // An unknown command may write: it waits during a failover, and is never repeated.
   if (kind === undefined || RUNS_CODE.test(name)) return WRITE | CODE;
-  return IDEMPOTENT_WRITES.has(name) ? IDEMPOTENT | WRITE : WRITE;
+  if (WITHOUT_DATA.has(name)) return WRITE | NO_DATA;
+  if (IDEMPOTENT_WRITES.has(name)) return WRITE | IDEMPOTENT | REPLAYABLE;
+  return UNCONDITIONAL_WRITES.has(name) ? WRITE | REPLAYABLE : WRITE;
 }
 
 /** @param {string} name lower case @param {Arguments} args */
@@ -89,7 +103,7 @@ const deliveryFlags = (name, args) => flagsUnder(contractOf(name), args);
  */
 function flagsUnder({ flags, unsafeWith, reads }, args) {
   if (reads?.(args)) return IDEMPOTENT;
-  return unsafeWith?.(args) ? flags & ~IDEMPOTENT : flags;
+  return unsafeWith?.(args) ? flags & ~(IDEMPOTENT | REPLAYABLE) : flags;
 }
 
 /**

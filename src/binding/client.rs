@@ -152,6 +152,12 @@ impl NativeClient {
         self.session.client.tell(Input::Close);
     }
 
+    /// Checks the server of an idle client; a later `health` has the result.
+    #[napi(catch_unwind)]
+    pub fn check_health(&self) {
+        self.session.client.check_health();
+    }
+
     /// Rejects commands at their deadline, in case the runtime's thread gets no CPU.
     #[napi(catch_unwind)]
     pub fn expire(&self) {
@@ -235,7 +241,8 @@ impl NativeClient {
     /// Whether a failover is under way, so that acknowledged writes may have to be repeated at another master.
     #[napi(catch_unwind)]
     pub fn remembers_writes(&self) -> bool {
-        self.session.client.pipeline().remembers_writes()
+        let pipeline = self.session.client.pipeline();
+        pipeline.is_failing_over() || pipeline.is_replaying()
     }
 
     /// The earliest expiry date for each kind of certificate in use, in seconds since 1970.

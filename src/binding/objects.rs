@@ -113,6 +113,7 @@ pub(super) fn health<'env>(env: &'env Env, session: &SessionHandle) -> Result<Ob
         expired = number(load.counters.expired),
         overflowed = number(load.counters.overflowed),
         refused = number(load.counters.refused),
+        possiblyLost = number(load.counters.again.lost),
     ))
 }
 

@@ -2,7 +2,8 @@
 
 use crate::address::Address;
 use crate::config::{
-    Config, Dialect, Endpoint, QueueLimits, RetryRules, SentinelGroup, Timings, WantedRole,
+    Config, Dialect, Endpoint, QueueLimits, ReplicaWait, RetryRules, SentinelGroup, Timings,
+    WantedRole,
 };
 use crate::error::Error;
 use crate::login::{Credentials, Login, Secret};
@@ -144,6 +145,8 @@ pub struct NativeOptions {
     pub for_answer: u32,
     /// How much longer it waits for a connection.
     pub for_connection: u32,
+    pub wait_replicas: u32,
+    pub wait_timeout: u32,
     /// True to use RESP3.
     pub resp3: bool,
     /// True for `MONITOR`.
@@ -203,6 +206,10 @@ impl TryFrom<NativeOptions> for Config {
                 for_answer: options.for_answer.into(),
                 for_connection: options.for_connection.into(),
             },
+            replica_wait: (options.wait_replicas > 0).then(|| ReplicaWait {
+                replicas: options.wait_replicas,
+                timeout: options.wait_timeout.into(),
+            }),
             dialect: match (options.listens, options.resp3) {
                 (true, _) => Dialect::Listening,
                 (false, true) => Dialect::Resp3,

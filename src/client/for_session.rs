@@ -9,6 +9,9 @@ use crate::time::{Millis, STANDSTILL};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+/// After this long without a reply, what a client without heartbeats knows about its server is checked again.
+const IDLE_MS: Millis = 500;
+
 /// Information from a connection for the session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Heard {
@@ -119,23 +122,55 @@ impl Client {
     pub fn regulate(&self, change: impl FnOnce(&mut Pipeline)) {
         let mut pipeline = self.pipeline();
         change(&mut pipeline);
+        let mut released = Tape::default();
+        pipeline.release(self.now(), &mut released);
         flush_or_wait(&mut pipeline);
+        self.outbox.push(&mut released);
     }
 
     /// Sends a heartbeat on the current connection, unless the previous one is still unanswered.
     pub fn beat(&self) {
         let now = self.now();
+        if now < self.role_checked_until.load(Ordering::Relaxed) {
+            return;
+        }
         self.regulate(|pipeline| {
             // A connection with subscriptions cannot use ROLE.
             let probes = [Probe::Role, Probe::Info, Probe::Ping];
             let probes = if self.is_subscribed(pipeline) { &probes[2..] } else { &probes };
-            let is_internal = |request: &Request| request.flags.has(Flags::INTERNAL);
-            if !pipeline.queue().iter().any(is_internal)
+            let is_heartbeat = |request: &Request| request.replies == 0;
+            if !pipeline.queue().iter().any(is_heartbeat)
                 && let Some(probe) = pipeline.link().and_then(|link| link.allowed(probes))
             {
                 pipeline.submit_internal(Request::probe(probe, now));
             }
         });
+    }
+
+    /// True if the client has no heartbeats, and has not heard from its server for [`IDLE_MS`].
+    fn is_idle(&self, pipeline: &Pipeline, now: Millis) -> bool {
+        !self.has_heartbeat
+            && pipeline.queue().is_empty()
+            && pipeline.link().is_some_and(|link| now >= link.last_received() + IDLE_MS)
+    }
+
+    /// Puts a probe before the first command after an idle period, in which the node may have become a replica.
+    pub(super) fn check_role_if_idle(&self, pipeline: &mut Pipeline, now: Millis) {
+        if self.is_idle(pipeline, now)
+            && !self.is_subscribed(pipeline)
+            && let Some(probe) =
+                pipeline.link().and_then(|link| link.allowed(&[Probe::Role, Probe::Info]))
+        {
+            pipeline.submit_internal(Request::probe(probe, now));
+            self.role_checked_until.store(now + IDLE_MS, Ordering::Relaxed);
+        }
+    }
+
+    /// Has an idle client send a heartbeat, so that a later `health()` shows a server that hangs.
+    pub fn check_health(&self) {
+        if self.is_idle(&self.pipeline(), self.now()) {
+            self.tell(Input::HealthCheck);
+        }
     }
 
     /// Rejects requests that have no reply at their deadline, and retries refused ones.
@@ -150,10 +185,9 @@ impl Client {
         if !tape.is_empty() {
             inbox.look_again(&pipeline);
         }
-        if pipeline.try_write(now) {
+        if pipeline.try_write(now) || !tape.is_empty() {
             flush_or_wait(&mut pipeline);
         }
-        drop((pipeline, inbox));
         self.outbox.push(&mut tape);
     }
 
@@ -206,7 +240,7 @@ impl Client {
             |request: &&Request| !request.flags.is_settled() && !request.flags.has(Flags::BLOCKING);
         let oldest = queue.iter().find(waits);
         Load {
-            in_flight: queue.sent().len(),
+            in_flight: queue.withheld().len() + queue.sent().len(),
             waiting: queue.waiting().len(),
             waiting_bytes: queue.waiting_bytes(),
             oldest_ms: oldest.map_or(0, |request| now.saturating_sub(request.submitted)),
@@ -222,7 +256,8 @@ impl Client {
     pub fn check_delivery(&self) {
         let link = self.pipeline().link().cloned();
         if let Some(link) = link
-            && let Some(reason) = link.check_delivery(self.now())
+            && let Some(reason) =
+                link.check_delivery(self.now(), || self.pipeline().queue().bytes_after_oldest())
         {
             link.give_up(reason);
         }

@@ -6,11 +6,11 @@ use super::Client;
 use super::end::{CLOSED_BY_CLIENT, CLOSED_BY_SERVER, ReadError};
 use super::for_session::Heard;
 use super::messages::Messages;
-use super::verdict::{Verdict, is_telling};
+use super::verdict::Verdict;
 use crate::connection::{Link, Replication};
 use crate::contain::contain;
 use crate::pipeline::{Answered, Answers, Expected, Flags, Note, Pipeline};
-use crate::resp::{Decoder, Mark, Progress, Shapes, Tape, read_reply};
+use crate::resp::{Decoder, Mark, Progress, Reply, Shapes, Tape, read_reply};
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::io::ErrorKind;
@@ -182,19 +182,15 @@ impl Inbox {
             return Err(ReadError::Unasked);
         }
         let Current { expected, missing, verdict, .. } = current;
-        let is_kept = expected.is_kept && is_telling(expected, *missing);
         let flags = if *missing > 0 { expected.flags } else { Flags::internal() };
         if first.is_some() {
             current.reply = self.tape.mark();
-            if is_kept {
-                verdict.begin(flags, input);
+            if *missing == 1 && flags.has(Flags::TRANSACTION) {
+                verdict.is_conflict = input.starts_with(b"*-1") || input[0] == b'_';
             }
         }
         let progress = self.decoder.decode(input, flags.has(Flags::BYTES), &mut self.tape)?;
         let (Progress::Partial(used) | Progress::Complete(used)) = progress;
-        if is_kept {
-            verdict.digest(&input[..used]);
-        }
         if let Progress::Complete(_) = progress {
             if flags.has(Flags::OBJECT) {
                 self.shapes.make_object(&mut self.tape, current.reply, &client.shapes);
@@ -244,10 +240,10 @@ impl Inbox {
     pub(super) fn finish_reply(&mut self, error: Option<&[u8]>) -> Result<(), ReadError> {
         let Some(current) = &mut self.current else { return Ok(()) };
         let flags = current.expected.flags;
+        let is_wait = flags.has(Flags::INTERNAL) && flags.has(Flags::DURABLE);
         if current.missing == 0 {
-            self.tape.split_off(current.reply, &mut self.own);
-            let said = Replication::parse(&read_reply(&self.own));
-            self.own.clear(KEEP);
+            let start = current.reply;
+            let said = Replication::parse(&self.take_reply(start));
             if flags.has(Flags::INTERNAL) {
                 self.hear(Heard::Role(said.role));
             }
@@ -255,7 +251,8 @@ impl Inbox {
             self.answers.probes.push((self.answers.count, said, is_apart));
         } else {
             match error.map(<[u8]>::trim_ascii_end) {
-                // The core's only command is the `SELECT` of a new connection.
+                Some(_) if is_wait => {}
+                // The core's only other command is the `SELECT` of a new connection.
                 Some(text) if flags.has(Flags::INTERNAL) => {
                     return Err(ReadError::Database(String::from_utf8_lossy(text).into_owned()));
                 }
@@ -268,26 +265,38 @@ impl Inbox {
                 return Ok(());
             }
         }
-        let Some(Current { expected, start, verdict, .. }) = self.current.take() else {
+        let Some(Current { start, reply, verdict, .. }) = self.current.take() else {
             return Ok(());
         };
-        let outcome = verdict.outcome();
         self.used |= !flags.has(Flags::INTERNAL);
-        let note = if let Some((kind, text)) = verdict.refusal(flags) {
+        let has_failed = verdict.is_error || verdict.is_conflict;
+        let note = if is_wait {
+            Some(Note::Wait(self.take_reply(reply)))
+        } else if let Some((kind, text)) = verdict.refusal(flags) {
             self.hear(Heard::Refused(kind));
             Some(Note::Refused(kind, text))
-        } else if expected.is_kept {
-            Some(Note::Executed(outcome))
+        } else if has_failed {
+            Some(Note::Failed)
         } else {
-            (flags.has(Flags::SELECT) && error.is_none()).then_some(Note::Selected)
+            flags.has(Flags::SELECT).then_some(Note::Selected)
         };
-        // What is refused is answered later. The id of what is settled may belong to another command by now.
-        if flags.is_settled() || matches!(note, Some(Note::Refused(..))) {
+        // A refused request is answered later. The id of an abandoned one may belong to another command by now.
+        if flags.has(Flags::ABANDONED | Flags::INTERNAL) || matches!(note, Some(Note::Refused(..)))
+        {
             self.tape.rewind(start);
         }
+        self.answers.starts.push(start);
         self.answers.notes.extend(note.map(|note| (self.answers.count, note)));
         self.answers.count += 1;
         Ok(())
+    }
+
+    /// Removes the reply that begins at `start` from the tape, because it is meant for the core.
+    fn take_reply(&mut self, start: Mark) -> Reply {
+        self.tape.split_off(start, &mut self.own);
+        let reply = read_reply(&self.own);
+        self.own.clear(KEEP);
+        reply
     }
 
     /// The session needs to know only once if many replies say the same.
@@ -314,8 +323,10 @@ impl Inbox {
             current.reply = current.reply.since(current.start);
             current.start = Mark::default();
         }
-        let answers = std::mem::take(&mut self.answers);
-        let answered = client.answered(link.generation, answers, &mut self.tape);
+        // After a process pause, replies are withheld until the Sentinels have been read.
+        client.notice_standstill(link.last_received());
+        let answered = client.answered(link.generation, &mut self.answers, &mut self.tape);
+        self.answers.clear();
         self.tape.clear(KEEP);
         if self.current.is_some() {
             std::mem::swap(&mut self.tape, &mut rest);

@@ -23,6 +23,8 @@ pub enum Input {
     RetryIn(Millis),
     /// The application closes the client.
     Close,
+    /// The application asks for the health of an idle client.
+    HealthCheck,
     /// Time has passed.
     Tick {
         /// For how long no bytes have moved in either direction, with commands in flight.

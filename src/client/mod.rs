@@ -45,6 +45,10 @@ pub struct Client {
     pub shapes: ShapeTable,
     /// Failures that a test requests.
     pub faults: Faults,
+    /// False without Sentinels and `heartbeatInterval`: an idle client then sends nothing.
+    has_heartbeat: bool,
+    /// Without heartbeats: the time until which the probe before a command makes another one unnecessary.
+    role_checked_until: AtomicU64,
     started: Instant,
     /// With Sentinels: when the runtime has last shown that it runs.
     pulse: AtomicU64,
@@ -76,7 +80,8 @@ impl Client {
     /// A client whose session listens at the other end of `session`.
     pub fn new(config: &Config, session: UnboundedSender<Input>) -> Self {
         let mut pipeline = Pipeline::new(config.queue, config.database);
-        pipeline.journal = config.has_journal().then(Box::default);
+        pipeline.follows_master = config.follows_master();
+        pipeline.replica_wait = config.replica_wait;
         Self {
             inbox: Mutex::default(),
             pipeline: Mutex::new(pipeline),
@@ -84,6 +89,8 @@ impl Client {
             dialect: config.dialect,
             shapes: ShapeTable::default(),
             faults: Faults::of(config),
+            has_heartbeat: config.timings.heartbeat.is_some(),
+            role_checked_until: AtomicU64::new(0),
             started: Instant::now(),
             pulse: AtomicU64::new(u64::MAX),
             received: AtomicU64::new(0),
@@ -130,6 +137,7 @@ impl Client {
             self.receive();
             pipeline = self.pipeline();
         }
+        self.check_role_if_idle(&mut pipeline, now);
         let mut end = 0;
         let requests = entries.map(|entry| {
             let start = end;
@@ -146,6 +154,7 @@ impl Client {
                 attempts: 0,
                 probe: None,
                 refusal: None,
+                history: None,
             }
         });
         pipeline.submit(requests, &mut rejected);
@@ -173,7 +182,7 @@ impl Client {
     }
 
     /// Settles answered requests, if their connection is still the current one.
-    fn answered(&self, generation: u64, answers: Answers, tape: &mut Tape) -> Answered {
+    fn answered(&self, generation: u64, answers: &mut Answers, tape: &mut Tape) -> Answered {
         let mut pipeline = self.pipeline();
         // Under the pipeline's lock, so that no reply is accepted after its connection was detached.
         self.faults.at("settle");
@@ -221,9 +230,10 @@ impl Client {
                 let first = queue.sent().front();
                 // What is behind a command that blocks may never be answered.
                 let blocked = first.is_some_and(|first| first.flags.has(Flags::BLOCKING));
-                let may_repeat = pipeline.gate != Gate::Open
-                    && pipeline.journal.as_ref().is_some_and(|it| it.is_needed());
-                if !may_repeat && (queue.is_empty() || blocked && queue.waiting().is_empty()) {
+                let is_done = queue.withheld().is_empty()
+                    && queue.waiting().is_empty()
+                    && (first.is_none() || blocked);
+                if is_done && !pipeline.may_replay() {
                     return true;
                 }
             }

@@ -37,12 +37,11 @@ const SETTLING_STEPS: usize = 5_000;
 /// One more and a request is given up because connections are lost over it.
 const MOST_CUTS: u32 = 8;
 /// Contracts: reads, writes that may run twice and that may not, and transactions.
-const CONTRACTS: [u32; 6] = [
+const CONTRACTS: [u32; 5] = [
     Flags::IDEMPOTENT,
     Flags::IDEMPOTENT | Flags::WRITE,
     Flags::WRITE,
     Flags::WRITE | Flags::TRANSACTION,
-    Flags::WRITE | Flags::TRANSACTION | Flags::WAITED,
     Flags::IDEMPOTENT | Flags::TRANSACTION,
 ];
 const SELECT: u32 = Flags::IDEMPOTENT | Flags::SELECT;
@@ -122,11 +121,7 @@ impl<'a> World<'a> {
             let is_select = self.dice.roll(12) == 0;
             let flags =
                 if is_select { SELECT } else { CONTRACTS[self.dice.index(CONTRACTS.len())] };
-            let replies = match flags & (Flags::TRANSACTION | Flags::WAITED) {
-                0 => 1,
-                Flags::TRANSACTION => 3,
-                _ => 3 + Flags::BEHIND_EXEC,
-            };
+            let replies = if flags & Flags::TRANSACTION == 0 { 1 } else { 3 };
             let mut body = vec![b'x'; SIZES[self.dice.index(4)]];
             if is_select {
                 self.database = u32::try_from(self.dice.roll(4)).unwrap();

@@ -264,7 +264,7 @@ impl Greeting {
         greeting.say("client", Step::Connection, |cmd| cmd.arg("ID"));
         greeting.say("info", Step::Server, |cmd| cmd.arg("server"));
         // While a dataset is loading, the server refuses PING, but not ROLE.
-        let history = config.has_journal().then_some(Probe::Info);
+        let history = config.follows_master().then_some(Probe::Info);
         for probe in [Some(Probe::Ping), history, Some(Probe::Role)].into_iter().flatten() {
             greeting.bytes.extend(probe.bytes());
             greeting.steps.push(Step::Probe(probe));

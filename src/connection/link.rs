@@ -22,7 +22,25 @@ struct Outgoing {
     last_moved: AtomicU64,
 }
 
-/// See the module documentation. Both the JavaScript thread and the runtime write to it.
+/// Identifies the server of a connection after that connection is closed.
+#[derive(Debug)]
+pub struct ServerId {
+    node: Address,
+    /// The run id, unless the ACL denies it.
+    process: Option<String>,
+}
+
+impl ServerId {
+    /// False if `link` is known to lead to another server, or to this one after a restart.
+    pub fn serves(&self, link: &Link) -> bool {
+        match (&self.process, link.identity()) {
+            (Some(process), Some(identity)) => *process == identity.server,
+            _ => self.node == link.node,
+        }
+    }
+}
+
+/// One connection. Both the JavaScript thread and the runtime write to it.
 #[derive(Debug)]
 pub struct Link {
     /// Increases with each connection of a client; replies of older connections are ignored.
@@ -98,6 +116,11 @@ impl Link {
         self.identity.get()
     }
 
+    pub fn server_id(&self) -> ServerId {
+        let process = self.identity().map(|identity| identity.server.clone());
+        ServerId { node: self.node.clone(), process }
+    }
+
     /// Notes the round trip time of the first request. More than [`SLOW`] is due to the server.
     pub fn takes(&self, time: Duration) {
         self.round_trip.store(millis(time).min(SLOW), Ordering::Relaxed);
@@ -141,8 +164,8 @@ impl Link {
     }
 
     /// Asks the kernel now and then whether sent bytes are acknowledged. Returns the reason if the
-    /// connection must be given up.
-    pub fn check_delivery(&self, now: u64) -> Option<String> {
+    /// connection must be given up. `after_oldest` returns the bytes sent after the oldest unanswered request.
+    pub fn check_delivery(&self, now: u64, after_oldest: impl FnOnce() -> u64) -> Option<String> {
         let outgoing = &self.outgoing;
         let (written, before) =
             (self.stream.written(), outgoing.acknowledged.load(Ordering::Relaxed));
@@ -156,8 +179,10 @@ impl Link {
         let delivery = self.stream.delivery()?;
         let acknowledged = written.saturating_sub(u64::from(delivery.queued));
         outgoing.acknowledged.store(acknowledged, Ordering::Relaxed);
-        // The first query after received data has nothing to compare with.
-        if acknowledged > before && last_look > self.last_received.load(Ordering::Relaxed) {
+        // An acknowledgement is progress only while the oldest request is still being transmitted, because the kernel
+        // of a hung server also acknowledges new commands. The first query after a reply has nothing to compare with.
+        let is_transmitting_oldest = u64::from(delivery.queued) > after_oldest();
+        if acknowledged > before && is_transmitting_oldest && last_look > self.last_received() {
             outgoing.last_moved.store(now, Ordering::Relaxed);
         }
         (delivery.unanswered >= UNANSWERED).then(|| {

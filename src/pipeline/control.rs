@@ -1,6 +1,6 @@
 //! What the session asks of the pipeline, and what it has it do: hold, test and reject commands, and end.
 
-use super::{Flags, Gate, Outlook, Pipeline, Queue, Request, Retired};
+use super::{FailoverStatus, Flags, Pipeline, Queue, Request, Retired};
 use crate::connection::Link;
 use crate::outbox::failure;
 use crate::resp::Tape;
@@ -34,24 +34,14 @@ pub enum Rest {
 }
 
 impl Pipeline {
-    /// The Sentinels say something new.
-    pub fn set_outlook(&mut self, now: Millis, outlook: Outlook) {
-        self.trim_journal(now);
-        if let Some(journal) = &mut self.journal {
-            journal.outlook = outlook;
-        }
-    }
-
-    /// Keeps the journal within its bounds. It makes room only for writes that would not wait for it.
-    pub(super) fn trim_journal(&mut self, now: Millis) {
-        if let (Some(journal), None) = (&mut self.journal, self.retired) {
-            journal.trim(now, self.gate == Gate::Open);
-        }
-    }
-
-    /// Sends nothing more on this connection, but still accepts replies.
+    /// Sends nothing more on this connection because the application reconnects, but still delivers replies.
     pub fn retire(&mut self) {
-        self.retired = Some(Retired::Unsure);
+        self.retired = Some(Retired::Reconnecting);
+    }
+
+    /// Sends nothing more on this connection because another node replaces it.
+    pub fn retire_replaced(&mut self) {
+        self.retired = Some(Retired::Replaced);
     }
 
     /// The server has confirmed that it has executed none of the unanswered commands.
@@ -103,9 +93,9 @@ impl Pipeline {
         self.watched.is_active()
     }
 
-    /// True during a failover, when acknowledged writes may have to be repeated at another master.
-    pub fn remembers_writes(&self) -> bool {
-        self.journal.as_ref().is_some_and(|it| it.outlook.is_contested || it.is_repeating())
+    /// True during a failover, when writes may have to be sent to another master.
+    pub fn is_failing_over(&self) -> bool {
+        self.failover != FailoverStatus::None
     }
 
     /// When the oldest request in flight was submitted. `None` also for a blocking command.
@@ -148,11 +138,13 @@ impl Pipeline {
     /// Rejects all waiting requests, because no connection can be made. The second code is for those that
     /// were sent on an earlier connection.
     pub fn fail_waiting(&mut self, codes: (u32, u32), message: &str, tape: &mut Tape) {
-        for request in self.queue.take_waiting() {
-            let code = if request.attempts > 0 { codes.1 } else { codes.0 };
+        let withheld = self.queue.remove_withheld(|_| true);
+        for request in withheld.into_iter().chain(self.queue.take_waiting()) {
+            let was_sent = request.attempts > 0 || request.history.is_some();
             if !request.flags.is_settled() {
-                tape.push_failure(request.id, code, message);
+                tape.push_failure(request.id, if was_sent { codes.1 } else { codes.0 }, message);
             }
+            self.counters.again.lost += u64::from(request.flags.has(Flags::REPLAY));
         }
     }
 

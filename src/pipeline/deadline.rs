@@ -31,9 +31,14 @@ impl Pipeline {
             self.deadlines.was_served = !self.deadlines.was_served;
             self.deadlines.turned = now;
         }
-        if now < self.deadlines.next {
-            return;
+        self.reject_unreplicated(now, tape);
+        if now >= self.deadlines.next {
+            self.reject_overdue(now, tape);
         }
+        self.release(now, tape);
+    }
+
+    fn reject_overdue(&mut self, now: u64, tape: &mut Tape) {
         let overdue: Vec<bool> =
             self.queue.iter().map(|request| self.due(request) <= now).collect();
         if overdue.contains(&true) {
@@ -50,7 +55,7 @@ impl Pipeline {
 
     /// When a request has waited long enough, as things stand.
     fn due(&self, request: &Request) -> u64 {
-        if request.flags.has(Flags::ABANDONED | Flags::ACKNOWLEDGED) {
+        if request.flags.has(Flags::ABANDONED) {
             return u64::MAX;
         }
         if request.flags.has(Flags::STRICT | Flags::INTERNAL) {
@@ -77,18 +82,32 @@ impl Pipeline {
 
     /// Rejects the requests that are `overdue`, by their place.
     fn reject(&mut self, overdue: &[bool], now: u64, tape: &mut Tape) {
-        self.counters.expired += overdue.iter().filter(|overdue| **overdue).count() as u64;
-        let (sent, waiting) = overdue.split_at(self.queue.sent().len());
+        for (request, _) in self.queue.iter().zip(overdue).filter(|(_, overdue)| **overdue) {
+            if request.flags.has(Flags::REPLAY) {
+                self.counters.again.lost += 1;
+            } else {
+                self.counters.expired += 1;
+            }
+        }
+        let (withheld, unanswered) = overdue.split_at(self.queue.withheld().len());
+        let mut withheld = withheld.iter();
+        for request in self.queue.remove_withheld(|_| withheld.next() == Some(&true)) {
+            fail_at_deadline(&request, true, now, &self.cause, tape);
+        }
+        let (sent, waiting) = unanswered.split_at(self.queue.sent().len());
         for (request, _) in self.queue.sent_mut().zip(sent).filter(|(_, overdue)| **overdue) {
             // A refusal was for an earlier attempt: this one may have been executed.
             fail_at_deadline(request, true, now, &self.cause, tape);
             request.flags.set(Flags::ABANDONED);
+            request.flags.clear(Flags::REPLAY);
         }
         for (request, _) in
             self.queue.waiting().iter().zip(waiting).filter(|(_, overdue)| **overdue)
         {
             match self.refusal_of(request) {
-                Some(refusal) if request.attempts == 0 => push_refusal(request, refusal, tape),
+                Some(refusal) if request.attempts == 0 && !request.flags.is_settled() => {
+                    push_refusal(request, refusal, tape);
+                }
                 _ => fail_at_deadline(request, request.attempts > 0, now, &self.cause, tape),
             }
         }
@@ -98,6 +117,9 @@ impl Pipeline {
 }
 
 fn fail_at_deadline(request: &Request, sent: bool, now: u64, cause: &str, tape: &mut Tape) {
+    if request.flags.is_settled() {
+        return;
+    }
     let waited = now.saturating_sub(request.submitted);
     let because = if cause.is_empty() { "the server did not answer" } else { cause };
     let (code, what) =

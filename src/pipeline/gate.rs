@@ -1,31 +1,31 @@
-//! What may be sent in which state. The session chooses the row (`Machine::gate_at`).
+//! Which requests may be sent in which state. The session chooses the state (`Machine::gate_at`).
 
-use super::{Flags, Journal, Request};
-
-/// From the widest to the narrowest. Whatever is behind a request that waits, waits too.
+/// Ordered from the least to the most restrictive. A request that is held also holds all later ones.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Gate {
-    /// Everything.
+    /// All requests are sent.
     #[default]
     Open,
-    /// The node may not stay the master: writes only if they could be repeated at another one.
-    Repeatable,
-    /// Writes wait for a moment.
+    /// The Sentinels have not confirmed this master yet. A write is sent only if it could be replayed.
+    Provisional,
+    /// Writes are held for a short time.
     Reads,
     /// Writes wait for the next master, as they would for a connection.
     Replaced,
-    /// Nothing.
+    /// No request is sent.
     Closed,
+    /// Without Sentinels, the node has become a replica. No request is sent and no reply is delivered until the client
+    /// has checked whether the address now leads to another master.
+    CheckingAddress,
 }
 
-impl Gate {
-    /// Whether a request of the application may be sent.
-    pub(super) fn admits(self, request: &Request, journal: Option<&Journal>) -> bool {
-        match self {
-            Self::Open => true,
-            Self::Repeatable => journal.is_none_or(|journal| journal.covers(request)),
-            Self::Reads | Self::Replaced => !request.flags.has(Flags::WRITE),
-            Self::Closed => false,
-        }
-    }
+/// What the Sentinels report about a change of the master.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FailoverStatus {
+    #[default]
+    None,
+    /// Another node than the one in use may be a master already.
+    Promoting,
+    /// The node in use was promoted, but the Sentinels have not confirmed it yet.
+    Provisional,
 }

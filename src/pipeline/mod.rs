@@ -1,37 +1,41 @@
 //! The requests of one client: decides which may be sent, and which are retried after a refusal or a lost
 //! connection.
 //!
-//! This file has a request's way while all is well: submitted, sent, answered. [`resend`] is for those that
-//! were refused or whose connection was lost, and [`control`] for what the session wants.
+//! This file has the normal path of a request: submitted, sent, answered. [`withhold`] delays replies during a failover,
+//! [`resend`] handles refusals and changes of connection, and [`control`] has the orders of the session.
 
 mod control;
 mod deadline;
+mod execution;
 mod gate;
-mod journal;
-mod lineage;
 mod queue;
 mod refusal;
 mod replay;
+mod replica_wait;
 mod request;
 mod resend;
 mod suspects;
 mod watched_keys;
+mod withhold;
 
 pub use control::Rest;
-pub use gate::Gate;
-pub use journal::{Journal, Outlook};
+pub use gate::{FailoverStatus, Gate};
 pub use queue::{Flushed, Queue};
 pub use refusal::{Refusal, is_exec_abort, refusal};
-pub use replay::{EMPTY_DIGEST, digest};
 pub use request::{Answers, Batch, Expected, Flags, Note, Request};
 pub use suspects::ask_reply_limit;
 
-use crate::config::QueueLimits;
-use crate::connection::{Link, Probe};
+use crate::config::{QueueLimits, ReplicaWait};
+use crate::connection::{Link, Role};
 use crate::outbox::{MadeAgain, failure};
+use crate::replication::Tracker;
 use crate::resp::Tape;
+use crate::time::Millis;
 use control::Shortage;
 use deadline::Deadlines;
+use execution::{Execution, History};
+use replay::ReplayLog;
+use replica_wait::GroupCommit;
 use resend::{push_conflict, push_refusal};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -71,13 +75,17 @@ struct Used {
     is_elsewhere: bool,
     /// Its node refuses writes.
     shortage: Option<Shortage>,
+    /// The role that its node has reported last.
+    role: Role,
 }
 
 /// What is known about the commands in flight on a connection that is being replaced.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Retired {
-    /// Nothing yet.
-    Unsure,
+    /// The application has asked for a new connection.
+    Reconnecting,
+    /// Another node replaces it, and nothing is known about them yet.
+    Replaced,
     /// The server has executed none of the unanswered ones, and never will.
     NothingRan,
 }
@@ -96,6 +104,7 @@ pub enum Answered {
 
 /// See the module documentation.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent of each other")]
 pub struct Pipeline {
     queue: Queue,
     used: Option<Used>,
@@ -105,12 +114,21 @@ pub struct Pipeline {
     pub gate: Gate,
     /// The process has stood still, and the session does not know it yet.
     pub stood_still: bool,
+    /// The node has become a replica, and the session does not know it yet.
+    pub was_demoted: bool,
     limits: QueueLimits,
     watched: WatchedKeys,
     /// The server closed a connection, perhaps over one of the commands in flight.
     suspicion: Option<Suspicion>,
-    /// Of a client that follows promotions.
-    pub journal: Option<Box<Journal>>,
+    /// The client writes to a master that Sentinels may replace.
+    pub follows_master: bool,
+    failover: FailoverStatus,
+    pub tracker: Tracker,
+    /// When the previous connection last received data.
+    last_reply: Millis,
+    replay: ReplayLog,
+    pub replica_wait: Option<ReplicaWait>,
+    group_commit: GroupCommit,
     /// The configured database, or the one that the last `SELECT` chose.
     database: u32,
     sequence: u64,
@@ -131,10 +149,17 @@ impl Pipeline {
             retired: None,
             gate: Gate::Open,
             stood_still: false,
+            was_demoted: false,
             limits,
             watched: WatchedKeys::default(),
             suspicion: None,
-            journal: None,
+            follows_master: false,
+            failover: FailoverStatus::None,
+            tracker: Tracker::default(),
+            last_reply: 0,
+            replay: ReplayLog::default(),
+            replica_wait: None,
+            group_commit: GroupCommit::default(),
             database,
             sequence: 0,
             deadlines: Deadlines::default(),
@@ -150,9 +175,7 @@ impl Pipeline {
         for request in batch {
             self.accept(request, tape);
         }
-        if let (Some(journal), Some(used)) = (&mut self.journal, &self.used) {
-            journal.add_probes(&used.link, self.queue.waiting_mut(before));
-        }
+        self.add_probes(before);
     }
 
     fn accept(&mut self, mut request: Request, tape: &mut Tape) {
@@ -176,18 +199,6 @@ impl Pipeline {
         self.deadlines.next = self.deadlines.next.min(request.deadline);
         self.sequence += 1;
         request.sequence = self.sequence;
-        if let Some(journal) = &mut self.journal {
-            journal.scripts.note(&request);
-            // Others write while its `WAIT` blocks, so the probe behind it does not tell where it begins.
-            if Journal::concerns(&request)
-                && !request.is_executed_whole()
-                && let Some(probe) =
-                    self.link().and_then(|link| link.allowed(&[Probe::Role, Probe::Info]))
-            {
-                let before = Request::probe(probe, request.submitted);
-                self.queue.push(Request { sequence: request.sequence, ..before });
-            }
-        }
         self.queue.push(request);
     }
 
@@ -196,7 +207,7 @@ impl Pipeline {
     fn is_stopped(&self, request: &Request) -> bool {
         let Some(used) = &self.used else { return true };
         let refused = used.shortage.is_some() && request.flags.has(Flags::WRITE);
-        let held = self.gate >= Gate::Reads || !self.gate.admits(request, self.journal.as_deref());
+        let held = self.gate >= Gate::Reads || !admits(self.gate, &self.replay, request);
         held || used.is_elsewhere || refused
     }
 
@@ -231,6 +242,14 @@ impl Pipeline {
 
     /// Writes all requests that may be sent, as far as the socket accepts them.
     pub fn flush(&mut self) -> Flushed {
+        let flushed = self.send_waiting();
+        if self.queue_wait() { self.send_waiting() } else { flushed }
+    }
+
+    fn send_waiting(&mut self) -> Flushed {
+        let end_of_group = self.end_of_group();
+        // The replies to further requests would only be withheld, too.
+        let is_withholding = !self.queue.withheld().is_empty() && self.withholds_replies();
         let is_retired = self.retired.is_some();
         // What is not written to a connection that has ended can be sent on the next one.
         let is_open = |used: &&mut Used| !is_retired && used.link.why_ended().is_none();
@@ -247,8 +266,9 @@ impl Pipeline {
         let flushed = self.queue.send(used.link.stream(), most, |request| {
             let flags = request.flags;
             let is_refused = is_short && flags.has(Flags::WRITE) && !flags.has(Flags::TRIAL);
-            let waits = used.is_elsewhere || is_refused || request.sequence > last;
-            flags.has(Flags::INTERNAL) || !waits && gate.admits(request, self.journal.as_deref())
+            let is_later = request.sequence > last.min(end_of_group);
+            let is_held = used.is_elsewhere || is_refused || is_later || is_withholding;
+            flags.has(Flags::INTERNAL) || (!is_held && admits(gate, &self.replay, request))
         });
         used.is_full = flushed != Flushed::Everything;
         flushed
@@ -270,29 +290,41 @@ impl Pipeline {
             id: request.id,
             flags: request.flags,
             replies: request.replies,
-            is_kept: self.journal.is_some() && Journal::concerns(request),
             is_probed: request.probe.is_some(),
         }));
     }
 
     /// Removes answered requests; refused ones wait again, in their order. `tape` has the replies, and is
     /// emptied if the connection is no longer the current one.
-    pub fn answered(&mut self, generation: u64, answers: Answers, tape: &mut Tape) -> Answered {
-        let Some(used) = self.used.as_mut().filter(|used| used.link.generation == generation)
-        else {
+    pub fn answered(
+        &mut self,
+        generation: u64,
+        answers: &mut Answers,
+        tape: &mut Tape,
+    ) -> Answered {
+        let Some(link) = self.link().filter(|link| link.generation == generation) else {
             tape.clear(0);
             return Answered::InStep;
         };
-        let Answers { count, notes, probes } = answers;
-        let now = used.link.last_received();
-        let mut released = self.suspicion.is_some();
+        let now = link.last_received();
+        self.detect_demotion(answers);
+        let is_direct = self.delivers_directly(answers.count);
+        let mut replies =
+            if is_direct { Vec::new() } else { tape.split_at(&answers.starts) }.into_iter();
+        let mut released = self.suspicion.is_some() || !is_direct;
         let (mut refused, mut last_select) = (Vec::new(), 0);
-        let (mut notes, mut probes) = (notes.into_iter().peekable(), probes.into_iter().peekable());
-        for (index, mut request) in self.queue.take_answered(count).enumerate() {
+        let mut notes = answers.notes.drain(..).peekable();
+        let mut probes = answers.probes.drain(..).peekable();
+        for index in 0..answers.count {
+            let (Some(mut request), Some(used)) = (self.queue.pop_answered(), &mut self.used)
+            else {
+                break;
+            };
+            let reply = replies.next();
             let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
-            let said = probes.next_if(|(noted, ..)| *noted == index);
+            let probe_reply = probes.next_if(|(noted, ..)| *noted == index);
             if let Some(probe) = request.probe
-                && said.as_ref().is_some_and(|(_, said, _)| said.is_denied)
+                && probe_reply.as_ref().is_some_and(|(_, replication, _)| replication.is_denied)
             {
                 used.link.deny(probe);
             }
@@ -300,42 +332,71 @@ impl Pipeline {
             if request.flags.has(Flags::SELECT) {
                 last_select = request.sequence;
             }
-            let (sequence, is_trial) = (request.sequence, request.flags.has(Flags::TRIAL));
-            request.flags.clear(Flags::TRIAL);
+            let sequence = request.sequence;
             if let Some(Note::Refused(kind, text)) = note {
                 if matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly) {
                     used.shortage.get_or_insert_with(|| Shortage::new(&text));
                 }
+                request.flags.clear(Flags::TRIAL);
                 request.refusal = Some(text);
                 refused.push(request);
                 continue;
             }
-            if is_trial {
-                used.shortage = None;
-                released = true;
-            }
-            match (note, &mut self.journal) {
-                (Some(Note::Selected), _) => {
-                    if !request.flags.has(Flags::ACKNOWLEDGED) {
-                        self.database = request.database().unwrap_or(self.database);
-                    }
-                    released |= std::mem::take(&mut used.is_elsewhere);
+            released |= self.apply_to_connection(&mut request, note.as_ref(), tape);
+            if !request.flags.has(Flags::ABANDONED | Flags::INTERNAL) {
+                if let Some(reply) = reply {
+                    self.withhold(request, reply, matches!(note, Some(Note::Failed)));
+                } else if self.follows_master && request.changes_data() {
+                    self.tracker.acknowledge(self.tracker.position(), now);
                 }
-                (Some(Note::Executed(digest)), Some(journal)) => {
-                    let again = &mut self.counters.again;
-                    journal.answered(request, self.database, digest, now, again);
-                }
-                _ => {}
             }
-            if let (Some((_, said, is_apart)), Some(journal)) = (said, &mut self.journal) {
-                journal.hear(sequence, &said, is_apart);
+            if let Some((_, replication, is_apart)) = probe_reply {
+                self.on_probe(sequence, &replication, is_apart);
             }
         }
         if !refused.is_empty() {
             self.resend_refused(refused, last_select, tape);
         }
-        self.trim_journal(now);
+        if !is_direct {
+            self.release(now, tape);
+        }
         self.after_answers(released)
+    }
+
+    /// Applies what an executed request means for the connection. Returns true if held requests may now be sent.
+    fn apply_to_connection(
+        &mut self,
+        request: &mut Request,
+        note: Option<&Note>,
+        tape: &mut Tape,
+    ) -> bool {
+        let Some(used) = &mut self.used else { return false };
+        let is_trial = request.flags.has(Flags::TRIAL);
+        if is_trial {
+            request.flags.clear(Flags::TRIAL);
+            used.shortage = None;
+        }
+        match note {
+            Some(Note::Selected) => {
+                self.database = request.database().unwrap_or(self.database);
+                std::mem::take(&mut used.is_elsewhere)
+            }
+            Some(Note::Wait(reply)) => {
+                self.on_wait_reply(reply, tape);
+                true
+            }
+            _ => is_trial,
+        }
+    }
+
+    /// True in normal operation, when the next `count` replies go to JavaScript as they are.
+    fn delivers_directly(&self, count: usize) -> bool {
+        let is_replay = |request: &Request| request.flags.has(Flags::REPLAY);
+        !self.withholds_replies()
+            && self.queue.withheld().is_empty()
+            && self.failover != FailoverStatus::Provisional
+            && self.replica_wait.is_none()
+            && !self.queue.sent().iter().take(count).any(is_replay)
     }
 
     fn after_answers(&mut self, released: bool) -> Answered {
@@ -347,5 +408,15 @@ impl Pipeline {
         } else {
             Answered::InStep
         }
+    }
+}
+
+/// Whether `gate` lets a request of the application be sent.
+fn admits(gate: Gate, replay: &ReplayLog, request: &Request) -> bool {
+    match gate {
+        Gate::Open => true,
+        Gate::Provisional => replay.admits(request),
+        Gate::Reads | Gate::Replaced => !request.flags.has(Flags::WRITE),
+        Gate::Closed | Gate::CheckingAddress => false,
     }
 }

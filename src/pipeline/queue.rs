@@ -1,10 +1,10 @@
-//! The requests of a client in the order of submission: first those that the connection in use was given,
-//! then those that wait.
+//! The requests of a client in the order of submission: first those whose reply is withheld, then those in
+//! flight, then those that wait to be sent.
 
 use super::{Batch, Flags, Request};
 use crate::connection::Stream;
 use std::collections::VecDeque;
-use std::collections::vec_deque::Drain;
+use std::collections::vec_deque::IterMut;
 use std::io::{ErrorKind, IoSlice};
 use std::sync::Arc;
 
@@ -24,9 +24,9 @@ pub enum Flushed {
     Broken,
 }
 
-/// See the module documentation.
 #[derive(Debug, Default)]
 pub struct Queue {
+    withheld: VecDeque<Request>,
     sent: VecDeque<Request>,
     /// Bytes of the last one sent and of its probe that the socket has not taken yet.
     unsent_tail: usize,
@@ -155,9 +155,49 @@ impl Queue {
         }
     }
 
-    /// Takes off so many requests, which are answered.
-    pub fn take_answered(&mut self, count: usize) -> Drain<'_, Request> {
-        self.sent.drain(..count)
+    /// Removes the oldest request in flight, which is answered.
+    pub fn pop_answered(&mut self) -> Option<Request> {
+        self.sent.pop_front()
+    }
+
+    pub fn push_withheld(&mut self, request: Request) {
+        self.withheld.push_back(request);
+    }
+
+    /// Removes the oldest request whose reply is withheld, unless it `must_wait`.
+    pub fn pop_withheld_unless(&mut self, must_wait: impl Fn(&Request) -> bool) -> Option<Request> {
+        if must_wait(self.withheld.front()?) { None } else { self.withheld.pop_front() }
+    }
+
+    /// Removes and returns the matching requests whose reply is withheld.
+    pub fn remove_withheld(&mut self, matches: impl FnMut(&Request) -> bool) -> VecDeque<Request> {
+        let removed;
+        (removed, self.withheld) =
+            std::mem::take(&mut self.withheld).into_iter().partition(matches);
+        removed
+    }
+
+    /// Removes and returns, in the order of submission, all requests that a node has executed or may have. None may be
+    /// in flight.
+    pub fn take_executed(&mut self) -> Vec<Request> {
+        let mut executed = Vec::from(std::mem::take(&mut self.withheld));
+        for request in self.take_waiting() {
+            if request.history.is_some() {
+                executed.push(request);
+            } else {
+                self.push(request);
+            }
+        }
+        executed.sort_by_key(|request| request.sequence);
+        executed
+    }
+
+    pub fn withheld(&self) -> &VecDeque<Request> {
+        &self.withheld
+    }
+
+    pub fn withheld_mut(&mut self) -> IterMut<'_, Request> {
+        self.withheld.iter_mut()
     }
 
     /// True if the server has answered a request that was only sent in part.
@@ -210,6 +250,12 @@ impl Queue {
         self.waiting.range_mut(from..)
     }
 
+    /// The bytes that the socket has taken after the oldest request in flight.
+    pub fn bytes_after_oldest(&self) -> u64 {
+        let later = self.sent.iter().skip(1).map(|it| it.len() + it.probe_bytes().len());
+        later.sum::<usize>().saturating_sub(self.unsent_tail) as u64
+    }
+
     /// Bytes of those that wait.
     pub fn waiting_bytes(&self) -> usize {
         self.waiting_bytes
@@ -217,12 +263,12 @@ impl Queue {
 
     /// All of them.
     pub fn iter(&self) -> impl Iterator<Item = &Request> {
-        self.sent.iter().chain(&self.waiting)
+        self.withheld.iter().chain(&self.sent).chain(&self.waiting)
     }
 
     /// How many there are.
     pub fn len(&self) -> usize {
-        self.sent.len() + self.waiting.len()
+        self.withheld.len() + self.sent.len() + self.waiting.len()
     }
 
     /// True if there are none.

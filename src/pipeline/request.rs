@@ -1,7 +1,8 @@
 //! A command, or a transaction, on its way to the server.
 
-use super::Refusal;
+use super::{History, Refusal};
 use crate::connection::{Probe, Replication};
+use crate::resp::{Mark, Reply};
 use std::sync::Arc;
 
 /// Several requests in RESP. In a vector, so that a large one need not be copied.
@@ -32,10 +33,8 @@ impl Flags {
     pub const SELECT: u32 = 512;
     /// The fields and values of a hash are wanted as an object. Of requests with several replies: of each.
     pub const OBJECT: u32 = 1024;
-    /// `WAIT` follows the `EXEC` of a transaction: the last replies say nothing of the execution.
-    pub const WAITED: u32 = 2048;
-    /// How many they are: `WAIT` needs another command in front (`lib/client/wait.js`).
-    pub const BEHIND_EXEC: u32 = 2;
+    /// A write under `waitReplicas`, or the core's own `WAIT`.
+    pub const DURABLE: u32 = 2048;
     /// The application has set this deadline, so it also limits the wait for a connected server.
     pub const STRICT: u32 = 4096;
     /// It runs a script, which may return any error: only the server's own texts mean that nothing was
@@ -48,10 +47,16 @@ impl Flags {
     pub const LOCAL: u32 = 1 << 15;
     /// `SUBSCRIBE` and the like: the server confirms each channel, and the last confirmation is the reply.
     pub const SUBSCRIPTION: u32 = 1 << 16;
+    /// A write that may be replayed if the promotion of its master is abandoned (`replay.rs`).
+    pub const REPLAYABLE: u32 = 1 << 17;
+    /// A helper function sends it. It is retried if the server has changed, and its scripts may be replayed.
+    pub const HELPER: u32 = 1 << 18;
+    /// It is held like a write, but changes no data: `PUBLISH` and `WAIT`.
+    pub const NO_DATA: u32 = 1 << 19;
     /// Sent to see whether the master takes writes again.
     pub const TRIAL: u32 = 1 << 26;
-    /// Another node acknowledged it; this one is to execute it all the same.
-    pub const ACKNOWLEDGED: u32 = 1 << 28;
+    /// An abandoned master has acknowledged it, so no caller waits for this reply.
+    pub const REPLAY: u32 = 1 << 28;
     /// A transaction under a `WATCH`; set by the pipeline.
     pub const GUARDED: u32 = 1 << 29;
     /// Sent by the core itself: the reply goes to the session.
@@ -89,12 +94,12 @@ impl Flags {
 
     /// True when nobody waits for its reply (any more).
     pub fn is_settled(self) -> bool {
-        self.has(Self::ABANDONED | Self::INTERNAL | Self::ACKNOWLEDGED)
+        self.has(Self::ABANDONED | Self::INTERNAL | Self::REPLAY)
     }
 }
 
 /// Sent as a whole on one connection; gets `replies` replies.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub struct Request {
     /// The id of its promise in JavaScript.
     pub id: u32,
@@ -114,10 +119,12 @@ pub struct Request {
     pub submitted: u64,
     /// How often it was handed to a connection that was lost.
     pub attempts: u32,
-    /// Sent right behind it (`journal.rs`). The request is answered when this is.
+    /// Sent right behind it (`withhold.rs`). The request is answered when this is.
     pub probe: Option<Probe>,
     /// The last error reply that said it was not executed.
     pub refusal: Option<Box<str>>,
+    /// Where it was executed, if its reply was withheld or lost.
+    pub history: Option<Box<History>>,
 }
 
 impl Request {
@@ -136,6 +143,7 @@ impl Request {
             attempts: 0,
             probe: None,
             refusal: None,
+            history: None,
         }
     }
 
@@ -176,7 +184,19 @@ impl Request {
 
     /// True if the server executes all of it or nothing, so not a part of it.
     pub fn is_executed_whole(&self) -> bool {
-        self.replies == 1 || self.flags.has(Flags::TRANSACTION) && !self.flags.has(Flags::WAITED)
+        self.replies == 1 || self.flags.has(Flags::TRANSACTION)
+    }
+
+    /// True for a write that a failover could lose.
+    pub fn changes_data(&self) -> bool {
+        self.flags.has(Flags::WRITE) && !self.flags.has(Flags::LOCAL | Flags::NO_DATA)
+    }
+
+    /// True if a replay at another master has the effect that the caller was told of.
+    pub fn is_replayable(&self) -> bool {
+        let is_helper_script = self.flags.has(Flags::HELPER) && self.flags.has(Flags::CODE);
+        (self.flags.has(Flags::REPLAYABLE) || is_helper_script)
+            && !self.flags.has(Flags::GUARDED | Flags::DURABLE | Flags::NO_RETRY)
     }
 
     /// The database of a `SELECT`.
@@ -195,10 +215,24 @@ impl Request {
 pub struct Answers {
     /// Completely answered requests, in the order of submission.
     pub count: usize,
+    /// Where the reply to each of them begins on the tape.
+    pub starts: Vec<Mark>,
     /// What is special about some of them, by their index among these.
     pub notes: Vec<(usize, Note)>,
     /// Answers to probes, by the same index, and whether each came apart from the reply before it.
     pub probes: Vec<(usize, Replication, bool)>,
+}
+
+impl Answers {
+    /// Empties it, and keeps memory for an ordinary batch of replies.
+    pub fn clear(&mut self) {
+        const KEPT_REPLIES: usize = 128;
+        self.count = 0;
+        self.starts.clear();
+        self.starts.shrink_to(KEPT_REPLIES);
+        self.notes = Vec::new();
+        self.probes = Vec::new();
+    }
 }
 
 /// What the pipeline must know about the reply to a request.
@@ -208,8 +242,10 @@ pub enum Note {
     Refused(Refusal, Box<str>),
     /// It is a `SELECT` that succeeded.
     Selected,
-    /// The digest of its replies, for which [`Expected::is_kept`] asks; none if nothing was executed.
-    Executed(Option<u64>),
+    /// The reply is an error, or a transaction was not executed because of a `WATCH`.
+    Failed,
+    /// The reply to the core's own `WAIT`.
+    Wait(Reply),
 }
 
 /// What the reader of a connection must know about the next replies.
@@ -221,8 +257,6 @@ pub struct Expected {
     pub flags: Flags,
     /// See [`Request::replies`].
     pub replies: u32,
-    /// A digest of the reply is wanted.
-    pub is_kept: bool,
     /// The answer to a probe follows the replies.
     pub is_probed: bool,
 }

@@ -41,7 +41,7 @@ impl Suspicion {
 
     /// How many requests may be in flight at once, and the last one that may.
     pub fn window(&self, queue: &Queue) -> (usize, u64) {
-        match queue.iter().next() {
+        match queue.sent().front().or_else(|| queue.waiting().front()) {
             Some(first) if first.sequence <= self.last_alone => (1, self.last),
             _ => (self.group, self.last),
         }
@@ -49,7 +49,8 @@ impl Suspicion {
 
     /// True once all of them are answered.
     pub fn is_over(&self, queue: &Queue) -> bool {
-        queue.iter().next().is_none_or(|first| first.sequence > self.last)
+        let first = queue.sent().front().or_else(|| queue.waiting().front());
+        first.is_none_or(|first| first.sequence > self.last)
     }
 
     /// True if the reply of this request may be why the server has closed the connection.

@@ -6,7 +6,6 @@ use super::metered::Allowance;
 use crate::address::Address;
 use crate::config::{SentinelGroup, WantedRole};
 use crate::error::Error;
-use crate::time::FAILOVER_TIMEOUT;
 use futures_util::future::join_all;
 use redis::aio::MultiplexedConnection;
 use redis::{Cmd, RedisError, Value};
@@ -33,8 +32,6 @@ pub struct Answer {
     pub others: Vec<String>,
     /// The master and the replicas that it can reach.
     pub nodes: Vec<Address>,
-    /// How many of them it could promote; any number if it does not tell.
-    pub replicas: usize,
 }
 
 /// The failover that a Sentinel carries out.
@@ -135,7 +132,6 @@ impl Questions {
             step: is_choosing(&details).then_some(step),
             others: Vec::new(),
             nodes: [master].into_iter().chain(reached()).collect(),
-            replicas: self.replicas.as_deref().map(candidates).or(count).unwrap_or(usize::MAX),
         };
         let directory =
             |value| PeerReport::Directory(list(value).iter().filter_map(listed).collect());
@@ -204,12 +200,6 @@ fn is_choosing(master: &HashMap<String, String>) -> bool {
     let others = ["none", "wait_start", "reconf_slaves", "update_config"];
     has_flag(master, "failover_in_progress")
         && master.get("failover-state").is_some_and(|state| !others.contains(&state.as_str()))
-}
-
-/// How many could be promoted. One that is restarted may be, before it has caught up; Sentinels forget none.
-fn candidates(replicas: &[HashMap<String, String>]) -> usize {
-    let down_for = replicas.iter().map(|it| it.get("s-down-time")?.parse().ok());
-    down_for.filter(|time| *time < Some(FAILOVER_TIMEOUT)).count()
 }
 
 fn has_flag(instance: &HashMap<String, String>, flag: &str) -> bool {

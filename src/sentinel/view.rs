@@ -10,7 +10,7 @@ use super::{Answer, Leading, Listed, SentinelEvent, SentinelId};
 use crate::address::Address;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::time::{Millis, OUTAGE, PERIOD, SENTINEL_ANSWER, SLOW, patience};
+use crate::time::{Millis, OUTAGE, SENTINEL_ANSWER, SLOW, patience};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// With this many, discovered Sentinels would only add connections. Configured ones are always asked.
@@ -28,8 +28,6 @@ pub struct View {
     is_used: bool,
     /// Since when the choice of it waits for more answers.
     first_answer: Option<Millis>,
-    /// How many nodes they could promote, as they have said last.
-    pub replicas: usize,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -141,7 +139,6 @@ impl View {
     pub fn hear(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
         let is_news = self.take_in(now, id, report);
         let has_changed = self.choose(now);
-        self.replicas = self.answers().map(|answer| answer.replicas).max().unwrap_or(self.replicas);
         is_news || has_changed
     }
 
@@ -359,13 +356,6 @@ impl View {
     /// The longest round trip to one that answers.
     pub fn round_trip(&self) -> Millis {
         self.present().map(|sentinel| sentinel.round_trip).max().unwrap_or(0)
-    }
-
-    /// How late a failover would be heard of. Without events, that is when its leader has seen the promotion.
-    pub fn delay(&self) -> Millis {
-        let unheard = |access: &Access| if access.subscribed { 0 } else { PERIOD + access.poll() };
-        let delay = |it: &Sentinel| it.round_trip + it.access.as_ref().map_or(0, unheard);
-        self.present().map(delay).max().unwrap_or(Millis::MAX)
     }
 
     /// A node that one of them names.

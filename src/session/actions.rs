@@ -3,7 +3,7 @@
 use crate::address::Address;
 use crate::client::Generation;
 use crate::outbox::Notice;
-use crate::pipeline::{Gate, Outlook};
+use crate::pipeline::{FailoverStatus, Gate};
 use crate::time::Millis;
 
 /// Purpose of a new connection.
@@ -37,8 +37,8 @@ pub enum Action {
     Attach(Generation, String, Millis),
     /// This node was not confirmed as master, but has acknowledged writes. Another connection follows.
     Abandon(Address),
-    /// Tell the journal what to expect.
-    Outlook(Outlook),
+    /// Pass a new failover status to the pipeline.
+    FailoverStatus(FailoverStatus),
     /// Count for a report from now on.
     BeginReport,
     /// Give up the connection.

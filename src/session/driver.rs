@@ -122,11 +122,7 @@ impl Driver {
                 }
                 () = self.client.rest_ended(), if rest != Rest::None => {
                     last = Instant::now();
-                    // The first command after a long rest has the role asked for.
-                    if self.member.is_some() || self.machine.next_tick(self.client.now()) > 0 {
-                        continue;
-                    }
-                    self.tick()
+                    continue;
                 }
                 Some(input) = inputs.recv() => input,
             };
@@ -169,7 +165,9 @@ impl Driver {
         };
         if at_rest {
             let Some(member) = &mut self.member else { return (overdue, false) };
-            if member.may_sleep(rest == Rest::Full) {
+            // The next heartbeat reports the offset of the last writes.
+            let awaits_offset = self.client.pipeline().tracker.awaits_offset();
+            if member.may_sleep(rest == Rest::Full) && !awaits_offset {
                 // Proxies close idle connections, and one address may lead to different servers.
                 return (overdue.min(last + duration(OUTAGE / 3)), true);
             }
@@ -184,6 +182,7 @@ impl Driver {
     fn take(&mut self, input: Input) {
         self.client.notice_standstill(self.client.now());
         let is_awake = matches!(input, Input::Awake);
+        let is_role = matches!(input, Input::LinkRole(..));
         match &input {
             Input::Connect if self.sentinels.is_none() => self.listen(),
             Input::Parted => self.attach_parted(),
@@ -201,6 +200,9 @@ impl Driver {
         if is_awake {
             self.client.regulate(|pipeline| pipeline.stood_still = false);
         }
+        if is_role {
+            self.client.regulate(|pipeline| pipeline.was_demoted = false);
+        }
     }
 
     fn carry_out(&mut self, action: Action) {
@@ -211,8 +213,13 @@ impl Driver {
             Action::Attach(generation, reason, busy) => {
                 self.part_and_attach(generation, reason, busy);
             }
-            Action::Abandon(node) => self.reports.abandon(node, &self.client),
-            Action::Outlook(next) => self.client.pipeline().set_outlook(self.client.now(), next),
+            Action::Abandon(node) => {
+                self.client.pipeline().abandon_promotion();
+                self.reports.abandon(node, &self.client);
+            }
+            Action::FailoverStatus(status) => {
+                self.client.pipeline().set_failover_status(status, self.client.now());
+            }
             Action::BeginReport => self.reports.begin(&self.client),
             Action::Detach(generation, reason) => self.detach(generation, &reason),
             Action::Gate(gate) => {
@@ -309,7 +316,7 @@ impl Driver {
         if self.client.unsettled_link().is_none_or(|old| has_asked(&old)) {
             return self.attach(next, &reason);
         }
-        self.client.regulate(Pipeline::retire);
+        self.client.regulate(Pipeline::retire_replaced);
         self.prepare_parting();
         let (client, parting) = (Arc::clone(&self.client), self.parting.take());
         let task = tokio::spawn(async move {
@@ -362,6 +369,7 @@ impl Driver {
         self.alarm_others();
         self.member = self.config.timings.heartbeat.map(|_| Member::new(&link, self.kind()));
         self.client.attach(&link, &said, reason);
+        self.reports.attached(&link.node, &self.client);
         for warning in link.take_warnings() {
             self.client.outbox.notify(warning);
         }

@@ -36,8 +36,8 @@ pub(super) async fn reach(
             dialled => break dialled?,
         }
     };
-    if let (Some(journal), Some(history)) = (&mut client.pipeline().journal, &said.history) {
-        journal.learn(history);
+    if let Some(history) = &said.history {
+        client.pipeline().tracker.learn(history);
     }
     let since = Instant::now();
     while purpose == Purpose::Promote && said.role != Role::Master {

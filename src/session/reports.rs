@@ -19,6 +19,10 @@ pub struct Reports {
     pub failover: Option<Box<FailoverReport>>,
     /// The node whose promotion was abandoned, and the totals then.
     abandoned: Option<(Address, MadeAgain)>,
+    /// The node of the latest connection.
+    node: Option<Address>,
+    /// The total of possibly lost writes before that connection was attached.
+    lost_before: u64,
 }
 
 impl Reports {
@@ -32,9 +36,21 @@ impl Reports {
     /// A connection is about to take what waits.
     pub fn resume(&mut self, client: &Client) {
         let load = client.load();
+        self.lost_before = load.counters.again.lost;
         self.held = self.held.max(load.waiting);
         if load.waiting > 0 {
             self.longest_wait = self.longest_wait.max(load.oldest_ms);
+        }
+    }
+
+    /// Warns of writes that a master has lost in a restart, for which there is no failover report.
+    pub fn attached(&mut self, node: &Address, client: &Client) {
+        let lost = client.load().counters.again.lost - self.lost_before;
+        let is_same_node = self.node.replace(node.clone()).as_ref() == Some(node);
+        if is_same_node && lost > 0 {
+            let message =
+                format!("{node} has restarted: {lost} acknowledged writes are possibly lost");
+            client.outbox.notify(Notice::Warning("REDIS_WRITES_POSSIBLY_LOST", message));
         }
     }
 
@@ -51,8 +67,7 @@ impl Reports {
 
     /// Tells the application, unless writes are still being repeated.
     pub fn tell(&mut self, client: &Client) {
-        if self.are_told() || client.pipeline().journal.as_ref().is_some_and(|it| it.is_repeating())
-        {
+        if self.are_told() || client.pipeline().is_replaying() {
             return;
         }
         let (now, before) = (client.load().counters, self.before);

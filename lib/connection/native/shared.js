@@ -13,12 +13,15 @@ exports.FLAGS = {
   BLOCKING: 256,
   SELECT: 512,
   OBJECT: 1024,
-  WAITED: 2048,
+  DURABLE: 2048,
   STRICT: 4096,
   CODE: 8192,
   TAKING: 16384,
   LOCAL: 32768,
-  SUBSCRIPTION: 65536
+  SUBSCRIPTION: 65536,
+  REPLAYABLE: 131072,
+  HELPER: 262144,
+  NO_DATA: 524288
 };
 
 /** Kinds of tokens: `src/resp/tape/token.rs`. */
@@ -56,5 +59,6 @@ exports.FAILURES = {
   AUTH: 7,
   RETRIES: 8,
   RETRIES_SENT: 9,
-  NO_REPLY: 10
+  NO_REPLY: 10,
+  NOT_REPLICATED: 11
 };

@@ -9,7 +9,7 @@ const TOO_LARGE = ', repeatedly. The reply probably exceeds its client-output-bu
 /**
  * For each failure of the native half: its code, whether the command was executed, and what the message says
  * before and after the cause.
- * @type {Record<keyof typeof FAILURES, [code: string, executed: 'no' | 'maybe', before?: string, after?: string]>}
+ * @type {Record<keyof typeof FAILURES, [code: string, executed: 'no' | 'maybe' | 'yes', before?: string, after?: string]>}
  */
 const ERRORS = {
   CLOSED: ['ERR_REDIS_CLOSED', 'no'],
@@ -22,6 +22,7 @@ const ERRORS = {
   AUTH: ['ERR_REDIS_AUTH', 'no', 'was not sent'],
   RETRIES: ['ERR_REDIS_MAX_RETRIES', 'no', 'was not sent', ' (maxRetriesPerRequest)'],
   RETRIES_SENT: ['ERR_REDIS_MAX_RETRIES', 'maybe', 'may have been executed', ' since (maxRetriesPerRequest)'],
+  NOT_REPLICATED: ['ERR_REDIS_NOT_REPLICATED', 'yes', 'was executed, but is not replicated'],
   NO_REPLY: ['ERR_REDIS_NO_REPLY', 'maybe', 'got no reply', TOO_LARGE]
 };
 

@@ -156,12 +156,8 @@ impl Server {
     }
 }
 
-/// Of a transaction, each command is refused, `EXEC` says so, and `WAIT` goes by what there was before.
+/// Of a transaction, each command is refused and `EXEC` says so.
 fn refusal_of(promise: &Promise, text: &str) -> String {
-    let (commands, end) = match promise.replies {
-        1 => (1, ""),
-        3 => (2, "-EXECABORT\r\n"),
-        _ => (2, "-EXECABORT\r\n:0\r\n:1\r\n"),
-    };
+    let (commands, end) = if promise.replies == 1 { (1, "") } else { (2, "-EXECABORT\r\n") };
     text.repeat(commands) + end
 }

@@ -4,6 +4,7 @@ mod hash;
 pub mod token;
 
 use std::borrow::Cow;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use token::KIND_BITS;
 
 pub use hash::{PlainHash, Shape};
@@ -175,6 +176,23 @@ impl Tape {
         self.wide.split_off(mark.wide, &mut into.wide);
         self.bytes.split_off(mark.bytes, &mut into.bytes);
         into.large.extend(self.large.drain(mark.large..));
+    }
+
+    /// Moves the replies that begin at `starts` to tapes of their own, in the same order.
+    pub fn split_at(&mut self, starts: &[Mark]) -> Vec<Tape> {
+        let mut replies: Vec<Tape> = starts.iter().map(|_| Tape::default()).collect();
+        for (start, reply) in starts.iter().zip(&mut replies).rev() {
+            self.split_off(*start, reply);
+        }
+        replies
+    }
+
+    /// A hash of the tape, to compare two replies without keeping the first.
+    pub fn digest(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        (&self.words, &self.narrow.data, &self.wide.data, &self.bytes.data).hash(&mut hasher);
+        self.large.iter().for_each(|large| large.data.hash(&mut hasher));
+        hasher.finish()
     }
 
     /// Moves everything from `other` to the end of this tape.

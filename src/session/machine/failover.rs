@@ -32,6 +32,10 @@ impl Machine {
     /// A failover has made progress.
     pub(super) fn step(&mut self, now: Millis, leader: SentinelId) -> &mut Failover {
         self.actions.push(Action::Cause("a failover is under way".into()));
+        if self.failover.is_none() && self.link.is_some() {
+            // The reply has the replication offset of all writes so far, which the next master is compared with.
+            self.actions.push(Action::Heartbeat);
+        }
         let failover = self.failover.get_or_insert_default();
         (failover.leader, failover.step_at) = (leader, now);
         failover

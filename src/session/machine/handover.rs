@@ -8,8 +8,10 @@
 //! middle: in a process of their own, or beside others that have heard every event. Lines are up to 300 ms
 //! long, and some schedules have a [`Hardship`].
 //!
-//! In the end, the master must have each acknowledged write once, and no other write twice. Writes whose
-//! connection was lost before the reply are counted. Run one seed alone with `SEED=n cargo test
+//! Whenever a write is acknowledged, a second application overwrites the same key on the master that the Sentinels
+//! report. In the end no write may have run twice or after the write that overwrote it, except for the replay of an
+//! abandoned promotion. The client must have counted every lost write, and a single confirmed failover must lose
+//! nothing that was executed after it began. Run one seed alone with `SEED=n cargo test
 //! --no-default-features handover`, or many with `SEED=1000..2000`. With `TRACE=1` and `-- --nocapture`, it prints
 //! what the state machine is told and does.
 
@@ -25,7 +27,7 @@ use crate::resp::{Reply, Tape, token};
 use crate::sentinel::{Answer, Leading, PeerReport, SentinelEvent, View};
 use crate::session::actions::{Action, Purpose};
 use crate::time::Millis;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
@@ -52,6 +54,11 @@ const LEADER: usize = 0;
 const SECOND: usize = 1;
 /// Bytes of a write: its number, and the end of the line.
 const WRITE: usize = 8;
+
+/// Added to the number of a write, this is the number of the second application's write to the same key.
+const OVERWRITE: u32 = 1_000_000;
+/// The selection of a replica has reached a client by then, apart from the network delay.
+const SELECTION_KNOWN: Millis = START + 100 + 150;
 
 /// What becomes of the promotion.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -139,7 +146,7 @@ struct World<'a> {
     /// When the last answer of each of them arrives.
     answered: [Millis; 3],
     silenced: bool,
-    /// Nobody can know what the master has: a connection was closed during a failover, or a master was missed.
+    /// A loss is allowed: a connection was closed during a failover, a master was missed, or `holdLimit` has passed.
     is_excused: bool,
     dials: BTreeMap<Generation, (usize, Purpose, Millis)>,
     connection: Option<Connection>,
@@ -147,6 +154,8 @@ struct World<'a> {
     coming: Vec<(Millis, Input)>,
     /// Of each write, whether its promise is settled, and well.
     promises: Vec<Option<bool>>,
+    /// Writes that were acknowledged while the Sentinels did not report the node in use as the master.
+    provisional: BTreeSet<u32>,
 }
 
 /// Of the first promotion, and of a second one.
@@ -218,8 +227,9 @@ impl<'a> World<'a> {
             next: None,
             coming: Vec::new(),
             promises: Vec::new(),
+            provisional: BTreeSet::new(),
         };
-        world.client.pipeline().journal = Some(Box::default());
+        world.client.pipeline().follows_master = true;
         for id in 0..3 {
             world.view.hear(0, id, &PeerReport::RoundTrip(2 * world.line));
         }
@@ -357,7 +367,8 @@ impl<'a> World<'a> {
                 self.connection = None;
                 self.client.detach(used.filter(|_| replaced).unwrap_or(generation), &reason);
             }
-            Action::Outlook(outlook) => self.client.pipeline().set_outlook(0, outlook),
+            Action::FailoverStatus(status) => self.client.pipeline().set_failover_status(status, 0),
+            Action::Abandon(_) => self.client.pipeline().abandon_promotion(),
             Action::Gate(gate) => self.client.regulate(|pipeline| pipeline.gate = gate),
             Action::Heartbeat => self.client.beat(),
             _ => {}
@@ -371,7 +382,7 @@ impl<'a> World<'a> {
         let said = Replication::parse(&Reply::Text(self.info(index)));
         self.next = Some(Next { generation, index, said, reason, is_lost: false });
         if self.client.unsettled_link().is_some() {
-            self.client.regulate(Pipeline::retire);
+            self.client.regulate(Pipeline::retire_replaced);
         }
         self.attach_if_answered();
     }
@@ -483,7 +494,7 @@ impl<'a> World<'a> {
                 self.serve(&mut connection);
             }
             self.receive(&connection);
-            self.is_excused |= self.next.is_some() || self.client.pipeline().remembers_writes();
+            self.is_excused |= self.next.is_some() || self.client.pipeline().is_failing_over();
             let generation = connection.link.generation;
             self.tell(Input::LinkClosed(generation, "reset".into()));
         }
@@ -563,8 +574,6 @@ impl<'a> World<'a> {
     fn receive(&mut self, connection: &Connection) {
         let received = self.client.receive_from(&connection.link);
         assert!(!matches!(received, Received::End(_)), "{received:?}");
-        let (tape, _) = self.client.outbox.drain(Tape::default());
-        self.settle(&tape);
     }
 
     fn settle(&mut self, tape: &Tape) {
@@ -583,6 +592,23 @@ impl<'a> World<'a> {
                 "{id} has the reply of another"
             );
             assert_eq!(self.promises[id as usize].replace(is_well), None, "{id} is settled twice");
+            if is_well {
+                self.overwrite(id);
+            }
+        }
+    }
+
+    /// The second application learns of a write, and writes the same key.
+    fn overwrite(&mut self, id: u32) {
+        let master = self.named[1].0;
+        let used = self.connection.as_ref().map(|connection| connection.index);
+        let is_executed = |node: &Node| node.executed.iter().any(|(executed, _)| *executed == id);
+        if master == OLD && is_executed(&self.nodes[NEW]) && self.now >= self.promotion {
+            self.provisional.insert(id);
+        }
+        self.is_excused |= used == Some(OLD) && self.now >= START + self.machine.policy.hold;
+        if self.role(master) == Role::Master && !self.nodes[master].dead {
+            self.nodes[master].executed.push((OVERWRITE + id, self.now));
         }
     }
 
@@ -590,7 +616,13 @@ impl<'a> World<'a> {
         let id = u32::try_from(self.promises.len()).unwrap();
         self.promises.push(None);
         let batch = format!("{id:06}\r\n").into_bytes();
-        let entry = Entry { id, length: WRITE, flags: Flags::WRITE, replies: 1, timeout: u32::MAX };
+        let entry = Entry {
+            id,
+            length: WRITE,
+            flags: Flags::WRITE | Flags::REPLAYABLE,
+            replies: 1,
+            timeout: u32::MAX,
+        };
         self.client.submit(&batch.into(), std::iter::once(entry));
     }
 
@@ -634,6 +666,8 @@ impl<'a> World<'a> {
             self.connection = Some(connection);
         }
         self.attach_if_answered();
+        let (tape, _) = self.client.outbox.drain(Tape::default());
+        self.settle(&tape);
         while let Ok(input) = self.session.try_recv() {
             self.tell(input);
         }
@@ -663,23 +697,39 @@ impl<'a> World<'a> {
         if used != Some(master) {
             return Err(format!("uses {used:?}, the master is {master}"));
         }
-        let mut told = self.client.load().counters.again.lost;
-        let mut times = vec![0; self.promises.len()];
-        for &(id, _) in &self.nodes[master].executed {
-            times[id as usize] += 1;
+        let mut order = BTreeMap::new();
+        for (index, &(id, _)) in self.nodes[master].executed.iter().enumerate() {
+            if order.insert(id, index).is_some() {
+                return Err(format!("{id} ran twice"));
+            }
         }
-        for (id, (promise, times)) in self.promises.iter().zip(times).enumerate() {
-            match promise {
-                None => return Err(format!("{id} is never settled")),
-                Some(true) if times == 0 && told > 0 && self.is_excused => told -= 1,
-                Some(true) if times == 0 => {
-                    return Err(format!("{id} is lost, {told} are counted"));
+        let mut lost = 0;
+        for (id, promise) in (0..).zip(&self.promises) {
+            match (promise, order.get(&id)) {
+                (None, _) => return Err(format!("{id} is never settled")),
+                (Some(true), None) if !self.may_lose(id) => return Err(format!("{id} is lost")),
+                (Some(true), None) => lost += 1,
+                (Some(true), Some(index)) => {
+                    let overwrite = order.get(&(OVERWRITE + id));
+                    if overwrite.is_some_and(|it| it < index) && !self.provisional.contains(&id) {
+                        return Err(format!("{id} ran after the write that overwrote it"));
+                    }
                 }
-                _ if times > 1 => return Err(format!("{id} ran {times} times")),
                 _ => {}
             }
         }
+        let counted = self.client.load().counters.again.lost;
+        if counted < lost {
+            return Err(format!("{lost} writes are lost, but {counted} are counted"));
+        }
         Ok(())
+    }
+
+    /// Whether the guarantee allows that this acknowledged write is lost.
+    fn may_lose(&self, id: u32) -> bool {
+        let on_old_master = self.nodes[OLD].executed.iter().find(|(executed, _)| *executed == id);
+        let is_before_failover = on_old_master.is_some_and(|(_, at)| *at <= SELECTION_KNOWN);
+        is_before_failover || self.is_excused || self.second.is_some()
     }
 }
 
@@ -697,7 +747,7 @@ fn play(seed: u64, runtime: &Runtime) -> Result<(), String> {
 }
 
 #[test]
-fn whatever_becomes_of_a_promotion_each_acknowledged_write_is_there_once() {
+fn failovers_keep_the_order_of_writes_and_count_every_lost_one() {
     let runtime = Builder::new_current_thread().enable_io().event_interval(1).build().unwrap();
     let _context = runtime.enter();
     let failed = |seed| Some(format!("seed {seed}: {}", play(seed, &runtime).err()?));

@@ -9,6 +9,9 @@ use crate::pipeline::Refusal;
 use crate::session::actions::{Action, Purpose};
 use crate::time::{Millis, OUTAGE, SLOW, TICK};
 
+/// How long the replies of a demoted node wait for a connection to the same address.
+const ADDRESS_CHECK_TIMEOUT_MS: Millis = 2_000;
+
 /// Without Sentinels, the node is a replica: its address may soon lead to a master.
 #[derive(Debug)]
 pub(super) struct Elsewhere {
@@ -90,6 +93,9 @@ impl Machine {
                 self.cancel_dials(|dial| dial.purpose == Purpose::Serve);
             } else if before == Role::Master && role.is_replica() {
                 link.look_elsewhere(now);
+                // The dial that follows gets the next generation.
+                link.address_check = Some((self.generation + 1, now + ADDRESS_CHECK_TIMEOUT_MS));
+                self.check_address(now);
             }
             return;
         }

@@ -28,7 +28,7 @@ use crate::client::{Generation, Input};
 use crate::connection::Role;
 use crate::error::Error;
 use crate::outbox::FailoverReport;
-use crate::pipeline::{Gate, Outlook};
+use crate::pipeline::{FailoverStatus, Gate};
 use crate::sentinel::{SentinelId, View};
 use crate::session::actions::{Action, Purpose};
 use crate::time::{MOMENT, Millis, STEP, TICK, patience};
@@ -72,6 +72,8 @@ struct NodeInUse {
     next_heartbeat: Millis,
     silence: Silence,
     look_elsewhere: Option<Elsewhere>,
+    /// The dial that first checks the address after a demotion, and the time until which replies wait for it.
+    address_check: Option<(Generation, Millis)>,
 }
 
 #[derive(Debug)]
@@ -110,7 +112,7 @@ pub struct Machine {
     last_error: Option<Error>,
     /// What the pipeline was told last.
     gate: Gate,
-    outlook: Outlook,
+    status: FailoverStatus,
     actions: Vec<Action>,
 }
 
@@ -141,14 +143,15 @@ impl Machine {
             Input::LinkBusy(generation) => self.on_link_busy(generation),
             // Handled by the driver.
             Input::Parted => {}
+            Input::HealthCheck => self.actions.push(Action::Heartbeat),
             Input::Awake => self.on_awake(now),
             Input::LinkClosed(generation, reason) => self.on_link_closed(now, generation, &reason),
             Input::LinkRole(generation, role) => self.on_link_role(now, generation, role),
             Input::Refused(generation, refusal) => self.on_refused(now, generation, refusal),
         }
-        let outlook = self.outlook();
-        if std::mem::replace(&mut self.outlook, outlook) != outlook {
-            self.actions.push(Action::Outlook(outlook));
+        let status = self.failover_status();
+        if std::mem::replace(&mut self.status, status) != status {
+            self.actions.push(Action::FailoverStatus(status));
         }
         self.set_gate(self.gate_at(now));
         std::mem::take(&mut self.actions)
@@ -158,20 +161,26 @@ impl Machine {
     /// hold or release writes.
     fn gate_at(&self, now: Millis) -> Gate {
         let Some(link) = &self.link else { return self.gate };
-        let failover = self.failover.as_ref();
-        let has_moved = |within: Millis| {
-            failover.is_some_and(|it| now < it.step_at + within.min(self.policy.hold))
-        };
+        let holds_for_failover = self.failover.as_ref().is_some_and(|failover| {
+            // A promotion is always preceded by the selection of a replica, so a leader that stalls earlier is harmless.
+            let limit =
+                if failover.candidate.is_some() { Millis::MAX } else { self.patience(STEP) };
+            now < failover.step_at + limit.min(self.policy.hold)
+        });
         let awaits_news = !self.unheard.is_empty() || self.view.awaits_first_answer();
         let is_early =
             self.provisional.as_ref().is_some_and(|it| now < it.since + self.policy.hold);
+        let checks_address = link.address_check.is_some_and(|(generation, until)| {
+            now < until && self.dials.iter().any(|dial| dial.generation == generation)
+        });
         let table = [
+            (checks_address, Gate::CheckingAddress),
             (link.is_demoted || link.resume_at.is_some(), Gate::Closed),
             (self.is_replaced(now, &link.node), Gate::Replaced),
-            (has_moved(self.patience(STEP)), Gate::Reads),
+            (holds_for_failover, Gate::Reads),
             (awaits_news && now < link.news_until, Gate::Reads),
             (link.silence.holds_writes(), Gate::Reads),
-            (has_moved(self.policy.hold) || is_early, Gate::Repeatable),
+            (is_early, Gate::Provisional),
         ];
         table.into_iter().find_map(|(applies, gate)| applies.then_some(gate)).unwrap_or(Gate::Open)
     }
@@ -182,11 +191,16 @@ impl Machine {
         }
     }
 
-    fn outlook(&self) -> Outlook {
-        let is_contested = self.provisional.is_some()
-            || self.failover.as_ref().is_some_and(|failover| failover.candidate.is_some())
+    fn failover_status(&self) -> FailoverStatus {
+        let is_promoting = self.failover.as_ref().is_some_and(|it| it.candidate.is_some())
             || self.link.as_ref().is_some_and(|link| self.view.contests(&link.node));
-        Outlook { is_contested, replicas: self.view.replicas, delay: self.view.delay() }
+        if self.provisional.is_some() {
+            FailoverStatus::Provisional
+        } else if is_promoting {
+            FailoverStatus::Promoting
+        } else {
+            FailoverStatus::None
+        }
     }
 
     /// How long `work` takes as seen from here.

@@ -40,7 +40,8 @@ impl Policy {
             fixed,
             name: group.map(|group| group.name.clone()).unwrap_or_default(),
             wanted: group.map(|group| group.role).unwrap_or_default(),
-            follows_early: config.has_journal(),
+            follows_early: config.follows_master()
+                && group.is_some_and(|group| group.follows_early),
             heartbeat: timings.heartbeat.map_or(LIMIT / 2, millis),
             suspect: millis(timings.suspect),
             hold: millis(timings.hold),

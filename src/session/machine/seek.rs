@@ -227,6 +227,7 @@ impl Machine {
             next_heartbeat: now + self.policy.heartbeat,
             silence: Silence::default(),
             look_elsewhere: None,
+            address_check: None,
         });
         self.phase = Phase::Serving;
         self.retries.connected();

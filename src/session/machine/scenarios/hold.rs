@@ -5,6 +5,7 @@ use crate::client::Input;
 use crate::connection::Role;
 use crate::dice::says;
 use crate::outbox::Notice;
+use crate::pipeline::FailoverStatus;
 use crate::sentinel::{Leading, PeerReport, SentinelEvent};
 use crate::session::actions::Action;
 
@@ -51,7 +52,7 @@ fn a_failover_that_is_given_up_releases_the_writes_to_the_old_master() {
         play.event(1, SentinelEvent::Selected(node(2)));
         play.wait(200);
         play.hear(end);
-        assert!(play.machine.gate == Gate::Open && !play.machine.outlook.is_contested);
+        assert!(play.machine.gate == Gate::Open && play.machine.status == FailoverStatus::None);
     }
 }
 
@@ -85,16 +86,11 @@ fn losing_an_election_aborts_nothing() {
 }
 
 #[test]
-fn without_progress_writes_go_on_first_those_that_could_be_repeated() {
+fn writes_wait_for_a_selected_replica_until_the_hold_limit() {
     let mut play = Play::serving();
     for step in [SentinelEvent::Selected(node(2)), SentinelEvent::Promoting(node(2))] {
         play.event(1, step);
-        for (wait, gate) in [
-            (140, Gate::Reads),
-            (10, Gate::Repeatable),
-            (2_800, Gate::Repeatable),
-            (50, Gate::Open),
-        ] {
+        for (wait, gate) in [(2_950, Gate::Reads), (50, Gate::Open)] {
             play.wait(wait);
             assert_eq!(play.machine.gate, gate);
         }

@@ -7,7 +7,7 @@ use crate::connection::Role;
 use crate::dice::says;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::pipeline::Refusal;
+use crate::pipeline::{FailoverStatus, Refusal};
 use crate::sentinel::{Leading, SentinelEvent};
 use crate::session::actions::Action;
 
@@ -118,7 +118,7 @@ fn where_nobody_reaches_the_old_master_the_promoted_node_goes_on() {
     let dead = play.dialled(1).expect("they name the old master");
     play.hear(Input::DialFailed(dead, Error::timed_out("dial")));
     play.wait(20_000);
-    assert!(play.uses(2) && !play.holds() && play.machine.outlook.is_contested);
+    assert!(play.uses(2) && !play.holds() && play.machine.status == FailoverStatus::Provisional);
     play.event(0, SentinelEvent::Promoting(node(3)));
     play.finds(3, Role::Master); // The new leader chose another replica.
     assert!(play.uses(3) && !play.holds());
@@ -143,7 +143,7 @@ fn one_that_another_sentinel_was_told_of_is_the_master() {
     let (mut play, _) = Play::following();
     play.hear(says(1, refused()));
     play.answer(2, names(2, 6));
-    assert!(!play.machine.outlook.is_contested);
+    assert!(play.machine.status == FailoverStatus::None);
     assert!(play.reports(|report| report.early && !report.aborted && report.epoch == Some(6)));
 }
 

@@ -1,0 +1,72 @@
+'use strict';
+
+// The call counters of the helpers, under calls that do not wait for earlier replies.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const createHelpers = require('../..');
+const { clusterFor } = require('../chaos/test-kit');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
+
+const CALL_INTERVAL_MS = 20;
+
+function helpersFor(t, { sentinels, name }) {
+  const helpers = createHelpers({ sentinels: sentinels.map(({ host, port }) => ({ host, port })), name });
+  t.after(() => helpers.client.disconnect());
+  return helpers;
+}
+
+/** Calls `call` at a steady rate until the failover that `fault` causes is over. Returns the results. */
+async function callThrough(client, call, fault) {
+  const calls = [];
+  const timer = setInterval(() => calls.push(call()), CALL_INTERVAL_MS);
+  try {
+    await Promise.all([nextEvent(client, 'failover'), fault()]);
+  } finally {
+    clearInterval(timer);
+  }
+  return Promise.allSettled(calls);
+}
+
+describe('counters in a failover', { concurrency: true }, () => {
+  const faults = {
+    hangs: () => {},
+    'is killed': (master) => master.kill()
+  };
+  for (const [title, end] of Object.entries(faults)) {
+    it(`incrKey is exact if the master ${title} with calls in flight`, async (t) => {
+      const cluster = await clusterFor(t);
+      const { client, incrKey } = helpersFor(t, cluster);
+      await client.ping();
+      cluster.master.pause();
+      const results = await callThrough(
+        client,
+        () => incrKey('calls'),
+        async () => {
+          await pollUntil(() => client.health().inFlight > 1);
+          end(cluster.master);
+        }
+      );
+      assert.deepEqual(
+        results.map(({ value }) => value),
+        results.map((_, index) => index + 1)
+      );
+    });
+  }
+
+  it('a hung master is suspected although its kernel acknowledges new commands', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 3_000 });
+    const { client } = helpersFor(t, cluster);
+    await client.ping();
+    cluster.master.pause();
+    const results = await callThrough(
+      client,
+      () => client.incr('calls'),
+      () => pollUntil(() => client.health().state === 'suspect')
+    );
+    const rejected = results.filter(({ status }) => status === 'rejected');
+    assert.ok(rejected.length < results.length / 2, `${rejected.length} of ${results.length} were rejected`);
+    assert.equal(await client.get('calls'), String(results.length - rejected.length));
+  });
+});

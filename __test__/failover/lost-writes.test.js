@@ -1,0 +1,82 @@
+'use strict';
+
+// Writes that were acknowledged before a failover and never replicated: the client reports them, and does not replay them.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const { clientFor, clusterFor } = require('../chaos/test-kit');
+
+/** The only replica misses what `write` does, and is promoted. */
+async function failOverToLaggingReplica(t, { rights = '', options = {} }, write) {
+  const users = [`app on >app ~* &* +@all ${rights}`];
+  const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000, users });
+  const { client } = clientFor(t, cluster, { username: 'app', password: 'app', ...options });
+  const [replica] = cluster.replicas;
+  await client.incr('n');
+  await client.wait(1, 0);
+  await replica.cli('CONFIG', 'SET', 'masterauth', 'wrong');
+  await replica.cli('CLIENT', 'KILL', 'TYPE', 'master');
+  await write(client);
+  const [[{ commands }]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
+  return { client, commands, replica };
+}
+
+describe('acknowledged writes that the new master lacks', { concurrency: true }, () => {
+  const setups = {
+    'with all permissions': {},
+    'without ROLE': { rights: '-role' },
+    "with followPromotion: 'announced'": { options: { followPromotion: 'announced' } }
+  };
+  for (const [title, setup] of Object.entries(setups)) {
+    it(`are counted and not replayed ${title}`, async (t) => {
+      const { client, commands } = await failOverToLaggingReplica(t, setup, async (app) => {
+        await app.eval('return redis.call("set", KEYS[1], "ours", "NX")', 1, 'lock');
+        await app.multi().incr('n').exec();
+        for (let n = 0; n < 298; n++) await app.set(`key:${n}`, 'value');
+      });
+      assert.deepEqual(await client.keys('*'), ['n']);
+      assert.equal(await client.get('n'), '1');
+      assert.deepEqual([commands.abandoned, commands.madeAgain], [300, 0]);
+      assert.equal(client.stats().possiblyLostWrites, 300);
+    });
+  }
+
+  it('are counted with all recent writes if the ACL denies INFO and ROLE', async (t) => {
+    const setup = { rights: '-@dangerous' };
+    const { commands, replica } = await failOverToLaggingReplica(t, setup, (app) => app.incr('n'));
+    assert.equal(commands.abandoned, 2);
+    const denied = await replica.cli('ACL', 'LOG');
+    assert.ok(
+      denied.every(([, count]) => count < 10),
+      `denied commands are sent again and again: ${JSON.stringify(denied)}`
+    );
+  });
+
+  it('are reported and not replayed after the master is restored from a backup', async (t) => {
+    const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000 });
+    const { client } = clientFor(t, cluster);
+    await client.set('precious', 'in the backup');
+    await cluster.master.cli('SAVE');
+    cluster.replicas[0].kill();
+    await client.del('precious');
+    const warned = new Promise((resolve) => {
+      client.on('warning', (warning) => warning.code === 'REDIS_WRITES_POSSIBLY_LOST' && resolve(warning));
+    });
+    cluster.master.kill();
+    await cluster.master.exited;
+    await cluster.master.start();
+    assert.match((await warned).message, /has restarted: [12] acknowledged writes are possibly lost/);
+    assert.equal(await client.get('precious'), 'in the backup');
+  });
+
+  it('are none in an ordinary planned failover', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    await cluster.settled();
+    const { client } = clientFor(t, cluster);
+    for (let n = 0; n < 100; n++) await client.set('key', n);
+    await client.wait(2, 0);
+    const [[{ commands }]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
+    assert.equal(commands.abandoned, 0);
+  });
+});

@@ -1,0 +1,106 @@
+'use strict';
+
+// Planned failovers in which the old master executes writes that the new one does not have.
+
+const assert = require('node:assert/strict');
+const { spawn } = require('node:child_process');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { behindProxies, clientFor, clusterFor } = require('../chaos/test-kit');
+
+/** Appends numbers at an even pace. @returns {() => Promise<void>} stops, and compares with the new master */
+function keepWriting(t, client, cluster) {
+  const writes = [];
+  const timer = setInterval(() => writes.push(client.rpush('list', writes.length)), 10);
+  t.after(() => clearInterval(timer));
+  return async () => {
+    clearInterval(timer);
+    await Promise.all(writes);
+    const master = await cluster.waitForMasterChange(cluster.master.port);
+    assert.deepEqual(await master.cli('LRANGE', 'list', 0, -1), Object.keys(writes));
+  };
+}
+
+describe('writes in flight during a planned failover', { concurrency: true }, () => {
+  it('are not lost, rejected or reordered at a round trip of 300 ms', async (t) => {
+    const cluster = await clusterFor(t, { password: 'a', sentinelPassword: 'b', downAfter: 10_000 });
+    const { natMap, setMode } = await behindProxies(t, [...cluster.nodes, ...cluster.sentinels]);
+    await setMode('delay', 150);
+    const { client } = clientFor(t, cluster, {
+      natMap,
+      password: 'a',
+      sentinelPassword: 'b',
+      maxRetriesPerRequest: 0
+    });
+    const check = keepWriting(t, client, cluster);
+    await once(client, 'ready');
+    await Promise.all([once(client, 'failover'), cluster.failover()]);
+    await check();
+  });
+
+  it('are sent to the new master if the old one is busy until after the promotion', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const { client } = clientFor(t, cluster);
+    const check = keepWriting(t, client, cluster);
+    await client.ping();
+    cluster.master.pause();
+    const over = once(client, 'failover');
+    await Promise.all([once(client, 'node'), cluster.failover()]);
+    await sleep(300);
+    cluster.master.resume();
+    const [{ commands }] = await over;
+    assert.ok(commands.retried > 0);
+    assert.equal(commands.madeAgain, 0);
+    await check();
+  });
+
+  it('wait for a new master that cannot be reached, and a warning says so', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const { natMap, setMode } = await behindProxies(t, cluster.replicas);
+    await setMode('refuse');
+    const { client } = clientFor(t, cluster, { natMap });
+    const check = keepWriting(t, client, cluster);
+    await client.ping();
+    const [[warning]] = await Promise.all([once(client, 'warning'), cluster.failover()]);
+    assert.match(warning.message, /^writes wait for 127.0.0.1:\d+, .*ECONNREFUSED/);
+    await assert.rejects(client.withOptions({ deadline: 300 }).set('k', 'v'), /a failover is under way/);
+    assert.equal(client.health().state, 'failover');
+    await setMode('pass');
+    await check();
+  });
+
+  it('are not sent to the old master after a process pause', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const program = `const { client } = require(process.argv[1])({});
+      client.incr('n').then(async () => {
+        require('fs').writeSync(1, 'stops');
+        process.kill(process.pid, 'SIGSTOP');
+        await client.incr('n');
+        await client.quit();
+      });`;
+    const app = spawn(process.execPath, ['-e', program, require.resolve('../..')], { env: cluster.env });
+    t.after(() => app.kill('SIGKILL'));
+    await once(app.stdout, 'data');
+    await Promise.all([cluster.failover(), sleep(1000)]);
+    const next = await cluster.waitForMasterChange(cluster.master.port);
+    app.kill('SIGCONT');
+    await once(app, 'exit');
+    assert.deepEqual([await cluster.master.cli('GET', 'n'), await next.cli('GET', 'n')], ['1', '2']);
+  });
+
+  it('resolve with the reply of the new master, so that a pop takes nothing twice', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const { client } = clientFor(t, cluster);
+    const { client: other } = clientFor(t, cluster);
+    await client.rpush('callers', 'first', 'second');
+    await client.wait(2, 0);
+    await other.ping();
+    cluster.master.pause();
+    const popped = client.lpop('callers');
+    await Promise.all([once(other, 'node'), cluster.failover()]);
+    cluster.master.resume();
+    const callers = await Promise.all([popped, other.lpop('callers')]);
+    assert.deepEqual(callers.sort(), ['first', 'second']);
+  });
+});
