@@ -93,6 +93,13 @@ pub struct ReplicaWait {
     pub timeout: Millis,
 }
 
+impl ReplicaWait {
+    /// Returns `None` if no replica is waited for.
+    pub fn new(replicas: u32, timeout: Millis) -> Option<Self> {
+        (replicas > 0).then_some(Self { replicas, timeout })
+    }
+}
+
 /// How the application controls attempts to connect.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct RetryRules {

@@ -206,10 +206,7 @@ impl TryFrom<NativeOptions> for Config {
                 for_answer: options.for_answer.into(),
                 for_connection: options.for_connection.into(),
             },
-            replica_wait: (options.wait_replicas > 0).then(|| ReplicaWait {
-                replicas: options.wait_replicas,
-                timeout: options.wait_timeout.into(),
-            }),
+            replica_wait: ReplicaWait::new(options.wait_replicas, options.wait_timeout.into()),
             dialect: match (options.listens, options.resp3) {
                 (true, _) => Dialect::Listening,
                 (false, true) => Dialect::Resp3,
