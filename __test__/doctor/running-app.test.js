@@ -157,6 +157,13 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
     assert.match(await doctor(pid), /\.env file sets JAMBONES_REDIS_PASSWORD,/);
   });
 
+  it('gives no verdict if doctor can connect but the app cannot', async (t) => {
+    const script = `require(${ROOT})({ port: ${server.port}, host: '${server.host}', password: 'wrong' })
+      .client.once('error', () => require('fs').writeFileSync('app.pid', ''))`;
+    const { launcher } = await startApp(t, ['node', '-e', script], complete);
+    assert.match(await doctor(launcher), /^doctor cannot tell.*the app has no connection/);
+  });
+
   it('gives no verdict if the --env-file has disappeared', async (t) => {
     const { pid, cwd } = await startApp(t, ['node', '--env-file=app.env', 'app.js'], address, {
       'app.env': passwordLine

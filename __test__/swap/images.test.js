@@ -96,6 +96,13 @@ const DOCKERFILES = {
   'the folder copied to the wrong place': [...START, 'COPY package.json vendor/ /app/', COPY, 'RUN npm ci'],
   'the sources copied to another folder': [...MANIFEST, 'COPY . /src', COPY, 'RUN npm ci'],
   'a wildcard, which flattens folders': [...START, 'COPY * ./', COPY, 'RUN npm ci'],
+  'a cache folder named like the package manager': [...MANIFEST, COPY, 'RUN npm ci --cache /tmp/npm'],
+  'a conditional install': [
+    ...MANIFEST,
+    COPY,
+    'RUN if [ -f yarn.lock ]; then yarn --frozen-lockfile; else npm ci; fi'
+  ],
+  'a stage that only removes yarn': [...START, 'RUN rm -rf /usr/local/bin/yarn /root/.cache/yarn'],
   'no install': [...MANIFEST, 'COPY node_modules node_modules', 'CMD ["npm", "start"]'],
   'an install of a tool': [...START, 'RUN npm install pm2'],
   'an install of another package': [...START, 'COPY web/package.json ./', 'RUN npm ci'],

@@ -5,7 +5,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { ifReadable, processIds, sharesNamespace } = require('../shared/processes');
+const { ifReadable, parentOf, processIds, sharesNamespace } = require('../shared/processes');
 const { locate } = require('./running-app/file-system');
 const {
   connectionVariables,
@@ -33,18 +33,17 @@ function comparable(env, nodeArgs) {
  *   undefined unless pm2 runs this process and has saved it
  */
 function readSavedApp(pid) {
-  const { env, nodeArgs } = startupSettings(pid);
+  const { env } = startupSettings(pid);
   const { name, pm_id: id, PM2_HOME: home = path.join(env.HOME ?? '/', '.pm2') } = env;
-  if (id === undefined) return undefined;
+  // A process that the app itself has started inherits these variables, and may have more.
+  if (id === undefined || startupSettings(parentOf(pid)).env.pm_id === id) return undefined;
   const file = env.PM2_DUMP_FILE_PATH ?? path.join(home, 'dump.pm2');
   const list = ifReadable(() => JSON.parse(fs.readFileSync(locate(pid, file), 'utf8')));
   const entry = Array.isArray(list) ? list.find((app) => app?.name === name) : undefined;
   if (!entry) return undefined;
   // pm2 applies `env` on top of the entry when it starts the app.
   const saved = comparable({ ...entry, ...entry.env }, [entry.node_args ?? []].flat().map(String));
-  // If pm2 runs `npm start`, the app's own options are not in the saved list.
-  const pm2Args = env.node_args?.split(',') ?? nodeArgs;
-  return { name, file, running: comparable(env, pm2Args), saved };
+  return { name, file, running: comparable(env, env.node_args?.split(',') ?? []), saved };
 }
 
 /**
@@ -67,11 +66,16 @@ function usesDeployment(variables, { sentinels, nodes }) {
 function findOutdatedPm2Apps(facts, pid) {
   /** @type {Map<string, OutdatedPm2App>} */
   const outdated = new Map();
+  // The examined process may be a child of the one that pm2 started, as with `npm start`.
+  const pidFile = pid && startupSettings(pid).env.pm_pid_path;
+  const isExaminedApp = (/** @type {string} */ id) =>
+    pidFile && startupSettings(id).env.pm_pid_path === pidFile;
   for (const id of processIds()) {
-    const app = id === pid || sharesNamespace(id, 'net') ? readSavedApp(id) : undefined;
+    const app = readSavedApp(id);
     if (!app) continue;
     const { name, file, running, saved } = app;
-    const isRelevant = id === pid || usesDeployment(running, facts) || usesDeployment(saved, facts);
+    const isInDeployment = usesDeployment(running, facts) || usesDeployment(saved, facts);
+    const isRelevant = isExaminedApp(id) || (isInDeployment && sharesNamespace(id, 'net'));
     const variables = differingNames(running, saved).sort();
     if (isRelevant && variables.length > 0) outdated.set(`${file} ${name}`, { name, file, variables });
   }

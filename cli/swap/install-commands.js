@@ -5,7 +5,9 @@
 const { posix } = require('node:path');
 const { wordsOf } = require('./dockerfile');
 
-const PACKAGE_MANAGER = /^(?:.*\/)?(npm|pnpm|yarn|bun)(?:@\S+)?$/;
+const PACKAGE_MANAGER = /^(?:.*bin\/)?(npm|pnpm|yarn|bun)(?:@\S+)?$/;
+/** After these words, as in `apk add yarn`, the name of a package manager is only an argument. */
+const TAKES_NAMES = /^(?:add|install|enable|prepare|echo|which|command|rm|ln|mkdir|del|remove)$/;
 const INSTALL_SUBCOMMAND =
   /^(?:ci|i|install(?:-\S+)?|clean-install|add|update|up|upgrade|prune|dedupe|fetch|deploy|workspaces)$/;
 const GLOBAL = /^(?:-g|--global|--location=global|global)$/;
@@ -52,12 +54,8 @@ function installsIn(script, workdir) {
     const words = wordsOf(command).map((word) => word.replace(/\]$/, ''));
     const cd = words.findIndex((word) => word === 'cd' || word === 'pushd');
     if (cd >= 0) dirs[dirs.length - 1] = resolveInImage(dir, words[cd + 1] ?? '~');
-    const start = words.findLastIndex((word) => PACKAGE_MANAGER.test(word));
-    // In `apk add yarn` or `npm install -g yarn`, the package manager is an argument.
-    const isArgument = words
-      .slice(0, start)
-      .some((word) => /^(?:add|install|i|enable|prepare|echo)$/.test(word));
-    if (start < 0 || isArgument) continue;
+    const start = words.findIndex((word) => PACKAGE_MANAGER.test(word));
+    if (start < 0 || words.slice(0, start).some((word) => TAKES_NAMES.test(word))) continue;
     const args = words.slice(start + 1).join(' ');
     const manager = words[start].replace(PACKAGE_MANAGER, '$1');
     const install = asInstall(manager, wordsOf(args.replace(DIRECTORY_OPTION, '')));

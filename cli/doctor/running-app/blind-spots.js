@@ -10,6 +10,7 @@ const { readEnvFile } = require('../../shared/env-files');
 const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../../shared/local-sockets');
 const { ifReadable, sharesNamespace } = require('../../shared/processes');
 const { locate } = require('./file-system');
+const { hasAddon } = require('./find-app');
 const { connectionVariables } = require('./settings');
 
 /** @typedef {import('../../shared/types').Address} Address */
@@ -110,6 +111,10 @@ async function findBlindSpots(app, facts, options) {
   if (otherRedis && options && inUse.length === 0 && facts.configuration.mode === 'standalone') {
     const text = `the app is connected to ${toText(otherRedis)}, which is not the server in its variables`;
     spots.push({ text, advice: RUN_WITH_SETTINGS });
+  }
+  if (spots.length === 0 && facts.client?.readyAfter !== undefined && hasAddon(app.pid)) {
+    const text = `doctor can connect to ${facts.client.node}, but the app has no connection to it`;
+    spots.push({ text, advice: `Check the app's log. ${RUN_WITH_SETTINGS}` });
   }
   return spots;
 }

@@ -90,4 +90,4 @@ function findApp(pid) {
   ]);
 }
 
-module.exports = { findApp };
+module.exports = { findApp, hasAddon };

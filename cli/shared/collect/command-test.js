@@ -110,7 +110,8 @@ async function tryTransaction(client, prefix) {
   ]);
   try {
     const replies = await client.multi(commands).exec();
-    for (const [error] of replies ?? []) if (error) throw error;
+    if (!replies) throw new Error('EXEC returned null');
+    for (const [error] of replies) if (error) throw error;
   } catch (error) {
     // EXECABORT does not say why a command was rejected.
     throw /** @type {any} */ (error).previousErrors?.[0] ?? error;
@@ -124,9 +125,8 @@ async function tryTransaction(client, prefix) {
 const namesIn = (outcomes) => [...new Set(outcomes.map(({ name }) => name.toUpperCase()))];
 
 /**
+ * Runs each command that the apps need, and reports those that fail.
  * @param {any} client
- * @returns {Promise<Pick<import('../types').NodeFacts, 'databaseDenied' | 'denied' | 'failed' | 'keysDenied' |
- *   'write'>>}
  */
 async function tryCommands(client) {
   const prefix = `jambonz:doctor:${randomUUID()}`;

@@ -80,7 +80,7 @@ async function findTlsServers({ sentinels, nodes }, options) {
     suspects.map(({ address }) => collectTls(address, { natMap: options.natMap }))
   );
   // A server that requires a client certificate fails the handshake with a TLS error. WRONG_VERSION_NUMBER
-  // means that the answer was plain text.
+  // means that the reply was plain text.
   const isTls = /SSL(?!_WRONG_VERSION_NUMBER)|TLS/;
   return found.filter(({ ok, failure }) => ok || isTls.test(failure ?? '')).map(({ address }) => address);
 }
