@@ -212,7 +212,7 @@ describe('the report', () => {
             address: node.address,
             ok: true,
             authorized: false,
-            code: 'X',
+            code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
             issuer: 'me',
             daysLeft: 99
           });

@@ -39,8 +39,11 @@ describe('docs/doctor.md', () => {
     const message = 'AUTH: WRONGPASS the server refuses the username or the password';
     const reach = { ok: false, ms: 1, code: 'ERR_REDIS_AUTH', message };
     facts.nodes = facts.nodes.map(({ address, expected }) => ({
-      ...{ address, expected, reach },
-      ...{ denied: [], unseen: [] }
+      address,
+      expected,
+      reach,
+      denied: [],
+      unseen: []
     }));
     facts.tls = [];
     Object.assign(facts.configuration, { tls: false, tlsFiles: false });

@@ -152,7 +152,7 @@ const NODE_CASES = {
   'the CA in NODE_EXTRA_CA_CERTS did not issue the certificate': [
     (f) => {
       f.configuration.extraCaCerts = true;
-      refused(f, { authorized: false });
+      refused(f, { authorized: false, code: 'SELF_SIGNED_CERT_IN_CHAIN' });
     },
     ['tls-chain', 'failure', /to the file in NODE_EXTRA_CA_CERTS/]
   ],
@@ -173,6 +173,10 @@ const NODE_CASES = {
       'failure',
       /^(?!.*SENTINEL_PASSWORD\b).*file that JAMBONES_REDIS_SENTINEL_PASSWORD_FILE names/
     ]
+  ],
+  'a trusted certificate has another defect': [
+    (f) => refused(f, { authorized: false, code: 'INVALID_PURPOSE' }),
+    ['node-unreachable', 'failure', /invalid peer certificate.*Certificate requirements/]
   ],
   'a password is not needed': [
     (f) => Object.assign(f.client, { needless: ['10.0.0.1:6379 is given a password and has none'] }),

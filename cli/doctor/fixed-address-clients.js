@@ -12,9 +12,10 @@ const {
   commandNameOf,
   environmentOf,
   ifReadable,
-  processIds
+  processIds,
+  readProcLink,
+  sharesNamespace
 } = require('../shared/processes');
-const { readProcLink, sharesNamespace } = require('../shared/processes');
 const { roleIn } = require('../shared/replies');
 const { locate } = require('./running-app/file-system');
 

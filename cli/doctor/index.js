@@ -92,9 +92,8 @@ async function run(flags, positionals) {
   const report = await examine(flags, app, tell).finally(end);
   if (failover) return require('./failover').run(report, flags);
   show(report, flags);
-  return watch && report.options
-    ? require('./watch').run(report, () => examine(flags, app))
-    : report.exitCode;
+  if (watch && report.options) return require('./watch').run(report, () => examine(flags, app));
+  return report.exitCode;
 }
 
 module.exports = { OPTIONS, USAGE, run };

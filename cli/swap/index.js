@@ -55,7 +55,8 @@ function printPins(pins, { undo, spec, vendor }) {
   const wanted = vendor ? specOf(vendor) : (spec ?? ALIAS);
   for (const { section, range } of pins) {
     // In npm and pnpm, `$name` refers to the version in the dependencies.
-    if (range.startsWith('$') || isSwapped(range) === !undo) continue;
+    const conflicts = undo ? isSwapped(range) : !isSwapped(range);
+    if (range.startsWith('$') || !conflicts) continue;
     say(
       `"${section}" also has "${HELPERS}": "${range}". ` +
         (undo

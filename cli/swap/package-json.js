@@ -154,8 +154,9 @@ function withResolution(text, spec) {
   if (present === undefined) return text;
   const { resolutions, ...rest } = manifest;
   const section = `"resolutions"\\s*:\\s*\\{\\s*${ENTRY}\\s*\\}`;
-  const [wanted, removed] =
-    Object.keys(others).length === 0 ? [rest, section] : [{ ...manifest, resolutions: others }, ENTRY];
+  const isOnlyEntry = Object.keys(others).length === 0;
+  const wanted = isOnlyEntry ? rest : { ...manifest, resolutions: others };
+  const removed = isOnlyEntry ? section : ENTRY;
   const replacements = [`,\\s*${removed}`, `${removed}\\s*,\\s*`].map((pattern) => [
     new RegExp(pattern, 'g'),
     () => ''

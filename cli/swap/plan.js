@@ -8,8 +8,15 @@ const { planVendorInImages, planVendorRemoval } = require('./build-files');
 const { checkHelpersVersion } = require('./helpers-version');
 const { ALIAS, HELPERS, LAST_RANGE, isSwapped } = require('./names');
 const { withOverride } = require('./override');
-const { ENCODING, helperDependencies, helperPins, parse, readManifest } = require('./package-json');
-const { withDependency, withResolution } = require('./package-json');
+const {
+  ENCODING,
+  helperDependencies,
+  helperPins,
+  parse,
+  readManifest,
+  withDependency,
+  withResolution
+} = require('./package-json');
 const { packageManager } = require('./package-manager');
 const { addFile, hasOtherFiles, isNew, removeFile, specOf, systemsIn, vendored } = require('./vendor');
 
@@ -85,7 +92,9 @@ function planChange(dir, { undo, spec, vendor }) {
   const wanted = vendor ? specOf(vendor) : spec;
   let edited = text;
   for (const { section, range } of entries) {
-    if (isSwapped(range) === !undo && (undo || wanted === undefined || wanted === range)) continue;
+    const hasWantedSpec = wanted === undefined || wanted === range;
+    const isUpToDate = undo ? !isSwapped(range) : isSwapped(range) && hasWantedSpec;
+    if (isUpToDate) continue;
     edited = withDependency(edited, section, wanted ?? (undo ? rangeBefore(dir, section) : ALIAS));
   }
   const manager = managerOf(dir, packageManager(dir).lockFile);

@@ -72,7 +72,8 @@ function environmentFor(app) {
 
 /**
  * @param {string} pid
- * @returns {string[]} the command prefix that enters its network namespace; empty if that is unnecessary or impossible
+ * @returns {string[]} the command prefix that enters its network namespace; empty if that is unnecessary or
+ *   impossible
  */
 function enterNetwork(pid) {
   if (sharesNamespace(pid, 'net')) return [];

@@ -18,8 +18,8 @@ const LOGINS = {
 
 /** @param {ConfigurationFacts} facts */
 function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variables, appsUser, isProxy }) {
-  const whereOn = sentinelTls || mode === 'standalone' ? 'TLS on' : 'TLS on for the data nodes only';
-  const encrypted = tls ? whereOn : 'TLS off';
+  let encrypted = tls ? 'TLS on' : 'TLS off';
+  if (tls && mode === 'sentinel' && !sentinelTls) encrypted = 'TLS on for the data nodes only';
   if (mode === 'sentinel') {
     return ok(
       'configuration',

@@ -50,7 +50,8 @@ function exitCode(findings) {
  * Decides whether jambonz works, and whether it would survive a failover.
  * @param {Facts} facts
  * @param {Finding[]} findings
- * @returns {{works: boolean | null, survives: boolean | null}} both are null if doctor could not see the app's settings,
+ * @returns {{works: boolean | null, survives: boolean | null}} both are null if doctor could not see the app's
+ *   settings,
  *   and `survives` is null without Sentinels
  */
 function verdict({ configuration, app }, findings) {

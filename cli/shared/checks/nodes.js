@@ -168,7 +168,7 @@ const WRITE_ERROR_ADVICE = {
   OOM: 'Raise maxmemory (CONFIG SET takes effect immediately), or delete keys that are not needed.',
   MISCONF:
     "Free space on the server's disk. To accept writes until then, use CONFIG SET stop-writes-on-bgsave-error no (for snapshots) or CONFIG SET appendonly no (for the AOF).",
-  SILENT:
+  TIMEOUT:
     'Use CLIENT UNPAUSE to end a pause, SCRIPT KILL to stop a long script, or SLOWLOG GET to find slow commands.',
   NOREPLICAS: 'Restore the replicas, or lower min-replicas-to-write.'
 };
@@ -196,14 +196,17 @@ function checkLoading({ address, expected, loading, loadingLeft, loadedPercent }
  * @param {NodeFacts} node
  * @returns {Finding}
  */
-const inClusterMode = ({ address, cluster, failed }) =>
-  appFailure(
+function inClusterMode({ address, cluster, failed }) {
+  const isShardedEndpoint = !cluster && /CROSSSLOT/.test(failed?.message ?? '');
+  const text = isShardedEndpoint
+    ? `${address} is sharded or runs in cluster mode: it rejects transactions on several keys (CROSSSLOT), so the apps cannot store calls`
+    : `${address} runs in cluster mode, which jambonz and this package do not support`;
+  return appFailure(
     'cluster-mode',
-    !cluster && /CROSSSLOT/.test(failed?.message ?? '')
-      ? `${address} is sharded or runs in cluster mode: it rejects transactions on several keys (CROSSSLOT), so the apps cannot store calls`
-      : `${address} runs in cluster mode, which jambonz and this package do not support`,
+    text,
     'Use a Redis with a single shard: cluster-enabled no, or "cluster mode disabled" in a managed service. For high availability, add Sentinels.'
   );
+}
 
 /**
  * @param {NodeFacts} node
@@ -214,11 +217,11 @@ function checkWrites(node) {
   const findings = [];
   if (node.loading || node.syncing) findings.push(checkLoading(node));
   else if (write !== undefined && write !== 'OK' && !write.startsWith('NOPERM')) {
-    const code = /no (?:reply|connection) within/.test(write) ? 'SILENT' : write.split(' ')[0];
+    const code = /no (?:reply|connection) within/.test(write) ? 'TIMEOUT' : write.split(' ')[0];
     findings.push(
       appFailure(
         'write-refused',
-        `${address} ${code === 'SILENT' ? 'does not reply to' : 'rejects'} writes: ${write}`,
+        `${address} ${code === 'TIMEOUT' ? 'does not reply to' : 'rejects'} writes: ${write}`,
         WRITE_ERROR_ADVICE[code] ?? "See the error above and the server's log."
       )
     );

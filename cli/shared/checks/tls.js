@@ -17,6 +17,9 @@ const EXPIRY_WARNING_DAYS = 30;
 /** An expired certificate blocks every new connection, so a much older expiry date suggests a wrong clock. */
 const MAX_PLAUSIBLE_EXPIRED_DAYS = 30;
 
+/** The codes of Node.js for a chain that does not end at a trusted CA. */
+const UNKNOWN_ISSUER = /ISSUER_CERT|SELF_SIGNED|LEAF_SIGNATURE|UNTRUSTED|SIGNATURE_FAILURE/;
+
 const RENEWAL_ADVICE =
   'Renew the certificate. A data node loads the new file on CONFIG SET tls-cert-file, and a Sentinel when it restarts.';
 
@@ -77,7 +80,8 @@ function explainRejection(facts, configuration) {
       certificateNameAdvice(configuration)
     );
   }
-  if (authorized) return undefined;
+  // For any other defect, the client's own error names the property and the remedy.
+  if (authorized || !UNKNOWN_ISSUER.test(code ?? '')) return undefined;
   return appFailure(
     'tls-chain',
     `${address}: the certificate, issued by "${issuer}", is not trusted (${code})`,

@@ -69,7 +69,8 @@ async function collectGroup(options) {
     .map(({ address }) => address);
   const others = await Promise.all([...new Set(unlisted)].map(fromText).map(ask(false)));
   // If a peer is unreachable too, it may be the same Sentinel under another name.
-  if (peers.length > 0 && others.every(({ reach }) => reach.ok))
+  const areAllPeersReachable = peers.length > 0 && others.every(({ reach }) => reach.ok);
+  if (areAllPeersReachable)
     for (const one of members) if (!one.reach.ok && !peers.some(matcherOf(one))) one.unknownToOthers = true;
   return { sentinels: [...members, ...others], strangers };
 }
