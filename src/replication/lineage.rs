@@ -3,7 +3,7 @@
 //! Each master writes a branch of the data, named by its replication id. A promoted replica reports the branch that
 //! it comes from, and the offset up to which it has that branch.
 
-use crate::connection::History;
+use crate::connection::{History, Role};
 
 /// The end of a write whose offset no probe has reported yet.
 pub const UNKNOWN_OFFSET: u64 = u64::MAX;
@@ -33,8 +33,24 @@ pub enum Replicated {
 #[derive(Debug)]
 struct Branch {
     id: Box<str>,
-    /// The branch that this one comes from, and the offset at which it does.
-    parent: Option<(usize, u64)>,
+    origin: Option<Origin>,
+}
+
+/// The branch that another one comes from.
+#[derive(Debug, Clone, Copy)]
+struct Origin {
+    branch: usize,
+    /// The offset up to which the other branch contains this one.
+    offset: u64,
+    /// False if only a replica has reported the offset. A replica reports where it changed its master, which is
+    /// earlier than the promotion if it lagged.
+    is_exact: bool,
+}
+
+impl Origin {
+    fn whole(branch: usize) -> Self {
+        Self { branch, offset: u64::MAX, is_exact: true }
+    }
 }
 
 /// The branches that a client has seen.
@@ -45,16 +61,20 @@ impl Lineage {
     /// Returns the index of the branch with this id, and adds the branch if it is new.
     pub fn branch(&mut self, id: &str) -> usize {
         self.0.iter().rposition(|branch| *branch.id == *id).unwrap_or_else(|| {
-            self.0.push(Branch { id: id.into(), parent: None });
+            self.0.push(Branch { id: id.into(), origin: None });
             self.0.len() - 1
         })
     }
 
     /// Records the replication ids that a node reports, and returns its branch.
-    pub fn learn(&mut self, history: &History) -> usize {
+    pub fn learn(&mut self, history: &History, role: Role) -> usize {
         let branch = self.branch(&history.current);
-        if let Some((id, offset)) = &history.before {
-            self.0[branch].parent = Some((self.branch(id), *offset));
+        let is_exact = role == Role::Master;
+        if let Some((id, offset)) = &history.before
+            && (is_exact || self.0[branch].origin.is_none())
+        {
+            self.0[branch].origin =
+                Some(Origin { branch: self.branch(id), offset: *offset, is_exact });
         }
         branch
     }
@@ -62,35 +82,64 @@ impl Lineage {
     /// As [`Lineage::learn`], for the master that wrote branch `known` so far. A master takes a new id when its first
     /// replica connects, and keeps its data.
     pub fn follow(&mut self, known: usize, history: &History) -> usize {
-        let branch = self.learn(history);
+        let branch = self.learn(history, Role::Master);
         if branch != known {
-            self.0[branch].parent.get_or_insert((known, u64::MAX));
+            self.0[branch].origin.get_or_insert(Origin::whole(known));
         }
         branch
     }
 
     /// A branch and its ancestors, each with the offset up to which the branch contains it.
-    fn ancestors(&self, branch: usize) -> impl Iterator<Item = (usize, u64)> {
-        let parent = |&(branch, limit): &(usize, u64)| {
-            self.0[branch].parent.map(|(parent, offset)| (parent, limit.min(offset)))
+    fn ancestors(&self, branch: usize) -> impl Iterator<Item = Origin> {
+        let parent = |child: &Origin| {
+            let origin = self.0[child.branch].origin?;
+            // If the child was left before it began, that offset also limits its parent.
+            Some(if child.offset < origin.offset {
+                Origin { branch: origin.branch, ..*child }
+            } else {
+                origin
+            })
         };
         // Servers may report a cycle.
-        std::iter::successors(Some((branch, u64::MAX)), parent).take(self.0.len())
+        std::iter::successors(Some(Origin::whole(branch)), parent).take(self.0.len())
     }
 
-    /// The offset up to which `branch` contains `other`, if it descends from it.
-    pub fn shared_offset(&self, branch: usize, other: usize) -> Option<u64> {
-        self.ancestors(branch).find(|(ancestor, _)| *ancestor == other).map(|(_, offset)| offset)
+    pub fn descends_from(&self, branch: usize, other: usize) -> bool {
+        self.ancestors(branch).any(|ancestor| ancestor.branch == other)
     }
 
     /// Whether the master of `branch` has the write at `position`.
     pub fn has(&self, branch: usize, position: &Position) -> Replicated {
-        let root = |branch| self.ancestors(branch).last().map(|(root, _)| root);
-        match self.shared_offset(branch, position.branch) {
-            Some(offset) if position.end <= offset => Replicated::Yes,
-            Some(offset) if position.after < offset => Replicated::Maybe,
+        let root = |branch| self.ancestors(branch).last().map(|root| root.branch);
+        match self.ancestors(branch).find(|ancestor| ancestor.branch == position.branch) {
+            Some(shared) if position.end <= shared.offset => Replicated::Yes,
+            Some(shared) if position.after < shared.offset || !shared.is_exact => Replicated::Maybe,
             None if root(branch) != root(position.branch) => Replicated::Unknown,
             _ => Replicated::No,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn history(current: &str, before: &str, offset: u64) -> History {
+        History { current: current.into(), before: Some((before.into(), offset)) }
+    }
+
+    #[test]
+    fn the_offset_of_a_replica_that_lagged_is_only_a_lower_bound() {
+        for (knows_second_master, expected) in [(true, Replicated::Yes), (false, Replicated::Maybe)]
+        {
+            let mut lineage = Lineage::default();
+            let write = Position { branch: lineage.branch("first"), after: 49, end: 50 };
+            if knows_second_master {
+                lineage.learn(&history("second", "first", 100), Role::Master);
+            }
+            lineage.learn(&history("second", "first", 10), Role::Replica);
+            let third = lineage.learn(&history("third", "second", 200), Role::Master);
+            assert_eq!(lineage.has(third, &write), expected);
         }
     }
 }

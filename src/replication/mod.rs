@@ -8,7 +8,7 @@ mod lineage;
 
 pub use lineage::{Position, Replicated, UNKNOWN_OFFSET};
 
-use crate::connection::{History, Link, Probe, Replication};
+use crate::connection::{Link, Probe, Replication};
 use crate::time::Millis;
 use acknowledged::AcknowledgedWrites;
 use lineage::Lineage;
@@ -57,7 +57,7 @@ impl Tracker {
 
     /// Whether the node in use was a replica of the master that executed the write at `position`.
     pub fn descends_from(&self, position: &Position) -> bool {
-        self.lineage.shared_offset(self.branch, position.branch).is_some()
+        self.lineage.descends_from(self.branch, position.branch)
     }
 
     /// Counts a write whose reply was passed to its caller.
@@ -104,8 +104,10 @@ impl Tracker {
     }
 
     /// Records the replication ids of another node, which may connect the next master with the one in use.
-    pub fn learn(&mut self, history: &History) {
-        self.lineage.learn(history);
+    pub fn learn(&mut self, replication: &Replication) {
+        if let Some(history) = &replication.history {
+            self.lineage.learn(history, replication.role);
+        }
     }
 
     /// Changes to the node of `link`, whose handshake reported `replication`. Returns the number of acknowledged writes
@@ -117,7 +119,7 @@ impl Tracker {
         last_reply: Millis,
     ) -> u64 {
         self.branch = match (&replication.history, link.identity()) {
-            (Some(history), _) => self.lineage.learn(history),
+            (Some(history), _) => self.lineage.learn(history, replication.role),
             (None, Some(identity)) => self.lineage.branch(&identity.server),
             (None, None) => self.lineage.branch(&link.node.to_string()),
         };

@@ -36,9 +36,7 @@ pub(super) async fn reach(
             dialled => break dialled?,
         }
     };
-    if let Some(history) = &said.history {
-        client.pipeline().tracker.learn(history);
-    }
+    client.pipeline().tracker.learn(&said);
     let since = Instant::now();
     while purpose == Purpose::Promote && said.role != Role::Master {
         sleep(duration(pause_after(millis(since.elapsed())))).await;
