@@ -1,6 +1,6 @@
 'use strict';
 
-// How far a move from one Redis has come, as `move` and `doctor` read it from the servers.
+// Reads the progress of a migration from the servers, for `move` and `doctor`.
 
 const { fromText } = require('./address');
 const { parseFields } = require('./replies');
@@ -10,14 +10,19 @@ const { counted } = require('./finding');
 /** @typedef {Record<string, string>} Connection a line of CLIENT LIST */
 
 const PAGE = `${DOCS}/high-availability.md`;
-/** Those of redis.conf. Whoever logs in as another one has not moved. */
+/** The ACL users in redis.conf. A client with any other user has not been migrated. */
 const USERS = ['app', 'replication', 'sentinel', 'operator'];
-/** Has the address of the old Redis from `move users` to `move forget`. Only the advice of `doctor` depends on it. */
+/**
+ * Holds the address of the old Redis between `move users` and `move forget`. Only doctor's advice depends on it.
+ */
 const KEY = 'jambonz:doctor:moving-from';
 /** Servers that start in plain text offer TLS this far above each plain-text port. */
 const TLS_ABOVE = 100;
 
-/** @param {any} client @returns {Promise<Connection[]>} those of its node, but for the one to its master */
+/**
+ * @param {any} client
+ * @returns {Promise<Connection[]>} the connections of that node, except the one to its master
+ */
 async function connectionsOf(client) {
   const lines = String(await client.call('client', 'list'))
     .trim()
@@ -25,16 +30,25 @@ async function connectionsOf(client) {
   return lines.map((line) => parseFields(line, ' ')).filter(({ flags = 'M' }) => !flags.includes('M'));
 }
 
-/** Each new connection counts as `default` until it has logged in. @param {Connection} connection */
+/**
+ * A new connection has the user `default` until it authenticates, so those without a command are ignored.
+ * @param {Connection} connection
+ */
 const hasOldLogin = ({ user, cmd }) => !USERS.includes(user) && cmd !== 'NULL';
 
-/** @param {number} port for plain text @returns {(connection: Connection) => boolean} */
+/**
+ * @param {number} port the plain-text port
+ * @returns {(connection: Connection) => boolean}
+ */
 const isPlainApp =
   (port) =>
   ({ user, laddr = '' }) =>
     user !== 'sentinel' && user !== 'replication' && fromText(laddr).port === port;
 
-/** @param {Connection[]} connections @returns {string[]} for each host, enough to find the processes */
+/**
+ * @param {Connection[]} connections
+ * @returns {string[]} one description for each host, with the ports that identify its processes
+ */
 function whoIs(connections) {
   /** @type {Map<string, string[]>} */
   const hosts = new Map();
