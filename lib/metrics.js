@@ -86,44 +86,51 @@ const PRESET_ERROR_COUNTS = Object.fromEntries(
 );
 
 const METRICS = [
-  gauge('ready', 'Whether a connection is in use.', connected),
-  metric('state', 'gauge', 'What the connection is at.', ({ state }) => [{ labels: { state }, value: 1 }]),
+  gauge('ready', 'Whether the client is connected.', connected),
+  metric('state', 'gauge', 'The state of the connection.', ({ state }) => [{ labels: { state }, value: 1 }]),
   metric('node', 'gauge', 'The node in use.', ({ node }) => (node ? [{ labels: { node }, value: 1 }] : [])),
-  metric('sentinels_known', 'gauge', 'Sentinels of the group.', ({ sentinels: { known } }) =>
+  metric('sentinels_known', 'gauge', 'Sentinels that the client knows.', ({ sentinels: { known } }) =>
     known > 0 ? singleSample(known) : []
   ),
-  metric('sentinels_reached', 'gauge', 'Sentinels that answer.', ({ sentinels: { known, reached } }) =>
-    known > 0 ? singleSample(reached) : []
+  metric(
+    'sentinels_reached',
+    'gauge',
+    'Sentinels that are reachable.',
+    ({ sentinels: { known, reached } }) => (known > 0 ? singleSample(reached) : [])
   ),
   metric('certificate_expiry_seconds', 'gauge', 'Time until a certificate in use expires.', (stats) =>
     samplesByLabel('kind', stats.certificateExpiry)
   ),
   counter('commands', 'Commands the application submitted.', ({ commands }) => commands.submitted),
-  counter(
-    'replies',
-    'Commands a server answered, error replies included.',
-    ({ commands }) => commands.answered
-  ),
+  counter('replies', 'Replies received, including error replies.', ({ commands }) => commands.answered),
   counter(
     'commands_retried',
-    'Commands sent again after a lost connection.',
+    'Commands retried after a lost connection.',
     ({ commands }) => commands.retried
   ),
-  counter('commands_refused', 'Commands a server refused, unexecuted.', ({ commands }) => commands.refused),
+  counter(
+    'commands_refused',
+    'Commands that a server rejected without executing them.',
+    ({ commands }) => commands.refused
+  ),
   metric('errors_total', 'counter', 'Rejected commands.', ({ errors }) =>
     samplesByLabel('code', { ...PRESET_ERROR_COUNTS, ...errors })
   ),
-  gauge('commands_in_flight', 'Commands sent and unanswered.', ({ inFlight }) => inFlight),
+  gauge('commands_in_flight', 'Commands that were sent and have no reply yet.', ({ inFlight }) => inFlight),
   gauge('queue_commands', 'Commands that wait for a connection.', ({ queue }) => queue.commands),
-  gauge('queue_bytes', 'Bytes of the commands that wait.', ({ queue }) => queue.bytes),
-  gauge('oldest_command_seconds', 'Age of the oldest unsettled command.', ({ queue }) => queue.oldest),
+  gauge('queue_bytes', 'Bytes of the queued commands.', ({ queue }) => queue.bytes),
+  gauge('oldest_command_seconds', 'Age of the oldest pending command.', ({ queue }) => queue.oldest),
   counter('sent_bytes', 'Bytes of the submitted commands.', ({ bytes }) => bytes.sent),
   counter('received_bytes', 'Bytes of the replies.', ({ bytes }) => bytes.received),
-  counter('read_pauses', 'Times reading stopped until replies were taken.', ({ pauses }) => pauses.count),
-  counter('read_paused_seconds', 'How long it stopped.', ({ pauses }) => pauses.seconds),
-  counter('connections', 'Connections that were put to use.', ({ connections }) => connections.made),
+  counter(
+    'read_pauses',
+    'Times that reading paused because the application had not consumed its replies.',
+    ({ pauses }) => pauses.count
+  ),
+  counter('read_paused_seconds', 'Total time for which reading was paused.', ({ pauses }) => pauses.seconds),
+  counter('connections', 'Connections that became ready.', ({ connections }) => connections.made),
   counter('reconnects', 'Connections that replaced another.', ({ connections }) => connections.again),
-  metric('failovers_total', 'counter', 'Failovers by what became of them.', ({ failovers }) =>
+  metric('failovers_total', 'counter', 'Failovers by outcome.', ({ failovers }) =>
     samplesByLabel('outcome', { followed: failovers.followed, aborted: failovers.aborted })
   ),
   counter(
@@ -137,13 +144,16 @@ const METRICS = [
     'Acknowledged writes that the next master may lack.',
     ({ possiblyLostWrites }) => possiblyLostWrites
   ),
-  metric('slow_commands_total', 'counter', 'Commands above the option slowCommand.', ({ slow }) =>
-    slow.map(({ command, keys, count }) => ({ labels: { command, keys }, value: count }))
+  metric(
+    'slow_commands_total',
+    'counter',
+    'Commands that took longer than the option slowCommand.',
+    ({ slow }) => slow.map(({ command, keys, count }) => ({ labels: { command, keys }, value: count }))
   ),
   metric(
     'command_duration_seconds',
     'histogram',
-    'Time until the application had its answer.',
+    'Time from the call of a command until its reply.',
     latencySamples
   )
 ];

@@ -150,7 +150,7 @@ function poolMetrics(meter) {
 function failoverMetrics(meter, isCurrent) {
   const histogram = meter.createHistogram('jambonz.redis_native.failover.duration', {
     unit: 's',
-    description: 'From the first sign of a failover until commands were sent again.',
+    description: 'Time from the first sign of a failover until commands were sent again.',
     advice: { explicitBucketBoundaries: DURATION_BOUNDS }
   });
   const record = (/** @type {any} */ { client, report }) => {

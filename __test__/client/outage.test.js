@@ -105,7 +105,7 @@ describe('while the server is away', () => {
       [error.name, error.code, error.executed],
       ['CommandError', 'ERR_REDIS_QUEUE_FULL', 'no']
     );
-    assert.match(error.message, /^GET was not taken: .*2 commands wait already.*refused/);
+    assert.match(error.message, /^GET rejected: .*2 commands wait already.*refused/);
     client.disconnect();
     const ends = await Promise.allSettled(waiting);
     assert.deepEqual(

@@ -62,8 +62,8 @@ describe('scripts', () => {
   });
 
   const WRONG = {
-    'no text': ['x', { lua: 1 }, /script 'x' has number as its lua/],
-    'no definition': ['x', undefined, /script 'x' has undefined as its lua/],
+    'no text': ['x', { lua: 1 }, /script 'x' needs a string as lua, not number/],
+    'no definition': ['x', undefined, /script 'x' needs a string as lua, not undefined/],
     'a negative number of keys': ['x', { lua: '', numberOfKeys: -1 }, /numberOfKeys/],
     'the name of something else': ['disconnect', { lua: '' }, /member of the client/]
   };

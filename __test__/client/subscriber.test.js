@@ -80,7 +80,7 @@ describe('subscriptions', () => {
     await server.cli('CLIENT', 'KILL', 'TYPE', 'pubsub');
     const { code, message } = await warned;
     assert.equal(code, 'REDIS_MESSAGES_MISSED');
-    assert.match(message, /2 of 2 subscriptions are back/);
+    assert.match(message, /2 of 2 subscriptions were restored/);
     assert.deepEqual((await client.pubsub('CHANNELS')).sort(), ['a']);
     const heard = [];
     for (const event of ['message', 'pmessage'])
@@ -133,7 +133,7 @@ describe('subscriptions', () => {
     await own.exited;
     const warned = nextEvent(subscriber, 'warning');
     await own.restart();
-    assert.match((await warned).message, /1 of 1 subscriptions are back/);
+    assert.match((await warned).message, /1 of 1 subscriptions were restored/);
     assert.deepEqual(await own.cli('PUBSUB', 'NUMSUB', 'early'), ['early', 1]);
     await own.stop();
   });

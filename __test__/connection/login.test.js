@@ -131,7 +131,7 @@ describe('a password that changes', () => {
     const told = nextEvent(client, 'error');
     client.disconnect(true);
     assert.equal(await client.ping(), 'PONG');
-    assert.match((await told).message, /option password: its function failed: the vault is closed/);
+    assert.match((await told).message, /option password: the password function failed: the vault is closed/);
   });
 
   it('is read anew from the file that a variable names', async () => {

@@ -200,7 +200,7 @@ describe("options of Node's tls.connect", () => {
           () => new Redis({ lazyConnect: true, ...group, [option]: { [name]: () => undefined } }),
           {
             code: 'ERR_REDIS_CONFIGURATION',
-            message: new RegExp(`^option ${option}\\.${name} cannot be honoured`)
+            message: new RegExp(`^option ${option}\\.${name} (is not supported|cannot be honoured)`)
           }
         );
       }

@@ -135,7 +135,7 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
 
   it('the name of a variable is misspelt', async (t) => {
     const env = { JAMBONES_REDIS_SENTINAL: 'a,b,c', JAMBONES_REDIS_PORT: `${await freePort()}` };
-    await assertBothReport(t, env, /SENTINAL is set.* misspelling of JAMBONES_REDIS_SENTINELS/);
+    await assertBothReport(t, env, /SENTINAL is set.* did you mean JAMBONES_REDIS_SENTINELS/);
   });
 
   it('a Sentinel variable is wrong', async (t) => {

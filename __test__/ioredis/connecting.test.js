@@ -403,7 +403,7 @@ describe('a server that is not there', () => {
         await client.get('k').catch(({ message }) => stage.note(message.split(':')[0]));
       },
       differs: 'errors-own-words',
-      ours: [['GET was not taken'], ['end', undefined]]
+      ours: [['GET rejected'], ['end', undefined]]
     },
     'connect() says why': {
       run: async (_, stage) => {

@@ -13,8 +13,8 @@ const REFUSED = {
   db: /an integer from 0 to/,
   // It sends "[object Object]".
   password: /of type (?:object|symbol), but a string/,
-  preferredSlaves: /cannot be honoured/,
-  himportFieldsets: /cannot be honoured/
+  preferredSlaves: /is not supported/,
+  himportFieldsets: /is not supported/
 };
 
 it('an option with a value of any type starts this client if it starts ioredis 5 and 6', async (t) => {

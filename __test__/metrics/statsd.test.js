@@ -171,7 +171,7 @@ describe('a collector', () => {
       collector.send(lines);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    assert.match(failures[0].message, /as fast as they come/);
+    assert.match(failures[0].message, /not reading fast enough/);
     socket.destroy();
     server.close();
   });

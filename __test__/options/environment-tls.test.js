@@ -59,7 +59,7 @@ describe('TLS', () => {
     assert.throws(() => createHelpers({}), {
       name: 'ConfigurationError',
       variable: 'JAMBONES_REDIS_TLS_CA_FILE',
-      message: /^JAMBONES_REDIS_TLS_CA_FILE names a file with a content that cannot be used: .*openssl x509/
+      message: /^JAMBONES_REDIS_TLS_CA_FILE names a file whose content cannot be used: .*openssl x509/
     });
   });
   it('Sentinels and data nodes', () => {
@@ -100,8 +100,8 @@ describe('TLS', () => {
     'Sentinels with TLS, data nodes without',
     { ...SENTINEL_MODE, JAMBONES_REDIS_SENTINEL_TLS: 'yes' },
     'JAMBONES_REDIS_SENTINEL_TLS',
-    'is "yes", but ENABLE_JAMBONES_REDIS_TLS is off. Expected a false word (0, false, no, off) or nothing: it only ' +
-      'says that Sentinels are without TLS. Set ENABLE_JAMBONES_REDIS_TLS=1 for TLS.'
+    'is "yes", but ENABLE_JAMBONES_REDIS_TLS is off. Expected 0, false, no, off or no value: ' +
+      'this variable only turns TLS off for the Sentinels. Set ENABLE_JAMBONES_REDIS_TLS=1 for TLS.'
   );
   const pair = (present, absent, shown) =>
     refuses(
@@ -118,7 +118,7 @@ describe('TLS', () => {
     `cannot be read: ${reason}. Expected a PEM file that this process may read. ` +
     'Correct the path or the permissions, or unset the variable.';
   const mixedUp = (name) =>
-    `holds no ${name}. Expected a ${name} (-----BEGIN ...-----). Check that the files are not mixed up, and ` +
+    `contains no ${name}. Expected a ${name} (-----BEGIN ...-----). Check that the files are not mixed up, and ` +
     'convert DER to PEM.';
   const gone = unreadable(`ENOENT: no such file or directory, open '${missing}'`);
   for (const [variable, at, fault] of [

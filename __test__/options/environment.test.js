@@ -52,7 +52,7 @@ describe('one Redis', () => {
     'a URL for a host, without its password',
     { JAMBONES_REDIS_HOST: 'redis://user:hush@redis:6379' },
     'JAMBONES_REDIS_HOST',
-    'is "***@redis:6379". Expected a host name or an IP address. Give host, port and credentials each in its own variable.'
+    'is "***@redis:6379". Expected a host name or an IP address. Set the host, the port and the credentials in separate variables.'
   );
 });
 
@@ -95,7 +95,7 @@ describe('Sentinels', () => {
         ...(name !== undefined && { JAMBONES_REDIS_SENTINEL_MASTER_NAME: name })
       },
       'JAMBONES_REDIS_SENTINEL_MASTER_NAME',
-      'is not set, but JAMBONES_REDIS_SENTINELS is. Expected the name the Sentinels monitor the master under. ' +
+      'is not set, but JAMBONES_REDIS_SENTINELS is. Expected the master name that the Sentinels use. ' +
         'Set it to the name in their "sentinel monitor <name> ..." line, or unset the list of Sentinels.'
     );
   }
@@ -107,12 +107,12 @@ describe('Sentinels', () => {
     refusesList(
       `list ${JSON.stringify(list)}`,
       list,
-      `is "${list}" and names no Sentinel. Expected host[:port], separated by commas. Name at least one, or unset it and set JAMBONES_REDIS_HOST to use one Redis.`
+      `is "${list}" and contains no Sentinel address. Expected host[:port], separated by commas. Add at least one, or unset it and set JAMBONES_REDIS_HOST to use a standalone Redis.`
     );
   }
   const separate = 'Separate the Sentinels by commas and leave out schemes, paths and credentials.';
   for (const [what, list, shown, advice = separate] of [
-    ['no IPv6 in brackets', '[s1]:26379', '[s1]:26379', 'What stands in brackets is not an IPv6 address.'],
+    ['no IPv6 in brackets', '[s1]:26379', '[s1]:26379', 'The text in brackets is not an IPv6 address.'],
     ['a URL, without its password', 'redis://:hush@s1:26379', '***@s1:26379'],
     ['a URL whose password has a comma', 'redis://:hu,sh@s1:26379,s2:26379', '***@s1:26379,s2:26379'],
     ['a URL without an end', 's1,redis://:hush', 'redis://***'],

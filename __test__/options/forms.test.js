@@ -96,7 +96,7 @@ const FORMS = {
     ['a\\nb:1\\nc', three],
     ['a,b:1/m,c', three, { sentinels: three.sentinels }],
     [`a,b:1,\${S3},$(S4):1,c`, three],
-    [`\${S1}`, /names no Sentinel/, { sentinels: [at(`\${S1}`)] }],
+    [`\${S1}`, /contains no Sentinel/, { sentinels: [at(`\${S1}`)] }],
     ['""', { sentinels: undefined }, { sentinels: [at('""')] }],
     ['null', /^JAMBONES_REDIS_SENTINELS is .*"null"/],
     ['a 26380', /a colon between/, { sentinels: [at('a 26380')] }],
@@ -139,7 +139,7 @@ const FORMS = {
   JAMBONES_REDIS_TLS_CERT_FILE: [[both, fileIs('key', both), { port: 6379 }]],
   JAMBONES_REDIS_TLS_KEY_FILE: [
     [both, fileIs('cert', both), { port: 6379 }],
-    [KEY, /holds a certificate or a key itself/, /HUSH/]
+    [KEY, /contains a certificate or a key instead of a path/, /HUSH/]
   ],
   JAMBONES_REDIS_PASSWORD_FILE: [
     [file('echo', 'hush\n'), passwordIs('hush'), { password: undefined }],

@@ -105,8 +105,8 @@ describe('options that cannot be taken', () => {
     });
 
   it('are refused with the reason', () => {
-    throws({ Connector: class {} }, /option Connector cannot be honoured: sockets/);
-    throws({ preferredSlaves: () => null }, /option preferredSlaves cannot be honoured/);
+    throws({ Connector: class {} }, /option Connector is not supported: sockets/);
+    throws({ preferredSlaves: () => null }, /option preferredSlaves is not supported/);
     throws({ himportFieldsets: [{}] }, /himportFieldsets/);
   });
 
@@ -120,8 +120,8 @@ describe('options that cannot be taken', () => {
     unknown();
     const [first, second] = await warnings;
     assert.deepEqual([first.name, first.code], ['RedisOptionWarning', 'REDIS_UNKNOWN_OPTION']);
-    assert.match(first.message, /favouriteColour is no option/);
-    assert.match(second.message, /retryStategy is no option .* is retryStrategy meant\?/);
+    assert.match(first.message, /favouriteColour is not a Redis client option/);
+    assert.match(second.message, /retryStategy is not a Redis client option .* did you mean retryStrategy\?/);
   });
 
   it('are warned of where ioredis takes no notice of them', async () => {
@@ -130,7 +130,7 @@ describe('options that cannot be taken', () => {
     );
     assert.equal(first.code, 'REDIS_OPTION_IGNORED');
     const messages = [first, second].map(({ message }) => message).sort();
-    assert.match(messages[0], /option commandTimeout is -1, .*; it has no effect/);
+    assert.match(messages[0], /option commandTimeout is -1, .*; the option is ignored/);
     assert.match(messages[1], /option retryStrategy is 'number', but a function/);
   });
 });

@@ -113,7 +113,7 @@ class AuxConnection extends Connection {
   expire(request) {
     if (this.blockingReply && this.core.isConnected) return this.fallBackToMain();
     this.held.delete(request);
-    const cause = 'the client waits in a blocking command, and has no second connection';
+    const cause = 'a blocking command occupies the connection, and a second connection could not be opened';
     this.fail(request.pending, commandError(FAILURES.DEADLINE, cause, request.pending.name));
   }
 

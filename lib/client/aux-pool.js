@@ -115,7 +115,7 @@ class AuxPool {
   warn(cause) {
     if (this.hasWarned) return;
     this.hasWarned = true;
-    const message = `commands wait behind a blocking one, because a second connection failed: ${cause}`;
+    const message = `commands must wait for a blocking command, because a second connection failed: ${cause}`;
     this.core.warn('REDIS_NO_SECOND_CONNECTION', message);
   }
 

@@ -11,7 +11,7 @@ const { openClients } = require('../metrics/registry');
 /** @typedef {import('./routes').Handler} Handler */
 /** @typedef {import('../connection/encode').Argument} Argument */
 
-const CLIENT_REPLY_ADVICE = 'every command here is answered';
+const CLIENT_REPLY_ADVICE = 'this client needs a reply to every command';
 
 /**
  * Sends a command that changes the state of the connection. During a blocking command, it goes to both the

@@ -14,7 +14,7 @@ const { addMethods } = require('./scripts');
 class Cluster {
   constructor() {
     throw new RedisError(
-      'Redis Cluster is not supported; use one Redis, or Sentinels (option sentinels)',
+      'Redis Cluster is not supported; use a standalone Redis, or the option sentinels',
       'ERR_REDIS_NOT_SUPPORTED'
     );
   }
@@ -48,7 +48,7 @@ const MEMBERS = {
   /** Adds a method for a command to this client and its pipelines. */
   addBuiltinCommand(/** @type {string} */ name) {
     if (name in this && !Object.hasOwn(table, name)) {
-      const what = 'has the name of another member of the client; use call()';
+      const what = 'has the same name as a property of the client; use call()';
       throw new ConfigurationError(`command '${name}'`, what);
     }
     const { string, buffer } = this.createBuiltinCommand(name);

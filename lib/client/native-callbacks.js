@@ -61,7 +61,7 @@ async function callPasswordFunction(options, names) {
     if (error instanceof ConfigurationError) throw error;
     const { message } = /** @type {Error} */ (error);
     const told = new RedisError(
-      `option ${names.password}: its function failed: ${message}`,
+      `option ${names.password}: the password function failed: ${message}`,
       'ERR_REDIS_AUTH'
     );
     throw Object.assign(told, { cause: error });

@@ -64,13 +64,13 @@ const endTransaction = (core, handle, name, args, flags) => {
  * @type {Record<string, string>}
  */
 const UNSUPPORTED = {
-  hello: 'the protocol is chosen with the connection',
+  hello: 'set the option protocol instead',
   reset: 'use disconnect() and connect()',
-  sync: 'this client is no replica',
-  psync: 'this client is no replica',
-  replconf: 'this client is no replica',
-  monitor: 'use monitor(), which has a connection of its own',
-  multi: 'use multi() and its exec()'
+  sync: 'this client is not a replica',
+  psync: 'this client is not a replica',
+  replconf: 'this client is not a replica',
+  monitor: 'use monitor(), which opens a separate connection',
+  multi: 'use multi() and exec()'
 };
 
 /** @type {Handler} */
@@ -226,7 +226,7 @@ function flagsInTransaction(name, args) {
   const { run } = route;
   if (run === unsupported && name !== 'multi')
     throw unsupportedCommand(name.toUpperCase(), UNSUPPORTED[name]);
-  if (name === 'auth') throw unsupportedCommand('AUTH', 'call auth() by itself');
+  if (name === 'auth') throw unsupportedCommand('AUTH', 'call auth() outside a transaction');
   if (name === 'client' && /^reply$/i.test(String(args[1])))
     throw unsupportedCommand('CLIENT REPLY', CLIENT_REPLY_ADVICE);
   if (run === undefined || !NOT_IN_TRANSACTION.has(run)) return flagsUnder(route, args);

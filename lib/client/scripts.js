@@ -130,14 +130,13 @@ const isUnknownScript = (error) =>
 function checkDefinition(client, name, definition) {
   const invalid = (/** @type {string} */ what) => new ConfigurationError(`script '${name}'`, what);
   const { lua, numberOfKeys: keys } = definition ?? {};
-  if (typeof lua !== 'string')
-    throw invalid(`has ${typeof lua} as its lua; the text of a script is expected`);
+  if (typeof lua !== 'string') throw invalid(`needs a string as lua, not ${typeof lua}`);
   if (keys !== undefined && keys !== null && !(Number.isInteger(keys) && keys >= 0)) {
-    throw invalid(`has the numberOfKeys ${keys}; an integer from 0 on, or nothing, is expected`);
+    throw invalid(`has numberOfKeys ${keys}, but a non-negative integer is expected`);
   }
   const isOwnMember = name in client && !Object.hasOwn(table, name);
   if (isOwnMember && !Object.hasOwn(client.options.scripts, name)) {
-    throw invalid('has the name of a member of the client; another name is expected');
+    throw invalid('has the same name as a property of the client; choose another name');
   }
   return definition;
 }
@@ -166,7 +165,7 @@ function addMethods(client, name, method, bufferMethod) {
   if (typeof name !== 'string' || !/^[a-z]/i.test(name)) {
     throw new ConfigurationError(
       `method '${String(name)}'`,
-      'is not the name of a command, which begins with a letter'
+      'is not a valid command name; it must begin with a letter'
     );
   }
   const pipelinePrototype = scripts.pipelineMethods ?? Object.create(Pipeline.prototype);

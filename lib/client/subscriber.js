@@ -99,7 +99,7 @@ class Subscriber {
     // The server confirms each channel separately. The last confirmation has the final count.
     const read = (/** @type {unknown} */ reply) => {
       if (!Array.isArray(reply)) {
-        throw new RedisError(`the server does not confirm ${name.toUpperCase()}`, 'ERR_REDIS_PROTOCOL');
+        throw new RedisError(`the server did not confirm ${name.toUpperCase()}`, 'ERR_REDIS_PROTOCOL');
       }
       const [, , count] = reply;
       const isSharded = name === 'ssubscribe' || name === 'sunsubscribe';
@@ -142,7 +142,7 @@ class Subscriber {
     const { core } = this;
     if (this.size === 0) return;
     // In a failover, a connection may be replaced without a notice that the old one was lost.
-    if (this.loss === undefined) this.lost('another server is used now');
+    if (this.loss === undefined) this.lost('the client switched to another server');
     const { loss } = this;
     let [restored, failed] = [0, 0];
     const resubscribe = async (/** @type {Kind} */ kind, /** @type {Argument[]} */ channels) => {
@@ -166,9 +166,9 @@ class Subscriber {
     if (!loss) return;
     core.warn(
       'REDIS_MESSAGES_MISSED',
-      `messages were missed: all that the server had not sent when the connection ended (${loss.reason}), ` +
-        `and what was published in ${Math.round(performance.now() - loss.at)} ms without one; ` +
-        `${restored} of ${restored + failed} subscriptions are back`
+      `messages may have been missed: the connection was lost (${loss.reason}) ` +
+        `for ${Math.round(performance.now() - loss.at)} ms; ` +
+        `${restored} of ${restored + failed} subscriptions were restored`
     );
   }
 

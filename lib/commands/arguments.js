@@ -80,7 +80,9 @@ function pushItems(args, items) {
 /** @param {any[]} items */
 function checkListLength({ length }) {
   if (length <= MAX_LIST_ITEMS) return;
-  const error = new RangeError(`a list has ${length} arguments, but at most ${MAX_LIST_ITEMS} are allowed`);
+  const error = new RangeError(
+    `an array argument has ${length} items, but at most ${MAX_LIST_ITEMS} are allowed`
+  );
   throw Object.assign(error, { code: 'ERR_OUT_OF_RANGE' });
 }
 

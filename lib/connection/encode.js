@@ -146,7 +146,7 @@ function checkArgumentSizes(commands) {
     const size = Buffer.byteLength(args[at]);
     throw Object.assign(
       new RangeError(
-        `argument ${at + 1} of ${name} has ${size} bytes, but Redis takes ${MAX_ARGUMENT_BYTES} at most`
+        `argument ${at + 1} of ${name} has ${size} bytes, but Redis accepts at most ${MAX_ARGUMENT_BYTES}`
       ),
       { code: 'ERR_OUT_OF_RANGE' }
     );

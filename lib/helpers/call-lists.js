@@ -48,9 +48,9 @@ async function purgeCalls(client, logger) {
     if (error) logger.error(error, 'purgeCalls: error scanning the set of calls');
     await client.eval(RELEASE_LOCK, 1, PURGE_CALLS_LOCK_KEY, token);
   } catch (err) {
-    logger.error(err, 'purgeCalls: error taking or releasing the lock');
+    logger.error(err, 'purgeCalls: error acquiring or releasing the lock');
   }
-  logger.info(`purgeCalls: purged ${count} from the set of calls`);
+  logger.info(`purgeCalls: removed ${count} expired entries from the set of calls`);
   return count;
 }
 

@@ -16,7 +16,7 @@ const popFront = catchAndLog(
 
 const lengthOfList = catchAndLog(
   (client, _logger, /** @type {ListName} */ name) => client.llen(name),
-  (name) => `lengthOfList: error measuring list ${name}`
+  (name) => `lengthOfList: error reading the length of list ${name}`
 );
 
 const removeFromList = catchAndLog(

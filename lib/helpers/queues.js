@@ -70,7 +70,7 @@ const listQueues = catchAndLog(
     const keys = await scanQueues(client, logger, 'listQueues', accountSid, glob);
     return keys && withLengths(client, 'llen', keys);
   },
-  (accountSid) => `listQueues: error measuring the queues of account ${accountSid}`
+  (accountSid) => `listQueues: error reading the lengths of the queues of account ${accountSid}`
 );
 
 /**

@@ -79,7 +79,7 @@ const retrieveFromSortedSet = catchAndLog(
 
 const sortedSetLength = catchAndLog(
   (client, _logger, /** @type {SetName} */ name) => client.zcard(name),
-  (name) => `sortedSetLength: error measuring sorted set ${name}`
+  (name) => `sortedSetLength: error reading the length of sorted set ${name}`
 );
 
 /**
@@ -92,7 +92,7 @@ const sortedSetLength = catchAndLog(
  */
 async function retrieveByPatternSortedSet(client, logger, name, pattern) {
   const { members, error } = await takeMatching(client, name, pattern);
-  if (error) logger.error(error, `retrieveByPatternSortedSet: error taking from sorted set ${name}`);
+  if (error) logger.error(error, `retrieveByPatternSortedSet: error removing from sorted set ${name}`);
   return members.map(withoutTimestamp);
 }
 

@@ -73,6 +73,6 @@ const unknownVariables = (env) =>
 
 /** @param {{variable: string, meant?: string}} unknown */
 const describeUnknownVariable = ({ variable, meant }) =>
-  `${variable} is set, and the apps do not read it${meant ? `: a misspelling of ${meant}?` : ''}`;
+  `${variable} is set, but jambonz does not read it${meant ? `; did you mean ${meant}?` : ''}`;
 
 module.exports = { VARIABLES, describeUnknownVariable, unknownVariables };

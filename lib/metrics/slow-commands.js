@@ -74,8 +74,8 @@ class SlowCommands {
       .slice(0, MAX_NAMES_PER_WARNING)
       .map(([id, elapsedMs]) => `${id} took ${Math.round(elapsedMs)} ms`);
     const more =
-      longest.length > MAX_NAMES_PER_WARNING ? [`${longest.length - MAX_NAMES_PER_WARNING} others less`] : [];
-    const message = `${[...listed, ...more].join(', ')}; stats().slow has all commands above ${this.limit} ms`;
+      longest.length > MAX_NAMES_PER_WARNING ? [`${longest.length - MAX_NAMES_PER_WARNING} more`] : [];
+    const message = `${[...listed, ...more].join(', ')}; stats().slow lists all commands slower than ${this.limit} ms`;
     this.core.warn('REDIS_SLOW_COMMAND', message);
   }
 }

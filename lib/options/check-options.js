@@ -22,7 +22,7 @@ function checkOptions(given, known = CLIENT, prefix = '') {
     const reason = known.refused.get(name);
     if (reason === undefined) reportUnknown(name, known, prefix);
     else if (!isUnset(value))
-      throw new ConfigurationError(`option ${prefix}${name}`, `cannot be honoured: ${reason}`);
+      throw new ConfigurationError(`option ${prefix}${name}`, `is not supported: ${reason}`);
   }
 }
 
@@ -36,14 +36,11 @@ const isUnset = (value) => !value || (Array.isArray(value) && value.length === 0
  */
 function reportUnknown(name, known, prefix) {
   const suggestion = closestOption(name, known);
-  const question = suggestion ? `; is ${suggestion} meant?` : '';
+  const question = suggestion ? `; did you mean ${suggestion}?` : '';
   // A misspelt option inside `tls` may matter for security, so it is an error.
   if (suggestion && prefix)
     throw new ConfigurationError(`option ${prefix}${name}`, `does not exist${question}`);
-  warnOnce(
-    `${prefix}${name} is no option of a Redis client and has no effect${question}`,
-    'REDIS_UNKNOWN_OPTION'
-  );
+  warnOnce(`${prefix}${name} is not a Redis client option and is ignored${question}`, 'REDIS_UNKNOWN_OPTION');
 }
 
 /**

@@ -18,7 +18,7 @@ function parseArguments(args) {
     if (typeof arg === 'object') addMissing(options, { ...fromUrl(arg.url), ...copyOptions(arg) });
     else if (typeof arg === 'number') addMissing(options, { port: arg });
     else if (typeof arg === 'string') addMissing(options, fromString(arg));
-    else throw new ConfigurationError('new Redis()', `does not take a ${typeof arg}`);
+    else throw new ConfigurationError('new Redis()', `does not accept a ${typeof arg} as an argument`);
   }
   return options;
 }
@@ -98,7 +98,7 @@ function decoded(text) {
   } catch {
     throw new ConfigurationError(
       'the URL',
-      'has a % in its user or password that is not part of a code such as %3F; write it as %25'
+      'has a % in its user or password that does not begin an escape sequence such as %3F; write it as %25'
     );
   }
 }

@@ -36,7 +36,7 @@ function readOrIgnore(options, option, read) {
     return read(option, options[option]);
   } catch (error) {
     if (options.origins || !(error instanceof ConfigurationError)) throw error;
-    warnOnce(`${error.message}; it has no effect`, 'REDIS_OPTION_IGNORED');
+    warnOnce(`${error.message}; the option is ignored`, 'REDIS_OPTION_IGNORED');
     return undefined;
   }
 }

@@ -17,7 +17,7 @@ function readPemFile(source, file, kind) {
     if (looksLikeKeyMaterial(String(file))) {
       throw new ConfigurationError(
         source,
-        'holds a certificate or a key itself. Expected the path of a PEM file. Write it to a file that this process ' +
+        'contains a certificate or a key instead of a path. Expected the path of a PEM file. Write it to a file that this process ' +
           'may read, and set the path.'
       );
     }

@@ -132,7 +132,7 @@ function readHost(option, value) {
   if (/[@\s]/.test(value)) {
     throw new ConfigurationError(
       `option ${option}`,
-      'contains a blank or an @; a host name is expected, or a URL such as redis://user:password@host:port'
+      'contains whitespace or an @; a host name is expected, or a URL such as redis://user:password@host:port'
     );
   }
   const host = value.replace(/^\[(.*)\]$/, '$1');

@@ -3,8 +3,9 @@
 const { AbortError, CommandError, MaxRetriesPerRequestError } = require('../../errors');
 const { FAILURES } = require('../native/shared');
 
-const NOT_IDEMPOTENT = '. It is not retried, because repeating it is not safe';
-const TOO_LARGE = ', repeatedly. The reply probably exceeds its client-output-buffer-limit normal';
+const NOT_IDEMPOTENT = '. It was not retried, because it is not idempotent';
+const TOO_LARGE =
+  ', repeatedly. The reply probably exceeds the server setting client-output-buffer-limit normal';
 
 /**
  * For each failure of the native half: its code, whether the command was executed, and what the message says
@@ -17,8 +18,8 @@ const ERRORS = {
   DEADLINE: ['ERR_REDIS_DEADLINE', 'no', 'was not sent'],
   DEADLINE_SENT: ['ERR_REDIS_DEADLINE', 'maybe', 'was sent and may have been executed'],
   MAYBE_EXECUTED: ['ERR_REDIS_MAYBE_EXECUTED', 'maybe', 'may have been executed', NOT_IDEMPOTENT],
-  QUEUE_FULL: ['ERR_REDIS_QUEUE_FULL', 'no', 'was not taken'],
-  OFFLINE: ['ERR_REDIS_OFFLINE', 'no', 'was not taken'],
+  QUEUE_FULL: ['ERR_REDIS_QUEUE_FULL', 'no', 'rejected'],
+  OFFLINE: ['ERR_REDIS_OFFLINE', 'no', 'rejected'],
   AUTH: ['ERR_REDIS_AUTH', 'no', 'was not sent'],
   RETRIES: ['ERR_REDIS_MAX_RETRIES', 'no', 'was not sent', ' (maxRetriesPerRequest)'],
   RETRIES_SENT: ['ERR_REDIS_MAX_RETRIES', 'maybe', 'may have been executed', ' since (maxRetriesPerRequest)'],

@@ -52,8 +52,10 @@ function readSettings(env) {
  * @returns {string | undefined} a description of the invalid setting
  */
 function settingsError({ port, protocol }) {
-  if (!Object.hasOwn(TRANSPORTS, protocol)) return 'STATS_PROTOCOL is neither udp nor tcp';
-  return /^\d+$/.test(port) && Number(port) > 0 && Number(port) < 65536 ? undefined : 'STATS_PORT is no port';
+  if (!Object.hasOwn(TRANSPORTS, protocol)) return 'STATS_PROTOCOL must be udp or tcp';
+  return /^\d+$/.test(port) && Number(port) > 0 && Number(port) < 65536
+    ? undefined
+    : 'STATS_PORT is not a valid port';
 }
 
 /**

@@ -62,7 +62,8 @@ function overUdp({ host, port, failed }) {
   return {
     send(lines) {
       const isLookingUp = waiting.length > 0;
-      if (waiting.length > MAX_BACKLOG_PACKETS) return failed(new Error(`looking up ${host} takes too long`));
+      if (waiting.length > MAX_BACKLOG_PACKETS)
+        return failed(new Error(`the DNS lookup of ${host} is too slow`));
       waiting.push(...packets(lines));
       // Only one lookup runs at a time, because each blocks a thread of libuv's small pool. The address is
       // not cached, because the collector may move.
@@ -100,7 +101,7 @@ function overTcp({ host, port, failed }) {
     send(lines) {
       socket ??= connect();
       if (socket.writableLength < MAX_BACKLOG_BYTES) socket.write(`${lines.join('\n')}\n`);
-      else failed(new Error('it does not take them as fast as they come'));
+      else failed(new Error('the collector is not reading fast enough'));
     },
     close: () => void socket?.end()
   };

@@ -26,7 +26,7 @@ function parsePort(variable, value, { within, meaning }) {
   const read = within === undefined ? `is ${quoteMasked(value)}` : `has the entry ${quoteMasked(within)}`;
   // Kubernetes sets <SERVICE>_PORT in every pod, and a service may well be called jambones-redis.
   const advice = value.startsWith('tcp://')
-    ? 'This is what Kubernetes sets for a service of that name: set the variable in the pod, or enableServiceLinks: false.'
+    ? 'Kubernetes sets this value for a service of that name. Set the variable in the pod, or set enableServiceLinks: false.'
     : `Set it to the port ${meaning}.`;
   throw new ConfigurationError(variable, `${read}. Expected a port from 1 to 65535. ${advice}`);
 }
@@ -68,13 +68,12 @@ function parseAddress(variable, value) {
 /** @param {string} value */
 function adviceFor(value) {
   if (/^\d+$/.test(value)) return 'A port belongs in JAMBONES_REDIS_PORT.';
-  if (/^rediss:/i.test(value)) return 'For TLS, set ENABLE_JAMBONES_REDIS_TLS=1, and give the host alone.';
+  if (/^rediss:/i.test(value)) return 'For TLS, set ENABLE_JAMBONES_REDIS_TLS=1, and give only the host.';
   if (/^(?:unix:|\/)/i.test(value)) return 'The path of a Unix socket can be given only in code: { path }.';
   if (BARE_IPV6.test(value)) return 'Put the IPv6 address in brackets: [::1]:6379.';
-  if (/[/@]/.test(value)) return 'Give host, port and credentials each in its own variable.';
-  if (/["'`]/.test(value)) return 'Take the quotation marks out.';
-  if (/[${}()<>]/.test(value))
-    return 'This is a placeholder that nothing has filled in: give the name itself.';
+  if (/[/@]/.test(value)) return 'Set the host, the port and the credentials in separate variables.';
+  if (/["'`]/.test(value)) return 'Remove the quotation marks.';
+  if (/[${}()<>]/.test(value)) return 'This is an unexpanded placeholder. Replace it with the host name.';
   return 'Give one host; several Sentinels belong in JAMBONES_REDIS_SENTINELS.';
 }
 

@@ -23,7 +23,7 @@ function standaloneOptions(env) {
   if (explicitPort && address.port && explicitPort !== address.port) {
     throw new ConfigurationError(
       PORT,
-      `is ${explicitPort}, but ${HOST} is ${quoteMasked(String(text(env, HOST)))}. Expected one port. Leave one of them out.`
+      `is ${explicitPort}, but ${HOST} is ${quoteMasked(String(text(env, HOST)))}. Expected one port. Remove one of them.`
     );
   }
   return omitUndefined({
@@ -111,7 +111,7 @@ function withVariableErrors(create) {
     if (!Object.hasOwn(FILE_VARIABLES, variable)) throw error;
     throw new ConfigurationError(
       FILE_VARIABLES[variable],
-      `names a file with a content that ${message.slice(variable.length + 1)}. Expected a certificate that ` +
+      `names a file whose content ${message.slice(variable.length + 1)}. Expected a certificate that ` +
         '"openssl x509 -text -in FILE" can read, or its key without a passphrase. Replace the file, or unset the variable.',
       { cause: error }
     );

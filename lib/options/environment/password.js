@@ -19,7 +19,7 @@ function readPassword(env, variable, source) {
   if (password !== undefined) {
     throw new ConfigurationError(
       source,
-      `is set, and so is ${variable}. Expected one of them. Unset the other.`
+      `is set, and so is ${variable}. Expected only one of them. Unset the other.`
     );
   }
   const read = () => readPasswordFile(source, file);
@@ -38,7 +38,7 @@ function readPasswordFile(source, file) {
   const invalidFile = (problem) =>
     new ConfigurationError(
       source,
-      `names the file "${maskedPath(file)}", which ${problem}. Expected a file with the password alone. ` +
+      `names the file "${maskedPath(file)}", which ${problem}. Expected a file that contains only the password. ` +
         'Correct the path, the permissions or the file, or unset the variable.'
     );
   let content;

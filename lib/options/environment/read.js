@@ -76,7 +76,7 @@ function text(env, variable) {
   if (value === undefined || !/^["'`]|["'`]$/.test(value)) return value;
   throw new ConfigurationError(
     variable,
-    `is ${quoteMasked(value)}, with a quotation mark at one end. Expected a pair of them, or none. Take the quotation marks out.`
+    `is ${quoteMasked(value)}, with a quotation mark at one end. Expected a pair of them, or none. Remove the quotation marks.`
   );
 }
 
@@ -94,7 +94,7 @@ function word(env, variable) {
   if (value === undefined || !MISSING_VALUE_WORD.test(value)) return value;
   throw new ConfigurationError(
     variable,
-    `is the word "${value}", which pm2 and templates write for a value that is missing or no text. Set the value, or unset the variable.`
+    `is the word "${value}", which pm2 and templates write for a value that is missing or not a string. Set the value, or unset the variable.`
   );
 }
 

@@ -38,7 +38,7 @@ function parseSentinel(entry) {
   // As in realtimedb-helpers, text after the port is ignored.
   const address = splitAddress(entry.replace(/(:\d+)\/.*$/, '$1'));
   if (address === undefined && entry.startsWith('['))
-    throwInvalidEntry(entry, 'What stands in brackets is not an IPv6 address.');
+    throwInvalidEntry(entry, 'The text in brackets is not an IPv6 address.');
   if (address === undefined && /^\d+$/.test(entry))
     throwInvalidEntry(entry, 'Put a colon between host and port.');
   if (address === undefined) throwInvalidEntry(entry, WITHOUT_CREDENTIALS);
@@ -78,8 +78,8 @@ function parseSentinels(raw) {
   if (entries.length) return entries.map(parseSentinel);
   throw new ConfigurationError(
     SENTINELS,
-    `is ${quoteMasked(raw)} and names no Sentinel. Expected host[:port], separated by commas. ` +
-      'Name at least one, or unset it and set JAMBONES_REDIS_HOST to use one Redis.'
+    `is ${quoteMasked(raw)} and contains no Sentinel address. Expected host[:port], separated by commas. ` +
+      'Add at least one, or unset it and set JAMBONES_REDIS_HOST to use a standalone Redis.'
   );
 }
 
@@ -93,7 +93,7 @@ function sentinelOptions(env, list) {
   if (name === undefined) {
     throw new ConfigurationError(
       MASTER_NAME,
-      `is not set, but ${SENTINELS} is. Expected the name the Sentinels monitor the master under. ` +
+      `is not set, but ${SENTINELS} is. Expected the master name that the Sentinels use. ` +
         'Set it to the name in their "sentinel monitor <name> ..." line, or unset the list of Sentinels.'
     );
   }

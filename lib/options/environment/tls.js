@@ -44,11 +44,11 @@ function readPem(variable, file, { name, mark }) {
   const content = readPemFile(variable, file, 'variable');
   if (mark.test(asciiText(content))) return content;
   const advice = asciiText(content).startsWith('LS0t')
-    ? 'It is in base64, as Kubernetes shows secrets: decode it.'
+    ? 'The content is base64, as Kubernetes displays secrets. Decode it.'
     : 'Check that the files are not mixed up, and convert DER to PEM.';
   throw new ConfigurationError(
     variable,
-    `names the file "${maskedPath(file)}", which holds no ${name.slice(2)}. Expected ${name} (-----BEGIN ...-----). ${advice}`
+    `names the file "${maskedPath(file)}", which contains no ${name.slice(2)}. Expected ${name} (-----BEGIN ...-----). ${advice}`
   );
 }
 
@@ -117,8 +117,8 @@ function checkSentinelTlsUnset(env) {
   if (!readFlag(env, SENTINEL_SWITCH)) return;
   throw new ConfigurationError(
     SENTINEL_SWITCH,
-    `is ${quoteMasked(/** @type {string} */ (text(env, SENTINEL_SWITCH)))}, but ${SWITCH} is off. Expected a false word ` +
-      `(0, false, no, off) or nothing: it only says that Sentinels are without TLS. Set ${SWITCH}=1 for TLS.`
+    `is ${quoteMasked(/** @type {string} */ (text(env, SENTINEL_SWITCH)))}, but ${SWITCH} is off. Expected 0, false, no, off ` +
+      `or no value: this variable only turns TLS off for the Sentinels. Set ${SWITCH}=1 for TLS.`
   );
 }
 
