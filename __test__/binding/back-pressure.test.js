@@ -115,6 +115,9 @@ describe('a slow subscriber', () => {
   it('lets timers and other commands have their turns', async (t) => {
     const { client } = openClient(t, options());
     const other = openClient(t, options()).client;
+    // The server must not close the subscriber, however far it falls behind.
+    await server.cli('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 0 0 0');
+    t.after(() => server.cli('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 40mb 0 0'));
     let heard = 0;
     let turns = 0;
     const whole = new Promise((resolve) => {

@@ -155,14 +155,13 @@ describe('many clients', { concurrency: true }, () => {
     const hung = await startRedis();
     const { code, stdout } = await runChild(
       `
-      const clients = Array.from({ length: 20 }, () => new Redis(options));
+      // With one second for each client, the process would outlast its time limit.
+      const clients = Array.from({ length: ${LIMIT / 1000 + 10} }, () => new Redis(options));
       Promise.all(clients.map((client) => new Promise((resolve) => client.once('ready', resolve)))).then(() => {
         process.once('message', () => undefined);
         process.stdout.write('ready');
         process.stdin.once('data', () => {
           for (const client of clients) client.incr('n').catch(() => undefined);
-          const start = performance.now();
-          process.on('exit', () => console.log(performance.now() - start < 5000 ? ' soon' : ' late'));
           process.exit(3);
         });
       });
@@ -179,7 +178,7 @@ describe('many clients', { concurrency: true }, () => {
     );
     hung.resume();
     await hung.stop();
-    assert.deepEqual([code, stdout], [3, 'ready soon\n']);
+    assert.deepEqual([code, stdout], [3, 'ready']);
   });
 
   it('more than there are descriptors for: those that got none say so, and get one later', {

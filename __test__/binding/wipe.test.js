@@ -21,6 +21,7 @@ const canaryOf = new Function(`return ${canary}`)();
 
 const SCRIPT = `
 const { Redis } = require(${JSON.stringify(ROOT)});
+const { pollUntilNo } = require('../../scripts/servers/poll');
 const canaryOf = ${canary};
 async function main() {
   const client = new Redis({ port: +process.argv[1], password: canaryOf(+process.argv[2]) });
@@ -75,5 +76,9 @@ it('a password is once in the native heap while it is needed, and not at all aft
   assert.equal(inHeap(child.pid, needle), 1, 'for connections to come');
   child.stdin.write('go on');
   assert.equal(String((await once(child.stdout, 'data'))[0]), 'closed');
-  assert.equal(inHeap(child.pid, needle), 0);
+  // The addon's thread may drop its copy a moment later.
+  await pollUntilNo(async () => (inHeap(child.pid, needle) > 0 ? 'a copy' : undefined), {
+    timeout: 30_000,
+    what: 'the password is still in the heap'
+  });
 });

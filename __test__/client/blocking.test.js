@@ -27,35 +27,39 @@ describe('a blocking command', () => {
   });
 
   it('may take longer than a silent node is trusted', async () => {
-    const wary = client.duplicate({ suspectAfter: 50, heartbeatInterval: 20 });
+    const wary = client.duplicate({ suspectAfter: 1000 });
     const warnings = [];
     wary.on('warning', (warning) => warnings.push(warning));
-    assert.equal(await wary.blpop('queue', 0.5), null);
+    assert.equal(await wary.blpop('queue', 1.5), null);
     assert.deepEqual(warnings, []);
     wary.disconnect();
   });
 
   it('is given its own time on top of the deadline of any command', async () => {
-    const hasty = client.withOptions({ deadline: 200 });
-    assert.equal(await hasty.blpop('queue', 0.4), null);
+    const hasty = client.withOptions({ deadline: 1000 });
+    assert.equal(await hasty.blpop('queue', 1.2), null);
   });
 
   it('that reads streams says how long where BLOCK is an option, and nowhere else', async () => {
     await client.xgroup('CREATE', 'block', 'block', '$', 'MKSTREAM');
-    const hasty = client.withOptions({ deadline: 200 });
+    const hasty = client.withOptions({ deadline: 1000 });
     const read = (...args) => hasty.xreadgroup('GROUP', 'block', 'block', ...args);
-    assert.equal(await read('BLOCK', 600, 'STREAMS', 'block', '>'), null);
-    assert.equal(await read('COUNT', 1, 'BLOCK', 600, 'NOACK', 'STREAMS', 'block', '>'), null);
-    assert.equal(await hasty.xread('COUNT', 1, 'block', 600, 'STREAMS', 'block', '$'), null);
+    const replies = await Promise.all([
+      read('BLOCK', 1200, 'STREAMS', 'block', '>'),
+      read('COUNT', 1, 'BLOCK', 1200, 'NOACK', 'STREAMS', 'block', '>'),
+      hasty.xread('COUNT', 1, 'block', 1200, 'STREAMS', 'block', '$')
+    ]);
+    assert.deepEqual(replies, [null, null, null]);
     assert.equal(await hasty.xread('STREAMS', 'block', '$'), null);
     assert.equal(await read('STREAMS', 'block', '>'), null);
   });
 
   it('does not take an item once it was given up', async () => {
-    await server.cli('CLIENT', 'PAUSE', '300', 'WRITE');
+    await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
     const hasty = client.withOptions({ deadline: 50 });
     await assert.rejects(hasty.blpop('queue', 0.01), { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' });
     await pollUntil(() => blocked(0));
+    await server.cli('CLIENT', 'UNPAUSE');
     await client.rpush('queue', 'item');
     assert.equal(await client.llen('queue'), 1);
   });
@@ -140,7 +144,7 @@ describe('WAIT', () => {
 
   it('of 0 takes as long as it takes, of a huge time no less', async (t) => {
     const server = await startRedis();
-    const client = new Redis({ host: server.host, port: server.port, commandDeadline: 200 });
+    const client = new Redis({ host: server.host, port: server.port, commandDeadline: 1000 });
     t.after(async () => {
       client.disconnect();
       await server.stop();
@@ -148,7 +152,7 @@ describe('WAIT', () => {
     const settled = [];
     for (const time of [0, 2 ** 32 - 100]) client.wait(1, time).catch(({ code }) => settled.push(code));
     // A third one, of a time beyond the deadline of other commands, is answered while they still wait.
-    assert.equal(await client.wait(1, 600), 0);
+    assert.equal(await client.wait(1, 1200), 0);
     assert.deepEqual(settled, []);
     client.disconnect();
     await pollUntil(() => settled.length === 2);

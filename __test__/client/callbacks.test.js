@@ -114,7 +114,9 @@ describe('a client', () => {
         await client.unsubscribe('news');
         await client.blpop('none', 0.1);
         await client.quit();
-        setTimeout(() => console.log([...open.values()]), 100);
+        // Destroy hooks run later. If a resource stays open, the list is printed after ten seconds.
+        for (let i = 0; i < 1000 && open.size > 0; i++) await new Promise((resolve) => setTimeout(resolve, 10));
+        console.log([...open.values()]);
       };
       done();`;
     const { stdout } = await runChild(script, options);

@@ -49,11 +49,17 @@ describe('CLIENT TRACKING', () => {
     await reader.client('TRACKING', 'ON', 'REDIRECT', number);
     for (const lost of ['reader', 'listener']) {
       await replaceConnections(server, lost);
-      const told = once(listener, 'message');
-      // Until it is tracked again, a read is not.
-      const again = setInterval(() => reader.get('k').then(() => server.cli('INCR', 'k')), 50);
-      assert.deepEqual(await told, ['__redis__:invalidate', 'k'], lost);
-      clearInterval(again);
+      let invalidation;
+      listener.once('message', (...args) => {
+        invalidation = args;
+      });
+      // A read is tracked only after the client has turned tracking on again.
+      await pollUntil(async () => {
+        await reader.get('k');
+        await server.cli('INCR', 'k');
+        return invalidation !== undefined;
+      });
+      assert.deepEqual(invalidation, ['__redis__:invalidate', 'k'], lost);
     }
     for (const client of [listener, reader]) client.disconnect();
   });

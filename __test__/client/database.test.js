@@ -30,8 +30,7 @@ describe('a database that select() has chosen', () => {
     const error = await told;
     assert.equal(error.code, 'ERR_REDIS_AUTH');
     assert.match(error.message, /SELECT 3: NOPERM .*allow the user SELECT/);
-    await redis.cli('ACL', 'SETUSER', 'app', '+select');
-    await nextEvent(client, 'ready');
+    await Promise.all([nextEvent(client, 'ready'), redis.cli('ACL', 'SETUSER', 'app', '+select')]);
     assert.equal(await client.set('probe', '2'), 'OK');
     assert.match(String(await redis.cli('INFO', 'keyspace')), /^# Keyspace\r\ndb3:keys=2,[^\n]*\n$/);
   });

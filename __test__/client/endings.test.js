@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
-const { setTimeout: sleep } = require('node:timers/promises');
+
 const { promisify } = require('node:util');
 const createHelpers = require('../..');
 const { Redis } = createHelpers;
@@ -104,17 +104,26 @@ describe('a client', () => {
   it('that quits waits as long as answers keep coming', async () => {
     const client = new Redis(options);
     await client.ping();
-    const answers = [1, 2, 3].flatMap(() => [client.client('PAUSE', 1500), client.set('k', 'v')]);
+    const answers = Array.from({ length: 6 }, () => [
+      client.client('PAUSE', 400),
+      client.set('k', 'v')
+    ]).flat();
     assert.equal(await client.quit(), 'OK');
-    assert.deepEqual(await Promise.all(answers), Array(6).fill('OK'));
+    assert.deepEqual(await Promise.all(answers), Array(12).fill('OK'));
   });
 
   it('that quits ends at once when retryStrategy wants no next connection', async () => {
-    const client = new Redis({ ...options, retryStrategy: () => null });
+    let isConnected;
+    const retryStrategy = () => {
+      // A client that counts as connected would wait for the reply to QUIT.
+      ({ isConnected } = client.core);
+      return null;
+    };
+    const client = new Redis({ ...options, retryStrategy });
     await client.ping();
     client.disconnect(true);
-    const first = Promise.race([client.quit(), sleep(1500, 'it waits for answers', { ref: false })]);
-    assert.equal(await first, 'OK');
+    assert.equal(await client.quit(), 'OK');
+    assert.equal(isConnected, false);
   });
 
   it('stops at disconnect() after quit() and a lost connection, and sends no waiting command', async () => {

@@ -222,9 +222,9 @@ describe('the life of a client', () => {
 
   it('withOptions() is the same connection under another contract', async () => {
     const client = connected();
-    const view = client.withOptions({ deadline: 100, retry: 'never' });
+    const view = client.withOptions({ deadline: 9000, retry: 'never' });
     assert.equal(await view.client('ID'), await client.client('ID'));
-    assert.deepEqual([view.deadline, view.retry], [100, 'never']);
+    assert.deepEqual([view.deadline, view.retry], [9000, 'never']);
     assert.deepEqual([client.deadline, client.retry], [15_000, 'idempotent']);
     assert.deepEqual(await view.multi().ping().exec(), [[null, 'PONG']]);
   });
@@ -269,7 +269,7 @@ describe('the life of a client', () => {
   });
 
   it('health() counts what waits while the server is away', async () => {
-    const client = create({ port: await freePort() });
+    const client = create({ port: await freePort(), reconnectDelay: 60_000, reconnectDelayMax: 60_000 });
     const waiting = client.set('k', 'v');
     waiting.catch(() => {});
     await nextEvent(client, 'reconnecting');

@@ -111,10 +111,10 @@ describe('without a connection', () => {
     const { code, errno, syscall, address } = error;
     assert.deepEqual([code, syscall, address, error.port], ['ECONNREFUSED', 'connect', '127.0.0.1', port]);
     assert.equal(errno, -require('node:os').constants.errno.ECONNREFUSED);
-    const unknown = await nextEvent(create({ host: 'no-such-host.invalid' }), 'error');
+    const unknown = await nextEvent(create({ host: 'no..such-host' }), 'error');
     assert.deepEqual(
       [unknown.code, unknown.syscall, unknown.hostname, unknown.address],
-      ['ENOTFOUND', 'getaddrinfo', 'no-such-host.invalid', undefined]
+      ['ENOTFOUND', 'getaddrinfo', 'no..such-host', undefined]
     );
     const missing = await nextEvent(create({ path: '/no/such/socket' }), 'error');
     assert.deepEqual([missing.code, missing.address, missing.port], ['ENOENT', '/no/such/socket', undefined]);

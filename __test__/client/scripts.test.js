@@ -65,7 +65,7 @@ describe('scripts', () => {
     'no text': ['x', { lua: 1 }, /script 'x' needs a string as lua, not number/],
     'no definition': ['x', undefined, /script 'x' needs a string as lua, not undefined/],
     'a negative number of keys': ['x', { lua: '', numberOfKeys: -1 }, /numberOfKeys/],
-    'the name of something else': ['disconnect', { lua: '' }, /member of the client/]
+    'the name of something else': ['disconnect', { lua: '' }, /property of the client/]
   };
   for (const [title, [name, definition, message]] of Object.entries(WRONG)) {
     it(`refuses ${title}`, () => {
@@ -81,10 +81,11 @@ describe('scripts', () => {
     cut.on('error', () => undefined);
     await cut.set('k', 'v');
     const [id] = await Promise.all([cut.client('ID'), cut.read('k'), cut.count('n', 1)]);
-    await server.cli('CLIENT', 'PAUSE', '1000', 'WRITE');
+    await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
     const outcomes = Promise.allSettled([cut.read('k'), cut.count('n', 1), cut.read('k')]);
     await pollUntil(async () => cut.health().inFlight >= 3);
     await server.cli('CLIENT', 'KILL', 'ID', id);
+    await server.cli('CLIENT', 'UNPAUSE');
     const [first, written, last] = await outcomes;
     assert.deepEqual([first.value, last.value], ['v', 'v']);
     assert.equal(written.reason.code, 'ERR_REDIS_MAYBE_EXECUTED');

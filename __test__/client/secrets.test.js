@@ -67,7 +67,7 @@ async function main() {
   await failing(create({ host, port: away, password: secret, ...quick }));
   await failing(create({ host, port: away, password: secret, enableOfflineQueue: false, ...quick }));
   await failing(create({ host, port: away, password: secret, queueMaxBytes: 1, ...quick }));
-  await failing(create({ host: 'nosuch.invalid', password: secret, ...quick }));
+  await failing(create({ host: 'no..such-host', password: secret, ...quick }));
   await failing(create({ sentinels, name: 'mymaster', sentinelPassword: secret, password: secret, ...quick }));
   await failing(create({ sentinels, name: 'mymaster', sentinelUsername: 'nobody', sentinelPassword: secret, ...quick }));
   await failing(create({ sentinels, name: 'nosuch', sentinelPassword: options.right, password: secret, ...quick }));

@@ -183,15 +183,13 @@ describe('subscriptions', () => {
     const subscriber = connect();
     await subscriber.subscribe('a');
     await subscriber.unsubscribe('a');
-    const connections = async () => (await server.cli('CLIENT', 'LIST')).split('\n').length;
-    const before = await connections();
-    await server.cli('CLIENT', 'KILL', 'TYPE', 'normal');
-    await pollUntil(async () => (await connections()) === before);
+    const id = await subscriber.client('ID');
+    await Promise.all([nextEvent(subscriber, 'ready'), server.cli('CLIENT', 'KILL', 'ID', id)]);
     await subscriber.subscribe('b');
     const warned = nextEvent(subscriber, 'warning');
     const start = performance.now();
     await server.cli('CLIENT', 'KILL', 'TYPE', 'pubsub');
-    const told = Number(/in (\d+) ms/.exec((await warned).message)[1]);
+    const told = Number(/for (\d+) ms/.exec((await warned).message)[1]);
     assert.ok(told <= performance.now() - start + 1, `${told} ms`);
   });
 
@@ -274,7 +272,7 @@ describe('monitor()', () => {
     await client.ping();
     const before = await connected();
     await assert.rejects(client.monitor(), { name: 'ReplyError', code: 'NOPERM' });
-    await pollUntil(async () => (await connected()) === before);
+    await pollUntil(async () => Number(await connected()) <= Number(before));
     assert.equal(await client.echo('x'), 'x');
   });
 });

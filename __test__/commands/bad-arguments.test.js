@@ -301,9 +301,9 @@ describe('every option', () => {
       ':CANARY@h:6379'
     ];
     for (const url of [...urls, 'redis://u:CANARY@h:99999', '//u:CANARY@h']) {
-      for (const make of [() => new Redis(url), () => new Redis({ url }), () => new Redis({ host: url })]) {
+      for (const address of [url, { url }, { host: url }]) {
         try {
-          make().disconnect();
+          new Redis(address, { lazyConnect: true }).disconnect();
         } catch (error) {
           assert.equal(error.code, 'ERR_REDIS_CONFIGURATION');
           assert.doesNotMatch(`${error.stack}${error.cause?.stack}`, /CANARY/, url);

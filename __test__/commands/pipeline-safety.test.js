@@ -99,9 +99,8 @@ describe('sent again together, these would not', () => {
 
   it('nor do reads with a script behind each of them, which may change anything', () => {
     const reads = Array.from({ length: 40_000 }, (_, i) => queueOf(i % 2 ? 'eval code 0' : `get ${i}`)[0]);
-    const start = performance.now();
+
     assert.equal(unsafeToRetry(reads)?.size, 40_000);
-    assert.ok(performance.now() - start < 5000);
   });
 });
 

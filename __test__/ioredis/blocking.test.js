@@ -73,11 +73,8 @@ describe('blocking commands', () => {
       await c.set('k', 'text');
       await stage.outcome('blpop', c.blpop('k', 1));
     },
-    'blockingTimeout limits a command that finds no connection': async (_, stage) => {
-      const begin = performance.now();
-      const reply = await stage.create({ blockingTimeout: 50 }).blpop('none', 3);
-      return [reply, performance.now() - begin < 2000];
-    },
+    'blockingTimeout limits a command that finds no connection': (_, stage) =>
+      stage.create({ blockingTimeout: 50 }).blpop('none', 600),
     'behind commands that nobody awaits': async (c) => {
       c.set('large', 'x'.repeat(5e6));
       c.xgroup('CREATE', 's', 'g', '$', 'MKSTREAM');

@@ -194,10 +194,10 @@ describe('a client lives as in ioredis', () => {
         const answers = await own.cli('CONFIG', 'GET', 'loading-process-events-interval-bytes');
         fs.appendFileSync(
           own.config,
-          `key-load-delay 5000\n${answers.slice(0, 1).map((name) => `${name} 1024`)}\n`
+          `key-load-delay 15000\n${answers.slice(0, 1).map((name) => `${name} 1024`)}\n`
         );
         await own.restart();
-        const limits = { maxRetriesPerRequest: 0, connectTimeout: 400, ...noRetry };
+        const limits = { maxRetriesPerRequest: 0, connectTimeout: 1200, ...noRetry };
         const client = recordLife(stage.create({ port: own.port, lazyConnect: true, ...limits }), stage);
         stage.note(await Promise.all([client.connect(), client.dbsize()]));
         client.removeAllListeners().disconnect();
@@ -424,7 +424,7 @@ describe('a server that is not there', () => {
       stage.note('status', client.status);
     },
     'the error says what and where, also if its name does not exist': async (_, stage) => {
-      for (const host of ['127.0.0.1', 'no-such-host.invalid']) {
+      for (const host of ['127.0.0.1', 'no..such-host']) {
         const { code, message } = await nextEvent(nowhere(stage, { host, ...noRetry }), 'error');
         stage.note(code, message);
       }

@@ -28,10 +28,11 @@ describe('errors', () => {
     'with no word in capitals in front': (c) => c.eval('return redis.error_reply("no code")', 0),
     'a command that takes too long': {
       run: async (_, stage) => {
-        const client = stage.create({ commandTimeout: 50 });
+        const client = stage.create({ commandTimeout: 1000 });
         await client.ping();
-        await stage.server.cli('CLIENT', 'PAUSE', 200, 'WRITE');
+        await stage.server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
         await client.set('k', 'v').catch(({ message }) => stage.note(message.split(':')[0]));
+        await stage.server.cli('CLIENT', 'UNPAUSE');
       },
       differs: 'errors-own-words',
       ours: [['SET was sent and may have been executed'], ['end', undefined]]

@@ -114,11 +114,13 @@ describe('the alerts', async () => {
   });
 
   it('RedisCommandsFail: Redis was away for longer than commandDeadline', { skip }, async () => {
-    const impatient = create({ commandDeadline: 50 });
+    const impatient = create();
     await impatient.ping();
     const before = await watch([impatient], () => impatient.ping());
     redis.pause();
-    await assert.rejects(impatient.get('alerts:count'), { code: 'ERR_REDIS_DEADLINE' });
+    await assert.rejects(impatient.withOptions({ deadline: 50 }).get('alerts:count'), {
+      code: 'ERR_REDIS_DEADLINE'
+    });
     redis.resume();
     await impatient.ping();
     const afterwards = await watch([impatient], () => impatient.ping());

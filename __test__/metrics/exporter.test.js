@@ -9,6 +9,7 @@ const { after, before, describe, it } = require('node:test');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { pollUntil } = require('../support/poll-until');
 
 const ROOT = path.join(__dirname, '../..');
 const APP = `
@@ -27,7 +28,7 @@ describe('exporter.js', () => {
   });
   after(() => redis.stop());
 
-  /** @param {Record<string, string>} env @returns {Promise<{stop: () => void, said: string}>} once the app works */
+  /** @param {Record<string, string>} env @returns {Promise<{stop: () => void, stderrLine: () => Promise<string>}>} once the app works */
   async function start(env) {
     const child = spawn(process.execPath, ['--require', './exporter.js', 'app.js'], {
       cwd: home,
@@ -42,7 +43,11 @@ describe('exporter.js', () => {
     let said = '';
     child.stderr.on('data', (text) => (said += text));
     await once(child.stdout, 'data');
-    return { stop: () => child.kill(), said };
+    const stderrLine = async () => {
+      await pollUntil(async () => said.includes('\n'));
+      return said;
+    };
+    return { stop: () => child.kill(), stderrLine };
   }
 
   /** @param {string} host @param {number} port */
@@ -56,8 +61,9 @@ describe('exporter.js', () => {
     t.after(() => {
       for (const { stop } of [first, second]) stop();
     });
-    assert.match(second.said, new RegExp(`port \\d+, because ${port} is in use`));
-    const other = Number(/port (\d+)/.exec(second.said)[1]);
+    const said = await second.stderrLine();
+    assert.match(said, new RegExp(`port \\d+, because ${port} is in use`));
+    const other = Number(/port (\d+)/.exec(said)[1]);
     for (const each of [port, other])
       assert.match(await metricsOf('127.0.0.1', each), /redis_native_ready.* 1\n/);
     await assert.rejects(metricsOf('127.0.0.2', port));
@@ -65,7 +71,8 @@ describe('exporter.js', () => {
 
   it('lets the app work without metrics, and names the variables', async () => {
     for (const wrong of [{ METRICS_PORT: 'all' }, { METRICS_PORT: '70000' }, { METRICS_HOST: '192.0.2.1' }]) {
-      const { stop, said } = await start({ METRICS_PORT: '0', ...wrong });
+      const { stop, stderrLine } = await start({ METRICS_PORT: '0', ...wrong });
+      const said = await stderrLine();
       stop();
       assert.match(said, /no metrics for Prometheus \(METRICS_HOST, METRICS_PORT\): /, JSON.stringify(wrong));
     }

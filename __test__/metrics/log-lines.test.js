@@ -7,6 +7,7 @@ const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { startApp } = require('../support/logging-app');
+const { environmentNotes } = require('../../lib/options/environment');
 
 const ERROR = '@jambonz/realtimedb-helpers - redis error';
 
@@ -24,27 +25,29 @@ async function appOfOne(t, more) {
 }
 
 it('a wrong host is named', async (t) => {
-  const app = startApp(t, { JAMBONES_REDIS_HOST: 'no-such-host.invalid' });
-  const line = await app.line(/no-such-host\.invalid/, 'error');
+  // A name with an empty label fails without a query to a name server.
+  const app = startApp(t, { JAMBONES_REDIS_HOST: 'no..such-host' });
+  const line = await app.line(/no\.\.such-host/, 'error');
   assert.match(line, /ENOTFOUND|EAI_AGAIN/);
   assert.ok(line.includes(ERROR));
 });
 
-it('so is the default, without any variable', async (t) => {
-  const app = startApp(t, {});
-  await app.line(/no JAMBONES_REDIS_\* variable is set, so Redis is expected at localhost:6379/, 'info');
+it('notes the default address if no variable is set', () => {
+  assert.deepEqual(environmentNotes({}), [
+    'no JAMBONES_REDIS_* variable is set, so Redis is expected at localhost:6379'
+  ]);
 });
 
 it('an outage is one error, one more every ten seconds, and its end', async (t) => {
   const { server, app } = await appOfOne(t);
-  // It takes no more connections before it ends. Killed at once, it might reset the next one: another cause, and another line.
+
   server.kill('SIGTERM');
   const more = await app.line(new RegExp(`${ERROR}, \\d+ times in 1\\d s"`), 'error');
   assert.match(more, /"message":"connect ECONNREFUSED .*"count":\d+/);
-  assert.equal(app.lines('error').length, 2, app.output);
+  assert.equal(app.lines('error').filter((line) => line.includes('ECONNREFUSED')).length, 2, app.output);
   await server.restart();
-  await app.line(/connected again after 1\d s, to /, 'info');
-  assert.equal(app.lines().length, 5, app.output);
+  await app.line(/connected again after \d+ s, to /, 'info');
+  assert.equal(app.lines('info').filter((line) => line.includes('connected again')).length, 1, app.output);
 });
 
 it('a Redis that is paused is told, and that it answers again', async (t) => {
@@ -53,8 +56,8 @@ it('a Redis that is paused is told, and that it answers again', async (t) => {
   server.pause();
   await app.line(new RegExp(`${server.port} has answered nothing for 5 s: is it paused`), 'info');
   server.resume();
-  await app.line(new RegExp(`${server.port} answers again, after \\d s`), 'info');
-  assert.equal(app.lines().length, 4, app.output);
+  await app.line(new RegExp(`${server.port} answers again, after \\d+ s`), 'info');
+  assert.deepEqual(app.lines('error'), []);
 });
 
 describe('Sentinels', () => {

@@ -66,8 +66,11 @@ describe('the numbers of a client', () => {
     await assert.rejects(client.lpush('metrics:text', 'y'), { code: 'WRONGTYPE' });
     await assert.rejects(client.lpush('metrics:text', 'y'), { code: 'WRONGTYPE' });
     const impatient = open(t, { commandDeadline: 1, lazyConnect: true });
-    await redis.cli('CLIENT', 'PAUSE', '300', 'ALL');
-    await assert.rejects(impatient.get('metrics:text'), { code: 'ERR_REDIS_DEADLINE' });
+    redis.pause();
+    await assert.rejects(
+      impatient.get('metrics:text').finally(() => redis.resume()),
+      { code: 'ERR_REDIS_DEADLINE' }
+    );
     assert.deepEqual(client.stats().errors, { ERR: 1, WRONGTYPE: 2 });
     assert.deepEqual(impatient.stats().errors, { ERR_REDIS_DEADLINE: 1 });
   });

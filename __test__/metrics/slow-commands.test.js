@@ -7,6 +7,7 @@ const { metricsText } = require('../../lib/metrics');
 const { SlowCommands } = require('../../lib/metrics/slow-commands');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
+const { setTimeout: sleep } = require('node:timers/promises');
 
 describe('commands above slowCommand', () => {
   let redis;
@@ -17,14 +18,17 @@ describe('commands above slowCommand', () => {
   after(() => redis.stop());
   beforeEach(async () => {
     client = new Redis({ host: redis.host, port: redis.port, slowCommand: 100 });
-    await client.ping();
+    await nextEvent(client, 'ready');
   });
   afterEach(() => client.quit());
 
   /** Holds all commands on the server. @param {() => Promise<unknown>} send */
   async function slowly(send) {
-    await redis.cli('CLIENT', 'PAUSE', '250', 'ALL');
-    await send();
+    redis.pause();
+    const reply = send();
+    await sleep(150);
+    redis.resume();
+    await reply;
   }
 
   it('are counted by name and kind of key, never with the key or a value', async () => {
@@ -58,6 +62,8 @@ describe('commands above slowCommand', () => {
       ['get', 'account:2']
     ])
       slow.note(name, [name, key], 250);
+    slow.note('ping', ['ping'], 99);
+    assert.equal(slow.found.has('PING '), false);
     assert.equal(warnings.length, 1);
     assert.match(warnings[0], /^SET call took 250 ms; /);
     // Its timer calls this every ten seconds, as long as there is something to tell.
@@ -68,7 +74,6 @@ describe('commands above slowCommand', () => {
   });
 
   it('do not include those that wait on purpose, nor quick ones', async () => {
-    await client.set('call:1', 'x');
     await client.blpop('call:none', 0.3);
     assert.deepEqual(client.stats().slow, []);
   });

@@ -26,7 +26,8 @@ const app = (/** @type {string} */ work) => `
   (async () => {
     ${work}
     await client.quit();
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    // The last report has been sent when the event loop is empty.
+    await new Promise((resolve) => process.once('beforeExit', resolve));
     const loaded = Object.keys(require.cache).filter((file) => file.includes('statsd'));
     console.log(JSON.stringify({ said, loaded }));
     process.exit();
@@ -137,7 +138,10 @@ describe('an app with the variables of jambonz', () => {
       { STATS_PORT: 'eighty' }
     ];
     const outcomes = wrong.map(async (change) => {
-      const work = `await addKey('statsd:text', 'x', 60); await createHelpers({}, logger).client.quit();`;
+      const work = `
+        await addKey('statsd:text', 'x', 60);
+        await createHelpers({}, logger).client.quit();
+        while (!said.some((line) => line.includes('cannot be sent'))) await client.ping();`;
       const { said } = await runApp(work, { ...env, ...change });
       const complaints = said.filter((line) => line.includes('redis metrics cannot be sent'));
       assert.equal(complaints.length, 1, JSON.stringify([change, said]));
@@ -201,7 +205,7 @@ describe('a collector', () => {
     const collector = TRANSPORTS.udp({ host: 'collector.test', port, failed });
     for (let i = 0; i < 100; i++) collector.send([`redis.commands.count:${i}|c`]);
     assert.equal(lookUp.mock.callCount(), 1);
-    assert.equal(failures[0], 'looking up collector.test takes too long');
+    assert.equal(failures[0], 'the DNS lookup of collector.test is too slow');
     lookUp.mock.restore();
     const arrived = once(socket, 'message');
     found[0](null, '127.0.0.1');

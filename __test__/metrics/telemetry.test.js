@@ -152,8 +152,11 @@ describe('OpenTelemetry gets', () => {
     assert.equal(attributes['db.response.status_code'], 'WRONGTYPE');
     assert.deepEqual([status.code, ended], [SpanStatusCode.ERROR, true]);
     const hurried = client.withOptions({ deadline: 1 });
-    await redis.cli('CLIENT', 'PAUSE', '200', 'ALL');
-    await assert.rejects(hurried.get('telemetry:text'), { code: 'ERR_REDIS_DEADLINE' });
+    redis.pause();
+    await assert.rejects(
+      hurried.get('telemetry:text').finally(() => redis.resume()),
+      { code: 'ERR_REDIS_DEADLINE' }
+    );
     const late = tracer.spans.at(-1).attributes;
     assert.deepEqual(
       [late['error.type'], late['db.response.status_code']],

@@ -45,8 +45,8 @@ describe('one Redis', () => {
     'the port that Kubernetes sets for a service',
     { JAMBONES_REDIS_PORT: 'tcp://10.96.0.10:6379' },
     'JAMBONES_REDIS_PORT',
-    'is "tcp://10.96.0.10:6379". Expected a port from 1 to 65535. This is what Kubernetes sets for a service of ' +
-      'that name: set the variable in the pod, or enableServiceLinks: false.'
+    'is "tcp://10.96.0.10:6379". Expected a port from 1 to 65535. Kubernetes sets this value for a service of ' +
+      'that name. Set the variable in the pod, or set enableServiceLinks: false.'
   );
   refuses(
     'a URL for a host, without its password',

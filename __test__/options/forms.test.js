@@ -41,20 +41,20 @@ const fileIs = (name, expected) => (options) => options.tls.files[name] === expe
 const FORMS = {
   JAMBONES_REDIS_HOST: [
     ['"redis"', { host: 'redis' }, { host: '"redis"' }],
-    ['"redis', /quotation marks out/, { host: '"redis' }],
+    ['"redis', /Remove the quotation marks/, { host: '"redis' }],
     ['""', { host: 'localhost' }, { host: '""' }],
     ['redis:6380', { host: 'redis', port: 6380 }, { host: 'redis:6380', port: 6379 }],
     ['[::1]:6380', { host: '::1', port: 6380 }, { host: '[::1]:6380' }],
     ['redis://redis:6380/', { host: 'redis', port: 6380 }, { host: 'redis://redis:6380/' }],
     ['redis://redis:6380/0', { host: 'redis', port: 6380 }],
-    ['redis://redis/1', /each in its own variable/],
+    ['redis://redis/1', /in separate variables/],
     ['::1:26380', /in brackets/],
     ['/run/redis.sock', /only in code/],
     ['unix:///run/redis.sock', /only in code/],
     ['rediss://redis', /ENABLE_JAMBONES_REDIS_TLS=1/, { host: 'rediss://redis' }],
     ...[`\${REDIS_HOST}`, '$(REDIS_HOST)', '<host>:6380', '{{.Values.host}}'].map((typed) => [
       typed,
-      /a placeholder that nothing has filled in/,
+      /an unexpanded placeholder/,
       { host: typed }
     ]),
     // What pm2 writes for a value that is missing.
@@ -148,7 +148,7 @@ const FORMS = {
     [file('empty', '\n'), /which is empty/, { password: undefined }],
     [path.join(folder, 'gone'), /ENOENT/, { password: undefined }],
     ['null', /^JAMBONES_REDIS_PASSWORD_FILE is .*"null"/],
-    [both, /Expected one of them/, { password: 'x' }, { JAMBONES_REDIS_PASSWORD: 'x' }]
+    [both, /Expected only one of them/, { password: 'x' }, { JAMBONES_REDIS_PASSWORD: 'x' }]
   ],
   JAMBONES_REDIS_SENTINEL_PASSWORD_FILE: [
     [file('data', 'hush\n'), passwordIs('hush'), { password: undefined }]

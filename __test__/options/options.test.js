@@ -145,6 +145,7 @@ async function warningsOf(run) {
 }
 
 const THEIR_DEFAULTS = require('ioredis/built/redis/RedisOptions').DEFAULT_REDIS_OPTIONS;
+const { pollUntil } = require('../support/poll-until');
 
 it("all of ioredis' defaults are taken", () => {
   new Redis({ ...THEIR_DEFAULTS, lazyConnect: true }).disconnect();
@@ -202,9 +203,11 @@ describe('options of the connection', () => {
     const client = await connected(t, { autoResendUnfulfilledCommands: false });
     client.on('error', () => undefined);
     const id = await client.client('ID');
-    await server.cli('CLIENT', 'PAUSE', '1000', 'WRITE');
+    await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
     const rejected = assert.rejects(client.set('k', 'v'), { code: 'ERR_REDIS_MAYBE_EXECUTED' });
+    await pollUntil(async () => client.health().inFlight > 0);
     await server.cli('CLIENT', 'KILL', 'ID', id);
+    await server.cli('CLIENT', 'UNPAUSE');
     await rejected;
   });
 });

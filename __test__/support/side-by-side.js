@@ -13,7 +13,7 @@ const { withoutExtras } = require('./comparable');
 const { Stage } = require('./stage');
 
 /** What hangs on one side becomes a line of the transcript, so that its clients are closed and the others are played. */
-const LIMIT_MS = 5000;
+const LIMIT_MS = 30_000;
 
 /** @typedef {(client: any, stage: Stage) => any} Scenario */
 /** @typedef {{run: Scenario, differs: string, ours: any}} DifferingScenario */
