@@ -24,7 +24,6 @@ const SKIPPED = new Set([
   // These measure memory or speed.
   'binding/back-pressure.test.js',
   'binding/collection.test.js',
-  'client/costs.test.js',
   'client/outage-memory.test.js',
   'binding/wipe.test.js',
   // Limits the address space, of which a sanitizer needs terabytes.

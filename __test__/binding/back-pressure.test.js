@@ -36,9 +36,9 @@ function askAndBlock(client, ms) {
   return values;
 }
 
-describe('a process that takes less than it is sent', () => {
+describe('a process that consumes replies too slowly', () => {
   for (const kind of ['subscription', 'replies to a blocked loop']) {
-    it(`keeps its memory bounded, and gets all of it: ${kind}`, async () => {
+    it(`keeps its memory bounded and receives everything: ${kind}`, async () => {
       const megabytes = 200;
       const [{ before, peak, bytes, pauses }] = await streamAll({ megabytes, kinds: [kind] });
       assert.ok(bytes >= megabytes * 2 ** 20, `${bytes} bytes`);
@@ -47,7 +47,7 @@ describe('a process that takes less than it is sent', () => {
     });
   }
 
-  it('is told for how long nothing was read, and its server is not taken for silent', async (t) => {
+  it('is warned about paused reading, and does not report the server as silent', async (t) => {
     const { client, errors } = openClient(t, options({ suspectAfter: 1_000, commandDeadline: 60_000 }));
     const warnings = [];
     client.on('warning', (warning) => warnings.push(warning));
@@ -65,7 +65,7 @@ describe('a process that takes less than it is sent', () => {
     assert.deepEqual([connections.made, errors], [1, []]);
   });
 
-  it('gets what is past its deadline rejected, and the rest as it was asked for', async (t) => {
+  it('rejects commands past their deadline, and keeps later replies in order', async (t) => {
     const { client } = openClient(t, options({ commandDeadline: 2_000 }));
     await client.ping();
     const settled = await Promise.allSettled(askAndBlock(client, 4_500));
@@ -81,7 +81,7 @@ describe('a process that takes less than it is sent', () => {
     assert.equal(client.stats().connections.made, 1);
   });
 
-  it('has its last writes reach the server when it exits', async () => {
+  it('still delivers its last writes at exit', async () => {
     const { code } = await runChild(
       `
       const client = new Redis(options);
@@ -112,7 +112,7 @@ describe('a slow subscriber', () => {
     await publisher.quit();
   };
 
-  it('lets timers and other commands have their turns', async (t) => {
+  it('does not starve timers and other commands', async (t) => {
     const { client } = openClient(t, options());
     const other = openClient(t, options()).client;
     // The server must not close the subscriber, however far it falls behind.
@@ -141,7 +141,7 @@ describe('a slow subscriber', () => {
     assert.ok(turns > COUNT / 20, `${turns} turns`);
   });
 
-  it('has its messages before the end of its subscription', async (t) => {
+  it('receives its messages before the reply to UNSUBSCRIBE', async (t) => {
     const { client } = openClient(t, options());
     const order = [];
     client.on('message', (_, text) => {
@@ -157,7 +157,7 @@ describe('a slow subscriber', () => {
     assert.deepEqual(order, [...Array.from({ length: 10 }, (_, i) => String(i)), 'ended']);
   });
 
-  it('is closed by the server beyond its limit, subscribes again, and is told that messages were missed', async () => {
+  it('resubscribes and warns of missed messages after the server has closed it at its buffer limit', async () => {
     const script = `
       const client = new Redis(options);
       client.on('warning', async ({ code }) => {

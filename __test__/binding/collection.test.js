@@ -57,7 +57,7 @@ const SCRIPT = `
   })();
 `;
 
-describe('a client that nobody holds', {
+describe('an unreferenced client', {
   skip: !fs.existsSync('/proc/self/fd') && 'descriptors are counted in /proc'
 }, () => {
   let redis;
@@ -66,7 +66,7 @@ describe('a client that nobody holds', {
   });
   after(() => redis.stop());
 
-  it('is collected, and leaves no descriptor behind, whether it was used or not', async () => {
+  it('is garbage-collected and leaks no file descriptor, whether it was used or not', async () => {
     const { code, stdout, stderr } = await runChild(
       SCRIPT,
       { host: redis.host, port: redis.port },

@@ -21,7 +21,7 @@ withServer((own) => {
 
 const run = (script, how) => runChild(script, options, { limit: LIMIT, ...how });
 
-describe('a process with a thousand writes that nobody awaited', () => {
+describe('a process with 1000 writes that are not awaited', () => {
   beforeEach(() => server.cli('FLUSHALL'));
   const WRITES = "for (let i = 0; i < 1000; i++) client.rpush('list', i).catch(() => undefined);";
   const ENDINGS = {
@@ -45,7 +45,7 @@ describe('a process with a thousand writes that nobody awaited', () => {
     });
   }
 
-  it('ends at once by SIGTERM where nobody handles it', async () => {
+  it('is terminated by an unhandled SIGTERM', async () => {
     const { code } = await run(`
       const client = new Redis(options);
       client.once('ready', () => { ${WRITES} process.kill(process.pid, 'SIGTERM'); });
@@ -67,7 +67,7 @@ describe('worker threads', () => {
     client.get('k').then(() => { parentPort.postMessage('running'); push(); });
   `;
 
-  it('may be terminated with traffic in flight, a hundred of them, and give their connections back', async () => {
+  it('can be terminated with commands in flight, and close their connections', async () => {
     const { code, stdout, stderr } = await run(
       `
       const { Worker } = require('node:worker_threads');
@@ -93,7 +93,7 @@ describe('worker threads', () => {
 });
 
 describe('the package', { concurrency: true }, () => {
-  it('takes what contexts of node:vm make, and hands them what they can use', async () => {
+  it('accepts values from node:vm contexts, and returns usable replies to them', async () => {
     const { code, stdout } = await run(`
       const vm = require('node:vm');
       const client = new Redis(options);
@@ -112,7 +112,7 @@ describe('the package', { concurrency: true }, () => {
     assert.deepEqual([code, stdout], [0, '{"a":"1","b":"2","c":"3"} x,y WRONGTYPE\n']);
   });
 
-  it('works in every process of a cluster, and in forks', async () => {
+  it('works in every worker of node:cluster', async () => {
     const { code, stdout, stderr } = await run(`
       process.chdir(${ROOT});
       const cluster = require('node:cluster');
@@ -130,7 +130,7 @@ describe('the package', { concurrency: true }, () => {
 });
 
 describe('many clients', { concurrency: true }, () => {
-  it('500 of them are opened and closed, and leave nothing behind', async () => {
+  it('leak no file descriptors when 500 are opened and closed', async () => {
     const { code, stdout, stderr } = await run(`
       const fs = require('node:fs');
       const descriptors = () => fs.readdirSync('/proc/self/fd').length;
@@ -151,7 +151,7 @@ describe('many clients', { concurrency: true }, () => {
     assert.deepEqual([code, stdout], [0, '500\n'], stderr);
   });
 
-  it('a process exits within about a second, however many clients wait for a server that hangs', async () => {
+  it('share one exit timeout when their server hangs', async () => {
     const hung = await startRedis();
     const { code, stdout } = await runChild(
       `
@@ -181,7 +181,7 @@ describe('many clients', { concurrency: true }, () => {
     assert.deepEqual([code, stdout], [3, 'ready']);
   });
 
-  it('more than there are descriptors for: those that got none say so, and get one later', {
+  it('report EMFILE when file descriptors run out, and connect later', {
     skip: process.platform === 'win32'
   }, async () => {
     const script = `

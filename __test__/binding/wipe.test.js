@@ -58,7 +58,7 @@ function inHeap(pid, needle) {
   return count;
 }
 
-it('a password is once in the native heap while it is needed, and not at all afterwards', {
+it('the native heap has one copy of the password while the client is open, and none afterwards', {
   skip: process.platform !== 'linux'
 }, async (t) => {
   const password = canaryOf(SEED);

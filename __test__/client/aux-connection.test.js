@@ -29,16 +29,16 @@ afterEach(() => {
 });
 
 const OBSTACLES = {
-  'the server is full': () => admin.config('SET', 'maxclients', 2),
+  'maxclients is reached': () => admin.config('SET', 'maxclients', 2),
   'the password has changed': () => admin.acl('SETUSER', 'app', 'resetpass', '>new'),
   // An empty label: no name server is asked.
   'the name does not resolve': () => Object.assign(client.options, { host: 'no..name' }),
-  'nobody answers': () => Object.assign(client.options, { port: mute.address().port })
+  'the server does not reply': () => Object.assign(client.options, { port: mute.address().port })
 };
 
 for (const [title, obstruct] of Object.entries(OBSTACLES)) {
-  describe(`without a second connection, because ${title}`, () => {
-    it('commands follow the blocking one, in their order and database', async () => {
+  describe(`when no auxiliary connection can be opened because ${title}`, () => {
+    it('commands run after the blocking command, in order and in their database', async () => {
       await obstruct();
       const replies = [client.blpop('jobs', 0), client.get('k'), client.select(1), client.get('k')];
       assert.equal((await once(client, 'warning'))[0].code, 'REDIS_NO_SECOND_CONNECTION');
@@ -56,7 +56,7 @@ for (const [title, obstruct] of Object.entries(OBSTACLES)) {
       ]);
     });
 
-    it('so do those of one that was lost, and its WATCH is a conflict', async () => {
+    it('commands of a lost auxiliary connection fall back to the main one, and its WATCH conflicts', async () => {
       client.blpop('jobs', 0);
       await client.watch('k');
       const id = await client.client('ID');
@@ -69,7 +69,7 @@ for (const [title, obstruct] of Object.entries(OBSTACLES)) {
       assert.deepEqual(await client.multi().get('k').exec(), [[null, 'v']]);
     });
 
-    it('a command with blockingTimeout takes what is there', async () => {
+    it('a command with blockingTimeout still returns an available element', async () => {
       await obstruct();
       client.options.blockingTimeout = 300;
       await client.rpush('jobs', 'job');
@@ -78,8 +78,8 @@ for (const [title, obstruct] of Object.entries(OBSTACLES)) {
   });
 }
 
-it('commands do not wait for the blocking one if a second connection can be had later', async () => {
-  await OBSTACLES['the server is full']();
+it('commands stop waiting for the blocking command once an auxiliary connection can be opened', async () => {
+  await OBSTACLES['maxclients is reached']();
   const replies = [client.blpop('jobs', 0), client.rpush('jobs', 'job')];
   await once(client, 'warning');
   await admin.config('SET', 'maxclients', 10);

@@ -18,7 +18,7 @@ describe('a blocking command', () => {
   });
   beforeEach(() => server.cli('FLUSHALL'));
 
-  it('holds up nobody', async () => {
+  it('does not delay other commands', async () => {
     const item = client.blpop('queue', 0);
     await pollUntil(() => blocked(1));
     assert.equal(await client.ping(), 'PONG');
@@ -26,7 +26,7 @@ describe('a blocking command', () => {
     assert.deepEqual(await item, ['queue', 'item']);
   });
 
-  it('may take longer than a silent node is trusted', async () => {
+  it('may block for longer than suspectAfter without a warning', async () => {
     const wary = client.duplicate({ suspectAfter: 1000 });
     const warnings = [];
     wary.on('warning', (warning) => warnings.push(warning));
@@ -35,12 +35,12 @@ describe('a blocking command', () => {
     wary.disconnect();
   });
 
-  it('is given its own time on top of the deadline of any command', async () => {
+  it('has its own timeout added to the command deadline', async () => {
     const hasty = client.withOptions({ deadline: 1000 });
     assert.equal(await hasty.blpop('queue', 1.2), null);
   });
 
-  it('that reads streams says how long where BLOCK is an option, and nowhere else', async () => {
+  it('takes its timeout from the BLOCK option of XREAD, not from a key or group of that name', async () => {
     await client.xgroup('CREATE', 'block', 'block', '$', 'MKSTREAM');
     const hasty = client.withOptions({ deadline: 1000 });
     const read = (...args) => hasty.xreadgroup('GROUP', 'block', 'block', ...args);
@@ -54,7 +54,7 @@ describe('a blocking command', () => {
     assert.equal(await read('STREAMS', 'block', '>'), null);
   });
 
-  it('does not take an item once it was given up', async () => {
+  it('does not pop an element after its deadline', async () => {
     await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
     const hasty = client.withOptions({ deadline: 50 });
     await assert.rejects(hasty.blpop('queue', 0.01), { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' });
@@ -64,14 +64,14 @@ describe('a blocking command', () => {
     assert.equal(await client.llen('queue'), 1);
   });
 
-  it('with blockingTimeout is null where the server should have answered', async () => {
+  it('resolves to null when blockingTimeout expires', async () => {
     const bounded = client.duplicate({ blockingTimeout: 50 });
     assert.equal(await bounded.blpop('queue', 0), null);
     await pollUntil(() => blocked(0));
     bounded.disconnect();
   });
 
-  it('is rejected when the client is closed, and the server lets go of it', async () => {
+  it('is rejected and unblocked on the server when the client closes', async () => {
     const other = client.duplicate();
     const rejected = assert.rejects(other.blpop('queue', 0), { code: 'ERR_REDIS_CLOSED' });
     await pollUntil(() => blocked(1));
@@ -80,7 +80,7 @@ describe('a blocking command', () => {
     await pollUntil(() => blocked(0));
   });
 
-  it('goes on waiting when the server closes its connection, or is started anew', async () => {
+  it('keeps waiting after a lost connection and a server restart', async () => {
     const own = await startRedis();
     const worker = new Redis({ host: own.host, port: own.port, connectionName: 'worker' });
     const closed = [];
@@ -103,7 +103,7 @@ describe('a blocking command', () => {
     await own.stop();
   });
 
-  it('uses one connection again and again', async () => {
+  it('reuses its connection', async () => {
     await client.blpop('queue', 0.01);
     const before = (await server.cli('INFO', 'stats')).match(/total_connections_received:(\d+)/)[1];
     for (let i = 0; i < 5; i++) await client.blpop('queue', 0.01);
@@ -114,7 +114,7 @@ describe('a blocking command', () => {
 });
 
 describe('WAIT', () => {
-  it('counts the replicas that have all that was written before, and holds up nobody', async (t) => {
+  it('counts the replicas that have all earlier writes, without delaying other commands', async (t) => {
     const master = await startRedis();
     const replica = await startRedis({ replicaOf: { host: master.host, port: master.port } });
     const client = new Redis({ host: master.host, port: master.port });
@@ -142,7 +142,7 @@ describe('WAIT', () => {
     assert.equal(await client.wait(1, 5000), 1);
   });
 
-  it('of 0 takes as long as it takes, of a huge time no less', async (t) => {
+  it('with a timeout of 0 or a huge timeout outlasts the command deadline', async (t) => {
     const server = await startRedis();
     const client = new Redis({ host: server.host, port: server.port, commandDeadline: 1000 });
     t.after(async () => {

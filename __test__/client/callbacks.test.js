@@ -10,13 +10,13 @@ const { Redis } = require('../..');
 const { runChild } = require('../support/child');
 const { withServer } = require('../support/one-server');
 
-describe('a store of AsyncLocalStorage', () => {
+describe('an AsyncLocalStorage store', () => {
   let options;
   withServer((own) => {
     options = own.options;
   });
 
-  it('that a listener enters is over with its event', async () => {
+  it('that a listener enters does not leak into later events', async () => {
     const request = new AsyncLocalStorage();
     const found = [];
     const enter = () => {
@@ -41,7 +41,7 @@ describe('a store of AsyncLocalStorage', () => {
     publisher.disconnect();
   });
 
-  it('is that of the code which has opened the client, as in ioredis', async () => {
+  it('in listeners is that of the code that opened the client, as in ioredis', async () => {
     const request = new AsyncLocalStorage();
     const client = request.run('opened', () => new Redis(options));
     const found = [];
@@ -57,7 +57,7 @@ describe('a store of AsyncLocalStorage', () => {
     publisher.disconnect();
   });
 
-  it('is that of the call, behind its promise and in its callback', async () => {
+  it('in promises and callbacks is that of the caller', async () => {
     const request = new AsyncLocalStorage();
     const client = new Redis(options);
     const seen = await Promise.all(
@@ -83,7 +83,7 @@ describe('a client', () => {
     options = own.options;
   });
 
-  it('answers in a program that has a global variable `domain`, or uses the module', async () => {
+  it('works in a program with a global variable `domain` or the domain module', async () => {
     const script = `
       globalThis.domain = { name: 'example.org' };
       require('node:domain').create().on('error', (error) => console.log(error.message)).run(() => {
@@ -98,7 +98,7 @@ describe('a client', () => {
     assert.deepEqual([code, stdout], [0, 'OK\nfor the domain\n']);
   });
 
-  it('leaves no async resource behind when it has quit, which Jest would report as open', async () => {
+  it('leaves no async resource after quit() that Jest would report as open', async () => {
     const script = `
       const open = new Map();
       require('node:async_hooks').createHook({

@@ -11,16 +11,16 @@ const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
 const { compareAll } = require('../support/side-by-side');
 
-describe('the number of a client, as in ioredis', () => {
+describe('the result of CLIENT ID, as in ioredis', () => {
   compareAll({
-    'CLIENT UNBLOCK': async (c, stage) => {
+    'works with CLIENT UNBLOCK': async (c, stage) => {
       const worker = stage.create();
       const number = await worker.client('ID');
       const blocked = worker.blpop('none', 0);
       await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
       return [await c.client('UNBLOCK', number), await blocked, await c.client('UNBLOCK', number)];
     },
-    'CLIENT TRACKING with REDIRECT': async (c, stage) => {
+    'works with CLIENT TRACKING REDIRECT': async (c, stage) => {
       const listener = stage.create();
       const number = await listener.client('ID');
       await listener.subscribe('__redis__:invalidate');
@@ -41,7 +41,7 @@ describe('CLIENT TRACKING', () => {
   });
   after(() => server.stop());
 
-  it('goes on after either connection was lost', async () => {
+  it('is restored after the reader or the listener reconnects', async () => {
     const create = (connectionName) => new Redis({ host: server.host, port: server.port, connectionName });
     const [listener, reader] = [create('listener'), create('reader')];
     const number = await listener.client('ID');

@@ -46,12 +46,12 @@ describe('with fake timers', () => {
       console.log('done');
     };`;
 
-  it('a client does all that it does without', async () => {
+  it('commands, subscriptions and quit() work', async () => {
     const { code, stdout } = await runChild(`${FAKES} install(); ${work} use();`, options);
     assert.deepEqual([code, stdout], [0, 'done\n']);
   });
 
-  it('one whose package was loaded with them goes on, too, when they are off again', async () => {
+  it('a package that was loaded under fake timers works after they are removed', async () => {
     const reload = 'for (const file of Object.keys(require.cache)) delete require.cache[file];';
     const script = `${FAKES} install(); ${reload}
       (({ Redis }) => { uninstall(); ${work} use(); })(require(${JSON.stringify(require.resolve('../..'))}));`;

@@ -42,14 +42,14 @@ async function fill() {
 }
 
 describe('the database of a blocking command', () => {
-  it('is the one that was chosen just before, without waiting', async () => {
+  it('is that of a SELECT that was not awaited', async () => {
     await fill();
     await client.blpop('other', 0.01);
     client.select(5);
     assert.deepEqual(await client.blpop('list', 1), ['list', 'in 5']);
   });
 
-  it('is the present one, although its connection was in use when it was chosen', async () => {
+  it('is that of a SELECT during an earlier blocking command', async () => {
     const blocked = client.blpop('other', 1);
     await pollUntil(async () => (await server.cli('INFO', 'clients')).includes('blocked_clients:1'));
     await client.select(5);
@@ -59,13 +59,13 @@ describe('the database of a blocking command', () => {
     assert.deepEqual(await client.blpop('list', 1), ['list', 'in 5']);
   });
 
-  it('is that of before, if the server does not know the one that was chosen', async () => {
+  it('is unchanged after a failed SELECT', async () => {
     await fill();
     await assert.rejects(client.select(99), { name: 'ReplyError' });
     assert.deepEqual(await client.blpop('list', 1), ['list', 'in 0']);
   });
 
-  it('is the chosen one, as that of all commands, after the client was opened again', async () => {
+  it('is still the selected one after disconnect() and connect()', async () => {
     await fill();
     await client.select(5);
     await reopen();
@@ -74,8 +74,8 @@ describe('the database of a blocking command', () => {
   });
 });
 
-describe('a client that is opened again', () => {
-  it('has the subscriptions of before', async () => {
+describe('a client after disconnect() and connect()', () => {
+  it('restores its subscriptions', async () => {
     await client.subscribe('news');
     await client.psubscribe('n*');
     await reopen();
@@ -85,7 +85,7 @@ describe('a client that is opened again', () => {
     assert.equal(await heard, 'news');
   });
 
-  it('watches anew, and does not wait for what was watched before', async () => {
+  it('forgets earlier watches', async () => {
     await client.watch('k');
     await reopen();
     assert.equal(await client.unwatch(), 'OK');
@@ -95,8 +95,8 @@ describe('a client that is opened again', () => {
   });
 });
 
-describe('after the end of a client', () => {
-  it('a transaction under a WATCH is refused, as every command is', async () => {
+describe('after a client has ended', () => {
+  it('a watched transaction is rejected like any other command', async () => {
     await client.watch('k');
     const end = nextEvent(client, 'end');
     client.disconnect();
@@ -105,7 +105,7 @@ describe('after the end of a client', () => {
     await assert.rejects(client.get('k'), { code: 'ERR_REDIS_CLOSED' });
   });
 
-  it('a connection takes nothing that it would never answer', async () => {
+  it('its connection rejects requests instead of leaving them pending', async () => {
     const { connection } = client.core;
     const end = nextEvent(client, 'end');
     client.disconnect();
@@ -131,13 +131,13 @@ describe('enableOfflineQueue: false', () => {
     'WATCH and its transaction': ['OK', [[null, null]]]
   };
   for (const [kind, run] of Object.entries(KINDS)) {
-    it(`does not concern ${kind} of a connected client`, async () => {
+    it(`does not affect ${kind} of a connected client`, async () => {
       const strict = create({ enableOfflineQueue: false, lazyConnect: true });
       await strict.connect();
       assert.deepEqual(await run(strict), EXPECTED[kind]);
     });
 
-    it(`refuses ${kind} without a connection`, async () => {
+    it(`rejects ${kind} without a connection`, async () => {
       const strict = create({ enableOfflineQueue: false });
       await assert.rejects(run(strict), { code: 'ERR_REDIS_OFFLINE', executed: 'no' });
     });
@@ -145,13 +145,13 @@ describe('enableOfflineQueue: false', () => {
 });
 
 describe('waitReplicas', () => {
-  it('counts for a transaction under a WATCH, too', async () => {
+  it('applies to a watched transaction', async () => {
     const careful = create({ waitReplicas: 1, waitTimeout: 20 });
     await careful.watch('k');
     await assert.rejects(careful.multi().set('k', 'v').exec(), { code: 'ERR_REDIS_NOT_REPLICATED' });
   });
 
-  it('is not asked of a transaction that only reads', async () => {
+  it('does not apply to a read-only transaction', async () => {
     const careful = create({ waitReplicas: 1, waitTimeout: 20 });
     await server.cli('SET', 'k', 'old');
     assert.deepEqual(await careful.multi().get('k').exec(), [[null, 'old']]);
@@ -159,7 +159,7 @@ describe('waitReplicas', () => {
     assert.deepEqual(await careful.multi().get('k').exec(), [[null, 'old']]);
   });
 
-  it('a key that was watched and has changed is a conflict, and nothing was executed', async () => {
+  it('reports a changed watched key as a conflict, and executes nothing', async () => {
     const careful = create({ waitReplicas: 1, waitTimeout: 20 });
     await careful.watch('k');
     await server.cli('SET', 'k', 'of another');
@@ -167,7 +167,7 @@ describe('waitReplicas', () => {
     assert.equal(await server.cli('GET', 'k'), 'of another');
   });
 
-  it('a WATCH whose connection was lost fails its transaction', async () => {
+  it('aborts a transaction whose WATCH was on a lost connection', async () => {
     const careful = create({ waitReplicas: 1, waitTimeout: 20, connectionName: 'careful' });
     await careful.watch('k');
     await replaceConnections(server, 'careful');
@@ -175,7 +175,7 @@ describe('waitReplicas', () => {
     assert.notEqual(await server.cli('GET', 'k'), 'unwatched');
   });
 
-  it('a transaction that was refused is sent again', async () => {
+  it('retries a transaction that the server has rejected', async () => {
     await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '1');
     const careful = create({ waitReplicas: 1, waitTimeout: 20 });
     const written = careful.multi().set('refused', 'v').incr('n').exec();

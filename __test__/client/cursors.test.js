@@ -10,7 +10,7 @@ const { behindProxy } = require('../support/behind-proxy');
 
 const KEYS = 3000;
 
-describe('a scan goes on', () => {
+describe('a scan', () => {
   const place = behindProxy();
 
   /** @param {(server: any) => Promise<void>} between the third and the fourth page */
@@ -30,14 +30,14 @@ describe('a scan goes on', () => {
   const fill = (...start) =>
     place.server.cli(...start, ...Array.from({ length: KEYS }, (_, n) => [`${n}`, `${n}`]).flat());
 
-  it('where it was, on another connection to the same process', async () => {
+  it('continues at its cursor after a reconnect to the same server process', async () => {
     await fill('MSET');
     const client = place.viaProxy();
     const found = await scanAll(client, () => place.proxy.dropConnections());
     assert.equal(found.length, KEYS, 'each once');
   });
 
-  it('in the order of the calls', async () => {
+  it('keeps its order among other commands', async () => {
     const client = place.viaProxy();
     await client.set('k', 'v');
     const [[, page]] = await client.pipeline().scan(0).del('k').exec();
@@ -53,7 +53,7 @@ describe('a scan goes on', () => {
     ['zscan', ['ZADD', 'k'], 2],
     ['sscan', ['SADD', 'k'], 1]
   ]) {
-    it(`${command}, from its beginning where the server was restarted meanwhile`, async () => {
+    it(`with ${command} restarts at 0 after a server restart`, async () => {
       await fill(...write);
       const client = place.viaProxy();
       const restart = async () => {
@@ -67,7 +67,7 @@ describe('a scan goes on', () => {
     });
   }
 
-  it('also where INFO is forbidden, and nobody can say whose the cursor is', async () => {
+  it('finds all keys after a reconnect if the ACL denies INFO', async () => {
     await fill('MSET');
     await place.server.cli('ACL', 'SETUSER', 'app', 'on', 'nopass', '~*', '+@all', '-info');
     const client = place.viaProxy({ username: 'app', password: 'x' });
@@ -96,13 +96,13 @@ describe('while the connection is replaced', () => {
     return { state, scan };
   }
 
-  it('a page that either may have given is asked for again', async () => {
+  it('a page from an unknown server process is requested again', async () => {
     const { state, scan } = scanner();
     assert.deepEqual(await scan('0', ['17', ['a']], 'two'), ['17', ['a']]);
     assert.deepEqual(state.sent, ['one 0', 'two 0']);
   });
 
-  it('a cursor of the old process begins at 0, however often it is used', async () => {
+  it('a cursor of the old server process restarts at 0 each time it is used', async () => {
     const { state, scan } = scanner();
     await scan('0', ['17', ['a']]);
     await scan('0', ['5', []], 'two');
@@ -111,7 +111,7 @@ describe('while the connection is replaced', () => {
     assert.deepEqual(state.sent.slice(-2), ['two 0', 'two 0']);
   });
 
-  it('the new process hands out no cursor that the old one did', async () => {
+  it('a cursor that the old server process has returned is not returned again', async () => {
     const { state, scan } = scanner();
     await scan('0', ['17', ['a']]);
     await scan('0', ['5', []], 'two');

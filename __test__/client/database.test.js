@@ -20,8 +20,8 @@ async function chosen(t, options) {
   return { redis, client };
 }
 
-describe('a database that select() has chosen', () => {
-  it('and may not be chosen again is no reason to write to another one', async (t) => {
+describe('a database chosen with select()', () => {
+  it('is not replaced by another one if the ACL later denies SELECT', async (t) => {
     const { redis, client } = await chosen(t);
     await redis.cli('ACL', 'SETUSER', 'app', '-select');
     const told = nextEvent(client, 'error');
@@ -35,7 +35,7 @@ describe('a database that select() has chosen', () => {
     assert.match(String(await redis.cli('INFO', 'keyspace')), /^# Keyspace\r\ndb3:keys=2,[^\n]*\n$/);
   });
 
-  it('and that the server has no longer is none, either', async (t) => {
+  it('is not replaced by another one if the server no longer has it', async (t) => {
     const { redis, client } = await chosen(t, { commandDeadline: 1_500 });
     fs.appendFileSync(redis.config, 'databases 2\n');
     await redis.restart();
@@ -43,7 +43,7 @@ describe('a database that select() has chosen', () => {
     assert.equal(await redis.cli('DBSIZE'), 0);
   });
 
-  it('is in use again after a connection was lost, as is 0 where another one is configured', async (t) => {
+  it('is selected again after a reconnect, including database 0', async (t) => {
     const { redis, client } = await chosen(t, { db: 5 });
     const current = async () => /db=(\d+)/.exec(await client.client('INFO'))?.[1];
     for (const database of ['3', '0', '5']) {

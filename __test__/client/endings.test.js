@@ -16,7 +16,7 @@ const { compareAll } = require('../support/side-by-side');
 
 describe('disconnect(), as in ioredis', () => {
   compareAll({
-    'lets what was sent be answered': async (_, stage) => {
+    'waits for the replies to sent commands': async (_, stage) => {
       const client = stage.create();
       await client.ping();
       const answers = [
@@ -28,7 +28,7 @@ describe('disconnect(), as in ioredis', () => {
       client.disconnect(true);
       return Promise.all(answers);
     },
-    'lets a watched transaction be answered': async (_, stage) => {
+    'waits for the reply to a watched transaction': async (_, stage) => {
       const client = stage.create();
       await client.watch('n');
       await client.get('n');
@@ -36,7 +36,7 @@ describe('disconnect(), as in ioredis', () => {
       client.disconnect();
       return answer;
     },
-    'sends nothing of a client that was not ready': async (_, stage) => {
+    'sends no commands of a client that was not ready': async (_, stage) => {
       const client = stage.create().on('error', () => undefined);
       const written = client.set('k', 'v').catch((error) => error.message);
       client.disconnect(true);
@@ -46,7 +46,7 @@ describe('disconnect(), as in ioredis', () => {
       await once(client, 'connecting');
       return written;
     },
-    'ends a client once, also one that was never used': async (_, stage) => {
+    'emits end once, even for a client that was never used': async (_, stage) => {
       const client = stage.create({ lazyConnect: true });
       let ends = 0;
       client.on('end', () => ends++);
@@ -56,7 +56,7 @@ describe('disconnect(), as in ioredis', () => {
       await stage.create().ping();
       return ends;
     },
-    'with true does not cut short a quit() that waits for the next connection': async (_, stage) => {
+    'with true does not abort a quit() that waits for the next connection': async (_, stage) => {
       const client = stage.create();
       await client.ping();
       client.disconnect(true);
@@ -64,7 +64,7 @@ describe('disconnect(), as in ioredis', () => {
       client.disconnect(true);
       return Promise.all(answers);
     },
-    'ends what blocks': async (_, stage) => {
+    'rejects blocking commands': async (_, stage) => {
       const client = stage.create();
       await client.ping();
       const blocked = ['a', 'b'].map((key) =>
@@ -82,14 +82,14 @@ describe('a client', () => {
     options = own.options;
   });
 
-  it('that is to monitor and finds nobody at the port rejects', async () => {
+  it('rejects monitor() if the connection is refused', async () => {
     const client = new Redis({ port: await freePort(), lazyConnect: true });
     // As in ioredis at the first error; its second client would go on trying, and keep this process.
     await assert.rejects(client.monitor(), { code: 'ECONNREFUSED' });
     client.disconnect();
   });
 
-  it('that subscribes has heard everything when it has quit', async () => {
+  it('has delivered all messages when quit() resolves', async () => {
     const [publisher, subscriber] = [new Redis(options), new Redis(options)];
     let heard = 0;
     subscriber.on('message', () => heard++);
@@ -101,7 +101,7 @@ describe('a client', () => {
     publisher.disconnect();
   });
 
-  it('that quits waits as long as answers keep coming', async () => {
+  it('waits in quit() for as long as replies keep arriving', async () => {
     const client = new Redis(options);
     await client.ping();
     const answers = Array.from({ length: 6 }, () => [
@@ -112,7 +112,7 @@ describe('a client', () => {
     assert.deepEqual(await Promise.all(answers), Array(12).fill('OK'));
   });
 
-  it('that quits ends at once when retryStrategy wants no next connection', async () => {
+  it('does not wait in quit() if retryStrategy gives up', async () => {
     let isConnected;
     const retryStrategy = () => {
       // A client that counts as connected would wait for the reply to QUIT.
@@ -147,13 +147,13 @@ describe('a client', () => {
     'a transaction': [(client) => void client.multi().call('nonsense').exec(), /^EXECABORT/],
     'a script': [(client) => void client.fails(), /broken/],
     'a command that blocks': [(client) => void client.blpop('text', 1), /^WRONGTYPE/],
-    'one that might have blocked': [(client) => void client.xread('STREAMS', 'text', 0), /^WRONGTYPE/],
+    'an XREAD without BLOCK': [(client) => void client.xread('STREAMS', 'text', 0), /^WRONGTYPE/],
     'a scan': [(client) => void client.hscan('text', 0), /^WRONGTYPE/],
     'a command that is not supported': [(client) => void client.client('REPLY', 'OFF'), /would break/],
     'a command of a closed client': [(client) => client.disconnect() ?? void client.get('k'), /is closed/]
   };
   for (const [name, [call, message]] of Object.entries(UNHEARD)) {
-    it(`tells the error of ${name} that nobody waits for`, async () => {
+    it(`emits the unhandled error of ${name}`, async () => {
       const client = new Redis(options);
       client.defineCommand('fails', { numberOfKeys: 0, lua: 'return redis.error_reply("ERR broken")' });
       await client.set('text', 'v');
@@ -166,7 +166,7 @@ describe('a client', () => {
     });
   }
 
-  it('tells it, too, where modules get a copy of `process`, as in Jest', async () => {
+  it('emits an unhandled error if modules get a copy of `process`, as in Jest', async () => {
     const program = `
       globalThis.copy = Object.create(process, { domain: { value: null, writable: true } });
       require('node:module').wrapper[0] += 'const process = globalThis.copy;';
@@ -182,7 +182,7 @@ describe('a client', () => {
     assert.equal(stdout, 'WRONGTYPE\n');
   });
 
-  it('tells the error of a helper that nobody waits for', async () => {
+  it('emits the unhandled error of a helper', async () => {
     const { client, createHash } = createHelpers(options);
     const told = once(client, 'error');
     createHash('hash', { field: 1 }, 'never');
@@ -190,7 +190,7 @@ describe('a client', () => {
     client.disconnect();
   });
 
-  it('says nothing of errors that are handled', async () => {
+  it('does not emit errors that are handled', async () => {
     const client = new Redis(options);
     client.on('error', (error) => assert.fail(error));
     await client.set('text', 'v');

@@ -6,7 +6,7 @@ const { inspect } = require('node:util');
 const { Redis, ConfigurationError, RedisError, ReplyError } = require('../..');
 const { withClient } = require('../support/one-server');
 
-describe('errors of the server', () => {
+describe('error replies', () => {
   let client;
   withClient((own) => {
     client = own.client;
@@ -41,7 +41,7 @@ describe('errors of the server', () => {
   });
 
   for (const name of ['hello', 'reset', 'multi', 'psync', 'sync', 'replconf', 'monitor', 'MONITOR']) {
-    it(`${name} is refused: it would break the connection that all commands share`, async () => {
+    it(`${name} is rejected, because it would break the shared connection`, async () => {
       const refused = { name: 'RedisError', code: 'ERR_REDIS_NOT_SUPPORTED' };
       await assert.rejects(client.call(name, 'x', 0), refused);
       if (name !== 'multi') {
@@ -52,9 +52,10 @@ describe('errors of the server', () => {
     });
   }
 
-  it('monitor says what to use instead', () => assert.rejects(client.call('monitor'), /use monitor\(\)/));
+  it('the error for MONITOR recommends monitor()', () =>
+    assert.rejects(client.call('monitor'), /use monitor\(\)/));
 
-  it('client reply is refused, whatever it is written as', async () => {
+  it('CLIENT REPLY is rejected in any spelling', async () => {
     const refused = { code: 'ERR_REDIS_NOT_SUPPORTED' };
     await assert.rejects(client.client('reply', 'off'), refused);
     await assert.rejects(client.call('Client', Buffer.from('REPLY'), 'SKIP'), refused);
@@ -62,26 +63,26 @@ describe('errors of the server', () => {
   });
 });
 
-describe('options that cannot work', () => {
+describe('invalid options', () => {
   const REFUSED = {
-    'a port that is none': { port: 70_000 },
-    'a port that is no number': { port: 'x' },
+    'a port out of range': { port: 70_000 },
+    'a non-numeric port': { port: 'x' },
     'a negative database': { db: -1 },
-    'a time that is no number': { holdLimit: 'soon' },
-    'a time beyond its range': { suspectAfter: 0 },
+    'a non-numeric duration': { holdLimit: 'soon' },
+    'a duration out of range': { suspectAfter: 0 },
     'an unknown role': { sentinels: [{ host: 'h' }], name: 'm', role: 'slaves' },
     'an unknown retry': { retry: 'sometimes' },
     'an empty list of Sentinels': { sentinels: [], name: 'm' },
     'Sentinels without a name': { sentinels: [{ host: 'h' }] },
     'a Sentinel with a wrong port': { sentinels: [{ host: 'h', port: -1 }], name: 'm' },
-    'a passphrase of no key': { tls: { key: 'CANARY', passphrase: 'CANARY' } },
-    'a certificate that is none': { tls: { ca: 'CANARY' } },
-    'a URL of another kind': { url: 'http://:CANARY@localhost' },
-    'a URL that cannot be read': { url: 'redis://:CANARY@loc alhost:x' }
+    'a passphrase with an invalid key': { tls: { key: 'CANARY', passphrase: 'CANARY' } },
+    'an invalid certificate': { tls: { ca: 'CANARY' } },
+    'a URL with a wrong scheme': { url: 'http://:CANARY@localhost' },
+    'a malformed URL': { url: 'redis://:CANARY@loc alhost:x' }
   };
 
   for (const [title, options] of Object.entries(REFUSED)) {
-    it(`${title} is refused at once`, () => {
+    it(`throws for ${title}`, () => {
       assert.throws(
         () => new Redis({ ...options, lazyConnect: true }),
         (error) => {
@@ -94,7 +95,7 @@ describe('options that cannot work', () => {
     });
   }
 
-  it('undefined is as if not given', () => {
+  it('treats undefined as not set', () => {
     const { options } = new Redis({ host: undefined, port: undefined, db: undefined, lazyConnect: true });
     assert.deepEqual([options.host, options.port, options.db], ['localhost', 6379, 0]);
   });

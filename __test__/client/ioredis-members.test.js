@@ -9,7 +9,7 @@ const { compareAll } = require('../support/side-by-side');
 
 const { Redis, Cluster } = own;
 
-describe('what packages ask a client for', () => {
+describe('members that other packages use, as in ioredis', () => {
   const MEMBERS = [
     'pipeline multi exec call callBuffer send_command connect disconnect end quit duplicate monitor',
     'defineCommand scanStream sscanStream hscanStream zscanStream scanBufferStream',
@@ -18,16 +18,17 @@ describe('what packages ask a client for', () => {
   ];
 
   compareAll({
-    'what it is': async (c) => {
+    'has isCluster, mode, status and options': async (c) => {
       await c.ping();
       return [c.isCluster ?? false, c.mode, c.status, typeof c.options.keyPrefix, c.options.db];
     },
-    'its methods': (c) => MEMBERS.flatMap((line) => line.split(' ')).map((name) => [name, typeof c[name]]),
-    'the class of errors': async (c, { Redis }) => {
+    'has the same methods': (c) =>
+      MEMBERS.flatMap((line) => line.split(' ')).map((name) => [name, typeof c[name]]),
+    'rejects with instances of Redis.ReplyError': async (c, { Redis }) => {
       const error = await c.set('k').catch((caught) => caught);
       return [error instanceof Redis.ReplyError, error instanceof Error, error.constructor.name];
     },
-    'what is inside of it': {
+    'does not expose the internals of ioredis': {
       run: async (_, stage) => {
         const client = stage.create();
         const waiting = client.ping();
@@ -40,13 +41,13 @@ describe('what packages ask a client for', () => {
     },
     createClient: (_, stage) =>
       stage.keep(stage.Redis.createClient(stage.server.port, stage.server.host)).ping(),
-    'every command that ioredis has': (c, stage) => {
+    'has a method for every command of ioredis': (c, stage) => {
       const known = stage.Redis.prototype.getBuiltinCommands.call(c).includes('hset');
       const theirs = require('ioredis').prototype.getBuiltinCommands();
       const missing = (object) => theirs.filter((name) => typeof object[name] !== 'function');
       stage.note(known, missing(c), missing(c.pipeline()));
     },
-    'callbacks in the order of the calls': (c, stage) =>
+    'calls callbacks in the order of the commands': (c, stage) =>
       Promise.all([
         c.call('SET', 'k', 'v', stage.callback('by its name')),
         c.xread('STREAMS', 's', 0, stage.callback('one that might have blocked')),
@@ -54,11 +55,11 @@ describe('what packages ask a client for', () => {
         c.unwatch(stage.callback('unwatch')),
         c.get('k', stage.callback('a plain one'))
       ]),
-    'send_command()': (c, stage) =>
+    'supports send_command()': (c, stage) =>
       c
         .send_command('SET', 'k', 'v')
         .then(() => c.pipeline().send_command('get', 'k').exec(stage.callback('exec'))),
-    'a command that it does not know': async (c) => {
+    'adds an unknown command with addBuiltinCommand()': async (c) => {
       c.addBuiltinCommand('json.get');
       await c.set('k', 'v');
       const { string, buffer } = c.createBuiltinCommand('get');
@@ -70,7 +71,7 @@ describe('what packages ask a client for', () => {
         await buffer.call(c, 'k')
       ];
     },
-    'to send a command that is an object': async (c, { Redis: { Command } }) => {
+    'sends a Command object': async (c, { Redis: { Command } }) => {
       const replies = [];
       replies.push(await c.sendCommand(new Command('SET', ['k', 'v'], { replyEncoding: 'utf8' })));
       const noted = new Promise((resolve) => {
@@ -81,7 +82,7 @@ describe('what packages ask a client for', () => {
       replies.push(await c.sendCommand(command), await command.promise);
       return replies;
     },
-    'to print a reply or an error': async (c, stage) => {
+    'prints a reply or an error with Redis.print': async (c, stage) => {
       const { log } = console;
       console.log = (text) => stage.note(text);
       try {
@@ -91,13 +92,13 @@ describe('what packages ask a client for', () => {
         console.log = log;
       }
     },
-    'the keys of a command that is an object': (_, { Redis: { Command } }) => [
+    'returns the keys of a Command object': (_, { Redis: { Command } }) => [
       new Command('mget', ['a', 'b']).getKeys(),
       new Command('eval', ['return 1', 1, 'a', 'b']).getKeys(),
       new Command('mset', ['a', 1, 'b', 2], { keyPrefix: 'p:' }).getKeys(),
       new Command('ping').getKeys()
     ],
-    'to answer in place of the server, with bytes': async (_, stage) => {
+    'lets an overridden sendCommand() resolve a command with a Buffer': async (_, stage) => {
       const c = stage.create();
       await c.ping();
       c.sendCommand = (command) => {
@@ -105,7 +106,7 @@ describe('what packages ask a client for', () => {
       };
       return c.pipeline().get('k').getBuffer('k').exec();
     },
-    'the error of a command that is an object': (c, { Redis: { Command } }) =>
+    'rejects a Command object with the error reply': (c, { Redis: { Command } }) =>
       c.sendCommand(new Command('incr', ['k', 'l']))
   });
 });
@@ -116,7 +117,7 @@ describe('a client', () => {
     server = started.server;
   });
 
-  it('is disposed of by quit() at the end of an asynchronous scope', async () => {
+  it('calls quit() for Symbol.asyncDispose', async () => {
     const client = new Redis(server.port, server.host);
     const written = client.set('k', 'last');
     await client[Symbol.asyncDispose]();
@@ -124,7 +125,7 @@ describe('a client', () => {
     assert.equal(client.manuallyClosing, true);
   });
 
-  it('is disposed of by disconnect() at the end of another', async () => {
+  it('calls disconnect() for Symbol.dispose', async () => {
     const client = new Redis(server.port, server.host);
     const ended = nextEvent(client, 'end');
     client[Symbol.dispose]();
@@ -132,7 +133,7 @@ describe('a client', () => {
     assert.equal(client.status, 'end');
   });
 
-  it('of a Cluster says that there is none', () => {
+  it('throws for Redis.Cluster', () => {
     assert.equal(Redis.Cluster, Cluster);
     assert.throws(() => new Redis.Cluster([{ port: 7000 }]), {
       code: 'ERR_REDIS_NOT_SUPPORTED',
@@ -140,7 +141,7 @@ describe('a client', () => {
     });
   });
 
-  it('can be had from the package itself, as from ioredis, whose place an alias gives it', () => {
+  it('can be constructed from the package export, as an alias of ioredis needs', () => {
     class Mine extends own {}
     const made = [new own(1234, 'host', { lazyConnect: true }), new Mine({ lazyConnect: true, port: 1234 })];
     assert.deepEqual(
@@ -151,7 +152,7 @@ describe('a client', () => {
     assert.equal(own.createClient({ lazyConnect: true }).status, 'wait');
   });
 
-  it('can be had from every export that ioredis has', () => {
+  it('is available under every export name of ioredis', () => {
     assert.equal(own.default, own);
     assert.equal(own.Redis, Redis);
     assert.equal(own.Command, Redis.Command);

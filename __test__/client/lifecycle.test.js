@@ -31,7 +31,7 @@ function inOrder(seen, expected) {
   return at === expected.length;
 }
 
-describe('the life of a client', () => {
+describe('the lifecycle of a client', () => {
   let server;
   const { create, disconnectAll } = clientMaker();
   afterEach(disconnectAll);
@@ -43,7 +43,7 @@ describe('the life of a client', () => {
   });
   after(() => server.stop());
 
-  it('begins with connecting, connect and ready', async () => {
+  it('emits connecting, connect and ready', async () => {
     const client = connected();
     assert.equal(client.status, 'connecting');
     const seen = record(client);
@@ -52,7 +52,7 @@ describe('the life of a client', () => {
     assert.equal(client.status, 'ready');
   });
 
-  it('quit() lets a watched transaction finish that the server delays', async () => {
+  it('quit() waits for a watched transaction that the server delays', async () => {
     const client = connected();
     const other = connected();
     await client.watch('watched');
@@ -64,14 +64,14 @@ describe('the life of a client', () => {
     assert.equal(await other.get('watched'), 'by quit');
   });
 
-  it('quit() lets a command that blocks finish', async () => {
+  it('quit() waits for a blocking command with a timeout', async () => {
     const client = connected();
     const popped = client.blpop('nothing there', 0.2);
     assert.equal(await client.quit(), 'OK');
     assert.equal(await popped, null);
   });
 
-  it('quit() does not wait for ever for one that blocks for ever', async () => {
+  it('quit() rejects a blocking command without a timeout', async () => {
     const client = connected();
     const popped = client.blpop('nothing there', 0);
     popped.catch(() => {});
@@ -79,7 +79,7 @@ describe('the life of a client', () => {
     await assert.rejects(popped, { code: 'ERR_REDIS_CLOSED' });
   });
 
-  it('quit() lets what waits for the server finish, asks for the delay, and tells when it is ready', async () => {
+  it('quit() keeps reconnecting for queued commands, and emits ready', async () => {
     const own = await startRedis();
     const asked = new EventEmitter();
     const retryStrategy = () => {
@@ -103,7 +103,7 @@ describe('the life of a client', () => {
     await own.stop();
   });
 
-  it('quit() answers a callback, and rejects when it is called again', async () => {
+  it('quit() accepts a callback, and rejects when it is called again', async () => {
     const client = connected();
     const reply = await new Promise((resolve) => client.quit((error, value) => resolve([error, value])));
     assert.deepEqual(reply, [null, 'OK']);
@@ -134,7 +134,7 @@ describe('the life of a client', () => {
     });
   }
 
-  it('QUIT has no place in a transaction', async () => {
+  it('QUIT is rejected in a transaction', async () => {
     const client = connected();
     await assert.rejects(client.multi().set('k', 'v').quit().exec(), { code: 'ERR_REDIS_NOT_SUPPORTED' });
     assert.equal(await client.ping(), 'PONG');
@@ -144,7 +144,7 @@ describe('the life of a client', () => {
     'disconnect()': (client) => client.disconnect(),
     'end(true)': (client) => client.end(true)
   })) {
-    it(`${title} rejects what is unsettled, and everything after it`, async () => {
+    it(`${title} rejects pending and later commands`, async () => {
       const client = create({ port: await freePort(), lazyConnect: true });
       const waiting = client.get('k');
       const ended = nextEvent(client, 'end');
@@ -167,7 +167,7 @@ describe('the life of a client', () => {
   }
 
   describe('lazyConnect', () => {
-    it('connect() answers a callback, and rejects when the client connects already', async () => {
+    it('connect() accepts a callback, and rejects if the client is already connected', async () => {
       const client = connected({ lazyConnect: true });
       assert.equal(await new Promise((resolve) => client.connect(resolve)), null);
       await assert.rejects(client.connect(), {
@@ -176,7 +176,7 @@ describe('the life of a client', () => {
       });
     });
 
-    it('connect() rejects with the reason when the first attempt fails, and the client goes on', async () => {
+    it('connect() rejects with the cause if the first attempt fails, and the client keeps retrying', async () => {
       const port = await freePort();
       const client = create({ host: '127.0.0.1', port, lazyConnect: true });
       await assert.rejects(client.connect(), { name: 'ConnectionError', code: 'ECONNREFUSED' });
@@ -191,7 +191,7 @@ describe('the life of a client', () => {
     });
   });
 
-  it('tells of a lost connection and of the next one, why and where', async () => {
+  it('emits the reason for a lost connection, and the address of the next one', async () => {
     const own = await startRedis();
     const client = create(own.port, own.host);
     await client.ping();
@@ -209,7 +209,7 @@ describe('the life of a client', () => {
     await own.stop();
   });
 
-  it('reconnecting tells the delay, which grows', async () => {
+  it('emits reconnecting with a growing delay', async () => {
     const client = create({ port: await freePort(), reconnectDelay: 5, reconnectDelayMax: 15 });
     const delays = [];
     while (delays.length < 4) delays.push(await nextEvent(client, 'reconnecting'));
@@ -220,7 +220,7 @@ describe('the life of a client', () => {
     assert.ok(delays[3] > delays[0], delays.join());
   });
 
-  it('withOptions() is the same connection under another contract', async () => {
+  it('withOptions() shares the connection but has its own deadline and retry', async () => {
     const client = connected();
     const view = client.withOptions({ deadline: 9000, retry: 'never' });
     assert.equal(await view.client('ID'), await client.client('ID'));
@@ -229,7 +229,7 @@ describe('the life of a client', () => {
     assert.deepEqual(await view.multi().ping().exec(), [[null, 'PONG']]);
   });
 
-  it('what listens to a view listens to the client', async () => {
+  it('withOptions() shares the listeners of the client', async () => {
     const client = connected({ lazyConnect: true }).removeAllListeners();
     const view = client.withOptions({ deadline: 500 });
     const listener = () => {};
@@ -244,7 +244,7 @@ describe('the life of a client', () => {
     assert.deepEqual(Object.keys(view).sort(), ['deadline', 'retry']);
   });
 
-  it('health() tells where the client stands', async () => {
+  it('health() returns the state of the client', async () => {
     const client = connected();
     await client.ping();
     const health = client.health();
@@ -255,7 +255,7 @@ describe('the life of a client', () => {
     assert.ok(health.submitted >= 1 && health.answered >= 1);
   });
 
-  it('health() is as new as the event that one hears of', async () => {
+  it('health() is up to date in a ready listener', async () => {
     const client = connected();
     const states = [];
     client.on('ready', () => states.push(client.health().state));
@@ -268,7 +268,7 @@ describe('the life of a client', () => {
     assert.deepEqual(new Set(states), new Set(['ready']));
   });
 
-  it('health() counts what waits while the server is away', async () => {
+  it('health() counts queued commands while the server is down', async () => {
     const client = create({ port: await freePort(), reconnectDelay: 60_000, reconnectDelayMax: 60_000 });
     const waiting = client.set('k', 'v');
     waiting.catch(() => {});

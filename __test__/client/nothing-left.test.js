@@ -42,7 +42,7 @@ const script = (/** @type {object} */ address) => `
     client.quit();
   });`;
 
-it('a client adds one listener to its process, and no global or method; after quit() nothing is left', async () => {
+it('a client adds one exit listener and no globals to the process, and removes it after quit()', async () => {
   const { stdout } = await promisify(execFile)(process.execPath, ['-e', script(options)]);
   assert.equal(stdout, 'begins\nlisteners of exit 1\n\n');
 });

@@ -9,7 +9,7 @@ const { nextEvent } = require('../support/next-event');
 
 const MEGABYTE = 'x'.repeat(2 ** 20);
 
-describe('while the server is away', () => {
+describe('while the server is unreachable', () => {
   const place = behindProxy();
   const { viaProxy } = place;
   const toNobody = async (options) => place.create({ port: await freePort(), ...options });
@@ -36,7 +36,7 @@ describe('while the server is away', () => {
     ]);
   });
 
-  it('commandTimeout is the deadline of a command that waits', async () => {
+  it('commandTimeout rejects a queued command', async () => {
     const client = await toNobody({ commandTimeout: 100 });
     await nextEvent(client, 'error');
     const start = performance.now();
@@ -52,7 +52,7 @@ describe('while the server is away', () => {
     assert.ok(waited >= 90, `${waited} ms`);
   });
 
-  it('and of one that was sent and is not answered', async () => {
+  it('commandDeadline rejects a sent command without a reply', async () => {
     const client = viaProxy({ commandDeadline: 150 });
     await client.withOptions({ deadline: 60_000 }).ping();
     await place.proxy.setMode('swallow');
@@ -68,7 +68,7 @@ describe('while the server is away', () => {
     }
   });
 
-  it('what may not be done twice is rejected, the rest is sent again', async () => {
+  it('non-idempotent commands in flight are rejected, and others are retried', async () => {
     const client = viaProxy();
     await client.ping();
     await place.proxy.setMode('cut-before-reply');
@@ -82,7 +82,7 @@ describe('while the server is away', () => {
     assert.equal(await client.get('n'), '1');
   });
 
-  it("retry: 'always' sends everything again, retry: 'never' nothing", async () => {
+  it("retry: 'always' retries every command, and retry: 'never' none", async () => {
     const client = viaProxy();
     await client.ping();
     await place.proxy.setMode('cut-before-reply');
@@ -97,7 +97,7 @@ describe('while the server is away', () => {
     assert.equal(never.reason.code, 'ERR_REDIS_MAYBE_EXECUTED');
   });
 
-  it('queueMaxCommands bounds what waits', async () => {
+  it('queueMaxCommands limits the offline queue', async () => {
     const client = await toNobody({ queueMaxCommands: 2 });
     await nextEvent(client, 'error');
     const waiting = [client.get('a'), client.get('b')];
@@ -115,7 +115,7 @@ describe('while the server is away', () => {
     );
   });
 
-  it('queueMaxBytes bounds what waits', async () => {
+  it('queueMaxBytes limits the offline queue', async () => {
     const client = await toNobody({ queueMaxBytes: 3 * 2 ** 20 });
     const first = client.set('a', MEGABYTE);
     const second = client.set('b', MEGABYTE);
@@ -124,7 +124,7 @@ describe('while the server is away', () => {
     await Promise.allSettled([first, second]);
   });
 
-  it('the bounds do not concern what a connected server takes', async () => {
+  it('the queue limits do not apply once the client is connected', async () => {
     const client = place.create({ port: place.server.port, queueMaxCommands: 10 });
     await client.ping();
     // More than it takes at once.
@@ -133,14 +133,14 @@ describe('while the server is away', () => {
     assert.deepEqual(new Set(answers), new Set(['OK']));
   });
 
-  it('enableOfflineQueue: false refuses at once', async () => {
+  it('enableOfflineQueue: false rejects commands', async () => {
     const client = await toNobody({ enableOfflineQueue: false, lazyConnect: true });
     const error = await client.get('k').catch((e) => e);
     assert.deepEqual([error.code, error.executed], ['ERR_REDIS_OFFLINE', 'no']);
     await assert.rejects(client.multi().get('k').exec(), { code: 'ERR_REDIS_OFFLINE' });
   });
 
-  it('quit() does not wait for it longer than two seconds', async () => {
+  it('quit() gives up, and rejects queued commands', async () => {
     const client = await toNobody();
     const waiting = client.set('k', 'v');
     const quitting = client.quit();

@@ -4,14 +4,14 @@ const assert = require('node:assert/strict');
 const { afterEach, describe, it } = require('node:test');
 const { withClient } = require('../support/one-server');
 
-describe('a batch', () => {
+describe('pipelines and transactions', () => {
   let client;
   withClient((own) => {
     client = own.client;
   });
   afterEach(() => client.flushall());
 
-  it('of a transaction is not entered by other commands', async () => {
+  it('do not let other commands run inside a transaction', async () => {
     const results = await Promise.all([
       client.set('n', 0),
       ...Array.from({ length: 200 }, () => [
@@ -27,7 +27,7 @@ describe('a batch', () => {
     );
   });
 
-  it('keeps the order of its own commands and of those around it', async () => {
+  it('keep their order among other commands', async () => {
     const first = client.rpush('l', 1);
     const batch = client.pipeline().rpush('l', 2).rpush('l', 3).exec();
     const last = client.rpush('l', 4);
@@ -35,7 +35,7 @@ describe('a batch', () => {
     assert.deepEqual(await client.lrange('l', 0, -1), ['1', '2', '3', '4']);
   });
 
-  it('of 10,000 commands is answered as a whole', async () => {
+  it('return all replies of 10,000 commands', async () => {
     const batch = client.pipeline();
     for (let i = 0; i < 10_000; i++) batch.set(`key:${i}`, i);
     const results = await batch.exec();
@@ -44,16 +44,16 @@ describe('a batch', () => {
     assert.equal(await client.dbsize(), 10_000);
   });
 
-  it('of a transaction gives the error of a command to its callback', async () => {
+  it('pass the error of a command in a transaction to its callback', async () => {
     const error = await new Promise((resolve) => client.multi().set('k', 'v').incr('k', resolve).exec());
     assert.equal(error.command.name, 'incr');
   });
 
-  it('takes names in capital letters', async () => {
+  it('accept command names in upper case', async () => {
     assert.deepEqual(await client.pipeline([['GET', 'k']]).exec(), [[null, null]]);
   });
 
-  it('of a transaction whose connection is gone rejects all its commands within a pipeline', async () => {
+  it('reject all commands of a nested transaction on a closed client', async () => {
     const closed = client.duplicate();
     await closed.ping();
     closed.disconnect();

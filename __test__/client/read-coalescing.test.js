@@ -25,7 +25,7 @@ describe('reads in a pipeline', () => {
     );
   });
 
-  it('have each its own error', async () => {
+  it('each have their own error', async () => {
     await client.rpush('list', 'a');
     await client.set('text', 'v');
     const results = await client.pipeline().get('text').get('list').get('text').exec();
@@ -39,7 +39,7 @@ describe('reads in a pipeline', () => {
     );
   });
 
-  it('are answered in their shape, as strings or Buffers, whatever their number', async () => {
+  it('return objects, strings or Buffers in groups of any size', async () => {
     const batch = client.pipeline();
     const count = 1000;
     for (let i = 0; i < count; i++) await client.hset(`h:${i}`, { i });
@@ -52,7 +52,7 @@ describe('reads in a pipeline', () => {
     );
   });
 
-  it('answer each its callback', async () => {
+  it('each call their callback', async () => {
     await client.mset({ a: 1, b: 2 });
     const heard = [];
     const note = (_error, value) => heard.push(value);
@@ -61,7 +61,7 @@ describe('reads in a pipeline', () => {
     assert.deepEqual(heard, ['1', '2']);
   });
 
-  it('are rejected each with its name when the client is closed', async () => {
+  it('are all rejected when the client is closed', async () => {
     const closed = new Redis(server.port);
     await closed.quit();
     const results = await closed.pipeline().get('a').get('b').strlen('c').exec();
@@ -72,8 +72,8 @@ describe('reads in a pipeline', () => {
   });
 });
 
-describe('reads in a pipeline, on a server that refuses', () => {
-  it('are sent again when a later one was refused, too', async (t) => {
+describe('reads in a pipeline on a loading server', () => {
+  it('are all retried if one is rejected', async (t) => {
     // The second GET is refused, as by a server that is loading.
     let gets = 0;
     const { host, port } = await fakeServer(t, {

@@ -20,7 +20,7 @@ function writeForEver(client, writers) {
   };
 }
 
-test('a server that dies under load takes no other client of the process with it', async (t) => {
+test('a server that dies under load does not affect clients of other servers', async (t) => {
   const [dying, healthy] = await Promise.all([startRedis({}), startRedis({})]);
   t.after(() => Promise.all([dying.stop(), healthy.stop()]));
   const [a, b] = [new Redis(dying.port), new Redis(healthy.port)];

@@ -12,7 +12,7 @@ describe('without a connection', () => {
   const place = behindProxy();
   const create = place.viaProxy;
 
-  it('retryStrategy is asked with the failures since the last connection', async () => {
+  it('retryStrategy receives the number of failures since the last connection', async () => {
     await place.proxy.setMode('refuse');
     const client = create({ retryStrategy: (times) => times });
     const answer = client.incr('n');
@@ -23,7 +23,7 @@ describe('without a connection', () => {
     assert.equal(await nextEvent(client, 'reconnecting'), 1);
   });
 
-  it('anything but a number ends the client', async () => {
+  it('a retryStrategy that returns no number ends the client', async () => {
     for (const answer of [null, undefined, 'soon']) {
       await place.proxy.setMode('refuse');
       const client = create({ retryStrategy: () => answer });
@@ -43,7 +43,7 @@ describe('without a connection', () => {
     }
   });
 
-  it('NaN, from a calculation with a variable that is not set, does not', async () => {
+  it('a retryStrategy that returns NaN does not end the client', async () => {
     const client = create({ retryStrategy: (times) => Math.min(times * Number('unset'), 2000) });
     await client.ping();
     place.proxy.dropConnections();
@@ -51,7 +51,7 @@ describe('without a connection', () => {
     assert.equal(await client.ping(), 'PONG');
   });
 
-  it('null in place of the function ends it, too, also after a connection was lost', async () => {
+  it('retryStrategy: null ends the client when its connection is lost', async () => {
     const client = create({ retryStrategy: null });
     await client.ping();
     const ended = nextEvent(client, 'end');
@@ -62,7 +62,7 @@ describe('without a connection', () => {
     assert.equal(await client.ping(), 'PONG');
   });
 
-  it('a strategy that throws is told, and the client goes on', async () => {
+  it('an exception from retryStrategy is emitted, and the client keeps retrying', async () => {
     await place.proxy.setMode('refuse');
     const client = create({
       retryStrategy: () => {
@@ -77,7 +77,7 @@ describe('without a connection', () => {
     assert.equal(await client.ping(), 'PONG');
   });
 
-  it('maxRetriesPerRequest failed attempts reject what waits', async () => {
+  it('queued commands are rejected after maxRetriesPerRequest failed attempts', async () => {
     await place.proxy.setMode('refuse');
     const client = create({ maxRetriesPerRequest: 1, reconnectDelay: 1 });
     const error = await client.get('k').catch((e) => e);
@@ -93,7 +93,7 @@ describe('without a connection', () => {
     assert.equal(await client.get('k'), null);
   });
 
-  it('maxRetriesPerRequest: 0 sends nothing twice', async () => {
+  it('maxRetriesPerRequest: 0 retries no command', async () => {
     const client = create({ maxRetriesPerRequest: 0 });
     await client.set('k', 'v');
     await place.proxy.setMode('swallow');
@@ -104,7 +104,7 @@ describe('without a connection', () => {
     assert.equal((await written).code, 'ERR_REDIS_MAYBE_EXECUTED');
   });
 
-  it('errors of the connection have what Node says', async () => {
+  it('connection errors have the same properties as those of Node.js', async () => {
     const port = await freePort();
     const refused = create({ port });
     const error = await nextEvent(refused, 'error');
@@ -132,7 +132,7 @@ describe('without a connection', () => {
       [false, 1, 'MINE not yet'],
       [undefined, 1, 'MINE not yet']
     ]) {
-      it(`that says ${verdict}`, async () => {
+      it(`handles the return value ${verdict}`, async () => {
         const client = create({ reconnectOnError: (error) => (error.code === 'MINE' ? verdict : false) });
         await client.ping();
         const ready = nextEvent(client, 'ready');
@@ -145,7 +145,7 @@ describe('without a connection', () => {
       });
     }
 
-    it('is asked for errors in pipelines and transactions', async () => {
+    it('is called for errors in pipelines and transactions', async () => {
       const client = create({ reconnectOnError: (error) => (error.code === 'MINE' ? 2 : false) });
       await client.ping();
       assert.deepEqual(await client.pipeline().eval(SCRIPT, 1, 'n').exec(), [[null, 'done']]);
@@ -159,7 +159,7 @@ describe('without a connection', () => {
 });
 
 describe('with Sentinels', () => {
-  it('sentinelRetryStrategy is asked while none answers, and may give up', async (t) => {
+  it('sentinelRetryStrategy is called while no Sentinel replies, and can give up', async (t) => {
     const asked = [];
     const { client } = clientFor(
       t,
@@ -177,7 +177,7 @@ describe('with Sentinels', () => {
     assert.equal((await waiting).name, 'AbortError');
   });
 
-  it('updateSentinels: false listens to those of the list alone; a failover ends the delay of retryStrategy', async (t) => {
+  it('updateSentinels: false uses only the configured Sentinels, and a failover ends the retry delay', async (t) => {
     const cluster = await clusterFor(t);
     const [first] = cluster.sentinels;
     const { client } = clientFor(

@@ -22,7 +22,7 @@ const seed = async (c) => {
   await c.zadd('z', 1, 'a', 2, 'b');
 };
 
-describe('a stream of a scan', () => {
+describe('a scan stream', () => {
   let server;
   let client;
   withClient((own) => {
@@ -35,7 +35,7 @@ describe('a stream of a scan', () => {
     return Number(/cmdstat_scan:calls=(\d+)/.exec(stats)?.[1] ?? 0);
   };
 
-  it('reads no further than its reader wants', async () => {
+  it('respects backpressure', async () => {
     await seed(client);
     await server.cli('CONFIG', 'RESETSTAT');
     const stream = client.scanStream({ count: 1, highWaterMark: 3 });
@@ -49,7 +49,7 @@ describe('a stream of a scan', () => {
     assert.equal(stream.destroyed, true);
   });
 
-  it('asks nothing more once it is destroyed', async () => {
+  it('sends no more commands after it is destroyed', async () => {
     await seed(client);
     const stream = client.scanStream({ count: 1 });
     stream.resume();
@@ -62,7 +62,7 @@ describe('a stream of a scan', () => {
     assert.equal(await scans(), asked);
   });
 
-  it('can be piped, and an error on the other side ends it', async () => {
+  it('is destroyed by an error in the destination of a pipe', async () => {
     await seed(client);
     const stream = client.scanStream({ count: 1 });
     const broken = new Writable({
@@ -80,12 +80,12 @@ describe('a stream of a scan', () => {
     await assert.rejects(all(closed.scanStream()), { code: 'ERR_REDIS_CLOSED' });
   });
 
-  it('leaves options that are null out', async () => {
+  it('ignores options that are null', async () => {
     await client.set('k', 'v');
     assert.deepEqual(await all(client.scanStream({ match: null, type: undefined })), ['k']);
   });
 
-  it('takes options of a hash alone', async (t) => {
+  it('supports noValues for HSCAN', async (t) => {
     await client.hset('h', { a: 1 });
     const probe = await client.hscan('h', 0, 'NOVALUES').catch(() => undefined);
     if (!probe) return t.skip('HSCAN ... NOVALUES is Redis 7.4');

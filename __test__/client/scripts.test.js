@@ -34,7 +34,7 @@ describe('scripts', () => {
       new RegExp(`cmdstat_${name}:calls=(\\d+)`).exec(await server.cli('INFO', 'commandstats'))?.[1] ?? 0
     );
 
-  it('go by their digest, and their text once a connection', async () => {
+  it('are called with EVALSHA instead of EVAL', async () => {
     const fresh = client.duplicate();
     await server.cli('CONFIG', 'RESETSTAT');
     await Promise.all(Array.from({ length: 50 }, () => fresh.count('n', 1)));
@@ -43,7 +43,7 @@ describe('scripts', () => {
     fresh.disconnect();
   });
 
-  it('are inherited by duplicates, defined late or not', async () => {
+  it('are inherited by duplicates, even if they were defined after construction', async () => {
     client.defineCommand('late', { numberOfKeys: 0, lua: 'return "late"' });
     const twin = client.duplicate();
     assert.equal(await twin.late(), 'late');
@@ -51,24 +51,24 @@ describe('scripts', () => {
     twin.disconnect();
   });
 
-  it('are there for the same client under another contract', async () => {
+  it('are available through withOptions()', async () => {
     assert.equal(await client.withOptions({ retry: 'never' }).count('n', 5), 5);
   });
 
-  it('of another client are not methods of a pipeline', () => {
+  it('are not added to other clients or their pipelines', () => {
     const other = new Redis({ lazyConnect: true });
     assert.equal(other.pipeline().count, undefined);
     assert.equal(other.count, undefined);
   });
 
   const WRONG = {
-    'no text': ['x', { lua: 1 }, /script 'x' needs a string as lua, not number/],
-    'no definition': ['x', undefined, /script 'x' needs a string as lua, not undefined/],
+    'a lua that is not a string': ['x', { lua: 1 }, /script 'x' needs a string as lua, not number/],
+    'a missing definition': ['x', undefined, /script 'x' needs a string as lua, not undefined/],
     'a negative number of keys': ['x', { lua: '', numberOfKeys: -1 }, /numberOfKeys/],
-    'the name of something else': ['disconnect', { lua: '' }, /property of the client/]
+    'the name of a client method': ['disconnect', { lua: '' }, /property of the client/]
   };
   for (const [title, [name, definition, message]] of Object.entries(WRONG)) {
-    it(`refuses ${title}`, () => {
+    it(`throw for ${title}`, () => {
       assert.throws(() => client.defineCommand(name, definition), {
         code: 'ERR_REDIS_CONFIGURATION',
         message
@@ -76,7 +76,7 @@ describe('scripts', () => {
     });
   }
 
-  it('may run twice only if they write nothing', async () => {
+  it('are retried only if they are read-only', async () => {
     const cut = client.duplicate({ retry: 'idempotent' });
     cut.on('error', () => undefined);
     await cut.set('k', 'v');
@@ -93,10 +93,10 @@ describe('scripts', () => {
   });
 });
 
-describe('a script that only reads, called while a WATCH is on its way', () => {
+describe('a read-only script that is called while a WATCH is in flight', () => {
   const place = behindProxy();
 
-  it('is still one that may run twice', async () => {
+  it('is retried after a lost reply', async () => {
     const client = place.viaProxy({ scripts });
     client.on('error', () => undefined);
     await client.set('k', 'v');
@@ -109,7 +109,7 @@ describe('a script that only reads, called while a WATCH is on its way', () => {
 });
 
 describe('scripts and a failover', () => {
-  it('are known to the new master when they are needed', async (t) => {
+  it('are loaded on the new master on first use', async (t) => {
     const cluster = await clusterFor(t);
     const { client } = clientFor(t, cluster, { scripts });
     assert.equal(await client.count('n', 1), 1);

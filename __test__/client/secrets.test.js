@@ -122,7 +122,7 @@ describe('a process in which everything fails', () => {
   });
   after(() => Promise.all([redis.stop(), cluster.stop()]));
 
-  it('prints everything it knows, and no secret', async () => {
+  it('prints no secret in any error, event or log line', async () => {
     const { client: pair } = await makeCertificates(temporaryFolder('secrets-'));
     const key = fs.readFileSync(pair.key, 'utf8');
     const given = {

@@ -20,14 +20,14 @@ function wakeUps() {
   return Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(ofThread('status', id))?.[1]);
 }
 
-describe('a steady pace', { skip: process.platform !== 'linux' }, () => {
+describe('sequential commands', { skip: process.platform !== 'linux' }, () => {
   let client;
   withClient((own) => {
     client = own.client;
   });
 
   for (const kilobytes of [60, 100, 300])
-    it(`leaves small commands to the event loop, prompts of ${kilobytes} kB between them or not`, async () => {
+    it(`do not wake the addon's thread for small replies between replies of ${kilobytes} kB`, async () => {
       const prompt = 'x'.repeat(kilobytes * 1000);
       await client.set('prompt', prompt);
       // Two at once are a burst.

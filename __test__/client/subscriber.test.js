@@ -63,7 +63,7 @@ describe('subscriptions', () => {
   });
   afterEach(disconnectAll);
 
-  it('to no channel is an error, to a forbidden one that of the server', async () => {
+  it('are rejected without a channel, or for a forbidden channel', async () => {
     await server.cli('ACL', 'SETUSER', 'reader', 'on', '>pw', '+@all', '~*', 'resetchannels', '&open*');
     const subscriber = connect({ username: 'reader', password: 'pw' });
     await assert.rejects(subscriber.subscribe(), /wrong number of arguments/);
@@ -71,7 +71,7 @@ describe('subscriptions', () => {
     assert.equal(await subscriber.subscribe('open'), 1);
   });
 
-  it('are made again after the connection was lost, and the gap is told', async () => {
+  it('are restored after a lost connection, with a warning about the gap', async () => {
     const subscriber = connect();
     await subscriber.subscribe('a', 'b');
     await subscriber.psubscribe('p*');
@@ -96,7 +96,7 @@ describe('subscriptions', () => {
     assert.equal(await subscriber.subscribe('c'), 3);
   });
 
-  it('keep their promises while the server is away', async () => {
+  it('wait while the server is down', async () => {
     const own = await startRedis();
     const subscriber = connect({ port: own.port });
     await subscriber.subscribe('a');
@@ -111,7 +111,7 @@ describe('subscriptions', () => {
     await own.stop();
   });
 
-  it('are made again when the connection was lost before the application heard of the first one', async () => {
+  it('are restored if the connection is lost before their confirmation is delivered', async () => {
     const subscriber = connect();
     await subscriber.subscribe('early');
     const subscribed = subscriber.subscribe('busy');
@@ -123,7 +123,7 @@ describe('subscriptions', () => {
     assert.deepEqual(await client.pubsub('NUMSUB', 'early', 'busy'), ['early', 1, 'busy', 1]);
   });
 
-  it('are made again when the second connection was lost before the application heard of them', async () => {
+  it('are restored if the next connection is lost while they are being restored', async () => {
     const own = await startRedis();
     const subscriber = connect({ port: own.port });
     await subscriber.subscribe('early');
@@ -138,7 +138,7 @@ describe('subscriptions', () => {
     await own.stop();
   });
 
-  it('are forgotten then with autoResubscribe: false', async () => {
+  it('are not restored with autoResubscribe: false', async () => {
     const subscriber = connect({ autoResubscribe: false });
     await subscriber.subscribe('early');
     const subscribed = subscriber.subscribe('busy');
@@ -152,7 +152,7 @@ describe('subscriptions', () => {
   });
 
   for (const names of [['once'], []]) {
-    it(`end by unsubscribe(${names}) that does not wait for their confirmation`, async () => {
+    it(`are ended by unsubscribe(${names}) before their confirmation`, async () => {
       const subscriber = connect();
       const subscribed = subscriber.subscribe('once');
       assert.equal(await subscriber.unsubscribe(...names), 0);
@@ -168,7 +168,7 @@ describe('subscriptions', () => {
     });
   }
 
-  it('that were never made need no connection to end', async () => {
+  it('need no extra connection for unsubscribe() without subscriptions', async () => {
     const subscriber = connect();
     await subscriber.ping();
     const received = async () => (await server.cli('INFO', 'stats')).match(/connections_received:(\d+)/)[1];
@@ -179,7 +179,7 @@ describe('subscriptions', () => {
     assert.equal((await received()) - before, 1);
   });
 
-  it('a gap without subscriptions is not counted', async () => {
+  it('do not count an earlier outage without subscriptions in the warning', async () => {
     const subscriber = connect();
     await subscriber.subscribe('a');
     await subscriber.unsubscribe('a');
@@ -193,7 +193,7 @@ describe('subscriptions', () => {
     assert.ok(told <= performance.now() - start + 1, `${told} ms`);
   });
 
-  it('a listener that throws keeps no message from the others', async () => {
+  it('deliver later messages after a listener has thrown', async () => {
     const subscriber = connect();
     const seen = [];
     subscriber.on('message', (_, message) => {
@@ -209,7 +209,7 @@ describe('subscriptions', () => {
     assert.deepEqual(seen, ['1', '2']);
   });
 
-  it('come through in order and whole, small and large', async () => {
+  it('deliver small and large messages intact and in order', async () => {
     const subscriber = connect();
     await subscriber.subscribe('bulk');
     const sizes = Array.from({ length: 300 }, (_, i) => (i % 50 === 49 ? 300_000 : i));
@@ -223,8 +223,8 @@ describe('subscriptions', () => {
   });
 });
 
-describe('a subscriber behind Sentinels', () => {
-  it('hears what is published on the new master', async (t) => {
+describe('a subscriber with Sentinels', () => {
+  it('receives messages from the new master', async (t) => {
     const cluster = await startCluster({ password: 'secret' });
     const { client: subscriber } = clientFor(t, cluster);
     t.after(() => cluster.stop());
@@ -240,7 +240,7 @@ describe('a subscriber behind Sentinels', () => {
 });
 
 describe('monitor()', () => {
-  it('goes on after a lost connection', async (t) => {
+  it('resumes after a lost connection', async (t) => {
     const server = await startRedis();
     const client = new Redis({ host: server.host, port: server.port });
     const monitor = await client.monitor();
@@ -261,7 +261,7 @@ describe('monitor()', () => {
     assert.match(source, /^127\.0\.0\.1:\d+$/);
   });
 
-  it('rejects when MONITOR is refused, and leaves nothing behind', async (t) => {
+  it('rejects and closes its connection if MONITOR is denied', async (t) => {
     const server = await startRedis({ users: ['limited on >pw ~* &* +@all -monitor'] });
     const client = new Redis({ host: server.host, port: server.port, username: 'limited', password: 'pw' });
     t.after(async () => {

@@ -23,28 +23,32 @@ for (const { Command } of [Ioredis, Redis]) {
 
 describe('transformers as in ioredis', () => {
   compareAll({
-    'of arguments': async (c) => [await c.hmset('h', { f: 'v' }), await c.hkeys('h'), await c.hvals('h')],
-    'lists are flattened once, also in a Command': async (c, { Redis }) => [
+    'transform arguments': async (c) => [
+      await c.hmset('h', { f: 'v' }),
+      await c.hkeys('h'),
+      await c.hvals('h')
+    ],
+    'flatten arrays only once, including in a Command': async (c, { Redis }) => [
       await c.rpush('l', ['x', ['y', 2]]),
       await c.sendCommand(new Redis.Command('lpush', ['l', ['x', ['y', 2]]]))
     ],
-    'of replies': async (c) => [await c.set('k', 'value'), await c.get('k'), await c.get('none')],
-    'of hashes, which are lists before': async (c) => [
+    'transform replies': async (c) => [await c.set('k', 'value'), await c.get('k'), await c.get('none')],
+    'receive hashes as flat arrays': async (c) => [
       await c.hset('h', 'f', 'v', '1', 'w'),
       await c.hgetall('h'),
       await c.hgetallBuffer('h')
     ],
-    'with a callback': (c) =>
+    'apply to callbacks': (c) =>
       new Promise((resolve) => c.set('k', 'v', () => c.get('k', (_, reply) => resolve(reply)))),
-    'in a pipeline': (c) =>
+    'apply in a pipeline': (c) =>
       c.pipeline().set('k', 'value').get('k').hmset('h', { f: 'v' }).hgetall('h').exec(),
-    'in a transaction': (c) => c.multi().set('k', 'value').get('k').exec(),
-    'one that throws fails its own command': async (c, stage) => {
+    'apply in a transaction': (c) => c.multi().set('k', 'value').get('k').exec(),
+    'fail only their own command if they throw': async (c, stage) => {
       await stage.outcome('alone', c.strlen('k'));
       stage.note('in a pipeline', await c.pipeline().set('k', 'v').strlen('k').get('k').exec());
       stage.note('in a transaction', await c.multi().set('k', 'v').strlen('k').get('k').exec());
     },
-    'of errors there are none': async (c) => {
+    'do not apply to errors': async (c) => {
       await c.sadd('k', 'm');
       return c.get('k');
     }

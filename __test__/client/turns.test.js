@@ -19,7 +19,7 @@ async function inProcess(t, program) {
   return { server, stdout };
 }
 
-test('a command sent by a callback goes out although the callback throws behind it', async (t) => {
+test('a command from a callback is sent even if the callback then throws', async (t) => {
   const { stdout } = await inProcess(
     t,
     `process.on('uncaughtException', ({ message }) => process.stdout.write(message + ' '));
@@ -39,7 +39,7 @@ test('a command sent by a callback goes out although the callback throws behind 
   assert.equal(stdout, 'thrown yes');
 });
 
-test('a client that is closed by the reply to a command settles what that turn had still sent', async (t) => {
+test('a command is settled if the client is closed in the same reply handler', async (t) => {
   const { stdout } = await inProcess(
     t,
     `client.get('nothing').then(() => {
@@ -50,7 +50,7 @@ test('a client that is closed by the reply to a command settles what that turn h
   assert.match(stdout, /^(OK|ERR_REDIS_CLOSED)$/);
 });
 
-test('a command from a timer beside replies is sent without waiting for another reply', async (t) => {
+test('a command from setImmediate or nextTick is sent without waiting for another reply', async (t) => {
   const { server, stdout } = await inProcess(
     t,
     `client.get('nothing').then(() => {
@@ -66,7 +66,7 @@ test('a command from a timer beside replies is sent without waiting for another 
   assert.match(await server.cli('GET', 'n'), /2/);
 });
 
-test('the server has half of what a busy turn sends before that turn is over', async (t) => {
+test('the first half of a large batch is sent before the tick ends', async (t) => {
   const { stdout } = await inProcess(
     t,
     `let left = 100;
@@ -83,7 +83,7 @@ test('the server has half of what a busy turn sends before that turn is over', a
   assert.equal(stdout, 'half');
 });
 
-test('a burst behind a few commands is not written in pieces as small as these', async (t) => {
+test('a burst after a few commands is written in large pieces', async (t) => {
   const { stdout } = await inProcess(
     t,
     `const reads = async () => Number(/total_reads_processed:(\\d+)/.exec(await client.info('stats'))[1]);
@@ -101,7 +101,7 @@ test('a burst behind a few commands is not written in pieces as small as these',
   assert.ok(Number(stdout) < 400, stdout);
 });
 
-test('commands of two clients are executed in the order of the calls', async (t) => {
+test('commands of two clients are executed in call order', async (t) => {
   const { stdout } = await inProcess(
     t,
     `const other = client.duplicate();

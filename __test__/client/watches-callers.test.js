@@ -115,7 +115,7 @@ const HIDDEN_READERS = {
   }
 };
 
-describe('WATCH in', () => {
+describe('WATCH and EXEC in different functions', () => {
   let server;
   let other;
   let client;
@@ -155,7 +155,7 @@ describe('WATCH in', () => {
 
   for (const [name, read] of Object.entries({ ...READERS, ...HIDDEN_READERS })) {
     for (const [what, execute] of Object.entries(TRANSACTIONS))
-      it(`${name} protects a transaction of the caller that ${what}`, async () => {
+      it(`WATCH in ${name} protects a transaction of the caller that ${what}`, async () => {
         for (let round = 0; round < 4; round++) {
           await read(client, 'n');
           await other.incr('n');
@@ -169,7 +169,7 @@ describe('WATCH in', () => {
 
     if (name in HIDDEN_READERS) continue;
 
-    it(`${name} is not ended by the transactions of others`, async () => {
+    it(`WATCH in ${name} survives the transactions of other callers`, async () => {
       // Who was at work when the first WATCH was called may be meant by it.
       await read(client, 'n');
       await client.multi().get('n').exec();
@@ -188,7 +188,7 @@ describe('WATCH in', () => {
       assert.ok(conflicts <= 4, `${conflicts} conflicts`);
     });
 
-    it(`${name}, by many users at once, loses no update`, async () => {
+    it(`WATCH in ${name} loses no update with concurrent callers`, async () => {
       const storage = new AsyncLocalStorage();
       const users = Array.from({ length: 8 }, (_, i) =>
         storage.run(i, async () => {
@@ -214,7 +214,7 @@ describe('WATCH in', () => {
       return client.get(key);
     }
   }))
-    it(`a function that ${name} protects each of several callers that start together`, async () => {
+    it(`a function that ${name} protects each of several concurrent callers`, async () => {
       const add = async (key) => {
         await read(key);
         await other.incr(key);
@@ -256,7 +256,7 @@ describe('WATCH in', () => {
       })
   };
   for (const [name, add] of Object.entries(ADDERS))
-    it(`functions that go on in ${name} have a WATCH each, when they start together and one after the other`, async () => {
+    it(`callers that use ${name} lose no update, whether they start together or in sequence`, async () => {
       await Promise.all(Array.from({ length: 10 }, () => add('together')));
       assert.equal(await client.get('together'), '10');
       // All events of an interval may have the same async context.
@@ -272,7 +272,7 @@ describe('WATCH in', () => {
       assert.equal(await client.get('events'), '10');
     });
 
-  it('a function that watches its keys one by one, without waiting in between, is protected by all', async () => {
+  it('several WATCH commands that are not awaited all protect the transaction', async () => {
     for (const changed of ['a', 'b', 'c'])
       for (const watch of [
         (key, done) => client.watch(key, done),
@@ -291,7 +291,7 @@ describe('WATCH in', () => {
       }
   });
 
-  it("an application is not ended by this package's own functions, and does not stop them", async () => {
+  it("transactions of the helpers neither clear an application's WATCH nor conflict with it", async () => {
     const { client: watcher, ...helpers } = createHelpers({ host: server.host, port: server.port });
     const call = { callSid: 'c', callId: 'i', accountSid: 'a', sipStatus: 100, callStatus: 'trying' };
     await watcher.watch('n');
@@ -304,7 +304,7 @@ describe('WATCH in', () => {
     watcher.disconnect();
   });
 
-  it('a function whose caller does not go on stops one transaction of others at most', async () => {
+  it('an abandoned WATCH does not abort transactions indefinitely', async () => {
     const results = [];
     const stop = others(async () => results.push(await client.multi().set('n', 1).exec()));
     await pollUntil(async () => results.length > 0);
@@ -317,7 +317,7 @@ describe('WATCH in', () => {
     assert.deepEqual(results.slice(-5), Array(5).fill(OK));
   });
 
-  it('a function that wakes another one protects its own transaction, whoever is first', async () => {
+  it('a WATCH protects its transaction whether another transaction runs before or after it', async () => {
     for (const isFirst of [true, false]) {
       let wake = () => {};
       const woken = new Promise((resolve) => {
@@ -332,7 +332,7 @@ describe('WATCH in', () => {
     }
   });
 
-  it('a function protects its caller, too, when tracing was switched on meanwhile', async (t) => {
+  it('a WATCH protects its transaction if async hooks were enabled in between', async (t) => {
     await READERS['a timer'](client, 'n');
     const tracing = createHook({ init() {}, before() {}, promiseResolve() {} }).enable();
     t.after(() => tracing.disable());

@@ -14,20 +14,20 @@ const { withClient } = require('../support/one-server');
 describe('WATCH as in ioredis', () => {
   const LARGE = 'x'.repeat(5e6);
   compareAll({
-    'is no conflict with what was written before, without waiting': async (c) => {
+    'does not conflict with earlier writes that were not awaited': async (c) => {
       await c.ping();
       c.set('large', LARGE);
       c.set('k', 1);
       await c.watch('k');
       return c.multi().incr('k').exec();
     },
-    'and its transaction may be called before the client has connected': async (_, stage) => {
+    'can be called with its transaction before the client has connected': async (_, stage) => {
       const client = stage.create();
       client.watch('k');
       const value = client.get('k');
       return [await client.multi().set('k', 'v').exec(), await value];
     },
-    'and its transaction come after what was called before': async (c) => {
+    'keeps its transaction after earlier commands': async (c) => {
       await c.rpush('l', 'old');
       await c.watch('k');
       c.set('large', LARGE);
@@ -35,13 +35,13 @@ describe('WATCH as in ioredis', () => {
       await c.multi().rpush('l', 'new').exec();
       return c.lrange('l', 0, -1);
     },
-    'that has failed adds nothing to a transaction that is open by then': async (_, stage) => {
+    'adds nothing to an open inline transaction after a conflict': async (_, stage) => {
       const client = stage.create();
       await Promise.all([client.watch('k'), client.set('k', 'other')]);
       await Promise.all([client.multi().set('k', 'mine').exec(), client.multi({ pipeline: false })]);
       return client.exec();
     },
-    'changes no order of other transactions and commands': async (_, stage) => {
+    'does not reorder other transactions and commands': async (_, stage) => {
       const client = stage.create();
       await client.watch('k');
       await Promise.all([
@@ -52,7 +52,7 @@ describe('WATCH as in ioredis', () => {
       ]);
       return client.lrange('l', 0, -1);
     },
-    'ends with a transaction that has other keys': async (_, stage) => {
+    'is cleared by a transaction on other keys': async (_, stage) => {
       const client = stage.create();
       await client.watch('version');
       await client.multi().set('k', 'v').exec();
@@ -61,7 +61,7 @@ describe('WATCH as in ioredis', () => {
       await stage.server.cli('SET', 'version', 2);
       return client.multi().incr('version').exec();
     },
-    'protects a transaction after a blocking command, during which it was called': async (_, stage) => {
+    'protects a transaction if it was called during a blocking command': async (_, stage) => {
       const client = stage.create();
       const blocked = client.blpop('l', 0);
       await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
@@ -97,13 +97,13 @@ describe('WATCH', () => {
       .exec();
   }
 
-  it('protects against others of the same client', async () => {
+  it('detects writes by other callers of the same client', async () => {
     const result = await addOne('k', () => client.incrby('k', 10));
     assert.equal(result, null);
     assert.equal(await client.get('k'), '10');
   });
 
-  it('is not ended by transactions of others, of which one has to be repeated', async () => {
+  it('survives unrelated transactions, which are retried if it aborts them', async () => {
     await client.watch('a');
     await client.multi().rpush('l', 0).exec();
     await other.set('a', 'theirs');
@@ -117,7 +117,7 @@ describe('WATCH', () => {
     assert.equal(await client.multi().set('b', 'mine').exec(), null);
   });
 
-  it('of one user does not keep the others from their own transactions', async () => {
+  it('of one caller does not block the transactions of others', async () => {
     const meddled = addOne('a', () => other.incr('a'));
     const free = (async () => {
       while ((await addOne('b')) === null);
@@ -127,7 +127,7 @@ describe('WATCH', () => {
     assert.equal(await client.get('b'), '1');
   });
 
-  it('of keys that were watched one by one, without waiting, protects all of them', async () => {
+  it('protects all keys of concurrent WATCH commands', async () => {
     for (const meddled of ['a', 'b']) {
       await Promise.all([client.watch('a'), client.watch('b')]);
       await other.incr(meddled);
@@ -135,28 +135,28 @@ describe('WATCH', () => {
     }
   });
 
-  it('ends with the transaction', async () => {
+  it('is cleared by the transaction', async () => {
     await client.watch('k');
     await client.multi().set('k', 1).exec();
     await other.incr('k');
     assert.deepEqual(await client.multi().incr('k').exec(), [[null, 3]]);
   });
 
-  it('ends with UNWATCH', async () => {
+  it('is cleared by UNWATCH', async () => {
     await client.watch('k');
     assert.equal(await client.unwatch(), 'OK');
     await other.incr('k');
     assert.deepEqual(await client.multi().incr('k').exec(), [[null, 2]]);
   });
 
-  it('that nobody uses delays the others for a second at most', async () => {
+  it('that is abandoned does not block other callers forever', async () => {
     await client.watch('k');
     for (let n = 0; n < 3; n++) while ((await addOne('k')) === null);
 
     assert.equal(await client.get('k'), '3');
   });
 
-  it('loses no update on a line whose round trips add up to more than a second', async (t) => {
+  it('loses no update if the round trips add up to more than a second', async (t) => {
     const line = await startProxy({ target: server });
     const far = client.duplicate({ port: line.port });
     t.after(() => far.disconnect() ?? line.stop());
@@ -173,7 +173,7 @@ describe('WATCH', () => {
     assert.deepEqual(await Promise.all([addOne(), addOne()]), [[[null, 'OK']], null]);
   });
 
-  it('fails its transaction if its connection was lost', async () => {
+  it('aborts its transaction if its connection was lost', async () => {
     const watcher = client.duplicate({ connectionName: 'watcher' });
     await watcher.watch('k');
     await replaceConnections(server, 'watcher');
@@ -182,7 +182,7 @@ describe('WATCH', () => {
     watcher.disconnect();
   });
 
-  it('on a replica lets reads through and says why it refuses writes', async (t) => {
+  it('on a replica allows reads and rejects writes', async (t) => {
     const replica = await startRedis({ args: [`replicaof ${server.host} ${server.port}`] });
     const reader = new Redis({ host: replica.host, port: replica.port, role: 'slave' });
     t.after(() => {
@@ -197,7 +197,7 @@ describe('WATCH', () => {
     await assert.rejects(reader.multi().set('k', 1).exec(), { code: 'EXECABORT' });
   });
 
-  it('and Buffers', async () => {
+  it('works with Buffer replies', async () => {
     await client.watch('k');
     const [[, value]] = await client.multi().setBuffer('k', 'v').exec();
     assert.deepEqual(value, Buffer.from('OK'));

@@ -10,12 +10,12 @@ const callback = (start) =>
     start((error, value) => resolve([error, value]));
   });
 
-describe('arguments are understood as ioredis understands them', () => {
+describe('arguments are converted as in ioredis', () => {
   compareAll({
-    'numbers, booleans and what is absent': (c) =>
+    'numbers, booleans, null and undefined': (c) =>
       c.rpush('k', 1, 1.5, -0, true, false, null, undefined, 10n),
     'an empty key and an empty value': async (c) => [await c.set('', ''), await c.get('')],
-    'an undefined key is the empty one': async (c) => [await c.set(undefined, 'v'), await c.get('')],
+    'an undefined key becomes the empty key': async (c) => [await c.set(undefined, 'v'), await c.get('')],
     'objects, dates and symbols': (c) =>
       c.rpush('k', {}, new Date(0), Symbol('s'), { toString: () => 'own' }),
     'an array among arguments': (c) => c.sadd('k', ['a', 'b'], 'c'),
@@ -26,7 +26,7 @@ describe('arguments are understood as ioredis understands them', () => {
       await c.zadd(['z', 1, 'one', 2, 'two']),
       await c.zscan(['z', 0, 'COUNT', 500])
     ],
-    'options in an array of their own': async (c) => [
+    'options in a separate array': async (c) => [
       await c.zadd('z', 1, 'one'),
       await c.zscan('z', [0, 'MATCH', 'o*', 'COUNT', 100])
     ],
@@ -53,7 +53,7 @@ describe('arguments are understood as ioredis understands them', () => {
     },
     'hset with key and object in one array': (c) => c.hset(['k', { a: 1 }]),
     'hset with fields and values': (c) => c.hset('k', 'a', 1, 'b', 2),
-    'hset with an array of them': (c) => c.hset('k', ['a', 1, 'b', 2]),
+    'hset with an array of fields and values': (c) => c.hset('k', ['a', 1, 'b', 2]),
     'hset with an empty object': (c) => c.hset('k', {}),
     'hmset with an object': (c) => c.hmset('k', { a: 1, b: 'x' }),
     'mset with an object, a Map and a list': async (c) => [
@@ -69,7 +69,7 @@ describe('arguments are understood as ioredis understands them', () => {
       await c.rpush('k', [Buffer.from([128, 1]), 'x']),
       await c.hset('h', { field: Buffer.from([0, 255]) })
     ],
-    'text of every kind': (c) =>
+    'ASCII, Unicode and control characters': (c) =>
       c.rpush('k', 'ascii', 'é', '\u{1F600}', '\r\n$3\r\n', '\0', 'x'.repeat(1000)),
     'a lone surrogate becomes U+FFFD': async (c) => [
       await c.set('k', LONE_SURROGATE),
@@ -87,9 +87,9 @@ describe('arguments are understood as ioredis understands them', () => {
 
 describe('callbacks', () => {
   compareAll({
-    'follow an array': (c) => callback((done) => c.mget(['a', 'b'], done)),
-    'follow an object': (c) => callback((done) => c.hmset('k', { a: 1 }, done)),
-    'follow everything the helpers wrote so': async (c) => [
+    'are recognized after an array': (c) => callback((done) => c.mget(['a', 'b'], done)),
+    'are recognized after an object': (c) => callback((done) => c.hmset('k', { a: 1 }, done)),
+    'work with the commands that realtimedb-helpers calls with callbacks': async (c) => [
       await callback((done) => c.watch('k', done)),
       await callback((done) => c.hdel('k', 'f', done)),
       await callback((done) => c.hlen('k', done)),
@@ -101,7 +101,7 @@ describe('callbacks', () => {
       await callback((done) => c.call('SET', 'k', 'v', done)),
       await callback((done) => c.getBuffer('k', done))
     ],
-    'come before those who wait for the promise': async (c, stage) => {
+    'run before code that awaits the promise': async (c, stage) => {
       await stage.outcome('value', c.set('k', 'v', stage.callback('callback')));
       await stage.outcome('error', c.set('k', 'v', 'WHAT', stage.callback('callback')));
     }
@@ -124,7 +124,7 @@ describe('keyPrefix', () => {
         await c.zunionstore('sum', 2, 'a', 'b'),
         await c.sunionstore('s', 't', 'u')
       ],
-      'is put before keys that follow a word': async (c, stage) => {
+      'is put before keys that follow a keyword': async (c, stage) => {
         await c.xadd('x', '1-1', 'f', 'v');
         await c.xadd('y', '1-1', 'f', 'v');
         stage.note('xread', await c.xread('COUNT', 1, 'streams', 'x', 'y', 0, 0));

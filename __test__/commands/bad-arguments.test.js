@@ -71,7 +71,7 @@ function methodsOf(object) {
 }
 
 describe('every method of a client', () => {
-  it('takes anything without harm to other commands', async () => {
+  it('accepts invalid arguments without affecting other commands', async () => {
     const methods = methodsOf(client);
     assert.ok(methods.length > 200, `${methods.length} methods`);
     for (const [what, make] of Object.entries(BAD_VALUES)) {
@@ -93,7 +93,7 @@ describe('every method of a client', () => {
     }
   });
 
-  it('and so do pipelines and transactions', async () => {
+  it('in pipelines and transactions does so, too', async () => {
     for (const kind of ['pipeline', 'multi']) {
       for (const [what, make] of Object.entries(BAD_VALUES)) {
         await aroundIt(
@@ -109,14 +109,14 @@ describe('every method of a client', () => {
   });
 });
 
-describe('bytes', () => {
-  it('that were transferred away are refused, and the batch they were in is not lost', async () => {
+describe('binary arguments', () => {
+  it('that are detached are rejected without affecting their batch', async () => {
     const { error } = await aroundIt(() => client.set('k', detached()), 'detached');
     assert.equal(error.name, 'TypeError');
     assert.match(error.message, /detached/);
   });
 
-  it('that are transferred away before a batch is sent are refused there, also beside a large value', async () => {
+  it('that are detached before exec() are rejected, even next to a large value', async () => {
     const bytes = Buffer.from(new ArrayBuffer(64));
     const batch = client.pipeline().set('a', 1).set('b', bytes).set('c', 3);
     const transactions = [3, 'x'.repeat(100_000)].map((c) =>
@@ -130,7 +130,7 @@ describe('bytes', () => {
       assert.match((await aroundIt(() => transaction.exec(), 'multi')).error.message, /detached/);
   });
 
-  it('of a class that lies about its length arrive in the length that was sent', async () => {
+  it('with a wrong length getter are sent with their real length', async () => {
     const bytes = new (class extends Uint8Array {
       get length() {
         return 700;
@@ -140,7 +140,7 @@ describe('bytes', () => {
     assert.equal(await client.get('liar'), 'aaaaa');
   });
 
-  it('in shared memory, in other contexts and in a DataView are sent as they are', async () => {
+  it('in shared memory, other contexts and DataViews are sent unchanged', async () => {
     const shared = Buffer.from(new SharedArrayBuffer(3)).fill('s');
     const foreign = vm.runInNewContext('new Uint8Array([102, 111, 114])');
     const view = new DataView(Uint8Array.from([120, 118, 105, 101, 119, 120]).buffer, 1, 4);
@@ -148,7 +148,7 @@ describe('bytes', () => {
     assert.deepEqual(await client.mget('shared', 'foreign', 'view'), ['sss', 'for', 'view']);
   });
 
-  it('more than Redis takes are refused before anything is sent', async () => {
+  it('above 512 MiB are rejected before anything is sent', async () => {
     const huge = Buffer.allocUnsafeSlow(512 * 2 ** 20 + 1);
     for (const abuse of [() => client.set('huge', huge), () => client.multi().set('huge', huge).exec()]) {
       const { error } = await aroundIt(abuse, 'huge');
@@ -159,8 +159,8 @@ describe('bytes', () => {
   });
 });
 
-describe('an argument that calls back', () => {
-  it('may send commands of its own while it is converted', async () => {
+describe('an argument whose toString() has side effects', () => {
+  it('can send commands during its conversion', async () => {
     const inner = [];
     const value = {
       toString() {
@@ -173,7 +173,7 @@ describe('an argument that calls back', () => {
     assert.deepEqual(await Promise.all(inner), ['inner', [[null, 'piped']]]);
   });
 
-  it('may take away the memory of the one before it', async () => {
+  it('can detach an earlier argument, which rejects the command', async () => {
     const bytes = Buffer.from(new ArrayBuffer(64));
     const thief = {
       toString: () => String(structuredClone(bytes.buffer, { transfer: [bytes.buffer] }).byteLength)
@@ -182,14 +182,14 @@ describe('an argument that calls back', () => {
     assert.match(error.message, /detached/);
   });
 
-  it('may add to the list it is in, which is sent in the length it had', async () => {
+  it('can append to its array, which is sent with its original length', async () => {
     await client.del('l');
     const list = ['a', { toString: () => `b${list.push('never')}` }];
     assert.equal(await client.rpush('l', list), 2);
     assert.deepEqual(await client.lrange('l', 0, -1), ['a', 'b3']);
   });
 
-  it('may disconnect the client', async () => {
+  it('can disconnect the client', async () => {
     const own = client.duplicate();
     await own.ping();
     const value = { toString: () => String(own.disconnect()) };
@@ -198,8 +198,8 @@ describe('an argument that calls back', () => {
   });
 });
 
-describe('a number of keys', () => {
-  it('far beyond those that follow costs nothing, under a keyPrefix either', async () => {
+describe('a key count', () => {
+  it('far above the number of arguments is rejected by the server, even with a keyPrefix', async () => {
     const own = client.duplicate({ keyPrefix: 'p:' });
     await assert.rejects(own.eval('return KEYS', 4e9, 'k'), { name: 'ReplyError' });
     assert.deepEqual(await own.eval('return KEYS', 1, 'k'), ['p:k']);
@@ -207,12 +207,12 @@ describe('a number of keys', () => {
   });
 });
 
-describe('what throws in a callback or a listener', () => {
+describe('an exception in application code', () => {
   const thrower = (text) => () => {
     throw new Error(text);
   };
 
-  it('is an uncaught exception, and all replies of the batch reach their promises', async () => {
+  it('becomes an uncaught exception, and the other replies of the batch are delivered', async () => {
     const messages = await uncaughtDuring(async () => {
       const all = [];
       for (let i = 0; i < 50; i++)
@@ -232,7 +232,7 @@ describe('what throws in a callback or a listener', () => {
     assert.deepEqual(messages.sort(), [...[0, 10, 20, 30, 40].map((i) => `callback ${i}`), 'exec', 'piped']);
   });
 
-  it('keeps no command from its reply, nor the client from its end', async () => {
+  it('in a listener does not prevent replies or the end of the client', async () => {
     const messages = await uncaughtDuring(async () => {
       const own = client.duplicate({ lazyConnect: true });
       for (const event of ['connecting', 'connect', 'close', 'end']) own.on(event, thrower(event));
@@ -248,7 +248,7 @@ describe('what throws in a callback or a listener', () => {
     for (const event of ['connect', 'ready', 'close']) assert.ok(messages.includes(event), `${messages}`);
   });
 
-  it('that is a natMap leaves the address as it was', async () => {
+  it('or an invalid result from natMap does not crash the client', async () => {
     const sentinels = [{ host: server.host, port: server.port }];
     const attempts = Object.entries(BAD_VALUES).map(async ([what, make]) => {
       const own = new Redis({ sentinels, name: 'm', natMap: () => make(), commandDeadline: 300 });
@@ -262,7 +262,7 @@ describe('what throws in a callback or a listener', () => {
 
 describe('every option', () => {
   for (const { name: option } of OPTIONS) {
-    it(`${option} of the wrong type is refused with an error that names it, or works`, () => {
+    it(`${option} with a wrong type either works or throws a ConfigurationError`, () => {
       for (const [what, make] of Object.entries(BAD_VALUES)) {
         try {
           const own = new Redis({ lazyConnect: true, [option]: make() });
@@ -278,7 +278,7 @@ describe('every option', () => {
     });
   }
 
-  it('may be the wrong thing altogether', () => {
+  it('passed as an invalid constructor argument either works or throws', () => {
     for (const [what, make] of Object.entries(BAD_VALUES)) {
       for (const args of [[make()], ['host', make()], [6379, make(), make()]]) {
         try {
@@ -292,7 +292,7 @@ describe('every option', () => {
     }
   });
 
-  it('that is a URL never comes back in an error', () => {
+  it('that is a URL keeps its password out of errors', () => {
     const urls = [
       'redis://u:CANARY@',
       'http://u:CANARY@h',
@@ -312,7 +312,7 @@ describe('every option', () => {
     }
   });
 
-  it('of a view is checked as well', () => {
+  it('of withOptions() is validated', () => {
     for (const contract of [
       { deadline: 0 },
       { deadline: 1.5 },
@@ -325,7 +325,7 @@ describe('every option', () => {
 });
 
 describe('every helper', () => {
-  it('takes anything without harm to other calls', async () => {
+  it('accepts invalid arguments without affecting other calls', async () => {
     const logger = new RecordingLogger();
     const helpers = createHelpers({ host: server.host, port: server.port }, logger);
     const names = Object.keys(helpers).filter((name) => typeof helpers[name] === 'function');

@@ -42,7 +42,7 @@ describe('a command whose reply was lost', () => {
       .filter(([name, known]) => known.group === group && /^[wr]/.test(table[name]) && !LEFT_OUT.test(name))
       .map(([name]) => name);
 
-  it('has the same outcome when it is sent again', async (t) => {
+  it('has the same outcome when it is retried', async (t) => {
     if (!isDescribed(t)) return;
     const repeated = new Set();
     for (const [group, states] of Object.entries(STATES)) {
@@ -59,7 +59,7 @@ describe('a command whose reply was lost', () => {
     assert.deepEqual([...repeated].sort(), known.sort(), 'each of them was sent again');
   });
 
-  it('has it behind a connection that is really lost', async (t) => {
+  it('has the same outcome after a real disconnect', async (t) => {
     if (!isDescribed(t)) return;
     const proxy = await startProxy({ target: server });
     const victim = new Redis({ host: proxy.host, port: proxy.port, retryStrategy: () => 1 });
@@ -77,7 +77,7 @@ describe('a command whose reply was lost', () => {
     assert.ok(proxy.accepted > 200, `${proxy.accepted} connections`);
   });
 
-  it('has it together with others, as far as the server had come', async (t) => {
+  it('has the same outcome in a pipeline, however much of it was executed', async (t) => {
     if (!isDescribed(t)) return;
     let judged = 0;
     for (const [group, states] of Object.entries(STATES)) {

@@ -39,7 +39,7 @@ const repeatable = (name, ...args) =>
   Boolean(delivery.deliveryFlags(name, [name, ...args]) & delivery.IDEMPOTENT);
 const isWrite = (name) => Boolean(delivery.deliveryFlags(name, [name]) & delivery.WRITE);
 
-test('what the server calls a read is repeated and not held, what it calls a write is held', () => {
+test('read-only commands are retried and not held, and write commands are held', () => {
   // Redis 6 says nothing of subcommands, and calls XREAD a read with any arguments.
   const reads = flagged('readonly').filter(
     (name) => table[name] && readerOf(name) === undefined && !flagged('blocking').includes(name)
@@ -55,7 +55,7 @@ test('what the server calls a read is repeated and not held, what it calls a wri
   );
 });
 
-test('every write of the server was reviewed: repeatable, or not', () => {
+test('every write command of the server is classified as idempotent or not', () => {
   const reviewed = (name) => delivery.IDEMPOTENT_WRITES.has(name) || NOT_REPEATABLE.has(name);
   assert.deepEqual(
     flagged('write').filter((name) => !reviewed(name)),
@@ -67,13 +67,13 @@ test('every write of the server was reviewed: repeatable, or not', () => {
   );
 });
 
-test('nothing that is neither read nor write is repeated, but for a few harmless ones', () => {
+test('commands that are neither reads nor writes are retried only if they are listed as harmless', () => {
   const others = Object.keys(table).filter((name) => table[name][0] === '-' || table[name][0] === 'p');
   const repeated = others.filter((name) => repeatable(name)).sort();
   assert.deepEqual(repeated, [...delivery.HARMLESS, 'command', 'unwatch'].sort());
 });
 
-test('options that make a write depend on what is there make it unrepeatable', () => {
+test('options that make a write conditional prevent its retry', () => {
   for (const [line, expected] of Object.entries({
     'set k v EX 10': true,
     'set k v NX': false,
@@ -121,7 +121,7 @@ test('options that make a write depend on what is there make it unrepeatable', (
   assert.ok(!repeatable('set', 'k', 'v', Buffer.from('NX')));
 });
 
-test('what only looks is a read, whatever the server calls it: sent again, and not held as a write', () => {
+test('read-only subcommands are retried and not held', () => {
   for (const line of [
     'xread STREAMS s 0',
     'xread COUNT 5 BLOCK 100 STREAMS s t 1-1 0',

@@ -23,7 +23,7 @@ function rejected(queue) {
   return queue.filter((sent) => !isRepeated(sent)).map(({ name }) => name);
 }
 
-describe('sent again together, these do what they did', () => {
+describe('pipelines that are safe to retry', () => {
   for (const text of [
     // What jambonz does.
     'hmset call a 1, expire call 60, zadd calls 1 call',
@@ -52,7 +52,7 @@ describe('sent again together, these do what they did', () => {
   }
 });
 
-describe('sent again together, these would not', () => {
+describe('pipelines that are not safe to retry', () => {
   for (const [text, expected] of Object.entries({
     'lrange q 0 -1, del q': 'del lrange',
     'zrangebyscore z 0 5, zremrangebyscore z 0 5': 'zrangebyscore zremrangebyscore',
@@ -85,26 +85,26 @@ describe('sent again together, these would not', () => {
     it(text, () => assert.deepEqual(rejected(queueOf(text)).sort(), expected.split(' ')));
   }
 
-  it('keys as Buffers', () => {
+  it('with Buffers as keys', () => {
     const [read, write] = queueOf('lrange q 0 -1, del q');
     write.args[1] = Buffer.from('q');
     assert.equal(unsafeToRetry([read, write])?.size, 2);
   });
 
-  it('many reads of one key, and many writes behind them, take no time', () => {
+  it('with 20,000 reads of one key before 20,000 writes', () => {
     const reads = Array.from({ length: 20_000 }, () => queueOf('get a')[0]);
     const writes = Array.from({ length: 20_000 }, (_, i) => queueOf(`${i % 2 ? 'set' : 'del'} a`)[0]);
     assert.equal(unsafeToRetry([...reads, ...writes])?.size, 40_000);
   });
 
-  it('nor do reads with a script behind each of them, which may change anything', () => {
+  it('with 20,000 reads that are each followed by a script', () => {
     const reads = Array.from({ length: 40_000 }, (_, i) => queueOf(i % 2 ? 'eval code 0' : `get ${i}`)[0]);
 
     assert.equal(unsafeToRetry(reads)?.size, 40_000);
   });
 });
 
-describe('of a pipeline, a write is not sent again where a later one on its key is not', () => {
+describe('a write is not retried if a later write to its key is not', () => {
   for (const [text, expected] of Object.entries({
     'sadd a x, smembers a, del a': 'del sadd smembers',
     'set a 1, incr a': 'incr set',
@@ -118,7 +118,7 @@ describe('of a pipeline, a write is not sent again where a later one on its key 
   }
 });
 
-describe('the reply is lost after they were executed', () => {
+describe('when the reply to a pipeline or transaction is lost', () => {
   const place = behindProxy();
   const MAYBE = 'ERR_REDIS_MAYBE_EXECUTED';
   let client;
@@ -129,7 +129,7 @@ describe('the reply is lost after they were executed', () => {
   });
 
   for (const [what, build, left] of [
-    ['reads and takes out', (multi) => multi.lrange('q', 0, -1).del('q'), 0],
+    ['reads and deletes', (multi) => multi.lrange('q', 0, -1).del('q'), 0],
     ['appends', (multi) => multi.rpush('q', 'd').set('k', 'v'), 4]
   ]) {
     it(`a transaction that ${what} is executed once, and rejected as a whole`, async () => {
@@ -140,14 +140,14 @@ describe('the reply is lost after they were executed', () => {
     });
   }
 
-  it("retry: 'never' gives up even a read, and only for that call", async () => {
+  it("retry: 'never' rejects even a read, and applies only to that call", async () => {
     place.proxy.cutAfterRequests(0);
     await assert.rejects(client.withOptions({ retry: 'never' }).llen('q'), { code: MAYBE });
     place.proxy.cutAfterRequests(0);
     assert.equal(await client.llen('q'), 3);
   });
 
-  it('one that changes nothing when it is repeated is', async () => {
+  it('an idempotent transaction is retried', async () => {
     place.proxy.cutAfterRequests(4);
     const results = await client.multi().hmset('h', { a: 1 }).expire('h', 60).zadd('z', 1, 'h').exec();
     assert.deepEqual(results.slice(0, 2), [
@@ -161,14 +161,14 @@ describe('the reply is lost after they were executed', () => {
     'a transaction within a pipeline': () =>
       client.pipeline().lrange('q', 0, -1).lrange('q', 0, 1).multi().del('q').exec().get('other')
   })) {
-    it(`${title}: neither what reads nor what takes out is repeated, all else is`, async () => {
+    it(`${title} retries everything except a read and the write that follows it`, async () => {
       place.proxy.cutAfterRequests(0);
       const outcomes = (await build().exec()).map(([error, value]) => error?.code ?? value);
       assert.deepEqual(outcomes, [...Array(outcomes.length - 1).fill(MAYBE), null]);
     });
   }
 
-  it('a write is not repeated behind a transaction on its key that is not', async () => {
+  it('a write is not retried if a later transaction on its key is not', async () => {
     place.proxy.cutAfterRequests(0);
     const pipeline = client.pipeline().set('a', 1).multi().set('a', 2).incr('n').exec().set('b', 3);
     const codes = (await pipeline.exec()).map(([error]) => error?.code);
@@ -176,7 +176,7 @@ describe('the reply is lost after they were executed', () => {
     assert.equal(await place.server.cli('GET', 'a'), '2');
   });
 
-  it('and what was not executed is still there', async () => {
+  it('commands that never reached the server leave the data unchanged', async () => {
     await place.proxy.setMode('swallow');
     const outcome = client.pipeline().lrange('q', 0, -1).del('q').exec();
     await pollUntil(async () => client.health().inFlight > 0);

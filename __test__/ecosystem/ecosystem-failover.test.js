@@ -32,12 +32,12 @@ after(async () => {
 
 const names = [...packages.map(({ name }) => name), 'speech-utils'];
 
-for (const name of names) it(`${name} works on a master`, { timeout }, () => parts.get(name).work(1));
+for (const name of names) it(`${name} works before a failover`, { timeout }, () => parts.get(name).work(1));
 
-it('the master is killed', { timeout }, async () => {
+it('Sentinel replaces a killed master', { timeout }, async () => {
   const { master } = cluster;
   master.kill();
   await cluster.waitForMasterChange(master.port);
 });
 
-for (const name of names) it(`${name} goes on on the next one`, { timeout }, () => parts.get(name).work(2));
+for (const name of names) it(`${name} works after the failover`, { timeout }, () => parts.get(name).work(2));

@@ -26,10 +26,10 @@ after(async () => {
 });
 
 for (const [where, address] of [
-  ['here', () => server],
-  ['over a line of 5 ms', () => line]
+  ['on loopback', () => server],
+  ['with 5 ms of latency', () => line]
 ]) {
-  describe(`packages that are handed a client, ${where}`, () => {
+  describe(`packages that take an ioredis client, ${where}`, () => {
     for (const { name, play } of packages) {
       it(name, { timeout }, async () => {
         await server.cli('FLUSHALL');
@@ -49,7 +49,7 @@ for (const [where, address] of [
   });
 }
 
-describe('a package that makes the call of jambonz, through an npm alias', () => {
+describe('a package that requires realtimedb-helpers through an npm alias', () => {
   it('speech-utils', { timeout }, async () => {
     const address = { host: server.host, port: server.port };
     const part = await speechUtils((make, logger) => make(address, logger));

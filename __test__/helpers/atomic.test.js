@@ -43,8 +43,8 @@ async function race(work) {
 const numbered = (count) => Array.from({ length: count }, (_, i) => `item-${String(i).padStart(4, '0')}`);
 const seedSortedSet = (items) => db.command('ZADD', 'z', ...items.flatMap((item) => [1, `1000:${item}`]));
 
-describe('one winner', () => {
-  it('addKeyNx', async () => {
+describe('with concurrent callers', () => {
+  it('addKeyNx succeeds for exactly one', async () => {
     const rounds = await race((helpers, round, i) => helpers.addKeyNx(`k${round}`, i, 100));
     for (const [round, results] of rounds.entries()) {
       const winner = results.indexOf('OK');
@@ -54,7 +54,7 @@ describe('one winner', () => {
     }
   });
 
-  it('createHash, and its fields are all from one writer', async () => {
+  it('createHash succeeds for exactly one, and does not mix fields', async () => {
     const fields = (i) => ({ writer: i, [`only-${i}`]: i });
     const rounds = await race((helpers, round, i) =>
       helpers.createHash(`h${round}`, fields(i), 100 * (i + 1))
@@ -71,14 +71,14 @@ describe('one winner', () => {
     }
   });
 
-  it('retrieveFromSortedSet gives each item to one', async () => {
+  it('retrieveFromSortedSet returns each item once', async () => {
     const items = numbered(RIVALS * ROUNDS);
     await seedSortedSet(items);
     const rounds = await race((helpers) => helpers.retrieveFromSortedSet('z'));
     assert.deepEqual(rounds.flat().sort(), items);
   });
 
-  it('retrieveByPatternSortedSet gives each item to one', async () => {
+  it('retrieveByPatternSortedSet returns each item once', async () => {
     const items = numbered(2000);
     await seedSortedSet(items);
     const taken = await Promise.all(
@@ -89,7 +89,7 @@ describe('one winner', () => {
   });
 });
 
-it('decrKeyIfExists never brings a deleted counter back', async () => {
+it('decrKeyIfExists never recreates a deleted counter', async () => {
   for (let round = 0; round < ROUNDS; round++) {
     await db.command('SET', 'n', 5);
     await Promise.all([...rivals.map((helpers) => helpers.decrKeyIfExists('n')), db.command('DEL', 'n')]);
@@ -114,7 +114,7 @@ describe('the lock of purgeCalls', () => {
     return purged;
   }
 
-  it('is held during the purge, keeps the others out, expires, and is released', async () => {
+  it('has a TTL, excludes other processes during the purge, and is released', async () => {
     let seen;
     const purged = await purgeWhile(async () => {
       seen = { ttl: await db.command('TTL', LOCK), rival: await rivals[0].purgeCalls() };
@@ -123,7 +123,7 @@ describe('the lock of purgeCalls', () => {
     assert.deepEqual([seen.rival, purged, await db.command('EXISTS', LOCK)], [undefined, 1, 0]);
   });
 
-  it('is left alone when it is another process that holds it by now', async () => {
+  it('is not released if another process holds it', async () => {
     await purgeWhile(() => db.command('SET', LOCK, 'of another process', 'EX', 60));
     assert.equal(await db.command('GET', LOCK), 'of another process');
   });

@@ -19,13 +19,13 @@ for (const [file, { toMarkdown }] of Object.entries({
   });
 }
 
-it('every test that is said to show a difference exists', () => {
+it('every test that a documented difference refers to exists', () => {
   for (const { test } of [...helpers.DIFFERENCES, ...client.CLIENT_DIFFERENCES]) {
     if (test) assert.ok(fs.existsSync(path.join(TESTS, test)), test);
   }
 });
 
-it('every difference of the client is shown by a scenario', () => {
+it('every documented difference of the client has a scenario', () => {
   const files = fs.readdirSync(TESTS, { recursive: true, encoding: 'utf8' });
   const tests = files.filter((file) => file.endsWith('.test.js'));
   const text = tests.map((file) => fs.readFileSync(path.join(TESTS, file), 'utf8')).join('\n');

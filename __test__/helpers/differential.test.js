@@ -100,15 +100,15 @@ compareAll('a client that was closed', failing, {
   }
 });
 
-describe('the tables', () => {
-  it('name every helper of the original', async () => {
+describe('the test cases', () => {
+  it('cover every helper of realtimedb-helpers', async () => {
     const side = makeSide(rdh, {});
     side.helpers.client.disconnect();
     const names = Object.keys(side.helpers).filter((name) => name !== 'client' && name !== 'monitorSet');
     assert.deepEqual([...HELPERS].sort(), names.sort());
   });
 
-  it('show every deliberate difference', () => {
+  it('cover every deliberate difference', () => {
     assert.deepEqual(
       [...ids].filter((id) => !shown.has(id)),
       []

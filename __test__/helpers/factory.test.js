@@ -46,7 +46,7 @@ describe('the factory', { skip: onIoredis && 'is bound to the client of this pac
   });
   after(() => server.stop());
 
-  it('gives all that the original gives, synchronously', () => {
+  it('synchronously returns every member of realtimedb-helpers', () => {
     const theirs = rdh({ host: server.host, port: server.port });
     clients.push(theirs.client);
     const own = create({ host: server.host, port: server.port });
@@ -56,7 +56,7 @@ describe('the factory', { skip: onIoredis && 'is bound to the client of this pac
   });
 
   for (const opts of [undefined, null, {}]) {
-    it(`reads the environment now, given ${JSON.stringify(opts)}`, async () => {
+    it(`reads the environment at the call if the options are ${JSON.stringify(opts)}`, async () => {
       process.env.JAMBONES_REDIS_HOST = server.host;
       process.env.JAMBONES_REDIS_PORT = String(server.port);
       const { addKey, retrieveKey } = create(opts, undefined, 'a tracer, ignored');
@@ -65,7 +65,7 @@ describe('the factory', { skip: onIoredis && 'is bound to the client of this pac
     });
   }
 
-  it('takes given options for the whole of them', async () => {
+  it('ignores the environment when options are given', async () => {
     process.env.JAMBONES_REDIS_HOST = 'not a host';
     process.env.JAMBONES_REDIS_SENTINELS = '::1';
     const opts = Object.freeze({ host: server.host, port: String(server.port) });
@@ -73,7 +73,7 @@ describe('the factory', { skip: onIoredis && 'is bound to the client of this pac
     assert.equal(await create(server.url).retrieveKey('k'), 'v');
   });
 
-  it('uses the lifetimes of the environment whatever the options', async () => {
+  it('reads the call lifetimes from the environment even when options are given', async () => {
     process.env.JAMBONES_MAX_CALL_LIFETIME = '1000';
     const { client, updateCallStatus } = create({ host: server.host, port: server.port });
     await updateCallStatus({
@@ -124,7 +124,7 @@ describe('events of the client', () => {
     return logger.lines;
   }
 
-  it('are debug lines', () => {
+  it('are logged at debug level', () => {
     const lines = emit(['connect'], ['ready'], ['reconnecting', 50], ['end']);
     assert.deepEqual(lines.debug, [
       [{ args: [] }, 'redis event connect'],
@@ -135,14 +135,14 @@ describe('events of the client', () => {
     assert.deepEqual([lines.info, lines.error], [[], []]);
   });
 
-  it('error is one error line with message and code, nothing else', () => {
+  it('log an error with only its message and code', () => {
     const err = Object.assign(new Error('no'), { code: 'EX', command: { name: 'auth', args: ['SECRET'] } });
     const expected = { message: 'no', code: 'EX' };
     assert.deepEqual(emit(['error', err]).error, [[expected, '@jambonz/realtimedb-helpers - redis error']]);
     assert.equal(emit(['error', undefined]).error.length, 1);
   });
 
-  it('ECONNREFUSED is muted in tests only', () => {
+  it('do not log ECONNREFUSED if NODE_ENV is test', () => {
     const refused = Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
     process.env.NODE_ENV = 'test';
     assert.deepEqual(emit(['error', refused]).error, []);
@@ -151,7 +151,7 @@ describe('events of the client', () => {
     assert.equal(emit(['error', refused]).error.length, 1);
   });
 
-  it('failover and warning are info lines', () => {
+  it('log failovers and warnings at info level', () => {
     const commands = { longestWait: 175, maybeExecuted: 1, expired: 0, abandoned: 0 };
     const report = { from: 'a', to: 'b', commands };
     const lines = emit(['failover', report], ['warning', { code: 'EX', message: 'polling' }]);

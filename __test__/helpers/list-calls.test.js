@@ -81,18 +81,18 @@ for (const protocol of ['RESP2', 'RESP3'])
       assert.deepEqual(await listed('a'), sids(0, MANY));
     });
 
-    it('if more calls than a page holds came in the same millisecond', async () => {
+    it('if more than a page of calls have the same score', async () => {
       await seed(MANY, () => 1_700_000_000_000);
       await db.command('ZADD', CALLS, '+inf', keyOf(0));
       assert.deepEqual(await listed('a'), [...sids(1, MANY), sidOf(0)]);
     });
 
-    it('if several came in each', async () => {
+    it('if several calls share each score', async () => {
       await seed(MANY, (i) => 1_700_000_000_000 + Math.floor(i / 7));
       assert.deepEqual(await listed('a'), sids(0, MANY));
     });
 
-    it('whatever its time is', async () => {
+    it('with any score', async () => {
       const odd = ['-inf', '-1.5', '0', '1e-300', '0.1', '9007199254740993', '1e300', '+inf'];
       await seed(MANY, (i) => odd[Math.floor((i * odd.length) / MANY)]);
       assert.deepEqual(await listed('a'), sids(0, MANY));
@@ -111,7 +111,7 @@ describe('while listCalls reads', () => {
     client = clients.RESP2;
   });
 
-  it('older calls may end, and no other is missed', async () => {
+  it('removing earlier calls skips no other call', async () => {
     await seed(MANY, (i) => i);
     const found = await listed('a', () =>
       db.command('ZREM', CALLS, ...sids(0, 800).map((sid) => `call:a:${sid}`))
@@ -119,13 +119,13 @@ describe('while listCalls reads', () => {
     assert.deepEqual(found, sids(0, MANY));
   });
 
-  it('the call that it goes on from may end', async () => {
+  it('removing the last call of a page skips no other call', async () => {
     await seed(MANY, (i) => Math.floor(i / 3));
     const found = await listed('a', () => db.command('ZREM', CALLS, keyOf(999), keyOf(998)));
     assert.deepEqual(found, sids(0, MANY));
   });
 
-  it('a call may get a later time, and is listed once', async () => {
+  it('a call whose score grows is listed once', async () => {
     await seed(MANY, (i) => i);
     const found = await listed('a', () => db.command('ZADD', CALLS, MANY, keyOf(5), MANY, keyOf(1500)));
     assert.deepEqual(found, [...sids(0, 1500), ...sids(1501, MANY), sidOf(1500)]);

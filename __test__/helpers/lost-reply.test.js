@@ -10,7 +10,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { onIoredis, ours } = require('../support/implementations');
 const { RecordingLogger } = require('../support/recording-logger');
 
-describe('a reply that is lost', { skip: onIoredis && 'ioredis sends such commands again' }, () => {
+describe('after a lost reply', { skip: onIoredis && 'ioredis sends such commands again' }, () => {
   const logger = new RecordingLogger();
   let server;
   let proxy;
@@ -50,14 +50,14 @@ describe('a reply that is lost', { skip: onIoredis && 'ioredis sends such comman
     ['pushBack', ['LLEN', 'k'], 1, 'k', 'v']
   ];
   for (const [helper, question, expected, ...args] of counting) {
-    it(`${helper} is undefined, logged, and not repeated`, async () => {
+    it(`${helper} logs the error, resolves to undefined and is not retried`, async () => {
       assert.equal(await helpers[helper](...args), undefined);
       assertLogged();
       assert.equal(await server.cli(...question), expected);
     });
   }
 
-  it('retrieveByPatternSortedSet hands out whom it took from the queue, and nobody is taken twice', async () => {
+  it('retrieveByPatternSortedSet returns the items that it has removed', async () => {
     await server.cli('ZADD', 'queue', '1', '1:a', '2', '2:b', '3', '3:other');
     // The pages of the scan first; they are one here.
     proxy.cutAfterRequests(1);
@@ -73,12 +73,12 @@ describe('a reply that is lost', { skip: onIoredis && 'ioredis sends such comman
     assert.deepEqual(await server.cli('HGETALL', 'h'), ['a', '1']);
   });
 
-  it('updateCallStatus is repeated, since that changes nothing', async () => {
+  it('updateCallStatus is retried, because it is idempotent', async () => {
     const call = { callSid: 's', callId: 'c', accountSid: 'a', sipStatus: 180, callStatus: 'ringing' };
     assert.equal(await helpers.updateCallStatus(call), true);
   });
 
-  it('addToSet and addKey are repeated', async () => {
+  it('addToSet and addKey are retried', async () => {
     assert.equal(await helpers.addKey('k', 'v', 100), 'OK');
     proxy.cutAfterRequests(0);
     assert.equal(typeof (await helpers.addToSet('s', 'a')), 'number');

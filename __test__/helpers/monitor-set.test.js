@@ -77,7 +77,7 @@ describe('monitorSet', () => {
     });
   }
 
-  it('survives reads that fail, the first one and later ones', async () => {
+  it('continues after failed reads, including the first', async () => {
     const { state, logger, start } = setup(failure);
     await start();
     assert.deepEqual([state.calls.length, logger.lines.error.length], [0, 1]);
@@ -115,7 +115,7 @@ describe('monitorSet', () => {
     assert.deepEqual(state.calls, [['a'], ['b'], ['c']]);
   });
 
-  it('can be stopped, also in the middle of a read', async () => {
+  it('can be stopped during a read', async () => {
     const { state, start } = setup(['a']);
     const stop = await start();
     let answer;
@@ -137,7 +137,7 @@ describe('monitorSet', () => {
     assert.equal(state.reads, 1);
   });
 
-  it('rejects an interval that is no integer and a callback that is no function', async () => {
+  it('rejects a non-integer interval and a missing callback', async () => {
     const { monitorSet } = setup([]);
     const refused = { name: 'AssertionError', code: 'ERR_ASSERTION' };
     for (const interval of ['10', 1.5, undefined, null, NaN]) {

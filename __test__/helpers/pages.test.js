@@ -101,7 +101,7 @@ const callKeys = (prefix, count) => names(`call:a:${prefix}`, count);
 const asCall = (key) => [null, { callSid: key }];
 const sizes = ({ batches }) => batches.map(({ length }) => length);
 
-describe('what a scan hands out twice is listed once', () => {
+describe('duplicates from a scan are removed by', () => {
   const pages = [['a:b:1', 'a:b:2'], ['a:b:2'], [], ['a:b:3', 'a:b:1', 'a:b:3']];
   const once = ['a:b:1', 'a:b:2', 'a:b:3'];
 
@@ -124,7 +124,7 @@ describe('what a scan hands out twice is listed once', () => {
 });
 
 describe('round trips', () => {
-  it('scans ask for pages that take the server a millisecond', async () => {
+  it('scans use the configured page sizes', async () => {
     const { client, listConferences, listCalls } = setup([[]]);
     await listConferences('a');
     await listCalls('a*');
@@ -138,7 +138,7 @@ describe('round trips', () => {
     assert.equal((await listCalls('a')).length, 1150);
     assert.deepEqual(sizes(client), Array(23).fill(50));
   });
-  it('listCalls with a filter reads whole only what may pass, and what is gone', async () => {
+  it('listCalls with a filter reads whole hashes only for matching and expired calls', async () => {
     const [x1, x2, x3] = callKeys('x', 3);
     const hashes = { [x1]: { callSid: 'x1', from: '5' }, [x2]: {}, [x3]: { callSid: 'x3', from: '6' } };
     const { client, listCalls } = setup([[x1, x2, x3]], (key, name) => {
@@ -150,7 +150,7 @@ describe('round trips', () => {
     const asked = (name, ...keys) => keys.map((key) => [name, key]);
     assert.deepEqual(client.batches, [asked('hmget', x1, x2, x3), asked('hgetall', x1, x2)]);
   });
-  it('listQueues measures 1000 at once', async () => {
+  it('listQueues reads 1000 lengths in each pipeline', async () => {
     const { client, listQueues } = setup([names('queue:a:', 1500)]);
     assert.equal((await listQueues('a')).length, 1500);
     assert.deepEqual(sizes(client), [1000, 500]);
@@ -165,7 +165,7 @@ describe('round trips', () => {
 describe('a scan that fails half-way', () => {
   const pages = [['a:b:1'], failure];
 
-  it('listCalls gives what it has read', async () => {
+  it('listCalls returns the calls that it has read', async () => {
     const { listCalls, logger } = setup([['call:a:1'], failure], asCall);
     assert.deepEqual(await listCalls('a'), [{ callSid: 'call:a:1' }]);
     assert.equal(logger.lines.error[0][0], failure);
@@ -176,7 +176,7 @@ describe('a scan that fails half-way', () => {
     ['sortedSetPositionByPattern', ['z', '*'], 'the ranks of what it has found', [1]],
     ...['listQueues', 'listSortedSets', 'listConferences'].map((name) => [name, ['a'], 'nothing', undefined])
   ]) {
-    it(`${helper} gives ${gives}`, async () => {
+    it(`${helper} returns ${gives}`, async () => {
       const { logger, ...helpers } = setup(found);
       assert.deepEqual(await helpers[helper](...args), expected);
       assert.equal(logger.lines.error.length, 1);
@@ -189,23 +189,23 @@ describe('a command that fails in a pipeline', () => {
   const secondFails = (found, value) =>
     setup([found], (element) => (element === found[1] ? [failure, undefined] : [null, value(element)]));
 
-  it('listCalls gives the calls before it', async () => {
+  it('listCalls returns the calls before it', async () => {
     const { listCalls } = secondFails(callKeys('x', 3), (callSid) => ({ callSid }));
     assert.deepEqual(await listCalls('a'), [{ callSid: 'call:a:x0' }]);
   });
-  it('retrieveByPatternSortedSet hands out all that was removed beside it, and not what another process took', async () => {
+  it('retrieveByPatternSortedSet returns the items that it has removed, and not those of another process', async () => {
     const { retrieveByPatternSortedSet, logger } = secondFails(['1', '2', '3', '4'], (one) =>
       Number(one !== '3')
     );
     assert.deepEqual(await retrieveByPatternSortedSet('z', '*'), ['1', '4']);
     assert.equal(logger.lines.error.length, 1);
   });
-  it('sortedSetPositionByPattern is undefined', async () => {
+  it('sortedSetPositionByPattern resolves to undefined', async () => {
     const { sortedSetPositionByPattern, logger } = secondFails(['1', '2'], () => 0);
     assert.equal(await sortedSetPositionByPattern('z', '*'), undefined);
     assert.equal(logger.lines.error.length, 1);
   });
-  it('listQueues is undefined, listSortedSets rejects', async () => {
+  it('listQueues resolves to undefined, and listSortedSets rejects', async () => {
     const { listQueues, listSortedSets, logger } = secondFails(['1', '2'], () => 0);
     assert.equal(await listQueues('a'), undefined);
     assert.equal(logger.lines.error.length, 1);

@@ -22,7 +22,7 @@ function documented() {
   return new Map([...rows].map(([, command, cell]) => [command, names(cell).sort()]));
 }
 
-describe('a user who may what the original needs', () => {
+describe('an ACL user with the permissions that realtimedb-helpers needs', () => {
   /** @type {import('../../scripts/servers/redis-server').RedisServer} */
   let server;
   before(async () => {
@@ -65,7 +65,7 @@ describe('a user who may what the original needs', () => {
       ...commands.map((name) => `+${name}`)
     );
 
-  it('lacks what MIGRATION.md names, and nothing else that a helper needs', async () => {
+  it('lacks exactly the commands that MIGRATION.md lists', async () => {
     await complaintsOf(require('@jambonz/realtimedb-helpers'));
     const stats = await server.cli('INFO', 'commandstats');
     // ioredis tries CLIENT SETINFO, which some servers count, and does without.

@@ -54,13 +54,13 @@ describe('purgeCalls', () => {
     'all calls but two in the middle': ALL.filter((_, i) => i !== 250 && i !== 370)
   };
   for (const [name, alive] of Object.entries(cases)) {
-    it(`leaves the entries where ${name} lives`, () => purge(alive));
+    it(`keeps the entries of live calls: ${name}`, () => purge(alive));
   }
 
-  it('looks for the calls under the prefix of the keys', () =>
+  it('applies keyPrefix to the keys of the calls', () =>
     purge(ALL.slice(100, 200), { keyPrefix: 'jambonz:' }));
 
-  it('takes for alive what the server does not tell about', async () => {
+  it('keeps calls whose keys the ACL does not let it check', async () => {
     const mayAsk = (key) => key.startsWith('call:acct:1');
     const alive = [ALL[5], ALL[100]];
     const left = ALL.filter((key) => !mayAsk(key) || alive.includes(key));

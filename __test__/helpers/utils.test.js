@@ -51,7 +51,7 @@ describe('the deep import lib/utils', () => {
       assert.deepEqual(outcome(ours, call), outcome(theirs, call)));
   }
 
-  it('has a logger without output, and without warn', () => {
+  it('has a silent logger with the same methods', () => {
     assert.deepEqual(Object.keys(ours.noopLogger).sort(), Object.keys(theirs.noopLogger).sort());
     for (const method of Object.values(ours.noopLogger)) assert.equal(method('line'), undefined);
   });

@@ -14,22 +14,22 @@ async function called(stage, batch) {
 describe('pipeline()', () => {
   compareAll({
     grows: (c) => [c.pipeline().length, c.pipeline().set('a', 1).get('a').length],
-    'exec again': async (c, stage) => {
+    'returns the same result for a second exec()': async (c, stage) => {
       for (const batch of [c.pipeline().set('k', 1).incr('k'), c.pipeline()]) {
         stage.note('first', await batch.exec(), batch.length);
         stage.note('second', await batch.exec(), batch.length);
       }
     },
-    'promise is that of exec, before and after': async (c) => {
+    'has the promise of exec() before and after the call': async (c) => {
       const pipeline = c.pipeline().set('k', 'v').get('k');
       const before = pipeline.promise;
       return [await pipeline.exec(), await before, await pipeline.promise];
     },
-    'is a chain of itself': (c) => {
+    'returns itself from each command': (c) => {
       const batch = c.pipeline();
       return batch.set('a', 1) === batch;
     },
-    'in a list with callbacks': async (c, stage) => {
+    'accepts a list of commands with callbacks': async (c, stage) => {
       const done = stage.callback('get');
       await c.set('k', 'v');
       const results = await c
@@ -41,18 +41,20 @@ describe('pipeline()', () => {
       await done.called;
       return results;
     },
-    'exec of nothing with a callback': (c, stage) => called(stage, c.pipeline()),
-    'callbacks of commands and of exec': async (c, stage) => {
+    'calls the callback of an empty exec()': (c, stage) => called(stage, c.pipeline()),
+    'calls the callbacks of commands and of exec()': async (c, stage) => {
       const batch = c.pipeline().set('k', 'x', stage.callback('set')).incr('k', stage.callback('incr'));
       await called(stage, batch);
     },
-    'Buffers by name': (c) => c.pipeline().set('k', 'v').getBuffer('k').get('k').hgetallBuffer('no').exec(),
-    'call and callBuffer': (c) => c.pipeline().call('SET', 'k', 'v').callBuffer('GET', 'k').exec(),
-    'every shape of reply': (c) =>
+    'returns Buffers from the Buffer methods': (c) =>
+      c.pipeline().set('k', 'v').getBuffer('k').get('k').hgetallBuffer('no').exec(),
+    'supports call() and callBuffer()': (c) =>
+      c.pipeline().call('SET', 'k', 'v').callBuffer('GET', 'k').exec(),
+    'returns every type of reply': (c) =>
       c.pipeline().hset('h', { a: 1 }).hgetall('h').hgetall('no').mget('a', 'b').get('no').echo('x').exec(),
-    'unknown commands': (c) => c.pipeline().call('nosuch', 1).get('k').exec(),
-    'a wrong number of arguments': (c) => c.pipeline().set('k').get('k').exec(),
-    'objects, Maps and nested arrays': (c) =>
+    'returns an error for an unknown command': (c) => c.pipeline().call('nosuch', 1).get('k').exec(),
+    'returns an error for a wrong number of arguments': (c) => c.pipeline().set('k').get('k').exec(),
+    'accepts objects, Maps and nested arrays': (c) =>
       c
         .pipeline()
         .mset({ a: 1, b: 2 })
@@ -60,7 +62,7 @@ describe('pipeline()', () => {
         .sadd('s', ['x', 'y'], 'z')
         .del(['a', 'b'])
         .exec(),
-    'two at once do not mix': (c) =>
+    'does not interleave with another pipeline': (c) =>
       Promise.all([c.pipeline().set('k', 1).get('k').exec(), c.pipeline().set('k', 2).get('k').exec()])
   });
 });
@@ -84,32 +86,34 @@ describe('transactions within pipelines', () => {
   compareAll({
     'pipeline().multi()...exec() needs a second exec': (c) =>
       c.pipeline().multi().set('k', 1).get('k').exec().exec(),
-    'within a pipeline': (c) =>
+    'return QUEUED and the results of EXEC': (c) =>
       c.pipeline().set('a', 1).multi().incr('a').hset('h', 'f', 'v').hgetall('h').exec().get('a').exec(),
-    'within a pipeline, with an error in it': (c) =>
+    'return the error of one command': (c) =>
       c.pipeline().multi().set('k', 'x').incr('k').get('k').exec().exec(),
-    'within a pipeline, aborted': (c) => c.pipeline().multi().set('k').get('k').exec().get('k').exec(),
-    'within a pipeline, written as a list': (c) =>
+    'return the error of an aborted transaction': (c) =>
+      c.pipeline().multi().set('k').get('k').exec().get('k').exec(),
+    'can be written as a list': (c) =>
       c.pipeline([['multi'], ['set', 'k', 'v'], ['get', 'k'], ['exec'], ['get', 'k']]).exec(),
-    'two of them': (c) => c.pipeline().multi().set('a', 1).exec().multi().set('b', 2).get('a').exec().exec()
+    'can follow each other': (c) =>
+      c.pipeline().multi().set('a', 1).exec().multi().set('b', 2).get('a').exec().exec()
   });
 });
 
 describe('multi()', () => {
   compareAll({
-    'is a chain of itself': (c) => {
+    'returns itself from each command': (c) => {
       const batch = c.multi();
       return batch.set('a', 1) === batch;
     },
-    'a list': (c) =>
+    'accepts a list of commands': (c) =>
       c
         .multi([
           ['set', 'k', 'v'],
           ['get', 'k']
         ])
         .exec(),
-    'exec with a callback': (c, stage) => called(stage, c.multi().set('k', 'v').get('k')),
-    'callbacks of commands': {
+    'calls the callback of exec()': (c, stage) => called(stage, c.multi().set('k', 'v').get('k')),
+    'calls the callbacks of commands': {
       run: async (c, stage) => {
         await called(stage, c.multi().set('k', 'v', stage.callback('set')).get('k', stage.callback('get')));
       },
@@ -119,31 +123,31 @@ describe('multi()', () => {
           label === 'set' ? [label, null, 'OK'] : label === 'get' ? [label, null, 'v'] : [label, ...rest]
         )
     },
-    'callbacks of commands when one cannot be queued': async (c, stage) => {
+    'calls the callbacks of commands if one cannot be queued': async (c, stage) => {
       const batch = c.multi().set('k', 'v', stage.callback('set')).set('l', stage.callback('refused'));
       await called(stage, batch);
     },
-    'callbacks of commands when WATCH saw a change': async (_, stage) => {
+    'calls the callbacks of commands after a WATCH conflict': async (_, stage) => {
       const client = stage.create();
       await client.watch('k');
       await stage.server.cli('SET', 'k', 2);
       await called(stage, client.multi().set('k', 3, stage.callback('set')).get('k', stage.callback('get')));
     },
-    'callbacks of commands when the client is closed': async (_, stage) => {
+    'calls the callbacks of commands on a closed client': async (_, stage) => {
       const client = stage.create();
       client.disconnect();
       await nextEvent(client, 'end');
       const batch = client.multi().set('k', 3, stage.callback('set')).get('k', stage.callback('get'));
       await batch.exec().catch((error) => stage.note('exec', error.message));
     },
-    'callbacks of discarded commands': async (c, stage) => {
+    'calls the callbacks of discarded commands': async (c, stage) => {
       const batch = c.multi().set('k', 'v', stage.callback('set')).discard(stage.callback('discard'));
       await called(stage, batch);
     },
-    'Buffers from execBuffer': (c) => c.multi().set('k', 'v').get('k').getBuffer('k').execBuffer(),
-    'replies of every shape': (c) =>
+    'supports execBuffer()': (c) => c.multi().set('k', 'v').get('k').getBuffer('k').execBuffer(),
+    'returns every type of reply': (c) =>
       c.multi().hset('h', { a: 1 }).hgetall('h').smembers('no').zadd('z', 1, 'm').get('no').exec(),
-    'a command that cannot be queued aborts all': async (c) => {
+    'is aborted by a command that cannot be queued': async (c) => {
       const error = await c
         .multi()
         .set('k', 'v')
@@ -153,7 +157,7 @@ describe('multi()', () => {
         .catch((e) => e);
       return [error, error.previousErrors, await c.get('k')];
     },
-    'that is given up': async (c) => {
+    'is aborted by discard()': async (c) => {
       const error = await c
         .multi()
         .set('k', 'v')
@@ -162,7 +166,7 @@ describe('multi()', () => {
         .catch((e) => e);
       return [error, error.previousErrors, await c.exists('k')];
     },
-    'strings and Buffers in one': (c) =>
+    'mixes string and Buffer replies': (c) =>
       c
         .multi()
         .set('k', 'ä')
@@ -175,13 +179,14 @@ describe('multi()', () => {
         .lrange('l', 0, -1)
         .incr('k')
         .exec(),
-    'tell how many commands they have': (c) => {
+    'counts its commands in length': (c) => {
       const { length } = c.multi();
       return [length, c.multi().set('k', 1).length, c.pipeline().multi().get('k').exec().length];
     },
-    'all replies as Buffers': (c) => c.multi().setBuffer('k', 'v').getBuffer('k').exec(),
-    'of nothing': (c) => c.multi().exec(),
-    'any command by name, and arguments in any shape': (c) =>
+    'returns only Buffers from the Buffer methods': (c) =>
+      c.multi().setBuffer('k', 'v').getBuffer('k').exec(),
+    'can be empty': (c) => c.multi().exec(),
+    'accepts call() and every form of arguments': (c) =>
       c
         .multi()
         .call('SET', 'k', undefined)
@@ -189,7 +194,7 @@ describe('multi()', () => {
         .hsetnx('h', ['f', 'v'])
         .zadd(['z', 1, 'm'])
         .exec(),
-    'without a pipeline: each answer is QUEUED': async (_, stage) => {
+    'with pipeline: false replies QUEUED to each command': async (_, stage) => {
       const client = stage.create();
       stage.note('multi', await client.multi({ pipeline: false }));
       stage.note('set', await client.set('k', 'v'));
@@ -197,22 +202,22 @@ describe('multi()', () => {
       stage.note('hset', await client.hset('h', { a: 1 }));
       return client.exec();
     },
-    'without a pipeline: takes what the callback of an earlier command calls': async (c) => {
+    'with pipeline: false includes commands from the callback of an earlier command': async (c) => {
       c.set('k', 'v', () => c.incr('n'));
       await c.multi({ pipeline: false });
       return c.exec();
     },
-    'without a pipeline: takes no MULTI and no WATCH': async (c) => {
+    'with pipeline: false rejects MULTI and WATCH': async (c) => {
       await c.multi({ pipeline: false });
       const refused = await Promise.allSettled([c.multi({ pipeline: false }), c.watch('k')]);
       return [refused.map(({ reason }) => reason.name), await c.discard()];
     },
-    'without a pipeline: is refused by a closed client': (_, stage) => {
+    'with pipeline: false is rejected on a closed client': (_, stage) => {
       const client = stage.create({ lazyConnect: true });
       client.disconnect();
       return client.multi({ pipeline: false });
     },
-    'Buffers from the commands around it': async (c) => {
+    'with pipeline: false returns Buffers from the Buffer methods': async (c) => {
       const replies = [
         await c.watchBuffer('k'),
         await c.callBuffer('unwatch'),
@@ -220,7 +225,7 @@ describe('multi()', () => {
       ];
       return [replies, await c.getBuffer('k'), await c.discardBuffer()];
     },
-    'without a pipeline: hashes': {
+    'with pipeline: false returns hashes as objects': {
       run: async (_, stage) => {
         const client = stage.create();
         await client.hset('h', { a: 1 });
@@ -231,7 +236,7 @@ describe('multi()', () => {
       differs: 'transaction-hashes',
       ours: [['end', [[null, { a: '1' }]]]]
     },
-    'with a sendCommand() of the application': {
+    'bypasses an overridden sendCommand()': {
       run: async (_, stage) => {
         const client = stage.create();
         await client.ping();
@@ -249,7 +254,7 @@ describe('multi()', () => {
       differs: 'transaction-send-command',
       ours: [['end', ['set', 'get']]]
     },
-    'used again after exec()': {
+    'can be used again after exec()': {
       run: async (_, stage) => {
         const client = stage.create();
         const transaction = client.multi().incr('a');
@@ -259,19 +264,19 @@ describe('multi()', () => {
       differs: 'transaction-used-again',
       ours: [['end', [[[null, 1]], ['1', '1']]]]
     },
-    'without a pipeline: without waiting for anything': async (c) => {
+    'with pipeline: false works if nothing is awaited': async (c) => {
       c.multi({ pipeline: false });
       c.set('k', 'v');
       c.get('k');
       return c.exec();
     },
-    'without a pipeline: answers a callback': (c) =>
+    'with pipeline: false calls the callback of exec()': (c) =>
       new Promise((resolve, reject) => {
         c.multi({ pipeline: false });
         c.set('k', 'v');
         c.exec((error, replies) => (error ? reject(error) : resolve(replies)));
       }),
-    'without a pipeline: takes the commands of everybody': async (c) => {
+    'with pipeline: false includes the commands of all callers': async (c) => {
       await c.ping();
       const write = async () => {
         await c.multi({ pipeline: false });
@@ -284,20 +289,20 @@ describe('multi()', () => {
       };
       return Promise.all([write(), bystand()]);
     },
-    'without a pipeline: under a WATCH': async (c) => {
+    'with pipeline: false works after WATCH': async (c) => {
       await c.watch('k');
       await c.multi({ pipeline: false });
       await c.set('k', 'v');
       return c.exec();
     },
-    'without a pipeline: discard': async (_, stage) => {
+    'with pipeline: false supports discard()': async (_, stage) => {
       const client = stage.create();
       await client.multi({ pipeline: false });
       await client.set('k', 'v');
       stage.note('discard', await client.discard());
       return client.get('k');
     },
-    'without a pipeline: a command that cannot be queued': {
+    'with pipeline: false is aborted by a command that cannot be queued': {
       run: async (_, stage) => {
         const client = stage.create();
         await client.multi({ pipeline: false });
@@ -322,7 +327,7 @@ describe('multi()', () => {
         ['end', undefined]
       ]
     },
-    'exec without multi': (c) => c.exec(),
-    'discard without multi': (c) => c.discard()
+    'is required before exec()': (c) => c.exec(),
+    'is required before discard()': (c) => c.discard()
   });
 });

@@ -23,7 +23,7 @@ async function meanwhile(stage, blocking, then) {
 
 describe('blocking commands', () => {
   compareAll({
-    'find what is there': async (c) => {
+    'return available elements': async (c) => {
       await c.rpush('l', 1, 2, 3, 4);
       await c.zadd('z', 1, 'a', 2, 'b', 3, 'c');
       return [
@@ -35,23 +35,23 @@ describe('blocking commands', () => {
         await c.bzpopmax('z', 1)
       ];
     },
-    'find nothing in time': async (c) => [
+    'return null after their timeout': async (c) => [
       await c.blpop('l', SHORT),
       await c.brpop(['l', 'm'], SHORT),
       await c.brpoplpush('l', 'm', SHORT),
       await c.blmove('l', 'm', 'LEFT', 'RIGHT', SHORT),
       await c.bzpopmin('z', SHORT)
     ],
-    'as Buffers': async (c) => {
+    'return Buffers': async (c) => {
       await c.rpush('l', Buffer.from([255, 0]));
       return c.blpopBuffer('l', 1);
     },
-    'in a callback': async (c, stage) => {
+    'call a callback': async (c, stage) => {
       const done = stage.callback('blpop');
       c.blpop('l', SHORT, done);
       await done.called;
     },
-    'wait until somebody pushes': (c, stage) =>
+    'wait for a push': (c, stage) =>
       meanwhile(stage, c.blpop('l', 0), () => stage.server.cli('RPUSH', 'l', 'v')),
     'wait for a stream': (c, stage) =>
       meanwhile(stage, c.xread('COUNT', 1, 'BLOCK', 0, 'STREAMS', 'x', '$'), () =>
@@ -63,26 +63,26 @@ describe('blocking commands', () => {
         stage.server.cli('XADD', 'x', '1-1', 'f', 'v')
       );
     },
-    'xread finds nothing in time': (c) => c.xread('BLOCK', 20, 'STREAMS', 'x', '$'),
-    'wait for replicas that do not exist': async (c) => [
+    'return null after the BLOCK time of XREAD': (c) => c.xread('BLOCK', 20, 'STREAMS', 'x', '$'),
+    'return 0 from WAIT without replicas': async (c) => [
       await c.set('k', 1),
       await c.wait(0, 10),
       await c.wait(1, 10)
     ],
-    'a wrong type': async (c, stage) => {
+    'reject a key of the wrong type': async (c, stage) => {
       await c.set('k', 'text');
       await stage.outcome('blpop', c.blpop('k', 1));
     },
-    'blockingTimeout limits a command that finds no connection': (_, stage) =>
+    'end at blockingTimeout if they were called without a connection': (_, stage) =>
       stage.create({ blockingTimeout: 50 }).blpop('none', 600),
-    'behind commands that nobody awaits': async (c) => {
+    'run after earlier commands that were not awaited': async (c) => {
       c.set('large', 'x'.repeat(5e6));
       c.xgroup('CREATE', 's', 'g', '$', 'MKSTREAM');
       c.xadd('s', '1-1', 'f', 'v');
       return c.xreadgroup('GROUP', 'g', 'c', 'BLOCK', 1000, 'STREAMS', 's', '>');
     },
-    'in a pipeline': (c) => c.pipeline().rpush('l', 'a').blpop('l', 0).exec(),
-    'a client that only blocks has one connection, and so has one that only subscribes': async (_, stage) => {
+    'work in a pipeline': (c) => c.pipeline().rpush('l', 'a').blpop('l', 0).exec(),
+    'need only one connection, as do subscriptions': async (_, stage) => {
       const create = () => stage.create({ connectionName: 'counted' });
       const [worker, subscriber] = [create(), create()];
       worker.blpop('none', 0).catch(() => {});
@@ -91,14 +91,14 @@ describe('blocking commands', () => {
       const list = (await stage.server.cli('CLIENT', 'LIST')).trim().split('\n');
       return list.filter((line) => line.includes('counted ')).length;
     },
-    'XREAD BLOCK with $ gets what is added right behind it': async (c, stage) => {
+    'receive an entry that is added right after XREAD BLOCK with $': async (c, stage) => {
       const reader = stage.create();
       await nextEvent(reader, 'ready');
       const entry = reader.xread('BLOCK', 2000, 'STREAMS', 's', '$');
       await c.xadd('s', '1-1', 'f', 'v');
       return entry;
     },
-    'SELECT is for all that comes after it': async (c) => {
+    'leave SELECT in effect for all later commands': async (c) => {
       await c.set('k', 'in 0');
       const replies = await Promise.all([
         c.select(1),
@@ -109,14 +109,14 @@ describe('blocking commands', () => {
       ]);
       return [replies, await c.select(99).catch((error) => error.message)];
     },
-    'a bad timeout': (c) => c.blpop('l', 'soon'),
-    'CLIENT UNBLOCK ... ERROR': (c, stage) =>
+    'reject an invalid timeout': (c) => c.blpop('l', 'soon'),
+    'are rejected by CLIENT UNBLOCK ... ERROR': (c, stage) =>
       meanwhile(stage, c.blpop('l', 0), async () => {
         const list = await stage.server.cli('CLIENT', 'LIST');
         const [, id] = /^id=(\d+) .* flags=b .* cmd=blpop/m.exec(list);
         await stage.server.cli('CLIENT', 'UNBLOCK', id, 'ERROR');
       }),
-    'CLIENT LIST has a client once under its name': async (_, stage) => {
+    'leave one entry with the name of the client in CLIENT LIST': async (_, stage) => {
       const client = stage.create({ connectionName: 'worker' });
       await client.ping();
       await meanwhile(stage, client.blpop('l', 0), async () => {
@@ -124,7 +124,7 @@ describe('blocking commands', () => {
         await stage.server.cli('RPUSH', 'l', 1);
       });
     },
-    'quit() that waits for one closes no connection that connect() has made since': async (_, stage) => {
+    'do not make a pending quit() close a newer connection': async (_, stage) => {
       const client = stage.create();
       await client.ping();
       await meanwhile(stage, client.blpop('l', 0), async () => {
@@ -139,17 +139,17 @@ describe('blocking commands', () => {
       await stage.server.cli('RPUSH', 'l', 'v');
       return [await again, client.status];
     },
-    'in a transaction they do not block': (c) => c.multi().blpop('l', 0).rpush('l', 1).blpop('l', 0).exec()
+    'do not block in a transaction': (c) => c.multi().blpop('l', 0).rpush('l', 1).blpop('l', 0).exec()
   });
   compareAll(
     {
-      'with a prefix': async (c) => [
+      'apply keyPrefix': async (c) => [
         await c.rpush('l', 1),
         await c.blpop('l', 1),
         await c.xadd('x', '1-1', 'f', 'v'),
         await c.xread('BLOCK', 10, 'STREAMS', 'x', '0')
       ],
-      'also with a group and a consumer called streams': async (c, { server }) => {
+      'apply keyPrefix if the group and the consumer are named streams': async (c, { server }) => {
         await server.cli('XGROUP', 'CREATE', 'p:x', 'streams', '0', 'MKSTREAM');
         await c.xadd('x', '1-1', 'f', 'v');
         return c.xreadgroup('GROUP', 'streams', 'streams', 'BLOCK', 10, 'STREAMS', 'x', '>');

@@ -15,12 +15,12 @@ const inPipeline = (list) => (c) => c.pipeline(list).exec();
 /** A table of scenarios, one for each family. */
 const each = (play) => Object.fromEntries(Object.entries(families).map(([name, list]) => [name, play(list)]));
 
-describe('commands answer as in ioredis', () => compareAll(each(calls)));
-describe('commands answer in Buffers as in ioredis', () => compareAll(each(asBuffers)));
-describe('commands answer in a pipeline as in ioredis', () => compareAll(each(inPipeline)));
-describe('commands with a prefix before their keys', () => compareAll(each(calls), { keyPrefix: 'p:' }));
+describe('commands return the same replies as in ioredis', () => compareAll(each(calls)));
+describe('commands return the same Buffers as in ioredis', () => compareAll(each(asBuffers)));
+describe('commands in a pipeline return the same replies as in ioredis', () => compareAll(each(inPipeline)));
+describe('commands with keyPrefix behave as in ioredis', () => compareAll(each(calls), { keyPrefix: 'p:' }));
 
-describe('arguments that are bytes', () =>
+describe('binary arguments', () =>
   compareAll({
     'a Buffer': (c) => c.echo(Buffer.from('AB')),
     'a Uint8Array': {

@@ -32,9 +32,9 @@ function recordLife(client, stage) {
   return client;
 }
 
-describe('a client lives as in ioredis', () => {
+describe('the lifecycle of a client, as in ioredis', () => {
   compareAll({
-    'from the first moment to the last': async (_, stage) => {
+    'from construction to quit()': async (_, stage) => {
       const client = recordLife(stage.create(), stage);
       stage.note('at once', client.status);
       await nextEvent(client, 'ready');
@@ -43,7 +43,7 @@ describe('a client lives as in ioredis', () => {
       await ended;
       stage.note('after', client.status);
     },
-    'and ends with disconnect()': async (_, stage) => {
+    'from construction to disconnect()': async (_, stage) => {
       const client = recordLife(stage.create(), stage);
       await nextEvent(client, 'ready');
       const ended = nextEvent(client, 'end');
@@ -52,7 +52,7 @@ describe('a client lives as in ioredis', () => {
       await stage.outcome('a command afterwards', client.get('k'));
       await stage.outcome('quit() afterwards', client.quit());
     },
-    'events carry nothing': async (_, stage) => {
+    'events have no arguments': async (_, stage) => {
       const client = stage.create({ retryStrategy: () => 20 });
       for (const event of ['connect', 'ready', 'close', 'end'])
         client.on(event, (detail) => stage.note(event, detail));
@@ -64,7 +64,7 @@ describe('a client lives as in ioredis', () => {
       await client.quit();
       await ended;
     },
-    'lazily, until connect()': async (_, stage) => {
+    'lazyConnect waits for connect()': async (_, stage) => {
       const client = recordLife(stage.create({ lazyConnect: true }), stage);
       stage.note('at once', client.status);
       await nextEvent(client, 'wait');
@@ -72,32 +72,32 @@ describe('a client lives as in ioredis', () => {
       stage.note('then', client.status);
       await stage.outcome('connect again', client.connect());
     },
-    'lazily, until the first command or transaction': async (_, stage) => {
+    'lazyConnect connects for the first command or transaction': async (_, stage) => {
       for (const use of [(c) => c.ping(), (c) => c.multi().ping().exec()]) {
         const client = recordLife(stage.create({ lazyConnect: true }), stage);
         stage.note(await use(client), client.status);
       }
     },
-    'lazily, never': async (_, stage) => {
+    'disconnect() ends a lazy client that has never connected': async (_, stage) => {
       const client = recordLife(stage.create({ lazyConnect: true }), stage);
       const ended = nextEvent(client, 'end');
       client.disconnect();
       await ended;
       stage.note('then', client.status);
     },
-    'lazily, never, and connected at once': async (_, stage) => {
+    'connect() works right after disconnect() on a lazy client': async (_, stage) => {
       const client = stage.create({ lazyConnect: true });
       client.disconnect();
       await stage.outcome('connect', client.connect());
       await stage.outcome('ping', client.ping());
     },
-    'only until connect, if that is where it is closed': async (_, stage) => {
+    'disconnect() in a connect listener prevents ready': async (_, stage) => {
       const client = recordLife(stage.create(), stage);
       client.on('connect', () => client.disconnect());
       await nextEvent(client, 'end');
     },
     // Suites of other packages end a client so, and use it again.
-    'connect() after a command that was refused': async (_, stage) => {
+    'connect() works after a command was rejected by a closed client': async (_, stage) => {
       const client = stage.create();
       await nextEvent(client, 'ready');
       for (const end of ['disconnect', 'quit']) {
@@ -112,7 +112,7 @@ describe('a client lives as in ioredis', () => {
       await stage.outcome('quit again', client.quit());
       await stage.outcome('connect', client.connect());
     },
-    'connect() in a listener of close': async (_, stage) => {
+    'connect() works in a close listener': async (_, stage) => {
       for (const options of [{}, noRetry]) {
         const client = stage.create(options);
         const id = await client.client('ID');
@@ -125,7 +125,7 @@ describe('a client lives as in ioredis', () => {
         await stage.outcome('ping', client.ping());
       }
     },
-    'connect() at once after disconnect(), while it waits for the next attempt': async (_, stage) => {
+    'connect() works right after disconnect() during a retry delay': async (_, stage) => {
       const client = stage.create({ port: await freePort(), retryStrategy: () => 60_000 });
       await nextEvent(client, 'reconnecting');
       recordLife(client, stage);
@@ -134,7 +134,7 @@ describe('a client lives as in ioredis', () => {
       await client.connect();
       return client.ping();
     },
-    'code that awaits connect can do something before it awaits ready': async (_, stage) => {
+    'code that awaits connect can still listen for ready': async (_, stage) => {
       const client = stage.create();
       await nextEvent(client, 'connect');
       stage.note(client.status);
@@ -155,7 +155,7 @@ describe('a client lives as in ioredis', () => {
       other.disconnect();
       await line.stop();
     },
-    'the first reply comes after ready, however busy the process is': async (_, stage) => {
+    'the first reply comes after ready, even in a busy process': async (_, stage) => {
       const clients = Array.from({ length: 10 }, () => stage.create());
       const replies = clients.map((client) => client.ping().then(() => client.status));
       await new Promise(setImmediate);
@@ -163,21 +163,21 @@ describe('a client lives as in ioredis', () => {
       while (performance.now() < until);
       return Promise.all(replies);
     },
-    'it is ready before it ends, if quit() has to wait for answers': async (_, stage) => {
+    'ready is emitted before end if quit() waits for replies': async (_, stage) => {
       const client = recordLife(stage.create(), stage);
       const ended = nextEvent(client, 'end');
       client.set('k', 'v');
       await client.quit();
       await ended;
     },
-    'code that awaits ready goes on before the first reply': async (_, stage) => {
+    'code that awaits ready resumes before the first reply': async (_, stage) => {
       const client = stage.create();
       const reply = client.get('k').then(() => stage.note('reply'));
       await once(client, 'ready');
       stage.note('ready');
       await reply;
     },
-    'connect() does not wait for the next attempt': async (_, stage) => {
+    'connect() skips the retry delay': async (_, stage) => {
       const client = stage.create({ retryStrategy: () => 60_000 });
       const waiting = nextEvent(client, 'reconnecting');
       await stage.server.cli('CLIENT', 'KILL', 'ID', await client.client('ID'));
@@ -185,7 +185,7 @@ describe('a client lives as in ioredis', () => {
       await stage.outcome('connect', client.connect());
       await stage.outcome('ping', client.ping());
     },
-    'a server that loads its data is waited for, whatever limits the attempts': async (_, stage) => {
+    'a loading server is awaited regardless of retry limits and connectTimeout': async (_, stage) => {
       const own = await startRedis();
       try {
         await own.cli('MSET', ...Array.from({ length: 200 }, () => randomBytes(600).toString('hex')));
@@ -205,7 +205,7 @@ describe('a client lives as in ioredis', () => {
         await own.stop();
       }
     },
-    'a replica that serves no stale data lets in who wants to promote it': async (_, stage) => {
+    'a replica that serves no stale data can be connected to and promoted': async (_, stage) => {
       const replicaOf = { host: '127.0.0.1', port: await freePort() };
       const own = await startRedis({ replicaOf, args: ['replica-serve-stale-data no'] });
       const client = stage.create({ port: own.port, lazyConnect: true, ...noRetry });
@@ -214,7 +214,7 @@ describe('a client lives as in ioredis', () => {
       await stage.outcome('set', client.set('k', 'v'));
       await own.stop();
     },
-    'quit() twice': async (_, stage) => {
+    'a second quit() rejects': async (_, stage) => {
       const client = stage.create();
       await nextEvent(client, 'ready');
       const ended = nextEvent(client, 'end');
@@ -222,14 +222,14 @@ describe('a client lives as in ioredis', () => {
       await Promise.all([stage.outcome('at once', client.quit()), second, ended]);
       await stage.outcome('third', client.quit());
     },
-    'commands before quit() are answered, those after it are not': async (_, stage) => {
+    'commands before quit() get replies, and later ones are rejected': async (_, stage) => {
       const client = stage.create();
       const before = [client.set('k', 'v'), client.get('k')];
       const goodbye = client.quit();
       const after = client.get('k').catch((error) => error.message);
       return [...(await Promise.all(before)), await goodbye, await after];
     },
-    'disconnect(true) comes back': async (_, stage) => {
+    'disconnect(true) reconnects': async (_, stage) => {
       const client = stage.create({ enableOfflineQueue: false });
       await nextEvent(client, 'ready');
       recordLife(client, stage);
@@ -256,7 +256,7 @@ describe('a client lives as in ioredis', () => {
       ]);
       return [one, two, three, nextId > id];
     },
-    'comes back when the server closes the connection': async (_, stage) => {
+    'the client reconnects when the server closes the connection': async (_, stage) => {
       const client = stage.create({ retryStrategy: () => 20 });
       await nextEvent(client, 'ready');
       const id = await client.client('ID');
@@ -270,7 +270,7 @@ describe('a client lives as in ioredis', () => {
   });
 });
 
-describe('the connection is what was asked for', () => {
+describe('the connection uses its settings', () => {
   const url = ({ host, port }, rest = '') => `redis://${host}:${port}${rest}`;
   const forms = {
     'port and host': (R, { host, port }) => new R(port, host),
@@ -293,13 +293,13 @@ describe('the connection is what was asked for', () => {
   ]);
   compareAll({
     ...Object.fromEntries(scenarios),
-    'options that are assigned before connect()': async (_, stage) => {
+    'from options that are assigned before connect()': async (_, stage) => {
       const client = stage.create({ lazyConnect: true });
       Object.assign(client.options, { connectionName: 'late', db: 3 });
       await client.connect();
       return described(client);
     },
-    'named in lower case, as servers that are made for tests expect': async (_, stage) => {
+    'with lower-case handshake commands, as mock servers expect': async (_, stage) => {
       let heard = '';
       const server = await startServer((socket) => {
         socket.on('data', (chunk) => {
@@ -314,7 +314,7 @@ describe('the connection is what was asked for', () => {
       server.stop();
       return ['auth', 'select'].map((name) => heard.includes(`\r\n${name}\r\n`));
     },
-    'the name survives a reconnect': async (_, stage) => {
+    'including its name after a reconnect': async (_, stage) => {
       const client = stage.create({ connectionName: 'a-name', db: 7 });
       await nextEvent(client, 'ready');
       const back = nextEvent(client, 'ready');
@@ -322,29 +322,29 @@ describe('the connection is what was asked for', () => {
       await back;
       return described(client);
     },
-    'a database that does not exist': async (_, stage) => {
+    'and reports a database that does not exist': async (_, stage) => {
       const client = stage.create({ db: 99, ...noRetry });
       const error = await nextEvent(client, 'error');
       stage.note('error', error.message.includes('ERR DB index is out of range'));
     },
-    'duplicate() has the same options': async (_, stage) => {
+    'in a duplicate': async (_, stage) => {
       const client = stage.create({ db: 2, connectionName: 'first', keyPrefix: 'p:' });
       const second = stage.keep(client.duplicate());
       await second.set('k', 1);
       return [await described(second), await client.get('k'), second.options.db, second.options.keyPrefix];
     },
-    'duplicate() with others': async (_, stage) => {
+    'in a duplicate with overrides': async (_, stage) => {
       const client = stage.create({ db: 2, connectionName: 'first' });
       return described(stage.keep(client.duplicate({ db: 3, connectionName: 'second' })));
     },
-    'duplicate() of a lazy client is lazy': async (_, stage) => {
+    'including lazyConnect in a duplicate': async (_, stage) => {
       const client = stage.create({ lazyConnect: true });
       return stage.keep(client.duplicate()).status;
     }
   });
 });
 
-describe('a server that is not there', () => {
+describe('with an unreachable server', () => {
   /** Nothing listens there. */
   let port;
   before(async () => {
@@ -353,7 +353,7 @@ describe('a server that is not there', () => {
   const nowhere = (stage, options) => stage.keep(new stage.Redis({ host: '127.0.0.1', port, ...options }));
 
   compareAll({
-    'retryStrategy is asked with the number of the attempt': async (_, stage) => {
+    'retryStrategy receives the number of the attempt': async (_, stage) => {
       const asked = [];
       const client = nowhere(stage, {
         retryStrategy: (times) => {
@@ -367,7 +367,7 @@ describe('a server that is not there', () => {
       await nextEvent(client, 'end');
       return [asked, await waiting];
     },
-    'retryStrategy that is assigned later is asked, too': async (_, stage) => {
+    'a retryStrategy that is assigned later is used': async (_, stage) => {
       const client = stage.create();
       await nextEvent(client, 'ready');
       client.options.retryStrategy = (times) => stage.note('asked', times);
@@ -397,7 +397,7 @@ describe('a server that is not there', () => {
       differs: 'errors-own-words',
       ours: [['end', ['MaxRetriesPerRequestError', 'MaxRetriesPerRequestError', 'GET was not sent']]]
     },
-    'no offline queue, in words': {
+    'enableOfflineQueue: false rejects with a message that names the command': {
       run: async (_, stage) => {
         const client = nowhere(stage, { enableOfflineQueue: false, retryStrategy: () => 5 });
         await client.get('k').catch(({ message }) => stage.note(message.split(':')[0]));
@@ -405,7 +405,7 @@ describe('a server that is not there', () => {
       differs: 'errors-own-words',
       ours: [['GET rejected'], ['end', undefined]]
     },
-    'connect() says why': {
+    'connect() rejects with the cause': {
       run: async (_, stage) => {
         const client = nowhere(stage, { lazyConnect: true, ...noRetry });
         await client.connect().catch(({ code }) => stage.note('code', code));
@@ -423,13 +423,13 @@ describe('a server that is not there', () => {
       await ended;
       stage.note('status', client.status);
     },
-    'the error says what and where, also if its name does not exist': async (_, stage) => {
+    'the error has the code and the message of Node.js, including for an unknown host': async (_, stage) => {
       for (const host of ['127.0.0.1', 'no..such-host']) {
         const { code, message } = await nextEvent(nowhere(stage, { host, ...noRetry }), 'error');
         stage.note(code, message);
       }
     },
-    'an address that is assigned meanwhile is used by the next attempt': async (_, stage) => {
+    'a newly assigned address is used by the next attempt': async (_, stage) => {
       const client = nowhere(stage, { retryStrategy: () => 5 });
       const waiting = client.set('k', 'found');
       await nextEvent(client, 'error');
@@ -437,7 +437,7 @@ describe('a server that is not there', () => {
       const answer = await waiting;
       return [answer, await client.blpop('nothing', 0.01), await stage.server.cli('GET', 'k')];
     },
-    'a name that is assigned meanwhile is that of the next connection': async (_, stage) => {
+    'a newly assigned connectionName is used by the next connection': async (_, stage) => {
       const client = stage.create({ retryStrategy: () => 5 });
       client.options.connectionName = 'early';
       await nextEvent(client, 'ready');
@@ -453,7 +453,7 @@ describe('a server that is not there', () => {
 
 describe('credentials', () => {
   compareAll({
-    'a password that the server does not ask for': async (_, stage) => {
+    'a password is ignored if the server requires none': async (_, stage) => {
       const client = recordLife(stage.create({ password: 'for nothing' }), stage);
       await nextEvent(client, 'ready');
       return client.ping();

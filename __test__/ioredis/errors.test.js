@@ -5,13 +5,13 @@ const { compareAll } = require('../support/side-by-side');
 
 describe('errors', () => {
   compareAll({
-    'of a wrong type': async (c) => {
+    'for a key of the wrong type': async (c) => {
       await c.set('k', 'text');
       return c.lpush('k', 1);
     },
-    'of arguments': (c) => c.set('k'),
-    'of syntax': (c) => c.set('k', 'v', 'WHAT'),
-    'of unknown commands': (c) => c.call('NOSUCH', 'a'),
+    'for a wrong number of arguments': (c) => c.set('k'),
+    'for wrong syntax': (c) => c.set('k', 'v', 'WHAT'),
+    'for an unknown command': (c) => c.call('NOSUCH', 'a'),
     'name the command as it was called': async (c, stage) => {
       await stage.outcome('call', c.call('LPUSH', 'k'));
       await stage.outcome(
@@ -24,9 +24,9 @@ describe('errors', () => {
       );
     },
     'name the command of a transaction as it was called': (c) => c.multi().call('LPUSH', 'k').exec(),
-    'of an unknown sub-command': (c) => c.client('NOSUCH'),
-    'with no word in capitals in front': (c) => c.eval('return redis.error_reply("no code")', 0),
-    'a command that takes too long': {
+    'for an unknown subcommand': (c) => c.client('NOSUCH'),
+    'without an error code': (c) => c.eval('return redis.error_reply("no code")', 0),
+    'for a command that exceeds commandTimeout': {
       run: async (_, stage) => {
         const client = stage.create({ commandTimeout: 1000 });
         await client.ping();

@@ -17,7 +17,7 @@ const REFUSED = {
   himportFieldsets: /is not supported/
 };
 
-it('an option with a value of any type starts this client if it starts ioredis 5 and 6', async (t) => {
+it('every option value that ioredis 5 and 6 accept is accepted', async (t) => {
   const server = await startRedis();
   t.after(() => server.stop());
   const script = path.join(__dirname, '../support/loose-options.js');

@@ -13,20 +13,20 @@ const seen = (monitor, name) =>
 
 describe('monitor()', () => {
   compareAll({
-    'resolves to a client that tells what the server does': async (c, stage) => {
+    'resolves to a client that emits the commands of the server': async (c, stage) => {
       const monitor = stage.keep(await c.monitor());
       const told = seen(monitor, 'set');
       await stage.create({ db: 2 }).set('key', 'value');
       return told;
     },
-    'answers a callback': async (c, stage) => {
+    'calls a callback': async (c, stage) => {
       const monitor = await new Promise((resolve, reject) => {
         c.monitor((error, value) => (error ? reject(error) : resolve(value)));
       });
       stage.keep(monitor);
       stage.note('is a client', monitor instanceof stage.Redis, monitor.status);
     },
-    'sees arguments with quotes and bytes': {
+    'unescapes arguments with quotes and control characters': {
       run: async (c, stage) => {
         const monitor = stage.keep(await c.monitor());
         const got = new Promise((resolve) => {
@@ -38,11 +38,11 @@ describe('monitor()', () => {
       differs: 'monitor-unescaped',
       ours: [['end', ['echo', 'a "b" \\ c\n\x01']]]
     },
-    'refuses other commands': async (c, stage) => {
+    'rejects other commands': async (c, stage) => {
       const monitor = stage.keep(await c.monitor());
       await stage.outcome('get', monitor.get('k'));
     },
-    'leaves the client as it was': async (c, stage) => {
+    'does not affect the original client': async (c, stage) => {
       stage.keep(await c.monitor());
       return c.set('k', 'v');
     }

@@ -9,7 +9,7 @@ const BEYOND = [Number.MAX_SAFE_INTEGER, '9007199254740993', '922337203685477580
 describe('stringNumbers', () => {
   compareAll(
     {
-      'gives integers as strings, exactly': async (c) => {
+      'returns integers as exact strings': async (c) => {
         const replies = [];
         for (const n of BEYOND) {
           await c.set('n', n);
@@ -17,7 +17,7 @@ describe('stringNumbers', () => {
         }
         return replies;
       },
-      'in arrays, pipelines and transactions': async (c) => [
+      'applies in arrays, pipelines and transactions': async (c) => [
         await c.eval('return {1, {2, "x"}}', 0),
         await c.pipeline().incr('a').exec(),
         await c.multi().incr('a').exec(),
@@ -31,7 +31,7 @@ describe('stringNumbers', () => {
 
 describe('options', () => {
   compareAll({
-    'reconnectOnError: 2 sends it to the database it was called for': async (c, stage) => {
+    'reconnectOnError: 2 resends the command to its original database': async (c, stage) => {
       const client = stage.create({ reconnectOnError: (error) => error.message.includes('WRONGTYPE') && 2 });
       await client.select(1);
       await client.set('k', 'text');
@@ -46,7 +46,7 @@ describe('options', () => {
       await c.select(0);
       return types;
     },
-    'reconnectOnError: 2 sends it after the commands that mend its error': async (_, stage) => {
+    'reconnectOnError: 2 resends the command after those that the function has issued': async (_, stage) => {
       const client = stage.create({
         reconnectOnError: () => {
           client.select(3);
@@ -63,26 +63,26 @@ describe('options', () => {
         stage.note(await client.type('k'));
       }
     },
-    'reconnectOnError that is assigned later': async (_, stage) => {
+    'a reconnectOnError that is assigned later is used': async (_, stage) => {
       const client = stage.create();
       await client.set('k', 'text');
       client.options.reconnectOnError = ({ message }) => stage.note('asked', message);
       await stage.outcome('lpush', client.lpush('k', 1));
     },
-    'without an offline queue, a listener of connect may choose the database': async (_, stage) => {
+    'a connect listener can call select() without an offline queue': async (_, stage) => {
       const client = stage.create({ enableOfflineQueue: false });
       await new Promise((resolve) => {
         client.on('connect', () => resolve(stage.outcome('select', client.select(2))));
       });
     },
-    'enableAutoPipelining counts the commands of a turn': async (c, stage) => {
+    'enableAutoPipelining counts the commands of a tick': async (c, stage) => {
       const client = stage.create({ enableAutoPipelining: true });
       await nextEvent(client, 'ready');
       const replies = [client.set('k', 1), client.get('k')];
       stage.note(client.autoPipelineQueueSize, c.autoPipelineQueueSize);
       stage.note(await Promise.all(replies), client.autoPipelineQueueSize);
     },
-    'enableAutoPipelining changes nothing that can be seen': async (_, stage) => {
+    'enableAutoPipelining does not change any reply': async (_, stage) => {
       const client = stage.create({ enableAutoPipelining: true });
       return Promise.all([
         client.set('k', 1),
@@ -91,7 +91,7 @@ describe('options', () => {
         client.lpush('k', 1).catch((e) => e)
       ]);
     },
-    'enableReadyCheck: false is ready at once': async (_, stage) => {
+    'enableReadyCheck: false emits ready': async (_, stage) => {
       const client = stage.create({ enableReadyCheck: false });
       await nextEvent(client, 'ready');
       return client.ping();
@@ -100,12 +100,12 @@ describe('options', () => {
       const client = stage.create({ readOnly: true });
       await stage.outcome('get', client.get('k'));
     },
-    'are what they were': (_, stage) => {
+    'can be read from client.options': (_, stage) => {
       const client = stage.create({ db: 1, keyPrefix: 'x', connectionName: 'n', lazyConnect: true });
       const { db, keyPrefix, connectionName, lazyConnect, host, port, family } = client.options;
       return [db, keyPrefix, connectionName, lazyConnect, host, port, family];
     },
-    'what packages look at': (_, stage) => {
+    'have the defaults that other packages read': (_, stage) => {
       const { options } = stage.create({ lazyConnect: true });
       const { retryStrategy, sentinels, enableReadyCheck, enableOfflineQueue, autoResubscribe } = options;
       stage.note('in short', options.maxRetriesPerRequest !== undefined, sentinels, typeof retryStrategy);
@@ -114,7 +114,7 @@ describe('options', () => {
       stage.note(enableReadyCheck, enableOfflineQueue, autoResubscribe, autoResendUnfulfilledCommands);
       stage.note(enableAutoPipelining, connectTimeout, stringNumbers);
     },
-    'maxRetriesPerRequest: null stays what it is': (_, stage) =>
+    'maxRetriesPerRequest: null is kept by duplicate()': (_, stage) =>
       stage.create({ lazyConnect: true, maxRetriesPerRequest: null }).duplicate({ lazyConnect: true }).options
         .maxRetriesPerRequest
   });

@@ -22,7 +22,7 @@ const publish = (stage, ...args) => stage.server.cli('PUBLISH', ...args);
 
 describe('subscribe', () => {
   compareAll({
-    'answers the number of subscriptions': async (_, stage) => {
+    'returns the number of subscriptions': async (_, stage) => {
       const client = subscriber(stage);
       return [
         await client.subscribe('a'),
@@ -36,8 +36,8 @@ describe('subscribe', () => {
         await client.psubscribe(['n*', '?port'])
       ];
     },
-    'of no channel at all': (_, stage) => stage.create().subscribe(),
-    'brings messages': async (_, stage) => {
+    'rejects without a channel': (_, stage) => stage.create().subscribe(),
+    'delivers messages': async (_, stage) => {
       const client = subscriber(stage);
       const got = client.messages('message', 2);
       await client.subscribe('a', 'b');
@@ -46,7 +46,7 @@ describe('subscribe', () => {
       await got;
       return receivers;
     },
-    'a channel and a pattern that match': async (_, stage) => {
+    'delivers a message that matches a channel and a pattern to both': async (_, stage) => {
       const client = subscriber(stage);
       const got = Promise.all([client.messages('message', 1), client.messages('pmessage', 1)]);
       await client.subscribe('kanäle');
@@ -54,7 +54,7 @@ describe('subscribe', () => {
       await publish(stage, 'kanäle', '\u{1F600} 中文');
       await got;
     },
-    'bytes that are no text': async (_, stage) => {
+    'delivers binary messages': async (_, stage) => {
       const client = stage.create();
       const got = nextEvent(client, 'messageBuffer');
       client.on('messageBuffer', (channel, message) => stage.note(channel, message));
@@ -63,13 +63,13 @@ describe('subscribe', () => {
       await got;
       return client.unsubscribe(Buffer.from([1, 255]));
     },
-    'a callback': async (_, stage) => {
+    'calls a callback': async (_, stage) => {
       const client = subscriber(stage);
       const done = stage.callback('subscribe');
       client.subscribe('a', 'b', done);
       await done.called;
     },
-    'before the connection stands': async (_, stage) => {
+    'works before the client has connected': async (_, stage) => {
       const client = subscriber(stage, { lazyConnect: true });
       const got = client.messages('message', 1);
       await client.subscribe('a');
@@ -84,7 +84,7 @@ describe('subscribe', () => {
       await got;
       stage.note('unsubscribed', await client.sunsubscribe());
     },
-    'PUBSUB sees it': async (c, stage) => {
+    'is visible in PUBSUB': async (c, stage) => {
       const client = subscriber(stage);
       await client.subscribe('a');
       return [await c.pubsub('CHANNELS'), await c.pubsub('NUMSUB', 'a', 'b'), await c.pubsub('NUMPAT')];
@@ -92,7 +92,7 @@ describe('subscribe', () => {
   });
   compareAll(
     {
-      'channels have the prefix': async (c, stage) => {
+      'treats keyPrefix as ioredis does': async (c, stage) => {
         const client = subscriber(stage);
         const got = client.messages('message', 1);
         await client.subscribe('a');
@@ -107,13 +107,13 @@ describe('subscribe', () => {
 
 describe('subscriber mode', () => {
   compareAll({
-    'refuses other commands': async (_, stage) => {
+    'rejects other commands': async (_, stage) => {
       const client = subscriber(stage);
       await client.subscribe('a');
       await stage.outcome(client.status, client.get('k'));
       await stage.outcome('pipeline', () => client.pipeline().get('k').exec());
     },
-    'but not PING': {
+    'allows PING': {
       run: async (_, stage) => {
         const client = subscriber(stage);
         await client.subscribe('a');
@@ -131,7 +131,7 @@ describe('subscriber mode', () => {
       await client.punsubscribe();
       await stage.outcome('afterwards', client.get('k'));
     },
-    'quit() leaves it': async (c, stage) => {
+    'ends with quit()': async (c, stage) => {
       const client = subscriber(stage);
       await client.subscribe('a');
       const ended = nextEvent(client, 'end');
@@ -158,7 +158,7 @@ async function cut(stage) {
 
 describe('a subscriber that loses its connection', () => {
   compareAll({
-    'tells it, so that the application can catch up': async (_, stage) => {
+    'emits the reconnect events, so that the application can catch up': async (_, stage) => {
       for (const autoResubscribe of [true, false]) {
         const client = stage.create({ autoResubscribe, retryStrategy: () => 10 });
         await client.subscribe('a');

@@ -31,18 +31,18 @@ async function fill(c, count = 500) {
 
 describe('scan streams', () => {
   compareAll({
-    'scanStream brings every key': async (c) => {
+    'return every key': async (c) => {
       await fill(c);
       return sorted(await collect(c.scanStream()));
     },
-    'match, count and type': async (c) => {
+    'support match, count and type': async (c) => {
       await fill(c);
       return [
         sorted(await collect(c.scanStream({ match: 'key:1*', count: 100 }))),
         sorted(await collect(c.scanStream({ type: 'zset' })))
       ];
     },
-    'sscanStream, hscanStream and zscanStream': async (c) => {
+    'exist for SSCAN, HSCAN and ZSCAN': async (c) => {
       await fill(c);
       return [
         sorted(await collect(c.sscanStream('set', { match: '*9' }))),
@@ -62,18 +62,21 @@ describe('scan streams', () => {
         await collect(c.zscanBufferStream('z'))
       ];
     },
-    'of nothing': async (c) => [await collect(c.scanStream()), await collect(c.sscanStream('no'))],
-    'an error is an event': async (c) => {
+    'end if there are no elements': async (c) => [
+      await collect(c.scanStream()),
+      await collect(c.sscanStream('no'))
+    ],
+    'emit errors': async (c) => {
       await c.set('k', 'text');
       return collect(c.sscanStream('k'));
     },
-    'is a Readable of objects': (c) => {
+    'are Readables in object mode': (c) => {
       const stream = c.scanStream();
       const { readableObjectMode, readable } = stream;
       stream.close();
       return { readableObjectMode, readable };
     },
-    'pause and resume': async (c) => {
+    'can be paused and resumed': async (c) => {
       await fill(c, 300);
       const stream = c.scanStream({ match: 'key:*', count: 10 });
       const found = [];
@@ -85,7 +88,7 @@ describe('scan streams', () => {
       await new Promise((resolve) => stream.on('end', resolve));
       return found.sort();
     },
-    'close() ends it early': async (c) => {
+    'end early at close()': async (c) => {
       await fill(c);
       const stream = c.scanStream({ count: 10 });
       const pages = await new Promise((resolve) => {
@@ -101,7 +104,7 @@ describe('scan streams', () => {
   });
   compareAll(
     {
-      'with a prefix': async (c) => {
+      'work with keyPrefix': async (c) => {
         await c.set('k', 1);
         await c.hset('h', { f: 1 });
         return [await collect(c.scanStream({ match: 'p:*' })), await collect(c.hscanStream('h'))];

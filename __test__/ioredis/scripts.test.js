@@ -29,7 +29,7 @@ const withScripts = (run, options) => async (_, stage) => {
 describe('eval and evalsha', () => {
   compareAll({
     'keys and arguments': (c) => c.eval(ECHO, 2, 'a', 'b', 'c', 1, Buffer.from([0xc3, 0xa9])),
-    'an array of them': (c) => c.eval(ECHO, 1, ['a', 'b']),
+    'an array of keys and arguments': (c) => c.eval(ECHO, 1, ['a', 'b']),
     'the number of keys as a string': (c) => c.eval(ECHO, '0', 'x'),
     'types of replies': (c) => c.eval('return {1, 3.99, "s", true, false, {ok="fine"}, {1, nil, 3}}', 0),
     'an unknown digest': (c) => c.evalsha('0'.repeat(40), 0),
@@ -45,10 +45,10 @@ describe('eval and evalsha', () => {
 
 describe('defineCommand', () => {
   compareAll({
-    'a fixed number of keys': withScripts((c) => c.echoes('k', 'a', 2)),
-    'the number of keys first': withScripts((c) => c.spreads(2, 'k', 'l', 'a')),
-    'arrays of arguments': withScripts((c) => c.echoes(['k', 'a', 'b'])),
-    'through a sendCommand() of the application': withScripts(async (c) => {
+    'accepts a fixed number of keys': withScripts((c) => c.echoes('k', 'a', 2)),
+    'accepts the number of keys as the first argument': withScripts((c) => c.spreads(2, 'k', 'l', 'a')),
+    'accepts arrays of arguments': withScripts((c) => c.echoes(['k', 'a', 'b'])),
+    'goes through an overridden sendCommand()': withScripts(async (c) => {
       await c.echoes('k');
       const { sendCommand } = c;
       const seen = [];
@@ -59,19 +59,19 @@ describe('defineCommand', () => {
       return [await c.echoes('k', 'v'), await c.echoesBuffer('k'), seen];
     }),
     Buffers: withScripts((c) => c.echoesBuffer('k', Buffer.from([255, 0]))),
-    'a callback': withScripts(async (c, stage) => {
+    'calls a callback': withScripts(async (c, stage) => {
       const done = stage.callback('callback');
       c.echoes('k', 'a', done);
       await done.called;
     }),
-    'an error of the script': withScripts(async (c, stage) => {
+    'rejects with the error of the script': withScripts(async (c, stage) => {
       // The first time, ioredis sends the script, and this package its digest.
       await Promise.allSettled([c.fails(), c.breaks('n')]);
       await stage.outcome('own words', c.fails());
       await c.set('text', 'x');
       await stage.outcome('of a command', c.breaks('text'));
     }),
-    'after SCRIPT FLUSH, several at once': withScripts(async (c) => {
+    'recovers from SCRIPT FLUSH with concurrent calls': withScripts(async (c) => {
       await c.echoes('k', 1);
       await c.script('FLUSH');
       return Promise.all([c.echoes('k', 2), c.set('x', 1), c.echoes('k', 3), c.get('x')]);
@@ -114,10 +114,10 @@ describe('defineCommand', () => {
     'in a transaction within a pipeline': withScripts((c) =>
       c.pipeline().multi().breaks('n').exec().get('n').exec()
     ),
-    'keeps its place among other commands': withScripts((c) =>
+    'keeps its order among other commands': withScripts((c) =>
       Promise.all([c.reads('n'), c.set('n', 1), c.breaks('n'), c.get('n'), c.breaks('n')])
     ),
-    'defined again: the last one counts': withScripts(async (c) => {
+    'replaces an earlier definition': withScripts(async (c) => {
       const before = await c.echoes('k');
       c.defineCommand('echoes', { lua: 'return 2', numberOfKeys: 0 });
       return [before, await c.echoes(), await c.pipeline().echoes().exec()];
@@ -129,8 +129,8 @@ describe('defineCommand', () => {
     'with a prefix': withScripts((c) => Promise.all([c.echoes('k', 'a'), c.spreads(2, 'k', 'l', 'a')]), {
       keyPrefix: 'p:'
     }),
-    'with no keys, none given': withScripts((c) => c.spreads(0)),
-    'from the options, also in a duplicate': async (_, stage) => {
+    'accepts zero keys': withScripts((c) => c.spreads(0)),
+    'takes scripts from the options, including in a duplicate': async (_, stage) => {
       const client = stage.create({ scripts: { echoes: { lua: ECHO, numberOfKeys: 1 } } });
       return [await client.echoes('k', 'a'), await stage.keep(client.duplicate()).echoes('k', 'a')];
     },
@@ -146,7 +146,7 @@ describe('defineCommand', () => {
       await c.echoes('k', 'a');
       return c.exec();
     }),
-    'with a name like that of a list, as a method of pipelines': async (_, stage) => {
+    'accepts names such as add and queue as pipeline methods': async (_, stage) => {
       const client = stage.create();
       for (const name of ['add', 'enqueue', 'open', 'queue', 'run', 'sent'])
         client.defineCommand(name, { lua: `return '${name}'`, numberOfKeys: 0 });
@@ -173,8 +173,8 @@ describe('functions', () => {
       await c.fcall('mine', 0),
       await c.function('DELETE', 'lib')
     ],
-    'that do not exist': (c) => c.fcall('nosuch', 0),
-    'with a list of arguments': async (c) => [
+    'reject if they do not exist': (c) => c.fcall('nosuch', 0),
+    'accept an array of arguments': async (c) => [
       await c.function('LOAD', 'REPLACE', LIBRARY),
       await c.fcall('mine', 2, ['a', 'b', 'c']),
       await c.pipeline().fcall('mine', 1, 'k').exec()
@@ -182,7 +182,7 @@ describe('functions', () => {
   });
   compareAll(
     {
-      'with a prefix': async (c) => [
+      'apply keyPrefix': async (c) => [
         await c.function('LOAD', 'REPLACE', LIBRARY),
         await c.fcall('mine', 1, 'k', 'a')
       ]

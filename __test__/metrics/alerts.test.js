@@ -17,7 +17,7 @@ const { pollUntil } = require('../support/poll-until');
 
 const FOLDER = path.join(__dirname, '../../docs/monitoring');
 
-describe('the alerts', async () => {
+describe('the alert rules', async () => {
   const programs = await findPrograms().catch((error) => error);
   const skip = programs instanceof Error && `promtool cannot be had here: ${programs.message}`;
   const clients = clientMaker();
@@ -42,7 +42,7 @@ describe('the alerts', async () => {
   const create = (more) =>
     clients.create({ host: redis.host, port: redis.port, reconnectDelayMax: 50, ...more });
 
-  it('each fire with the data beside them, and with no others', { skip }, async () => {
+  it('fire for their own test data and no other', { skip }, async () => {
     const [rules, data] = ['alerts.yml', 'alerts_test.yml'].map((name) =>
       fs.readFileSync(path.join(FOLDER, name), 'utf8')
     );
@@ -54,7 +54,7 @@ describe('the alerts', async () => {
     });
   });
 
-  it('are silent on an ordinary day', { skip }, async () => {
+  it('do not fire in normal operation', { skip }, async () => {
     const [waiting, listening, closed] = [create(), create(), create()];
     const unused = create({ lazyConnect: true });
     const monitor = clients.keep(await client.monitor());
@@ -72,7 +72,7 @@ describe('the alerts', async () => {
     await assertAlerts(programs, [{ seen, minutes: 120 }], { 1: [], 30: [], 110: [] });
   });
 
-  it('RedisCommandsFail: every transaction is refused, because the memory is full', { skip }, async () => {
+  it('RedisCommandsFail fires when transactions are rejected because memory is full', { skip }, async () => {
     await redis.cli('CONFIG', 'SET', 'maxmemory', '1');
     const refused = await watch([client], async () => {
       for (let i = 0; i < 200; i++) await client.get('alerts:count');
@@ -85,7 +85,7 @@ describe('the alerts', async () => {
     await assertAlerts(programs, phases, { 9: [], 12: ['RedisCommandsFail'], 34: ['RedisCommandsFail'] });
   });
 
-  it('RedisUnreachable: the server is gone', { skip }, async () => {
+  it('RedisUnreachable fires when the server is down', { skip }, async () => {
     const closed = nextEvent(client, 'close');
     redis.kill();
     await closed;
@@ -98,7 +98,7 @@ describe('the alerts', async () => {
     await assertAlerts(programs, phases, { 9: [], 12: ['RedisUnreachable'], 22: [] });
   });
 
-  it('RedisOutcomeUnknown: a server went with a command that is not to be repeated', { skip }, async () => {
+  it('RedisOutcomeUnknown fires when the reply to a non-idempotent command is lost', { skip }, async () => {
     redis.pause();
     const outcome = assert.rejects(client.incr('alerts:count'), { code: 'ERR_REDIS_MAYBE_EXECUTED' });
     await pollUntil(async () => client.stats().inFlight === 1);
@@ -113,7 +113,7 @@ describe('the alerts', async () => {
     await assertAlerts(programs, phases, { 9: [], 12: ['RedisOutcomeUnknown'], 20: [] });
   });
 
-  it('RedisCommandsFail: Redis was away for longer than commandDeadline', { skip }, async () => {
+  it('RedisCommandsFail fires when a command reaches its deadline', { skip }, async () => {
     const impatient = create();
     await impatient.ping();
     const before = await watch([impatient], () => impatient.ping());
@@ -131,7 +131,7 @@ describe('the alerts', async () => {
     await assertAlerts(programs, phases, { 9: [], 12: ['RedisCommandsFail'], 20: [] });
   });
 
-  it('RedisCommandsWait: the server does not answer', { skip }, async () => {
+  it('RedisCommandsWait fires when the server does not reply', { skip }, async () => {
     redis.pause();
     const answer = client.get('alerts:count');
     const stuck = await watch([client], () => sleep(200));

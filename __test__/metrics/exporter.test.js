@@ -53,7 +53,7 @@ describe('exporter.js', () => {
   /** @param {string} host @param {number} port */
   const metricsOf = async (host, port) => (await fetch(`http://${host}:${port}`)).text();
 
-  it('serves each app of a server, on the address that was set', async (t) => {
+  it('serves the metrics of each app on its own port, at the configured host', async (t) => {
     const port = await freePort();
     const env = { METRICS_HOST: '127.0.0.1', METRICS_PORT: String(port) };
     const first = await start(env);
@@ -69,7 +69,7 @@ describe('exporter.js', () => {
     await assert.rejects(metricsOf('127.0.0.2', port));
   });
 
-  it('lets the app work without metrics, and names the variables', async () => {
+  it('names invalid variables, and lets the app run without metrics', async () => {
     for (const wrong of [{ METRICS_PORT: 'all' }, { METRICS_PORT: '70000' }, { METRICS_HOST: '192.0.2.1' }]) {
       const { stop, stderrLine } = await start({ METRICS_PORT: '0', ...wrong });
       const said = await stderrLine();

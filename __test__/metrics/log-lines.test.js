@@ -24,7 +24,7 @@ async function appOfOne(t, more) {
   return { server, app };
 }
 
-it('a wrong host is named', async (t) => {
+it('logs the name of a host that does not resolve', async (t) => {
   // A name with an empty label fails without a query to a name server.
   const app = startApp(t, { JAMBONES_REDIS_HOST: 'no..such-host' });
   const line = await app.line(/no\.\.such-host/, 'error');
@@ -38,7 +38,7 @@ it('notes the default address if no variable is set', () => {
   ]);
 });
 
-it('an outage is one error, one more every ten seconds, and its end', async (t) => {
+it('logs the first error of an outage, a summary every ten seconds, and the reconnect', async (t) => {
   const { server, app } = await appOfOne(t);
 
   server.kill('SIGTERM');
@@ -50,7 +50,7 @@ it('an outage is one error, one more every ten seconds, and its end', async (t) 
   assert.equal(app.lines('info').filter((line) => line.includes('connected again')).length, 1, app.output);
 });
 
-it('a Redis that is paused is told, and that it answers again', async (t) => {
+it('logs that a paused Redis does not reply, and that it has recovered', async (t) => {
   // An app that is held up for a moment sends nothing, and would also be told of the silence after 1.5 s.
   const { server, app } = await appOfOne(t, { JAMBONES_REDIS_SUSPECT_AFTER: '20000' });
   server.pause();
@@ -60,7 +60,7 @@ it('a Redis that is paused is told, and that it answers again', async (t) => {
   assert.deepEqual(app.lines('error'), []);
 });
 
-describe('Sentinels', () => {
+describe('with Sentinels', () => {
   /** @type {import('../../scripts/servers/sentinel-cluster').SentinelCluster} */
   let cluster;
   before(async () => {
@@ -68,13 +68,13 @@ describe('Sentinels', () => {
   });
   after(() => cluster.stop());
 
-  it('beside the variables for one Redis', async (t) => {
+  it('logs that the standalone variables are ignored', async (t) => {
     const app = startApp(t, { ...cluster.env, JAMBONES_REDIS_HOST: '10.0.0.11' });
     await app.line(/JAMBONES_REDIS_SENTINELS is set, so JAMBONES_REDIS_HOST has no effect/, 'info');
     await app.line(/connected to 127\.0\.0\.1/, 'info');
   });
 
-  it('that change the master: from, to, and how long writes waited', async (t) => {
+  it('logs the old and the new master of a failover, and how long writes waited', async (t) => {
     const app = startApp(t, cluster.env);
     await app.line(/connected to/);
     const before = await cluster.masterPort();
@@ -89,7 +89,7 @@ describe('Sentinels', () => {
     assert.match(line, /"failover":\{.*"moments":\[/);
   });
 
-  it('that are away: one, and then too many', async (t) => {
+  it('logs one lost Sentinel as info, and a lost majority as an error', async (t) => {
     const app = startApp(t, cluster.env);
     await app.line(/connected to/);
     const [, second, third] = cluster.sentinels;

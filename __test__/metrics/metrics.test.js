@@ -38,7 +38,7 @@ after(() => redis.stop());
 
 const open = (t, more) => openClient(t, { host: redis.host, port: redis.port, ...more }).client;
 
-describe('the numbers of a client', () => {
+describe('the statistics of a client', () => {
   let client;
   beforeEach(async () => {
     client = new Redis({ host: redis.host, port: redis.port, connectionName: 'the-"name"\\' });
@@ -46,7 +46,7 @@ describe('the numbers of a client', () => {
   });
   afterEach(() => client.quit());
 
-  it('say what it sent and what came back', async () => {
+  it('count commands, replies and bytes', async () => {
     const before = client.stats();
     await client.set('metrics:text', 'x'.repeat(1000));
     await client.get('metrics:text');
@@ -60,7 +60,7 @@ describe('the numbers of a client', () => {
     assert.deepEqual(connections, { made: 1, again: 0 });
   });
 
-  it('count errors by their code, those of the server and those of this package', async (t) => {
+  it('count server and client errors by code', async (t) => {
     await client.set('metrics:text', 'x');
     await assert.rejects(client.incr('metrics:text'), { code: 'ERR' });
     await assert.rejects(client.lpush('metrics:text', 'y'), { code: 'WRONGTYPE' });
@@ -75,7 +75,7 @@ describe('the numbers of a client', () => {
     assert.deepEqual(impatient.stats().errors, { ERR_REDIS_DEADLINE: 1 });
   });
 
-  it('count what is refused in a transaction, and without a connection', async (t) => {
+  it('count errors inside a transaction, and offline rejections', async (t) => {
     await assert.rejects(client.multi().call('nonsense').get('metrics:text').exec(), { code: 'EXECABORT' });
     assert.deepEqual(client.stats().errors, { ERR: 1, EXECABORT: 1 });
     const impatient = open(t, { enableOfflineQueue: false });
@@ -83,7 +83,7 @@ describe('the numbers of a client', () => {
     assert.deepEqual(impatient.stats().errors, { ERR_REDIS_OFFLINE: 1 });
   });
 
-  it('count the errors of scripts as one, whatever those call them', async () => {
+  it('count custom script errors under one code', async () => {
     const failures = Array.from({ length: 200 }, (_, i) =>
       client.eval(`return redis.error_reply('CALL_${i} is over')`, 0).catch(({ code }) => code)
     );
@@ -91,7 +91,7 @@ describe('the numbers of a client', () => {
     assert.deepEqual(client.stats().errors, { _OTHER: 200 });
   });
 
-  it('count connections that were replaced, and go on after the client was closed and opened', async () => {
+  it('count reconnects, and persist across disconnect() and connect()', async () => {
     await assert.rejects(client.call('nonsense'), { code: 'ERR' });
     await Promise.all([nextEvent(client, 'ready'), client.disconnect(true)]);
     assert.deepEqual(client.stats().connections, { made: 2, again: 1 });
@@ -101,11 +101,11 @@ describe('the numbers of a client', () => {
     assert.deepEqual(client.stats().connections, { made: 3, again: 2 });
   });
 
-  it('are those of the client for its views', () => {
+  it('are shared with withOptions()', () => {
     assert.equal(client.withOptions({ deadline: 100 }).stats().client, client.stats().client);
   });
 
-  it('are a text that Prometheus reads', async () => {
+  it('are exported in the Prometheus text format', async () => {
     await assert.rejects(client.call('nonsense'), { code: 'ERR' });
     const stats = client.stats();
     const samples = samplesOf(metricsText([client]));
@@ -118,7 +118,7 @@ describe('the numbers of a client', () => {
     assert.match(contentType, /^text\/plain; version=0\.0\.4/);
   });
 
-  it('are those of all open clients where none is named', async () => {
+  it('are exported for all open clients by default', async () => {
     const other = new Redis({ host: redis.host, port: redis.port, lazyConnect: true });
     const numbers = (text) =>
       new Set([...text.matchAll(/redis_native_ready\{client="(\d+)"/g)].map(([, n]) => n));
@@ -131,7 +131,7 @@ describe('the numbers of a client', () => {
     assert.ok(numbers(metricsText()).has(own) && !numbers(metricsText()).has(others));
   });
 
-  it('have a histogram of latencies where it was asked for', async () => {
+  it('include a latency histogram only after measureLatency()', async () => {
     assert.equal(client.stats().latency, null);
     assert.doesNotMatch(metricsText([client]), /duration_seconds/);
     measureLatency(client);
@@ -157,7 +157,7 @@ describe('the numbers of a client', () => {
     assert.equal(client.stats().latency, null);
   });
 
-  it('leave out what the client asks for itself, and what of that it may not ask', async (t) => {
+  it("exclude the client's internal commands and their errors", async (t) => {
     const asked = async () =>
       Number(/cmdstat_role:calls=(\d+)/.exec(await redis.cli('INFO', 'commandstats'))?.[1] ?? 0);
     const before = await asked();
@@ -173,7 +173,7 @@ describe('the numbers of a client', () => {
   });
 
   // The methods on the path of every command are those of a client without any of this.
-  it('cost nothing while nobody measures', () => {
+  it('leave the fast path in place while latency is not measured', () => {
     const { connection } = client.core;
     assert.equal(connection.isObserved, false);
     measureLatency(client);
@@ -184,7 +184,7 @@ describe('the numbers of a client', () => {
   });
 });
 
-it('the numbers of a client behind Sentinels count a failover and how long it took', async (t) => {
+it('the statistics of a Sentinel client count a failover and its duration', async (t) => {
   const cluster = await clusterFor(t, { downAfter: 1000, failoverTimeout: 10_000 });
   const { client } = clientFor(t, cluster);
   await client.set('metrics:before', '1');

@@ -18,12 +18,12 @@ const queriesOf = (source) =>
     targets.map(({ expr, query }) => expr ?? query)
   );
 
-it('docs/monitoring has the dashboards that the generator makes', () => {
+it('the dashboards in docs/monitoring match their generator', () => {
   for (const source of ['influxdb', 'prometheus'])
     assert.equal(fs.readFileSync(fileOf(source), 'utf8'), dashboard(source));
 });
 
-describe('after a failover under an app that only calls the factory', async () => {
+describe('after a failover in an app without metrics code', async () => {
   const programs = await findPrograms().catch((error) => error);
   const skip = programs instanceof Error && `Prometheus and InfluxDB cannot be had here: ${programs.message}`;
   let stage;
@@ -39,14 +39,14 @@ describe('after a failover under an app that only calls the factory', async () =
     return results[0].series;
   }
 
-  it('the collector has understood every line', { skip }, async () => {
+  it('every StatsD line is well-formed', { skip }, async () => {
     assert.deepEqual(
       stage.lines.filter((line) => !/^redis\.[a-z.\d_]+:[\d.]+\|(?:c|g|ms)\|#app:teller,/.test(line)),
       []
     );
   });
 
-  it('InfluxDB has it: how long it took, what it did to commands, and both masters', { skip }, async () => {
+  it('InfluxDB has the duration, the command outcomes and both masters', { skip }, async () => {
     const [{ tags, values }] = await influx('SELECT upper, count FROM redis_failover_duration GROUP BY app');
     const [[, milliseconds, count]] = values;
     assert.deepEqual([tags, values.length, count], [{ app: 'teller' }, 1, 1]);
@@ -61,7 +61,7 @@ describe('after a failover under an app that only calls the factory', async () =
     assert.ok(reached.values[0][1] >= 1);
   });
 
-  it('every query for InfluxDB has an answer', { skip }, async () => {
+  it('every InfluxDB query of the dashboard returns data', { skip }, async () => {
     for (const query of queriesOf('influxdb')) {
       const text = query
         .replaceAll('$timeFilter', 'time > now() - 1h')
@@ -71,7 +71,7 @@ describe('after a failover under an app that only calls the factory', async () =
     }
   });
 
-  it('every query for Prometheus has an answer', { skip }, async () => {
+  it('every Prometheus query of the dashboard returns data', { skip }, async () => {
     const now = Date.now() / 1000;
     for (const query of queriesOf('prometheus')) {
       const text = encodeURIComponent(query.replaceAll('$__rate_interval', '2s'));
@@ -81,7 +81,7 @@ describe('after a failover under an app that only calls the factory', async () =
     }
   });
 
-  it('Prometheus takes the configuration of the page', { skip }, async () => {
+  it('Prometheus accepts the documented configuration', { skip }, async () => {
     const [, yaml] = /^```yaml\n(.*?)^```/ms.exec(fs.readFileSync(PAGE, 'utf8'));
     const folder = temporaryFolder('prometheus-');
     fs.copyFileSync(path.join(path.dirname(PAGE), 'alerts.yml'), path.join(folder, 'alerts.yml'));
@@ -90,7 +90,7 @@ describe('after a failover under an app that only calls the factory', async () =
     await promisify(execFile)(promtool, ['check', 'config', path.join(folder, 'prometheus.yml')]);
   });
 
-  it('the alert rules are sound, and each has its paragraph', { skip }, async () => {
+  it('the alert rules are healthy, and each has a runbook section', { skip }, async () => {
     const { data } = await ask(`${stage.prometheus}/rules`);
     const rules = data.groups.flatMap((group) => group.rules);
     const page = fs.readFileSync(PAGE, 'utf8');

@@ -19,7 +19,7 @@ const OBSERVERS = {
   'OpenTelemetry is on': () => instrument()
 };
 
-describe('an error that nobody waits for is told', () => {
+describe('an unhandled command error is emitted', () => {
   let options;
   withServer((own) => {
     options = own.options;

@@ -9,7 +9,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 const { setTimeout: sleep } = require('node:timers/promises');
 
-describe('commands above slowCommand', () => {
+describe('commands slower than slowCommand', () => {
   let redis;
   let client;
   before(async () => {
@@ -31,7 +31,7 @@ describe('commands above slowCommand', () => {
     await reply;
   }
 
-  it('are counted by name and kind of key, never with the key or a value', async () => {
+  it('are counted by name and key prefix, without the key or a value', async () => {
     const warned = nextEvent(client, 'warning');
     await slowly(() => client.set('call:4711-token', 'hunter2'));
     await slowly(() => client.get('justakey'));
@@ -53,7 +53,7 @@ describe('commands above slowCommand', () => {
     );
   });
 
-  it('are in the log by name, those that come soon after another too', () => {
+  it('are reported at once the first time, and then in the next interval', () => {
     const warnings = [];
     const slow = new SlowCommands({ warn: (_code, message) => warnings.push(message) }, 100);
     for (const [name, key] of [
@@ -73,7 +73,7 @@ describe('commands above slowCommand', () => {
     assert.equal(warnings.length, 2);
   });
 
-  it('do not include those that wait on purpose, nor quick ones', async () => {
+  it('do not include blocking commands', async () => {
     await client.blpop('call:none', 0.3);
     assert.deepEqual(client.stats().slow, []);
   });

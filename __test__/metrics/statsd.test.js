@@ -48,7 +48,7 @@ async function runApp(work, env) {
 /** @param {string[]} lines @param {string} name @returns {string[]} those of a metric */
 const named = (lines, name) => lines.filter((line) => line.startsWith(`${name}:`));
 
-describe('an app with the variables of jambonz', () => {
+describe('an app with the StatsD variables of jambonz', () => {
   let redis;
   let statsd;
   let env;
@@ -66,7 +66,7 @@ describe('an app with the variables of jambonz', () => {
   after(() => Promise.all([redis.stop(), statsd.stop()]));
   beforeEach(() => statsd.received());
 
-  it('reports commands, errors by code, latency and state without any code', async () => {
+  it('reports commands, errors by code, latency and state without code changes', async () => {
     await runApp(
       `await addKey('statsd:text', 'x', 60);
       for (let i = 0; i < 20; i++) await client.get('statsd:text');
@@ -93,7 +93,7 @@ describe('an app with the variables of jambonz', () => {
     );
   });
 
-  it('sends the lines that the collector of the apps would, with the same variables', async () => {
+  it('sends the same lines as @jambonz/stats-collector', async () => {
     const StatsCollector = require(await npmTool('@jambonz/stats-collector@0.1.10', 'index.js'));
     const variables = { ...env, STATS_PREFIX: 'jambonz.', STATS_TAGS: 'env:test,app:bank' };
     await runApp(
@@ -117,7 +117,7 @@ describe('an app with the variables of jambonz', () => {
     assert.deepEqual(await statsd.received(), ours);
   });
 
-  it('sends nothing, and loads nothing for it, unless it is asked to', async () => {
+  it('sends nothing and loads no StatsD code unless metrics are enabled', async () => {
     const [{ loaded }] = await Promise.all([
       runApp('await client.ping();', { ...env, ENABLE_METRICS: '0' }),
       runApp('await client.ping();', { ...env, REDIS_NATIVE_METRICS: 'off' })
@@ -126,7 +126,7 @@ describe('an app with the variables of jambonz', () => {
     assert.deepEqual(await statsd.received(), []);
   });
 
-  it('says once that the collector cannot be reached, and goes on', async () => {
+  it('logs an unreachable collector once, and keeps working', async () => {
     const port = String(await freePort());
     const wrong = [
       { STATS_PORT: port },
@@ -149,7 +149,7 @@ describe('an app with the variables of jambonz', () => {
     await Promise.all(outcomes);
   });
 
-  it('sends by TCP', async () => {
+  it('sends over TCP', async () => {
     await runApp('await client.ping();', { ...env, STATS_PROTOCOL: 'tcp' });
     const lines = [];
     await pollUntil(async () => {
@@ -161,7 +161,7 @@ describe('an app with the variables of jambonz', () => {
 });
 
 describe('a collector', () => {
-  it('that does not read is said to be too slow, and gets nothing new', async () => {
+  it('that does not read is reported as too slow', async () => {
     const server = net.createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { port } = server.address();
@@ -180,7 +180,7 @@ describe('a collector', () => {
     server.close();
   });
 
-  it('that has only an IPv6 address is found by its name', async (t) => {
+  it('that has only an IPv6 address is resolved by name', async (t) => {
     const socket = dgram.createSocket('udp6').bind(0, '::1');
     await once(socket, 'listening');
     const { port } = socket.address();
@@ -194,7 +194,7 @@ describe('a collector', () => {
     socket.close();
   });
 
-  it('whose name server is silent holds one thread, and gets what came first once it is found', async (t) => {
+  it('with a hanging DNS lookup causes only one lookup, and then receives the oldest packets', async (t) => {
     const socket = dgram.createSocket('udp4').bind(0, '127.0.0.1');
     await once(socket, 'listening');
     const { port } = socket.address();
@@ -215,8 +215,8 @@ describe('a collector', () => {
   });
 });
 
-describe('latency', () => {
-  it('has the commands that an outage held until their deadline', () => {
+describe('latency percentiles', () => {
+  it('include commands that waited until their deadline', () => {
     const histogram = new Histogram();
     for (const seconds of [0.0002, 0.0002, 0.0002, 15.01, 15.02]) histogram.record(seconds);
     const stats = { ...new Redis({ lazyConnect: true }).stats(), latency: histogram.snapshot() };

@@ -72,7 +72,7 @@ afterEach(() => client.quit());
 
 const another = (t) => openClient(t, { host: redis.host, port: redis.port }).client;
 
-describe('OpenTelemetry gets', () => {
+describe('the OpenTelemetry instrumentation', () => {
   let tracer;
   let meter;
   let stop;
@@ -92,7 +92,7 @@ describe('OpenTelemetry gets', () => {
     'network.peer.port': redis.port
   });
 
-  it('a span for each command, without its arguments, also before there is a connection', async (t) => {
+  it('creates a span without arguments for each command, even before the client has connected', async (t) => {
     await client.set('telemetry:secret', 'hunter2');
     await another(t).set('telemetry:secret', 'hunter2');
     const span = {
@@ -105,7 +105,7 @@ describe('OpenTelemetry gets', () => {
     assert.deepEqual(tracer.spans, [span, span]);
   });
 
-  it('one span for a transaction, named by commands that are equal; its size in spans only, from 2 on', async () => {
+  it('creates one span for a transaction, with its common command name and its batch size', async () => {
     await client.multi().set('telemetry:a', '1').exec();
     await client.multi().set('telemetry:a', '1').incr('telemetry:a').exec();
     const sizes = tracer.spans.map(({ attributes }) => attributes['db.operation.batch.size']);
@@ -123,7 +123,7 @@ describe('OpenTelemetry gets', () => {
     assert.equal(tracer.spans[2].name, `MULTI SET ${redis.host}:${redis.port}`);
   });
 
-  it('of a Sentinel group the Sentinels and its name, and the node, also where dashboards expect it', async (t) => {
+  it('reports the Sentinels, the master name and the node, with and without formerAttributes', async (t) => {
     const cluster = await clusterFor(t, { replicas: 0, sentinels: 2, quorum: 1 });
     const [former, current] = [recordingTracer(), recordingMeter()];
     t.after(instrument({ tracerProvider: former, metrics: false, formerAttributes: true }));
@@ -144,7 +144,7 @@ describe('OpenTelemetry gets', () => {
       assert.deepEqual(one.attributes, { ...attributes, ...asBefore });
   });
 
-  it('errors under the names of the conventions', async () => {
+  it('reports errors with the attributes of the conventions', async () => {
     await client.set('telemetry:text', 'x');
     await assert.rejects(client.lpush('telemetry:text', 'y'), { code: 'WRONGTYPE' });
     const { attributes, status, ended } = tracer.spans.at(-1);
@@ -164,7 +164,7 @@ describe('OpenTelemetry gets', () => {
     );
   });
 
-  it('no key, wherever it was put', async () => {
+  it('never records a key', async () => {
     await assert.rejects(client.call('get secretkey'));
     await assert.rejects(client.call('secretkey', 'hunter2'));
     await assert.rejects(client.eval("return redis.error_reply('SECRETKEY hunter2')", 0));
@@ -173,7 +173,7 @@ describe('OpenTelemetry gets', () => {
     assert.equal(tracer.spans.at(-1).attributes['error.type'], '_OTHER');
   });
 
-  it('durations in seconds, in the buckets of the conventions', async () => {
+  it('records durations in seconds, in the buckets of the conventions', async () => {
     await client.get('telemetry:none');
     const [{ name, value, options, attributes }] = meter.recorded;
     assert.deepEqual([name, options.unit], ['db.client.operation.duration', 's']);
@@ -182,7 +182,7 @@ describe('OpenTelemetry gets', () => {
     assert.deepEqual(attributes, { ...target(), 'db.system.name': 'redis', 'db.operation.name': 'GET' });
   });
 
-  it('the state of the connection when it asks', () => {
+  it('reports the state of the connection on collection', () => {
     const own = meter
       .collect()
       .filter(({ attributes }) => attributes['db.client.connection.pool.name'] === 'teller');
@@ -195,7 +195,7 @@ describe('OpenTelemetry gets', () => {
     );
   });
 
-  it('nothing more once it was ended', async () => {
+  it('records nothing after it is stopped', async () => {
     stop();
     await client.get('telemetry:none');
     assert.deepEqual([tracer.spans, meter.recorded, meter.callbacks.size], [[], [], 0]);
@@ -208,7 +208,7 @@ describe('diagnostics_channel', () => {
     t.after(() => tracingChannel(name).unsubscribe(handlers));
   }
 
-  it('tells of the commands of clients that connect afterwards, and of none that those ask for themselves', async (t) => {
+  it("publishes the application's commands, and not the client's internal ones", async (t) => {
     const [seen, asIoredis] = [[], []];
     subscribe(t, 'jambonz:redis-native:command', {
       start: ({ command }) => seen.push(['start', command]),
@@ -228,7 +228,7 @@ describe('diagnostics_channel', () => {
     ]);
   });
 
-  it('tells subscribers of ioredis the same, with keys and without values', async () => {
+  it('publishes the same events as ioredis, with keys and without values', async () => {
     /** @param {any} Client */
     const traced = async (Client) => {
       const seen = [];
@@ -253,7 +253,7 @@ describe('diagnostics_channel', () => {
     assert.deepEqual(await traced(Redis), await traced(IoRedis));
   });
 
-  it('tells of clients that were connected before somebody subscribed', async () => {
+  it('publishes the commands of clients that connected before the subscription', async () => {
     const seen = [];
     const channel = tracingChannel('jambonz:redis-native:command');
     const handlers = { start: ({ command }) => seen.push(command) };
@@ -272,7 +272,7 @@ describe('diagnostics_channel', () => {
 });
 
 describe('without @opentelemetry/api', () => {
-  it('says what to install', async () => {
+  it('the error names the package to install', async () => {
     const folder = temporaryFolder('telemetry-');
     const root = path.join(__dirname, '../..');
     fs.cpSync(path.join(root, 'lib'), path.join(folder, 'lib'), { recursive: true });

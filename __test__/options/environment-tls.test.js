@@ -47,10 +47,10 @@ describe('TLS', () => {
     files: { ca, key, cert }
   };
 
-  it('one Redis', () => {
+  it('reads the files for a standalone Redis', () => {
     assert.deepEqual(options({ ...ON, ...FILES }), { host: 'localhost', port: 6379, tls: contents });
   });
-  it('a file whose content is of no use is told by its variable, when the client is made', (t) => {
+  it('names the variable of a file with invalid content', (t) => {
     const env = { ...ON, JAMBONES_REDIS_TLS_CA_FILE: ca };
     Object.assign(process.env, env);
     t.after(() => {
@@ -62,7 +62,7 @@ describe('TLS', () => {
       message: /^JAMBONES_REDIS_TLS_CA_FILE names a file whose content cannot be used: .*openssl x509/
     });
   });
-  it('Sentinels and data nodes', () => {
+  it('applies to Sentinels and data nodes', () => {
     const read = options({ ...SENTINEL_MODE, ...ON, ...FILES });
     assert.deepEqual(read, {
       sentinels: [{ host: 's1', port: 26379 }],
@@ -74,13 +74,13 @@ describe('TLS', () => {
     assert.notEqual(read.tls, read.sentinelTLS);
   });
   for (const word of ['0', 'false', 'no', 'off']) {
-    it(`data nodes only: ${word}`, () => {
+    it(`applies only to data nodes with JAMBONES_REDIS_SENTINEL_TLS=${word}`, () => {
       const read = options({ ...SENTINEL_MODE, ...ON, JAMBONES_REDIS_SENTINEL_TLS: word });
       assert.deepEqual([read.tls, read.enableTLSForSentinelMode, 'sentinelTLS' in read], [{}, true, false]);
     });
   }
   for (const word of ['', '1', 'yes']) {
-    it(`Sentinels too: ${JSON.stringify(word)}`, () => {
+    it(`applies to Sentinels with JAMBONES_REDIS_SENTINEL_TLS=${JSON.stringify(word)}`, () => {
       assert.deepEqual(
         options({ ...SENTINEL_MODE, ...ON, JAMBONES_REDIS_SENTINEL_TLS: word }).sentinelTLS,
         {}

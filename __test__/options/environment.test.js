@@ -15,14 +15,14 @@ it('docs/configuration.md has every variable', () => {
   for (const name of Object.keys(VARIABLES)) assert.ok(text.includes(`\n| \`${name}\``), name);
 });
 
-describe('one Redis', () => {
+describe('a standalone Redis', () => {
   it('is at localhost:6379 if nothing is set, or only empty variables', () => {
     const empty = Object.fromEntries(Object.keys(VARIABLES).map((name) => [name, '']));
     for (const env of [{}, { ...empty, JAMBONES_REDIS_PORT: ' ' }])
       assert.deepEqual(options(env), { host: 'localhost', port: 6379 });
   });
 
-  it('has its own credentials, and ignores what belongs to Sentinels', () => {
+  it('uses its own credentials, and ignores the Sentinel variables', () => {
     const read = options({
       JAMBONES_REDIS_USERNAME: ' app ',
       JAMBONES_REDIS_PASSWORD: 'pw',
@@ -57,7 +57,7 @@ describe('one Redis', () => {
 });
 
 describe('Sentinels', () => {
-  it('all credentials, those of the data nodes and those of the Sentinels', () => {
+  it('have separate credentials from the data nodes', () => {
     const read = options({
       ...SENTINEL_MODE,
       JAMBONES_REDIS_SENTINEL_MASTER_NAME: ' jambonz ',
@@ -76,7 +76,7 @@ describe('Sentinels', () => {
     });
   });
 
-  it('what belongs to one Redis is ignored', () => {
+  it('ignore the standalone variables', () => {
     const read = options({
       ...SENTINEL_MODE,
       JAMBONES_REDIS_HOST: 'a b',
@@ -129,7 +129,7 @@ describe('Sentinels', () => {
   }
 });
 
-describe('lifetimes of calls', () => {
+describe('call lifetimes', () => {
   const RINGING = 'JAMBONES_MAX_CALL_LIFETIME';
   const FINAL = 'JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED';
 

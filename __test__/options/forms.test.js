@@ -134,7 +134,7 @@ const FORMS = {
     [`${both} # ours`, fileIs('ca', both), /ENOENT/],
     [certificate, fileIs('ca', certificate), { port: 6379 }],
     [utf16, fileIs('ca', utf16), { port: 6379 }],
-    [file('base64', Buffer.from(CERTIFICATE).toString('base64')), /decode it/, { port: 6379 }]
+    [file('base64', Buffer.from(CERTIFICATE).toString('base64')), /Decode it/, { port: 6379 }]
   ],
   JAMBONES_REDIS_TLS_CERT_FILE: [[both, fileIs('key', both), { port: 6379 }]],
   JAMBONES_REDIS_TLS_KEY_FILE: [
@@ -193,7 +193,7 @@ function ownOptions(env) {
   }
 }
 
-describe('what people type and save', () => {
+describe('values of environment variables', () => {
   const rows = Object.entries(FORMS).flatMap(([variable, forms]) => forms.map((form) => [variable, ...form]));
   for (const [variable, typed, expected, original, others] of rows) {
     const shown = JSON.stringify(typed.replace(folder, '')).slice(0, 60);
@@ -211,11 +211,11 @@ describe('what people type and save', () => {
 
   for (const [what, before] of [
     ['a byte-order mark', '\uFEFF'],
-    ['a line of blanks', 'A=1\n  \n'],
-    ['a line of Windows with a blank', 'A=1\r\n \r\n'],
+    ['a line of spaces', 'A=1\n  \n'],
+    ['a Windows line with a space', 'A=1\r\n \r\n'],
     ['a tab', 'A=1\n\t']
   ])
-    it(`a variable behind ${what} in a file for --env-file keeps its name`, () => {
+    it(`a variable after ${what} in an --env-file keeps its name`, () => {
       const first = file('some.env', `${before}JAMBONES_REDIS_HOST=redis.example\n`);
       const module = JSON.stringify(require.resolve('../../lib/options/environment'));
       const script = `require(${module}).optionsFromEnvironment().host`;
@@ -223,7 +223,7 @@ describe('what people type and save', () => {
       assert.equal(String(said).trim(), 'redis.example');
     });
 
-  it('digits in threes behind a point are no number, other decimals are', () => {
+  it('a number with thousands separators is rejected, and a decimal is rounded up', () => {
     const deadline = (/** @type {string} */ value) => () => {
       const client = new Redis({ lazyConnect: true, commandDeadline: value });
       client.disconnect();
@@ -233,7 +233,7 @@ describe('what people type and save', () => {
     assert.equal(deadline('1500.5')(), 1501);
   });
 
-  it('a certificate in a folder that does not exist is named', () => {
+  it('the error shows the path of a certificate in a missing folder', () => {
     for (const path of [
       '/etc/redis tls/ca.pem',
       'certs/ca.crt',
@@ -246,7 +246,7 @@ describe('what people type and save', () => {
     }
   });
 
-  it('is known for every variable', () => {
+  it('are tested for every variable', () => {
     const tried = new Set([...Object.keys(FORMS), ...Object.keys(TUNING)]);
     const missing = Object.keys(VARIABLES).filter((name) => !tried.has(name) && !/LIFETIME/.test(name));
     assert.deepEqual(missing, []);
@@ -279,18 +279,18 @@ const TUNING = {
 /** What people and programs put around any value. @type {Record<string, (value: string, variable: string) => string>} */
 const AROUND = {
   'quotation marks': (value) => `"${value}"`,
-  'single ones': (value) => `'${value}'`,
-  'those of a text processor': (value) => `“${value}”`,
-  'German ones': (value) => `„${value}“`,
-  'those of JSON in YAML': (value) => `\\"${value}\\"`,
-  'two pairs': (value) => `"'${value}'"`,
-  'blanks within quotation marks': (value) => `" ${value} "`,
+  'single quotes': (value) => `'${value}'`,
+  'typographic quotes': (value) => `“${value}”`,
+  'German quotes': (value) => `„${value}“`,
+  'escaped quotes': (value) => `\\"${value}\\"`,
+  'two pairs of quotes': (value) => `"'${value}'"`,
+  'spaces within quotation marks': (value) => `" ${value} "`,
   'a byte-order mark': (value) => `\uFEFF${value}`,
   'a byte-order mark and quotation marks': (value) => `\uFEFF"${value}"`,
   'a line end of Windows': (value) => `${value}\r`,
   'quotation marks and a line end of Windows': (value) => `"${value}"\r\n`,
-  'tabs and no-break blanks': (value) => `\t\u00A0${value}\u00A0\t`,
-  'a zero-width blank within': (value) => `${value.slice(0, 1)}\u200B${value.slice(1)}`,
+  'tabs and no-break spaces': (value) => `\t\u00A0${value}\u00A0\t`,
+  'a zero-width space': (value) => `${value.slice(0, 1)}\u200B${value.slice(1)}`,
   'a soft hyphen, a mark of direction, a selector': (value) => `\u202A${value}\u00AD\uFE0F`,
   'a comment': (value) => `${value} # as agreed`,
   'quotation marks and a comment': (value) => `"${value}" # as agreed`,
@@ -300,7 +300,7 @@ const AROUND = {
   'its own variable': (value, variable) => `export ${variable}=${value}`
 };
 
-describe('what is put around a value changes nothing, whatever the variable is', () => {
+describe('decoration around a value is ignored', () => {
   const path = `${both}`;
   const CLEAN = [
     ['JAMBONES_REDIS_HOST', 'redis.example'],
@@ -336,7 +336,7 @@ describe('what is put around a value changes nothing, whatever the variable is',
       typeof value === 'function' ? value() : value
     ]);
 
-  it('and every variable is tried, but for passwords', () => {
+  it('for every variable except passwords', () => {
     const tried = new Set(CLEAN.map(([variable]) => variable));
     const missing = Object.keys(VARIABLES).filter((name) => !tried.has(name) && !name.endsWith('PASSWORD'));
     assert.deepEqual(missing, []);
@@ -352,7 +352,7 @@ describe('what is put around a value changes nothing, whatever the variable is',
   }
 });
 
-describe('what an operator may change without a release', () => {
+describe('tuning variables', () => {
   const { withVariableErrors } = require('../../lib/options/environment');
   const { TUNING: options } = require('../../lib/options/environment/tuning');
   const make = (/** @type {Record<string, string>} */ env) =>

@@ -64,7 +64,7 @@ describe('no error shows', () => {
     });
   }
 
-  it('a password beside a variable that is refused', () => {
+  it('a password when another variable is invalid', () => {
     const names = Object.keys(VARIABLES).filter((name) => name.endsWith('PASSWORD'));
     const secrets = Object.fromEntries(names.map((name) => [name, PASSWORD]));
     for (const variable of ['JAMBONES_REDIS_PORT', 'JAMBONES_REDIS_SENTINELS']) {
@@ -74,7 +74,7 @@ describe('no error shows', () => {
     }
   });
 
-  it('a password in the variable of a file', () => {
+  it('a password that was set as a file name', () => {
     for (const variable of Object.keys(VARIABLES).filter((name) => name.endsWith('_FILE'))) {
       const said = complaint(environment(variable, PASSWORD));
       assert.match(said, new RegExp(variable));
@@ -83,7 +83,7 @@ describe('no error shows', () => {
   });
 });
 
-it('nor does the doctor, in text or in JSON', async () => {
+it('doctor shows no secret in text or JSON', async () => {
   for (const [variable, secret] of [
     ['JAMBONES_REDIS_TLS_KEY_FILE', pem],
     ['JAMBONES_REDIS_PASSWORD_FILE', PASSWORD]

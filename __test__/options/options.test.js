@@ -45,12 +45,12 @@ describe('the table of options', () => {
     });
   }
 
-  it('has each option once, and every one with a default', () => {
+  it('lists each option once, including all that have a default', () => {
     assert.equal(named.size, OPTIONS.length);
     for (const option of Object.keys(DEFAULTS)) assert.ok(named.has(option), option);
   });
 
-  it('says why an option is without effect or refused', () => {
+  it('gives a reason for each ignored or unsupported option', () => {
     for (const { fate, why, name } of OPTIONS) {
       assert.ok(['own', 'honoured', 'meaningless', 'refused'].includes(fate), name);
       if (fate === 'meaningless' || fate === 'refused') assert.notEqual(why, '', name);
@@ -58,12 +58,12 @@ describe('the table of options', () => {
   });
 
   for (const [file, make] of Object.entries(GENERATED)) {
-    it(`is ${file}: run scripts/generate-options.js after a change`, () => {
+    it(`matches ${file} (run scripts/generate-options.js after a change)`, () => {
       assert.equal(fs.readFileSync(path.join(ROOT, file), 'utf8'), make());
     });
   }
 
-  it('is what the types know', () => {
+  it('matches the options in index.d.ts', () => {
     const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
     const [, body] = /interface RedisOptions \{\n([\s\S]*?)\n {2}\}/.exec(types);
     const declared = [...body.matchAll(/^ {4}(\w+)\?:/gm)].map(([, option]) => option);
@@ -97,24 +97,24 @@ describe('the table of options', () => {
   });
 });
 
-describe('options that cannot be taken', () => {
+describe('unsupported and unknown options', () => {
   const throws = (options, message) =>
     assert.throws(() => new Redis({ lazyConnect: true, ...options }), {
       code: 'ERR_REDIS_CONFIGURATION',
       message
     });
 
-  it('are refused with the reason', () => {
+  it('throw with the reason', () => {
     throws({ Connector: class {} }, /option Connector is not supported: sockets/);
     throws({ preferredSlaves: () => null }, /option preferredSlaves is not supported/);
     throws({ himportFieldsets: [{}] }, /himportFieldsets/);
   });
 
-  it('are taken where they ask for nothing', () => {
+  it('are accepted if they are false or null', () => {
     new Redis({ lazyConnect: true, monitor: false, replyMapping: 'legacy', Connector: null });
   });
 
-  it('are warned of when they do not exist, once, with what was meant', async () => {
+  it('cause one warning with a suggestion if they are unknown', async () => {
     const unknown = () => new Redis({ lazyConnect: true, favouriteColour: 'blue', retryStategy: () => 1 });
     const warnings = warningsOf(unknown);
     unknown();
@@ -124,7 +124,7 @@ describe('options that cannot be taken', () => {
     assert.match(second.message, /retryStategy is not a Redis client option .* did you mean retryStrategy\?/);
   });
 
-  it('are warned of where ioredis takes no notice of them', async () => {
+  it('cause a warning if ioredis would ignore their value', async () => {
     const [first, second] = await warningsOf(
       () => new Redis({ lazyConnect: true, retryStrategy: 5, commandTimeout: -1 })
     );
@@ -147,11 +147,11 @@ async function warningsOf(run) {
 const THEIR_DEFAULTS = require('ioredis/built/redis/RedisOptions').DEFAULT_REDIS_OPTIONS;
 const { pollUntil } = require('../support/poll-until');
 
-it("all of ioredis' defaults are taken", () => {
+it('the default options of ioredis are accepted', () => {
   new Redis({ ...THEIR_DEFAULTS, lazyConnect: true }).disconnect();
 });
 
-describe('options of the connection', () => {
+describe('connection options', () => {
   let server;
   before(async () => {
     server = await startRedis();
@@ -165,13 +165,13 @@ describe('options of the connection', () => {
     return client;
   };
 
-  it('take a host name in any script, as Node.js does', async (t) => {
+  it('accept an internationalized host name, as Node.js does', async (t) => {
     assert.equal((await connected(t, { host: 'ⓛocalhost' })).status, 'ready');
     const client = new Redis({ host: 'redis.münchen.example', lazyConnect: true });
     assert.equal(client.options.host, 'redis.xn--mnchen-3ya.example');
   });
 
-  it('are words in a URL', async (t) => {
+  it('are parsed from the query of a URL', async (t) => {
     const client = new Redis(
       `redis://${server.host}:${server.port}/1?enableOfflineQueue=false&readOnly=true`
     );
@@ -181,7 +181,7 @@ describe('options of the connection', () => {
     assert.match(await client.client('info'), / db=1 /);
   });
 
-  it('say who is connected', async (t) => {
+  it('set the client name and the library name', async (t) => {
     const named = await connected(t, { connectionName: 'me', clientInfoTag: 'billing' });
     const list = await named.client('info');
     assert.match(list, / name=me /);
@@ -199,7 +199,7 @@ describe('options of the connection', () => {
     assert.equal(other.options.commandDeadline, 800);
   });
 
-  it('autoResendUnfulfilledCommands: false sends nothing twice', async (t) => {
+  it('autoResendUnfulfilledCommands: false retries no command', async (t) => {
     const client = await connected(t, { autoResendUnfulfilledCommands: false });
     client.on('error', () => undefined);
     const id = await client.client('ID');
