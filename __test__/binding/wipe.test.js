@@ -9,6 +9,7 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
+const { pollUntilNo } = require('../../scripts/servers/poll');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 const ROOT = path.join(__dirname, '../..');
@@ -21,7 +22,6 @@ const canaryOf = new Function(`return ${canary}`)();
 
 const SCRIPT = `
 const { Redis } = require(${JSON.stringify(ROOT)});
-const { pollUntilNo } = require('../../scripts/servers/poll');
 const canaryOf = ${canary};
 async function main() {
   const client = new Redis({ port: +process.argv[1], password: canaryOf(+process.argv[2]) });

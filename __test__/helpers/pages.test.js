@@ -86,7 +86,7 @@ class ScriptedClient {
     if (args[0] !== CALLS) return 1;
     const members = this.pages.flat().slice(args[2], args[3] + 1);
     if (members.includes(failure)) throw failure;
-    return members.length;
+    return [members.length, 0];
   }
 }
 

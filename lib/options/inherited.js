@@ -4,20 +4,24 @@ const { hiddenSecretsOf } = require('../non-enumerable');
 const { CLIENT } = require('./option-names');
 
 /**
- * Returns the enumerable properties of an object, including inherited ones, which is what ioredis reads.
- * Additions to `Object.prototype` are left out.
+ * Returns the enumerable properties of an object, including inherited ones, which ioredis reads, too. Additions to
+ * `Object.prototype` are left out.
  * @param {Record<string, any>} object
+ * @param {(name: string) => boolean} isWanted selects the inherited properties, because a prototype may also have
+ *   methods and unrelated getters
  * @returns {Array<[string, any]>}
  */
-function entriesWithInherited(object) {
-  /** @type {Array<[string, any]>} */
-  const entries = [];
+function entriesWithInherited(object, isWanted) {
+  const entries = Object.entries(object);
   for (const name in object) {
-    const isGlobal = Object.hasOwn(Object.prototype, name) && !Object.hasOwn(object, name);
-    if (!isGlobal) entries.push([name, object[name]]);
+    if (Object.hasOwn(object, name) || Object.hasOwn(Object.prototype, name)) continue;
+    if (isWanted(name)) entries.push([name, object[name]]);
   }
   return entries;
 }
+
+/** @param {string} name */
+const isOptionName = (name) => CLIENT.taken.has(name) || CLIENT.refused.has(name);
 
 /**
  * Copies the options that an application has passed into a plain object.
@@ -25,11 +29,7 @@ function entriesWithInherited(object) {
  * @returns {Record<string, any>}
  */
 function copyOptions(given) {
-  const entries = entriesWithInherited(given).filter(([name, value]) => {
-    const isInheritedMethod = typeof value === 'function' && !Object.hasOwn(given, name);
-    return !isInheritedMethod || CLIENT.taken.has(name) || CLIENT.refused.has(name);
-  });
-  return { ...hiddenSecretsOf(given), ...Object.fromEntries(entries) };
+  return { ...hiddenSecretsOf(given), ...Object.fromEntries(entriesWithInherited(given, isOptionName)) };
 }
 
 module.exports = { copyOptions, entriesWithInherited };

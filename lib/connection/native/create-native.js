@@ -22,7 +22,7 @@ function parseAddress(address) {
 /** @param {any} natMap `{'10.0.0.1:6379': {host, port}}` */
 function nativeNat(natMap) {
   if (natMap === undefined || typeof natMap === 'function') return [];
-  return entriesWithInherited(natMap)
+  return entriesWithInherited(natMap, (address) => address.includes(':'))
     .filter(([, to]) => to?.host)
     .map(([from, to]) => ({ from: parseAddress(from), to: { host: to.host, port: Number(to.port) } }));
 }
