@@ -4,7 +4,7 @@ const { EventEmitter } = require('node:events');
 const { HELPER, STRICT } = require('../commands/delivery');
 const { makeNonEnumerable } = require('../non-enumerable');
 
-/** Methods of an EventEmitter that change its listeners. */
+/** These methods of an EventEmitter change its listeners. */
 const LISTENER_METHODS = /** @type {const} */ ([
   'on',
   'addListener',
@@ -18,8 +18,9 @@ const LISTENER_METHODS = /** @type {const} */ ([
 ]);
 
 /**
- * What an application holds: a core, and how commands are delivered that are called here. `withOptions()` makes another
- * face of the same core. That inherits from the client, so that it has all of its methods, also those that are added later.
+ * The object that an application holds. It has a core, and the deadline and retry policy for commands that
+ * are called on it. `withOptions()` derives another handle for the same core. A derived handle inherits from
+ * the client, so it also has methods that are added later.
  */
 class ClientHandle extends EventEmitter {
   constructor() {
@@ -28,18 +29,22 @@ class ClientHandle extends EventEmitter {
     this.core = /** @type {any} */ (undefined);
     /** @type {'idempotent' | 'always' | 'never'} */
     this.retry = 'idempotent';
-    /** Milliseconds that a command may take. */
+    /** The deadline of a command, in milliseconds. */
     this.deadline = 0;
-    /** Flags of every command: `STRICT` if the application has set the deadline, `HELPER` for the helpers. */
+    /**
+     * The flags for every command: `STRICT` if the application has set the deadline, and `HELPER` for the
+     * helpers.
+     */
     this.commandFlags = 0;
-    /** Of the helper functions, whose transactions are none of the application's. */
+    /** This is the handle of the helper functions, whose transactions ignore the application's WATCH. */
     this.isHelper = false;
     for (const property of ['core', 'commandFlags', 'isHelper']) makeNonEnumerable(this, property);
   }
 
   /**
-   * A client on the same connection whose commands have another deadline, or are retried in other cases.
-   * @param {{retry?: 'idempotent' | 'always' | 'never', deadline?: number}} options `deadline` in milliseconds
+   * Returns a handle on the same connection with another deadline or retry policy.
+   * @param {{retry?: 'idempotent' | 'always' | 'never', deadline?: number}} options `deadline` is in
+   *   milliseconds
    * @returns {this}
    */
   withOptions({ retry = this.retry, deadline }) {
@@ -75,9 +80,13 @@ for (const name of LISTENER_METHODS) {
   /** @type {Function} */
   const method = EventEmitter.prototype[name];
   Object.defineProperty(ClientHandle.prototype, name, {
-    /** @this {ClientHandle} @param {...unknown} args */
+    /**
+     * @this {ClientHandle}
+     * @param {...unknown} args
+     */
     value(...args) {
-      // All faces have the same listeners. The constructor of EventEmitter runs before there is a core.
+      // All handles share the listeners of the client. The core does not exist yet while the constructor of
+      // EventEmitter runs.
       method.apply(this.core?.client ?? this, args);
       return this;
     },
@@ -86,6 +95,6 @@ for (const name of LISTENER_METHODS) {
   });
 }
 
-// One by one, because TypeScript 7 exports types of classes only in this form.
+// TypeScript 7 exports the type of a class only from an assignment of this form.
 exports.ClientHandle = ClientHandle;
 exports.deriveHandle = deriveHandle;

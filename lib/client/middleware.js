@@ -1,6 +1,6 @@
 'use strict';
 
-// The options `waitReplicas`, `reconnectOnError` and `role` change how every command is sent.
+// Wraps a sink for the options that affect every command: `waitReplicas`, `role` and `reconnectOnError`.
 
 const { performance } = require('../clock');
 const { DURABLE, LOCAL, NO_DATA, NO_RETRY, WRITE } = require('../commands/delivery');
@@ -15,14 +15,15 @@ const RECONNECT_AND_RESEND = 2;
 /**
  * @param {Core} core
  * @param {CommandSink} sink
- * @returns {CommandSink} the same if no option concerns it
+ * @returns {CommandSink} the same sink if none of these options is set
  */
 function withMiddleware(core, sink) {
   const { role, waitReplicas, reconnectOnError } = core.options;
   let wrapped = sink;
   // The addon withholds the reply to a durable write until WAIT has confirmed it.
   if (waitReplicas > 0) wrapped = withWriteFlag(wrapped, DURABLE, LOCAL | NO_DATA);
-  // When reading from a replica, its refusal to write is final: another node would refuse, too.
+  // A client that reads from replicas does not retry a rejected write, because any other replica would reject
+  // it, too.
   if (role !== 'master') wrapped = withWriteFlag(wrapped, NO_RETRY);
   return reconnectOnError ? withReconnectOnError(core, wrapped) : wrapped;
 }
@@ -59,7 +60,7 @@ function applyReconnectOnError(core, error) {
 }
 
 /**
- * Sends a command again until its deadline, as often as the application wants.
+ * Resends a command for as long as `reconnectOnError` asks for it, until the deadline.
  * @param {Core} core
  * @param {CommandSink} sink
  * @returns {CommandSink}
@@ -76,7 +77,8 @@ function withReconnectOnError(core, sink) {
       } catch (error) {
         const left = Math.ceil(end - performance.now());
         if (!applyReconnectOnError(core, error) || left < 1) throw error;
-        // On another connection, because the database of this one may have changed meanwhile.
+        // The command is resent on an auxiliary connection, because the main one may have selected another
+        // database by now.
         send = () =>
           core.auxPool.run((aux) => aux.request(name, args, flags, left), { limit: left, database });
       }

@@ -1,6 +1,6 @@
 'use strict';
 
-// Sends the commands of a pipeline, and assigns the replies.
+// Sends the commands of a pipeline or a transaction, and matches the replies to them.
 
 const {
   BYTES,
@@ -26,8 +26,8 @@ const { endOfReadGroup, sendReadGroup } = require('./read-coalescing');
 /** @typedef {import('./pipeline').Result} Result */
 
 /**
- * Sends the commands of `pipeline()` in order, each as a request that is retried by itself. A transaction is
- * one request, and so are equal reads in a row.
+ * Sends the commands of `pipeline()` in order. Each is a separate request with its own retries, except that a
+ * transaction is one request, and so are consecutive reads with the same name.
  * @param {Redis} client
  * @param {QueuedCommand[]} queue
  * @returns {Promise<Result[]>}
@@ -59,7 +59,10 @@ async function execPipeline(client, queue) {
  */
 function sendOne(client, queued, unsafe) {
   const { name, args, asBytes, script } = queued;
-  /** @param {any} error @returns {Result[]} */
+  /**
+   * @param {any} error
+   * @returns {Result[]}
+   */
   const failed = (error) => [[error]];
   try {
     const flags = unsafe?.has(queued)
@@ -75,8 +78,8 @@ function sendOne(client, queued, unsafe) {
 }
 
 /**
- * Sends a transaction that is a part of a pipeline. The results are those of the server: `QUEUED` for its
- * commands, and an array for EXEC.
+ * Sends a transaction that is part of a pipeline. The results are the server's replies: `QUEUED` for each
+ * command, and an array for EXEC.
  * @param {Redis} client
  * @param {QueuedCommand[]} queue
  * @param {Set<QueuedCommand> | undefined} unsafe
@@ -99,14 +102,14 @@ async function sendNestedTransaction(client, queue, unsafe) {
 }
 
 /**
- * Sends the commands of `multi()` as one request, from MULTI to EXEC. No other command of this client gets
- * between them, and after a lost connection either all are sent again or none.
+ * Sends the commands of `multi()` as one request, from MULTI to EXEC. No other command can come between them,
+ * and after a lost connection either all of them are retried or none.
  * @param {Redis} client
  * @param {QueuedCommand[]} queue
  * @returns {Promise<Result[] | null>} null if a watched key has changed
  */
 function execTransaction(client, queue) {
-  // Not `async`, which would create more promises for each transaction.
+  // This function is not `async`, which would create more promises for each transaction.
   return requestTransaction(client, queue, writesAfterReads(queue)).then(
     (replies) => settleTransaction(client, queue, inspectErrors(client, queue, replies)),
     (error) => {
@@ -129,7 +132,7 @@ function settleTransaction(client, queue, replies) {
     for (let i = 0; i < results.length; i++) results[i] = toResult(results[i]);
     return invokeCallbacks(queue, results, 1);
   }
-  // Not executed: each command has only the reply that it got when it was queued.
+  // The transaction was not executed, so each command has only the reply that it got when it was queued.
   const queued = queue.map((_, i) =>
     replies[i] instanceof Error ? replies[i] : String(replies[i] ?? 'QUEUED')
   );
@@ -139,21 +142,24 @@ function settleTransaction(client, queue, replies) {
   throw Object.assign(executed, { previousErrors });
 }
 
-/** @param {unknown} reply @returns {Result} */
+/**
+ * @param {unknown} reply
+ * @returns {Result}
+ */
 const toResult = (reply) => (reply instanceof Error ? [reply] : [null, reply]);
 
 /**
  * @param {Redis} client
- * @param {QueuedCommand[]} queue with MULTI in front and EXEC at its end
+ * @param {QueuedCommand[]} queue begins with MULTI and ends with EXEC
  * @param {Set<QueuedCommand> | undefined} unsafe
- * @returns {Promise<any[]>} the replies, errors among them
+ * @returns {Promise<any[]>} the replies, including error replies
  */
 function requestTransaction(client, queue, unsafe) {
   try {
     const { commands, flags, asBytes } = toTransactionRequest(queue, unsafe);
     const { core } = client;
-    const all = withRetry(asBytes ? flags | BYTES : flags, client.retry) | client.commandFlags;
-    const execute = () => core.sink.requestGroup('exec', commands, all, client.deadline);
+    const requestFlags = withRetry(asBytes ? flags | BYTES : flags, client.retry) | client.commandFlags;
+    const execute = () => core.sink.requestGroup('exec', commands, requestFlags, client.deadline);
     return core.watches.execute(commands, execute, client.isHelper);
   } catch (error) {
     return Promise.reject(error);
@@ -167,8 +173,10 @@ function requestTransaction(client, queue, unsafe) {
  */
 function inspectErrors(client, queue, replies) {
   for (let i = 0; i < replies.length; i++) tagError(replies[i], queue[i]);
-  if (client.options.reconnectOnError)
-    replies.flat().some((reply) => applyReconnectOnError(client.core, reply));
+  if (!client.options.reconnectOnError) return replies;
+  for (const reply of replies.flat()) {
+    if (applyReconnectOnError(client.core, reply)) break;
+  }
   return replies;
 }
 
@@ -176,9 +184,9 @@ function inspectErrors(client, queue, replies) {
 const wantsBytes = (queue) => queue.some(({ asBytes }) => asBytes);
 
 /**
- * A transaction as one request. It is safe to repeat only if each command is, and if no command changes what an
- * earlier one has read. It is a write if one of its commands is.
- * @param {QueuedCommand[]} queue with MULTI in front and EXEC at its end
+ * Combines a transaction into one request. It can be retried only if each command can, and if no command
+ * changes what an earlier one has read. It is a write if any of its commands is.
+ * @param {QueuedCommand[]} queue begins with MULTI and ends with EXEC
  * @param {Set<QueuedCommand> | undefined} unsafe
  */
 function toTransactionRequest(queue, unsafe) {
@@ -186,24 +194,26 @@ function toTransactionRequest(queue, unsafe) {
   const commands = [];
   let flags = TRANSACTION | REPLAYABLE;
   if (unsafe === undefined || !queue.some((queued) => unsafe.has(queued))) flags |= IDEMPOTENT;
-  /** @type {Set<string> | undefined} scripts whose text is sent before */
-  let withText;
+  /**
+   * @type {Set<string> | undefined} the digests of the scripts that the transaction has already sent with
+   *   EVAL
+   */
+  let sentScripts;
   const last = queue.length - 1;
   for (let i = 0; i <= last; i++) {
     const { name, args, script } = queue[i];
-    let own = args;
     if (i > 0 && i < last) {
-      const within = script ? script.flags : flagsInTransaction(name, args);
-      const lacking = ~within & (IDEMPOTENT | REPLAYABLE);
-      flags = (flags & ~lacking) | (within & WRITE);
+      const commandFlags = script ? script.flags : flagsInTransaction(name, args);
+      if (!(commandFlags & IDEMPOTENT)) flags &= ~IDEMPOTENT;
+      if (!(commandFlags & REPLAYABLE)) flags &= ~REPLAYABLE;
+      if (commandFlags & WRITE) flags |= WRITE;
     }
-    if (script && !withText?.has(script.sha)) {
-      // EVAL, because an unknown script would fail in the middle of the transaction, whose other commands are
-      // executed nevertheless.
-      withText = (withText ?? new Set()).add(script.sha);
-      own = script.eval(args);
-    }
-    commands.push(own);
+    if (script && !sentScripts?.has(script.sha)) {
+      // EVALSHA of an unknown script would fail in the middle of the transaction, and the other commands
+      // would still be executed.
+      sentScripts = (sentScripts ?? new Set()).add(script.sha);
+      commands.push(script.eval(args));
+    } else commands.push(args);
   }
   return { commands, flags, asBytes: wantsBytes(queue) };
 }
@@ -218,9 +228,9 @@ function tagError(reply, { args }) {
 }
 
 /**
- * Converts the reply to EXEC: each part as its command wants it.
+ * Converts each element of the reply to EXEC to the type that its command expects.
  * @param {Redis} client
- * @param {QueuedCommand[]} queue with MULTI in front and EXEC at its end
+ * @param {QueuedCommand[]} queue begins with MULTI and ends with EXEC
  * @param {any[]} executed
  */
 function convertExecReply(client, queue, executed) {

@@ -52,8 +52,8 @@ class Redis extends ClientHandle {
   connect(callback) {
     const { core } = this;
     if (!['wait', 'reconnecting', 'end'].includes(core.status)) {
-      const busy = new RedisError('Redis is already connecting/connected', 'ERR_REDIS_CONNECTING');
-      return nodeify(core.reportUnhandled(Promise.reject(busy)), callback);
+      const error = new RedisError('Redis is already connecting/connected', 'ERR_REDIS_CONNECTING');
+      return nodeify(core.reportUnhandled(Promise.reject(error)), callback);
     }
     const isClosed = core.isClosing;
     if (isClosed) core.reset();
@@ -126,8 +126,8 @@ class Redis extends ClientHandle {
   /** @param {Record<string, any>} [overrides] options that differ in the new client */
   duplicate(overrides) {
     // As in ioredis, overrides count only if they are own properties.
-    const own = typeof overrides === 'object' ? { ...overrides } : overrides;
-    const options = { ...copyOptions(this.options), ...parseArguments([own]) };
+    const ownOverrides = typeof overrides === 'object' ? { ...overrides } : overrides;
+    const options = { ...copyOptions(this.options), ...parseArguments([ownOverrides]) };
     return new /** @type {any} */ (this.constructor)(options);
   }
 

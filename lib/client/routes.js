@@ -35,7 +35,7 @@ const subscription = (core, { deadline }, name, args) =>
 
 /** @type {Handler} */
 const scan = (core, handle, name, args, flags) =>
-  core.cursors.page(name, args, (own) => sendToSink(core, handle, name, own, flags));
+  core.cursors.page(name, args, (pageArgs) => sendToSink(core, handle, name, pageArgs, flags));
 
 /**
  * QUIT also closes the client, which would otherwise reconnect when the server closes the connection.

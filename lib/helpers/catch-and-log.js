@@ -5,7 +5,6 @@
  *
  * Callers rely on the difference between null (Redis has no such value) and undefined (an error): api-server
  * refuses a token on null and accepts it on undefined, so that an outage logs nobody out.
- *
  * @template {any[]} A
  * @template R
  * @template [F=undefined]

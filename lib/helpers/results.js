@@ -10,7 +10,7 @@
 const firstError = (results) => results?.find(([err]) => err)?.[0];
 
 /**
- * @param {Result} answer
+ * @param {Result} result
  * @returns {any}
  */
 function unwrap([err, value]) {

@@ -4,11 +4,11 @@ const { hiddenSecretsOf } = require('../non-enumerable');
 const { CLIENT } = require('./option-names');
 
 /**
- * Returns the enumerable properties of an object, including inherited ones, which ioredis reads, too. Additions to
- * `Object.prototype` are left out.
+ * Returns the enumerable properties of an object, including inherited ones, which ioredis reads, too.
+ * Additions to `Object.prototype` are left out.
  * @param {Record<string, any>} object
- * @param {(name: string) => boolean} isWanted selects the inherited properties, because a prototype may also have
- *   methods and unrelated getters
+ * @param {(name: string) => boolean} isWanted selects the inherited properties, because a prototype may also
+ *   have methods and unrelated getters
  * @returns {Array<[string, any]>}
  */
 function entriesWithInherited(object, isWanted) {

@@ -8,9 +8,10 @@ const TOO_LARGE =
   ', repeatedly. The reply probably exceeds the server setting client-output-buffer-limit normal';
 
 /**
- * For each failure of the native half: its code, whether the command was executed, and what the message says
+ * For each failure that the addon reports: the error code, whether the command was executed, and the text
  * before and after the cause.
- * @type {Record<keyof typeof FAILURES, [code: string, executed: 'no' | 'maybe' | 'yes', before?: string, after?: string]>}
+ * @type {Record<keyof typeof FAILURES, [code: string, executed: 'no' | 'maybe' | 'yes', before?: string,
+ *   after?: string]>}
  */
 const ERRORS = {
   CLOSED: ['ERR_REDIS_CLOSED', 'no'],
@@ -30,12 +31,16 @@ const ERRORS = {
 /** @type {Record<string, typeof CommandError>} */
 const TYPES = { ERR_REDIS_CLOSED: AbortError, ERR_REDIS_MAX_RETRIES: MaxRetriesPerRequestError };
 
-/** By the codes of the native half. */
+/** The same entries, indexed by the addon's failure numbers. */
 const BY_CODE = Object.fromEntries(
   Object.entries(FAILURES).map(([name, code]) => [code, ERRORS[/** @type {keyof typeof FAILURES} */ (name)]])
 );
 
-/** @param {number} index @param {string} cause @param {string} command */
+/**
+ * @param {number} index
+ * @param {string} cause
+ * @param {string} command
+ */
 function commandError(index, cause, command) {
   const [code, executed, before, after = ''] = BY_CODE[index];
   const Type = TYPES[code] ?? CommandError;

@@ -25,8 +25,8 @@ const rounded = (value) => Math.round(value * 1000) / 1000;
  */
 function lineOf({ name, type, value, tags = {} }, common) {
   const kept = common.tags.filter((tag) => !(tag.split(':')[0] in tags));
-  const own = Object.entries(tags).map(([tag, text]) => `${sanitize(tag)}:${sanitize(text)}`);
-  const all = [...kept, ...own];
+  const ownTags = Object.entries(tags).map(([tag, text]) => `${sanitize(tag)}:${sanitize(text)}`);
+  const all = [...kept, ...ownTags];
   return `${common.prefix}${name}:${rounded(value)}|${type}${all.length > 0 ? `|#${all.join(',')}` : ''}`;
 }
 
@@ -62,9 +62,9 @@ function appName() {
  * @returns {string[]}
  */
 function tagsOf({ number, options }, given) {
-  const own = { app: appName(), hostname: os.hostname(), client: options.connectionName ?? number };
+  const ownTags = { app: appName(), hostname: os.hostname(), client: options.connectionName ?? number };
   const names = given.map((tag) => tag.split(':')[0]);
-  const missing = Object.entries(own).filter(([name]) => !names.includes(name));
+  const missing = Object.entries(ownTags).filter(([name]) => !names.includes(name));
   return [...given, ...missing.map(([name, value]) => `${name}:${sanitize(value)}`)];
 }
 

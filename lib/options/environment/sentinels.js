@@ -9,7 +9,7 @@ const { MISSING_VALUE_WORD, cleanValue, omitUndefined, quoteMasked, word } = req
 const SENTINELS = 'JAMBONES_REDIS_SENTINELS';
 const MASTER_NAME = 'JAMBONES_REDIS_SENTINEL_MASTER_NAME';
 const DEFAULT_PORT = 26379;
-const WITHOUT_CREDENTIALS = 'Separate the Sentinels by commas and leave out schemes, paths and credentials.';
+const LIST_FORMAT_ADVICE = 'Separate the Sentinels by commas and leave out schemes, paths and credentials.';
 
 /**
  * Matches what a template leaves for a Sentinel that does not exist: an empty entry, `${SENTINEL_3}` or
@@ -41,7 +41,7 @@ function parseSentinel(entry) {
     throwInvalidEntry(entry, 'The text in brackets is not an IPv6 address.');
   if (address === undefined && /^\d+$/.test(entry))
     throwInvalidEntry(entry, 'Put a colon between host and port.');
-  if (address === undefined) throwInvalidEntry(entry, WITHOUT_CREDENTIALS);
+  if (address === undefined) throwInvalidEntry(entry, LIST_FORMAT_ADVICE);
   const { host, port } = address;
   if (port === undefined) return { host, port: DEFAULT_PORT };
   return { host, port: parsePort(SENTINELS, port, { within: entry, meaning: 'that Sentinel listens on' }) };
@@ -70,11 +70,11 @@ function entriesOf(list) {
 function parseSentinels(raw) {
   const list = cleanValue(raw);
   // A password before an `@` may contain a comma, so single entries must not be quoted in an error.
-  if (list.includes('@')) throwInvalidEntry(list, WITHOUT_CREDENTIALS);
+  if (list.includes('@')) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
   const entries = MISSING_VALUE_WORD.test(list) ? [] : entriesOf(list);
   // Pieces of a key or a certificate may look like host names.
   if (list.includes('-----') || entries.some(looksLikeKeyMaterial))
-    throwInvalidEntry('***', WITHOUT_CREDENTIALS);
+    throwInvalidEntry('***', LIST_FORMAT_ADVICE);
   if (entries.length) return entries.map(parseSentinel);
   throw new ConfigurationError(
     SENTINELS,
