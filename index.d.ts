@@ -265,6 +265,11 @@ declare namespace createHelpers {
      * connection.
      */
     password?: Password;
+    /**
+     * Interval at which a password function is called. Open connections send AUTH when its result changes. 0: only
+     * for new connections. Default: 10,000, and 1,000 for a password file.
+     */
+    passwordRefreshInterval?: number;
     /** Logical database. Default: 0. */
     db?: number;
     /** Shown by CLIENT LIST. */
@@ -563,6 +568,10 @@ declare namespace createHelpers {
     | 'REDIS_READING_PAUSED'
     /** Renewed files of `tls.files` cannot be used; the last usable ones stay in use. */
     | 'REDIS_TLS_FILES'
+    /** A server denies or does not know commands that the client sends for itself; the message has the consequences. */
+    | 'REDIS_COMMAND_UNAVAILABLE'
+    /** The server rejected a new password on an open connection, which keeps its previous login. */
+    | 'REDIS_REAUTH_FAILED'
     /** A server, CA or client certificate in use expires within 30 days. Repeated daily. */
     | 'REDIS_TLS_EXPIRING'
     /** The master has restarted, and may have lost acknowledged writes. */

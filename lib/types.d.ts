@@ -79,6 +79,8 @@ export interface Native {
   remembersWrites(): boolean;
   /** Which server process it is connected to, the id that CLIENT LIST shows there, and what the server is. */
   identity(): [server: string, connection: string, product?: 'redis' | 'valkey'] | null;
+  /** False if the server rejects PING, or closes the connection at it. */
+  supportsPing(): boolean;
   /** The earliest expiry date for each kind of certificate in use, in seconds since 1970. */
   certificateExpiry(): Record<string, number>;
   checkHealth(): void;

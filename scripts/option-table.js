@@ -15,7 +15,7 @@ honoured | port | as host
 honoured | path | Unix domain socket, instead of host and port
 honoured | family | IP version for host names that have both: 4, 6 (also 'IPv4', 'IPv6'), or 0 for whichever answers first
 honoured | username | ACL user of the data nodes. A new value assigned to client.options is used by the next connection
-honoured | password | of the data nodes: a string, or a function (also async) that is called for each new connection. A new value assigned to client.options is used by the next connection
+honoured | password | of the data nodes: a string, or a function (also async) that is called for each new connection and every passwordRefreshInterval. A new value assigned to client.options is used by the next connection
 honoured | db | logical database
 honoured | tls | options of Node's tls.connect, see below; {} for the defaults. With Sentinels it applies to the data nodes
 honoured | connectionName | sets CLIENT SETNAME, unless the server refuses the name; further connections of the client put lane: before it
@@ -86,6 +86,7 @@ own | queueMaxCommands | how many commands may wait for a connection. Without it
 own | queueMaxBytes | how many bytes of commands may wait for a connection
 own | waitReplicas | a write resolves once this many replicas have it ('WAIT')
 own | waitTimeout | how long to wait for them; keep it below 'suspectAfter'
+own | passwordRefreshInterval | interval at which a password function is called, so that open connections can authenticate with a new password; 0: only for new connections. Without it: 10 s, and 1 s for a password file
 own | slowCommand | commands that take longer are counted by name in 'stats().slow', and cause a warning; 0: none
 `;
 

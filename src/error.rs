@@ -179,7 +179,7 @@ impl Error {
 
     /// The reason that a server sends before it closes the connection: too many clients, or protected mode, of whose
     /// many sentences the first is kept. Other error replies are not quoted, because they may contain the password.
-    pub fn farewell(text: &str) -> Option<Self> {
+    pub fn closing_reason(text: &str) -> Option<Self> {
         let is_reason =
             text.starts_with("ERR max number of clients") || text.starts_with("DENIED ");
         text.split_inclusive('.').next().filter(|_| is_reason).map(Self::from_reply)
@@ -192,17 +192,9 @@ impl Error {
         Self::from_reply(text).at(format_args!("SELECT {database}")).hint(todo)
     }
 
-    /// A refused login. Servers and proxies that do not know `AUTH` quote its arguments, so only the first
-    /// word of the reply is kept.
-    pub fn login(text: &str) -> Self {
-        let said = text.split(' ').next().unwrap_or_default();
-        let why = match said {
-            "WRONGPASS" => "the server refuses the username or the password",
-            "NOAUTH" => "the server requires a password",
-            "NOPERM" => "the user may not do this",
-            _ => "the server does not accept the login: perhaps it has no password, or no users",
-        };
-        Self::new(Kind::Auth, format!("{said} {why}"))
+    /// Rejected credentials. The message must not contain them.
+    pub fn auth(message: impl Into<String>) -> Self {
+        Self::new(Kind::Auth, message)
     }
 
     /// The reply of a server without a password to `AUTH`; before Redis 6 in other words.
@@ -316,6 +308,26 @@ impl Error {
     }
 }
 
+/// True if an error reply means that the ACL denies the command, or that the server or a proxy does not offer it.
+pub fn is_unavailable_command(reply: &str) -> bool {
+    const PHRASES: [&str; 9] = [
+        "noperm",
+        "unknown",
+        "unsupported",
+        "not support",
+        "not implemented",
+        "not allowed",
+        "not available",
+        "disabled",
+        // Envoy
+        "invalid request",
+    ];
+    // The notice about protected mode contains some of these words.
+    let is_protected_mode = reply.starts_with("DENIED ");
+    let reply = reply.to_ascii_lowercase();
+    !is_protected_mode && PHRASES.iter().any(|phrase| reply.contains(phrase))
+}
+
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0.message)
@@ -338,7 +350,7 @@ mod tests {
             Error::tls("TLS handshake with 10.0.0.11: expired"),
             Error::sentinels_unreachable(format!("{refused} 10.0.0.11:26379")),
             Error::wrong_role("10.0.0.11:6379 is a replica"),
-            Error::login("WRONGPASS no").at("AUTH"),
+            Error::auth("WRONGPASS no").at("AUTH"),
         ] {
             let error = error.reaching(node());
             assert!(error.message().starts_with("10.0.0.11:6379: "));

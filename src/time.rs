@@ -14,8 +14,6 @@ pub const MOMENT: Millis = 5;
 pub const TICK: Millis = 100;
 /// The leader of a failover takes a step at each of its ticks, so it is late after one and a half.
 pub const STEP: Millis = 150;
-/// Before the next address of a name is tried, too (RFC 8305).
-pub const HEAD_START: Millis = 250;
 /// A Sentinel is passed over after "a few hundreds of milliseconds", says the specification of its clients.
 pub const SENTINEL_ANSWER: Millis = 400;
 /// A process that has not run for this long has stood still: a whole promotion fits in, and a loaded host does not

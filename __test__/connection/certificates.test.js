@@ -4,15 +4,9 @@
 
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
-const fs = require('node:fs');
-const path = require('node:path');
 const tls = require('node:tls');
 const { afterEach, describe, it } = require('node:test');
 const { metricsText } = require('../../lib/metrics');
-const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { freePort } = require('../../scripts/servers/free-ports');
-const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
-const { startRedis } = require('../../scripts/servers/redis-server');
 const { CA_EXTENSIONS, SERVER_EXTENSIONS, certificateChain } = require('../support/certificate-chain');
 const { clientMaker } = require('../support/client-maker');
 const { listenTls } = require('../support/tls-server');
@@ -110,25 +104,6 @@ describe('connects, as Node.js does, with', () => {
       assert.throws(() => create({ tls: { ...own, key: otherKey }, lazyConnect: true }), /no pair/);
     });
   }
-});
-
-it('connects to a Redis that has an Ed448 key and requires one of the client', async (t) => {
-  if (!(await supportsTls((await findRedis()).server))) return t.skip('this server was built without TLS');
-  const chain = certificateChain({}, { key: 'Ed448' });
-  const folder = temporaryFolder('ed448-');
-  const files = Object.fromEntries(Object.keys(chain).map((name) => [name, path.join(folder, name)]));
-  for (const [name, file] of Object.entries(files)) fs.writeFileSync(file, chain[name]);
-  // The plain port stays open for the startup check, because Node.js 20 cannot use Ed448 in TLS.
-  const port = await freePort();
-  const settings = [
-    `port ${port}`,
-    `ca-cert-file ${files.ca}`,
-    `cert-file ${files.cert}`,
-    `key-file ${files.key}`
-  ];
-  const redis = await startRedis({ args: settings.map((line) => `tls-${line}`) });
-  t.after(() => redis.stop());
-  assert.equal(await resultOfClient(port, chain), 'accepted');
 });
 
 describe('follows the security level of this Node.js for', () => {

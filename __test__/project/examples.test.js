@@ -120,6 +120,20 @@ describe('the example', { concurrency: 4 }, () => {
     ]);
   });
 
+  it('token-auth.js', async (t) => {
+    const server = await startRedis({ users: ['user app on >token-1 >token-2 ~* +@all'] });
+    t.after(() => server.stop());
+    const marker = path.join(project, 'token-fetched');
+    const lines = await outputOf('token-auth.js', {
+      REDIS_URL: `redis://${server.host}:${server.port}`,
+      REDIS_USER: 'app',
+      TOKEN_COMMAND: `if [ -e ${marker} ]; then echo token-2; else touch ${marker}; echo token-1; fi`,
+      REUSE_TOKEN_MS: '500'
+    });
+    assert.deepEqual(lines, ['new token, same connection: true']);
+    assert.match(await server.cli('INFO', 'commandstats'), /cmdstat_auth:calls=2,/);
+  });
+
   it('pub-sub.js', async () => {
     assert.deepEqual(await outputOf('pub-sub.js', env), [
       '1 subscriber',

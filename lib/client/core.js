@@ -44,6 +44,8 @@ const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
  * commands go updates the sink, so sending a command checks no state.
  */
 class Core {
+  /** Warnings that every new connection would repeat. @type {Set<string>} */
+  #warnedOnce = new Set();
   #connection;
   /** @type {CommandSink} */
   #sink;
@@ -371,6 +373,10 @@ class Core {
    * @param {string} message
    */
   warn(code, message) {
+    if (code === 'REDIS_COMMAND_UNAVAILABLE' || code === 'REDIS_SENTINEL_POLLING') {
+      if (this.#warnedOnce.has(message)) return;
+      this.#warnedOnce.add(message);
+    }
     this.emit('warning', { code, message });
   }
 

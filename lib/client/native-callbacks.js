@@ -7,12 +7,13 @@ const { NODE, SENTINEL, loginAs, loginOf, text } = require('../connection/native
 const { RedisError } = require('../errors');
 const { DEFAULTS } = require('../options');
 const { ConfigurationError } = require('../options/configuration-error');
+const { watchPassword } = require('./reauthenticate');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../types').Options} Options */
 /** @typedef {import('../connection/native/login').Names} Names */
 /**
- * @typedef {{last?: string, next?: Promise<string | undefined>}} Answer last result of a password function,
+ * @typedef {{last?: string, error?: string, next?: Promise<string | undefined>}} Answer last result of a password function,
  * and a call in progress
  */
 
@@ -24,30 +25,35 @@ const answers = new WeakMap();
  * stays in use, because it may still be valid.
  * @param {Core} core
  * @param {Names} names
+ * @param {boolean} [isPoll] a poll does not repeat the error of the previous call
  */
-function currentPassword(core, names) {
+function currentPassword(core, names, isPoll = false) {
   const known = answers.get(core) ?? new Map();
   answers.set(core, known);
-  const handleNativeRequest = /** @type {Answer} */ (known.get(names) ?? {});
-  known.set(names, handleNativeRequest);
-  if (handleNativeRequest.next) return handleNativeRequest.next;
+  const answer = /** @type {Answer} */ (known.get(names) ?? {});
+  known.set(names, answer);
+  if (answer.next) return answer.next;
   const next = callPasswordFunction(core.options, names)
     .then((password) => {
-      handleNativeRequest.last = password;
+      answer.last = password;
+      answer.error = undefined;
     })
-    .catch((error) => core.emitError(error))
+    .catch((error) => {
+      if (!isPoll || answer.error !== error.message) core.emitError(error);
+      answer.error = error.message;
+    })
     .then(() => {
       forget();
-      return handleNativeRequest.last;
+      return answer.last;
     });
   const forget = () => {
     clearTimeout(timer);
-    if (handleNativeRequest.next === next) handleNativeRequest.next = undefined;
+    if (answer.next === next) answer.next = undefined;
   };
   // By then the connection that asked has given up, and the next one calls again.
   const timer = setTimeout(forget, core.options.connectTimeout || DEFAULTS.connectTimeout);
   timer.unref();
-  handleNativeRequest.next = next;
+  answer.next = next;
   return next;
 }
 
@@ -73,11 +79,13 @@ async function callPasswordFunction(options, names) {
  * @param {import('../types').NoticeOf<'login' | 'translate'>} question
  * @param {import('../connection/connection').Connection} [connection] that asks
  */
-async function handleNativeRequest(core, question, { native } = core.connection) {
+async function handleNativeRequest(core, question, connection = core.connection) {
+  const { native } = connection;
   if (question.kind === 'translate') return native.translate(question.node, mapAddress(core, question.node));
   const names = question.sentinels ? SENTINEL : NODE;
   const password = await currentPassword(core, names);
   native.setLogin(names === SENTINEL, loginAs(core.options, names, password));
+  watchPassword(core, connection, names, password, currentPassword);
 }
 
 /**

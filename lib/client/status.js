@@ -114,7 +114,7 @@ function emitReadyAfter(core, roundTrips) {
   const { connection, deadline, isClosing } = core;
   // `ready` must precede all replies to the application, so it is not delayed while any are pending.
   const isIdle = connection.pending.size === 0 && connection.pushes.isEmpty;
-  if (roundTrips > 0 && !isClosing && isIdle) {
+  if (roundTrips > 0 && !isClosing && isIdle && connection.native.supportsPing()) {
     const next = () => emitReadyAfter(core, roundTrips - 1);
     connection.requestInternal('ping', ['ping'], IDEMPOTENT | NO_RETRY, deadline, 1, next).catch(next);
     return;

@@ -243,7 +243,9 @@ class Connection {
    * @param {number} timeout
    */
   waitForPending(timeout, flags = 0) {
-    return this.requestInternal('ping', ['ping'], IDEMPOTENT | flags, timeout).catch((error) => {
+    // Every proxy supports EXISTS.
+    const args = this.native.supportsPing() ? ['ping'] : ['exists', 'redis-native:handshake'];
+    return this.requestInternal(args[0], args, IDEMPOTENT | flags, timeout).catch((error) => {
       // Replies arrive in order, so an error reply proves this, too.
       if (!(error instanceof ReplyError)) throw error;
     });

@@ -95,6 +95,7 @@ const RANGES = /** @type {const} */ ([
   ['waitReplicas', 0, 100],
   ['waitTimeout', 1, 60_000],
   ['slowCommand', 0, 2 ** 31],
+  ['passwordRefreshInterval', 0, 2 ** 31 - 1],
   ['queueMaxCommands', 0, 2 ** 31],
   ['queueMaxBytes', 0, Number.MAX_SAFE_INTEGER]
 ]);

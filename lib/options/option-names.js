@@ -33,7 +33,7 @@ autoPipeliningIgnoredCommands offlineQueue commandQueue protocol replyMapping ma
 maintEndpointType maintRelaxedCommandTimeout maintRelaxedSocketTimeout url commandDeadline
 answerDeadline retry followPromotion holdLimit heartbeatInterval suspectAfter sentinelTimeout
 reconnectDelay reconnectDelayMax queueMaxCommands queueMaxBytes waitReplicas waitTimeout
-slowCommand
+passwordRefreshInterval slowCommand
 `,
   `
 Connector|sockets are opened by the native half

@@ -9,7 +9,7 @@ use super::runtime;
 use crate::address::Address;
 use crate::client::Input;
 use crate::config::Config;
-use crate::connection::watch_certificates;
+use crate::connection::{Probe, watch_certificates};
 use crate::error::Error;
 use crate::login::Login;
 use crate::nat::Nat;
@@ -243,6 +243,13 @@ impl NativeClient {
     pub fn remembers_writes(&self) -> bool {
         let pipeline = self.session.client.pipeline();
         pipeline.is_failing_over() || pipeline.is_replaying()
+    }
+
+    /// False if the server of the current connection rejects `PING`, or closes the connection at it.
+    #[napi(catch_unwind)]
+    pub fn supports_ping(&self) -> bool {
+        let pipeline = self.session.client.pipeline();
+        pipeline.link().is_none_or(|link| link.allowed(&[Probe::Ping]).is_some())
     }
 
     /// The earliest expiry date for each kind of certificate in use, in seconds since 1970.

@@ -1,212 +1,179 @@
-//! Connects to an address: name resolution, TCP, socket options, TLS.
+//! Opens a connection: TCP, socket options, TLS and the Redis handshake.
 
+use super::addresses::connect_any;
+use super::handshake::Handshake;
 use super::stream::{Blocking, Stream};
-use super::{Conversation, Link, Replication};
+use super::{Link, Replication};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::error::Error;
 use crate::faults::Faults;
-use crate::time::{HEAD_START, PERIOD, SLOW, duration};
 use crate::tls::{TlsContext, handshake_error, handshake_timed_out, plain_text};
 use futures_util::future::ok;
-use futures_util::stream::{FuturesUnordered, StreamExt};
 use rustls::ClientConnection;
 use socket2::{SockRef, TcpKeepalive};
 use std::future::pending;
 use std::io;
-use std::net::{Ipv6Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpStream, UnixStream, lookup_host};
-use tokio::task::JoinSet;
+use tokio::net::{TcpStream, UnixStream};
 use tokio::time::{sleep, timeout};
 
-/// Keepalive probes without an answer that end a connection; they are a second apart, as in Node.js.
-const PROBES: u32 = 10;
+/// As in Node.js, ten unanswered keepalive probes, a second apart, end a connection.
+const KEEPALIVE_PROBES: u32 = 10;
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(1);
+/// A subscription to a Sentinel may be silent for hours, so only keepalive probes notice that it is gone.
+const SENTINEL_KEEPALIVE: Duration = Duration::from_secs(3);
+/// How long data to a Sentinel may stay unacknowledged; the kernel's default is 15 minutes. Data nodes have no such
+/// limit, because a busy server may accept no data for a long time.
+#[cfg(target_os = "linux")]
+const SENTINEL_SEND_TIMEOUT: Duration = Duration::from_secs(10);
+/// After a TLS handshake has taken this long, the client checks whether the server speaks plain text.
+const PLAIN_TEXT_CHECK_DELAY: Duration = Duration::from_secs(1);
 
-/// Connects to a data node, with the handshake; `timings.connect` limits all of it.
+/// Connects to a data node and completes the handshake, all within `timings.connect`.
 pub async fn dial(
     config: &Config,
     node: Address,
     database: u32,
     generation: u64,
 ) -> Result<(Link, Replication), Error> {
-    let securing = AtomicBool::new(false);
-    let connected = AtomicBool::new(false);
-    let greet = |stream| async {
-        connected.store(true, Ordering::Relaxed);
-        let link = Link::new(generation, node.clone(), database, stream);
-        let said = Conversation::new(&link).greet(config).await?;
-        Ok((link, said))
-    };
-    let work = async {
-        Faults::of(config).at("dial");
-        if let Endpoint::Unix(path) = &config.endpoint {
-            return greet(unix(path).await?).await;
-        }
-        let reachable = config.nat.reachable(&node).await;
-        let enter = |tcp| async { greet(open(config, tcp, &reachable, &securing).await?).await };
-        connect(config, &reachable, enter).await
-    };
-    let late = |_| match config.timings.connect {
-        limit if securing.load(Ordering::Relaxed) => handshake_timed_out(limit),
-        limit if connected.load(Ordering::Relaxed) => Error::unanswered(limit),
-        limit => Error::timed_out_after("connecting", limit, ""),
-    };
-    let result = timeout(config.timings.connect, work).await.map_err(late);
-    match result.and_then(|outcome| outcome) {
-        Err(error) => Err(error.reaching(config.nat.reachable(&node).await)),
-        dialled => dialled,
+    let (is_in_tls_handshake, was_connected) = Default::default();
+    let dial = Dial { config, node, database, generation, is_in_tls_handshake, was_connected };
+    let result = timeout(config.timings.connect, Box::pin(dial.run())).await;
+    match result.unwrap_or_else(|_| Err(dial.timeout_error())) {
+        Err(error) => Err(error.reaching(config.nat.reachable(&dial.node).await)),
+        connected => connected,
     }
 }
 
-async fn open(
-    config: &Config,
-    stream: TcpStream,
-    reachable: &Address,
-    securing: &AtomicBool,
-) -> Result<Stream, Error> {
-    let stream = Stream::tcp(stream).map_err(|error| Error::io("connect", &error))?;
-    let Some(context) = &config.tls else { return Ok(stream) };
-    securing.store(true, Ordering::Relaxed);
-    let tls = tokio::select! {
-        secured = secure(&stream, context, &reachable.host) => secured?,
-        () = answers_in_plain_text(config, reachable) => return Err(plain_text(&reachable.host)),
-    };
-    securing.store(false, Ordering::Relaxed);
-    context.record_handshake(reachable, &tls);
-    context.warn_about_expiry();
-    Ok(stream.with_tls(tls))
+/// One attempt to connect to a node.
+struct Dial<'a> {
+    config: &'a Config,
+    node: Address,
+    database: u32,
+    generation: u64,
+    /// These two record the progress, for the error at a timeout.
+    is_in_tls_handshake: AtomicBool,
+    was_connected: AtomicBool,
 }
 
-/// A TCP stream to `address`, for the redis crate.
+impl Dial<'_> {
+    async fn run(&self) -> Result<(Link, Replication), Error> {
+        let config = self.config;
+        Faults::of(config).at("dial");
+        if let Endpoint::Unix(path) = &config.endpoint {
+            return self.handshake(open_unix(path).await?, || open_unix(path)).await;
+        }
+        let reachable = &config.nat.reachable(&self.node).await;
+        let set_up = |tcp, ip: SocketAddr| async move {
+            let reopen = || async move {
+                let tcp =
+                    TcpStream::connect(ip).await.map_err(|error| Error::io("connect", &error))?;
+                self.open(tcp, reachable).await
+            };
+            self.handshake(self.open(tcp, reachable).await?, reopen).await
+        };
+        // A name may stand for a master and its replicas, as a headless service in Kubernetes does.
+        let wants_master = config.group().is_none() && !config.read_only;
+        let is_preferred = |(_, replication): &(Link, Replication)| {
+            !(wants_master && replication.role.is_replica())
+        };
+        connect_any(reachable, config.family, set_up, is_preferred).await
+    }
+
+    /// `reopen` makes another connection to the same server, if the handshake needs one.
+    async fn handshake<F: Future<Output = Result<Stream, Error>>>(
+        &self,
+        mut stream: Stream,
+        reopen: impl Fn() -> F,
+    ) -> Result<(Link, Replication), Error> {
+        self.was_connected.store(true, Ordering::Relaxed);
+        let mut handshake = Handshake::new(self.config).await?;
+        loop {
+            let link = Link::new(self.generation, self.node.clone(), self.database, stream);
+            if let Some(replication) = handshake.run(&link).await? {
+                return Ok((link, replication));
+            }
+            drop(link);
+            stream = reopen().await?;
+        }
+    }
+
+    async fn open(&self, tcp: TcpStream, reachable: &Address) -> Result<Stream, Error> {
+        let keepalive =
+            TcpKeepalive::new().with_time(self.config.keep_alive).with_interval(KEEPALIVE_INTERVAL);
+        configure(&tcp, self.config, keepalive)?;
+        let stream = Stream::tcp(tcp).map_err(|error| Error::io("connect", &error))?;
+        let Some(context) = &self.config.tls else { return Ok(stream) };
+        self.is_in_tls_handshake.store(true, Ordering::Relaxed);
+        let tls = tokio::select! {
+            result = tls_handshake(&stream, context, &reachable.host) => result?,
+            () = replies_in_plain_text(self.config, reachable) => return Err(plain_text(&reachable.host)),
+        };
+        self.is_in_tls_handshake.store(false, Ordering::Relaxed);
+        context.record_handshake(reachable, &tls);
+        context.warn_about_expiry();
+        Ok(stream.with_tls(tls))
+    }
+
+    fn timeout_error(&self) -> Error {
+        let limit = self.config.timings.connect;
+        if self.is_in_tls_handshake.load(Ordering::Relaxed) {
+            handshake_timed_out(limit)
+        } else if self.was_connected.load(Ordering::Relaxed) {
+            Error::unanswered(limit)
+        } else {
+            Error::timed_out_after("connecting", limit, "")
+        }
+    }
+}
+
+/// A TCP connection for Sentinels and for short checks. `address` is translated by `natMap` already.
 pub async fn connect_stream(config: &Config, address: &Address) -> Result<TcpStream, Error> {
-    let stream = connect(config, &config.nat.reachable(address).await, ok).await?;
-    // A subscription may be silent for hours. Without probes, nobody would notice that the connection is
-    // dropped.
-    let silence = duration(3 * PERIOD);
-    SockRef::from(&stream)
-        .set_tcp_keepalive(&TcpKeepalive::new().with_time(silence).with_interval(silence))
-        .map_err(|error| Error::io("socket options", &error))?;
-    // The kernel would wait for 15 minutes. Not for data nodes: a busy server may accept no data for long.
+    let stream = connect_any(address, config.family, |tcp, _| ok(tcp), |_| true).await?;
+    let keepalive =
+        TcpKeepalive::new().with_time(SENTINEL_KEEPALIVE).with_interval(SENTINEL_KEEPALIVE);
+    configure(&stream, config, keepalive)?;
     #[cfg(target_os = "linux")]
     SockRef::from(&stream)
-        .set_tcp_user_timeout(Some(duration(crate::time::LIMIT)))
+        .set_tcp_user_timeout(Some(SENTINEL_SEND_TIMEOUT))
         .map_err(|error| Error::io("socket options", &error))?;
     Ok(stream)
 }
 
-async fn unix(path: &str) -> Result<Stream, Error> {
-    UnixStream::connect(path)
-        .await
-        .and_then(Stream::unix)
-        .map_err(|error| Error::io("connect", &error))
+async fn open_unix(path: &str) -> Result<Stream, Error> {
+    let stream = UnixStream::connect(path).await.and_then(Stream::unix);
+    stream.map_err(|error| Error::io("connect", &error))
 }
 
-/// Connects, and lets `enter` make use of the connection. While that takes long, the name is resolved again: a pod
-/// comes back at another address, and nobody answers at the old one.
-async fn connect<T, F: Future<Output = Result<T, Error>>>(
-    config: &Config,
-    address: &Address,
-    enter: impl Fn(TcpStream) -> F,
-) -> Result<T, Error> {
-    let attempt = |addresses| async {
-        let stream = first_of(addresses).await.map_err(|error| match error {
-            Some(error) => Error::io("connect", &error),
-            None => Error::not_found(&address.host, "no address of the wanted family"),
-        })?;
-        configure(&stream, config).map_err(|error| Error::io("socket options", &error))?;
-        enter(stream).await
-    };
-    let mut tried = resolve(config, address).await?;
-    let mut attempts = FuturesUnordered::new();
-    attempts.push(attempt(tried.clone()));
-    loop {
-        let again = async {
-            sleep(duration(SLOW / 2)).await;
-            resolve(config, address).await.unwrap_or_default()
-        };
-        tokio::select! {
-            Some(outcome) = attempts.next() => if outcome.is_ok() || attempts.is_empty() {
-                return outcome;
-            },
-            mut found = again => {
-                found.retain(|address| !tried.contains(address));
-                if !found.is_empty() {
-                    tried.extend(&found);
-                    attempts.push(attempt(found));
-                }
-            }
-        }
-    }
+fn configure(stream: &TcpStream, config: &Config, keepalive: TcpKeepalive) -> Result<(), Error> {
+    let keepalive = keepalive.with_retries(KEEPALIVE_PROBES);
+    stream
+        .set_nodelay(config.no_delay)
+        .and_then(|()| SockRef::from(stream).set_tcp_keepalive(&keepalive))
+        .map_err(|error| Error::io("socket options", &error))
 }
 
-async fn resolve(config: &Config, address: &Address) -> Result<Vec<SocketAddr>, Error> {
-    let found = lookup_host((without_needless_zone(&address.host), address.port))
-        .await
-        .map_err(|error| Error::lookup(&address.host, &error))?;
-    let is_wanted = |found: &SocketAddr| match config.family {
-        4 => found.is_ipv4(),
-        6 => found.is_ipv6(),
-        _ => true,
-    };
-    Ok(found.filter(is_wanted).collect())
-}
-
-/// `::1` for `::1%lo`: the resolver takes the zone only of link-local addresses, which need it.
-fn without_needless_zone(host: &str) -> &str {
-    match host.split_once('%') {
-        Some((ip, _)) if ip.parse().is_ok_and(|ip: Ipv6Addr| !ip.is_unicast_link_local()) => ip,
-        _ => host,
-    }
-}
-
-/// The first address that accepts the connection. The next one is tried after [`HEAD_START`] without an
-/// answer, as in RFC 8305. Returns the last error if all fail.
-async fn first_of(addresses: Vec<SocketAddr>) -> Result<TcpStream, Option<io::Error>> {
-    let mut left = addresses.into_iter();
-    let mut attempts = JoinSet::new();
-    let mut last = None;
-    loop {
-        match left.next() {
-            Some(address) => drop(attempts.spawn(TcpStream::connect(address))),
-            None if attempts.is_empty() => return Err(last),
-            None => {}
-        }
-        let patience = if left.len() == 0 { Duration::MAX } else { duration(HEAD_START) };
-        match timeout(patience, attempts.join_next()).await {
-            Ok(Some(Ok(Ok(stream)))) => return Ok(stream),
-            Ok(Some(Ok(Err(error)))) => last = Some(error),
-            _ => {}
-        }
-    }
-}
-
-fn configure(stream: &TcpStream, config: &Config) -> io::Result<()> {
-    stream.set_nodelay(config.no_delay)?;
-    let keepalive = TcpKeepalive::new().with_time(config.keep_alive);
-    let keepalive = keepalive.with_interval(duration(SLOW)).with_retries(PROBES);
-    SockRef::from(stream).set_tcp_keepalive(&keepalive)
-}
-
-/// Returns if the server answers without TLS. A Redis in plain text takes the beginning of a TLS handshake for a
-/// command, and waits for the rest of it, so a second connection asks.
-async fn answers_in_plain_text(config: &Config, address: &Address) {
-    sleep(duration(SLOW)).await;
-    let answer = async {
-        let mut stream = connect(config, address, ok).await.ok()?;
+/// Returns only if the server replies without TLS. Such a Redis reads the start of a TLS handshake as an incomplete
+/// command and waits for the rest, so the check needs a second connection.
+async fn replies_in_plain_text(config: &Config, address: &Address) {
+    sleep(PLAIN_TEXT_CHECK_DELAY).await;
+    let first_byte = async {
+        let mut stream = Box::pin(connect_stream(config, address)).await.ok()?;
         stream.write_all(b"PING\r\n").await.ok()?;
         stream.read_u8().await.ok()
     };
-    // `+PONG`, or an error such as `-NOAUTH`. TLS begins with a control character.
-    if !matches!(answer.await, Some(b'+' | b'-')) {
+    // The reply is `+PONG` or an error such as `-NOAUTH`. A TLS record begins with a control character.
+    if !matches!(first_byte.await, Some(b'+' | b'-')) {
         pending::<()>().await;
     }
 }
 
-async fn secure(
+async fn tls_handshake(
     stream: &Stream,
     context: &Arc<TlsContext>,
     host: &str,
@@ -242,49 +209,5 @@ async fn step(stream: &Stream, tls: &mut ClientConnection) -> io::Result<()> {
         }
         Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(()),
         Err(error) => Err(error),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use socket2::{Domain, Socket, Type};
-
-    /// Listens but never accepts, so that further connections hang.
-    fn deaf() -> (Socket, Vec<Socket>, SocketAddr) {
-        let listener = Socket::new(Domain::IPV4, Type::STREAM, None).expect("a socket");
-        let any: SocketAddr = ([127, 0, 0, 1], 0).into();
-        listener.bind(&any.into()).expect("a port");
-        listener.listen(0).expect("a queue");
-        let address = listener.local_addr().ok().and_then(|at| at.as_socket()).expect("an address");
-        let fill = |_| {
-            let socket = Socket::new(Domain::IPV4, Type::STREAM, None).expect("a socket");
-            socket.set_nonblocking(true).expect("a mode");
-            // Whether pending or connected, it fills the queue.
-            let _ = socket.connect(&address.into());
-            socket
-        };
-        let waiting = (0..8).map(fill).collect();
-        (listener, waiting, address)
-    }
-
-    #[tokio::test]
-    async fn an_address_that_hangs_holds_the_next_one_up_for_a_moment_only() {
-        let (_listener, _waiting, hanging) = deaf();
-        let good = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a listener");
-        let address = good.local_addr().expect("an address");
-        let found = timeout(Duration::from_secs(20), first_of(vec![hanging, address])).await;
-        let stream = found.expect("in time").expect("a connection");
-        assert_eq!(stream.peer_addr().ok(), Some(address));
-    }
-
-    #[tokio::test]
-    async fn of_addresses_that_all_refuse_the_last_error_is_told() {
-        let closed = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a listener");
-        let address = closed.local_addr().expect("an address");
-        drop(closed);
-        let error = first_of(vec![address, address]).await.err().flatten();
-        assert_eq!(error.map(|error| error.kind()), Some(io::ErrorKind::ConnectionRefused));
-        assert!(first_of(Vec::new()).await.err().flatten().is_none());
     }
 }

@@ -1,188 +1,272 @@
-//! The handshake: commands that are sent on a connection before those of the application.
+//! The handshake: the commands that a connection sends before those of the application.
+//!
+//! Only `AUTH` and `SELECT` must succeed. Every other command is optional, because ACLs, renamed commands, proxies and
+//! other servers may reject it. Some proxies (twemproxy) close the connection instead of replying. The handshake is
+//! then repeated one command at a time, which shows the command to leave out.
+//!
+//! RESP2 is the default, as in ioredis 5, so `HELLO` is only sent on request.
 
 use super::witness::{Identity, run_id};
-use super::{Link, Probe, Replication, Role};
+use super::{Conversation, Link, Probe, Replication, Role};
 use crate::config::{Config, Dialect};
-use crate::error::Error;
+use crate::error::{Error, is_unavailable_command};
 use crate::login::Credentials;
 use crate::outbox::Notice;
-use crate::resp::{DecodeError, Decoder, Progress, Reply, Tape, read_reply};
-use redis::Cmd;
-use std::io::{self, IoSlice};
+use crate::resp::Reply;
 use std::time::Instant;
 use zeroize::Zeroizing;
 
-/// Limit for a reply. The longest one, to `INFO`, has a few kilobytes.
-const MOST_UNREAD: usize = 256 * 1024;
-
-/// Sends requests and waits for their replies, on a connection that nothing else uses yet.
-pub struct Conversation<'a> {
-    link: &'a Link,
-    decoder: Decoder,
-    unread: Vec<u8>,
+/// What a command of the handshake is for, which decides what an error reply means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Step {
+    /// Must succeed.
+    Auth,
+    /// Must succeed, or commands would use another database.
+    Select,
+    /// A read that every proxy supports. Any reply shows that the server does not close all connections.
+    Liveness,
+    /// A setting whose reply is ignored.
+    Setting,
+    ClientId,
+    ServerInfo,
+    Probe(Probe),
 }
 
-impl<'a> Conversation<'a> {
-    /// Creates one for this connection.
-    pub fn new(link: &'a Link) -> Self {
-        Self { link, decoder: Decoder::default(), unread: Vec::new() }
+struct Command {
+    name: &'static str,
+    step: Step,
+    /// In RESP. That of `AUTH` contains the password.
+    bytes: Zeroizing<Vec<u8>>,
+}
+
+impl Command {
+    fn new(name: &'static str, arguments: &[&str], step: Step) -> Self {
+        Self { name, step, bytes: redis::cmd(name).arg(arguments).get_packed_command().into() }
     }
 
-    /// Authenticates, selects the database, sends the client's name, and asks for the role.
-    ///
-    /// RESP2 is the default because ioredis 5 uses it; RESP3 changes the form of some replies. So servers
-    /// that refuse `HELLO` need no special case.
-    pub async fn greet(&mut self, config: &Config) -> Result<Replication, Error> {
+    fn probe(probe: Probe) -> Self {
+        let name = match probe {
+            Probe::Info => "info",
+            Probe::Role => "role",
+            Probe::Ping => "ping",
+        };
+        Self { name, step: Step::Probe(probe), bytes: probe.bytes().to_vec().into() }
+    }
+
+    fn is_optional(&self) -> bool {
+        !matches!(self.step, Step::Auth | Step::Select | Step::Liveness)
+    }
+}
+
+/// The handshake with one server, which may take several connections.
+pub struct Handshake<'a> {
+    config: &'a Config,
+    credentials: Credentials,
+    /// Why the first, pipelined attempt failed. From then on, commands are sent one at a time.
+    first_error: Option<Error>,
+    /// The commands at which the server has closed the connection.
+    skipped: Vec<&'static str>,
+}
+
+impl<'a> Handshake<'a> {
+    /// Fetches the credentials, which may call the application's password function.
+    pub async fn new(config: &'a Config) -> Result<Self, Error> {
         let credentials = config.login.credentials(config.timings.connect).await?;
-        let greeting = Greeting::new(config, &credentials, self.link.database);
-        let auth = credentials.auth_command().unwrap_or_default();
-        let bytes = Zeroizing::new([&auth[..], &greeting.bytes].concat());
-        let asked = Instant::now();
-        let replies = self.exchange(&bytes, greeting.steps.len()).await?;
-        self.link.takes(asked.elapsed());
-        self.link.introduce(identity(&replies, &greeting.steps));
-        let mut said = Replication::default();
-        for (reply, step) in replies.iter().zip(&greeting.steps) {
-            if let Step::Probe(probe) = *step {
-                let answer = self.hear(probe, reply);
-                if said.role == Role::Unknown {
-                    said = answer;
-                }
+        Ok(Self { config, credentials, first_error: None, skipped: Vec::new() })
+    }
+
+    /// Returns the role of the node, or `None` if the handshake must be repeated on a new connection.
+    pub async fn run(&mut self, link: &Link) -> Result<Option<Replication>, Error> {
+        let commands = self.commands(link.database);
+        let batch_size = if self.first_error.is_some() { 1 } else { commands.len() };
+        let mut connection = Conversation::new(link);
+        let mut replies = Vec::with_capacity(commands.len());
+        for batch in commands.chunks(batch_size) {
+            let parts: Vec<&[u8]> = batch.iter().map(|command| &command.bytes[..]).collect();
+            let (bytes, sent_at) = (Zeroizing::new(parts.concat()), Instant::now());
+            if let Err(error) = connection.exchange(&bytes, batch.len(), &mut replies).await {
+                return self.plan_retry(link, &commands, &replies, error).map(|()| None);
             }
+            link.takes(sent_at.elapsed());
+        }
+        self.check_replies(link, &commands, &replies)?;
+        let reply_to = |step| {
+            commands.iter().zip(&replies).find(|(it, _)| it.step == step).map(|(_, reply)| reply)
+        };
+        link.introduce(identity(reply_to(Step::ServerInfo), reply_to(Step::ClientId)));
+        let steps = [
+            (Probe::Ping, Step::Probe(Probe::Ping)),
+            (Probe::Role, Step::Probe(Probe::Role)),
+            (Probe::Info, Step::ServerInfo),
+        ];
+        for (probe, step) in steps {
+            if reply_to(step).is_none_or(|reply| Replication::parse(reply).is_denied) {
+                link.deny(probe);
+            }
+        }
+        let role = reply_to(Step::Probe(Probe::Role));
+        if role.is_some_and(is_sentinel) {
+            link.warn(Notice::sentinel_as_node(&link.node));
+        }
+        let reports = [reply_to(Step::Probe(Probe::Info)), role].into_iter().flatten();
+        let mut replication =
+            reports.map(Replication::parse).find(|it| it.role != Role::Unknown).unwrap_or_default();
+        if replication.role == Role::Unknown && link.allowed(&[Probe::Info]).is_some() {
+            replication = connection.probe(Probe::Info).await?;
+        }
+        self.warn(link, &replication, reply_to(Step::ClientId));
+        Ok(Some(replication))
+    }
+
+    fn commands(&self, database: u32) -> Vec<Command> {
+        let config = self.config;
+        let auth = self.credentials.auth_command();
+        let mut commands =
+            Vec::from_iter(auth.map(|bytes| Command { name: "auth", step: Step::Auth, bytes }));
+        if self.first_error.is_some() {
+            commands.push(Command::new("exists", &["redis-native:handshake"], Step::Liveness));
+        }
+        if config.dialect == Dialect::Resp3 {
+            // If the server rejects it, the connection uses RESP2.
+            commands.push(Command::new("hello", &["3"], Step::Setting));
+        }
+        if database != 0 {
+            commands.push(Command::new("select", &[&database.to_string()], Step::Select));
+        }
+        if let Some(name) = &config.client_name {
+            commands.push(Command::new("client", &["setname", name], Step::Setting));
+        }
+        if let Some((name, version)) = &config.library {
+            commands.push(Command::new("client", &["SETINFO", "LIB-NAME", name], Step::Setting));
+            commands.push(Command::new("client", &["SETINFO", "LIB-VER", version], Step::Setting));
+        }
+        if config.read_only {
+            commands.push(Command::new("readonly", &[], Step::Setting));
+        }
+        // These two identify the connection, so that the server can be asked about it when it stalls.
+        commands.push(Command::new("client", &["ID"], Step::ClientId));
+        commands.push(Command::new("info", &["server"], Step::ServerInfo));
+        // A server that is loading its dataset rejects PING, but not ROLE.
+        commands.push(Command::probe(Probe::Ping));
+        if config.follows_master() {
+            commands.push(Command::probe(Probe::Info));
+        }
+        commands.push(Command::probe(Probe::Role));
+        commands.retain(|command| !self.skipped.contains(&command.name));
+        commands
+    }
+
+    /// Handles a failed exchange. Succeeds if another connection may get further.
+    fn plan_retry(
+        &mut self,
+        link: &Link,
+        commands: &[Command],
+        replies: &[Reply],
+        error: Error,
+    ) -> Result<(), Error> {
+        if let [Reply::Error(text)] = replies
+            && let Some(reason) = Error::closing_reason(text)
+        {
+            return Err(reason);
+        }
+        // A server may close the connection after it has rejected the credentials.
+        self.check_replies(link, commands, replies)?;
+        if !error.is_reset() {
+            return Err(error);
+        }
+        let Some(first_error) = &self.first_error else {
+            self.first_error = Some(match replies {
+                [Reply::Error(text)] => error.hint(self.credentials.redact(text)),
+                // A server that expects TLS closes the connection without a reply.
+                [] if !link.stream().is_encrypted() => error.hint("does it expect TLS?"),
+                _ => error,
+            });
+            return Ok(());
+        };
+        // A single error reply may be the server's reason for closing, and not a reply to the first command.
+        let is_alive = !matches!(replies, [] | [Reply::Error(_)]);
+        match commands.get(replies.len()) {
+            Some(command) if is_alive && command.is_optional() => {
+                self.skipped.push(command.name);
+                Ok(())
+            }
+            Some(command) if is_alive && command.step == Step::Select => Err(error
+                .at(format_args!("SELECT {}", link.database))
+                .hint("a proxy may have only database 0")),
+            _ => Err(first_error.clone()),
+        }
+    }
+
+    /// Fails if a reply shows that the connection cannot serve commands.
+    fn check_replies(
+        &self,
+        link: &Link,
+        commands: &[Command],
+        replies: &[Reply],
+    ) -> Result<(), Error> {
+        for (command, reply) in commands.iter().zip(replies) {
             let Reply::Error(text) = reply else { continue };
-            match step {
-                // As in ioredis, a needless password is no error.
-                Step::Login if Error::is_needless_login(text) => {
-                    self.link.warn(Notice::needless_password(&self.link.node));
+            match command.step {
+                // As in ioredis, a password for a server that has none is not an error.
+                Step::Auth if Error::is_needless_login(text) => {
+                    link.warn(Notice::needless_password(&link.node));
                 }
-                Step::Login => return Err(credentials.refused(text).at("AUTH")),
-                Step::Database => return Err(Error::no_database(self.link.database, text)),
-                Step::Probe(Probe::Ping) if !is_ready(text) => {
-                    return Err(credentials.blame(Error::from_reply(text).at("PING")));
+                Step::Auth => return Err(self.credentials.rejected(text).at("AUTH")),
+                Step::Select => return Err(Error::no_database(link.database, text)),
+                Step::Probe(Probe::Ping) if !can_serve_despite(text) => {
+                    return Err(self.credentials.add_hint(Error::from_reply(text).at("PING")));
                 }
-                Step::Server => drop(self.hear(Probe::Info, reply)),
+                // This is reached only if PING is unavailable.
+                Step::Probe(Probe::Role) if text.starts_with("NOAUTH") => {
+                    return Err(self.credentials.add_hint(Error::from_reply(text).at("ROLE")));
+                }
                 _ => {}
             }
-        }
-        if replies.last().is_some_and(is_sentinel) {
-            self.link.warn(Notice::sentinel_as_node(&self.link.node));
-        }
-        if said.role == Role::Unknown && self.link.allowed(&[Probe::Info]).is_some() {
-            said = self.probe(Probe::Info).await?;
-        }
-        if config.group().is_none()
-            && let Some(master) = said.master.as_ref().filter(|_| !config.read_only)
-        {
-            self.link.warn(Notice::replica_as_node(&self.link.node, master));
-        }
-        Ok(said)
-    }
-
-    /// Asks the node about replication.
-    pub async fn probe(&mut self, probe: Probe) -> Result<Replication, Error> {
-        let replies = self.exchange(probe.bytes(), 1).await?;
-        Ok(replies.first().map(|reply| self.hear(probe, reply)).unwrap_or_default())
-    }
-
-    fn hear(&self, probe: Probe, reply: &Reply) -> Replication {
-        let said = Replication::parse(reply);
-        if said.is_denied {
-            self.link.deny(probe);
-        }
-        said
-    }
-
-    /// Sends all commands at once and waits for their replies.
-    pub async fn ask(&mut self, commands: &[Cmd]) -> Result<Vec<Reply>, Error> {
-        let bytes: Vec<u8> = commands.iter().flat_map(Cmd::get_packed_command).collect();
-        self.exchange(&bytes, commands.len()).await
-    }
-
-    async fn exchange(&mut self, bytes: &[u8], count: usize) -> Result<Vec<Reply>, Error> {
-        // Not returned at once: the server may have sent the reason before it closed the connection.
-        let sent = self.send(bytes).await.map_err(|error| Error::io("handshake", &error));
-        let mut replies = Vec::with_capacity(count);
-        while replies.len() < count {
-            match self.reply().await {
-                Ok(reply) => replies.push(reply),
-                Err(error) => {
-                    let farewell = match &replies[..] {
-                        [Reply::Error(text)] => Error::farewell(text),
-                        _ => None,
-                    };
-                    let error = farewell.unwrap_or_else(|| sent.err().unwrap_or(error));
-                    // A server that expects TLS closes the connection without a reply. Others may do so,
-                    // too.
-                    let is_mute = replies.is_empty()
-                        && error.is_reset()
-                        && !self.link.stream().is_encrypted();
-                    return Err(if is_mute { error.hint("does it expect TLS?") } else { error });
-                }
-            }
-        }
-        if !self.unread.is_empty() {
-            return Err(Error::protocol("protocol error: the server sent a reply to nothing"));
-        }
-        Ok(replies)
-    }
-
-    async fn send(&self, mut bytes: &[u8]) -> io::Result<()> {
-        while !bytes.is_empty() {
-            match self.link.stream().write(&[IoSlice::new(bytes)])? {
-                0 => self.link.stream().writable().await?,
-                written => bytes = &bytes[written..],
-            }
-        }
-        while self.link.stream().has_unsent() {
-            self.link.stream().writable().await?;
-            self.link.stream().flush_records()?;
         }
         Ok(())
     }
 
-    async fn reply(&mut self) -> Result<Reply, Error> {
-        let mut tape = Tape::default();
-        let mut used = 0;
-        loop {
-            let step = self.decoder.decode(&self.unread[used..], false, &mut tape);
-            match step.map_err(|error| self.no_reply(error))? {
-                Progress::Complete(more) => {
-                    self.unread.drain(..used + more);
-                    return Ok(read_reply(&tape));
-                }
-                Progress::Partial(more) => used += more,
-            }
-            if self.unread.len() > MOST_UNREAD {
-                return Err(Error::protocol("protocol error: a greeting longer than any server's"));
-            }
-            self.fill().await.map_err(|error| Error::io("handshake", &error))?;
+    fn warn(&self, link: &Link, replication: &Replication, client_id: Option<&Reply>) {
+        let expects_master = self.config.group().is_none() && !self.config.read_only;
+        if expects_master && let Some(master) = &replication.master {
+            link.warn(Notice::replica_as_node(&link.node, master));
+        }
+        let lacks = |probe| link.allowed(&[probe]).is_none();
+        let lacks_id = client_id.is_none_or(|reply| Replication::parse(reply).is_denied);
+        let costs = [
+            (
+                lacks(Probe::Role) && lacks(Probe::Info),
+                "ROLE",
+                "it cannot tell a master from a replica until a write is rejected",
+            ),
+            (lacks(Probe::Info), "INFO", "it cannot tell which server process it is connected to"),
+            (
+                lacks_id,
+                "CLIENT ID",
+                "it cannot ask the server about a stalled connection, and replaces one later",
+            ),
+            (lacks(Probe::Ping), "PING", "a subscriber sends no heartbeats"),
+        ];
+        let costs: Vec<_> =
+            costs.into_iter().filter(|cost| cost.0).map(|(_, name, cost)| (name, cost)).collect();
+        if let Some(warning) = unavailable_commands(&link.node, &costs) {
+            link.warn(warning);
         }
     }
+}
 
-    fn no_reply(&self, error: DecodeError) -> Error {
-        // A TLS alert or handshake record.
-        if matches!(self.unread[..], [0x15 | 0x16, 0x03, ..]) {
-            return Error::protocol("the server speaks TLS on this port, and plain text was sent");
-        }
-        Error::protocol(format!("{error} (is this a Redis server?)"))
-    }
-
-    async fn fill(&mut self) -> io::Result<()> {
-        let mut chunk = [0; 4096];
-        loop {
-            match self.link.stream().read(&mut chunk) {
-                Ok(0) => return Err(io::ErrorKind::UnexpectedEof.into()),
-                Ok(read) => {
-                    self.unread.extend_from_slice(&chunk[..read]);
-                    return Ok(());
-                }
-                Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
-                    self.link.stream().readable().await?;
-                }
-                Err(error) => return Err(error),
-            }
-        }
-    }
+/// The warning for optional commands that a server does not offer, each with the consequence for the client.
+pub fn unavailable_commands(
+    server: impl std::fmt::Display,
+    costs: &[(&str, &str)],
+) -> Option<Notice> {
+    let costs: Vec<_> =
+        costs.iter().map(|(name, cost)| format!("without {name}, {cost}")).collect();
+    let message = format!(
+        "{server} denies or does not know optional commands, and the client continues: {}",
+        costs.join("; ")
+    );
+    (!costs.is_empty()).then_some(Notice::Warning("REDIS_COMMAND_UNAVAILABLE", message))
 }
 
 /// True if the reply to `ROLE` is that of a Sentinel.
@@ -190,92 +274,15 @@ fn is_sentinel(role: &Reply) -> bool {
     matches!(role, Reply::Array(items) if items.first().and_then(Reply::as_text) == Some("sentinel"))
 }
 
-/// The process of the server, and its number for this connection, if it reports them.
-fn identity(replies: &[Reply], steps: &[Step]) -> Option<Identity> {
-    let said = |wanted| {
-        let mut pairs = replies.iter().zip(steps);
-        pairs.find(|(_, step)| **step == wanted).map(|(reply, _)| reply)
-    };
-    match (said(Step::Server)?, said(Step::Connection)?) {
-        (Reply::Text(info), &Reply::Integer(connection)) => {
-            let product = if info.contains("valkey_version:") { "valkey" } else { "redis" };
-            Some(Identity { server: run_id(info)?.to_owned(), connection, product })
-        }
-        _ => None,
-    }
+/// The server process and its id for this connection, if it reports both.
+fn identity(info: Option<&Reply>, client_id: Option<&Reply>) -> Option<Identity> {
+    let (Reply::Text(info), &Reply::Integer(connection)) = (info?, client_id?) else { return None };
+    let product = if info.contains("valkey_version:") { "valkey" } else { "redis" };
+    Some(Identity { server: run_id(info)?.to_owned(), connection, product })
 }
 
-/// True if `PING` was refused for a reason that does not concern all commands: the ACL denies `PING`, the server
-/// refuses writes because it cannot save, or it is a replica that serves no data without its master.
-fn is_ready(refusal: &str) -> bool {
-    ["NOPERM", "MISCONF", "MASTERDOWN"].iter().any(|code| refusal.starts_with(code))
-}
-
-/// What a command of the handshake is for, which decides what a refusal means.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Step {
-    /// `AUTH`. Must succeed.
-    Login,
-    /// `SELECT`. Must succeed, or commands would use another database.
-    Database,
-    /// May fail, except for `PING`: then the server is loading its data, or requires a password.
-    Probe(Probe),
-    /// May fail: old servers do not know the command, and ACLs may deny it.
-    Courtesy,
-    /// May fail. The reply is the number of this connection.
-    Connection,
-    /// May fail. The reply identifies the process of the server.
-    Server,
-}
-
-/// The commands of the handshake, and what each is for.
-struct Greeting {
-    /// In RESP, with the password.
-    bytes: Vec<u8>,
-    steps: Vec<Step>,
-}
-
-impl Greeting {
-    fn new(config: &Config, credentials: &Credentials, database: u32) -> Self {
-        let mut greeting = Self { bytes: Vec::new(), steps: Vec::new() };
-        greeting.steps.extend(credentials.auth_command().map(|_| Step::Login));
-        if config.dialect == Dialect::Resp3 {
-            // Servers before Redis 6 and some ACLs refuse it; then the connection uses RESP2.
-            greeting.say("hello", Step::Courtesy, |cmd| cmd.arg("3"));
-        }
-        if database != 0 {
-            greeting.say("select", Step::Database, |cmd| cmd.arg(database));
-        }
-        if let Some(name) = &config.client_name {
-            // Names with a space or a character outside ASCII are refused, too.
-            greeting.say("client", Step::Courtesy, |cmd| cmd.arg("setname").arg(name));
-        }
-        if let Some((name, version)) = &config.library {
-            for (what, value) in [("LIB-NAME", name), ("LIB-VER", version)] {
-                greeting
-                    .say("client", Step::Courtesy, |cmd| cmd.arg("SETINFO").arg(what).arg(value));
-            }
-        }
-        if config.read_only {
-            // Servers outside of a Cluster refuse it and need it not.
-            greeting.say("readonly", Step::Courtesy, |cmd| cmd);
-        }
-        // Needed to ask the server about this connection if it becomes silent (`witness.rs`).
-        greeting.say("client", Step::Connection, |cmd| cmd.arg("ID"));
-        greeting.say("info", Step::Server, |cmd| cmd.arg("server"));
-        // While a dataset is loading, the server refuses PING, but not ROLE.
-        let history = config.follows_master().then_some(Probe::Info);
-        for probe in [Some(Probe::Ping), history, Some(Probe::Role)].into_iter().flatten() {
-            greeting.bytes.extend(probe.bytes());
-            greeting.steps.push(Step::Probe(probe));
-        }
-        greeting
-    }
-
-    fn say(&mut self, name: &str, step: Step, args: impl FnOnce(&mut Cmd) -> &mut Cmd) {
-        let mut command = redis::cmd(name);
-        args(&mut command);
-        self.bytes.extend(&command.get_packed_command());
-        self.steps.push(step);
-    }
+/// True if this error reply to `PING` does not apply to all commands: `PING` is unavailable, the server rejects writes
+/// because it cannot save, or it is a replica that has lost its master.
+fn can_serve_despite(error: &str) -> bool {
+    is_unavailable_command(error) || error.starts_with("MISCONF") || error.starts_with("MASTERDOWN")
 }

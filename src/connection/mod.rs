@@ -1,5 +1,6 @@
 //! One socket: how it is dialled, authenticated, written to from any thread and read from.
 
+mod addresses;
 mod certificate_check;
 mod delivery;
 mod dial;
@@ -7,15 +8,17 @@ mod handshake;
 mod link;
 mod poller;
 mod replication;
+mod setup;
 mod stream;
 mod witness;
 
 pub use certificate_check::watch_certificates;
 pub use delivery::Delivery;
 pub use dial::{connect_stream, dial};
-pub use handshake::Conversation;
+pub use handshake::unavailable_commands;
 pub use link::{Link, ServerId};
 pub use poller::{LoopSeat, SocketId, SocketSet};
 pub use replication::{History, Probe, Replication, Role};
+pub use setup::Conversation;
 pub use stream::Stream;
 pub use witness::{Work, ask_about, close_postponed, same_server};

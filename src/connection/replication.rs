@@ -1,6 +1,7 @@
 //! What a node says about replication: its role, which data it has, and how much of that its replicas have.
 
 use crate::address::Address;
+use crate::error::is_unavailable_command;
 use crate::resp::Reply;
 
 /// The role that a node reports.
@@ -82,7 +83,7 @@ impl Replication {
             Reply::Array(items) => Self::from_role(items),
             Reply::Text(info) => Self::from_info(info),
             Reply::Error(text) => {
-                let is_denied = text.starts_with("NOPERM") || text.starts_with("ERR unknown");
+                let is_denied = is_unavailable_command(text);
                 Self { is_denied, ..Self::default() }
             }
             _ => Self::default(),

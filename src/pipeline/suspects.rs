@@ -84,6 +84,10 @@ impl Pipeline {
 /// Asks whether a server closes connections over large replies, which by default it does not. `None` if the ACL denies
 /// the question.
 pub async fn ask_reply_limit(link: &Link) -> Result<Option<bool>, Error> {
+    // A proxy without `INFO` has no `CONFIG` either, and may close the connection at it.
+    if link.allowed(&[crate::connection::Probe::Info]).is_none() {
+        return Ok(None);
+    }
     let names = ["client-output-buffer-limit", "maxmemory-clients"];
     let questions = names.map(|name| redis::cmd("config").arg("GET").arg(name).clone());
     let replies = Conversation::new(link).ask(&questions).await?;

@@ -1,11 +1,14 @@
 //! Questions to one Sentinel, over a connection of the redis crate.
 
 use super::PeerReport;
+use super::connect::reply_text;
 use super::event::SentinelEvent;
 use super::metered::Allowance;
 use crate::address::Address;
 use crate::config::{SentinelGroup, WantedRole};
-use crate::error::Error;
+use crate::connection::unavailable_commands;
+use crate::error::{Error, is_unavailable_command};
+use crate::outbox::Notice;
 use futures_util::future::join_all;
 use redis::aio::MultiplexedConnection;
 use redis::{Cmd, RedisError, Value};
@@ -15,6 +18,14 @@ use std::collections::{HashMap, HashSet};
 const LISTS_EVERY: usize = 10;
 /// The one question that a client cannot do without.
 const ADDRESS: &str = "get-master-addr-by-name";
+
+/// Each query that the client can do without, its command, and the consequence.
+const OPTIONAL_QUERIES: [(&str, &str, &str); 4] = [
+    ("master", "SENTINEL MASTER", "it cannot compare the epochs of Sentinels that disagree"),
+    ("replicas", "SENTINEL REPLICAS", "it may miss a promotion that began before it connected"),
+    ("sentinels", "SENTINEL SENTINELS", "it uses only the configured Sentinels"),
+    ("info", "INFO", "it may not notice TILT mode"),
+];
 
 /// What a Sentinel reports about the group.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -67,8 +78,11 @@ pub struct Questions {
     group: SentinelGroup,
     round: usize,
     allowance: Allowance,
-    /// What the ACL has denied is not asked again.
-    denied: HashSet<&'static str>,
+    /// Queries that the Sentinel denies or does not know. They are not sent again.
+    unavailable: HashSet<&'static str>,
+    has_warned: bool,
+    /// The Sentinel knows `SENTINEL REPLICAS` only as `SENTINEL SLAVES`.
+    uses_old_name: bool,
     /// As last listed.
     replicas: Option<Vec<HashMap<String, String>>>,
 }
@@ -80,7 +94,16 @@ impl Questions {
         group: SentinelGroup,
         allowance: Allowance,
     ) -> Self {
-        Self { connection, group, round: 0, allowance, denied: HashSet::new(), replicas: None }
+        Self {
+            connection,
+            group,
+            round: 0,
+            allowance,
+            unavailable: HashSet::new(),
+            has_warned: false,
+            uses_old_name: false,
+            replicas: None,
+        }
     }
 
     /// Which node to use, and how recent this information is. The address comes from
@@ -140,47 +163,70 @@ impl Questions {
             said.get("sentinels").map(directory),
             Some(PeerReport::Answer(answer)),
             said.get("info").and_then(text).map(tilt),
+            self.take_warning().map(PeerReport::Warning),
         ];
         Ok(reports.into_iter().flatten().collect())
     }
 
-    /// Asks in one round trip, and returns the answers by question.
+    /// Sends the queries in one round trip, and returns the successful replies by query.
     async fn ask(
         &mut self,
-        questions: &[&'static str],
+        queries: &[&'static str],
     ) -> Result<HashMap<&'static str, Value>, Error> {
         self.allowance.renew();
-        let asked = questions.iter().filter(|it| !self.denied.contains(*it)).map(|&question| {
-            let (mut command, mut connection) = (Cmd::new(), self.connection.clone());
-            match question {
-                "info" => command.arg("info").arg("sentinel"),
-                "masters" => command.arg("sentinel").arg(question),
-                _ => command.arg("sentinel").arg(question).arg(&self.group.name),
-            };
-            // `send_packed_command` returns server errors as values.
-            async move {
-                (
-                    question,
-                    connection.send_packed_command(&command).await.and_then(Value::extract_error),
-                )
+        let available = queries.iter().filter(|query| !self.unavailable.contains(*query));
+        let results = join_all(available.map(async |&query| (query, self.send(query).await))).await;
+        let mut replies = HashMap::new();
+        for (query, mut result) in results {
+            let is_unknown =
+                |error: &RedisError| error.code() != Some("NOPERM") && is_unavailable(error);
+            if query == "replicas" && !self.uses_old_name && result.as_ref().is_err_and(is_unknown)
+            {
+                self.uses_old_name = true;
+                result = self.send(query).await;
             }
-        });
-        let mut said = HashMap::new();
-        for (question, answer) in join_all(asked).await {
-            let is_needed = question == ADDRESS
-                || question == "replicas" && self.group.role == WantedRole::Replica;
-            match answer {
-                Ok(value) => drop(said.insert(question, value)),
-                Err(error) if is_needed && said.get(ADDRESS) != Some(&Value::Nil) => {
-                    return Err(refused(&error));
-                }
-                Err(error) => {
-                    self.denied.extend((error.code() == Some("NOPERM")).then_some(question));
-                }
+            let needs_replicas = self.group.role == WantedRole::Replica;
+            let is_required = query == ADDRESS || (query == "replicas" && needs_replicas);
+            let is_group_unknown = replies.get(ADDRESS) == Some(&Value::Nil);
+            match result {
+                Ok(value) => _ = replies.insert(query, value),
+                Err(error) if is_required && !is_group_unknown => return Err(refused(&error)),
+                Err(error) if is_unavailable(&error) => _ = self.unavailable.insert(query),
+                Err(_) => {}
             }
         }
-        Ok(said)
+        Ok(replies)
     }
+
+    async fn send(&self, query: &str) -> Result<Value, RedisError> {
+        let mut command = Cmd::new();
+        match query {
+            "info" => command.arg("info").arg("sentinel"),
+            "masters" => command.arg("sentinel").arg(query),
+            "replicas" if self.uses_old_name => {
+                command.arg("sentinel").arg("slaves").arg(&self.group.name)
+            }
+            _ => command.arg("sentinel").arg(query).arg(&self.group.name),
+        };
+        // `send_packed_command` returns error replies as values.
+        self.connection.clone().send_packed_command(&command).await.and_then(Value::extract_error)
+    }
+
+    /// The warning about unavailable queries. It is returned once, and names no address, so that it is the same for all
+    /// Sentinels of a deployment.
+    fn take_warning(&mut self) -> Option<Notice> {
+        if std::mem::replace(&mut self.has_warned, true) {
+            return None;
+        }
+        let missing =
+            OPTIONAL_QUERIES.iter().filter(|(query, ..)| self.unavailable.contains(query));
+        let costs: Vec<_> = missing.map(|&(_, command, cost)| (command, cost)).collect();
+        unavailable_commands("a Sentinel", &costs)
+    }
+}
+
+fn is_unavailable(error: &RedisError) -> bool {
+    reply_text(error).is_some_and(|reply| is_unavailable_command(&reply))
 }
 
 /// The failover in the reply to `SENTINEL MASTER`.

@@ -36,6 +36,30 @@ pub enum SentinelEvent {
     Ended,
 }
 
+/// The channels that [`parse`] knows, for Sentinels without `PSUBSCRIBE`.
+pub const CHANNELS: &[&str] = &[
+    "+switch-master",
+    "+tilt",
+    "-tilt",
+    "+sentinel",
+    "+odown",
+    "-odown",
+    "-sdown",
+    "+reboot",
+    "+try-failover",
+    "+elected-leader",
+    "+failover-state-select-slave",
+    "+selected-slave",
+    "+failover-state-send-slaveof-noone",
+    "+failover-state-wait-promotion",
+    "+promoted-slave",
+    "+failover-end",
+    "+failover-end-for-timeout",
+    "-failover-abort-not-elected",
+    "-failover-abort-no-good-slave",
+    "-failover-abort-slave-timeout",
+];
+
 /// Parses a message; `None` for other groups and other events.
 pub fn parse(channel: &str, message: &str, name: &str) -> Option<PeerReport> {
     let words: Vec<&str> = message.split(' ').collect();

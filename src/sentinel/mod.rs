@@ -2,6 +2,7 @@
 //! with the same settings share.
 
 mod ask;
+mod connect;
 mod event;
 mod group;
 mod metered;

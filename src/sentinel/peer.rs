@@ -1,8 +1,8 @@
 //! The task that keeps in touch with one Sentinel: it asks questions, and subscribes to events.
 
 use super::ask::{Answer, Directory, Questions};
+use super::connect::{Authenticated, Messages, Transport};
 use super::event::{SentinelEvent, parse};
-use super::metered::{Allowance, Metered};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
 use crate::connection::connect_stream;
@@ -10,19 +10,36 @@ use crate::contain::contain_task;
 use crate::error::Error;
 use crate::faults::Faults;
 use crate::login::Credentials;
-use crate::time::{LIMIT, Millis, PERIOD, SENTINEL_ANSWER, SLOW, TICK, duration, millis, patience};
+use crate::outbox::Notice;
+use crate::time::{Millis, duration, millis, patience};
 use crate::tls::{handshake_error, handshake_timed_out};
 use futures_util::{FutureExt, StreamExt};
-use redis::aio::{MultiplexedConnection, PubSub};
-use redis::{AsyncConnectionConfig, RedisConnectionInfo};
-use std::io;
-use std::pin::{Pin, pin};
+use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::sync::Notify;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsConnector;
+
+/// With a subscription, queries only make up for lost events. Sentinels check their nodes as often.
+const POLL_INTERVAL_MS: Millis = 1_000;
+/// Without a subscription, the client depends on queries alone.
+const UNSUBSCRIBED_POLL_INTERVAL_MS: Millis = 200;
+/// The Sentinel client specification asks to pass over a Sentinel after "a few hundreds of milliseconds".
+pub(super) const REPLY_TIMEOUT_MS: Millis = 400;
+/// The same for the TLS handshake, the login and the subscription.
+const SETUP_TIMEOUT_MS: Millis = 1_000;
+/// A Sentinel that has been passed over loses its connection after this long.
+const GIVE_UP_TIMEOUT_MS: Millis = 10_000;
+/// A longer delay is caused by the Sentinel, and not by the network.
+const MAX_ROUND_TRIP_MS: Millis = 1_000;
+/// The delay between attempts to connect doubles within these bounds.
+const MIN_RECONNECT_DELAY_MS: Millis = 100;
+const MAX_RECONNECT_DELAY_MS: Millis = 400;
+/// The shortest time between two logins with new credentials.
+const REAUTH_INTERVAL: Duration = Duration::from_secs(1);
+/// The additional wait after such a login has failed.
+const REAUTH_RETRY_DELAY: Duration = Duration::from_secs(4);
 
 /// What was found when a Sentinel was connected.
 #[derive(Debug, Clone, Default)]
@@ -38,7 +55,7 @@ pub struct Access {
 impl Access {
     /// Time between questions: short if the client depends on the answers, otherwise only for events that get lost.
     pub fn poll(&self) -> Millis {
-        if self.subscribed { PERIOD } else { 2 * TICK }
+        if self.subscribed { POLL_INTERVAL_MS } else { UNSUBSCRIBED_POLL_INTERVAL_MS }
     }
 }
 
@@ -61,6 +78,8 @@ pub enum PeerReport {
     RoundTrip(Millis),
     /// Whether a client could connect to the node that they name.
     Reached(bool),
+    /// A warning about commands that it does not offer.
+    Warning(Notice),
     /// Time has passed.
     Nothing,
 }
@@ -89,20 +108,12 @@ struct State {
     took: Option<(Millis, Millis)>,
 }
 
-trait Stream: AsyncRead + AsyncWrite + Unpin + Send {}
-impl<T: AsyncRead + AsyncWrite + Unpin + Send> Stream for T {}
-
-/// A new connection, with TLS if configured.
-type Wire = Box<dyn Stream>;
-type Messages = Pin<Box<dyn futures_util::Stream<Item = redis::Msg> + Send>>;
-
-/// A connection after its login.
-struct Entered {
-    stream: Metered<Wire>,
-    allowance: Allowance,
-    /// The error reply to the password.
-    refusal: Option<String>,
-    run_id: Option<String>,
+/// A Sentinel needs two connections, because in RESP2 a connection with subscriptions accepts no queries.
+struct Connections {
+    queries: Questions,
+    /// `None` if the Sentinel offers no subscription.
+    messages: Option<Messages>,
+    credentials: Credentials,
 }
 
 impl Peer {
@@ -119,22 +130,21 @@ impl Peer {
 
     /// Runs until its task is aborted.
     pub async fn run(self) {
-        let mut delay = TICK;
+        let mut delay = MIN_RECONNECT_DELAY_MS;
         loop {
-            let touch = async {
-                let (questions, messages) = self.connect().await?;
-                // The first attempt is made at once. If the Sentinel's process has ended, it is refused,
-                // which matters during a failover.
+            let session = async {
+                let connections = self.connect(None).await?;
+                // The next attempt is made at once. If it is refused, the Sentinel's process has ended, which
+                // matters during a failover.
                 delay = 0;
-                Err::<(), _>(self.keep_in_touch(questions, messages).await)
+                Err::<(), _>(self.monitor(connections).await)
             };
-            if let Err(error) = contain_task(touch).await {
+            if let Err(error) = contain_task(Box::pin(session)).await {
                 self.report_down(error);
             }
-            // Several wishes are one attempt.
+            // Any number of wake-ups cause one attempt.
             let _ = timeout(duration(delay), self.asked.notified()).await;
-            // One that returns is followed within a second.
-            delay = (delay * 2).clamp(TICK, SENTINEL_ANSWER);
+            delay = (delay * 2).clamp(MIN_RECONNECT_DELAY_MS, MAX_RECONNECT_DELAY_MS);
         }
     }
 
@@ -143,7 +153,7 @@ impl Peer {
     }
 
     fn round_trip(&self) -> Millis {
-        self.state().took.map_or(0, |(before, last)| before.min(last).min(SLOW))
+        self.state().took.map_or(0, |(before, last)| before.min(last).min(MAX_ROUND_TRIP_MS))
     }
 
     /// An answer has come to what was asked then.
@@ -182,74 +192,90 @@ impl Peer {
                 return outcome;
             }
             waited += wait;
-            if waited >= set.unwrap_or(duration(LIMIT)) {
+            if waited >= set.unwrap_or(duration(GIVE_UP_TIMEOUT_MS)) {
                 return Err(late(waited));
             }
             self.report_down(late(waited));
         }
     }
 
-    /// Uses two connections, because in RESP2 a connection with subscriptions accepts no questions.
-    async fn connect(&self) -> Result<(Questions, Option<Messages>), Error> {
-        let (asked, heard) = tokio::try_join!(self.stream(), self.stream())?;
-        // Only now, and with a longer time limit: the application may have to fetch the password.
-        let credentials = self.group.login.credentials(self.config.timings.connect).await?;
-        let since = Instant::now();
-        // Several may share an address. The one that publishes counts.
-        let both = async {
-            tokio::try_join!(enter(asked, &credentials, false), enter(heard, &credentials, true))
+    /// Opens both connections. Without `credentials`, the application is asked for them.
+    async fn connect(&self, credentials: Option<Credentials>) -> Result<Connections, Error> {
+        let (for_queries, for_events) = tokio::try_join!(self.open(), self.open())?;
+        let credentials = match credentials {
+            Some(credentials) => credentials,
+            // This has a longer timeout, because the application may have to fetch the password.
+            None => self.group.login.credentials(self.config.timings.connect).await?,
         };
-        let (asked, heard) = self.in_time(SLOW, both, Error::unanswered).await?;
-        self.measure(since);
-        let Entered { stream, allowance, refusal, run_id } = heard;
-        // As in ioredis, a needless password is no error: the next step shows whether one is needed.
-        let messages = self
-            .in_time(SLOW, subscribe(stream, allowance), Error::unanswered)
-            .await
-            .map_err(|error| {
-                if error.is_auth() {
-                    credentials.refused(refusal.as_deref().unwrap_or_else(|| error.message()))
-                } else {
-                    error
-                }
-            })?;
-        let config = AsyncConnectionConfig::new().set_response_timeout(None);
-        let (connection, driver) =
-            MultiplexedConnection::new_with_config(&no_handshake(), asked.stream, config)
-                .await
-                .map_err(|error| login_failed(&error))?;
-        tokio::spawn(driver);
-        let (subscribed, needless_password) = (messages.is_some(), refusal.is_some());
+        let sent_at = Instant::now();
+        // Several Sentinels may share an address. The run id is that of the one whose events are received.
+        let logins = async {
+            tokio::try_join!(
+                Authenticated::new(for_queries, &credentials, false),
+                Authenticated::new(for_events, &credentials, true)
+            )
+        };
+        let (for_queries, mut for_events) =
+            self.in_time(SETUP_TIMEOUT_MS, logins, Error::unanswered).await?;
+        self.measure(sent_at);
+        let (run_id, needless_password) =
+            (for_events.run_id.take(), for_events.auth_error.is_some());
+        let subscribing = for_events.subscribe(&credentials);
+        let messages = self.in_time(SETUP_TIMEOUT_MS, subscribing, Error::unanswered).await?;
+        let (connection, allowance) = for_queries.into_multiplexed().await?;
+        let subscribed = messages.is_some();
         self.state().access = Some(Access { subscribed, needless_password, run_id });
         self.report(PeerReport::RoundTrip(self.round_trip()));
-        Ok((Questions::new(connection, self.group.clone(), asked.allowance), messages))
+        let queries = Questions::new(connection, self.group.clone(), allowance);
+        Ok(Connections { queries, messages, credentials })
     }
 
-    async fn stream(&self) -> Result<Wire, Error> {
-        // Nothing tells yet how long the name and the line take.
-        let late = |limit| Error::timed_out_after("connecting", limit, "");
-        let tcp = self.in_time(LIMIT, connect_stream(&self.config, &self.address), late).await?;
-        let Some(tls) = &self.group.tls else { return Ok(Box::new(tcp)) };
+    async fn open(&self) -> Result<Box<dyn Transport>, Error> {
         let reachable = self.config.nat.reachable(&self.address).await;
+        // The durations of the name lookup and of a round trip are not known yet, so the longest timeout applies.
+        let connecting = Box::pin(connect_stream(&self.config, &reachable));
+        let late = |limit| Error::timed_out_after("connecting", limit, "");
+        let tcp = self.in_time(GIVE_UP_TIMEOUT_MS, connecting, late).await?;
+        let Some(tls) = &self.group.tls else { return Ok(Box::new(tcp)) };
         let host = &reachable.host;
-        let securing = TlsConnector::from(tls.config().await).connect(tls.name_for(host)?, tcp);
-        let securing = async { securing.await.map_err(|error| handshake_error(host, &error)) };
-        let stream = self.in_time(SLOW, Box::pin(securing), handshake_timed_out).await?;
+        let handshake = TlsConnector::from(tls.config().await).connect(tls.name_for(host)?, tcp);
+        let handshake = async { handshake.await.map_err(|error| handshake_error(host, &error)) };
+        let stream =
+            self.in_time(SETUP_TIMEOUT_MS, Box::pin(handshake), handshake_timed_out).await?;
         tls.record_handshake(&reachable, stream.get_ref().1);
         tls.warn_about_expiry();
         Ok(Box::new(stream))
     }
 
-    /// Asks and listens until the Sentinel is lost.
-    async fn keep_in_touch(&self, questions: Questions, messages: Option<Messages>) -> Error {
+    /// Queries and listens until the Sentinel is lost.
+    async fn monitor(&self, mut connections: Connections) -> Error {
         Faults::of(&self.config).at("sentinel");
-        let poll = duration(self.state().access.as_ref().map_or(PERIOD, Access::poll));
-        let messages = messages.unwrap_or_else(|| Box::pin(futures_util::stream::pending()));
-        // At the same time, so that a slow answer does not delay events.
-        tokio::select! {
-            biased;
-            error = self.listen(messages) => error,
-            error = self.ask(questions, poll) => error,
+        loop {
+            let Connections { queries, messages, credentials } = connections;
+            let poll =
+                duration(self.state().access.as_ref().map_or(POLL_INTERVAL_MS, Access::poll));
+            let messages = messages.unwrap_or_else(|| Box::pin(futures_util::stream::pending()));
+            // These run concurrently, so that a slow reply does not delay events.
+            connections = tokio::select! {
+                biased;
+                error = self.listen(messages) => return error,
+                error = self.ask(queries, poll) => return error,
+                next = Box::pin(self.reauthenticate(&credentials)) => next,
+            };
+        }
+    }
+
+    /// Waits for new credentials, and returns new connections that use them. A RESP2 subscriber cannot send `AUTH`, and
+    /// no event is missed this way, because the old connections stay in use until then.
+    async fn reauthenticate(&self, used: &Credentials) -> Connections {
+        loop {
+            sleep(REAUTH_INTERVAL).await;
+            let credentials = self.group.login.changed_from(used).await;
+            match self.connect(Some(credentials)).await {
+                Ok(connections) => return connections,
+                // The Sentinel may not know the new password yet.
+                Err(_) => sleep(REAUTH_RETRY_DELAY).await,
+            }
         }
     }
 
@@ -269,7 +295,7 @@ impl Peer {
             // This question answers the wishes so far.
             self.asked.notified().now_or_never();
             let (since, late) = (Instant::now(), |_| Error::timed_out("the answer"));
-            let reports = match self.in_time(SENTINEL_ANSWER, questions.reports(), late).await {
+            let reports = match self.in_time(REPLY_TIMEOUT_MS, questions.reports(), late).await {
                 Ok(reports) => reports,
                 Err(error) => return error,
             };
@@ -280,73 +306,6 @@ impl Peer {
             }
             let _ = timeout(poll, self.asked.notified()).await;
         }
-    }
-}
-
-/// The connection is logged in, and least-privilege ACLs forbid CLIENT SETINFO.
-fn no_handshake() -> RedisConnectionInfo {
-    RedisConnectionInfo::default().set_skip_set_lib_name()
-}
-
-/// Its messages, unless the ACL denies the subscription.
-async fn subscribe(stream: Metered<Wire>, allowance: Allowance) -> Result<Option<Messages>, Error> {
-    let mut events =
-        PubSub::new(&no_handshake(), stream).await.map_err(|error| login_failed(&error))?;
-    match events.psubscribe(&["+*", "-*"]).await {
-        Ok(()) => Ok(Some(Box::pin(events.into_on_message().inspect(move |_| allowance.renew())))),
-        Err(error) if error.code() == Some("NOPERM") => Ok(None),
-        Err(error) => Err(login_failed(&error)),
-    }
-}
-
-/// Logs in, and asks for the run id in the same round trip. The redis crate would not tell why a login is refused.
-async fn enter(wire: Wire, credentials: &Credentials, asks_id: bool) -> Result<Entered, Error> {
-    let allowance = Allowance::new();
-    let mut stream = Metered::new(wire, allowance.clone());
-    let mut commands = redis::pipe();
-    if let Some(password) = &credentials.password {
-        commands.cmd("auth").arg(&credentials.username).arg(password.expose());
-    }
-    if asks_id {
-        commands.cmd("sentinel").arg("myid");
-    }
-    stream.write_all(&commands.get_packed_pipeline()).await.map_err(|_| closed())?;
-    let (mut refusal, mut run_id) = (None, None);
-    if credentials.password.is_some() {
-        refusal = read_line(&mut stream).await?.strip_prefix('-').map(str::to_owned);
-    }
-    if let Some(text) = refusal.as_ref().filter(|_| credentials.username.is_some()) {
-        return Err(credentials.refused(text));
-    }
-    if asks_id && read_line(&mut stream).await?.strip_prefix('$').is_some_and(|it| it != "-1") {
-        run_id = Some(read_line(&mut stream).await?);
-    }
-    Ok(Entered { stream, allowance, refusal, run_id })
-}
-
-async fn read_line(stream: &mut Metered<Wire>) -> Result<String, Error> {
-    let mut line = Vec::new();
-    while !line.ends_with(b"\r\n") {
-        line.push(stream.read_u8().await.map_err(|_| closed())?);
-    }
-    let line = String::from_utf8_lossy(&line).trim_end().to_owned();
-    line.strip_prefix('-').and_then(Error::farewell).map_or(Ok(line), Err)
-}
-
-fn closed() -> Error {
-    Error::io("handshake", &io::ErrorKind::ConnectionReset.into())
-        .hint("is it a Sentinel, and does it expect TLS?")
-}
-
-fn login_failed(error: &redis::RedisError) -> Error {
-    if error.is_connection_dropped() {
-        return closed();
-    }
-    match error.code() {
-        Some("ERR") | None if error.kind() != redis::ErrorKind::AuthenticationFailed => {
-            Error::protocol(error.category().to_owned())
-        }
-        code => Error::login(code.unwrap_or("WRONGPASS")),
     }
 }
 
@@ -384,7 +343,10 @@ mod tests {
             () = peer.run() => unreachable!("it never ends by itself"),
             (wished, next) = three => (wished.expect("a time"), next.expect("a time")),
         };
-        assert!(next - wished >= duration(TICK), "only the second one was wished for");
+        assert!(
+            next - wished >= duration(MIN_RECONNECT_DELAY_MS),
+            "only the second one was wished for"
+        );
     }
 
     fn group(seed: &Address) -> SentinelGroup {

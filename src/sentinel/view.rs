@@ -167,6 +167,7 @@ impl View {
             }
             PeerReport::Reached(is_reached) => return self.on_reached(*is_reached),
             PeerReport::Nothing => return false,
+            PeerReport::Warning(_) => return !is_stranger,
             PeerReport::Directory(listed) => {
                 sentinel.knows_others = Some(listed.iter().any(|other| !other.is_down));
                 return listed.iter().filter(|other| self.on_listed(id, other)).count() > 0;

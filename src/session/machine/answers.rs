@@ -35,6 +35,7 @@ impl Machine {
             PeerReport::Up(access) => self.on_sentinel_up(id, access),
             PeerReport::Down(error) => self.on_sentinel_down(now, id, error),
             PeerReport::Event(event) => self.on_event(now, id, event.clone()),
+            PeerReport::Warning(warning) => self.actions.push(Action::Notify(warning.clone())),
             PeerReport::Tilt(true) => self.warn(
                 "REDIS_SENTINEL_TILT",
                 "a Sentinel is in TILT mode: its clock jumped, and it takes no part in failovers",
@@ -55,7 +56,7 @@ impl Machine {
         if !access.subscribed {
             self.warn(
                 "REDIS_SENTINEL_POLLING",
-                "a Sentinel's ACL forbids PSUBSCRIBE: the client asks it five times a second, and follows a failover a second later",
+                "a Sentinel denies or does not know PSUBSCRIBE: the client polls it five times a second, and follows a failover a second later",
             );
         }
     }

@@ -214,7 +214,7 @@ fn what_a_node_said_in_an_earlier_round_is_not_why_this_one_fails() {
     for id in [1, 2] {
         play.answer(id, names(1, 5));
     }
-    play.hear(Input::DialFailed(refusing, Error::login("WRONGPASS")));
+    play.hear(Input::DialFailed(refusing, Error::auth("WRONGPASS")));
     play.wait(5000);
     play.done.clear();
     for id in 0..3 {

@@ -1,7 +1,10 @@
 //! User names and passwords. They are read again for each connection, because passwords may change while a
 //! client runs.
 
+mod redact;
+
 use crate::error::Error;
+use redact::redact;
 use std::fmt;
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -91,13 +94,28 @@ impl Credentials {
         Some(Zeroizing::new(parts.concat()))
     }
 
-    /// The error for a refused login, with the server's reply.
-    pub fn refused(&self, text: &str) -> Error {
-        self.blame(Error::login(text))
+    /// The error for a rejected login. It contains the server's reply, without the password.
+    pub fn rejected(&self, reply: &str) -> Error {
+        // Redis' own replies are replaced: masking a password such as "password" in them would reveal it.
+        let message = if reply.starts_with("WRONGPASS invalid username-password pair") {
+            "WRONGPASS the server refuses the username or the password".to_owned()
+        } else if reply.starts_with("NOAUTH Authentication required") {
+            "NOAUTH the server requires a password".to_owned()
+        } else if reply == "ERR invalid password" {
+            reply.to_owned()
+        } else {
+            format!("the server rejected the login: {}", self.redact(reply))
+        };
+        self.add_hint(Error::auth(message))
+    }
+
+    /// An error reply of the server, without anything that resembles the password.
+    pub fn redact(&self, reply: &str) -> String {
+        redact(reply, self.password.as_ref().map_or("", Secret::expose))
     }
 
     /// Adds what is wrong with the password, or at least where it comes from, to an error about access.
-    pub fn blame(&self, error: Error) -> Error {
+    pub fn add_hint(&self, error: Error) -> Error {
         if !error.is_auth() {
             return error;
         }
@@ -151,6 +169,18 @@ impl Login {
             (!known.ask).then(|| (username.clone(), password.clone()))
         };
         std::ptr::eq(self, other) || fixed(self).is_some_and(|own| Some(own) == fixed(other))
+    }
+
+    /// Waits until the password function has returned other credentials than `used`, and returns them.
+    pub async fn changed_from(&self, used: &Credentials) -> Credentials {
+        let is_new = |known: &Known| {
+            known.ask
+                && known.credentials.password.is_some()
+                && known.credentials.password != used.password
+        };
+        // This cannot fail, because `self` owns the sender.
+        let _ = self.known.subscribe().wait_for(is_new).await;
+        self.known.borrow().credentials.clone()
     }
 
     /// The login for a new connection. `limit`: time for the application to answer.
@@ -214,17 +244,17 @@ mod tests {
             ("$(hunter2)", "placeholder"),
         ];
         for (secret, expected) in cases {
-            let error = password(secret).refused("WRONGPASS invalid");
+            let error = password(secret).rejected("WRONGPASS invalid");
             assert!(error.message().contains(expected), "{error}");
             assert!(!error.message().contains("hunter2"));
         }
-        let plain = password("hunter2").refused("WRONGPASS invalid");
+        let plain = password("hunter2").rejected("WRONGPASS invalid");
         assert!(!plain.message().contains("the password "), "{plain}");
         let source = Some("VARIABLE".to_owned());
         let given = Credentials { source: source.clone(), ..password("hunter2") };
-        assert!(given.refused("WRONGPASS").message().ends_with("(see VARIABLE)"));
+        assert!(given.rejected("WRONGPASS").message().ends_with("(see VARIABLE)"));
         let absent = Credentials { source, ..Credentials::default() };
-        assert!(absent.refused("NOAUTH").message().ends_with("(VARIABLE is not set)"));
+        assert!(absent.rejected("NOAUTH").message().ends_with("(VARIABLE is not set)"));
     }
 
     #[tokio::test(start_paused = true)]

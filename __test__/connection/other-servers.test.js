@@ -1,0 +1,168 @@
+'use strict';
+
+// Proxies and other products that offer only some of the commands of Redis.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { after, afterEach, before, describe, it } = require('node:test');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { clientMaker } = require('../support/client-maker');
+const { pollUntil } = require('../support/poll-until');
+const { standIn } = require('../support/stand-in');
+
+const { create, disconnectAll } = clientMaker();
+afterEach(disconnectAll);
+
+const UNKNOWN = { reply: '-ERR unknown command' };
+
+function connect(options) {
+  const client = create(options);
+  const seen = { errors: [], warnings: [] };
+  client.on('error', ({ message }) => seen.errors.push(message));
+  client.on('warning', ({ code, message }) => seen.warnings.push(`${code} ${message}`));
+  return { client, ...seen };
+}
+
+describe('a data node', () => {
+  let server;
+  before(async () => {
+    server = await startRedis({ password: 'hunter2' });
+  });
+  after(() => server.stop());
+
+  const LIMITED = {
+    'closes the connection at CLIENT, HELLO, INFO and ROLE': [
+      /^(client|hello|info|role)/,
+      { close: true },
+      /ROLE.*INFO.*CLIENT ID/
+    ],
+    'closes the connection at PING': [/^ping/, { close: true }, /without PING/],
+    'sends an error and closes at CLIENT': [/^client/, { ...UNKNOWN, close: true }, /without CLIENT ID/],
+    'has renamed PING': [/^ping/, UNKNOWN, /without PING/],
+    'rejects all optional commands in other words': [
+      /^(client|hello|info|role|ping)/,
+      { reply: '-unsupported command' },
+      /ROLE.*PING/
+    ]
+  };
+  for (const [title, [pattern, decision, cost]] of Object.entries(LIMITED)) {
+    it(`works, with one warning, if it ${title}`, async (t) => {
+      const address = await standIn(t, server, (command) => (pattern.test(command) ? decision : undefined));
+      const { client, errors, warnings } = connect({
+        ...address,
+        password: 'hunter2',
+        db: 2,
+        heartbeatInterval: 20
+      });
+      assert.equal(await client.set('k', title), 'OK');
+      assert.equal(await client.blpop('empty', 0.1), null);
+      client.disconnect(true);
+      await once(client, 'ready');
+      assert.equal(await client.get('k'), title);
+      assert.equal(await create({ port: server.port, password: 'hunter2', db: 2 }).get('k'), title);
+      assert.equal(client.stats().connections.made, 2);
+      assert.deepEqual(errors, []);
+      assert.equal(warnings.length, 1);
+      assert.match(warnings[0], /^REDIS_COMMAND_UNAVAILABLE /);
+      assert.match(warnings[0], cost);
+    });
+  }
+
+  it('reconnects to a proxy that has closed the connection at a command of the application', async (t) => {
+    const unsupported = /^(client|hello|info|role|config|keys)/;
+    const address = await standIn(t, server, (command) =>
+      unsupported.test(command) ? { close: true } : undefined
+    );
+    const { client } = connect({ ...address, password: 'hunter2', retry: 'never' });
+    await assert.rejects(client.keys('*'));
+    assert.equal(await client.set('k', 'v'), 'OK');
+  });
+
+  it('keeps all commands after a connection was closed by accident', async (t) => {
+    let roles = 0;
+    const address = await standIn(t, server, (command) =>
+      command === 'role' && roles++ === 0 ? { close: true } : undefined
+    );
+    const { client, warnings } = connect({ ...address, password: 'hunter2' });
+    await client.ping();
+    assert.deepEqual([roles, warnings], [2, []]);
+  });
+
+  const FAILING = {
+    'closes every connection': [/./, { close: true }, {}, /ECONNRESET/],
+    'closes the connection at SELECT': [/^select/, { close: true }, { db: 1 }, /SELECT 1: .*only database 0/],
+    'needs a password and has renamed PING': [/^ping/, UNKNOWN, { password: undefined }, /NOAUTH/],
+    'limits logins': [
+      /^auth/,
+      { reply: '-Too many logins in this minute' },
+      {},
+      /Too many logins in this minute/
+    ],
+    'limits logins and closes': [
+      /^auth/,
+      { reply: '-ERR rate limit exceeded', close: true },
+      {},
+      /rate limit exceeded/
+    ],
+    'quotes the password': [
+      /^auth/,
+      { reply: "-WRONGPASS token 'hunter2' has expired" },
+      {},
+      /token \*\*\* has expired/
+    ]
+  };
+  for (const [title, [pattern, decision, options, cause]] of Object.entries(FAILING)) {
+    it(`causes an error with the reason if it ${title}`, async (t) => {
+      const address = await standIn(t, server, (command) => (pattern.test(command) ? decision : undefined));
+      const [{ message }] = await once(create({ ...address, password: 'hunter2', ...options }), 'error');
+      assert.match(message, cause);
+      assert.doesNotMatch(message, /hunter2/);
+    });
+  }
+});
+
+describe('Sentinels', () => {
+  let cluster;
+  before(async () => {
+    cluster = await startCluster({ replicas: 1, sentinels: 2, quorum: 1 });
+  });
+  after(() => cluster.stop());
+
+  async function optionsWith(t, decide) {
+    const sentinels = await Promise.all(cluster.sentinels.map((sentinel) => standIn(t, sentinel, decide)));
+    return { sentinels, name: cluster.name, updateSentinels: false };
+  }
+  const without = (pattern) => (command) => (pattern.test(command) ? UNKNOWN : undefined);
+
+  it('without PSUBSCRIBE, REPLICAS, MYID and INFO are subscribed to by channel', async (t) => {
+    const options = await optionsWith(t, without(/^(psubscribe|info|sentinel (replicas|myid))/));
+    const { client, errors, warnings } = connect(options);
+    assert.equal(await client.set('k', 'v'), 'OK');
+    await pollUntil(
+      () => warnings.length > 0 && client.health().sentinels.every((one) => one.subscribed && one.names)
+    );
+    assert.deepEqual(errors, []);
+    assert.equal(warnings.length, 1);
+    assert.match(warnings[0], /^REDIS_COMMAND_UNAVAILABLE a Sentinel .*: without INFO/);
+    assert.equal((await connect({ ...options, role: 'slave' }).client.role())[0], 'slave');
+  });
+
+  it('that only report the address of the master are polled', async (t) => {
+    const { client, errors, warnings } = connect(await optionsWith(t, without(/^(?!sentinel get-master)/)));
+    assert.equal(await client.set('k', 'v'), 'OK');
+    await pollUntil(() => warnings.length > 1 && client.health().sentinels.every((one) => one.names));
+    assert.deepEqual(errors, []);
+    assert.deepEqual(warnings.map((text) => text.split(' ')[0]).sort(), [
+      'REDIS_COMMAND_UNAVAILABLE',
+      'REDIS_SENTINEL_POLLING'
+    ]);
+  });
+
+  it('that reject the login and close are reported with their reason', async (t) => {
+    const decision = { reply: '-ERR too many logins', close: true };
+    const options = await optionsWith(t, (command) => (command.startsWith('auth') ? decision : undefined));
+    const [{ message }] = await once(create({ ...options, sentinelPassword: 'hunter2' }), 'error');
+    assert.match(message, /too many logins/);
+  });
+});

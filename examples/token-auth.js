@@ -1,0 +1,45 @@
+'use strict';
+
+// Authenticates with short-lived tokens, as ElastiCache (IAM) and Azure (Microsoft Entra ID) require.
+//   REDIS_URL=rediss://cache.example:6380 REDIS_USER=app TOKEN_COMMAND='cat /run/token' node examples/token-auth.js
+
+const { exec } = require('node:child_process');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { promisify } = require('node:util');
+const { Redis } = require('@jambonz/redis-native');
+
+/** Keep this well below the lifetime of a token: 15 minutes with IAM, about an hour with Entra ID. */
+const REUSE_TOKEN_MS = Number(process.env.REUSE_TOKEN_MS ?? 5 * 60_000);
+
+/** Replace this with the call of your SDK, for example `(await credential.getToken(scope)).token`. */
+async function fetchToken() {
+  const { stdout } = await promisify(exec)(process.env.TOKEN_COMMAND);
+  return stdout.trim();
+}
+
+// The client calls this for each new connection and at each refresh interval, so the token is cached.
+let cached;
+async function currentToken() {
+  if (!cached || Date.now() > cached.until) {
+    cached = { token: await fetchToken(), until: Date.now() + REUSE_TOKEN_MS };
+  }
+  return cached.token;
+}
+
+const client = new Redis(process.env.REDIS_URL, {
+  username: process.env.REDIS_USER,
+  password: currentToken,
+  passwordRefreshInterval: Math.min(10_000, REUSE_TOKEN_MS)
+});
+client.on('error', ({ code, message }) => console.error(code, message));
+client.on('warning', ({ code, message }) => code === 'REDIS_REAUTH_FAILED' && console.error(message));
+
+async function main() {
+  const connection = await client.client('ID');
+  const first = cached.token;
+  while (cached.token === first) await sleep(100);
+  console.log(`new token, same connection: ${(await client.client('ID')) === connection}`);
+  await client.quit();
+}
+
+main();

@@ -1,0 +1,206 @@
+//! Resolves a host name, and tries its addresses until one is suitable.
+
+use crate::address::Address;
+use crate::error::Error;
+use futures_util::stream::{FuturesUnordered, StreamExt};
+use std::collections::VecDeque;
+use std::net::{Ipv6Addr, SocketAddr};
+use std::pin::pin;
+use std::time::Duration;
+use tokio::net::{TcpStream, lookup_host};
+use tokio::time::{Instant, sleep, sleep_until};
+
+/// How long an address may take to accept the connection before the next one is also tried (RFC 8305).
+const CONNECT_HEAD_START: Duration = Duration::from_millis(250);
+/// The same for a server that has accepted the connection, but has not completed the handshake.
+const HANDSHAKE_HEAD_START: Duration = Duration::from_secs(1);
+/// While attempts are pending, the name is resolved again: a restarted pod has a new address, and the old one is silent.
+const RESOLVE_INTERVAL: Duration = Duration::from_millis(500);
+/// How long a connection that is second best waits for the attempts at other addresses.
+const BETTER_ADDRESS_WAIT: Duration = Duration::from_secs(2);
+
+/// Connects to `address`, and passes each TCP connection to `set_up`. Returns the first result that `is_preferred`, or
+/// otherwise the first that succeeded. `family` is 4, 6, or 0 for both.
+pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
+    address: &Address,
+    family: u8,
+    set_up: impl Fn(TcpStream, SocketAddr) -> F,
+    is_preferred: impl Fn(&T) -> bool,
+) -> Result<T, Error> {
+    let found = resolve(address, family).await?;
+    try_each(found, address, family, set_up, is_preferred).await
+}
+
+async fn try_each<T, F: Future<Output = Result<T, Error>>>(
+    mut known: Vec<SocketAddr>,
+    address: &Address,
+    family: u8,
+    set_up: impl Fn(TcpStream, SocketAddr) -> F,
+    is_preferred: impl Fn(&T) -> bool,
+) -> Result<T, Error> {
+    let mut untried = VecDeque::from(known.clone());
+    let (mut connecting, mut setting_up) = (FuturesUnordered::new(), FuturesUnordered::new());
+    let mut outcome = Outcome::default();
+    let mut next_start = Instant::now();
+    let mut resolving = pin!(resolve_later(address, family));
+    loop {
+        let is_idle = connecting.is_empty() && setting_up.is_empty();
+        if is_idle || next_start <= Instant::now() {
+            match untried.pop_front() {
+                Some(ip) => {
+                    connecting.push(async move { (TcpStream::connect(ip).await, ip) });
+                    next_start = Instant::now() + CONNECT_HEAD_START;
+                }
+                None if is_idle => return outcome.finish(address),
+                None => {}
+            }
+        }
+        let give_up_at = outcome.second_best.as_ref().map(|(_, at)| *at + BETTER_ADDRESS_WAIT);
+        tokio::select! {
+            Some((connected, ip)) = connecting.next() => match connected {
+                Ok(stream) => {
+                    setting_up.push(set_up(stream, ip));
+                    next_start = Instant::now() + HANDSHAKE_HEAD_START;
+                }
+                Err(error) => {
+                    outcome.connect_error = Some(Error::io("connect", &error));
+                    next_start = Instant::now();
+                }
+            },
+            Some(result) = setting_up.next() => {
+                next_start = Instant::now();
+                match result {
+                    Ok(value) if is_preferred(&value) => return Ok(value),
+                    Ok(value) => _ = outcome.second_best.get_or_insert((value, next_start)),
+                    // More attempts with the same credentials could lock the account.
+                    Err(error) if error.is_auth() && outcome.second_best.is_none() => return Err(error),
+                    Err(error) => _ = outcome.setup_error.get_or_insert(error),
+                }
+            }
+            mut found = &mut resolving => {
+                found.retain(|ip| !known.contains(ip));
+                known.extend(&found);
+                untried.extend(found);
+                resolving.set(resolve_later(address, family));
+            }
+            () = sleep_until(next_start), if !untried.is_empty() => {}
+            () = sleep_until(give_up_at.unwrap_or(next_start)), if give_up_at.is_some() => {
+                return outcome.finish(address);
+            }
+        }
+    }
+}
+
+/// What the finished attempts have produced.
+struct Outcome<T> {
+    /// A result that is not preferred, and when it arrived.
+    second_best: Option<(T, Instant)>,
+    setup_error: Option<Error>,
+    connect_error: Option<Error>,
+}
+
+impl<T> Default for Outcome<T> {
+    fn default() -> Self {
+        Self { second_best: None, setup_error: None, connect_error: None }
+    }
+}
+
+impl<T> Outcome<T> {
+    /// The error of a server that was reached is more useful than that of an address where none listens.
+    fn finish(self, address: &Address) -> Result<T, Error> {
+        let no_address = || Error::not_found(&address.host, "no address of the wanted family");
+        let error = self.setup_error.or(self.connect_error);
+        self.second_best.map(|(value, _)| value).ok_or_else(|| error.unwrap_or_else(no_address))
+    }
+}
+
+async fn resolve_later(address: &Address, family: u8) -> Vec<SocketAddr> {
+    sleep(RESOLVE_INTERVAL).await;
+    resolve(address, family).await.unwrap_or_default()
+}
+
+async fn resolve(address: &Address, family: u8) -> Result<Vec<SocketAddr>, Error> {
+    let found = lookup_host((without_needless_zone(&address.host), address.port))
+        .await
+        .map_err(|error| Error::lookup(&address.host, &error))?;
+    let is_wanted = |found: &SocketAddr| match family {
+        4 => found.is_ipv4(),
+        6 => found.is_ipv6(),
+        _ => true,
+    };
+    Ok(found.filter(is_wanted).collect())
+}
+
+/// Returns `::1` for `::1%lo`. The resolver accepts a zone only with link-local addresses.
+fn without_needless_zone(host: &str) -> &str {
+    match host.split_once('%') {
+        Some((ip, _)) if ip.parse().is_ok_and(|ip: Ipv6Addr| !ip.is_unicast_link_local()) => ip,
+        _ => host,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use socket2::{Domain, Socket, Type};
+    use std::future::pending;
+    use std::net::TcpListener;
+
+    /// Listens but never accepts, so that further connections hang.
+    fn full_listener() -> (Socket, Vec<Socket>, SocketAddr) {
+        let listener = Socket::new(Domain::IPV4, Type::STREAM, None).expect("a socket");
+        let any: SocketAddr = ([127, 0, 0, 1], 0).into();
+        listener.bind(&any.into()).expect("a port");
+        listener.listen(0).expect("a queue");
+        let address = listener.local_addr().ok().and_then(|at| at.as_socket()).expect("an address");
+        let fill = |_| {
+            let socket = Socket::new(Domain::IPV4, Type::STREAM, None).expect("a socket");
+            socket.set_nonblocking(true).expect("a mode");
+            // Whether pending or connected, it fills the queue.
+            let _ = socket.connect(&address.into());
+            socket
+        };
+        let waiting = (0..8).map(fill).collect();
+        (listener, waiting, address)
+    }
+
+    fn listener() -> (TcpListener, SocketAddr) {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a listener");
+        let address = listener.local_addr().expect("an address");
+        (listener, address)
+    }
+
+    /// Returns the address that is chosen. The handshake with `stalled` never ends.
+    async fn choose(
+        list: &[SocketAddr],
+        preferred: Option<SocketAddr>,
+        stalled: Option<SocketAddr>,
+    ) -> Result<SocketAddr, Error> {
+        let name = Address::new("127.0.0.1", list[0].port());
+        let set_up =
+            |_, ip| async move { if Some(ip) == stalled { pending().await } else { Ok(ip) } };
+        try_each(list.to_vec(), &name, 0, set_up, |ip| Some(*ip) == preferred).await
+    }
+
+    #[tokio::test]
+    async fn skips_addresses_that_refuse_hang_or_are_not_preferred() {
+        let (_listener, _waiting, hanging) = full_listener();
+        let ((_a, stalled), (_b, replica), (_c, master)) = (listener(), listener(), listener());
+        let closed = listener().1;
+        let list = [closed, hanging, stalled, replica, master];
+        assert_eq!(choose(&list, Some(master), Some(stalled)).await.ok(), Some(master));
+    }
+
+    #[tokio::test]
+    async fn uses_the_first_working_address_if_none_is_preferred() {
+        let (_listener, _waiting, hanging) = full_listener();
+        let ((_a, first), (_b, second)) = (listener(), listener());
+        assert_eq!(choose(&[first, second, hanging], None, None).await.ok(), Some(first));
+    }
+
+    #[tokio::test]
+    async fn reports_the_error_if_all_addresses_refuse() {
+        let closed = listener().1;
+        assert!(choose(&[closed, closed], None, None).await.is_err_and(|error| error.is_refused()));
+    }
+}
