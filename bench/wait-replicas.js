@@ -38,8 +38,10 @@ async function measure({ inFlight = 0, perSecond = 0, ms }) {
   stop();
   const settled = await Promise.race([Promise.all(running), sleep(SETTLE_LIMIT_MS)]);
   if (!settled) throw new Error(`writes were still waiting after ${SETTLE_LIMIT_MS} ms`);
+  // A fixed rate offers no writes while the last ones settle, so that time does not count.
+  const elapsed = perSecond > 0 ? ms : performance.now() - start;
   return {
-    opsPerSecond: ((latencies.length - rejected) * 1000) / (performance.now() - start),
+    opsPerSecond: ((latencies.length - rejected) * 1000) / elapsed,
     rejected: (100 * rejected) / latencies.length,
     p50: quantile(latencies, 0.5),
     p99: quantile(latencies, 0.99)

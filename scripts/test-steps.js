@@ -68,7 +68,7 @@ function allTestFiles() {
 /** These files measure time or memory under load, so other tests would disturb them. */
 const ALONE = /\/(?:costs|demo|fleet|outage-memory)\.test\.js$/;
 /** Failover tests use little CPU, but are sensitive to delays. */
-const IN_PAIRS = /\/failover\//;
+const IN_PAIRS = /\/(?:chaos|failover)\//;
 /** All other files mostly wait for servers and child processes. */
 const SIDE_BY_SIDE = 4;
 

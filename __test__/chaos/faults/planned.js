@@ -4,7 +4,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Workload } = require('../workload');
-const { SAFE, earlierBy, nothingFails, staleAtMost, stallAtMost } = require('../targets');
+const { SAFE, UNPLANNED, earlierBy, nothingFails, staleAtMost, stallAtMost } = require('../targets');
 const { announced, heard, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
@@ -103,7 +103,8 @@ const twice = {
     await announced(stage);
     return {};
   },
-  targets: [stallAtMost(500), nothingFails, ...SAFE]
+  // The second failover may promote a replica that has not yet caught up with the first new master.
+  targets: [stallAtMost(500), nothingFails, ...UNPLANNED]
 };
 
 module.exports = { planned, coordinated, newcomers, twice };

@@ -1,17 +1,20 @@
 'use strict';
 
-// A failover stalls because the leading Sentinel or the selected replica hangs. This client must do no worse than
-// clients that wait for +switch-master.
+// A failover stalls because the leading Sentinel or the selected replica hangs. This client holds its writes for that
+// time and loses none. Clients that wait for +switch-master run next to it for comparison.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startWaiting, stopWaiting } = require('../baseline-clients');
-const { SAFE, noWorseThanWaiting, nothingFails } = require('../targets');
+const { SAFE, noWorseThanWaiting, nothingFails, stallAtMost } = require('../targets');
 const { announced, heard, oldMasterDemoted, portIn } = require('./steps');
 const { coordinated } = require('./planned');
 
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').Stage} Stage */
 /** @typedef {import('../../../scripts/servers/redis-server').RedisServer} RedisServer */
+
+/** Allowed for the promotion itself, once the hung server has resumed. */
+const SWITCH_MS = 500;
 
 /**
  * @param {string} id
@@ -43,7 +46,7 @@ const stalled = (id, title, who, duration, { failover = [], ...changes } = {}) =
     await oldMasterDemoted(stage);
     return { reference, extras: await stopWaiting(stage, waiting) };
   },
-  targets: [noWorseThanWaiting, nothingFails, ...SAFE],
+  targets: [stallAtMost(duration + SWITCH_MS), nothingFails, ...SAFE],
   ...changes
 });
 
@@ -67,7 +70,11 @@ const coordinatedLag = stalled(
   'coordinated failover, the selected replica hangs',
   ({ replica }) => replica,
   5_000,
-  { failover: ['COORDINATED'], unless: coordinated.unless }
+  {
+    failover: ['COORDINATED'],
+    unless: coordinated.unless,
+    targets: [noWorseThanWaiting, nothingFails, ...SAFE]
+  }
 );
 
 module.exports = { leaderStalls, replicaStalls, coordinatedLag };

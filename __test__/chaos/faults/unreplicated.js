@@ -5,7 +5,6 @@
 const { setTimeout: sleep } = require('node:timers/promises');
 const {
   UNPLANNED,
-  SAFE,
   inOrder,
   nothingFails,
   nothingLost,
@@ -60,7 +59,8 @@ const lagPlanned = {
     await oldMasterDemoted(stage);
     return { reference };
   },
-  targets: [nothingFails, ...SAFE]
+  // The promoted replica lacks writes that were acknowledged before the failover began.
+  targets: [nothingFails, ...UNPLANNED]
 };
 
 /** @type {Fault} */

@@ -1,0 +1,38 @@
+'use strict';
+
+// Runs `npm run chaos` for the faults that need several apps on the same keys.
+
+const assert = require('node:assert/strict');
+const { execFile } = require('node:child_process');
+const { it } = require('node:test');
+
+/** @param {string} id @returns {Promise<import('./types').Summary>} */
+async function chaos(id) {
+  const args = [require.resolve('./index'), '--only', `^${id}$`, '--json'];
+  // The exit code also covers targets about speed, which a busy machine may miss.
+  const { stdout, stderr } = await new Promise((resolve) => {
+    execFile(process.execPath, args, { maxBuffer: 2 ** 26 }, (_, stdout, stderr) =>
+      resolve({ stdout, stderr })
+    );
+  });
+  assert.ok(stdout, stderr);
+  const [{ summary, error }] = JSON.parse(stdout);
+  assert.equal(error, undefined);
+  return summary;
+}
+
+it('when a master with lagging replicas is killed, lost writes are reported and never replayed', async () => {
+  const { lost, unreported, outOfOrder, twice, unsettled } = await chaos('lag-kill');
+  assert.ok(lost > 0, 'the replicas did not lag');
+  assert.deepEqual(
+    { unreported, outOfOrder, twice, unsettled },
+    { unreported: 0, outOfOrder: 0, twice: 0, unsettled: 0 }
+  );
+});
+
+it('when the master hangs under open-loop load, no incrKey or decrKey is dropped', async () => {
+  const { counterError, counterLost, outOfOrder } = await chaos('stop');
+  // Each of the three apps may count one call of each helper twice, if the master stops between replicating it and replying.
+  assert.ok(counterError - counterLost <= 6, `the counters are off by ${counterError}`);
+  assert.equal(outOfOrder, 0);
+});
