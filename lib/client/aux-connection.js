@@ -7,7 +7,7 @@ const { MAX_TIMER_MS } = require('../connection/durations');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
 const { handleNativeRequest } = require('./native-callbacks');
-const { WAITS } = require('../options');
+const { DEFAULT_DEADLINES_MS } = require('../options');
 
 /**
  * A request holds everything that is needed to send it later, or on another connection.
@@ -105,7 +105,8 @@ class AuxConnection extends Connection {
     if (state === 'open' || state === 'closed') return super.submit(pending, commands, flags, timeout);
     this.held.add(request);
     if (state === 'failed') return this.moveRequestsToMain();
-    const limit = flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline ?? WAITS.answer);
+    const limit =
+      flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply);
     request.timer = setTimeout(() => this.expire(request), Math.min(limit, MAX_TIMER_MS)).unref();
   }
 

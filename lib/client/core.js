@@ -11,7 +11,7 @@ const { ConnectionError, messageWithCode } = require('../errors');
 const { escapeControlChars } = require('../escape-control-chars');
 const { ClientMetrics } = require('../metrics/client-metrics');
 const { register } = require('../metrics/registry');
-const { WAITS } = require('../options');
+const { DEFAULT_DEADLINES_MS } = require('../options');
 const { AuxPool } = require('./aux-pool');
 const { Cursors } = require('./cursors');
 const { applyOptionChanges } = require('./live-options');
@@ -44,7 +44,10 @@ const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
  * commands go updates the sink, so sending a command checks no state.
  */
 class Core {
-  /** Warnings that every new connection would repeat. @type {Set<string>} */
+  /**
+   * These warnings are emitted only once, because every new connection would repeat them.
+   * @type {Set<string>}
+   */
   #warnedOnce = new Set();
   #connection;
   /** @type {CommandSink} */
@@ -91,7 +94,7 @@ class Core {
      * The default deadline of a command, in milliseconds.
      * @readonly
      */
-    this.deadline = options.commandDeadline ?? WAITS.refused;
+    this.deadline = options.commandDeadline ?? DEFAULT_DEADLINES_MS.refused;
     /**
      * The client speaks RESP3 and converts replies to their RESP2 shapes.
      * @readonly

@@ -57,7 +57,7 @@ const DEFAULTS = {
 };
 
 /** A command waits this many milliseconds if the application sets no deadline. */
-const WAITS = {
+const DEFAULT_DEADLINES_MS = {
   /**
    * Applies while the server rejects the command temporarily. A replaced master becomes a replica within ten
    * seconds.
@@ -69,7 +69,7 @@ const WAITS = {
    */
   connection: 60_000,
   /** Applies while a connected server is paused or busy, because no other server could reply. */
-  answer: IMPLICIT_DEFAULTS.answerDeadline
+  reply: IMPLICIT_DEFAULTS.answerDeadline
 };
 
 /**
@@ -264,4 +264,4 @@ function readSentinels({ sentinels, name }) {
   });
 }
 
-module.exports = { readOptions, DEFAULTS, RANGES, WAITS };
+module.exports = { readOptions, DEFAULTS, RANGES, DEFAULT_DEADLINES_MS };

@@ -2,7 +2,7 @@
 
 const { arena, entries } = require('../batch');
 const { TCP_KEEP_ALIVE_MS } = require('../durations');
-const { WAITS } = require('../../options');
+const { DEFAULT_DEADLINES_MS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
 const { entriesWithInherited } = require('../../options/inherited');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
@@ -56,7 +56,7 @@ function nativeOptions(options) {
   /** @type {any} */
   const same = {};
   for (const name in options) same[name] = /** @type {any} */ (options)[name];
-  const deadline = options.commandDeadline ?? WAITS.refused;
+  const deadline = options.commandDeadline ?? DEFAULT_DEADLINES_MS.refused;
   const beyondDeadline = (/** @type {number} */ ms) => Math.max(0, ms - deadline);
   return {
     ...same,
@@ -78,8 +78,10 @@ function nativeOptions(options) {
     natFunction: typeof options.natMap === 'function',
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
-    forAnswer: beyondDeadline(options.answerDeadline ?? WAITS.answer),
-    forConnection: beyondDeadline(options.commandDeadline ?? same.answerDeadline ?? WAITS.connection),
+    forAnswer: beyondDeadline(options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply),
+    forConnection: beyondDeadline(
+      options.commandDeadline ?? same.answerDeadline ?? DEFAULT_DEADLINES_MS.connection
+    ),
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
     mostRetries: options.maxRetriesPerRequest ?? undefined,
     resp3: options.protocol === 3,
