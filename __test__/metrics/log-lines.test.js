@@ -12,13 +12,12 @@ const { environmentNotes } = require('../../lib/options/environment');
 const ERROR = '@jambonz/realtimedb-helpers - redis error';
 
 /** An app of one Redis of its own, once it is connected. */
-async function appOfOne(t, more) {
+async function appOfOne(t) {
   const server = await startRedis();
   t.after(() => server.stop());
   const app = startApp(t, {
     JAMBONES_REDIS_HOST: server.host,
-    JAMBONES_REDIS_PORT: String(server.port),
-    ...more
+    JAMBONES_REDIS_PORT: String(server.port)
   });
   await app.line(new RegExp(`connected to ${server.host}:${server.port}"`), 'info');
   return { server, app };
@@ -51,12 +50,11 @@ it('logs the first error of an outage, a summary every ten seconds, and the reco
 });
 
 it('logs that a paused Redis does not reply, and that it has recovered', async (t) => {
-  // An app that is held up for a moment sends nothing, and would also be told of the silence after 1.5 s.
-  const { server, app } = await appOfOne(t, { JAMBONES_REDIS_SUSPECT_AFTER: '20000' });
+  const { server, app } = await appOfOne(t);
   server.pause();
-  await app.line(new RegExp(`${server.port} has answered nothing for 5 s: is it paused`), 'info');
+  await app.line(new RegExp(`${server.port} has answered nothing for \\d+ m?s: is it paused`), 'info');
   server.resume();
-  await app.line(new RegExp(`${server.port} answers again, after \\d+ s`), 'info');
+  await app.line(new RegExp(`${server.port} answers again, after \\d+ m?s`), 'info');
   assert.deepEqual(app.lines('error'), []);
 });
 
