@@ -1,28 +1,31 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
 const { clusterFor } = require('../chaos/test-kit');
 const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { startCommand } = require('../support/start-command');
 
-/** A pause that nobody renews ends after three; the rest is the machine's. */
+/** A pause that is not renewed ends after three seconds. The rest allows for a busy machine. */
 const WRITABLE_WITHIN_MS = 5000;
 
 /** @param {import('../../scripts/servers/redis-server').RedisServer} node */
 const at = ({ host, port }) => `${host}:${port}`;
 
 /**
- * Writes where the Sentinels send a client, and finds it there.
+ * Asserts that the master that the Sentinels report accepts a write in time.
  * @param {import('../../scripts/servers/sentinel-cluster').SentinelCluster} cluster
  * @returns {Promise<import('../../scripts/servers/redis-server').RedisServer>} the master
  */
-async function writes(cluster) {
+async function writableMaster(cluster) {
   const start = performance.now();
   const master = await cluster.masterNode();
   assert.equal(await master.cli('SET', 'written', 'yes'), 'OK');
@@ -31,7 +34,7 @@ async function writes(cluster) {
   return master;
 }
 
-it('redis-native failover names the variable that is missing or malformed, in whole sentences', async () => {
+it('redis-native failover names a missing or malformed variable', async () => {
   const malformed = { JAMBONES_REDIS_SENTINELS: 'a:x', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
   for (const [env, reason] of [
     [{ JAMBONES_REDIS_PORT: 'x' }, /JAMBONES_REDIS_SENTINELS is not set.*environment/],
@@ -70,30 +73,64 @@ describe('redis-native failover', () => {
     assert.equal(await cluster.masterPort(), master);
   }
 
-  it('only says what it would do', async () => {
+  it('changes nothing with --dry-run', async () => {
     const { code, stdout } = await change('--dry-run');
     assert.equal(code, 0);
     assert.match(inOneLine(stdout), /The master of "mymaster" will be \S+ or \S+ instead of \S+\./);
     assert.equal(await cluster.masterPort(), cluster.master.port);
   });
 
-  it('does nothing where nobody can be asked', () => isRefused(/no terminal to ask on: add --yes/, []));
+  it('refuses without a terminal and without --yes', () => isRefused(/no terminal to ask on: add --yes/, []));
 
-  it('does nothing while a replica lags', async () => {
+  it('refuses while a replica lags', async () => {
     const [replica] = cluster.replicas;
-    // What it receives waits, too.
+    // The pause also holds the replication stream.
     await replica.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
     await cluster.master.cli('SET', 'key', 'value');
     await isRefused(new RegExp(`replica ${at(replica)} is \\d+ bytes behind ${at(cluster.master)}`));
     await replica.cli('CLIENT', 'UNPAUSE');
   });
 
-  it('does nothing without the rights, and names them', async () => {
+  it('refuses without the permissions, and names them', async () => {
     const app = { JAMBONES_REDIS_SENTINEL_USERNAME: 'app', JAMBONES_REDIS_SENTINEL_PASSWORD: 'app' };
     await isRefused(/^(?=.*NOPERM.*client).*NOPERM.*config.*credentials of an operator/, ['--yes'], app);
   });
 
-  it('does nothing if no Sentinel may name the master, and says so', async () => {
+  it('refuses a replica at which the apps would fail, also with --dry-run', async (t) => {
+    const [replica, other] = cluster.replicas;
+    const restore = () =>
+      replica.cli('ACL', 'SETUSER', ...'app reset on >app ~* &* +@all -@dangerous +role +info'.split(' '));
+    t.after(restore);
+    const faults = [
+      [['off'], 'is missing or disabled'],
+      [['resetpass', '>other'], 'has a different password']
+    ];
+    // ACL DRYRUN, which checks the permissions, exists from Redis 7.0 on.
+    const hasDryRun = !/redis_version:6/.test(await replica.cli('INFO', 'server'));
+    if (hasDryRun) faults.push([['-hset'], 'may not use HSET']);
+    for (const [rule, problem] of faults) {
+      await restore();
+      await replica.cli('ACL', 'SETUSER', 'app', ...rule);
+      await isRefused(new RegExp(`would fail at ${at(replica)}: the user "app" ${problem}`), ['--dry-run']);
+    }
+    await isRefused(/would fail at/);
+    assert.equal((await change('--dry-run', '--to', at(other))).code, 0);
+  });
+
+  it('refuses if the credentials of app.env do not work', async () => {
+    const cwd = temporaryFolder('failover-');
+    const lines = [
+      `JAMBONES_REDIS_SENTINELS=${cluster.env.JAMBONES_REDIS_SENTINELS}`,
+      'JAMBONES_REDIS_SENTINEL_USERNAME=app',
+      'JAMBONES_REDIS_SENTINEL_PASSWORD=outdated'
+    ];
+    fs.writeFileSync(path.join(cwd, 'app.env'), lines.join('\n'));
+    const { code, stderr } = await runCommand(['failover', '--yes'], { env: cluster.env, cwd });
+    assert.match(inOneLine(stderr), /The apps cannot log in to \S+ with app\.env: .*WRONGPASS/);
+    assert.equal(code, 2);
+  });
+
+  it('refuses if the user may not query the master address', async () => {
     const env = {
       ...cluster.env,
       JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: 'blind',
@@ -104,12 +141,12 @@ describe('redis-native failover', () => {
     assert.match(inOneLine(stderr), /No failover was started: .* denies SENTINEL GET-MASTER-ADDR-BY-NAME/);
   });
 
-  it('goes to the replica that is wanted, and leaves its priority as it was', async () => {
+  it('promotes the replica of --to, and restores its priority', async () => {
     const old = await cluster.masterNode();
     const wanted = cluster.nodes.filter((node) => node !== old).at(-1);
     for (const [to, refusal] of [
-      [at(old), /is the master already/],
-      ['10.9.9.9', /10\.9\.9\.9:6379 is no replica that can be promoted/],
+      [at(old), /is already the master/],
+      ['10.9.9.9', /10\.9\.9\.9:6379 is not a replica that can be promoted/],
       ['a b', /--to must be HOST:PORT, not "a b"/]
     ])
       assert.match(inOneLine((await change('--to', to)).stderr), refusal);
@@ -118,23 +155,23 @@ describe('redis-native failover', () => {
     const { from, to, waited, notes } = JSON.parse(stdout);
     assert.deepEqual({ code, from, to, notes }, { code: 0, from: at(old), to: at(wanted), notes: [] });
     assert.ok(waited > 0 && waited < WRITABLE_WITHIN_MS);
-    assert.equal(await writes(cluster), wanted);
+    assert.equal(await writableMaster(cluster), wanted);
     for (const node of cluster.nodes) {
       assert.deepEqual(await node.cli('CONFIG', 'GET', 'replica-priority'), ['replica-priority', '100']);
     }
     await cluster.waitUntilReady();
   });
 
-  it('can be repeated at once, though Sentinels know little of the replicas yet', async () => {
+  it('can be repeated before the Sentinels have refreshed their data', async () => {
     for (let i = 0; i < 3; i++) {
       const old = await cluster.masterNode();
       const { code, stderr } = await change();
       assert.equal(code, 0, stderr);
-      assert.notEqual(await writes(cluster), old);
+      assert.notEqual(await writableMaster(cluster), old);
     }
   });
 
-  it('puts the priority back, though it is killed', async () => {
+  it('restores the priority even if it is killed', async () => {
     const old = await cluster.masterNode();
     const wanted = cluster.nodes.filter((node) => node !== old).at(-1);
     const { child, shows, ended } = startCommand(['failover', '--yes', '--to', at(wanted)], cluster.env);
@@ -143,95 +180,95 @@ describe('redis-native failover', () => {
     child.kill('SIGKILL');
     await ended;
     await pollUntil(async () => (await wanted.cli('CONFIG', 'GET', 'replica-priority'))[1] === '100');
-    assert.equal(await writes(cluster), old);
+    assert.equal(await writableMaster(cluster), old);
   });
 
-  it('finishes what it has begun, whoever wants to end it', async () => {
+  it('completes a started failover despite SIGINT, SIGTERM and SIGHUP', async () => {
     const old = await cluster.masterNode();
     const { child, shows, ended } = startCommand(['failover', '--yes'], cluster.env);
-    await shows(/writes wait/);
+    await shows(/writes are paused/);
     for (const signal of /** @type {NodeJS.Signals[]} */ (['SIGINT', 'SIGTERM', 'SIGHUP']))
       child.kill(signal);
     const { code, text } = await ended;
     assert.equal(code, 0, text);
-    assert.notEqual(await writes(cluster), old);
+    assert.notEqual(await writableMaster(cluster), old);
     await cluster.waitUntilReady();
   });
 
-  it('leaves a deployment that takes writes, though it is killed', async () => {
+  it('leaves a writable master if it is killed', async () => {
     const { child, shows, ended } = startCommand(['failover', '--yes'], cluster.env);
     await shows(/is master/);
     child.kill('SIGKILL');
     await ended;
-    await writes(cluster);
+    await writableMaster(cluster);
   });
 });
 
-describe('redis-native failover, when something goes wrong on the way', { concurrency: 2 }, () => {
+describe('redis-native failover, with a fault during the failover', { concurrency: 2 }, () => {
   /**
    * @param {import('node:test').TestContext} t
-   * @param {RegExp | string} moment of the fault: what the command shows, or what the leading Sentinel publishes
+   * @param {RegExp | string} trigger output of the command, or an event of the leading Sentinel
    * @param {(cluster: import('../../scripts/servers/sentinel-cluster').SentinelCluster, leader: import('../../scripts/servers/redis-server').RedisServer | undefined) => void} fault
    */
-  async function interrupted(t, moment, fault) {
+  async function interrupted(t, trigger, fault) {
     const cluster = await clusterFor(t, { downAfter: 1000 });
     const watch = await watchSentinels(cluster);
     t.after(() => watch.close());
     const { shows, ended } = startCommand(['failover', '--yes'], cluster.env);
-    if (typeof moment === 'string') {
-      const { sentinel } = await watch.first(({ channel }) => channel === moment);
+    if (typeof trigger === 'string') {
+      const { sentinel } = await watch.first(({ channel }) => channel === trigger);
       const leader = cluster.sentinels.find(({ port }) => port === sentinel);
-      // It may publish a moment before its command to the replica leaves.
+      // The Sentinel may publish the event before it sends its command to the replica.
       const isMaster = async (node) => (await node.cli('ROLE').catch(() => []))[0] === 'master';
       await pollUntil(async () => (await Promise.all(cluster.replicas.map(isMaster))).includes(true));
       fault(cluster, leader);
     } else {
-      await shows(moment);
+      await shows(trigger);
       fault(cluster, undefined);
     }
     return { cluster, ...(await ended) };
   }
 
-  /** The replica was told to be the master. The Sentinel learns a tenth of a second later that it is. */
+  /** The Sentinel has sent REPLICAOF NO ONE, and detects the promotion 100 ms later. */
   const PROMOTING = '+failover-state-wait-promotion';
 
-  it('the leading Sentinel hangs after the promotion, and wakes up: all agree on one master', async (t) => {
+  it('ends with one master if the leading Sentinel hangs after the promotion and recovers', async (t) => {
     const { cluster, text } = await interrupted(t, PROMOTING, (_, leader) => {
       leader?.pause();
       setTimeout(() => leader?.resume(), 6000);
     });
     assert.match(inOneLine(text), /do not confirm/);
     await cluster.waitUntilReady();
-    await writes(cluster);
+    await writableMaster(cluster);
   });
 
-  it('the replicas hang: the old master goes on', async (t) => {
-    const { cluster, code, text } = await interrupted(t, /writes wait/, ({ replicas }) => {
+  it('keeps the old master if the replicas hang', async (t) => {
+    const { cluster, code, text } = await interrupted(t, /writes are paused/, ({ replicas }) => {
       for (const replica of replicas) replica.pause();
     });
     assert.equal(code, 2, text);
-    assert.equal(await writes(cluster), cluster.master);
+    assert.equal(await writableMaster(cluster), cluster.master);
     for (const replica of cluster.replicas) replica.resume();
     await cluster.waitUntilReady();
-    assert.equal(await writes(cluster), cluster.master);
+    assert.equal(await writableMaster(cluster), cluster.master);
   });
 
-  it('the leading Sentinel dies after the promotion: the old master goes on', async (t) => {
+  it('keeps the old master if the leading Sentinel dies after the promotion', async (t) => {
     const { cluster, code, text } = await interrupted(t, PROMOTING, (_, leader) => leader?.kill());
     assert.equal(code, 2, text);
     assert.match(inOneLine(text), /do not confirm/);
-    assert.equal(await writes(cluster), cluster.master);
+    assert.equal(await writableMaster(cluster), cluster.master);
     for (const replica of cluster.replicas) assert.equal((await replica.cli('ROLE'))[0], 'slave');
   });
 
-  it('the old master dies meanwhile: the new one is the master', async (t) => {
+  it('keeps the new master if the old master dies', async (t) => {
     const { cluster, code, text } = await interrupted(t, /is master/, ({ master }) => master.kill());
     assert.equal(code, 1, text);
-    assert.match(inOneLine(text), /does not follow \S+ yet/);
-    assert.notEqual(await writes(cluster), cluster.master);
+    assert.match(inOneLine(text), /does not replicate from \S+ yet/);
+    assert.notEqual(await writableMaster(cluster), cluster.master);
   });
 
-  it('the operator is 300 ms away: nothing is lost, nothing fails', async (t) => {
+  it('loses and fails no write with round trips of 300 ms', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 3000 });
     const map = [];
     for (const target of [...cluster.nodes, ...cluster.sentinels]) {
@@ -257,7 +294,7 @@ describe('redis-native failover, when something goes wrong on the way', { concur
     assert.equal(outcome.code, 0, outcome.stdout + outcome.stderr);
   });
 
-  it('it stalls until after the promotion: it says that writes are lost', async (t) => {
+  it('reports lost writes if it stalls until after the promotion', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 3000 });
     const proxy = await startProxy({ target: cluster.master });
     t.after(() => proxy.stop());
@@ -265,7 +302,7 @@ describe('redis-native failover, when something goes wrong on the way', { concur
     const { child, shows, ended } = startCommand(['failover', '--yes'], env);
     await shows(/will be/);
     await proxy.setMode('swallow');
-    await shows(/was asked/);
+    await shows(/has started/);
     child.kill('SIGSTOP');
     const promoted = await cluster.waitForMasterChange(cluster.master.port);
     await cluster.master.cli('SET', 'lost', 'yes');
@@ -277,7 +314,7 @@ describe('redis-native failover, when something goes wrong on the way', { concur
     assert.equal(code, 1);
   });
 
-  it('the other replica is down: --to goes to the one that is left', async (t) => {
+  it('promotes the replica of --to while the other replica is down', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 1000 });
     const [down, wanted] = cluster.replicas;
     down.kill();
@@ -285,14 +322,41 @@ describe('redis-native failover, when something goes wrong on the way', { concur
       runCommand(['failover', flag, '--to', at(wanted)], { env: cluster.env });
     await pollUntil(async () => (await run('--dry-run')).code === 0);
     const { stderr } = await run('--yes');
-    assert.equal(await writes(cluster), wanted, stderr);
+    assert.equal(await writableMaster(cluster), wanted, stderr);
   });
 
-  it('no replica may be promoted: nothing happens', async (t) => {
+  it('refuses if a command that protects writes is renamed', async (t) => {
+    const renamed = ['CONFIG', 'REPLICAOF', 'CLIENT'];
+    const cluster = await clusterFor(t, { args: renamed.map((name) => `rename-command ${name} my${name}`) });
+    const { code, stderr } = await runCommand(['failover', '--yes'], { env: cluster.env });
+    for (const name of renamed) assert.match(inOneLine(stderr), new RegExp(`unknown command .${name}`, 'i'));
+    assert.equal(code, 2);
+    assert.equal(await writableMaster(cluster), cluster.master);
+  });
+
+  it('reports possible loss if the master rejects the pause after the checks', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 3000 });
+    // With --to, the command waits for the Sentinels between the checks and the failover.
+    const { child, shows, ended } = startCommand(
+      ['failover', '--yes', '--to', at(cluster.replicas[0])],
+      cluster.env
+    );
+    await shows(/read the replica-priority/);
+    child.kill('SIGSTOP');
+    await cluster.master.cli('ACL', 'SETUSER', 'default', '-client');
+    child.kill('SIGCONT');
+    await shows(/all Sentinels report/);
+    await cluster.master.cli('ACL', 'SETUSER', 'default', '+client');
+    const { code, text } = await ended;
+    assert.match(inOneLine(text), /Acknowledged writes may be lost: .* rejected CLIENT PAUSE/);
+    assert.equal(code, 1);
+  });
+
+  it('refuses if every replica has priority 0', async (t) => {
     const cluster = await clusterFor(t, { args: ['replica-priority 0'] });
     const { code, stderr } = await runCommand(['failover', '--yes'], { env: cluster.env });
     assert.equal(code, 2);
     assert.match(inOneLine(stderr), /no replica can be promoted/);
-    assert.equal(await writes(cluster), cluster.master);
+    assert.equal(await writableMaster(cluster), cluster.master);
   });
 });

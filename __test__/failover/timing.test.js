@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { timeUntilBestStart } = require('../../cli/failover/timing');
 
-it('the best moment is when a Sentinel has asked all replicas 0.7 s ago', () => {
+it('starts a failover 0.7 s after a Sentinel has received INFO from all replicas', () => {
   /** @type {[number[], number][]} */
   const cases = [
     [[700], 0],

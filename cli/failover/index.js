@@ -14,21 +14,21 @@ const { describePlan, describeRefusal, createStepLog } = require('./messages');
 
 const USAGE = `usage: redis-native failover [options]
 
-Makes a replica the master. No client loses an acknowledged write, whatever
-library it uses: the writes of all wait for one or two seconds. Before that, it
-waits up to ten seconds for the best moment, while everything goes on.
+Promotes a replica to master. Writes are paused for one or two seconds, so no
+client loses an acknowledged write, whatever library it uses. The command first
+waits up to ten seconds for the time at which that pause is shortest.
 
-Reads the environment of the apps (JAMBONES_REDIS_*, ENABLE_JAMBONES_REDIS_TLS).
-If their user may not change the master, set the same variables to the
-credentials of one who may.
+It reads the apps' variables (JAMBONES_REDIS_*, ENABLE_JAMBONES_REDIS_TLS). If
+the apps' user may not change the master, set the same variables to the
+credentials of an operator.
 
-  --to HOST[:PORT] to this replica; takes up to ten seconds more
-  --dry-run        only say what would happen, or what stands in the mode
-  --json           what happened, as JSON
-  --yes            do not ask
+  --to HOST[:PORT]  promote this replica; takes up to ten seconds longer
+  --dry-run         only check, and show the plan or the problems
+  --json            print the result as JSON
+  --yes             do not ask for confirmation
 
-Exit code: 0 all is well, 1 the master has changed and something is left to do,
-2 the master is the same as before.`;
+Exit code: 0 success, 1 the master has changed but needs your attention,
+2 the master has not changed.`;
 
 const OPTIONS = /** @type {const} */ ({
   to: { type: 'string' },
@@ -53,7 +53,7 @@ async function change(prepared, { to, json }) {
   try {
     const { from, to: master, waited, notes } = await execute(prepared, { to, log, signal });
     const exitCode = notes.length > 0 ? 1 : 0;
-    const pause = waited === undefined ? '' : ` Writes waited ${(waited / 1000).toFixed(1)} s.`;
+    const pause = waited === undefined ? '' : ` Writes were paused for ${(waited / 1000).toFixed(1)} s.`;
     if (json) sayJson({ exitCode, from, to: master, waited, notes, steps });
     else for (const line of [`${master} is the master, and ${from} a replica.${pause}`, ...notes]) say(line);
     return exitCode;
@@ -79,11 +79,11 @@ function refuse(problems, { json }) {
  */
 async function run(typed, positionals) {
   if (typed['put-back']) return restorePriorities();
-  if (positionals.length > 0) throw new CommandLineError(`failover takes no ${positionals[0]}`, USAGE);
-  const wanted = addressOf(typed.to);
+  if (positionals.length > 0) throw new CommandLineError(`unexpected argument: ${positionals[0]}`, USAGE);
+  const requested = addressOf(typed.to);
   const progress = startProgress();
   const { facts, options } = await collect(process.env, progress.tell).finally(progress.end);
-  const flags = { ...typed, to: wanted && nodeAt(wanted, facts.nodes) };
+  const flags = { ...typed, to: requested && nodeAt(requested, facts.nodes) };
   const { problems, prepared } = await prepare({ facts, findings: runChecks(facts), options }, flags);
   if (!prepared) return refuse(problems, flags);
   try {
@@ -101,7 +101,7 @@ async function run(typed, positionals) {
   }
 }
 
-/** @param {string | undefined} to as typed */
+/** @param {string | undefined} to the value of --to */
 function addressOf(to) {
   if (to === undefined) return undefined;
   const { host, port } = splitAddress(to.trim()) ?? {};
@@ -110,12 +110,12 @@ function addressOf(to) {
 }
 
 /**
- * @param {{host: string, port?: string}} wanted without a port: the only node of that host, or else the one at 6379
+ * @param {{host: string, port?: string}} requested without a port, this means the host's only node, or else port 6379
  * @param {{address: string}[]} nodes
  */
 function nodeAt({ host, port }, nodes) {
-  const there = nodes.filter(({ address }) => fromText(address).host === host);
-  return port === undefined && there.length === 1 ? there[0].address : toText({ host, port: port ?? 6379 });
+  const onHost = nodes.filter(({ address }) => fromText(address).host === host);
+  return port === undefined && onHost.length === 1 ? onHost[0].address : toText({ host, port: port ?? 6379 });
 }
 
 module.exports = { OPTIONS, USAGE, run };

@@ -2,41 +2,54 @@
 
 const { DOCS } = require('../shared/docs');
 
-/** What a plain SENTINEL FAILOVER means for clients other than this package. */
+const INTERRUPTED = 'Interrupted before the failover started.';
+
+/** What SENTINEL FAILOVER without a write pause means for clients other than this package. */
 const UNPAUSED_FAILOVER_COST =
   'ioredis, node-redis and others lose what they write to the old master until the Sentinels make it a replica, eight seconds later or more';
 
 /** @type {Record<import('./run').Mode, string>} */
 const CONSEQUENCES = {
-  held: 'The writes of all clients wait for one or two seconds, and no acknowledged one is lost.',
-  coordinated: 'Valkey lets the writes of all clients wait, and no acknowledged one is lost.',
-  plain: `Writes do not wait: ${UNPAUSED_FAILOVER_COST}.`
+  held: 'The writes of all clients are paused for one or two seconds, and no acknowledged write is lost.',
+  coordinated: 'Valkey pauses the writes of all clients, and no acknowledged write is lost.',
+  plain: `Writes are not paused: ${UNPAUSED_FAILOVER_COST}.`
 };
 
-/** @param {import('./run').Prepared} prepared @param {string} [to] */
+/**
+ * @param {import('./run').Prepared} prepared
+ * @param {string} [to] the requested replica
+ */
 function describePlan({ plan, mode }, to) {
-  const { name, master, replicas } = plan;
-  const far =
-    plan.distance > 0 && mode === 'held'
-      ? ` With round trips of ${Math.round(plan.distance)} ms, they wait some seconds longer.`
-      : '';
-  return `The master of "${name}" will be ${to ?? replicas.join(' or ')} instead of ${master}. ${CONSEQUENCES[mode]}${far}`;
+  const { name, master, replicas, distantRttMs } = plan;
+  const sentences = [
+    `The master of "${name}" will be ${to ?? replicas.join(' or ')} instead of ${master}.`,
+    CONSEQUENCES[mode]
+  ];
+  if (distantRttMs > 0 && mode === 'held') {
+    sentences.push(`With round trips of ${Math.round(distantRttMs)} ms, the pause is some seconds longer.`);
+  }
+  return sentences.join(' ');
 }
 
 /** @param {string[]} problems @returns {string[]} lines */
-const describeRefusal = (problems) => [
-  'No failover was started:',
-  ...problems,
-  ...(problems.some((problem) => problem.includes('NOPERM'))
-    ? [
-        `The user of the apps may not change the master. Set their variables to the credentials of an operator: ${DOCS}/operations.md#who-may-do-what`
-      ]
-    : [])
-];
+function describeRefusal(problems) {
+  const lines = ['No failover was started:', ...problems];
+  if (problems.some((problem) => problem.includes('NOPERM'))) {
+    lines.push(
+      `This user may not change the master. Set the same variables to the credentials of an operator: ${DOCS}/operations.md#who-may-do-what`
+    );
+  }
+  if (problems.some((problem) => problem.includes('unknown command'))) {
+    lines.push(
+      'Writes cannot be protected without these commands. Remove their rename-command lines, and restrict them with an ACL instead.'
+    );
+  }
+  return lines;
+}
 
 /**
- * Records the steps, and shows them as they happen.
- * @param {(text: string, head: string) => void} [show]
+ * Records the steps of a failover with their times, and shows them as they happen.
+ * @param {(text: string, prefix: string) => void} [show]
  */
 function createStepLog(show = () => {}) {
   /** @type {{at: number, text: string}[]} */
@@ -50,4 +63,4 @@ function createStepLog(show = () => {}) {
   return { steps, log };
 }
 
-module.exports = { UNPAUSED_FAILOVER_COST, describePlan, describeRefusal, createStepLog };
+module.exports = { INTERRUPTED, UNPAUSED_FAILOVER_COST, createStepLog, describePlan, describeRefusal };

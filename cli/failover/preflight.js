@@ -1,5 +1,7 @@
 'use strict';
 
+// The checks before a failover. None of them changes anything.
+
 const { randomUUID } = require('node:crypto');
 const { fromText } = require('../shared/address');
 const { counted } = require('../shared/finding');
@@ -7,6 +9,7 @@ const { candidateFor } = require('../shared/server-state');
 const { FAILOVER_NEAR } = require('../shared/checks/connection-errors');
 const { roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
+const { appAccessProblems } = require('./app-access');
 
 /** @typedef {import('../shared/types').Facts} Facts */
 /** @typedef {import('../shared/types').Finding} Finding */
@@ -14,30 +17,29 @@ const { until } = require('../shared/until');
 /** @typedef {import('../shared/instance').Instance} Instance */
 
 /** A replica is promoted about 150 ms after it was selected, and must have all data by then. */
-const LEVEL_MS = 100;
-const TRIES = 3;
-/** Findings that prevent a failover. Missing permissions do not, unless they hide the master. */
-const TOPICS = ['configuration', 'sentinels', 'failover', 'tls', 'nodes'];
+const CATCH_UP_TIMEOUT_MS = 100;
+const CATCH_UP_ATTEMPTS = 3;
+/** With longer round trips, a pause that follows the Sentinel's first event might come after the promotion. */
+const MAX_NEAR_RTT_MS = 20;
+/** The first version with CLIENT PAUSE WRITE. */
+const MIN_VERSION = 6.2;
+/** A failure in one of these topics prevents a failover. Missing permissions do so only if they hide the master. */
+const BLOCKING_TOPICS = ['configuration', 'sentinels', 'failover', 'tls', 'nodes'];
 
 /**
  * @typedef {object} Plan
- * @property {string} name of the master
- * @property {string} master address
- * @property {string[]} replicas that the Sentinels may choose
- * @property {string[]} sentinels that can be asked
- * @property {number} minReplicas without which a master refuses writes
- * @property {number} failoverTimeout ms, after which a Sentinel gives up
- * @property {number} distance the longest round trip to a server, ms; 0 if all are near
- * @property {boolean} coordinated the servers can do it by themselves
- * @property {string[]} tooOld why they cannot have writes wait
+ * @property {string} name the master's name
+ * @property {string} master its address
+ * @property {string[]} replicas the replicas that the Sentinels may select
+ * @property {string[]} sentinels the Sentinels that replied
+ * @property {number} minReplicas the highest min-replicas-to-write
+ * @property {number} failoverTimeout the Sentinels' failover-timeout, in ms
+ * @property {number} distantRttMs the longest round trip to a server; 0 if all servers are near
+ * @property {boolean} coordinated whether the servers support SENTINEL FAILOVER COORDINATED
+ * @property {string[]} tooOld a message for each node that cannot pause writes
  */
 
-/** With longer round trips, a pause that follows the Sentinel's first event might come after the promotion. */
-const NEAR_MS = 20;
-/** CLIENT PAUSE can hold only writes from this version on. */
-const PAUSES_WRITES = 6.2;
-
-/** @param {Facts} facts @returns {Plan} of a deployment without failures */
+/** @param {Facts} facts the facts about a deployment without failures @returns {Plan} */
 function planOf({ configuration, sentinels, nodes }) {
   const informed = sentinels.filter(({ names }) => names);
   const [best] = informed;
@@ -46,7 +48,7 @@ function planOf({ configuration, sentinels, nodes }) {
   const isValkey = nodes.every(({ flavour }) => flavour === 'Valkey');
   const roundTrip = Math.max(...[...informed, ...nodes].map(({ rtt = 0 }) => rtt));
   return {
-    distance: roundTrip > NEAR_MS ? roundTrip : 0,
+    distantRttMs: roundTrip > MAX_NEAR_RTT_MS ? roundTrip : 0,
     name: String(configuration.masterName),
     master: String(names),
     replicas: replicas.filter(candidateFor(best)).map(({ address }) => address),
@@ -55,15 +57,15 @@ function planOf({ configuration, sentinels, nodes }) {
     failoverTimeout: master?.failoverTimeout ?? 180_000,
     coordinated: isValkey && versions.every((version) => version >= 9),
     tooOld: nodes
-      .filter(({ version }) => Number.parseFloat(version ?? '') < PAUSES_WRITES)
-      .map(({ address, version }) => `${address} has version ${version}; this needs ${PAUSES_WRITES}`)
+      .filter(({ version }) => Number.parseFloat(version ?? '') < MIN_VERSION)
+      .map(({ address, version }) => `${address} has version ${version}; a write pause needs ${MIN_VERSION}`)
   };
 }
 
 /**
  * @param {Facts} facts
  * @param {Finding[]} findings
- * @returns {string[]} why there must be no failover now
+ * @returns {string[]} the problems that prevent a failover
  */
 function blockingFindings({ configuration, sentinels }, findings) {
   if (configuration.mode === 'standalone') {
@@ -74,7 +76,7 @@ function blockingFindings({ configuration, sentinels }, findings) {
   const isMasterKnown = sentinels.some(({ names }) => names);
   const failures = findings.filter(
     ({ level, topic }) =>
-      level === 'failure' && (TOPICS.includes(topic) || (topic === 'access' && !isMasterKnown))
+      level === 'failure' && (BLOCKING_TOPICS.includes(topic) || (topic === 'access' && !isMasterKnown))
   );
   const roots = failures.filter(({ consequence }) => !consequence);
   const causes = roots.length > 0 ? roots : failures;
@@ -86,97 +88,112 @@ function blockingFindings({ configuration, sentinels }, findings) {
 }
 
 /**
- * Checks the permissions for the commands of the failover without executing any: the last command is
- * incomplete, so the transaction is aborted. If it were executed, it would change nothing.
+ * Finds the commands of the failover that a node denies or has renamed, without executing any of them: the
+ * last command is incomplete, which aborts the transaction. Even if they were executed, nothing would change.
  * @param {Instance} node
- * @param {string[]} itself what it follows already
+ * @param {string[]} currentMaster the arguments of REPLICAOF that match the node's current state
  * @returns {Promise<string[]>}
  */
-async function deniedBy({ address, client }, itself) {
+async function unavailableAt({ address, client }, currentMaster) {
   const commands = [
     ['client', 'pause', '0', 'write'],
     ['client', 'unpause'],
     ['client', 'list'],
     ['client', 'kill', 'id', String(Number.MAX_SAFE_INTEGER)],
     ['config', 'rewrite'],
-    ['replicaof', ...itself],
+    ['replicaof', ...currentMaster],
     ['replicaof']
   ];
-  const error = await client
+  /** @type {Error[]} */
+  const errors = await client
     .multi(commands)
     .exec()
-    .catch((/** @type {any} */ reason) => reason);
-  const denials = (error.previousErrors ?? [error]).filter((/** @type {any} */ { message }) =>
-    /NOPERM/.test(message)
-  );
-  return denials.map((/** @type {any} */ { message }) => `${address}: ${message}`);
+    .then(
+      () => [],
+      (/** @type {any} */ error) => [...(error.previousErrors ?? []), error]
+    );
+  const messages = errors
+    .map(({ message }) => message.replace(/, with args beginning with.*/s, ''))
+    .filter((message) => !/wrong number of arguments|because of previous errors/.test(message));
+  return [...new Set(messages)].map((message) => `${address}: ${message}`);
+}
+
+/**
+ * @param {Topology} topology
+ * @returns {Promise<string[]>} why this user cannot pause writes and demote the master
+ */
+async function unavailableCommands({ master, replicas }) {
+  const { host, port } = fromText(master.address);
+  const problems = await Promise.all([
+    unavailableAt(master, ['no', 'one']),
+    ...replicas.map((replica) => unavailableAt(replica, [host, String(port)]))
+  ]);
+  return problems.flat();
 }
 
 /** @param {Instance} sentinel @returns {Promise<string[]>} */
 async function deniedBySentinel({ address, client }) {
-  // There is no master of this name. The reply says so if the user may ask for a failover.
+  // No master has this name, so the reply is NOPERM or "No such master".
   const { message } = await client
     .call('sentinel', 'failover', randomUUID())
     .catch((/** @type {Error} */ error) => error);
   return /NOPERM/.test(message) ? [`${address}: ${message}`] : [];
 }
 
-/** @param {Topology} topology @param {Instance} replica @param {number} distance @returns {Promise<string[]>} */
-async function lagOf({ master }, replica, distance) {
+/**
+ * @param {Instance} master
+ * @param {Instance} replica
+ * @param {number} extraMs
+ * @returns {Promise<string[]>} a message if the replica does not catch up
+ */
+async function lagOf(master, replica, extraMs) {
   let behind = 0;
-  for (let i = 0; i < TRIES; i++) {
+  for (let i = 0; i < CATCH_UP_ATTEMPTS; i++) {
     const { offset } = await roleOf(master);
-    const level = await until(async () => {
+    const hasCaughtUp = await until(async () => {
       behind = offset - (await roleOf(replica)).offset;
       return behind <= 0;
-    }, LEVEL_MS + distance);
-    if (level) return [];
+    }, CATCH_UP_TIMEOUT_MS + extraMs);
+    if (hasCaughtUp) return [];
   }
-  if (Number.isNaN(behind)) return [`${replica.address} or ${master.address} does not answer ROLE`];
+  if (Number.isNaN(behind)) return [`${replica.address} or ${master.address} does not reply to ROLE`];
   return [`replica ${replica.address} is ${behind} bytes behind ${master.address}, and does not catch up`];
-}
-
-/**
- * Only replicas that may be promoted need all data.
- * @param {Topology} topology @param {Plan} plan @param {string} [to] @returns {Promise<string[]>}
- */
-async function laggingReplicas(topology, { distance }, to) {
-  const possible = topology.replicas.filter(({ address }) => to === undefined || address === to);
-  return (await Promise.all(possible.map((replica) => lagOf(topology, replica, distance)))).flat();
-}
-
-/** @param {Plan} plan @returns {string[]} */
-function lackOfReplicas({ minReplicas, replicas }) {
-  // The old master follows last, and by then the clients use the new one.
-  if (minReplicas < replicas.length) return [];
-  return [
-    `min-replicas-to-write is ${minReplicas}: with ${counted(replicas.length, 'replica')} the new master would refuse writes until the old one follows it. Lower it on all nodes for the time of the failover (CONFIG SET min-replicas-to-write).`
-  ];
-}
-
-/**
- * @param {Topology} topology
- * @returns {Promise<string[]>} why this user cannot have the writes wait
- */
-async function unavailableCommands({ master, replicas }) {
-  const { host, port } = fromText(master.address);
-  const denied = await Promise.all([
-    deniedBy(master, ['no', 'one']),
-    ...replicas.map((replica) => deniedBy(replica, [host, String(port)]))
-  ]);
-  return denied.flat();
 }
 
 /**
  * @param {Topology} topology
  * @param {Plan} plan
- * @param {string} [to] the replica that is wanted
- * @returns {Promise<string[]>} why there must be no failover now
+ * @param {string} [to] the requested replica
+ * @returns {Promise<string[]>} a message for each replica that may be promoted and lags
  */
-async function readinessProblems(topology, plan, to) {
-  const denied = await Promise.all(topology.sentinels.map(deniedBySentinel));
-  if (denied.flat().length > 0) return denied.flat();
-  return [...lackOfReplicas(plan), ...(await laggingReplicas(topology, plan, to))];
+async function laggingReplicas(topology, { distantRttMs }, to) {
+  const lags = topology.candidates(to).map((replica) => lagOf(topology.master, replica, distantRttMs));
+  return (await Promise.all(lags)).flat();
 }
 
-module.exports = { unavailableCommands, laggingReplicas, blockingFindings, readinessProblems, planOf };
+/** @param {Plan} plan @returns {string[]} */
+function tooFewReplicas({ minReplicas, replicas }) {
+  // The old master becomes a replica last, when the clients already use the new master.
+  if (minReplicas < replicas.length) return [];
+  return [
+    `min-replicas-to-write is ${minReplicas}: with ${counted(replicas.length, 'replica')}, the new master would reject writes until the old master replicates from it. Lower the setting on all nodes for the failover (CONFIG SET min-replicas-to-write).`
+  ];
+}
+
+/**
+ * @param {Topology} topology
+ * @param {Plan} plan
+ * @param {string} [to] the requested replica
+ * @returns {Promise<string[]>} the problems that prevent a failover
+ */
+async function readinessProblems(topology, plan, to) {
+  const denied = (await Promise.all(topology.sentinels.map(deniedBySentinel))).flat();
+  if (denied.length > 0) return denied;
+  return [
+    ...tooFewReplicas(plan),
+    ...(await appAccessProblems(topology.master, topology.candidates(to))),
+    ...(await laggingReplicas(topology, plan, to))
+  ];
+}
+
+module.exports = { blockingFindings, laggingReplicas, planOf, readinessProblems, unavailableCommands };

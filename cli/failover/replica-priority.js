@@ -1,22 +1,25 @@
 'use strict';
 
+// SENTINEL FAILOVER takes no target, so `--to` changes replica-priority for the duration of the failover.
+
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const { json } = require('node:stream/consumers');
 const { readConfiguration } = require('../shared/configuration');
 const { toObject } = require('../shared/replies');
 const { nodeAccess } = require('../shared/dial');
-const { ask, connect, replicasAt } = require('../shared/instance');
+const { connect, replicasAt, tryCall } = require('../shared/instance');
 const { until } = require('../shared/until');
+const { INTERRUPTED } = require('./messages');
 
 /** @typedef {import('./topology').Topology} Topology */
 /** @typedef {import('../shared/instance').Instance} Instance */
 
 /** Sentinels read the priorities of replicas every ten seconds. */
-const SEEN_TIMEOUT_MS = 15_000;
+const REFRESH_TIMEOUT_MS = 15_000;
 const POLL_INTERVAL_MS = 100;
 /** A node cannot be reached while its role changes. */
-const PUT_BACK_TIMEOUT_MS = 60_000;
+const RESTORE_TIMEOUT_MS = 60_000;
 
 /** @param {Instance} node @param {number} priority */
 const setPriority = (node, priority) =>
@@ -24,28 +27,28 @@ const setPriority = (node, priority) =>
 
 /** @param {Instance} node */
 async function priorityOf(node) {
-  const { 'replica-priority': priority } = toObject(await ask(node, 'config', 'get', 'replica-priority'));
-  if (priority === undefined) throw new Error(`${node.address} does not say its replica-priority`);
+  const { 'replica-priority': priority } = toObject(await tryCall(node, 'config', 'get', 'replica-priority'));
+  if (priority === undefined) throw new Error(`${node.address} does not report its replica-priority`);
   return Number(priority);
 }
 
 /**
- * The replica with the lowest priority is promoted, but none with 0.
- * @param {Map<string, number>} now by address
+ * A Sentinel promotes the replica with the lowest priority above 0.
+ * @param {Map<string, number>} current the priorities, by address
  * @param {string} to
- * @param {boolean} isChosen by a Sentinel, which also counts replicas that are down: they may be back in time
- * @returns {Map<string, number>} what has to change, so that `to` is alone at the top
+ * @param {boolean} isPreferred whether a Sentinel would select `to`; it also considers replicas that are down
+ * @returns {Map<string, number>} the changes that make `to` the only first choice
  */
-function changesFor(now, to, isChosen) {
-  const others = [...now].filter(([address]) => address !== to);
+function changesFor(current, to, isPreferred) {
+  const others = [...current].filter(([address]) => address !== to);
   const best = Math.min(...others.map(([, priority]) => priority));
-  if (isChosen && Number(now.get(to)) < best) return new Map();
+  if (isPreferred && Number(current.get(to)) < best) return new Map();
   const raised = others.filter(([, priority]) => priority === 1);
   return new Map([[to, 1], ...raised.map(([address]) => /** @type {const} */ ([address, 2]))]);
 }
 
-/** @param {Topology} topology @param {string} to @returns {Promise<Instance | undefined>} a Sentinel that would choose it */
-async function whoWouldChoose({ sentinels, name }, to) {
+/** @param {Topology} topology @param {string} to @returns {Promise<Instance | undefined>} a Sentinel that would select that replica */
+async function sentinelPreferring({ sentinels, name }, to) {
   for (const sentinel of sentinels) {
     const [first, second] = await replicasAt(sentinel, name);
     if (first?.address === to && first.priority !== second?.priority) return sentinel;
@@ -54,9 +57,9 @@ async function whoWouldChoose({ sentinels, name }, to) {
 }
 
 /**
- * Starts a process that restores the priorities when this one tells it to, or ends.
+ * Starts a process that restores the priorities when its stdin closes, so even if this process is killed.
  * @param {Array<[string, number]>} priorities by address
- * @returns {() => Promise<boolean>} whether it was done
+ * @returns {() => Promise<boolean>} restores the priorities now, and resolves to whether that succeeded
  */
 function spawnRestorer(priorities) {
   const restorer = spawn(process.execPath, [process.argv[1], 'failover', '--put-back'], {
@@ -79,14 +82,14 @@ async function restorePriority(address, priority, options) {
   try {
     await setPriority(node, priority);
     // When a node's role changes, a Sentinel makes it save its configuration, which contains the priority.
-    await ask(node, 'config', 'rewrite');
+    await tryCall(node, 'config', 'rewrite');
     return true;
   } finally {
     node.client.disconnect();
   }
 }
 
-/** What the restorer runs. @returns {Promise<number>} the exit code */
+/** The main function of that process. @returns {Promise<number>} the exit code */
 async function restorePriorities() {
   const priorities = /** @type {Array<[string, number]>} */ (await json(process.stdin));
   const { options } = readConfiguration(process.env);
@@ -94,7 +97,7 @@ async function restorePriorities() {
     priorities.map(([address, priority]) =>
       until(
         () => restorePriority(address, priority, options).catch(() => false),
-        PUT_BACK_TIMEOUT_MS,
+        RESTORE_TIMEOUT_MS,
         POLL_INTERVAL_MS
       )
     )
@@ -107,35 +110,40 @@ async function restorePriorities() {
  * @template T
  * @param {Topology} topology
  * @param {{to: string, signal: AbortSignal, log: (step: string) => void, notes: string[]}} context
- *   `notes`: takes what is left to do
- * @param {(leader: Instance) => Promise<T>} action `leader`: the Sentinel that would choose it
+ *   `notes` receives what the operator still has to do
+ * @param {(leader: Instance) => Promise<T>} action `leader`: the Sentinel that would select that replica
  * @returns {Promise<T>}
  */
 async function withPreferredReplica(topology, { to, signal, log, notes }, action) {
-  const now = new Map(
+  const current = new Map(
     await Promise.all(
       topology.replicas.map(async (node) => /** @type {const} */ ([node.address, await priorityOf(node)]))
     )
   );
-  const changes = changesFor(now, to, Boolean(await whoWouldChoose(topology, to)));
-  const before = [...now].filter(([address]) => changes.has(address));
-  const back = before.length > 0 ? spawnRestorer(before) : async () => true;
+  const changes = changesFor(current, to, Boolean(await sentinelPreferring(topology, to)));
+  const before = [...current].filter(([address]) => changes.has(address));
+  const restore = before.length > 0 ? spawnRestorer(before) : async () => true;
   try {
     const changed = topology.replicas.filter(({ address }) => changes.has(address));
     await Promise.all(changed.map((node) => setPriority(node, Number(changes.get(node.address)))));
     if (changed.length > 0) log(`the Sentinels read the replica-priority of ${to} within ten seconds`);
-    const leader = await until(
-      async () => (signal.aborted ? topology.sentinels[0] : whoWouldChoose(topology, to)),
-      SEEN_TIMEOUT_MS,
+    /** @type {Instance | undefined} */
+    let leader;
+    await until(
+      async () => {
+        leader = await sentinelPreferring(topology, to);
+        return leader !== undefined || signal.aborted;
+      },
+      REFRESH_TIMEOUT_MS,
       POLL_INTERVAL_MS
     );
-    if (signal.aborted) throw new Error('Interrupted before anything happened.');
-    if (!leader) throw new Error(`no Sentinel would choose ${to}`);
+    if (signal.aborted) throw new Error(INTERRUPTED);
+    if (!leader) throw new Error(`no Sentinel would select ${to}`);
     return await action(leader);
   } finally {
-    if (!(await back())) {
+    if (!(await restore())) {
       notes.push(
-        `Put replica-priority back by hand: ${before.map((node) => node.join(' had ')).join(', ')}.`
+        `Restore replica-priority manually: ${before.map((node) => node.join(' had ')).join(', ')}.`
       );
     }
   }

@@ -12,51 +12,49 @@ const { until } = require('../shared/until');
 /** @typedef {import('../shared/types').Finding} Finding */
 
 /**
- * - `held`: this process holds the writes, and none is lost
- * - `coordinated`: Valkey holds them, and none is lost
- * - `plain`: nothing holds them
+ * How writes are protected. These values appear in the JSON output of `doctor --failover`.
+ * - `held`: this process pauses the writes, and none is lost
+ * - `coordinated`: Valkey pauses the writes, and none is lost
+ * - `plain`: writes are not paused
  * @typedef {'held' | 'coordinated' | 'plain'} Mode
  */
 
 /**
  * @typedef {object} Prepared
  * @property {import('./preflight').Plan} plan
- * @property {Topology} topology connected; whoever prepared it closes it
+ * @property {Topology} topology connected; the caller of `prepare` closes it
  * @property {Mode} mode
- * @property {string[]} denied why it is not `held`
+ * @property {string[]} denied why the mode is not `held`
  */
 
 /**
  * @typedef {object} Outcome
- * @property {string} from address
- * @property {string} to address
- * @property {number} [waited] how long writes did, ms
- * @property {string[]} notes what is left to do
+ * @property {string} from the old master's address
+ * @property {string} to the new master's address
+ * @property {number} [waited] how long writes were paused, in ms
+ * @property {string[]} notes what the operator still has to do or know
  */
 
 /** @typedef {Omit<import('./switchover').Context, 'leader'>} Context */
 
-/**
- * The Sentinel reconfigures the other replicas, and the old master after eight seconds, which then copies
- * data.
- */
-const SETTLED_TIMEOUT_MS = 15_000;
+/** Without a pause, a Sentinel demotes the old master after eight seconds. That node then resynchronizes. */
+const STABLE_TIMEOUT_MS = 15_000;
 /** With COORDINATED, the old master waits for the replica, at most for the Sentinel's failover-timeout. */
 const BY_SENTINEL_TIMEOUT_MS = 60_000;
 
 /**
- * Checks whether a failover would lose data. Changes nothing.
- * @param {{facts: Facts, findings: Finding[], options: any}} report of the doctor; options of the app
- * @param {{to?: string, allowPlain?: boolean}} [wanted] `to`: address of the replica
- * @returns {Promise<{problems: string[], prepared?: Prepared}>} `prepared` if there are no problems
+ * Checks whether a failover is safe. Changes nothing.
+ * @param {{facts: Facts, findings: Finding[], options: any}} report as `doctor` collects it
+ * @param {{to?: string, allowPlain?: boolean}} [request] `to` is the address of the requested replica
+ * @returns {Promise<{problems: string[], prepared?: Prepared}>} `prepared` is set if there are no problems
  */
 async function prepare({ facts, findings, options }, { to, allowPlain } = {}) {
   const problems = blockingFindings(facts, findings);
   if (problems.length > 0) return { problems };
   const plan = planOf(facts);
   if (to !== undefined && !plan.replicas.includes(to)) {
-    const what = to === plan.master ? 'the master already' : 'no replica that can be promoted';
-    return { problems: [`${to} is ${what}. There are: ${plan.replicas.join(', ')}`] };
+    const what = to === plan.master ? 'already the master' : 'not a replica that can be promoted';
+    return { problems: [`${to} is ${what}. Choose from: ${plan.replicas.join(', ')}`] };
   }
   const topology = new Topology(plan.name, options);
   try {
@@ -80,46 +78,47 @@ function modeFor({ coordinated }, denied, to) {
 }
 
 /**
- * Lets the Sentinels do the failover alone. From Valkey 9 on, the old master can hold its writes by itself,
- * which needs no permissions on the nodes. But blocked commands such as BLPOP get an error, and clients
- * wait longer.
+ * Leaves the failover to the Sentinels. From Valkey 9 on, the old master can pause its own writes, which
+ * needs no permissions on the nodes. But blocked commands such as BLPOP get an error, and the pause is longer.
  * @param {Topology} topology
- * @param {string[]} words behind the name, `COORDINATED` or nothing
+ * @param {string[]} flags `COORDINATED`, or nothing
  * @param {import('./switchover').Context} context
- * @returns {Promise<{to: string}>} rejects if the master has remained the same
+ * @returns {Promise<{to: string}>} rejects if the master has not changed
  */
-async function bySentinel(topology, words, { leader, log }) {
+async function bySentinel(topology, flags, { leader, log }) {
   const { address } = topology.master;
-  await leader.client.call('sentinel', 'failover', topology.name, ...words);
-  log(`${leader.address} was asked for a failover`);
+  await leader.client.call('sentinel', 'failover', topology.name, ...flags);
+  log(`${leader.address} has started the failover`);
   const to = await until(async () => {
-    if (topology.events.aborted) throw new Error(`the Sentinels gave up: ${topology.events.aborted}`);
-    const [named, ...others] = await topology.reportedMasters();
-    return named !== address && others.every((other) => other === named) && named;
+    if (topology.events.aborted)
+      throw new Error(`the Sentinels aborted the failover: ${topology.events.aborted}`);
+    const [first, ...others] = await topology.reportedMasters();
+    const haveAgreed = first !== address && others.every((other) => other === first);
+    return haveAgreed ? first : undefined;
   }, BY_SENTINEL_TIMEOUT_MS);
-  if (!to) throw new Error(`the Sentinels name no other master after ${BY_SENTINEL_TIMEOUT_MS / 1000} s`);
-  log(`all Sentinels name ${to}`);
+  if (!to) throw new Error(`the Sentinels report no new master after ${BY_SENTINEL_TIMEOUT_MS / 1000} s`);
+  log(`all Sentinels report ${to}`);
   return { to };
 }
 
 /**
  * @param {Prepared} prepared
  * @param {Context} context
- * @param {string[]} notes takes what is left to do
+ * @param {string[]} notes receives what the operator still has to do
  * @returns {Promise<{to: string, waited?: number, loss?: string}>}
  */
-async function change({ plan, topology, mode }, { to, ...context }, notes) {
-  const { name, distance } = plan;
-  // The best moment lasts a tenth of a second, which nobody hits from a distance.
-  const leaderOf = (/** @type {import('../shared/instance').Instance[]} */ sentinels) =>
-    distance > 0 ? sentinels[0] : waitForBestStart({ name, sentinels }, context);
+async function changeMaster({ plan, topology, mode }, { to, ...context }, notes) {
+  const { name, distantRttMs } = plan;
+  // The best start time is a window of 100 ms, which cannot be hit with long round trips.
+  const waitForLeader = (/** @type {import('../shared/instance').Instance[]} */ sentinels) =>
+    distantRttMs > 0 ? sentinels[0] : waitForBestStart({ name, sentinels }, context);
   if (to !== undefined) {
     return withPreferredReplica(topology, { ...context, to, notes }, async (leader) => {
-      await leaderOf([leader]);
+      await waitForLeader([leader]);
       return switchOver(topology, plan, { ...context, to, leader });
     });
   }
-  const leader = await leaderOf(topology.sentinels);
+  const leader = await waitForLeader(topology.sentinels);
   if (mode === 'held') return switchOver(topology, plan, { ...context, leader });
   return bySentinel(topology, mode === 'coordinated' ? ['coordinated'] : [], { ...context, leader });
 }
@@ -127,41 +126,42 @@ async function change({ plan, topology, mode }, { to, ...context }, notes) {
 /**
  * @param {Prepared} prepared
  * @param {Context} context
- * @returns {Promise<Outcome>} rejects if the master has remained the same
+ * @returns {Promise<Outcome>} rejects if the master has not changed
  */
 async function execute(prepared, context) {
   const { topology } = prepared;
   /** @type {string[]} */
   const notes = [];
-  const { loss, ...outcome } = await change(prepared, context, notes).catch((error) => {
+  const { loss, ...outcome } = await changeMaster(prepared, context, notes).catch((error) => {
     throw new Error([error.message, ...notes].join('\n'));
   });
   if (loss) notes.push(`Acknowledged writes may be lost: ${loss}.`);
   const { address: from, client } = topology.master;
-  const isSettled = async () => (await roleOf(topology.master)).linked && (await topology.isOver());
-  const seen = await until(
-    async () => ((await isSettled()) && 'settled') || (client.status !== 'ready' && 'gone'),
-    SETTLED_TIMEOUT_MS
-  );
-  if (seen !== 'settled') {
-    notes.push(`${from} does not follow ${outcome.to} yet: stop no other node before it does.`);
+  let isStable = false;
+  await until(async () => {
+    isStable = (await roleOf(topology.master)).linked && (await topology.isStable());
+    const isOldMasterDown = client.status !== 'ready';
+    return isStable || isOldMasterDown;
+  }, STABLE_TIMEOUT_MS);
+  if (!isStable) {
+    notes.push(`${from} does not replicate from ${outcome.to} yet. Stop no other node until it does.`);
   }
   return { from, ...outcome, notes };
 }
 
 /**
  * A failover must not stop halfway, so neither Ctrl-C nor a closed terminal ends this process.
- * @returns {AbortSignal} aborted by what would have ended this process
+ * @returns {AbortSignal} aborted when such a signal arrives
  */
 function deferSignals() {
-  const end = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => end.abort());
-  // Nor does an output that nobody reads.
+  const controller = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => controller.abort());
+  // A closed stdout or stderr must not end the process either.
   for (const stream of [process.stdout, process.stderr]) {
     stream.removeAllListeners('error');
     stream.on('error', () => {});
   }
-  return end.signal;
+  return controller.signal;
 }
 
 module.exports = { execute, prepare, deferSignals };

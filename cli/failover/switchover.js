@@ -1,168 +1,192 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { laggingReplicas } = require('./preflight');
-const { follow, replicationOf, roleOf } = require('../shared/instance');
-const { Pause } = require('./pause');
-const { rollBack } = require('./rollback');
+const { demote, replicationOf, roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
+const { Pause } = require('./pause');
+const { laggingReplicas } = require('./preflight');
+const { rollBack } = require('./rollback');
 
 /** @typedef {import('./topology').Topology} Topology */
 /** @typedef {import('../shared/instance').Instance} Instance */
 
-/** A Sentinel begins the failover at the next tick of its timer, every 100 ms. */
-const CHOICE_TIMEOUT_MS = 2000;
+/** A Sentinel starts the failover at the next tick of its timer, which fires every 100 ms. */
+const SELECTION_TIMEOUT_MS = 2000;
 /**
- * Clients of this package hold their writes when they hear that a replica is selected. If writes stopped
- * before that, they would consider the master hung. The promotion follows about 150 ms later.
+ * Clients of this package hold their writes once a Sentinel starts to select a replica. If the pause began
+ * earlier, they would consider the master hung. The promotion follows about 150 ms later.
  */
-const HEAD_START_MS = 15;
+const PAUSE_DELAY_MS = 15;
 const PROMOTION_TIMEOUT_MS = 1500;
 /**
- * The promoted node closes its connections. The leading Sentinel connects again within a second, reads its
- * role once a second, and then tells the others. A busy machine needs longer.
+ * The promoted node closes its connections. The leading Sentinel reconnects within a second, reads the
+ * node's role once a second, and then notifies the other Sentinels. A busy machine needs longer.
  */
 const AGREEMENT_TIMEOUT_MS = 5000;
-const RETIREMENT_TIMEOUT_MS = 3000;
-/** Usually a second. The Sentinel waits for the other replicas, which may have to copy all data. */
+/** Usually a second. The Sentinel waits for the other replicas, which may need a full resynchronization. */
 const COMPLETION_TIMEOUT_MS = 2500;
-/** What distant servers get on top of a limit: enough for a connection with TLS, a login and a question. */
-const ROUND_TRIPS = 8;
+/** If the old master rejects REPLICAOF from this command, a Sentinel demotes it after about ten seconds. */
+const DEMOTION_TIMEOUT_MS = 20_000;
+/** How long an old master that does not reply is retried. */
+const UNREACHABLE_TIMEOUT_MS = 3000;
+const DEMOTION_RETRY_MS = 50;
+/** Timeouts for distant servers are extended by this many round trips: TLS handshake, AUTH and a command. */
+const EXTRA_ROUND_TRIPS = 8;
 
 /** The promoted node lacks writes that the old master has acknowledged. */
-class MissingWrites extends Error {}
+class MissingWritesError extends Error {}
 
 /**
  * @param {Topology} topology
- * @returns {Promise<Instance>} the replica that will be promoted
+ * @returns {Promise<Instance>} the replica that the Sentinel will promote
  */
-async function choice(topology) {
+async function waitForSelection(topology) {
   const { events, replicas } = topology;
-  await until(() => events.chosen ?? events.aborted, CHOICE_TIMEOUT_MS);
-  if (!events.chosen) throw new Error(`the Sentinels chose no replica: ${events.aborted ?? 'no answer'}`);
-  // What Sentinels know of a replica is up to ten seconds old, so they may choose one that seemed unable.
-  return replicas.find(({ address }) => address === events.chosen) ?? topology.joinNode(events.chosen);
+  await until(() => events.selected ?? events.aborted, SELECTION_TIMEOUT_MS);
+  if (!events.selected) throw new Error(`the Sentinels selected no replica: ${events.aborted ?? 'timeout'}`);
+  // A Sentinel's data is up to ten seconds old, so it may select a replica that the plan has excluded.
+  return replicas.find(({ address }) => address === events.selected) ?? topology.connectNode(events.selected);
 }
 
 /**
- * @param {Instance} chosen
- * @param {number} offset of the old master since its writes wait
- * @param {number} slack ms
- * @returns {Promise<string | undefined>} what it lacks, if this process was too slow with the pause
+ * @param {Instance} selected
+ * @param {number} pausedOffset the old master's replication offset when its writes were paused
+ * @param {number} extraMs
+ * @returns {Promise<string | undefined>} which writes are lost, if the pause came too late
  */
-async function promotion(chosen, offset, slack) {
-  const { address } = chosen;
-  let seen = await roleOf(chosen);
-  await until(async () => {
-    if (seen.role !== 'master') seen = await roleOf(chosen);
-    return seen.role === 'master';
-  }, PROMOTION_TIMEOUT_MS + slack);
-  if (seen.role !== 'master') throw new Error(`${address} was chosen, but has not become the master`);
-  // Where it left the old master. Its offset of now also counts what it has been sent since.
-  const next = await until(
-    async () => (await replicationOf(chosen)).second_repl_offset,
+async function waitForPromotion(selected, pausedOffset, extraMs) {
+  const { address } = selected;
+  const promoted = await until(async () => {
+    const state = await roleOf(selected);
+    return state.role === 'master' ? state : undefined;
+  }, PROMOTION_TIMEOUT_MS + extraMs);
+  if (!promoted) throw new Error(`${address} was selected, but has not become the master`);
+  // The current offset includes writes since the promotion. This field is the first byte after the old master's.
+  const firstOwnOffset = await until(
+    async () => (await replicationOf(selected)).second_repl_offset,
     PROMOTION_TIMEOUT_MS
   );
-  const missing = offset - (Number(next) - 1);
-  if (missing <= 0) return undefined;
-  const text = Number.isNaN(missing)
+  const missingBytes = pausedOffset - (Number(firstOwnOffset) - 1);
+  if (missingBytes <= 0) return undefined;
+  const loss = Number.isNaN(missingBytes)
     ? `it is not known whether ${address} has all writes`
-    : `${address} was promoted without the last ${missing} bytes of the master`;
-  // It has taken more than it lacks, so going back would lose more.
-  if (seen.offset >= offset) return text;
-  throw new MissingWrites(text);
+    : `${address} was promoted without the last ${missingBytes} bytes of the master`;
+  // If the node has accepted more new writes than it lacks, a rollback would lose more.
+  if (promoted.offset >= pausedOffset) return loss;
+  throw new MissingWritesError(loss);
 }
 
 /**
- * Clients may ask any Sentinel, so all must name the new master before the old one closes its connections.
+ * A client may ask any Sentinel, so all of them must report the new master before the old master closes
+ * its connections.
  * @param {Topology} topology
- * @param {Instance} chosen
- * @param {number} minReplicas without which it refuses writes
- * @param {number} slack ms
+ * @param {Instance} selected
+ * @param {number} minReplicas the value of min-replicas-to-write
+ * @param {number} extraMs
  */
-async function agreement(topology, chosen, minReplicas, slack) {
-  const isOnly = (/** @type {string[]} */ masters) =>
-    masters.length > 0 && masters.every((address) => address === chosen.address);
+async function waitForAgreement(topology, selected, minReplicas, extraMs) {
+  const areAllSelected = (/** @type {string[]} */ masters) =>
+    masters.length > 0 && masters.every((address) => address === selected.address);
   const agreed = await until(
-    async () => isOnly(await topology.reportedMasters()),
-    AGREEMENT_TIMEOUT_MS + slack
+    async () => areAllSelected(await topology.reportedMasters()),
+    AGREEMENT_TIMEOUT_MS + extraMs
   );
-  if (!agreed) throw new Error(`the Sentinels do not confirm that ${chosen.address} is the master`);
+  if (!agreed) throw new Error(`the Sentinels do not confirm that ${selected.address} is the master`);
+  // A timeout here loses no write: the old master rejects writes from clients that return to it.
   await until(async () => {
-    const { min_slaves_good_slaves: good = 0 } = await replicationOf(chosen);
-    return Number(good) >= minReplicas && isOnly(await topology.listedMasters());
-  }, COMPLETION_TIMEOUT_MS + slack);
+    const { min_slaves_good_slaves: goodReplicas = 0 } = await replicationOf(selected);
+    return Number(goodReplicas) >= minReplicas && areAllSelected(await topology.listedMasters());
+  }, COMPLETION_TIMEOUT_MS + extraMs);
 }
 
 /**
- * If the old master is down, the Sentinels do this when it returns.
+ * Makes the old master a replica. If it is down, the Sentinels do so when it returns.
  * @param {Instance} master
  * @param {Instance} successor
+ * @returns {Promise<string | undefined>} why it is running and still accepts writes
  */
-async function retire(master, successor) {
-  const isDone = () => follow(master, successor).catch(() => false);
-  await until(isDone, RETIREMENT_TIMEOUT_MS);
+async function demoteOldMaster(master, successor) {
+  const start = performance.now();
+  for (;;) {
+    try {
+      await demote(master, successor);
+      return undefined;
+    } catch (error) {
+      const { role } = await roleOf(master);
+      const elapsed = performance.now() - start;
+      if (role === 'slave') return undefined;
+      if (role === undefined && elapsed > UNREACHABLE_TIMEOUT_MS) return undefined;
+      if (elapsed > DEMOTION_TIMEOUT_MS) {
+        const { message, previousErrors } = /** @type {any} */ (error);
+        return `${master.address} is still a master: ${previousErrors?.[0]?.message ?? message}`;
+      }
+    }
+    await sleep(DEMOTION_RETRY_MS);
+  }
 }
 
 /**
  * @typedef {object} Context
- * @property {Instance} leader the Sentinel that is asked
- * @property {string} [to] address of the replica that is wanted
+ * @property {Instance} leader the Sentinel that gets SENTINEL FAILOVER
+ * @property {string} [to] the address of the requested replica
  * @property {(step: string) => void} log
- * @property {AbortSignal} signal ends what may be ended: not the failover itself
+ * @property {AbortSignal} signal cancels waiting, but never a failover that has started
  */
 
 /**
- * Makes a replica the master, in an order in which no client loses a write.
+ * Promotes a replica while the master's writes are paused, so that no client loses a write.
  * @param {Topology} topology
  * @param {import('./preflight').Plan} plan
  * @param {Context} context
- * @returns {Promise<{to: string, waited: number, loss?: string}>} rejects if the master has remained the same
+ * @returns {Promise<{to: string, waited: number, loss?: string}>} rejects if the master has not changed
  */
 async function switchOver(topology, plan, { leader, to, log, signal }) {
-  const { minReplicas, failoverTimeout, distance } = plan;
-  const slack = ROUND_TRIPS * distance;
+  const { minReplicas, failoverTimeout, distantRttMs } = plan;
+  const extraMs = EXTRA_ROUND_TRIPS * distantRttMs;
+  const isDistant = distantRttMs > 0;
   const { master, events } = topology;
   const pause = new Pause(master);
   /** @type {Instance | undefined} */
-  let chosen;
+  let selected;
   let loss;
-  let offset = Number.NaN;
+  let pausedOffset = Number.NaN;
   try {
-    if (distance > 0) {
-      if (!(await pause.begin())) throw new Error(`${master.address} does not confirm that its writes wait`);
-      log(`writes wait at ${master.address}`);
-      ({ offset } = await roleOf(master));
+    if (isDistant) {
+      if (!(await pause.begin()))
+        throw new Error(pause.failure ?? `${master.address} did not confirm CLIENT PAUSE`);
+      log(`writes are paused at ${master.address}`);
+      pausedOffset = (await roleOf(master)).offset;
       const [lag] = await laggingReplicas(topology, plan, to);
       if (lag) throw new Error(lag);
     }
     await leader.client.call('sentinel', 'failover', topology.name);
-    log(`${leader.address} was asked for a failover`);
-    if (distance === 0) {
-      await until(() => events.choosing || events.aborted, CHOICE_TIMEOUT_MS);
-      await sleep(HEAD_START_MS);
+    log(`${leader.address} has started the failover`);
+    if (!isDistant) {
+      await until(() => events.isSelecting || events.aborted, SELECTION_TIMEOUT_MS);
+      await sleep(PAUSE_DELAY_MS);
       await pause.begin();
-      log(`writes wait at ${master.address}`);
-      ({ offset } = await roleOf(master));
+      log(pause.failure ?? `writes are paused at ${master.address}`);
+      pausedOffset = (await roleOf(master)).offset;
     }
-    chosen = await choice(topology);
-    loss = await promotion(chosen, offset, slack);
-    log(loss ?? `${chosen.address} is master, and has all writes`);
-    await agreement(topology, chosen, minReplicas, slack);
-    log(`all Sentinels name ${chosen.address}`);
+    selected = await waitForSelection(topology);
+    loss = await waitForPromotion(selected, pausedOffset, extraMs);
+    log(loss ?? `${selected.address} is master, and has all writes`);
+    await waitForAgreement(topology, selected, minReplicas, extraMs);
+    log(`all Sentinels report ${selected.address}`);
   } catch (error) {
-    if (!chosen) {
+    if (!selected) {
       await pause.end();
       throw error;
     }
     log(/** @type {Error} */ (error).message);
-    if (!(await rollBack(topology, { chosen, pause, limit: failoverTimeout, log, signal }))) throw error;
-    if (error instanceof MissingWrites) loss = error.message;
+    const isPromoted = await rollBack(topology, { selected, pause, timeoutMs: failoverTimeout, log, signal });
+    if (!isPromoted) throw error;
+    if (error instanceof MissingWritesError) loss = error.message;
   }
-  await retire(master, chosen);
+  const notDemoted = await demoteOldMaster(master, selected);
   await pause.end();
-  log(`${master.address} is its replica; all clients go to ${chosen.address}`);
-  return { to: chosen.address, waited: pause.lasted, loss };
+  log(notDemoted ?? `${master.address} is a replica; all clients go to ${selected.address}`);
+  return { to: selected.address, waited: pause.durationMs, loss: loss ?? notDemoted ?? pause.failure };
 }
 
 module.exports = { switchOver };

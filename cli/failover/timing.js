@@ -1,68 +1,77 @@
 'use strict';
 
+// Chooses when to start a failover so that writes are paused for the shortest time.
+
 const { setTimeout: sleep } = require('node:timers/promises');
-const { isLost } = require('../shared/server-state');
 const { replicasAt } = require('../shared/instance');
+const { isLost } = require('../shared/server-state');
+const { INTERRUPTED } = require('./messages');
 
 /** @typedef {import('../shared/instance').Instance} Instance */
 
-/** A Sentinel asks replicas for their role every ten seconds (INFO), and every second during a failover. */
-const PERIOD_MS = 10_000;
+/** A Sentinel sends INFO to replicas every ten seconds, and every second during a failover. */
+const INFO_PERIOD_MS = 10_000;
 /**
- * Age of the last answer at which the next question follows just behind the promotion. At other times, the leading
- * Sentinel learns of the promotion almost a second later, and writes wait as much longer.
+ * If the failover starts when the last INFO reply is between these ages, the next INFO follows right after
+ * the promotion. At other times the leading Sentinel detects the promotion almost a second later.
  */
-const BEST_MS = 700;
-const LATEST_MS = 800;
-const LIMIT_MS = 10_000;
+const BEST_AGE_MIN_MS = 700;
+const BEST_AGE_MAX_MS = 800;
+const MAX_WAIT_MS = 10_100;
 const POLL_INTERVAL_MS = 100;
 
 /**
  * @param {Instance} sentinel
- * @param {string} name of the master
- * @returns {Promise<number[]>} the age of what it knows of each replica that it may choose, ms
+ * @param {string} name the master's name
+ * @returns {Promise<number[]>} the age in ms of the last INFO reply of each replica that it may select
  */
-async function agesAt(sentinel, name) {
+async function infoAgesAt(sentinel, name) {
   const replicas = (await replicasAt(sentinel, name)).filter((replica) => !isLost(replica));
-  return replicas.filter(({ priority }) => priority === replicas[0].priority).map(({ age }) => age);
+  return replicas
+    .filter(({ priority }) => priority === replicas[0].priority)
+    .map(({ infoAgeMs }) => infoAgeMs);
 }
 
 /**
- * Of equal replicas, a Sentinel chooses the one with the latest data that it knows of. It asks those again whose answer
- * is older than a second, and would choose one of them. So no answer may be older than the best age.
+ * Among replicas of equal priority, a Sentinel selects the one with the highest known offset. It first
+ * refreshes replies that are older than a second, and would then select one of those replicas. So the
+ * oldest reply must have the best age.
  * @param {number[]} ages
- * @returns {number} ms until the best moment; Infinity if there is none
+ * @returns {number} milliseconds; Infinity if the replies are too far apart
  */
 function timeUntilBestStart(ages) {
-  const oldest = ages.find((age) => ages.every((other) => (age - other + PERIOD_MS) % PERIOD_MS < BEST_MS));
+  const oldest = ages.find((age) =>
+    ages.every((other) => (age - other + INFO_PERIOD_MS) % INFO_PERIOD_MS < BEST_AGE_MIN_MS)
+  );
   if (oldest === undefined) return Infinity;
-  return oldest <= LATEST_MS ? Math.max(0, BEST_MS - oldest) : PERIOD_MS - oldest + BEST_MS;
+  if (oldest <= BEST_AGE_MAX_MS) return Math.max(0, BEST_AGE_MIN_MS - oldest);
+  return INFO_PERIOD_MS - oldest + BEST_AGE_MIN_MS;
 }
 
 /**
- * Waits, for ten seconds at most, for the moment at which a failover holds writes for the shortest time.
- * @param {{name: string, sentinels: Instance[]}} group `sentinels`: those that may lead
+ * Waits for the best start time, for ten seconds at most.
+ * @param {{name: string, sentinels: Instance[]}} group the master's name, and the Sentinels that may lead
  * @param {{log: (step: string) => void, signal: AbortSignal}} context
- * @returns {Promise<Instance>} the Sentinel to ask for the failover
+ * @returns {Promise<Instance>} the Sentinel that should lead the failover
  */
 async function waitForBestStart({ name, sentinels }, { log, signal }) {
-  const end = performance.now() + LIMIT_MS + POLL_INTERVAL_MS;
+  const deadline = performance.now() + MAX_WAIT_MS;
   let isLogged = false;
   for (;;) {
-    const times = await Promise.all(
+    const waits = await Promise.all(
       sentinels.map(async (sentinel) => ({
         sentinel,
-        left: timeUntilBestStart(await agesAt(sentinel, name))
+        ms: timeUntilBestStart(await infoAgesAt(sentinel, name))
       }))
     );
-    const [{ sentinel, left }] = times.sort((a, b) => a.left - b.left);
-    if (signal.aborted) throw new Error('Interrupted before anything happened.');
-    if (left === 0 || performance.now() + left > end) return sentinel;
+    const [{ sentinel, ms }] = waits.sort((a, b) => a.ms - b.ms);
+    if (signal.aborted) throw new Error(INTERRUPTED);
+    if (ms === 0 || performance.now() + ms > deadline) return sentinel;
     if (!isLogged)
-      log(`the failover begins in ${(left / 1000).toFixed(1)} s, when it holds writes for the shortest time`);
+      log(`the failover starts in ${(ms / 1000).toFixed(1)} s, when the write pause is shortest`);
     isLogged = true;
-    await sleep(Math.min(left, POLL_INTERVAL_MS));
+    await sleep(Math.min(ms, POLL_INTERVAL_MS));
   }
 }
 
-module.exports = { waitForBestStart, timeUntilBestStart };
+module.exports = { timeUntilBestStart, waitForBestStart };

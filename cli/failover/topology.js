@@ -1,59 +1,113 @@
 'use strict';
 
 const { toText } = require('../shared/address');
-const { addressOf, toObject } = require('../shared/replies');
 const { nodeAccess, sentinelAccess } = require('../shared/dial');
-const { ask, connect } = require('../shared/instance');
+const { connect, tryCall } = require('../shared/instance');
+const { addressOf, toObject } = require('../shared/replies');
 
 /** @typedef {import('../shared/instance').Instance} Instance */
 
 /**
- * What the Sentinels have published about the master.
+ * What the Sentinels have published about the failover.
  * @typedef {object} SentinelEvents
- * @property {boolean} [choosing] one selects a replica; clients that follow promotions early hold their writes from here on
- * @property {string} [chosen] address of the replica that will be promoted
- * @property {string} [aborted] why the failover was given up
+ * @property {boolean} [isSelecting] a Sentinel has started to select a replica
+ * @property {string} [selected] the address of the replica that will be promoted
+ * @property {string} [aborted] why the failover was aborted
  */
 
-/** The servers that take part in the failover of one master. */
+/** The connections to one master, its replicas and its Sentinels. They are opened before the failover starts. */
 class Topology {
+  /** @type {SentinelEvents} */
+  events = {};
+  /** @type {Instance[]} */
+  replicas = [];
+  /** @type {Instance[]} */
+  sentinels = [];
+
+  /** @type {Instance[]} every open connection, the master first */
+  #instances = [];
+  #nodeAccess;
+  #sentinelAccess;
+
   /**
-   * @param {string} name of the master
-   * @param {any} options of the app
+   * @param {string} name the master's name
+   * @param {any} options the client options from the environment
    */
   constructor(name, options) {
     this.name = name;
-    this.toNodes = nodeAccess(options);
-    this.toSentinels = sentinelAccess(options);
-    /** @type {SentinelEvents} */
-    this.events = {};
-    /** @type {Instance[]} */
-    this.all = [];
-    /** @type {Instance[]} */
-    this.replicas = [];
-    /** @type {Instance[]} */
-    this.sentinels = [];
+    this.#nodeAccess = nodeAccess(options);
+    this.#sentinelAccess = sentinelAccess(options);
   }
 
-  /** @returns {Instance} the one before the failover */
+  /** @returns {Instance} the master before the failover */
   get master() {
-    return this.all[0];
+    return this.#instances[0];
   }
 
   /** @param {{master: string, replicas: string[], sentinels: string[]}} addresses */
   async connect({ master, replicas, sentinels }) {
-    const join = async (/** @type {string[]} */ addresses, /** @type {object} */ access) => {
-      const instances = addresses.map((address) => this.#join(address, access));
-      // If one fails, `close()` must find the others.
-      await Promise.allSettled(instances);
-      return Promise.all(instances);
-    };
-    await join([master], this.toNodes);
-    this.replicas = await join(replicas, this.toNodes);
-    this.sentinels = await join(sentinels, this.toSentinels);
-    const listeners = await join(sentinels, this.toSentinels);
-    for (const { client } of listeners) client.on('pmessage', this.#onEvent);
-    await Promise.all(listeners.map(({ client }) => client.psubscribe('*')));
+    await this.connectNode(master);
+    this.replicas = await this.#connectAll(replicas, this.#nodeAccess);
+    this.sentinels = await this.#connectAll(sentinels, this.#sentinelAccess);
+    const subscribers = await this.#connectAll(sentinels, this.#sentinelAccess);
+    for (const { client } of subscribers) client.on('pmessage', this.#onEvent);
+    await Promise.all(subscribers.map(({ client }) => client.psubscribe('*')));
+  }
+
+  /** @param {string} address @returns {Promise<Instance>} */
+  connectNode(address) {
+    return this.#connect(address, this.#nodeAccess);
+  }
+
+  /** @param {string} [to] the requested replica @returns {Instance[]} the replicas that may be promoted */
+  candidates(to) {
+    return this.replicas.filter(({ address }) => to === undefined || address === to);
+  }
+
+  /** @returns {Promise<string[]>} the master's address according to each Sentinel that replies */
+  async reportedMasters() {
+    const replies = await this.#querySentinels('get-master-addr-by-name');
+    return replies.map(([host, port]) => toText({ host, port }));
+  }
+
+  /**
+   * Like `reportedMasters`, but from SENTINEL MASTER, which redis-py and node-redis use. On the leading
+   * Sentinel, that reply changes at least a second later.
+   * @returns {Promise<string[]>}
+   */
+  async listedMasters() {
+    const replies = await this.#querySentinels('master');
+    return replies.map(toObject).map(addressOf);
+  }
+
+  /** @returns {Promise<boolean>} true also if a Sentinel hangs, because it may continue when it recovers */
+  async isFailoverInProgress() {
+    const allFlags = await this.#masterFlags();
+    return allFlags.some((flags) => !flags || flags.split(',').includes('failover_in_progress'));
+  }
+
+  /** @returns {Promise<boolean>} whether the failover has ended and each Sentinel is connected to the master */
+  async isStable() {
+    return (await this.#masterFlags()).every((flags) => flags === 'master');
+  }
+
+  close() {
+    for (const { client } of this.#instances) client.disconnect();
+  }
+
+  /** @param {string} address @param {object} access @returns {Promise<Instance>} */
+  async #connect(address, access) {
+    const instance = await connect(address, access);
+    this.#instances.push(instance);
+    return instance;
+  }
+
+  /** @param {string[]} addresses @param {object} access @returns {Promise<Instance[]>} */
+  async #connectAll(addresses, access) {
+    const instances = addresses.map((address) => this.#connect(address, access));
+    // If one attempt fails, the others must have finished so that `close()` finds their connections.
+    await Promise.allSettled(instances);
+    return Promise.all(instances);
   }
 
   /**
@@ -63,71 +117,29 @@ class Topology {
    */
   #onEvent = (_pattern, channel, text) => {
     if (!text.startsWith(`master ${this.name} `) && !text.includes(` @ ${this.name} `)) return;
-    if (channel === '+failover-state-select-slave') this.events.choosing = true;
+    if (channel === '+failover-state-select-slave') this.events.isSelecting = true;
     if (channel === '+selected-slave') {
       const [, , host, port] = text.split(' ');
-      this.events.chosen = toText({ host, port });
+      this.events.selected = toText({ host, port });
     }
     if (channel.startsWith('-failover-abort')) this.events.aborted = channel;
   };
 
-  /** @param {string} address @returns {Promise<Instance>} */
-  joinNode(address) {
-    return this.#join(address, this.toNodes);
-  }
-
-  /** @param {string} address @param {object} access @returns {Promise<Instance>} */
-  async #join(address, access) {
-    const instance = await connect(address, access);
-    this.all.push(instance);
-    return instance;
-  }
-
-  /** @returns {Promise<string[]>} which master each Sentinel names that answers */
-  async reportedMasters() {
-    const replies = await this.#askSentinels('get-master-addr-by-name');
-    return replies.map(([host, port]) => toText({ host, port }));
-  }
-
-  /**
-   * The address in SENTINEL MASTER, which redis-py and node-redis use. On the leading Sentinel, it changes
-   * at least a second later than the reply to get-master-addr-by-name.
-   * @returns {Promise<string[]>}
-   */
-  async listedMasters() {
-    const replies = await this.#askSentinels('master');
-    return replies.map(toObject).map(addressOf);
-  }
-
-  /** @param {string} question @returns {Promise<string[][]>} */
-  async #askSentinels(question) {
+  /** @param {string} subcommand @returns {Promise<string[][]>} */
+  async #querySentinels(subcommand) {
     const replies = await Promise.all(
-      this.sentinels.map((sentinel) => ask(sentinel, 'sentinel', question, this.name))
+      this.sentinels.map((sentinel) => tryCall(sentinel, 'sentinel', subcommand, this.name))
     );
     return replies.filter(Array.isArray);
   }
 
-  /** @returns {Promise<boolean>} a Sentinel is at it still, or hangs and may go on when it wakes up */
-  async inProgress() {
-    return (await this.#flags()).some((flags) => !flags || flags.split(',').includes('failover_in_progress'));
-  }
-
-  /** @returns {Promise<boolean>} no Sentinel is at it, and each has reached the master that it names */
-  async isOver() {
-    return (await this.#flags()).every((flags) => flags === 'master');
-  }
-
-  /** What the Sentinels say of the master; nothing from one that hangs. */
-  async #flags() {
-    const running = this.sentinels.filter(({ client }) => client.status === 'ready');
+  /** @returns {Promise<Array<string | undefined>>} the master's flags at each Sentinel; undefined if it hangs */
+  async #masterFlags() {
+    const connected = this.sentinels.filter(({ client }) => client.status === 'ready');
     const replies = await Promise.all(
-      running.map((sentinel) => ask(sentinel, 'sentinel', 'master', this.name))
+      connected.map((sentinel) => tryCall(sentinel, 'sentinel', 'master', this.name))
     );
     return replies.map((reply) => reply && toObject(reply).flags);
-  }
-
-  close() {
-    for (const { client } of this.all) client.disconnect();
   }
 }
 

@@ -1,29 +1,48 @@
 'use strict';
 
-const { fromText } = require('./address');
-const { addressOf, flagsOf, instancesIn, parseInfo, roleIn } = require('./replies');
-const { dial } = require('./dial');
+// Commands to a single data node or Sentinel, which the Redis documentation calls an instance.
 
-/** Short, because writes wait meanwhile; the question is repeated. */
-const ANSWER_MS = 500;
+const { fromText } = require('./address');
+const { dial } = require('./dial');
+const { addressOf, flagsOf, instancesIn, parseInfo, roleIn } = require('./replies');
+
+/** The timeout is short because writes may be paused meanwhile. Callers retry. */
+const REPLY_TIMEOUT_MS = 500;
 
 /**
- * A server that takes part in the failover, connected before it begins.
- * @typedef {{address: string, client: any, connectMs?: number}} Instance `connectMs`: a measure of its distance
+ * @typedef {object} Instance
+ * @property {string} address as the Sentinels report it
+ * @property {any} client
+ * @property {number} [connectMs] how long connecting took; reply timeouts are extended by this much
  */
 
-/** @typedef {{role?: 'master' | 'slave', offset: number, linked: boolean}} Role `role` undefined without an answer */
+/**
+ * @typedef {object} Role
+ * @property {'master' | 'slave'} [role] undefined if the node did not reply
+ * @property {number} offset its replication offset
+ * @property {boolean} linked whether it is a replica that is connected to its master
+ */
 
-/** @param {Instance} instance @param {...string} command @returns {Promise<any>} undefined without an answer */
-const ask = ({ client, connectMs = 0 }, ...command) =>
-  client
-    .withOptions({ deadline: ANSWER_MS + Math.round(connectMs), retry: 'never' })
-    .call(...command)
-    .catch(() => undefined);
+/**
+ * Sends a command once, with a short timeout.
+ * @param {Instance} instance
+ * @param {...string} command
+ * @returns {Promise<any>}
+ */
+const call = ({ client, connectMs = 0 }, ...command) =>
+  client.withOptions({ deadline: REPLY_TIMEOUT_MS + Math.round(connectMs), retry: 'never' }).call(...command);
+
+/**
+ * Like `call`, but resolves to undefined after an error or a timeout.
+ * @param {Instance} instance
+ * @param {...string} command
+ * @returns {Promise<any>}
+ */
+const tryCall = (instance, ...command) => call(instance, ...command).catch(() => undefined);
 
 /** @param {Instance} node @returns {Promise<Role>} */
 async function roleOf(node) {
-  const reply = await ask(node, 'role');
+  const reply = await tryCall(node, 'role');
   const role = roleIn(reply);
   if (role === 'master') return { role, offset: Number(reply[1]), linked: false };
   if (role === 'slave') return { role, offset: Number(reply[4]), linked: reply[3] === 'connected' };
@@ -31,58 +50,55 @@ async function roleOf(node) {
 }
 
 /** @param {Instance} node */
-const replicationOf = async (node) => parseInfo(await ask(node, 'info', 'replication'));
+const replicationOf = async (node) => parseInfo(await tryCall(node, 'info', 'replication'));
 
 /**
- * The replicas that a Sentinel knows, the preferred one first, and none with priority 0.
+ * Lists the replicas that a Sentinel may promote, the preferred one first.
  * @param {Instance} sentinel
- * @param {string} name of the master
+ * @param {string} name the master's name
  */
 async function replicasAt(sentinel, name) {
-  return instancesIn(await ask(sentinel, 'sentinel', 'replicas', name))
+  return instancesIn(await tryCall(sentinel, 'sentinel', 'replicas', name))
     .map((replica) => ({
       address: addressOf(replica),
       flags: flagsOf(replica),
       priority: Number(replica['slave-priority']),
-      // How long ago the Sentinel has read its INFO, ms.
-      age: Number(replica['info-refresh'])
+      infoAgeMs: Number(replica['info-refresh'])
     }))
     .filter(({ priority }) => priority > 0)
     .sort((a, b) => a.priority - b.priority);
 }
 
 /**
- * Makes a node the replica of another one, and closes its client connections in the same transaction.
- * Otherwise, a blocked BLPOP would get an error, and writes that a pause holds would get READONLY. The
- * clients then ask the Sentinels for the new master.
+ * Makes a node a replica and closes its client connections in the same transaction. Otherwise a blocked
+ * BLPOP would get an error and paused writes would get READONLY. The clients reconnect to the new master.
  * @param {Instance} node
  * @param {Instance} master
- * @returns {Promise<boolean>} true; rejects if it did not happen
+ * @returns {Promise<void>} rejects if the node has not become a replica
  */
-async function follow({ client }, { address }) {
+async function demote({ client }, { address }) {
   const { host, port } = fromText(address);
-  await client
+  const [, , [error]] = await client
     .multi([
       ['client', 'kill', 'type', 'normal', 'skipme', 'yes'],
       ['client', 'kill', 'type', 'pubsub'],
       ['replicaof', host, String(port)],
-      // As Sentinels do: otherwise it would be a master again after a restart. Fails without a
-      // configuration file.
+      // Keeps the node a replica after a restart. Like Sentinel, this accepts a node without a writable file.
       ['config', 'rewrite']
     ])
     .exec();
-  return true;
+  if (error) throw error;
 }
 
 /**
  * @param {string} address
- * @param {object} access
+ * @param {object} access credentials and TLS options
  * @returns {Promise<Instance>}
  */
 async function connect(address, access) {
   const { client, reach } = await dial({ ...fromText(address), ...access });
-  if (!client) throw new Error(`${address} cannot be used: ${reach.message}`);
+  if (!client) throw new Error(`cannot connect to ${address}: ${reach.message}`);
   return { address, client, connectMs: reach.ms };
 }
 
-module.exports = { ask, connect, follow, replicasAt, replicationOf, roleOf };
+module.exports = { call, connect, demote, replicasAt, replicationOf, roleOf, tryCall };

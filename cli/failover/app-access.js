@@ -1,0 +1,110 @@
+'use strict';
+
+// Checks that the clients of the current master can also use each replica that may be promoted.
+
+const { fromText } = require('../shared/address');
+const { tryCommandsOf } = require('../shared/collect/command-test');
+const { readConfiguration } = require('../shared/configuration');
+const { dial, nodeAccess } = require('../shared/dial');
+const { withAppCredentials } = require('../shared/env-files');
+const { connectionsOf } = require('../shared/migration');
+
+/** @typedef {import('../shared/instance').Instance} Instance */
+
+/** The apps' user in docs/operations. It is checked even if no app is connected. */
+const APP_USER = 'app';
+
+/**
+ * @typedef {object} AclUser
+ * @property {boolean} isEnabled false also if the user does not exist
+ * @property {boolean} acceptsAnyPassword
+ * @property {string[]} passwordHashes
+ * @property {string[]} denied what jambonz needs and the user may not use; always empty before Redis 7.0
+ */
+
+/**
+ * @param {Instance} node
+ * @param {string} name
+ * @returns {Promise<AclUser>} rejects if this connection may not run ACL GETUSER
+ */
+async function readUser({ client }, name) {
+  const fields = await client.call('acl', 'getuser', name);
+  const field = (/** @type {string} */ key) => (fields ? fields[fields.indexOf(key) + 1] : []);
+  const rights = await tryCommandsOf(client, name).catch(() => undefined);
+  const denied = [...(rights?.denied ?? [])];
+  if (rights?.keysDenied) denied.push('some keys');
+  if (rights?.databaseDenied) denied.push('the database');
+  return {
+    isEnabled: field('flags').includes('on'),
+    acceptsAnyPassword: field('flags').includes('nopass'),
+    passwordHashes: field('passwords'),
+    denied
+  };
+}
+
+/**
+ * @param {AclUser} atMaster
+ * @param {AclUser} atReplica
+ * @returns {string | undefined} why a client of the master would fail at the replica
+ */
+function differenceOf(atMaster, atReplica) {
+  if (!atReplica.isEnabled) return 'is missing or disabled';
+  const hasAllPasswords =
+    !atMaster.acceptsAnyPassword &&
+    atMaster.passwordHashes.every((hash) => atReplica.passwordHashes.includes(hash));
+  if (!hasAllPasswords && !atReplica.acceptsAnyPassword) return 'has a different password';
+  const denied = atReplica.denied.filter((name) => !atMaster.denied.includes(name));
+  return denied.length > 0 ? `may not use ${denied.join(', ')}` : undefined;
+}
+
+/**
+ * Compares the users that are connected to the master. Users that cannot be read are skipped.
+ * @param {Instance} master
+ * @param {Instance[]} candidates
+ * @returns {Promise<string[]>}
+ */
+async function aclProblems(master, candidates) {
+  const connections = await connectionsOf(master.client).catch(() => []);
+  const names = new Set([APP_USER, ...connections.map(({ user }) => user)]);
+  const problems = [...names].map(async (name) => {
+    const [atMaster, ...atReplicas] = await Promise.all(
+      [master, ...candidates].map((node) => readUser(node, name).catch(() => undefined))
+    );
+    if (!atMaster?.isEnabled) return [];
+    return atReplicas.flatMap((atReplica, i) => {
+      const difference = atReplica && differenceOf(atMaster, atReplica);
+      if (!difference) return [];
+      return `Clients would fail at ${candidates[i].address}: the user "${name}" ${difference} there. Copy its rule from ACL LIST on ${master.address}, or choose another replica with --to.`;
+    });
+  });
+  return (await Promise.all(problems)).flat();
+}
+
+/**
+ * Logs in with the credentials of app.env, if the current folder has that file.
+ * @param {Instance[]} candidates
+ * @returns {Promise<string[]>}
+ */
+async function loginProblems(candidates) {
+  const env = withAppCredentials(process.env);
+  const options = env && readConfiguration(env).options;
+  if (!options) return [];
+  const problems = candidates.map(async ({ address }) => {
+    const { client, reach } = await dial({ ...fromText(address), ...nodeAccess(options) });
+    client?.disconnect();
+    return client ? [] : [`The apps cannot log in to ${address} with app.env: ${reach.message}`];
+  });
+  return (await Promise.all(problems)).flat();
+}
+
+/**
+ * @param {Instance} master
+ * @param {Instance[]} candidates the replicas that may be promoted
+ * @returns {Promise<string[]>} why the apps would fail after the failover
+ */
+async function appAccessProblems(master, candidates) {
+  const problems = await Promise.all([loginProblems(candidates), aclProblems(master, candidates)]);
+  return problems.flat();
+}
+
+module.exports = { appAccessProblems };
