@@ -1,6 +1,6 @@
 'use strict';
 
-// An app that writes and counts until its input ends, and then says what was acknowledged.
+// An app that writes and counts until stdin closes, and then prints what was acknowledged.
 
 const { setTimeout: sleep } = require('node:timers/promises');
 
@@ -11,7 +11,7 @@ const logger = {
   info() {},
   error: (error) => void (error instanceof Error && failed.push(error.message))
 };
-// The original needs options for what its variables cannot say: TLS with Sentinels, and their user.
+// realtimedb-helpers has no variables for TLS to the Sentinels or for their user name, so it needs options.
 const needsOptions = library.includes('realtimedb-helpers') && process.env.ENABLE_JAMBONES_REDIS_TLS;
 const options = needsOptions && {
   ...require(`${process.env.ROOT}/lib/options/environment`).optionsFromEnvironment(process.env),

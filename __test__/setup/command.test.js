@@ -28,7 +28,7 @@ async function setup(args, env, cwd = temporaryFolder('setup-')) {
 }
 
 describe('redis-native setup', () => {
-  it('makes new passwords for their owner alone, prints none, and overwrites nothing', async () => {
+  it('writes private files with new passwords, prints no password, and overwrites nothing', async () => {
     const { text, cwd, read, files } = await setup(THREE);
     assert.match(text, /ports .* 127\.0\.0\.1: 7001, 27001 /);
     assert.doesNotMatch(text, /[\da-f]{48}/);
@@ -39,7 +39,7 @@ describe('redis-native setup', () => {
     assert.equal(read('app.env'), before);
   });
 
-  it('finds the Redis in use, and names the steps in the order of the page', async (t) => {
+  it('detects the old Redis, and prints the steps in the order of the guide', async (t) => {
     const old = await startRedis({ password: 'secret', args: ['maxmemory-policy allkeys-lru'] });
     t.after(() => old.stop());
     const env = { JAMBONES_REDIS_HOST: old.host, JAMBONES_REDIS_PORT: String(old.port) };
@@ -51,18 +51,21 @@ describe('redis-native setup', () => {
     assert.match(read('127.0.0.1-7001/redis/redis.conf'), /^maxmemory-policy allkeys-lru$/m);
     const [, flavour, version] = /image: (\w+).*:(.*)/.exec(read('127.0.0.1-7001/compose.yaml'));
     assert.ok((await old.cli('INFO')).includes(`${flavour}_version:${version}.`));
-    assert.match(text, /move users .* install .* doctor.* move lock .* failover.* move forget/);
+    assert.match(text, /move users .* install .* proxy .* doctor.* move lock .* failover.* move forget/);
   });
 
-  it('names what is wrong, and writes nothing', async () => {
+  it('rejects bad arguments, and writes nothing', async () => {
     for (const [args, reason, env] of [
       [['a', 'b'], /Name three servers/],
       [['a', 'b', 'A'], /a:6379 would be used twice/],
-      [['a', 'b', '..'], /"\.\." is no address/],
-      [['a', 'b', '10.0.0.256'], /is no address/],
+      [['a', 'b', '..'], /"\.\." is not a server address/],
+      [['a', 'b', '10.0.0.256'], /is not a server address/],
       [['a', 'b', 'c:60000'], /lower port/],
       [['a', 'b', 'c', '--from', 'localhost'], /cannot reach localhost: give --from/],
       [[...THREE, '--memory', '4'], /--memory must be/],
+      [['--update'], /not a deployment folder/],
+      [['--renew', '--compose'], /--renew cannot be combined/],
+      [['--replace', 'a'], /--replace takes 2 arguments, not 1/],
       [THREE, /Install openssl/, { PATH: '/nowhere' }]
     ]) {
       const { code, text, files } = await setup(args, env);

@@ -3,16 +3,16 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { ORIGINAL, OURS, Site, blocksOf, noSite, notNightly } = require('./site');
+const { AS_OPERATOR, ORIGINAL, OURS, Site, blocksOf, noProxy, notNightly } = require('./site');
 
 const OLD = 'JAMBONES_REDIS_HOST=10.0.0.11 JAMBONES_REDIS_PORT=6379';
 const NEW = '. ./app.env';
 const TLS = `${NEW}; . ./tls.env`;
-/** Longer than down-after-milliseconds, so that Sentinels act on what they dislike. */
+/** Longer than down-after-milliseconds, so that the Sentinels would react to a wrong state. */
 const HOLD_MS = process.env.LONG_TESTS ? 4000 : 0;
 
 const step = (heading) => blocksOf('high-availability.md', heading);
-const [DOCTOR] = step('4.');
+const [DOCTOR] = step('Check');
 
 async function play(site, heading, block = 0) {
   await site.sh(step(heading)[block]);
@@ -27,7 +27,7 @@ async function replace(site, app, library, variables) {
   return next;
 }
 
-/** A Redis as Debian installs it, with data. */
+/** Starts a Redis as Debian installs it, with data. */
 async function oneRedis(t, ...versions) {
   const site = await Site.start(t, ...versions);
   await site.sh(`ssh 10.0.0.11 'install -d -o redis /etc/redis
@@ -36,22 +36,32 @@ async function oneRedis(t, ...versions) {
       > /etc/systemd/system/redis-server.service
     systemctl enable --now redis-server
     seq 20000 | sed "s/.*/set call:& active ex 3600/" | redis-cli --pipe'`);
-  await play(site, 'What you need');
+  const [open] = step('What you need');
+  await site.sh('ssh 10.0.0.11 redis-cli config set requirepass secret');
+  assert.match(await site.sh(`JAMBONES_REDIS_PASSWORD=; ${open}`, 1), /NOAUTH/);
+  await site.sh(`JAMBONES_REDIS_PASSWORD=secret; ${open}`);
+  await site.sh(`ssh 10.0.0.11 'redis-cli -a secret acl setuser default nopass'`);
   return site;
 }
 
-/** Steps 1 to 7, and each of them too early. */
-async function moveOver(site, flag = '') {
+/** Runs steps 1 to 7, and checks that each one refuses to run too early. */
+async function migrate(site, flag = '') {
   const refuses = async (script, reason) => assert.match(await site.sh(script, 2), reason);
   let [ours, original] = [await site.app(OURS, OLD), await site.app(ORIGINAL, OLD)];
+  const stopDirectClient = await site.plainClient('10.0.0.11', 6379);
   await site.until(`${OLD} node_modules/.bin/redis-native doctor`, /to three.* \S+high-availability\.md/);
   await site.sh(step('1.')[0].replace('--out', `${flag} --out`));
+  await site.sh('cp -R . ~/after-step-1');
   await play(site, '2.');
   await site.until(`${OLD} redis-native doctor`, /Next: \.\/servers\.sh install/);
-  await refuses(step('5.')[0], /Nothing was changed.*10\.0\.0\.12:6480 cannot be used/);
+  await refuses(step('5.')[0], /Nothing was changed.*cannot connect to 10\.0\.0\.12:6480/);
   await play(site, '3.');
+  await refuses(step('5.')[0], /without Sentinel support.* proxy/);
+  await play(site, 'Clients without');
+  const stopProxyClient = await site.plainClient('127.0.0.1', 6390);
+  await site.assertKept(await stopDirectClient());
   original = await replace(site, original, ORIGINAL, NEW);
-  const forgotten = /old variables.* 10\.0\.0\.20 \(1 connection: port \d+/;
+  const forgotten = /old variables.* 10\.0\.0\.5 \(1 connection: port \d+/;
   assert.doesNotMatch(await site.until(DOCTOR, forgotten), /replica-priority/);
   await refuses(step('5.')[0], forgotten);
   await refuses(step('6.')[0], forgotten);
@@ -59,6 +69,7 @@ async function moveOver(site, flag = '') {
   ours = await replace(site, ours, OURS, NEW);
   await site.until(DOCTOR, /Next: redis-native move lock/);
   await play(site, '5.');
+  for (const repeated of ['2.', '3.', '5.']) await play(site, repeated);
   assert.match(await site.sh('redis-cli -h 10.0.0.11 set late app'), /NOAUTH/);
   await site.until(DOCTOR, /would survive.*Next: redis-native failover/);
   await refuses('redis-native move forget', /failover first/);
@@ -71,17 +82,20 @@ async function moveOver(site, flag = '') {
   const [ttl, memory] = await site.ask(NEW, ['ttl', 'call:20000'], ['info', 'memory']);
   assert.ok(ttl > 0 && ttl < 3600);
   assert.match(memory, /maxmemory_human:3\.00G/);
-  return [ours, original];
+  return { apps: [ours, original], stopProxyClient };
 }
 
 async function turnOnTls(site, [first, second]) {
   await play(site, '8.');
   const apps = [await replace(site, first, OURS, TLS)];
-  await site.until(step('8.')[1], /plain text is still used by 10\.0\.0\.20 \(1 /);
+  await site.until(step('8.')[1], /plain text is still used by 10\.0\.0\.5 \(1 /);
   assert.match(await site.sh('redis-native move tls', 2), /still use plain text/);
   apps.push(await replace(site, second, OURS, TLS));
   assert.match(await site.sh('redis-native move tls', 2), /stop-sentinel/);
   await play(site, '8.', 2);
+  const variables = await site.sh('cat app.env');
+  await play(site, '8.', 2);
+  assert.equal(await site.sh('cat app.env'), variables, 'a repeated step changes nothing');
   await site.healthy();
   for (const port of [6380, 26379])
     assert.match(await site.sh(`redis-cli -h 10.0.0.12 -p ${port} ping`, 1), /refused/);
@@ -89,20 +103,39 @@ async function turnOnTls(site, [first, second]) {
 }
 
 describe('docs/high-availability.md, while apps write and count', { concurrency: true }, () => {
-  it('leads from one Redis to a failover between three, with TLS', { skip: noSite }, async (t) => {
+  it('migrates to three servers with TLS, and replaces a crashed master', { skip: noProxy }, async (t) => {
     const site = await oneRedis(t, 'redis-7.0');
-    await turnOnTls(site, await moveOver(site));
+    const { apps, stopProxyClient } = await migrate(site);
+    await turnOnTls(site, apps);
     await play(site, '6.');
     await site.audit(NEW, 1);
+    const proxied = await stopProxyClient();
+    await site.assertKept(proxied);
+    assert.deepEqual(proxied.failed, ['closed', 'closed'], 'each failover closes the connection once');
+
+    // The first release wrote fewer files, and did not record the steps in them.
+    await site.sh(`rm -r proxy */server.env */prestop.sh; cp -R ~/after-step-1/10.* ~/after-step-1/app.env .
+      for server in 10.*; do printf 'ACCOUNT=redis\\nVERSION=7.0\\n' > $server/server.sh; rm $server/server.env; done`);
+    await site.sh(blocksOf('operations.md', 'Update the scripts')[0]);
+    assert.match(await site.sh('cat app.env'), /ENABLE_JAMBONES_REDIS_TLS=1/);
+
+    const master = await site.master();
+    await site.wipe(master);
+    assert.match(
+      await site.sh(`./servers.sh install ${master}`, 1),
+      /still report this server as the master/
+    );
+    await site.until('redis-cli -p 6390 set after crash', /OK/);
+    await site.sh(blocksOf('operations.md', 'Replace a lost')[0].replace('10.0.0.12', master));
+    await site.healthy();
+    await site.sh(`${AS_OPERATOR} redis-native failover --dry-run --to ${master}`);
   });
 
   for (const server of ['redis-6.2', 'redis-8.8', 'valkey-9.1']) {
-    it(`leads back from each step: ${server}`, { skip: notNightly }, async (t) => {
+    it(`undoes each step: ${server}`, { skip: notNightly }, async (t) => {
       const site = await oneRedis(t, server);
-      let [ours, original] = await turnOnTls(
-        site,
-        await moveOver(site, server === 'redis-8.8' ? '--compose' : '')
-      );
+      const { apps, stopProxyClient } = await migrate(site, server === 'redis-8.8' ? '--compose' : '');
+      let [ours, original] = await turnOnTls(site, apps);
       await play(site, 'Back from step 8');
       ours = await replace(site, ours, OURS, NEW);
       original = await replace(site, original, ORIGINAL, NEW);
@@ -111,15 +144,18 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
       await play(site, 'Back from step 5');
       await replace(site, ours, OURS, OLD);
       await replace(site, original, ORIGINAL, OLD);
+      await site.assertKept(await stopProxyClient());
       await play(site, 'Back from steps 4');
       assert.equal(await site.sh('redis-cli -h 10.0.0.11 acl users'), 'default');
       await site.audit(OLD, 1);
     });
   }
 
-  it('leads from Redis 6.2 to 8.8, and back before the last server', { skip: notNightly }, async (t) => {
+  it('upgrades from Redis 6.2 to 8.8, and downgrades before the last server', {
+    skip: notNightly
+  }, async (t) => {
     const site = await oneRedis(t, 'redis-6.2', 'redis-8.8');
-    await moveOver(site);
+    await migrate(site);
     await site.patch({ back: true });
     assert.match(String(await site.ask(NEW, ['info', 'server'])), /redis_version:6\.2/);
     await site.patch();

@@ -5,12 +5,13 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { checkResource, readYaml } = require('../support/yaml');
-const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
+const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noProxy, noSite } = require('./site');
 
 const FOLDER = path.join(__dirname, '../../docs/operations');
 const page = fs.readFileSync(`${FOLDER}.md`, 'utf8');
 const [SET_UP, CHECK] = blocksOf('operations.md', 'Set it up');
 const [FAILOVER] = blocksOf('operations.md', 'Failover without');
+const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
 const APP = '. ./app.env';
 const LOGIN = `${AS_OPERATOR} REDISCLI_AUTH=$JAMBONES_REDIS_SENTINEL_PASSWORD CLI_OPTIONS='--user operator --tls --cacert ca.crt';`;
 const CLI = `${LOGIN} redis-cli $CLI_OPTIONS`;
@@ -31,13 +32,12 @@ async function serversWereDeniedNothing(site) {
 }
 
 describe('the deployment of docs/operations.md', { concurrency: true }, () => {
-  it('is set up, patched and given a new certificate, and no write is lost', { skip: noSite }, async (t) => {
+  it('is set up and patched without a lost write', { skip: noSite }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
     assert.match(
       await site.sh(`set -a; ${APP}; redis-native failover --yes`, 2),
       /NOPERM .*sentinel\|failover/
     );
-    await site.sh(blocksOf('operations.md', 'Renew')[0]);
     await site.patch();
     await site.audit(APP);
   });
@@ -48,7 +48,7 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     }, async (t) => {
       const commands = SET_UP.replace('--out', '--compose --out').replace(/10\.0\.0\.(\d+)/g, 'redis$1.test');
       const site = await setUp(t, server, commands);
-      // Valkey closes connections by itself then, which may fail a write; this is about the rights of its users.
+      // A coordinated failover closes connections, which may fail a write. This case tests the users' permissions.
       if (server === 'valkey-9.1') {
         await site.audit(APP);
         await site.until(`${CLI} -h 10.0.0.11 -p 26379 sentinel failover mymaster coordinated`, /OK/);
@@ -57,47 +57,125 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
       await site.healthy();
       await serversWereDeniedNothing(site);
       await site.audit(APP);
+      await site.sh(block('Back up'));
       await site.sh('./servers.sh stop; ./servers.sh install');
+      await site.healthy();
+      await site.sh(block('Back up', 1));
       await site.healthy();
       await site.audit(APP);
     });
   }
 
-  it('tries a failover, and hands the role of master over before a pod ends', {
-    skip: noSite
+  it('hands over before the master stops, and reports the state after a failure', {
+    skip: noProxy
   }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
     await site.sh(CHECK.replace(/$/gm, ' || [ $? = 1 ]'));
     const master = await site.master();
     assert.notEqual(master, SERVERS[0]);
-    const preStop = (host) =>
-      site.sh(
-        `${LOGIN} NODE=${host}:6379 SENTINELS=$JAMBONES_REDIS_SENTINELS MASTER_NAME=mymaster sh ${FOLDER}/prestop.sh`
-      );
-    await preStop(SERVERS[0]);
+    await site.sh(`./servers.sh proxy 10.0.0.5; ./servers.sh restart ${SERVERS[0]}`);
     assert.equal(await site.master(), master, 'a replica has nothing to hand over');
     await site.app(ORIGINAL, APP);
-    await preStop(master);
+    const stopProxyClient = await site.plainClient('127.0.0.1', 6390);
     await serversWereDeniedNothing(site);
-    await site.sh(`./servers.sh stop ${master}`);
+    assert.match(await site.sh(`ssh ${master} systemctl stop redis-node`), /Handed over/);
     await site.audit(APP, 1);
+    const proxied = await stopProxyClient();
+    await site.assertKept(proxied);
+    assert.deepEqual(proxied.failed, ['closed']);
+
+    await site.sh(`ssh ${master} 'echo nonsense >> /etc/jambonz-redis/redis/redis.conf'`);
+    assert.match(
+      await site.sh(`./servers.sh restart ${master} ${SERVERS[0]}`, 1),
+      /data node is stopped, and the Sentinel is running.* The servers after it were not changed/
+    );
+    await site.sh('./servers.sh stop-sentinel');
+    await site.until('ssh 10.0.0.5 cat /run/redis-proxy.log | tail -n 1', /has no server available/);
+    assert.equal(await site.sh('redis-cli -p 6390 set without sentinels'), 'OK');
+    assert.match(await site.sh('redis-cli -h 10.0.0.5 -p 6390 ping', 1), /refused/);
   });
 
-  it('mentions every file of its folder', () => {
-    for (const name of fs.readdirSync(FOLDER)) assert.ok(page.includes(`(operations/${name})`), name);
+  it('gets a new server, passwords and certificates, also after the folder was lost', {
+    skip: noProxy
+  }, async (t) => {
+    const site = await setUp(t, 'redis-7.0');
+    await site.sh('./servers.sh proxy 10.0.0.5');
+    const refuses = async (script, reason) => assert.match(await site.sh(script, 2), reason);
+
+    await refuses(block('Replace a lost', 1), /10\.0\.0\.12 is still running/);
+    await site.wipe('10.0.0.12');
+    await site.sh(`redis-native setup --replace 10.0.0.12 10.0.0.14\n${block('Replace a lost', 1)}`);
+    await site.healthy();
+
+    const finish = block('Change the passwords', 1);
+    await site.sh('cp app.env ~/old.env; redis-native move passwords');
+    await refuses(finish, /logged in with the old password/);
+    await site.app(OURS, APP);
+    await site.apps[0].end();
+    await refuses(finish, /need the new passwords first/);
+    const oldSecrets = await site.sh("grep -o '\"[0-9a-f]*\":' passwords.json | tr -d '\":'");
+    await site.sh(`${block('Change the passwords')}\n${finish}\n${finish}`);
+    for (const secret of oldSecrets.split(' ')) await site.sh(`grep -r ${secret} .`, 1);
+    assert.match(await site.sh('set -a; . ~/old.env; redis-native doctor', 2), /WRONGPASS/);
+
+    const serials = () =>
+      site.sh(
+        `for port in 6379 26379; do openssl s_client -connect 10.0.0.11:$port </dev/null 2>/dev/null | openssl x509 -noout -serial; done`
+      );
+    const [before] = (await serials()).split(' ');
+    await site.sh(block('Renew'));
+    assert.ok(!(await serials()).includes(before));
+
+    await site.sh(`rm -r ~/redis-deployment\n${block('If the folder is lost')}`);
+    await site.sh('redis-native setup --renew');
+    await refuses('redis-native setup --renew', /do not have the new CA certificate yet/);
+    await site.sh('./servers.sh install');
+    await refuses('redis-native setup --renew', /on every host with apps/);
+    await site.sh(block('If the folder is lost', 1).split('\n').slice(1).join('\n'));
+
+    // The passwords and certificates must survive a restart.
+    await site.sh('./servers.sh restart 10.0.0.13');
+    await site.healthy();
+    await site.audit(APP);
+
+    await site.sh(block('Log in with').replaceAll('10.0.0.12', '10.0.0.13'));
+    await site.sh(`cli -h 10.0.0.11 config set appendonly yes; cli -h 10.0.0.11 config rewrite
+      ${block('Back up')}; redis-cli -p 6390 set after backup; head -c 100 ~/backup.rdb > ~/cut.rdb`);
+    assert.match(
+      await site.sh('./servers.sh restore-data ~/cut.rdb', 1),
+      /Nothing was changed.*not a complete snapshot/
+    );
+    await site.sh(block('Back up', 1));
+    await site.audit(APP);
+    await site.until('cli -h 10.0.0.14 exists after', /^0$/);
+    assert.equal(await site.sh('cli -h 10.0.0.11 config get appendonly'), 'appendonly yes');
+  });
+
+  it('refuses an unsuitable server before it changes anything', { skip: noSite }, async (t) => {
+    const site = await Site.start(t, 'redis-7.0');
+    await site.sh(SET_UP.replace(/^\.\/servers\.sh install$/m, ''));
+    await site.sh(`ssh 10.0.0.11 'rm /run/installed; echo 6.0.16 > /run/candidate'
+      ssh 10.0.0.12 'cd /run && redis-server --daemonize yes --save "" && until redis-cli ping; do sleep 0.1; done'
+      ssh 10.0.0.13 'mount -t tmpfs tmpfs /usr/sbin; printf "#!/bin/sh\\necho Enforcing" > /usr/sbin/getenforce; chmod +x /usr/sbin/*'`);
+    assert.match(
+      await site.sh('./servers.sh install', 1),
+      /offers redis-server 6\.0, .*packages\.redis\.io.*Port 6379 is in use.*SELinux is enforcing.*--compose/
+    );
+    for (const host of SERVERS) await site.sh(`ssh ${host} test ! -e /etc/jambonz-redis`);
+    assert.match(await site.sh('./servers.sh install 10.0.0.14', 1), /not a server of this deployment/);
   });
 });
 
 describe('the snippets for Kubernetes', () => {
   const snippets = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text]) => text);
-  /** @param {object} spec of a pod */
+  /** @param {object} spec the pod's spec */
   const podOf = (spec) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'redis-0' }, spec });
 
-  it('fit the schema of a pod', async () => {
+  it('match the schema of a pod', async () => {
     await checkResource(podOf(await readYaml(snippets[0])));
   });
 
-  it('fit it also where the values of a chart put them', async () => {
+  it('match it where a chart inserts its values', async () => {
     const { replica, sentinel } = await readYaml(snippets[1]);
     const containers = [
       { name: 'redis', lifecycle: replica.lifecycleHooks, volumeMounts: replica.extraVolumeMounts },

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Process 1 of a site: three servers and a machine for apps on a network of their own, until the input ends.
-# Each has its own root folder, in memory, so that nothing is installed on this machine. Arguments: folders to share.
+# PID 1 of a test site: four servers and a host for apps on a private network. It runs until stdin closes.
+# Each host has its own root folder in memory, so nothing is installed on this machine. Arguments: folders to share.
 set -eu
 
 if [ "$1" = --machine ]; then
@@ -11,14 +11,17 @@ if [ "$1" = --machine ]; then
   for name in bin sbin lib lib64; do [ ! -e /$name ] || ln -s usr/$name $name; done
   for folder in /usr /dev /proc /etc/alternatives /etc/ssl "${@:3}"; do mount --mkdir --rbind "$folder" ".$folder"; done
   mount --mkdir --bind "$SITE" ".$SITE"
-  mount --mkdir --bind "$OLDER" opt/older
-  mount --mkdir --bind "$NEWER" opt/newer
+  # Only root may enter the cache's folders, so their subfolders are mounted.
+  for part in bin lib; do
+    mount --mkdir --bind "$OLDER/$part" opt/older/$part
+    mount --mkdir --bind "$NEWER/$part" opt/newer/$part
+  done
   ln -s /opt/older run/installed
-  for name in redis-server valkey-server redis-cli; do ln -s /run/installed/bin/$name opt/bin; done
-  for name in ssh sudo systemctl docker apt-get dpkg-query; do ln -s "$(dirname "$0")/stand-in.sh" opt/bin/$name; done
+  for name in redis-server valkey-server redis-cli redis-check-rdb valkey-cli valkey-check-rdb; do ln -s /run/installed/bin/$name opt/bin; done
+  for name in ssh sudo systemctl docker apt-get apt-cache dpkg dpkg-query; do ln -s "$(dirname "$0")/stand-in.sh" opt/bin/$name; done
   mount -t overlay -o lowerdir=opt/bin:/usr/bin overlay usr/bin
-  printf '%s::/:\n' root:x:0:0 redis:x:990:990 valkey:x:991:991 >etc/passwd
-  printf '%s:\n' root:x:0 redis:x:990 valkey:x:991 >etc/group
+  printf '%s::/:\n' root:x:0:0 redis:x:990:990 valkey:x:991:991 haproxy:x:992:992 >etc/passwd
+  printf '%s:\n' root:x:0 redis:x:990 valkey:x:991 haproxy:x:992 >etc/group
   for n in 11 12 13; do echo "10.0.0.$n redis$n.test"; done >etc/hosts
   ip link add eth0 type veth peer name "to$2" netns 1
   nsenter --target 1 --net ip link set "to$2" master lan up
@@ -32,7 +35,7 @@ fi
 
 mkdir "$SITE/root"
 ip link add lan up type bridge
-for n in 11 12 13 20; do
+for n in 11 12 13 14 5; do
   unshare --net --mount "$0" --machine $n "$@" &
   until [ -s "$SITE/10.0.0.$n.pid" ]; do kill -0 $! || exit 1; sleep 0.05; done
 done

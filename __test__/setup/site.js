@@ -1,6 +1,6 @@
 'use strict';
 
-// Plays the commands of a page as they stand there, with the packed package, on the machines of machines.sh.
+// Runs the commands of a page verbatim, with the packed package, on the hosts of machines.sh.
 
 const assert = require('node:assert/strict');
 const { spawn, spawnSync } = require('node:child_process');
@@ -22,9 +22,10 @@ const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env;';
 const noSite =
   spawnSync('unshare', ['--net', '--mount', 'ip', 'link', 'add', 'type', 'veth']).status !== 0 &&
   'it needs root, Linux namespaces and iproute2';
-const notNightly = noSite || (!process.env.LONG_TESTS && 'it takes minutes: set LONG_TESTS=1');
+const noProxy = noSite || (!fs.existsSync('/usr/sbin/haproxy') && 'it needs the package haproxy');
+const notNightly = noProxy || (!process.env.LONG_TESTS && 'it takes minutes: set LONG_TESTS=1');
 
-/** @returns {string[]} the code between a heading, named by its beginning, and the next one */
+/** @returns {string[]} the code blocks of the section whose heading starts with this text */
 function blocksOf(page, heading) {
   const sections = fs.readFileSync(path.join(ROOT, 'docs', page), 'utf8').split(/^##+ /m);
   const section = sections.find((text) => text.startsWith(heading)) ?? assert.fail(heading);
@@ -35,11 +36,11 @@ let tarball;
 
 class Site {
   folder = temporaryFolder('site-');
-  /** What the operator's shell remembers. */
-  memory = `cd ${this.folder}`;
+  /** Restores the folder, PATH and functions of the operator's shell. */
+  prelude = `cd ${this.folder}`;
   apps = [];
 
-  /** @param {string} older the server that is installed @param {string} [newer] what an upgrade brings */
+  /** @param {string} older the server that is installed @param {string} [newer] the server that an upgrade installs */
   static async start(t, older, newer = older) {
     const site = new Site();
     const { folder } = site;
@@ -60,24 +61,24 @@ class Site {
     return site;
   }
 
-  /** On the machine of the apps. */
+  /** Runs a script on the apps' host. */
   spawn(script) {
     const ns = `/proc/${this.holder.pid}/ns`;
-    const pid = fs.readFileSync(path.join(this.folder, '10.0.0.20.pid'), 'utf8').trim();
+    const pid = fs.readFileSync(path.join(this.folder, '10.0.0.5.pid'), 'utf8').trim();
     const enter = [`--pid=${ns}/pid_for_children`, `--mount=${ns}/mnt`, 'nsenter', '-t', pid, '-n', '-m'];
-    return follow(spawn('nsenter', [...enter, 'sh', '-ec', `${this.memory}\n${script}`], { env: this.env }));
+    return follow(spawn('nsenter', [...enter, 'sh', '-ec', `${this.prelude}\n${script}`], { env: this.env }));
   }
 
-  /** @returns {Promise<string>} what it prints, in one line */
+  /** @returns {Promise<string>} the output, joined into one line */
   async sh(script, expected = 0) {
     const { code, text } = await this.spawn(script).end();
     if (process.env.DEBUG) process.stderr.write(`${process.uptime().toFixed(0)} s $ ${script}\n${text}\n`);
     assert.equal(code, expected, `${script}\n${text}`);
-    this.memory = [this.memory, ...(script.match(/^(?:PATH=|cd |\w+\(\) ).*/gm) ?? [])].join('\n');
+    this.prelude = [this.prelude, ...(script.match(/^(?:PATH=|cd |\w+\(\) ).*/gm) ?? [])].join('\n');
     return text.replace(/\s+/g, ' ').trim();
   }
 
-  /** Repeats a command until it prints this. */
+  /** Repeats a command until its output matches. */
   async until(script, pattern) {
     for (const end = Date.now() + 60_000; ; await sleep(1000)) {
       const text = await this.sh(`(${script}) || true`);
@@ -85,24 +86,50 @@ class Site {
     }
   }
 
-  /** Until doctor has no complaint. */
+  /** Waits until doctor reports no warning. */
   healthy() {
     return this.until('set -a; . ./app.env; redis-native doctor', /^(?!.*WARNING).*would survive/);
   }
 
-  /** @returns {Promise<string>} its host */
+  /** @returns {Promise<string>} the master's host */
   async master() {
     const plan = await this.until(`${AS_OPERATOR} redis-native failover --dry-run`, /will be \S+ or /);
     return /instead of (\S+):/.exec(plan)[1];
   }
 
-  /** @param {string} variables commands that set them @returns {Promise<{end: Function}>} */
+  /** @param {string} variables shell commands that set the variables @returns {Promise<{end: Function}>} */
   async app(library, variables) {
     const key = `app${this.apps.length}`;
     const app = this.spawn(`set -a; ${variables}; node ${this.folder}/app.js ${library} ${key}`);
     this.apps.push({ ...app, key, library });
     await app.ready();
     return app;
+  }
+
+  /**
+   * Starts a client without Sentinel support or a password.
+   * @returns {Promise<() => Promise<{acknowledged: string[], failed: string[]}>>} stops it
+   */
+  async plainClient(host, port) {
+    const client = this.spawn(`node ${__dirname}/plain-client.js ${host} ${port}`);
+    await client.ready();
+    return async () => JSON.parse((await client.end()).text.replace('ready', ''));
+  }
+
+  /** Asserts that the master has every acknowledged write of such a client. */
+  async assertKept({ acknowledged }) {
+    const stored = new Set((await this.sh('redis-cli -p 6390 lrange plain 0 -1')).split(' '));
+    assert.ok(acknowledged.length > 0);
+    assert.deepEqual(
+      acknowledged.filter((value) => !stored.has(value)),
+      []
+    );
+  }
+
+  /** Kills the processes of a server, and deletes its installation. */
+  wipe(host) {
+    return this.sh(`ssh ${host} 'kill -9 $(cat /run/redis-node.pid /run/redis-watch.pid)
+      rm -r /run/redis-*.pid /etc/jambonz-redis /var/lib/redis-node'`);
   }
 
   /** @returns {Promise<unknown[]>} the replies of the master */
@@ -112,7 +139,7 @@ class Site {
     return JSON.parse(await this.sh(`set -a; ${variables}; node -e '${code}'`)).map(([, reply]) => reply);
   }
 
-  /** Ends all apps: Redis has exactly what it acknowledged, and nothing failed. */
+  /** Stops all apps, and asserts that Redis has exactly the acknowledged writes and that none failed. */
   async audit(variables, failovers = 0) {
     for (const { end, key, library } of this.apps) {
       const { text } = await end();
@@ -120,7 +147,7 @@ class Site {
       assert.ok(written > 0 && counted > 0);
       const found = await this.ask(variables, ['llen', `${key}:list`], ['get', key]);
       assert.deepEqual(found.map(Number), [written, counted], `${library} ${failed}`);
-      // As the pages say, ioredis does not repeat the transaction that a failover interrupts.
+      // As the pages say, ioredis does not retry the transaction that a failover interrupts.
       const excused = library === ORIGINAL ? failovers : 0;
       assert.deepEqual(
         failed.filter((message, i) => i >= excused || !/aborted due to connection close/.test(message)),
@@ -129,13 +156,13 @@ class Site {
     }
   }
 
-  /** The patch procedure of operations.md, whose master is 10.0.0.11; `back`: its way back in the place of the last server. */
+  /** Runs the patch procedure of operations.md. With `back`, it downgrades instead of patching the last server. */
   async patch({ back } = {}) {
     const master = await this.master();
     const hosts = [master, ...SERVERS.filter((server) => server !== master)];
     const blocks = blocksOf('operations.md', 'Patch all');
     if (back) blocks.splice(-1, 1, ...blocksOf('operations.md', 'Back to the older'));
-    // Warnings are for `healthy` to judge.
+    // `healthy` checks for warnings afterwards.
     for (const block of blocks)
       await this.sh(
         block.replace(/10\.0\.0\.1(\d)/g, (_, n) => hosts[n - 1]).replace(/doctor\)$/, '$& || [ $? = 1 ]')
@@ -156,4 +183,4 @@ function follow(child) {
   };
 }
 
-module.exports = { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noSite, notNightly };
+module.exports = { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noProxy, noSite, notNightly };

@@ -1,20 +1,22 @@
 #!/bin/bash
-# Stands in for ssh, sudo, systemctl, docker, apt-get and dpkg-query on the machines of machines.sh, by the name it is called by.
+# Stands in for ssh, sudo, systemctl, docker, apt and dpkg on the hosts of machines.sh, depending on the name it is called by.
 set -eu
 
+is_running() { [ -f "/run/$1.pid" ] && kill -0 "$(cat "/run/$1.pid")" 2>/dev/null; }
+
 start() { # NAME COMMAND...
-  [ ! -f "/run/$1.pid" ] || ! kill -0 "$(cat "/run/$1.pid")" 2>/dev/null || return 0
+  ! is_running "$1" || return 0
   : >"/run/$1.log"
   "${@:2}" </dev/null >>"/run/$1.log" 2>&1 &
   echo $! >"/run/$1.pid"
-  until grep -q 'Ready to accept\|Sentinel ID' "/run/$1.log"; do
+  until grep -q 'Ready to accept\|Sentinel ID\|New worker' "/run/$1.log"; do
     kill -0 $! || { cat "/run/$1.log" && exit 1; }
     sleep 0.05
   done
 }
 
 stop() {
-  [ -f "/run/$1.pid" ] || return 0
+  is_running "$1" || return 0
   pid=$(cat "/run/$1.pid")
   rm "/run/$1.pid"
   kill "$pid"
@@ -25,6 +27,19 @@ unit() { sed -n "s/^$1=//p" "/etc/systemd/system/$name.service"; }
 block() { sed -n "/^x-common:/,/^\$/p; /^  $name:/,/^\$/p" compose.yaml | tr -d "'"; }
 key() { block | sed -n "s/^ *$1: //p"; }
 
+start_unit() {
+  cd /
+  user=$(unit User) group=$(unit Group)
+  install -d -o "${user:-root}" "/var/lib/$(unit StateDirectory)"
+  start "$name" setpriv --reuid "${user:-root}" --regid "${group:-root}" --clear-groups $(unit ExecStart)
+}
+
+stop_unit() {
+  is_running "$name" || return 0
+  $(unit ExecStop | sed 's/^-+//') || true
+  stop "$name"
+}
+
 name=${*: -1}
 case "$(basename "$0") $*" in
 ssh*)
@@ -32,19 +47,27 @@ ssh*)
   exec nsenter --target "$(cat "$SITE/$1.pid")" --net --mount sh -c "${*:2}"
   ;;
 sudo*) exec "$@" ;;
-'apt-get update' | 'systemctl daemon-reload' | 'docker compose pull --quiet') ;;
+'apt-get update'* | 'dpkg --configure'* | 'systemctl daemon-reload' | 'systemctl mask'* | 'docker compose pull --quiet') ;;
 apt-get*--only-upgrade*) ln -sfn /opt/newer /run/installed ;;
 apt-get*redis-server | apt-get*redis-server=older*) ln -sfn /opt/older /run/installed ;;
+apt-cache*) echo "  Candidate: 5:$(cat /run/candidate 2>/dev/null || /opt/older/bin/redis-server --version | sed 's/.* v=\([^ ]*\).*/\1/')-1" ;;
 dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)")" ;;
-'systemctl enable'*)
-  install -d -o "$(unit User)" "/var/lib/$(unit StateDirectory)"
-  start "$name" setpriv --reuid "$(unit User)" --regid "$(unit Group)" --clear-groups $(unit ExecStart)
+'systemctl enable --quiet --now'* | 'systemctl enable --now'*) start_unit ;;
+'systemctl enable'*) ;;
+'systemctl disable'* | 'systemctl stop'*) stop_unit ;;
+'systemctl restart'*) stop_unit && start_unit ;;
+'systemctl reload'*) kill -USR2 "$(cat "/run/$name.pid")" ;;
+'systemctl is-active'*) is_running "$name" ;;
+'docker compose up --detach'*)
+  [ "$4" != --force-recreate ] || stop "$name"
+  start "$name" unshare --mount docker container "$name"
   ;;
-'systemctl disable'*) stop "$name" ;;
-'docker compose up --detach'*) start "$name" unshare --mount docker container "$name" ;;
+'docker compose run --rm -T --env REDISCLI_AUTH --entrypoint env redis '*) exec unshare --mount docker container redis "${@:10}" ;;
+'docker compose ps --quiet --status running'*) ! is_running "$name" || echo "$name" ;;
 'docker compose stop'*) stop "$name" ;;
 'docker compose down --volumes') rm -r /run/redis-data ;;
 'docker container'*)
+  name=$2
   # A new volume has the owner of the image's folder, and the official images have only /data.
   for volume in $(block | sed -n 's/^ *- //p'); do
     from=${volume%:*}
@@ -54,9 +77,11 @@ dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)
     mount --mkdir --bind "$from" "${volume#*:}"
   done
   mount --mkdir -t tmpfs tmpfs "$(key tmpfs)"
-  # With these two, Docker runs nothing of the image but the server. Its script would load modules twice.
   user=$(key user) entrypoint=$(key entrypoint)
-  exec setpriv --reuid "${user%:*}" --regid "${user#*:}" --clear-groups "/usr/bin/${entrypoint:?}" $(key command)
+  as_user="setpriv --reuid ${user%:*} --regid ${user#*:} --clear-groups"
+  [ $# = 2 ] || exec $as_user env "${@:3}"
+  # compose.yaml must set the entrypoint, because the image's script would load modules twice.
+  exec $as_user "/usr/bin/${entrypoint:?}" $(key command)
   ;;
 *) echo "no stand-in for $0 $*" >&2 && exit 1 ;;
 esac

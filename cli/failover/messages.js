@@ -36,7 +36,7 @@ function describeRefusal(problems) {
   const lines = ['No failover was started:', ...problems];
   if (problems.some((problem) => problem.includes('NOPERM'))) {
     lines.push(
-      `This user may not change the master. Set the same variables to the credentials of an operator: ${DOCS}/operations.md#who-may-do-what`
+      `This user may not change the master. Set the same variables to the credentials of an operator: ${DOCS}/operations.md#users`
     );
   }
   if (problems.some((problem) => problem.includes('unknown command'))) {

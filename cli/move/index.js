@@ -1,38 +1,68 @@
 'use strict';
 
 const { CommandLineError } = require('../shared/command-line-error');
-const { say } = require('../terminal/say');
-const { Deployment } = require('./deployment');
+const { Deployment } = require('../shared/deployment');
 const { PAGE } = require('../shared/migration');
-const { STEPS } = require('./steps');
+const { say } = require('../terminal/say');
+const { addUsers, forget, lock, removeUsers, setTlsOnly, unlock } = require('./migration');
+const { addPasswords, removeOldPasswords } = require('./passwords');
 
-const USAGE = `usage: redis-native move STEP [--back]
+const USAGE = `usage: redis-native move STEP [--back | --finish]
 
-The steps from one Redis to three that change running servers. Run it in the
-folder that setup --from wrote. A step refuses if it comes too early.
+Changes the running servers without downtime. Run it in the folder that setup
+wrote; it keeps that folder up to date. Each step can be repeated, and refuses
+to run if an earlier step is missing.
 
-  users    adds the new users to the old Redis
-  lock     turns the old login off, and allows failovers
-  forget   makes the Sentinels forget the old Redis, once it is stopped
-  tls      closes the ports for plain text
+  users       add the new users to the old Redis
+  lock        disable the old credentials, and enable failovers
+  forget      make the Sentinels forget the old Redis or a replaced server
+  tls         close the plain-text ports
+  passwords   give every user a new password in addition to the old one
 
-  --back   takes the step back
+  --back      undo users, lock or tls
+  --finish    with passwords: remove the old passwords
 
 ${PAGE}`;
 
-const OPTIONS = /** @type {const} */ ({ back: { type: 'boolean' } });
+const OPTIONS = /** @type {const} */ ({ back: { type: 'boolean' }, finish: { type: 'boolean' } });
 
-/** @param {{back?: boolean}} flags @param {string[]} positionals @returns {Promise<number>} the exit code */
-async function run({ back }, positionals) {
-  const name = positionals.join(' ');
-  if (!Object.hasOwn(STEPS, name))
-    throw new CommandLineError(name ? `there is no step ${name}` : 'name a step', USAGE);
-  const step = STEPS[name][back ? 1 : 0];
-  if (!step)
-    throw new CommandLineError(`Start the old Redis, and the Sentinels find it: ${PAGE}#the-way-back`);
+/** @type {Record<string, import('./migration').Step>} by the command line after `move` */
+const STEPS = {
+  users: addUsers,
+  'users --back': removeUsers,
+  lock,
+  'lock --back': unlock,
+  forget,
+  tls: (deployment) => setTlsOnly(deployment, true),
+  'tls --back': (deployment) => setTlsOnly(deployment, false),
+  passwords: addPasswords,
+  'passwords --finish': removeOldPasswords
+};
+
+/**
+ * @param {{back?: boolean, finish?: boolean}} flags
+ * @param {string[]} positionals
+ * @returns {Promise<number>} the exit code
+ */
+async function run({ back, finish }, positionals) {
+  if (positionals.length === 0) throw new CommandLineError('missing step', USAGE);
+  const name = [...positionals, back && '--back', finish && '--finish'].filter(Boolean).join(' ');
+  if (name === 'forget --back') {
+    throw new CommandLineError(`Start the old Redis, and the Sentinels discover it: ${PAGE}#the-way-back`);
+  }
+  if (!Object.hasOwn(STEPS, name)) throw new CommandLineError(`unknown step: ${name}`, USAGE);
   const deployment = new Deployment();
-  say(await step(deployment).finally(() => deployment.close()));
-  return 0;
+  try {
+    say(await STEPS[name](deployment));
+    return 0;
+  } catch (error) {
+    if (error instanceof CommandLineError) throw error;
+    throw new CommandLineError(
+      `The step is only partly applied: ${/** @type {Error} */ (error).message}. Fix the cause, and run redis-native move ${name} again.`
+    );
+  } finally {
+    deployment.close();
+  }
 }
 
 module.exports = { OPTIONS, USAGE, run };

@@ -7,30 +7,30 @@ const { CommandLineError } = require('../shared/command-line-error');
 const { TLS_ABOVE } = require('../shared/migration');
 
 /** @typedef {import('../shared/types').Address} Address */
-/** @typedef {Address & {sentinelPort: number, folder: string}} Server `port`: of its data node */
+/** @typedef {import('../shared/deployment-folder').Server} Server */
 
-const PORT = 6379;
-const SENTINEL_ABOVE = 20_000;
-/** It becomes part of file names, scripts and certificates. */
-const NAME = /^(?![\d.]+$)[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?$/;
+const DEFAULT_PORT = 6379;
+const SENTINEL_PORT_OFFSET = 20_000;
+/** Strict, because a host name becomes part of file names, scripts and certificates. */
+const HOST_NAME = /^(?![\d.]+$)[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?$/;
 
 /** @param {string} typed @returns {{host: string, port?: number}} */
 function addressOf(typed) {
   const { host = '', port } = splitAddress(typed.toLowerCase()) ?? {};
-  const isHost = isIP(host) ? !/^[0.:]+$|%/.test(host) : NAME.test(host);
+  const isHost = isIP(host) ? !/^[0.:]+$|%/.test(host) : HOST_NAME.test(host);
   if (!isHost || (port !== undefined && !(/^[1-9]\d*$/.test(port) && Number(port) <= 65_535))) {
-    throw new CommandLineError(`"${typed}" is no address of a server: expected HOST or HOST:PORT`);
+    throw new CommandLineError(`"${typed}" is not a server address: expected HOST or HOST:PORT`);
   }
   return { host, port: port === undefined ? undefined : Number(port) };
 }
 
 /** @param {string} typed @returns {Address} */
 function oldAddressOf(typed) {
-  const { host, port = PORT } = addressOf(typed);
+  const { host, port = DEFAULT_PORT } = addressOf(typed);
   return { host, port };
 }
 
-/** @param {Server} server @param {Address} [old] @returns {number[]} all that it listens on */
+/** @param {Server} server @param {Address} [old] @returns {number[]} all ports that it listens on */
 const portsOf = ({ port, sentinelPort }, old) =>
   old ? [port, sentinelPort, port + TLS_ABOVE, sentinelPort + TLS_ABOVE] : [port, sentinelPort];
 
@@ -50,19 +50,20 @@ function check(servers, old) {
   }
 }
 
-/** @param {string[]} typed @param {Address} [old] the Redis in use @returns {Server[]} */
+/** @param {string[]} typed @param {Address} [old] the Redis to migrate from @returns {Server[]} */
 function serversOf(typed, old) {
   const addresses = typed.map(addressOf);
-  // The Redis in use may run on one of the servers, also under another name.
-  const usual = old?.port === PORT ? PORT + 1 : PORT;
+  // The old Redis may run on one of the servers, possibly under another name.
+  const defaultPort = old?.port === DEFAULT_PORT ? DEFAULT_PORT + 1 : DEFAULT_PORT;
   const servers = addresses.map(({ host, port }) => ({
     host,
-    port: port ?? usual,
-    sentinelPort: (port ?? PORT) + SENTINEL_ABOVE,
-    folder: addresses.filter((other) => other.host === host).length > 1 ? `${host}-${port ?? usual}` : host
+    port: port ?? defaultPort,
+    sentinelPort: (port ?? DEFAULT_PORT) + SENTINEL_PORT_OFFSET,
+    folder:
+      addresses.filter((other) => other.host === host).length > 1 ? `${host}-${port ?? defaultPort}` : host
   }));
   check(servers, old);
   return servers;
 }
 
-module.exports = { oldAddressOf, portsOf, serversOf };
+module.exports = { addressOf, oldAddressOf, portsOf, serversOf };

@@ -8,49 +8,63 @@ const os = require('node:os');
 const path = require('node:path');
 const { CommandLineError } = require('../shared/command-line-error');
 
-/** @typedef {{key: string, crt: string}} Pair as PEM */
+/** @typedef {{key: string, crt: string}} KeyPair a private key and its certificate, as PEM */
+
+const CA_DAYS = 3650;
+const SERVER_DAYS = 800;
 
 /**
- * With the options that OpenSSL 1.1, 3 and LibreSSL have in common, and without their configuration files.
- * @param {string} folder
- * @param {string} name of the files
- * @param {string} signing options of `openssl x509`
+ * Uses only options that OpenSSL 1.1, OpenSSL 3 and LibreSSL have in common, and none of their configuration files.
+ * @param {string} name the common name
  * @param {string} extensions
- * @returns {Pair}
+ * @param {KeyPair} [ca] without it, the certificate is self-signed
+ * @returns {KeyPair}
  */
-function issue(folder, name, signing, extensions) {
+function issue(name, extensions, ca) {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const key = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
-  fs.writeFileSync(path.join(folder, `${name}.key`), key);
-  fs.writeFileSync(
-    path.join(folder, 'config'),
-    `[req]\nprompt=no\ndistinguished_name=name\n[name]\nCN=jambonz redis ${name}\n[v3]\nsubjectKeyIdentifier=hash\n${extensions}\n`
-  );
-  for (const command of [
-    `req -new -config config -key ${name}.key -out request`,
-    `x509 -req -in request -sha256 ${signing} -set_serial 0x${randomBytes(16).toString('hex')} -extfile config -extensions v3 -out ${name}.crt`
-  ]) {
-    const { status, error, stderr } = spawnSync('openssl', command.split(' '), { cwd: folder });
-    if (error) throw new CommandLineError(`Install openssl, which makes the certificates: ${error.message}`);
-    if (status !== 0) throw new CommandLineError(`openssl makes no certificate: ${stderr}`);
-  }
-  return { key, crt: fs.readFileSync(path.join(folder, `${name}.crt`), 'utf8') };
-}
-
-/** @param {string[]} hosts @returns {{ca: Pair, pairs: Pair[]}} an authority, and a certificate for each host */
-function makeCertificates(hosts) {
+  const config = `[req]\nprompt=no\ndistinguished_name=name\n[name]\nCN=${name}\n[v3]\nsubjectKeyIdentifier=hash\n${extensions}\n`;
+  const inputs = { key, config, ...(ca && { 'ca.key': ca.key, 'ca.crt': ca.crt }) };
+  const signing = ca ? `-CA ca.crt -CAkey ca.key -days ${SERVER_DAYS}` : `-signkey key -days ${CA_DAYS}`;
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'redis-native-'));
   try {
-    const authority = 'basicConstraints=critical,CA:true\nkeyUsage=critical,keyCertSign';
-    const ca = issue(folder, 'ca', '-signkey ca.key -days 3650', authority);
-    const pairs = hosts.map((host) => {
-      const names = `authorityKeyIdentifier=keyid\nsubjectAltName=${isIP(host) ? 'IP' : 'DNS'}:${host}`;
-      return issue(folder, 'server', '-CA ca.crt -CAkey ca.key -days 800', names);
-    });
-    return { ca, pairs };
+    for (const [file, text] of Object.entries(inputs)) fs.writeFileSync(path.join(folder, file), text);
+    for (const command of [
+      'req -new -config config -key key -out request',
+      `x509 -req -in request -sha256 ${signing} -set_serial 0x${randomBytes(16).toString('hex')} -extfile config -extensions v3 -out crt`
+    ]) {
+      const { status, error, stderr } = spawnSync('openssl', command.split(' '), { cwd: folder });
+      if (error)
+        throw new CommandLineError(`Install openssl, which creates the certificates: ${error.message}`);
+      if (status !== 0) throw new CommandLineError(`openssl failed to create a certificate: ${stderr}`);
+    }
+    return { key, crt: fs.readFileSync(path.join(folder, 'crt'), 'utf8') };
   } finally {
     fs.rmSync(folder, { recursive: true });
   }
 }
 
-module.exports = { makeCertificates };
+/** Each CA has a name of its own, because an old and a new one are trusted side by side. @returns {KeyPair} */
+const createCa = () =>
+  issue(
+    `jambonz redis ca ${randomBytes(4).toString('hex')}`,
+    'basicConstraints=critical,CA:true\nkeyUsage=critical,keyCertSign'
+  );
+
+/**
+ * @param {import('../shared/deployment-folder').Server} server
+ * @param {KeyPair} ca
+ * @returns {import('../shared/deployment-folder').Files} a new key and certificate for its node and Sentinel
+ */
+function certificateFiles({ host, folder }, ca) {
+  const extensions = `authorityKeyIdentifier=keyid\nsubjectAltName=${isIP(host) ? 'IP' : 'DNS'}:${host}`;
+  const { key, crt } = issue('jambonz redis server', extensions, ca);
+  return {
+    [`${folder}/redis/tls/redis.key`]: key,
+    [`${folder}/redis/tls/redis.crt`]: crt,
+    [`${folder}/sentinel/tls/redis.key`]: key,
+    [`${folder}/sentinel/tls/redis.crt`]: crt
+  };
+}
+
+module.exports = { SERVER_DAYS, certificateFiles, createCa };

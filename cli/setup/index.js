@@ -4,53 +4,66 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { toText } = require('../shared/address');
 const { CommandLineError } = require('../shared/command-line-error');
+const { writeFiles } = require('../shared/deployment-folder');
+const { describeOld, oldOptions } = require('../shared/old-redis');
+const { say } = require('../terminal/say');
 const { oldAddressOf, serversOf } = require('./addresses');
 const { filesOf } = require('./files');
-const { tellNextSteps } = require('./next-steps');
-const { describeOld, oldOptions } = require('../shared/old-redis');
+const { printNextSteps } = require('./next-steps');
+const { renew, replace, update } = require('./update');
 
 const USAGE = `usage: redis-native setup SERVER SERVER SERVER [options]
+       redis-native setup --update | --renew | --replace OLD NEW
 
-Writes a Sentinel deployment: a folder for each server, with passwords and
-certificates, and the environment of apps and operators. Then it says what to do
-with them. It changes no server, and overwrites no file.
+Generates a Sentinel deployment: a folder for each server with its passwords and
+certificates, a proxy for clients without Sentinel support, and the variables
+for apps and operators. It prints the next steps, and changes no server.
 
 SERVER is the address or name at which the apps and the other servers reach it.
-With HOST:PORT, the data node has that port, and the Sentinel 20000 more.
+With HOST:PORT, the data node uses that port, and the Sentinel that port + 20000.
 
-  --from HOST[:PORT]   the Redis in use, to take over while calls go on; default:
+  --from HOST[:PORT]   the standalone Redis to migrate from; default:
                        JAMBONES_REDIS_HOST, if it is set
-  --compose            for Docker Compose instead of systemd
+  --compose            use Docker Compose instead of systemd
   --memory SIZE        maxmemory, at most half of a server's memory; default:
-                       that of the Redis in use, or else 2gb
-  --out FOLDER         default: redis-deployment`;
+                       that of the old Redis, or else 2gb
+  --out FOLDER         a new or empty folder; default: redis-deployment
+
+In an existing deployment folder, followed by ./servers.sh install:
+
+  --update             regenerate the scripts, units and proxy files, and record
+                       the state of the running servers
+  --renew              also issue new server certificates
+  --replace OLD NEW    also give a lost server a new address`;
 
 const OPTIONS = /** @type {const} */ ({
   from: { type: 'string' },
   compose: { type: 'boolean' },
   memory: { type: 'string' },
-  out: { type: 'string' }
+  out: { type: 'string' },
+  update: { type: 'boolean' },
+  renew: { type: 'boolean' },
+  replace: { type: 'boolean' }
 });
 
-/** For their owner alone. @param {string} folder @param {import('./files').Files} files */
-function write(folder, files) {
-  for (const [name, text] of Object.entries(files)) {
-    const file = path.join(folder, name);
-    fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    fs.writeFileSync(file, text, { flag: 'wx', mode: name.endsWith('.sh') ? 0o700 : 0o600 });
-  }
-}
+/** @type {Record<string, {hostCount: number, apply: (hosts: string[]) => Promise<string>}>} by option */
+const CHANGES = {
+  update: { hostCount: 0, apply: update },
+  renew: { hostCount: 0, apply: renew },
+  replace: { hostCount: 2, apply: replace }
+};
+
+/** @typedef {{from?: string, compose?: boolean, memory?: string, out?: string}} Flags */
 
 /**
- * @param {{from?: string, compose?: boolean, memory?: string, out?: string}} flags
+ * @param {Flags} flags
  * @param {string[]} positionals
- * @returns {Promise<number>} the exit code
  */
-async function run({ from, compose, memory, out = 'redis-deployment' }, positionals) {
+async function create({ from, compose, memory, out = 'redis-deployment' }, positionals) {
   const typed = positionals.flatMap((word) => word.split(',')).filter(Boolean);
   if (typed.length < 3 || typed.length % 2 === 0) {
     throw new CommandLineError(
-      `Name three servers, or a larger odd number, not ${typed.length}: a failover needs a majority. That of the Redis in use may be one of them.`,
+      `Name three servers, or a larger odd number, not ${typed.length}: a failover needs a majority. The server of the old Redis may be one of them.`,
       USAGE
     );
   }
@@ -60,15 +73,36 @@ async function run({ from, compose, memory, out = 'redis-deployment' }, position
   const folder = path.resolve(out);
   if (fs.existsSync(folder) && (!fs.statSync(folder).isDirectory() || fs.readdirSync(folder).length > 0)) {
     throw new CommandLineError(
-      `${folder} exists, and nothing is overwritten: name another folder with --out.`
+      `${folder} exists, and nothing is overwritten. Name another folder with --out.`
     );
   }
-  const inUse = from ?? (process.env.JAMBONES_REDIS_HOST ? toText(oldOptions()) : undefined);
-  const address = inUse === undefined ? undefined : oldAddressOf(inUse);
+  const oldRedis = from ?? (process.env.JAMBONES_REDIS_HOST ? toText(oldOptions()) : undefined);
+  const address = oldRedis === undefined ? undefined : oldAddressOf(oldRedis);
   const servers = serversOf(typed, address);
-  const deployment = { servers, compose, memory, old: address && (await describeOld(address, memory)) };
-  write(folder, filesOf(deployment));
-  tellNextSteps(deployment, out);
+  const request = { servers, compose, memory, old: address && (await describeOld(address, memory)) };
+  writeFiles(filesOf(request), folder);
+  printNextSteps(request, out);
+}
+
+/**
+ * @param {Flags} flags
+ * @param {string[]} positionals
+ * @returns {Promise<number>} the exit code
+ */
+async function run(flags, positionals) {
+  const options = Object.keys(flags);
+  const change = options.find((option) => Object.hasOwn(CHANGES, option));
+  if (change === undefined) {
+    await create(flags, positionals);
+    return 0;
+  }
+  const { hostCount, apply } = CHANGES[change];
+  if (options.length > 1)
+    throw new CommandLineError(`--${change} cannot be combined with other options`, USAGE);
+  if (positionals.length !== hostCount) {
+    throw new CommandLineError(`--${change} takes ${hostCount} arguments, not ${positionals.length}`, USAGE);
+  }
+  say(await apply(positionals));
   return 0;
 }
 

@@ -13,57 +13,74 @@ const { CA_FILE } = require('./files');
 const DOCTOR = '(set -a; . ./app.env; redis-native doctor)';
 const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env; redis-native';
 
+/** @type {Step} */
+const PROXY = [
+  'Install the proxy on each host with drachtio, mediajam or scripts that use redis-cli. Point those clients to 127.0.0.1:6390, without a password:',
+  './servers.sh proxy HOST...'
+];
+
 /** @type {Step[]} */
-const NEW = [
+const NEW_DEPLOYMENT = [
   ['Install and start the servers, over ssh:', './servers.sh install'],
-  ['Here, and on each machine with apps:', `sudo install -D -m 644 ca.crt ${CA_FILE}`],
-  ['After twenty seconds, check, and try a failover:', DOCTOR, `(${AS_OPERATOR} doctor --failover)`],
-  ['Give each app the variables of app.env.']
+  ['On this host, and on each host with apps:', `sudo install -D -m 644 ca.crt ${CA_FILE}`],
+  [
+    'After twenty seconds, check the deployment, and try a failover:',
+    DOCTOR,
+    `(${AS_OPERATOR} doctor --failover)`
+  ],
+  ['Give each app the variables of app.env.'],
+  PROXY
 ];
 
 /** @type {Step[]} */
-const MOVE = [
-  ['Add the new users to the Redis in use:', 'redis-native move users'],
+const MIGRATION = [
+  ['Check that the servers can be installed:', './servers.sh check'],
+  ['Add the new users to the old Redis:', 'redis-native move users'],
   ['Start its replicas and the Sentinels, over ssh:', './servers.sh install'],
-  ['Give one app after the other the variables of app.env. This names those that are left:', DOCTOR],
-  ['Require passwords, and allow failovers:', 'redis-native move lock'],
+  PROXY,
+  ['Give each app the variables of app.env. This lists the clients that are left:', DOCTOR],
+  ['Require passwords, and enable failovers:', 'redis-native move lock'],
   ['Move the master:', `(${AS_OPERATOR} failover)`],
-  ['Stop the old Redis for good. Then:', 'redis-native move forget']
+  ['Stop and disable the old Redis. Then:', 'redis-native move forget']
 ];
 
-/** @param {string} word @returns {string} for a shell */
+/** @param {string} word @returns {string} the word, quoted for a shell */
 const quoted = (word) => (/^[\w./@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-/** @param {import('./files').Deployment} deployment @param {string} folder */
-function tellNextSteps({ servers, old, memory }, folder) {
-  say(`Wrote ${folder}. It has the passwords and keys: keep it, and keep it secret.`);
+/** @param {import('./files').Request} request @param {string} folder */
+function printNextSteps({ servers, old, memory }, folder) {
+  say(`Wrote ${folder}. It contains passwords and keys. Back it up, and keep it secret.`);
   if (old) {
     const settings = Object.entries({ ...old.settings, ...(memory && { maxmemory: memory }) });
     const kept = [`${old.flavour} ${old.version}`, ...settings.map((pair) => pair.join(' ')), ...old.modules];
-    say(`The new nodes take over from ${toText(old)}, with ${kept.join(', ')}.`);
+    say(`The new nodes replace ${toText(old)}, with ${kept.join(', ')}.`);
   }
   if (servers.some((server) => server.folder !== server.host)) {
     say(
-      'Servers share a host, so they fail together, and servers.sh cannot install them: start them by hand.'
+      'Some servers share a host, so they would fail together. servers.sh cannot install them; start them manually.'
     );
   }
   const ports = servers.map((server) => `${server.host}: ${portsOf(server, old).join(', ')}`);
-  if (old) ports.push(`${old.host}: ${old.port} (the Redis in use)`);
+  if (old) ports.push(`${old.host}: ${old.port} (the old Redis)`);
   const bin = path.dirname(process.argv[1]);
   const isOnPath = process.env.PATH?.split(path.delimiter).includes(bin) && !process.env.npm_command;
   const alias = isOnPath ? [] : [`alias redis-native=${quoted(quoted(process.argv[1]))}`];
   /** @type {Step[]} */
   const steps = [
     ['Open these TCP ports for the servers and the apps, and for nobody else:', ...ports],
-    ...(old ? MOVE : NEW)
+    ...(old ? MIGRATION : NEW_DEPLOYMENT)
   ];
-  sayAsIs(['', 'Go on in that folder:', ...[...alias, `cd ${quoted(folder)}`].map((line) => `     ${line}`)]);
+  sayAsIs([
+    '',
+    'Continue in that folder:',
+    ...[...alias, `cd ${quoted(folder)}`].map((line) => `     ${line}`)
+  ]);
   for (const [i, [text, ...commands]] of steps.entries()) {
     say(text, `${i + 1}. `);
     for (const command of commands) write(`     ${command}`);
   }
   write('');
-  say(old ? `TLS, upgrading, and the way back from each step: ${PAGE}` : `More: ${DOCS}/operations.md`);
+  say(old ? `Details, TLS, and how to undo each step: ${PAGE}` : `More: ${DOCS}/operations.md`);
 }
 
-module.exports = { tellNextSteps };
+module.exports = { printNextSteps };

@@ -1,4 +1,4 @@
-# One of the three servers. Beside this file:
+# One of the three servers. Its folder also needs:
 #   redis/redis.conf, redis/tls/{ca.crt,redis.crt,redis.key}
 #   sentinel/sentinel.conf, sentinel/tls/ (the same three files)
 # Both folders must be writable for user 999, which the image uses: `chown -R 999 redis sentinel`.
@@ -6,11 +6,11 @@ name: redis
 
 x-common: &common
   image: redis:8.8
-  # Not the script of the image. That of Redis 8 adds --loadmodule at each start, a failover writes the modules into
-  # redis.conf, and a server that loads one twice does not start.
+  # The entrypoint script of Redis 8 adds --loadmodule at each start, and a failover writes the modules into redis.conf.
+  # A server that loads a module twice does not start, so the script is bypassed.
   entrypoint: redis-server
   user: '999:999'
-  # Sentinels announce the addresses that they see. Those of a bridge network cannot be reached from other machines.
+  # Sentinels announce the addresses that they see. Other machines cannot reach addresses of a bridge network.
   network_mode: host
   ulimits:
     nofile: 65536
@@ -21,12 +21,12 @@ x-common: &common
 services:
   redis:
     <<: *common
-    # In the image, /data belongs to its user. A volume in another place would belong to root, and no replica could store a copy.
+    # In the image, /data belongs to user 999. A volume at another path would belong to root, and Redis could not write to it.
     command: /etc/redis/redis.conf --dir /data
     volumes:
       - ./redis:/etc/redis
       - redis-data:/data
-    # The folder that the file names, for systemd, has to exist.
+    # The `dir` of redis.conf must exist, although --dir overrides it.
     tmpfs: /var/lib/redis
     restart: unless-stopped
     # A snapshot is written at shutdown.

@@ -1,121 +1,378 @@
 #!/bin/sh
-# Installs, starts and stops the data node and the Sentinel of this server, with Docker Compose or systemd. As root:
-#   install          copies this folder to /etc/jambonz-redis, unless it is there, and starts both
-#   stop             stops both, also after a reboot; deletes nothing
-#   restart          with the version that is installed, or that compose.yaml names
-#   backup           keeps both configuration files, which an older version cannot read once a newer one has run
-#   restore          restarts a replica with those files and without data, which it copies from its master
+# Manages the data node and the Sentinel of this server, with systemd or Docker Compose. Run it as root. Each action
+# can be repeated. A master hands over to a replica before it stops.
+#   check            checks that this server can be installed; changes nothing
+#   install          copies this folder to /etc/jambonz-redis and starts both. On an installed server it updates scripts,
+#                    units and certificates, and keeps redis.conf, sentinel.conf and compose.yaml
+#   stop             stops both and keeps them from starting at boot; deletes nothing
+#   restart          restarts both with the installed version, or with the image in compose.yaml
+#   backup           saves both configuration files, because an older version cannot read those of a newer one
+#   restore          restarts a replica with the saved files and without data, which it then copies from the master
 #   stop-sentinel
-#   start-sentinel   with or without TLS, as the data node replicates
+#   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
+# redis-node.service uses hand-over, and servers.sh uses is-master, send-data, receive-data and load-data.
 set -eu
 FOLDER=/etc/jambonz-redis
-PROGRAM=/usr/bin/redis-server
-ACCOUNT=redis
-# Of the Redis that this deployment takes over from, if there is one.
-VERSION=
-# How far the ports for TLS are above those for plain text, where there are both.
+MIN_VERSION=6.2
+# During a migration, each TLS port is this far above its plain-text port.
 TLS_ABOVE=100
-cd "$(dirname "$0")"
+SYNC_TIMEOUT_SECONDS=300
+action=${1:-}
 
 fail() {
   echo "$*" >&2
   exit 1
 }
 
-control() { # start|stop redis|sentinel
-  [ "$2" = redis ] && unit=redis-node || unit=redis-watch
-  if [ -f compose.yaml ]; then
-    if [ "$1" = start ]; then docker compose up --detach "$2"; else docker compose stop "$2"; fi
-  elif [ "$1" = start ]; then
-    systemctl enable --quiet --now $unit
+refuse() { fail "Nothing was changed. $*"; }
+uses_compose() { [ -f compose.yaml ]; }
+is_installed() { [ -d $FOLDER/redis ]; }
+is_at_least() { printf '%s\n' "$2" "$1" | sort -VC; } # VERSION MINIMUM
+setting() { sed -n "s/^$2 //p" "$1" | tr -d '"' | tail -n 1; } # FILE NAME
+
+# --- services ----------------------------------------------------------------------------------------------
+
+unit_of() { if [ "$1" = redis ]; then echo redis-node; else echo redis-watch; fi; }
+
+control() { # start|stop|restart|disable|is-running redis|sentinel
+  if uses_compose; then
+    case $1 in
+    start) docker compose up --detach "$2" ;;
+    stop | disable) docker compose stop "$2" ;;
+    restart) docker compose up --detach --force-recreate "$2" ;;
+    is-running) [ -n "$(docker compose ps --quiet --status running "$2")" ] ;;
+    esac
   else
-    systemctl disable --quiet --now $unit
+    case $1 in
+    start) systemctl enable --quiet --now "$(unit_of "$2")" ;;
+    stop) systemctl stop "$(unit_of "$2")" ;;
+    disable) systemctl disable --quiet --now "$(unit_of "$2")" ;;
+    restart) systemctl enable --quiet "$(unit_of "$2")" && systemctl restart "$(unit_of "$2")" ;;
+    is-running) systemctl is-active --quiet "$(unit_of "$2")" ;;
+    esac
   fi
 }
 
-both() {
-  control "$1" redis
-  control "$1" sentinel
-}
+state_of() { if control is-running "$1"; then echo running; else echo stopped; fi; }
 
-provide_program() {
-  package=$(basename $PROGRAM)
-  if [ ! -x $PROGRAM ]; then
-    command -v apt-get >/dev/null || fail "Install $PROGRAM first, without starting its service."
-    apt-get update
-    apt-get install --yes "$package"
-    # The package starts a server of its own.
-    systemctl disable --now "$package"
+report_failure() {
+  [ "$1" != 0 ] || return 0
+  if is_installed && cd $FOLDER; then
+    echo "The data node is $(state_of redis), and the Sentinel is $(state_of sentinel)." >&2
+  else
+    echo "This server is not installed, and nothing was started." >&2
   fi
-  found=$($PROGRAM --version | sed 's/.* v=\([0-9]*\.[0-9]*\).*/\1/')
-  [ "$found" = "${VERSION:-$found}" ] ||
-    fail "$PROGRAM has version $found, the Redis in use $VERSION. Install $VERSION, or use setup --compose."
+  echo "Fix the cause, and run $action again." >&2
 }
 
-copy() {
-  if [ -f compose.yaml ]; then
+# A Sentinel cannot switch to TLS while it runs, and its file has the port of every node and Sentinel.
+start_sentinel() {
+  tls=$(setting redis/redis.conf tls-replication)
+  sentinel_tls=$(setting sentinel/sentinel.conf tls-replication)
+  if [ "${tls:-no}" != "${sentinel_tls:-no}" ]; then
+    control stop sentinel
+    cp -p sentinel/sentinel.conf sentinel/sentinel.conf.new
+    awk -v tls="${tls:-no}" -v above=$TLS_ABOVE '
+      BEGIN { by = tls == "yes" ? above : -above }
+      /^(port|tls-replication) / { next }
+      /^tls-port / { print "port", (tls == "yes" ? 0 : $2 - above); print "tls-replication", tls }
+      /^sentinel announce-port / { $3 += by }
+      /^sentinel (monitor|known-replica|known-sentinel) / { $5 += by }
+      { print }' sentinel/sentinel.conf >sentinel/sentinel.conf.new
+    mv sentinel/sentinel.conf.new sentinel/sentinel.conf
+  fi
+  control start sentinel
+}
+
+start_both() {
+  status=0
+  control start redis || status=$?
+  start_sentinel
+  return $status
+}
+
+# --- Redis commands ----------------------------------------------------------------------------------------
+
+# Runs a program that comes with Redis: on this server, or in a temporary container of the data node's image.
+tool() { # PROGRAM ARGUMENT...
+  if uses_compose; then
+    docker compose run --rm -T --env REDISCLI_AUTH --entrypoint env redis "$@"
+  else
+    env "$@"
+  fi
+}
+
+query() { # HOST PORT OPTION... COMMAND...
+  query_host=$1 query_port=$2
+  shift 2
+  tool timeout 3 "$CLI" --user operator -h "$query_host" -p "$query_port" "$@" </dev/null 2>/dev/null | tr -d '\r'
+}
+
+query_node() { query 127.0.0.1 "$TLS_PORT" --tls --cacert "$CA_FILE" "$@"; }
+is_master() { [ "$(query_node ROLE | head -n 1)" = master ]; }
+
+hand_over() {
+  tool "CLI=$CLI" "CLI_OPTIONS=--user operator --tls --cacert $CA_FILE" "NODE=127.0.0.1:$TLS_PORT" \
+    "SENTINELS=$OTHER_SENTINELS" MASTER_NAME=mymaster sh -c "$(cat prestop.sh)" </dev/null
+}
+
+# With systemd, redis-node.service hands over whenever it stops.
+hand_over_container() {
+  if uses_compose; then hand_over || true; fi
+}
+
+wait_for_data() {
+  deadline=$(($(date +%s) + SYNC_TIMEOUT_SECONDS))
+  until [ "$(query_node PING)" = PONG ] && query_node ROLE | grep -qx 'master\|connected'; do
+    [ "$(date +%s)" -lt $deadline ] || fail "The data node does not have its data after $SYNC_TIMEOUT_SECONDS s. Stop no other server until it does."
+    sleep 0.5
+  done
+}
+
+# --- install -----------------------------------------------------------------------------------------------
+
+needs_package() { [ ! -x "$PROGRAM" ] || [ -f $FOLDER/package-pending ]; }
+
+available_version() {
+  if uses_compose || ! needs_package; then
+    tool "$PACKAGE" --version </dev/null | sed -n 's/.* v=\([0-9]*\.[0-9]*\).*/\1/p'
+  else
+    LC_ALL=C apt-cache policy "$PACKAGE" | sed -n 's/.*Candidate: \([0-9]*:\)\{0,1\}\([0-9]*\.[0-9]*\).*/\2/p'
+  fi
+}
+
+check() {
+  if is_installed; then
+    # After a change of the CA, ca.crt has the old and the new certificate.
+    grep -v '^-' $FOLDER/redis/tls/ca.crt | grep -qxFf redis/tls/ca.crt ||
+      refuse "$FOLDER belongs to another deployment. Stop that deployment, and move its folder away."
+    return
+  fi
+  [ -f redis/tls/redis.key ] || refuse "This server has no certificate. Run redis-native setup --renew."
+  if uses_compose; then
     docker compose pull --quiet
-    ACCOUNT=999
   else
-    provide_program
+    [ "$(getenforce 2>/dev/null)" != Enforcing ] ||
+      refuse "SELinux is enforcing, and its policy for Redis does not allow these ports and folders. Use redis-native setup --compose."
+    if needs_package; then
+      command -v apt-get >/dev/null || refuse "Install $PROGRAM without starting its service (dnf install $ACCOUNT)."
+      apt-get update -qq
+    fi
+  fi
+  version=$(available_version)
+  advice="Get the right version from https://packages.redis.io, or use redis-native setup --compose."
+  is_at_least "$version" $MIN_VERSION ||
+    refuse "This server offers $PACKAGE ${version:-in no version}, and the deployment needs $MIN_VERSION or newer. $advice"
+  [ "$version" = "${VERSION:-$version}" ] ||
+    refuse "This server offers $PACKAGE $version, and the old Redis has $VERSION. $advice"
+  for port in $(cat redis/redis.conf sentinel/sentinel.conf | sed -n 's/^\(tls-\)\{0,1\}port //p'); do
+    [ -z "$(ss -Hltn "sport = :$port")" ] ||
+      refuse "Port $port is in use; sudo ss -ltnp shows the process. Disable that service, or use other ports."
+  done
+}
+
+install_package() {
+  touch $FOLDER/package-pending
+  # The package would start a server of its own, now and after each upgrade.
+  systemctl mask --quiet "$PACKAGE"
+  echo "Installing $PACKAGE with its own unit masked. Ignore the messages about that unit."
+  export DEBIAN_FRONTEND=noninteractive
+  dpkg --configure --pending
+  apt-get install --yes "$PACKAGE"
+  rm $FOLDER/package-pending
+}
+
+query_sentinel() { # HOST:PORT SUBCOMMAND
+  query "${1%:*}" "${1##*:}" --tls --cacert "$CA_FILE" SENTINEL "$2" mymaster
+}
+
+# Prints EPOCH REPLICAS HOST PORT, or nothing. During a failover, SENTINEL MASTER still has the old address.
+report_of() { # SENTINEL
+  state=$(query_sentinel "$1" MASTER | paste - - |
+    awk '{ field[$1] = $2 } END { if (field["ip"]) print field["config-epoch"], field["num-slaves"] }')
+  [ -n "$state" ] || return 0
+  address=$(query_sentinel "$1" GET-MASTER-ADDR-BY-NAME | paste -s -d ' ' -)
+  [ -z "$address" ] || echo "$state $address"
+}
+
+# A failover may have happened since the files were written, so a new server follows the running Sentinels.
+use_current_master() { # FOLDER
+  reports=$(for sentinel in $(echo "$OTHER_SENTINELS" | tr ',' ' '); do report_of "$sentinel"; done)
+  [ -n "$reports" ] || return 0
+  read -r _ replicas host port <<END
+$(echo "$reports" | sort -n | tail -n 1)
+END
+  sed -i '/^replicaof /d' "$1/redis/redis.conf"
+  sed -i "s/^\(sentinel monitor mymaster\) [^ ]* [^ ]*/\1 $host $port/" "$1/sentinel/sentinel.conf"
+  if [ "$host $port" = "$(setting redis/redis.conf replica-announce-ip) $(setting redis/redis.conf replica-announce-port)" ]; then
+    [ "$replicas" = 0 ] ||
+      fail "The Sentinels still report this server as the master, and an empty master would erase its replicas. Wait for the failover, or start one with SENTINEL FAILOVER."
+    return
+  fi
+  echo "replicaof $host $port" >>"$1/redis/redis.conf"
+  tls_options=
+  if [ "$(setting redis/redis.conf tls-replication)" = yes ]; then tls_options="--tls --cacert $CA_FILE"; fi
+  # Valkey reports its own version after that of Redis.
+  # shellcheck disable=SC2086 # several options
+  needed=$(query "$host" "$port" $tls_options INFO server | sed -n 's/^\(redis\|valkey\)_version:\([0-9]*\.[0-9]*\).*/\2/p' | tail -n 1)
+  is_at_least "$version" "$needed" ||
+    fail "This server has version $version, and could not load the data of the master, which has $needed. Upgrade $PACKAGE, or the image in compose.yaml."
+}
+
+install_configuration() {
+  if uses_compose; then install -m 600 compose.yaml $FOLDER; fi
+  rm -rf $FOLDER/new $FOLDER/sentinel
+  install -d -m 700 $FOLDER/new
+  cp -R redis sentinel $FOLDER/new
+  use_current_master $FOLDER/new
+  chown -R "$OWNER" $FOLDER/new
+  # The server counts as installed once the folder redis is in place.
+  mv $FOLDER/new/sentinel $FOLDER/new/redis $FOLDER
+  rmdir $FOLDER/new
+}
+
+update_certificates() {
+  for file in redis/tls/* sentinel/tls/*; do
+    cmp -s "$file" "$FOLDER/$file" && continue
+    touch $FOLDER/reload-pending
+    install -m 600 -o "$OWNER" "$file" "$FOLDER/$file"
+  done
+}
+
+reload_certificates() {
+  # Setting the same path again makes the node read its files. If its certificate has expired, only a restart works.
+  [ "$(query_node CONFIG SET tls-cert-file "$(setting redis/redis.conf tls-cert-file)")" = OK ] || control restart redis
+  control restart sentinel
+  rm reload-pending
+}
+
+install_server() {
+  check
+  install -d -m 755 $FOLDER
+  if is_installed; then
+    update_certificates
+  else
+    if uses_compose; then
+      # The container that queries the Sentinels reads the CA certificate from this folder.
+      chown -R "$OWNER" redis
+    elif needs_package; then
+      install_package
+    fi
+    install_configuration
+  fi
+  for file in server.sh server.env prestop.sh deployment.tar; do
+    [ ! -f $file ] || cmp -s $file $FOLDER/$file || install -m 600 $file $FOLDER
+  done
+  if ! uses_compose; then
     install -m 644 redis-node.service redis-watch.service /etc/systemd/system
     systemctl daemon-reload
   fi
-  install -d -m 755 $FOLDER
-  cp -R ./* $FOLDER
-  chown -R $ACCOUNT $FOLDER/redis $FOLDER/sentinel
+  cd $FOLDER
+  load_settings
+  start_both
+  [ ! -f reload-pending ] || reload_certificates
 }
 
-restore() {
-  [ -f redis/redis.conf.backup ] || fail "There is no backup."
-  # A master that starts without data empties its replicas.
-  master=$(grep '^replicaof ' redis/redis.conf) || fail "This node is the master. Run redis-native failover first."
-  both stop
+# --- restart and restore -----------------------------------------------------------------------------------
+
+restart() {
+  if uses_compose; then docker compose pull --quiet; fi
+  hand_over_container
+  control restart redis
+  control restart sentinel
+  wait_for_data
+}
+
+restore_configuration() {
+  [ -f redis/redis.conf.backup ] || refuse "There is no backup of the configuration."
+  # A master that starts without data would erase its replicas.
+  master=$(grep '^replicaof ' redis/redis.conf) || refuse "This node is the master. Run redis-native failover first."
+  control stop redis
+  control stop sentinel
   { grep -v '^replicaof ' redis/redis.conf.backup && echo "$master"; } >redis/redis.conf
   cat sentinel/sentinel.conf.backup >sentinel/sentinel.conf
-  if [ -f compose.yaml ]; then docker compose down --volumes; else rm -rf /var/lib/redis-node/*; fi
-  both start
+  if uses_compose; then docker compose down --volumes; else rm -rf "${DATA:?}"/*; fi
+  start_both
 }
 
-tls_of() {
-  grep -q '^tls-replication yes' "$1" && echo yes || echo no
+is_saving() { query_node INFO persistence | grep -qx rdb_bgsave_in_progress:1; }
+
+# This does not use `redis-cli --rdb`, because the Sentinels would record that connection as a replica.
+send_data() {
+  while is_saving; do sleep 0.5; done
+  reply=$(query_node BGSAVE)
+  [ "$reply" = 'Background saving started' ] || fail "BGSAVE failed: $reply"
+  while is_saving; do sleep 0.5; done
+  query_node INFO persistence | grep -qx rdb_last_bgsave_status:ok || fail "The node could not write a snapshot. Its log shows why."
+  tool cat "$DATA/dump.rdb"
 }
 
-# A Sentinel cannot change to TLS while it runs, and its file has the ports of all that it knows.
-align_sentinel() {
-  tls=$(tls_of redis/redis.conf)
-  [ "$tls" != "$(tls_of sentinel/sentinel.conf)" ] || return 0
-  control stop sentinel
-  text=$(awk -v tls="$tls" -v above=$TLS_ABOVE '
-    BEGIN { by = tls == "yes" ? above : -above }
-    /^(port|tls-replication) / { next }
-    /^tls-port / { print "port", (tls == "yes" ? 0 : $2 - above); print "tls-replication", tls }
-    /^sentinel announce-port / { $3 += by }
-    /^sentinel (monitor|known-replica|known-sentinel) / { $5 += by }
-    { print }' sentinel/sentinel.conf)
-  printf '%s\n' "$text" >sentinel/sentinel.conf
+receive_data() {
+  tool sh -c "umask 077; cat >$DATA/restore.rdb && chown $OWNER $DATA/restore.rdb"
+  tool "${PACKAGE%-server}-check-rdb" "$DATA/restore.rdb" </dev/null >/dev/null ||
+    refuse "The file is not a complete snapshot that this version can read."
+}
+
+load_data() {
+  is_master || refuse "This node is no longer the master."
+  append_only=$(setting redis/redis.conf appendonly)
+  control stop redis
+  tool sh -c "cd $DATA && { [ ! -f dump.rdb ] || cp -p dump.rdb before-restore.rdb; } && mv restore.rdb dump.rdb" </dev/null
+  # With an append-only file, Redis would ignore the snapshot.
+  sed -i 's/^appendonly yes/appendonly no/' redis/redis.conf
+  control start redis
+  wait_for_data
+  if [ "$append_only" = yes ]; then
+    [ "$(query_node CONFIG SET appendonly yes) $(query_node CONFIG REWRITE)" = 'OK OK' ] ||
+      fail "The data is restored, but appendonly is still off on this node."
+  fi
+}
+
+# --- main --------------------------------------------------------------------------------------------------
+
+load_settings() {
+  # shellcheck source=docs/operations/server.env
+  . ./server.env
+  export REDISCLI_AUTH
+  PACKAGE=$(basename "$PROGRAM")
+  CLI=${PACKAGE%-server}-cli
+  if uses_compose; then
+    OWNER=999 DATA=/data CA_FILE=/etc/redis/tls/ca.crt
+  else
+    OWNER=$ACCOUNT DATA=/var/lib/redis-node CA_FILE=$PWD/redis/tls/ca.crt
+  fi
 }
 
 [ "$(id -u)" = 0 ] || fail "Run this as root."
-if [ "${1:-}" = install ]; then
-  [ -d $FOLDER/redis ] || copy
-  cmp -s redis/tls/ca.crt $FOLDER/redis/tls/ca.crt || fail "$FOLDER has another deployment. Stop that one, and move its folder away."
-fi
-cd $FOLDER
-case ${1:-} in
-install) both start ;;
-stop) both stop ;;
-restart)
-  [ ! -f compose.yaml ] || docker compose pull --quiet
-  both stop
-  both start
+case $action in
+check | install) cd "$(dirname "$0")" ;;
+*) cd $FOLDER ;;
+esac
+load_settings
+case $action in
+check | hand-over | is-master | send-data | receive-data) ;;
+*) trap 'report_failure $?' EXIT ;;
+esac
+case $action in
+check) check ;;
+install) install_server ;;
+stop)
+  hand_over_container
+  control disable redis
+  control disable sentinel
   ;;
+restart) restart ;;
 backup) for file in redis/redis.conf sentinel/sentinel.conf; do cp -p $file $file.backup; done ;;
-restore) restore ;;
-stop-sentinel) control stop sentinel ;;
-start-sentinel)
-  align_sentinel
-  control start sentinel
+restore) restore_configuration ;;
+stop-sentinel) control disable sentinel ;;
+start-sentinel) start_sentinel ;;
+hand-over) hand_over ;;
+is-master) is_master ;;
+send-data) send_data ;;
+receive-data) receive_data ;;
+load-data) load_data ;;
+*)
+  trap - EXIT
+  fail "usage: server.sh check|install|stop|restart|backup|restore|stop-sentinel|start-sentinel"
   ;;
-*) fail "usage: server.sh install|stop|restart|backup|restore|stop-sentinel|start-sentinel" ;;
 esac

@@ -1,0 +1,210 @@
+'use strict';
+
+// The steps from a standalone Redis to the new servers. Each step checks before it changes anything, and can
+// be repeated. Its result is the message for the operator.
+
+const { toText } = require('../shared/address');
+const { Refusal } = require('../shared/deployment');
+const { MASTER_NAME } = require('../shared/deployment-folder');
+const { roleOf } = require('../shared/instance');
+const { KEY, USERS, connectionsOf, hasOldLogin, isPlainApp, whoIs } = require('../shared/migration');
+const { say } = require('../terminal/say');
+const {
+  configure,
+  masterOf,
+  refuseIf,
+  syncedMasterOf,
+  waitForDiscovery,
+  waitForReplicas,
+  waitUntilLostReplicasAreDropped
+} = require('./servers');
+
+/** @typedef {import('../shared/deployment').Deployment} Deployment */
+/** @typedef {import('../shared/deployment').Instance} Instance */
+/** @typedef {(deployment: Deployment) => Promise<string>} Step */
+
+/** @param {Deployment} deployment */
+function oldRedisOf({ folder }) {
+  if (!folder.old)
+    throw new Refusal('This step belongs to a migration, and this folder was written without setup --from.');
+  return folder.old;
+}
+
+/**
+ * Saves the configuration of the old Redis. It may have no file, as in a container, or an ACL file too.
+ * @param {Instance} old
+ */
+async function saveOld({ client, address }) {
+  try {
+    const [, file] = await client.call('config', 'get', 'aclfile');
+    if (file) await client.call('acl', 'save');
+    await client.call('config', 'rewrite');
+  } catch (error) {
+    const { message } = /** @type {Error} */ (error);
+    say(`${address} cannot save this step (${message}). If it restarts, repeat the steps of move so far.`);
+  }
+}
+
+/** @type {Step} */
+async function addUsers(deployment) {
+  const { folder } = deployment;
+  const address = oldRedisOf(deployment);
+  // When this step is repeated after `move lock`, the old credentials no longer work.
+  const { instance } = await deployment.tryConnect(address);
+  const old = instance ?? (await deployment.connectWithOldCredentials(address));
+  for (const user of USERS) {
+    await old.client.call('acl', 'setuser', user, ...folder.setting('redis', `user ${user}`).split(/\s+/));
+  }
+  // The old Redis needs these once it becomes a replica.
+  await configure(old, {
+    masteruser: folder.setting('redis', 'masteruser'),
+    masterauth: folder.setting('redis', 'masterauth'),
+    'replica-announce-ip': old.host,
+    'replica-announce-port': old.port
+  });
+  await saveOld(old);
+  if ((await roleOf(old)).role === 'master') await old.client.set(KEY, old.address);
+  return `${old.address} has the new users in addition to its own. Next: ./servers.sh install`;
+}
+
+/** @type {Step} */
+async function removeUsers(deployment) {
+  const old = await deployment.connectWithOldCredentials(oldRedisOf(deployment));
+  const migrated = (await connectionsOf(old.client)).filter(({ user }) => USERS.includes(user));
+  refuseIf(
+    'These use the new users. Give all clients their old variables, then run ./servers.sh stop.',
+    whoIs(migrated)
+  );
+  await old.client.del(KEY);
+  await old.client.call('acl', 'deluser', ...USERS);
+  await configure(old, {
+    masteruser: '',
+    masterauth: '',
+    'replica-announce-ip': '',
+    'replica-announce-port': 0
+  });
+  await saveOld(old);
+  return `${old.address} is a standalone Redis again.`;
+}
+
+/** @param {Instance[]} nodes @param {number} priority */
+async function setPriority(nodes, priority) {
+  for (const node of nodes) {
+    await configure(node, { 'replica-priority': priority });
+    await node.client.call('config', 'rewrite');
+  }
+}
+
+/** @type {Step} */
+async function lock(deployment) {
+  const { folder } = deployment;
+  const oldRedis = oldRedisOf(deployment);
+  const [old, ...nodes] = await deployment.connect([oldRedis, ...folder.servers]);
+  const sentinels = await deployment.connect(folder.sentinels);
+  await syncedMasterOf([old, ...nodes]);
+  refuseIf(
+    `These still use ${old.address} with the old variables. Give apps app.env. Point clients without Sentinel support, such as drachtio and mediajam, to the proxy (./servers.sh proxy HOST).`,
+    whoIs((await connectionsOf(old.client)).filter(hasOldLogin))
+  );
+  for (const user of oldRedis.users) {
+    await old.client.call('acl', 'setuser', user, 'off');
+    // A client that has connected since the check would stay logged in.
+    await old.client.call('client', 'kill', 'user', user);
+  }
+  await saveOld(old);
+  await setPriority(nodes, 100);
+  await deployment.updateFolder();
+  for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: true });
+  return `${old.address} rejects the old credentials, and failovers are enabled. Next: redis-native failover`;
+}
+
+/** @type {Step} */
+async function unlock(deployment) {
+  const { folder } = deployment;
+  const oldRedis = oldRedisOf(deployment);
+  const [old, ...nodes] = await deployment.connect([oldRedis, ...folder.servers]);
+  const sentinels = await deployment.connect(folder.sentinels);
+  if ((await syncedMasterOf([old, ...nodes])) !== old) {
+    throw new Refusal('Make the old Redis the master first:', [`redis-native failover --to ${old.address}`]);
+  }
+  await setPriority(nodes, 0);
+  await deployment.updateFolder();
+  for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: false });
+  for (const user of oldRedis.users) await old.client.call('acl', 'setuser', user, 'on');
+  await saveOld(old);
+  await old.client.set(KEY, old.address);
+  return `${old.address} accepts the old credentials again, and failovers are disabled.`;
+}
+
+/**
+ * Makes the Sentinels forget the servers that have left: the old Redis, or a server that was replaced.
+ * @type {Step}
+ */
+async function forget(deployment) {
+  const { folder } = deployment;
+  const master = await syncedMasterOf(await deployment.connect(folder.servers));
+  if (folder.old && (await deployment.tryConnect(folder.old)).instance) {
+    throw new Refusal('Stop the old Redis first:', [toText(folder.old)]);
+  }
+  await waitUntilLostReplicasAreDropped(master);
+  // The Sentinels are reset one at a time, so that a majority can always lead a failover.
+  for (const sentinel of await deployment.connect(folder.sentinels)) {
+    await sentinel.client.call('sentinel', 'reset', MASTER_NAME);
+    await waitForDiscovery(sentinel, folder, { allowsFailover: true });
+    say(`The Sentinel on ${sentinel.host} now knows only the current servers.`);
+  }
+  const wasMigrating = (await master.client.del(KEY)) === 1;
+  await deployment.updateFolder();
+  return wasMigrating
+    ? 'The migration is complete. TLS and an upgrade can follow at any time.'
+    : 'The Sentinels have forgotten all removed servers.';
+}
+
+/**
+ * @param {Deployment} deployment
+ * @param {boolean} isTlsOnly
+ * @returns {Promise<string>}
+ */
+async function setTlsOnly(deployment, isTlsOnly) {
+  const { folder } = deployment;
+  oldRedisOf(deployment);
+  const nodes = await deployment.connect(folder.servers);
+  const master = await masterOf(nodes);
+  const connections = await connectionsOf(master.client);
+  if (isTlsOnly) {
+    if (await master.client.exists(KEY)) {
+      throw new Refusal('The old Redis has no TLS. First run:', ['redis-native move forget']);
+    }
+    refuseIf(
+      'These still use plain text. Give them tls.env.',
+      whoIs(connections.filter(isPlainApp(master.port)))
+    );
+    // After an interrupted attempt, the replicas may be unable to connect until this step is complete.
+    const [, plainPort] = await master.client.call('config', 'get', 'port');
+    if (plainPort !== '0') await syncedMasterOf(nodes);
+  }
+  const sentinels = connections.filter(({ user }) => user === 'sentinel');
+  refuseIf('These Sentinels would undo the change. Run ./servers.sh stop-sentinel.', whoIs(sentinels));
+  const offset = isTlsOnly ? folder.tlsOffset : 0;
+  const replicas = nodes.filter((node) => node !== master);
+  for (const node of [master, ...replicas]) {
+    await configure(node, {
+      port: isTlsOnly ? 0 : node.port,
+      'tls-replication': isTlsOnly ? 'yes' : 'no',
+      'replica-announce-port': node.port + offset
+    });
+    if (node !== master) await node.client.call('replicaof', master.host, master.port + offset);
+    await node.client.call('config', 'rewrite');
+  }
+  await deployment.updateFolder();
+  const unlinked = await waitForReplicas(replicas);
+  if (unlinked.length > 0) {
+    throw new Error(
+      `${unlinked.join(' and ')} cannot connect to ${master.host}; check that port ${master.port + offset} is open, and run ./servers.sh start-sentinel in any case`
+    );
+  }
+  const result = isTlsOnly ? 'accept only TLS' : 'accept plain text again';
+  return `The nodes ${result}, and app.env has the matching variables. Next: ./servers.sh start-sentinel`;
+}
+
+module.exports = { addUsers, forget, lock, removeUsers, setTlsOnly, unlock };

@@ -1,0 +1,150 @@
+'use strict';
+
+// Changes all passwords in two steps. In between, each user has both its old and its new password.
+
+const { randomBytes } = require('node:crypto');
+const fs = require('node:fs');
+const { Refusal } = require('../shared/deployment');
+const {
+  INSTALL_PENDING_FILE,
+  MASTER_NAME,
+  confPath,
+  editFile,
+  readFile,
+  writeFiles
+} = require('../shared/deployment-folder');
+const { KEY, connectionsOf, whoIs } = require('../shared/migration');
+const { configure, masterOf, refuseIf } = require('./servers');
+
+/** @typedef {import('../shared/deployment').Deployment} Deployment */
+/** @typedef {import('../shared/deployment').Instance} Instance */
+/** @typedef {import('../shared/deployment-folder').DeploymentFolder} DeploymentFolder */
+
+/**
+ * @typedef {object} Rotation
+ * @property {number} startedAt milliseconds since the epoch
+ * @property {Record<string, string>} replacements the new password for each old one
+ */
+
+/** Holds the rotation between the two steps, so that a repeated step uses the same passwords. */
+const ROTATION_FILE = 'passwords.json';
+
+/** @param {DeploymentFolder} folder @returns {Rotation} */
+function startOrResume(folder) {
+  if (!fs.existsSync(ROTATION_FILE)) {
+    const current = [folder.passwords('redis'), folder.passwords('sentinel')].flatMap(Object.values);
+    const replacements = Object.fromEntries(current.map((old) => [old, randomBytes(24).toString('hex')]));
+    writeFiles({ [ROTATION_FILE]: JSON.stringify({ startedAt: Date.now(), replacements }) });
+  }
+  return JSON.parse(readFile(ROTATION_FILE));
+}
+
+/** @param {DeploymentFolder} folder @param {Rotation} rotation */
+function replaceInFolder({ servers }, { replacements }) {
+  const replace = (/** @type {string} */ text) =>
+    text.replace(/(?<=(?:>|=|masterauth |-pass (?:\S+ )?|_PASSWORD ))\S+/g, (word) =>
+      Object.hasOwn(replacements, word) ? replacements[word] : word
+    );
+  const ofServers = servers.flatMap(({ folder }) => [
+    confPath(folder, 'redis'),
+    confPath(folder, 'sentinel'),
+    `${folder}/server.env`
+  ]);
+  // Only server.env and haproxy.cfg have to be installed. Folders of the first release have neither.
+  const proxyConf = 'proxy/haproxy.cfg';
+  if (fs.existsSync(proxyConf) && replace(readFile(proxyConf)) !== readFile(proxyConf)) {
+    writeFiles({ [INSTALL_PENDING_FILE]: '' });
+  }
+  for (const name of [...ofServers, 'app.env', 'plain.env', 'operator.env', proxyConf])
+    editFile(name, replace);
+}
+
+/**
+ * @param {Instance[]} instances
+ * @param {Record<string, string>} passwords by user
+ * @param {string[]} [rulesBefore] ACL rules to apply before each password is added
+ */
+async function setPasswords(instances, passwords, rulesBefore = []) {
+  for (const { client } of instances) {
+    for (const [user, password] of Object.entries(passwords)) {
+      await client.call('acl', 'setuser', user, ...rulesBefore, `>${password}`);
+    }
+  }
+}
+
+/** @param {Instance[]} nodes @param {Instance[]} sentinels */
+async function saveConfiguration(nodes, sentinels) {
+  for (const { client } of nodes) await client.call('config', 'rewrite');
+  for (const { client } of sentinels) await client.call('sentinel', 'flushconfig');
+}
+
+/** @param {Deployment} deployment */
+async function connectToAll(deployment) {
+  const nodes = await deployment.connect(deployment.folder.servers);
+  const sentinels = await deployment.connect(deployment.folder.sentinels);
+  const master = await masterOf(nodes);
+  if (await master.client.exists(KEY))
+    throw new Refusal('Complete the migration first:', ['redis-native move forget']);
+  return { nodes, sentinels, master };
+}
+
+/**
+ * Adds the new passwords, makes the servers use them with each other, and writes them into the folder.
+ * @param {DeploymentFolder} folder
+ * @param {{nodes: Instance[], sentinels: Instance[]}} servers
+ */
+async function applyNewPasswords(folder, { nodes, sentinels }) {
+  const rotation = startOrResume(folder);
+  const newPasswords = (/** @type {'redis' | 'sentinel'} */ kind) =>
+    Object.fromEntries(
+      Object.entries(folder.passwords(kind)).map(([user, old]) => [user, rotation.replacements[old] ?? old])
+    );
+  const onNodes = newPasswords('redis');
+  const onSentinels = newPasswords('sentinel');
+  await setPasswords(nodes, onNodes);
+  await setPasswords(sentinels, onSentinels);
+  // No server may use a new password before all servers would accept it after a restart.
+  await saveConfiguration(nodes, sentinels);
+  for (const node of nodes) await configure(node, { masterauth: onNodes.replication });
+  for (const { client } of sentinels) {
+    await client.call('sentinel', 'set', MASTER_NAME, 'auth-pass', onNodes.sentinel);
+    await client.call('sentinel', 'config', 'set', 'sentinel-pass', onSentinels.peer);
+  }
+  await saveConfiguration(nodes, sentinels);
+  replaceInFolder(folder, rotation);
+}
+
+/** @param {Deployment} deployment @returns {Promise<string>} */
+async function addPasswords(deployment) {
+  await applyNewPasswords(deployment.folder, await connectToAll(deployment));
+  return 'The servers accept the old and the new passwords, and this folder has the new ones. Next: ./servers.sh install, restart each app with app.env, then redis-native move passwords --finish';
+}
+
+/** @param {Deployment} deployment @returns {Promise<string>} */
+async function removeOldPasswords(deployment) {
+  if (!fs.existsSync(ROTATION_FILE))
+    return 'No password change is in progress, so there is no old password to remove.';
+  const { folder } = deployment;
+  const { nodes, sentinels, master } = await connectToAll(deployment);
+  // Redis does not show which password a connection has used, but an older connection cannot have used a new one.
+  // It reports ages in whole seconds, which can be one too high.
+  const maxAgeSeconds = (Date.now() - startOrResume(folder).startedAt) / 1000 + 1;
+  const outdated = (await connectionsOf(master.client)).filter(
+    ({ user, age }) => user === 'app' && Number(age) > maxAgeSeconds
+  );
+  refuseIf('These logged in with the old password. Restart them with app.env.', whoIs(outdated));
+  // This completes the first step if it was interrupted.
+  await applyNewPasswords(folder, { nodes, sentinels });
+  if (fs.existsSync(INSTALL_PENDING_FILE)) {
+    throw new Refusal('The proxies and the hand-over scripts need the new passwords first:', [
+      './servers.sh install'
+    ]);
+  }
+  await setPasswords(nodes, folder.passwords('redis'), ['resetpass']);
+  await setPasswords(sentinels, folder.passwords('sentinel'), ['resetpass']);
+  await saveConfiguration(nodes, sentinels);
+  fs.rmSync(ROTATION_FILE);
+  return 'The old passwords no longer work.';
+}
+
+module.exports = { addPasswords, removeOldPasswords };

@@ -1,0 +1,170 @@
+'use strict';
+
+// The options of `setup` that change an existing folder. `servers.sh install` then applies the files.
+
+const fs = require('node:fs');
+const { isIP } = require('node:net');
+const { toText } = require('../shared/address');
+const { Deployment, Refusal } = require('../shared/deployment');
+const {
+  INSTALL_PENDING_FILE,
+  confPath,
+  editFile,
+  lineValue,
+  readFile,
+  setLines,
+  writeFiles
+} = require('../shared/deployment-folder');
+const { say } = require('../terminal/say');
+const { addressOf } = require('./addresses');
+const { SERVER_DAYS, certificateFiles, createCa } = require('./certificates');
+const { CA_FILE } = require('./files');
+const { generatedFiles } = require('./generated-files');
+const { withPasswords } = require('./template');
+
+/** @typedef {import('../shared/deployment-folder').DeploymentFolder} DeploymentFolder */
+
+/** The contents of the marker file while a new CA has not been installed. */
+const NEW_CA = 'new CA\n';
+
+/**
+ * @template T
+ * @param {(deployment: Deployment) => Promise<T>} action
+ */
+async function withDeployment(action) {
+  const deployment = new Deployment();
+  try {
+    return await action(deployment);
+  } finally {
+    deployment.close();
+  }
+}
+
+/** @param {DeploymentFolder} folder */
+function regenerateFiles(folder) {
+  const { servers, old } = folder;
+  const first = servers[0].folder;
+  // In folders of the first release, server.sh has the settings.
+  const settings = readFile(
+    fs.existsSync(`${first}/server.env`) ? `${first}/server.env` : `${first}/server.sh`
+  );
+  const layout = {
+    servers,
+    old,
+    compose: fs.existsSync(`${first}/compose.yaml`),
+    flavour: lineValue(settings, 'ACCOUNT=') ?? 'redis',
+    version: lineValue(settings, 'VERSION=')
+  };
+  const passwords = {
+    'CHANGE-ME-app': folder.passwords('redis').app,
+    'CHANGE-ME-operator': folder.passwords('redis').operator,
+    'CHANGE-ME-sentinel-app': folder.passwords('sentinel').app
+  };
+  writeFiles(withPasswords(generatedFiles(layout, readFile('ca.crt')), passwords));
+}
+
+/** Regenerates the scripts, and records the state of the running servers. */
+async function refresh() {
+  await withDeployment(async (deployment) => {
+    regenerateFiles(deployment.folder);
+    const problem = await deployment.updateFolder();
+    if (problem) say(`The state of the running servers was not recorded: ${problem}`);
+  });
+}
+
+/** @returns {Promise<string>} the message for the operator */
+async function update() {
+  await refresh();
+  return 'This folder is up to date. Next: ./servers.sh install';
+}
+
+const readCa = () => ({ key: readFile('ca.key'), crt: readFile('ca.crt') });
+
+/** A certificate from a CA that the other servers or the apps do not trust yet would lock them out. */
+function checkCaIsDistributed() {
+  if (fs.existsSync(INSTALL_PENDING_FILE) && readFile(INSTALL_PENDING_FILE) === NEW_CA) {
+    throw new Refusal('The servers do not have the new CA certificate yet. First run:', [
+      './servers.sh install'
+    ]);
+  }
+  const [currentCa, ...earlierCas] = readFile('ca.crt').split(/(?=-----BEGIN)/);
+  const isRollover = earlierCas.length > 0;
+  if (isRollover && fs.existsSync(CA_FILE) && !readFile(CA_FILE).includes(currentCa)) {
+    throw new Refusal(
+      `${CA_FILE} does not have the new CA certificate. Copy ca.crt there, on every host with apps.`
+    );
+  }
+}
+
+/** @returns {Promise<string>} the message for the operator */
+async function renew() {
+  const { servers } = await withDeployment(async ({ folder }) => folder);
+  if (!fs.existsSync('ca.key')) {
+    // Everybody has to trust the new CA before a server presents a certificate from it.
+    const ca = createCa();
+    writeFiles({ 'ca.crt': ca.crt + readFile('ca.crt'), 'ca.key': ca.key, [INSTALL_PENDING_FILE]: NEW_CA });
+    await refresh();
+    return `ca.key was missing, so a new CA was created. ca.crt now has the new and the old CA certificate. Next: ./servers.sh install, and copy ca.crt to ${CA_FILE} on every host with apps. Only then run redis-native setup --renew again.`;
+  }
+  checkCaIsDistributed();
+  writeFiles(Object.assign({}, ...servers.map((server) => certificateFiles(server, readCa()))));
+  await refresh();
+  return `Each server has a new certificate, valid for ${SERVER_DAYS} days. Next: ./servers.sh install`;
+}
+
+/**
+ * @param {Deployment} deployment
+ * @param {string} oldHost
+ * @param {string} newHost
+ */
+async function changeHost(deployment, oldHost, newHost) {
+  const { servers } = deployment.folder;
+  const server = servers.find(({ folder }) => folder === oldHost);
+  const isTaken = servers.some(({ folder }) => folder === newHost);
+  if (!server && isTaken) return;
+  if (!server)
+    throw new Refusal(
+      `${oldHost} is not a server of this deployment:`,
+      servers.map(({ folder }) => folder)
+    );
+  if (isTaken)
+    throw new Refusal(
+      `${newHost} is already a server of this deployment. To reinstall it, run ./servers.sh install ${newHost}.`
+    );
+  if (isIP(oldHost) !== isIP(newHost)) {
+    throw new Refusal('The new address must be of the same kind as the old one: a name, IPv4 or IPv6.');
+  }
+  if (!fs.existsSync('ca.key')) throw new Refusal('ca.key is missing. Run redis-native setup --renew first.');
+  checkCaIsDistributed();
+  if ((await deployment.tryConnect({ host: oldHost, port: server.port })).instance) {
+    throw new Refusal(`${oldHost} is still running. Stop it first:`, [`./servers.sh stop ${oldHost}`]);
+  }
+  writeFiles(certificateFiles({ ...server, host: newHost }, readCa()));
+  editFile(confPath(oldHost, 'redis'), (text) => setLines(text, { 'replica-announce-ip': newHost }));
+  editFile(confPath(oldHost, 'sentinel'), (text) => setLines(text, { 'sentinel announce-ip': newHost }));
+  const [oldPrefix, newPrefix] = [oldHost, newHost].map((host) => toText({ host, port: '' }));
+  const replaceAddress = (/** @type {string} */ address) =>
+    address.startsWith(oldPrefix) ? address.replace(oldPrefix, newPrefix) : address;
+  for (const name of ['app.env', 'tls.env', 'plain.env']) {
+    editFile(name, (text) => text.replace(/(?<=[=,])[^=,\s]+/g, replaceAddress));
+  }
+  // The rename comes last, so an interrupted run can be repeated.
+  fs.renameSync(oldHost, newHost);
+}
+
+/**
+ * @param {string[]} hosts the old and the new address of a server
+ * @returns {Promise<string>} the message for the operator
+ */
+async function replace(hosts) {
+  const addresses = hosts.map(addressOf);
+  if (addresses.some(({ port }) => port !== undefined)) {
+    throw new Refusal('--replace takes hosts without ports. The new server uses the ports of the old one.');
+  }
+  const [oldHost, newHost] = addresses.map(({ host }) => host);
+  await withDeployment((deployment) => changeHost(deployment, oldHost, newHost));
+  await refresh();
+  return `${newHost} replaces ${oldHost} in this folder. Next: ./servers.sh install, then redis-native move forget. Give each app the new app.env at its next restart.`;
+}
+
+module.exports = { renew, replace, update };
