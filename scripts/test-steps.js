@@ -66,7 +66,7 @@ function allTestFiles() {
 }
 
 /** These files measure time or memory under load, so other tests would disturb them. */
-const ALONE = /\/(?:costs|demo|fleet|outage-memory)\.test\.js$/;
+const ALONE = /\/(?:demo|fleet|outage-memory)\.test\.js$/;
 /** Failover tests use little CPU, but are sensitive to delays. */
 const IN_PAIRS = /\/(?:chaos|failover)\//;
 /** All other files mostly wait for servers and child processes. */
@@ -84,7 +84,7 @@ function atOnce(file) {
 const SAME_EVERYWHERE = [
   /^__test__\/(?:consumers|swap)\//,
   /^__test__\/project\/(?!examples)/,
-  /\/(?:alerts|command|delivery-derived|docs-[\w-]+|monitoring|packages|points|statsd|together|types)\.test\.js$/
+  /\/(?:alerts|command|delivery-derived|docs-[\w-]+|monitoring|packages|pipeline-safety|points|statsd|types)\.test\.js$/
 ];
 
 /**
