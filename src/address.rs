@@ -1,4 +1,4 @@
-//! Where a server is: a host and a port.
+//! The address of a server.
 
 use std::fmt;
 
@@ -12,7 +12,6 @@ pub struct Address {
 }
 
 impl Address {
-    /// An address from its two parts.
     pub fn new(host: impl Into<String>, port: u16) -> Self {
         Self { host: host.into(), port }
     }

@@ -11,9 +11,9 @@ use std::{sync::Arc, time::Duration};
 /// The server or servers that a client connects to.
 #[derive(Clone)]
 pub enum Endpoint {
-    /// One Redis.
+    /// A standalone Redis.
     Standalone(Address),
-    /// One Redis that is reached by a Unix domain socket.
+    /// A standalone Redis at a Unix domain socket.
     Unix(String),
     /// The master of a group that Sentinels watch.
     Sentinel(SentinelGroup),
@@ -26,7 +26,7 @@ pub struct SentinelGroup {
     pub name: String,
     /// The configured Sentinels. They are never removed, because a DNS name may get a new address.
     pub seeds: Vec<Address>,
-    /// Login for the Sentinels.
+    /// The credentials for the Sentinels.
     pub login: Arc<Login>,
     /// TLS for the Sentinels.
     pub tls: Option<Arc<TlsContext>>,
@@ -34,7 +34,7 @@ pub struct SentinelGroup {
     pub role: WantedRole,
     /// Whether to follow a promotion before it is announced.
     pub follows_early: bool,
-    /// Whether to use other Sentinels, too, that the configured ones know.
+    /// Whether to also use the Sentinels that the configured ones list.
     pub learn: bool,
 }
 
@@ -103,22 +103,22 @@ impl ReplicaWait {
 /// How the application controls attempts to connect.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct RetryRules {
-    /// It is asked for the delay before each attempt; otherwise the delays of the timings apply.
+    /// Whether the application is asked for the delay before each attempt. Otherwise [`Timings::backoff`] applies.
     pub asked: bool,
-    /// With more failed attempts, waiting commands are rejected. `None`: only at their deadline.
+    /// After more failed attempts than this, queued commands are rejected. With `None`, they wait until their deadline.
     pub most: Option<u32>,
 }
 
-/// All durations.
+/// Timeouts and intervals.
 #[derive(Debug, Clone, Copy)]
 pub struct Timings {
     /// Time limit for TCP, TLS and the handshake together.
     pub connect: Duration,
-    /// Time limit for each step with a Sentinel. Without one, it follows the line.
+    /// The timeout for each step with a Sentinel. Without one, it is derived from the round trip time.
     pub sentinel: Option<Duration>,
-    /// Time between questions for the role of the node (`ROLE`). Without one, an idle client asks nothing.
+    /// The interval of heartbeats (`ROLE`). Without one, an idle client sends nothing.
     pub heartbeat: Option<Duration>,
-    /// Silence with commands in flight after which a connection is in doubt.
+    /// After this long without data, with commands in flight, the client checks whether the connection is dead.
     pub suspect: Duration,
     /// How long writes wait for a failover that makes no progress.
     pub hold: Duration,
@@ -129,9 +129,8 @@ pub struct Timings {
 /// The configuration of one client.
 #[derive(Clone)]
 pub struct Config {
-    /// The servers.
     pub endpoint: Endpoint,
-    /// Login for the data nodes.
+    /// The credentials for the data nodes.
     pub login: Arc<Login>,
     /// The database, selected if it is not 0.
     pub database: u32,
@@ -154,11 +153,9 @@ pub struct Config {
     /// Limits for waiting commands.
     pub queue: QueueLimits,
     pub replica_wait: Option<ReplicaWait>,
-    /// The protocol.
     pub dialect: Dialect,
     /// How the application controls attempts to connect.
     pub retry: RetryRules,
-    /// All durations.
     pub timings: Timings,
 }
 
@@ -190,7 +187,7 @@ impl Config {
         self.tls.iter().chain(sentinels.filter(is_separate))
     }
 
-    /// For a client that only has a server.
+    /// A configuration with defaults for everything but the endpoint.
     #[cfg(test)]
     pub(crate) fn for_tests(endpoint: Endpoint) -> Self {
         Self {

@@ -6,7 +6,7 @@ use std::{fmt, io};
 
 /// Why something failed, with a stable code for JavaScript.
 ///
-/// The kind is private so that kinds can be added; ask the predicates.
+/// The kind is private, so that kinds can be added; use the predicates.
 #[derive(Debug, Clone)]
 pub struct Error(Box<Inner>);
 
@@ -84,7 +84,7 @@ impl Error {
         };
         let message = match kind {
             Kind::Io | Kind::Tls => format!("{what}: {error}"),
-            // With the words of Node.js, which operators search their logs for: `connect ECONNREFUSED`.
+            // This uses the wording of Node.js, which operators search their logs for: `connect ECONNREFUSED`.
             _ => format!("{what} {}: {error}", kind.code()),
         };
         Self::new(kind, message)
@@ -98,7 +98,8 @@ impl Error {
     /// The resolver's error: the name does not exist, or no name server has answered.
     pub fn lookup(host: &str, error: &io::Error) -> Self {
         let why = error.to_string();
-        // Of `EAI_AGAIN`, the standard library keeps only the text: that of glibc and macOS, and that of musl.
+        // The standard library keeps only the text of `EAI_AGAIN`: the first is that of glibc and macOS, the second
+        // that of musl.
         let is_down = ["emporary failure in name resolution", "Try again"];
         let kind = if is_down.iter().any(|text| why.contains(text)) {
             Kind::NoNameService
@@ -124,7 +125,7 @@ impl Error {
         Self::new(Kind::TimedOut, message)
     }
 
-    /// A server that hangs or is paused: its system accepts connections, and nobody reads from them.
+    /// A timeout after connecting. The kernel of a hung or paused server still accepts connections.
     pub fn unanswered(limit: Duration) -> Self {
         Self::timed_out_after("the login", limit, "connected, but does the server hang?")
     }
@@ -177,8 +178,8 @@ impl Error {
         Self::new(kind, text)
     }
 
-    /// The reason that a server sends before it closes the connection: too many clients, or protected mode, of whose
-    /// many sentences the first is kept. Other error replies are not quoted, because they may contain the password.
+    /// Recognizes the errors that Redis sends before it closes a connection: too many clients, and protected mode. Only
+    /// the first sentence is kept.
     pub fn closing_reason(text: &str) -> Option<Self> {
         let is_reason =
             text.starts_with("ERR max number of clients") || text.starts_with("DENIED ");
@@ -197,7 +198,7 @@ impl Error {
         Self::new(Kind::Auth, message)
     }
 
-    /// The reply of a server without a password to `AUTH`; before Redis 6 in other words.
+    /// True if this is the reply to `AUTH` of a server without a password, in the wording before or since Redis 6.
     pub fn is_needless_login(text: &str) -> bool {
         text.starts_with("ERR AUTH <password> called without any password configured")
             || text.starts_with("ERR Client sent AUTH, but no password is set")
@@ -208,7 +209,7 @@ impl Error {
         self.0.kind == Kind::Refused
     }
 
-    /// True if the server has started, and takes commands once it has read its data.
+    /// True if the server is still loading its dataset.
     pub fn is_loading(&self) -> bool {
         self.0.kind == Kind::Loading
     }
@@ -244,16 +245,16 @@ impl Error {
             Kind::Refused => "the connection was refused",
             Kind::Reset => "the connection was closed",
             Kind::TimedOut => "the server does not answer",
-            Kind::NotFound => "the name of the server is not found",
+            Kind::NotFound => "the host name of the server is not found",
             Kind::NoNameService => "no name server answers",
             Kind::NoSuchFile => "the socket of the server does not exist",
             Kind::Unreachable => "there is no route to the server",
             Kind::Io => "the system reports an error",
             Kind::Tls => "the server cannot be reached by TLS",
-            Kind::Protocol => "the server does not speak the protocol of Redis",
+            Kind::Protocol => "the server does not speak the Redis protocol",
             Kind::SentinelsUnreachable => "no Sentinel can be reached",
-            Kind::WrongRole => "the server that the Sentinels name is no master",
-            // What the server says, and names of options.
+            Kind::WrongRole => "the server that the Sentinels report is not a master",
+            // These messages contain only replies of the server and names of options.
             Kind::Auth
             | Kind::Server
             | Kind::Loading
@@ -341,7 +342,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_callers_are_told_has_no_address() {
+    fn the_brief_form_contains_no_address() {
         let node = || Address::new("10.0.0.11", 6379);
         let refused = Error::io("connect", &io::ErrorKind::ConnectionRefused.into());
         for error in [

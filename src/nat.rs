@@ -2,16 +2,19 @@
 //! their own network.
 
 use crate::address::Address;
-use crate::time::{SLOW, duration};
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::timeout;
+
+/// If the `natMap` function has not returned by then, the announced address is used.
+const TRANSLATION_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Asks the application for a translation; [`Nat::learn`] gets the answer.
 type Callback = Box<dyn Fn(Address) + Send + Sync>;
 
-/// See the module documentation.
+/// The `natMap` option: a table, and optionally a function whose results are cached.
 #[derive(Default)]
 pub struct Nat {
     known: Mutex<HashMap<Address, Address>>,
@@ -20,7 +23,6 @@ pub struct Nat {
 }
 
 impl Nat {
-    /// A fixed table.
     pub fn new(table: HashMap<Address, Address>) -> Self {
         Self { known: Mutex::new(table), ..Self::default() }
     }
@@ -31,8 +33,7 @@ impl Nat {
         let _ = self.ask.set(ask);
     }
 
-    /// True if both translate in the same way. Never if an application must be asked, because its answer is
-    /// unknown.
+    /// True if both translate in the same way. Two functions never count as equal.
     pub fn is_like(&self, other: &Self) -> bool {
         if std::ptr::eq(self, other) {
             return true;
@@ -45,7 +46,7 @@ impl Nat {
         known == *other.known()
     }
 
-    /// The application's answer, which is kept.
+    /// Stores the result of the application's function.
     pub fn learn(&self, announced: Address, reachable: Address) {
         self.known().insert(announced, reachable);
         self.learnt.notify_waiters();
@@ -67,7 +68,7 @@ impl Nat {
                 learnt.await;
             }
         };
-        timeout(duration(SLOW), answer).await.unwrap_or_else(|_| announced.clone())
+        timeout(TRANSLATION_TIMEOUT, answer).await.unwrap_or_else(|_| announced.clone())
     }
 
     fn lookup(&self, announced: &Address) -> Option<Address> {
@@ -85,7 +86,7 @@ mod tests {
     use std::sync::Arc;
 
     #[tokio::test(start_paused = true)]
-    async fn an_application_that_does_not_answer_holds_nothing_up() {
+    async fn uses_the_announced_address_if_the_application_does_not_reply() {
         let nat = Nat::default();
         nat.ask_with(Box::new(|_| {}));
         let node = Address::new("10.0.0.1", 6379);
@@ -93,7 +94,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_answer_is_used_and_remembered() {
+    async fn caches_the_result_of_the_application() {
         let nat = Arc::new(Nat::default());
         // Weak, because `nat` owns this function.
         let answering = Arc::downgrade(&nat);

@@ -189,10 +189,10 @@ describe('the error of a refused password says what stands at its ends', () => {
     wrong: /see JAMBONES_REDIS_PASSWORD/,
     '': /JAMBONES_REDIS_PASSWORD is not set/,
     'hush\r\n': /JAMBONES_REDIS_PASSWORD ends in a line break/,
-    'hush ': /JAMBONES_REDIS_PASSWORD ends in a blank/,
-    '"hush"': /JAMBONES_REDIS_PASSWORD stands in quotation marks/,
+    'hush ': /JAMBONES_REDIS_PASSWORD ends in whitespace/,
+    '"hush"': /JAMBONES_REDIS_PASSWORD is enclosed in quotation marks/,
     '\uFEFFhush': /JAMBONES_REDIS_PASSWORD begins with/,
-    'hush # of the test system': /a comment there was sent/
+    'hush # of the test system': /a comment was sent/
   };
   for (const [password, expected] of Object.entries(FORMS)) {
     it(JSON.stringify(password), async () => {

@@ -123,6 +123,8 @@ describe('the example', { concurrency: 4 }, () => {
   it('token-auth.js', async (t) => {
     const server = await startRedis({ users: ['user app on >token-1 >token-2 ~* +@all'] });
     t.after(() => server.stop());
+    const logins = async () => Number(/cmdstat_auth:calls=(\d+)/.exec(await server.cli('INFO', 'commandstats'))[1]);
+    const before = await logins();
     const marker = path.join(project, 'token-fetched');
     const lines = await outputOf('token-auth.js', {
       REDIS_URL: `redis://${server.host}:${server.port}`,
@@ -131,7 +133,7 @@ describe('the example', { concurrency: 4 }, () => {
       REUSE_TOKEN_MS: '500'
     });
     assert.deepEqual(lines, ['new token, same connection: true']);
-    assert.match(await server.cli('INFO', 'commandstats'), /cmdstat_auth:calls=2,/);
+    assert.equal((await logins()) - before, 3, 'two tokens, and the login of server.cli');
   });
 
   it('pub-sub.js', async () => {

@@ -2,7 +2,7 @@
 
 use super::addresses::connect_any;
 use super::handshake::Handshake;
-use super::stream::{Blocking, Stream};
+use super::stream::{RawIo, Stream};
 use super::{Link, Replication};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
@@ -191,19 +191,19 @@ async fn tls_handshake(
 async fn step(stream: &Stream, tls: &mut ClientConnection) -> io::Result<()> {
     if tls.wants_write() {
         stream.writable().await?;
-        return match tls.write_tls(&mut Blocking(stream)) {
+        return match tls.write_tls(&mut RawIo(stream)) {
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(()),
             other => other.map(drop),
         };
     }
     stream.readable().await?;
-    match tls.read_tls(&mut Blocking(stream)) {
+    match tls.read_tls(&mut RawIo(stream)) {
         Ok(0) => Err(io::ErrorKind::UnexpectedEof.into()),
         Ok(_) => {
             let outcome = tls.process_new_packets();
             if outcome.is_err() {
                 // The alert tells the server the reason; it may get lost.
-                let _ = tls.write_tls(&mut Blocking(stream));
+                let _ = tls.write_tls(&mut RawIo(stream));
             }
             outcome.map(drop).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
         }

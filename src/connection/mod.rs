@@ -1,4 +1,4 @@
-//! One socket: how it is dialled, authenticated, written to from any thread and read from.
+//! One socket: connecting, the handshake, and reading and writing from any thread.
 
 mod addresses;
 mod certificate_check;

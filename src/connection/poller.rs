@@ -17,10 +17,10 @@ use tokio::task::AbortHandle;
 
 /// Linux only: an epoll descriptor is itself readable if one of its sockets is, so libuv can wait for it.
 /// On other systems, the runtime waits for each socket.
-pub const SHARED: bool = cfg!(target_os = "linux");
+pub const HAS_NESTED_EPOLL: bool = cfg!(target_os = "linux");
 
-/// Sockets taken at once; the others are reported again.
-const AT_ONCE: usize = 256;
+/// Further sockets are reported by the next poll.
+const MAX_EVENTS_PER_POLL: usize = 256;
 
 /// A socket in a [`SocketSet`].
 pub type SocketId = usize;
@@ -41,18 +41,21 @@ impl AsRawFd for SocketSet {
 impl SocketSet {
     /// Creates an empty set; `None` on other systems than Linux.
     pub fn new() -> Option<Self> {
-        if SHARED { Self::open().ok() } else { None }
+        if HAS_NESTED_EPOLL { Self::open().ok() } else { None }
     }
 
     fn open() -> io::Result<Self> {
         let poll = Poll::new()?;
         let descriptor = poll.as_raw_fd();
-        Ok(Self { descriptor, poll: Mutex::new((poll, Events::with_capacity(AT_ONCE))) })
+        Ok(Self {
+            descriptor,
+            poll: Mutex::new((poll, Events::with_capacity(MAX_EVENTS_PER_POLL))),
+        })
     }
 
-    /// Adds the sockets that have become readable since the last call. Each must be read until nothing is
-    /// left, or later data is not reported. One that the server has closed is added twice, because a read that
-    /// returns data does not tell of the end behind it. Returns true if there may be more.
+    /// Appends the sockets that have become readable since the last call. Each must be read until it would block, or
+    /// later data is not reported. A closed socket is appended twice, because a read that returns data does not report
+    /// the end of the stream. Returns true if there may be more.
     pub fn take_readable(&self, into: &mut Vec<SocketId>) -> bool {
         let mut poll = self.lock();
         let (poll, events) = &mut *poll;
@@ -63,7 +66,7 @@ impl SocketSet {
         into.extend(
             events.iter().filter(|event| event.is_read_closed()).map(|event| event.token().0),
         );
-        events.iter().count() == AT_ONCE
+        events.iter().count() == MAX_EVENTS_PER_POLL
     }
 
     fn add(&self, socket: RawFd, id: SocketId) -> io::Result<()> {
@@ -88,11 +91,11 @@ pub struct LoopSeat {
     pub id: SocketId,
 }
 
-/// See the module documentation.
+/// Waits for one socket, in the runtime or in the event loop.
 #[derive(Debug)]
 pub struct Poller {
     socket: RawFd,
-    runtime: Arc<Announcer>,
+    runtime: Arc<Dispatcher>,
     id: SocketId,
     readable: Arc<Notify>,
     /// Set while the event loop waits for the socket.
@@ -102,11 +105,11 @@ pub struct Poller {
 impl Poller {
     /// Lets the current runtime wait for `socket`.
     pub fn new(socket: RawFd) -> io::Result<Self> {
-        let runtime = Announcer::of_this_thread()?;
+        let runtime = Dispatcher::of_this_thread()?;
         let readable = Arc::new(Notify::new());
         let id = runtime.add(&readable);
         let poller = Self { socket, runtime, id, readable, by_loop: Mutex::new(None) };
-        if SHARED {
+        if HAS_NESTED_EPOLL {
             poller.runtime.sockets.add(socket, id)?;
         }
         Ok(poller)
@@ -152,29 +155,33 @@ impl Poller {
 
 impl Drop for Poller {
     fn drop(&mut self) {
-        self.runtime.members().1.remove(&self.id);
+        self.runtime.members().wakers.remove(&self.id);
     }
 }
 
 thread_local! {
     /// The runtime has one thread.
-    static ANNOUNCER: RefCell<Weak<Announcer>> = const { RefCell::new(Weak::new()) };
+    static DISPATCHER: RefCell<Weak<Dispatcher>> = const { RefCell::new(Weak::new()) };
 }
 
 /// Wakes the tasks of a runtime whose sockets are readable.
 #[derive(Debug)]
-struct Announcer {
+struct Dispatcher {
     sockets: Arc<SocketSet>,
-    /// The next number, and the task of each socket.
-    members: Arc<Mutex<(SocketId, Members)>>,
+    members: Arc<Mutex<Members>>,
     task: AbortHandle,
 }
 
-type Members = HashMap<SocketId, Arc<Notify>>;
+#[derive(Debug, Default)]
+struct Members {
+    last_id: SocketId,
+    /// Wakes the task of each socket.
+    wakers: HashMap<SocketId, Arc<Notify>>,
+}
 
-impl Announcer {
+impl Dispatcher {
     fn of_this_thread() -> io::Result<Arc<Self>> {
-        let known = ANNOUNCER.with_borrow(Weak::upgrade);
+        let known = DISPATCHER.with_borrow(Weak::upgrade);
         // The runtime may have ended.
         if let Some(known) = known.filter(|known| !known.task.is_finished()) {
             return Ok(known);
@@ -182,38 +189,39 @@ impl Announcer {
         let sockets = Arc::new(SocketSet::open()?);
         let members = Arc::default();
         let readiness = on_runtime(Arc::clone(&sockets), RuntimeInterest::READABLE)?;
-        let task = tokio::spawn(announce(readiness, Arc::clone(&members))).abort_handle();
-        let announcer = Arc::new(Self { sockets, members, task });
-        ANNOUNCER.set(Arc::downgrade(&announcer));
-        Ok(announcer)
+        let task = tokio::spawn(dispatch(readiness, Arc::clone(&members))).abort_handle();
+        let dispatcher = Arc::new(Self { sockets, members, task });
+        DISPATCHER.set(Arc::downgrade(&dispatcher));
+        Ok(dispatcher)
     }
 
     fn add(&self, readable: &Arc<Notify>) -> SocketId {
-        let (next, members) = &mut *self.members();
-        *next += 1;
-        members.insert(*next, Arc::clone(readable));
-        *next
+        let mut members = self.members();
+        members.last_id += 1;
+        let id = members.last_id;
+        members.wakers.insert(id, Arc::clone(readable));
+        id
     }
 
-    fn members(&self) -> MutexGuard<'_, (SocketId, Members)> {
+    fn members(&self) -> MutexGuard<'_, Members> {
         self.members.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Drop for Announcer {
+impl Drop for Dispatcher {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-async fn announce(readiness: AsyncFd<Arc<SocketSet>>, members: Arc<Mutex<(SocketId, Members)>>) {
+async fn dispatch(readiness: AsyncFd<Arc<SocketSet>>, members: Arc<Mutex<Members>>) {
     let mut ready = Vec::new();
     while let Ok(mut readable) = readiness.readable().await {
-        // Before reading events, because later ones are reported again.
+        // This comes first, so that events which arrive during the poll are reported again.
         readable.clear_ready();
         while readiness.get_ref().take_readable(&mut ready) {}
         let members = members.lock().unwrap_or_else(PoisonError::into_inner);
-        for readable in ready.drain(..).filter_map(|id| members.1.get(&id)) {
+        for readable in ready.drain(..).filter_map(|id| members.wakers.get(&id)) {
             readable.notify_one();
         }
     }
@@ -235,7 +243,7 @@ mod tests {
     use std::net::{TcpListener, TcpStream};
 
     #[test]
-    fn a_socket_that_has_ended_is_to_be_read_twice() {
+    fn reports_a_closed_socket_twice() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let client = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
         let (mut server, _) = listener.accept().unwrap();
@@ -250,7 +258,7 @@ mod tests {
         };
         server.write_all(b"data").unwrap();
         assert_eq!(readable(), [7]);
-        // There may be data in front of it, after which a read returns.
+        // Unread data may precede the end of the stream.
         drop(server);
         assert_eq!(readable(), [7, 7]);
     }

@@ -1,7 +1,7 @@
 //! A non-blocking socket that any thread can use, with TLS if configured.
 
 use super::Delivery;
-use super::poller::{Poller, SHARED, on_runtime};
+use super::poller::{HAS_NESTED_EPOLL, Poller, on_runtime};
 use rustls::ClientConnection;
 use std::io::{self, IoSlice, Read, Write};
 use std::net::TcpStream;
@@ -28,7 +28,7 @@ impl AsRawFd for Socket {
 }
 
 /// Plain text that rustls may buffer while the socket accepts none; enough for one `writev`.
-const TLS_BUFFER: usize = 256 * 1024;
+const MAX_TLS_BUFFER_BYTES: usize = 256 * 1024;
 
 /// TCP or a Unix domain socket.
 #[derive(Debug)]
@@ -60,7 +60,7 @@ impl Stream {
     fn new(socket: Socket) -> io::Result<Self> {
         let poller = Poller::new(socket.as_raw_fd())?;
         let both = Interest::READABLE | Interest::WRITABLE;
-        let interest = if SHARED { Interest::WRITABLE } else { both };
+        let interest = if HAS_NESTED_EPOLL { Interest::WRITABLE } else { both };
         Ok(Self {
             poller,
             socket: on_runtime(socket, interest)?,
@@ -72,9 +72,9 @@ impl Stream {
         })
     }
 
-    /// The same, encrypted from now on.
+    /// Encrypts all further traffic with this TLS connection.
     pub fn with_tls(self, mut tls: ClientConnection) -> Self {
-        tls.set_buffer_limit(Some(TLS_BUFFER));
+        tls.set_buffer_limit(Some(MAX_TLS_BUFFER_BYTES));
         Self { tls: Some(Box::new(Mutex::new(tls))), ..self }
     }
 
@@ -94,8 +94,8 @@ impl Stream {
 
     /// Reads what is there, decrypted. `Ok(0)` is the end of the stream.
     pub fn read(&self, into: &mut [u8]) -> io::Result<usize> {
-        let read = self.read_on(into);
-        // A process that is killed says no farewell in TLS, but its end comes behind what it sent, too.
+        let read = self.read_decrypted(into);
+        // A killed process sends no close_notify, but its FIN also follows all data that it has sent.
         if matches!(&read, Ok(0))
             || matches!(&read, Err(error) if error.kind() == io::ErrorKind::UnexpectedEof)
         {
@@ -107,7 +107,7 @@ impl Stream {
         read
     }
 
-    fn read_on(&self, into: &mut [u8]) -> io::Result<usize> {
+    fn read_decrypted(&self, into: &mut [u8]) -> io::Result<usize> {
         let Some(tls) = &self.tls else { return self.try_read(into) };
         let mut tls = Self::lock(tls);
         loop {
@@ -117,7 +117,7 @@ impl Stream {
             }
             // A TCP close without close_notify surfaces above as UnexpectedEof: a truncated
             // stream is an error, not an end.
-            tls.read_tls(&mut Blocking(self))?;
+            tls.read_tls(&mut RawIo(self))?;
             tls.process_new_packets()
                 .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
             self.push_records(&mut tls)?;
@@ -130,7 +130,7 @@ impl Stream {
 
     fn push_records(&self, tls: &mut ClientConnection) -> io::Result<()> {
         while tls.wants_write() {
-            match tls.write_tls(&mut Blocking(self)) {
+            match tls.write_tls(&mut RawIo(self)) {
                 Ok(_) => {}
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => break,
                 Err(error) => return Err(error),
@@ -168,13 +168,12 @@ impl Stream {
         self.has_ended() || self.reset.load(Ordering::Acquire)
     }
 
-    /// False if sent bytes are not acknowledged. Then the server did not close the connection because of
-    /// them.
+    /// False if sent bytes are unacknowledged, in which case they did not cause the server to close the connection.
     pub fn was_taken(&self) -> bool {
         self.delivery().is_none_or(|delivery| delivery.queued == 0)
     }
 
-    /// Tells the server that the connection ends.
+    /// Sends the TLS closing alert.
     pub fn say_end(&self) {
         if let Some(tls) = &self.tls {
             let mut tls = Self::lock(tls);
@@ -194,7 +193,7 @@ impl Stream {
 
     /// Waits until there may be data. Read until nothing is left, or later data is not announced.
     pub async fn readable(&self) -> io::Result<()> {
-        if SHARED {
+        if HAS_NESTED_EPOLL {
             self.poller.readable().await;
             Ok(())
         } else {
@@ -256,16 +255,16 @@ impl Stream {
     }
 }
 
-/// Lets rustls use the stream by `std::io`.
-pub struct Blocking<'a>(pub &'a Stream);
+/// Gives rustls the unencrypted socket as `Read` and `Write`. It never blocks.
+pub struct RawIo<'a>(pub &'a Stream);
 
-impl Read for Blocking<'_> {
+impl Read for RawIo<'_> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         self.0.try_read(into)
     }
 }
 
-impl Write for Blocking<'_> {
+impl Write for RawIo<'_> {
     fn write(&mut self, from: &[u8]) -> io::Result<usize> {
         self.0.try_write_vectored(&[IoSlice::new(from)])
     }

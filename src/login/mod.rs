@@ -17,7 +17,6 @@ use zeroize::Zeroizing;
 pub struct Secret(Zeroizing<String>);
 
 impl Secret {
-    /// Wraps a secret.
     pub fn new(secret: impl Into<String>) -> Self {
         Self(Zeroizing::new(secret.into()))
     }
@@ -27,30 +26,30 @@ impl Secret {
         &self.0
     }
 
-    /// Describes a character at its ends that is probably a mistake, for error messages.
-    fn oddity(&self) -> Option<&'static str> {
+    /// Describes a likely mistake in the password without quoting it, for error messages.
+    fn likely_mistake(&self) -> Option<&'static str> {
         let is_invisible = |letter: char| {
             letter.is_whitespace()
                 || matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}')
         };
-        // Env files and Kubernetes leave it as it is if there is no such variable.
+        // Env files and Kubernetes leave a placeholder unchanged if the variable does not exist.
         let is_placeholder = ["${", "$("].iter().any(|start| self.0.starts_with(start))
             && self.0.ends_with(['}', ')']);
         let (first, last) = (self.0.chars().next()?, self.0.chars().next_back()?);
         if matches!(last, '\n' | '\r') {
             Some("ends in a line break")
         } else if is_invisible(last) {
-            Some("ends in a blank or an invisible character")
+            Some("ends in whitespace or an invisible character")
         } else if is_invisible(first) {
-            Some("begins with a blank, a line break or an invisible character")
+            Some("begins with whitespace or an invisible character")
         } else if self.0.len() > 1 && first == last && matches!(first, '"' | '\'' | '`') {
-            Some("stands in quotation marks, which were sent as a part of it")
+            Some("is enclosed in quotation marks, which were sent as part of it")
         } else if ["null", "undefined"].contains(&self.0.as_str()) {
             Some("is the word that pm2 writes for a value that is missing")
         } else if is_placeholder {
-            Some("is a placeholder that nothing has filled in")
+            Some("is a placeholder that was not substituted")
         } else if self.0.contains(" #") {
-            Some("has a # behind a blank: a comment there was sent as a part of it")
+            Some("has a # after a space: a comment was sent as part of it")
         } else {
             None
         }
@@ -68,7 +67,6 @@ impl fmt::Debug for Secret {
 pub struct Credentials {
     /// ACL user; without it, the server uses `default`.
     pub username: Option<String>,
-    /// Its password.
     pub password: Option<Secret>,
     /// The variable or option that the password comes from, for error messages.
     pub source: Option<String>,
@@ -114,15 +112,15 @@ impl Credentials {
         redact(reply, self.password.as_ref().map_or("", Secret::expose))
     }
 
-    /// Adds what is wrong with the password, or at least where it comes from, to an error about access.
+    /// Adds a likely mistake in the password, or else its source, to an authentication error.
     pub fn add_hint(&self, error: Error) -> Error {
         if !error.is_auth() {
             return error;
         }
-        let oddity = self.password.as_ref().map(Secret::oddity);
-        match (oddity, self.source.as_deref()) {
-            (Some(Some(oddity)), source) => {
-                error.hint(format_args!("{} {oddity}", source.unwrap_or("the password")))
+        let likely_mistake = self.password.as_ref().map(Secret::likely_mistake);
+        match (likely_mistake, self.source.as_deref()) {
+            (Some(Some(likely_mistake)), source) => {
+                error.hint(format_args!("{} {likely_mistake}", source.unwrap_or("the password")))
             }
             (Some(None), Some(source)) => error.hint(format_args!("see {source}")),
             (None, Some(source)) => error.hint(format_args!("{source} is not set")),
@@ -135,16 +133,16 @@ impl Credentials {
 type Callback = Box<dyn Fn() + Send + Sync>;
 
 #[derive(Default)]
-struct Known {
+struct State {
     credentials: Credentials,
     /// The application must be asked for each connection.
     ask: bool,
 }
 
-/// See the module documentation.
+/// The current credentials for data nodes or for Sentinels.
 #[derive(Default)]
 pub struct Login {
-    known: watch::Sender<Known>,
+    state: watch::Sender<State>,
     ask: OnceLock<Callback>,
 }
 
@@ -157,43 +155,42 @@ impl Login {
 
     /// Sets the login for new connections. With `ask`, the application is asked again for each.
     pub fn set(&self, credentials: Credentials, ask: bool) {
-        self.known.send_replace(Known { credentials, ask });
+        self.state.send_replace(State { credentials, ask });
     }
 
-    /// True if both have the same login. Never if an application must be asked, because its answer is
-    /// unknown.
+    /// True if both have the same credentials. Two password functions never count as equal.
     pub fn is_like(&self, other: &Self) -> bool {
         let fixed = |login: &Self| {
-            let known = login.known.borrow();
-            let Credentials { username, password, .. } = &known.credentials;
-            (!known.ask).then(|| (username.clone(), password.clone()))
+            let state = login.state.borrow();
+            let Credentials { username, password, .. } = &state.credentials;
+            (!state.ask).then(|| (username.clone(), password.clone()))
         };
         std::ptr::eq(self, other) || fixed(self).is_some_and(|own| Some(own) == fixed(other))
     }
 
     /// Waits until the password function has returned other credentials than `used`, and returns them.
     pub async fn changed_from(&self, used: &Credentials) -> Credentials {
-        let is_new = |known: &Known| {
-            known.ask
-                && known.credentials.password.is_some()
-                && known.credentials.password != used.password
+        let is_new = |state: &State| {
+            state.ask
+                && state.credentials.password.is_some()
+                && state.credentials.password != used.password
         };
         // This cannot fail, because `self` owns the sender.
-        let _ = self.known.subscribe().wait_for(is_new).await;
-        self.known.borrow().credentials.clone()
+        let _ = self.state.subscribe().wait_for(is_new).await;
+        self.state.borrow().credentials.clone()
     }
 
-    /// The login for a new connection. `limit`: time for the application to answer.
+    /// The credentials for a new connection. `limit` is the timeout for the password function.
     pub async fn credentials(&self, limit: Duration) -> Result<Credentials, Error> {
-        if self.known.borrow().ask
+        if self.state.borrow().ask
             && let Some(ask) = self.ask.get()
         {
-            let mut answers = self.known.subscribe();
+            let mut answers = self.state.subscribe();
             ask();
             let answer = timeout(limit, answers.changed()).await;
-            answer.map_err(|_| Error::timed_out("the function that gives the password"))?.ok();
+            answer.map_err(|_| Error::timed_out("the password function"))?.ok();
         }
-        Ok(self.known.borrow().credentials.clone())
+        Ok(self.state.borrow().credentials.clone())
     }
 }
 
@@ -209,12 +206,12 @@ mod tests {
     }
 
     #[test]
-    fn secrets_do_not_print() {
+    fn debug_output_hides_the_password() {
         assert!(!format!("{:?}", password("hunter2")).contains("hunter2"));
     }
 
     #[test]
-    fn those_are_alike_that_log_in_with_the_same_now() {
+    fn logins_are_alike_only_with_equal_fixed_credentials() {
         let login = |secret, ask| {
             let login = Login::default();
             login.set(password(secret), ask);
@@ -232,10 +229,10 @@ mod tests {
     }
 
     #[test]
-    fn of_a_refused_password_the_ends_are_told_and_nothing_else() {
+    fn names_a_likely_mistake_without_quoting_the_password() {
         let cases = [
             ("hunter2\r\n", "ends in a line break"),
-            ("hunter2 ", "ends in a blank"),
+            ("hunter2 ", "ends in whitespace"),
             ("\u{feff}hunter2", "begins with"),
             ("\"hunter2\"", "quotation marks"),
             ("hunter2 # of the test system", "comment"),
@@ -278,7 +275,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_application_that_does_not_answer_is_told() {
+    async fn times_out_if_the_application_does_not_reply() {
         let login = Login::default();
         login.set(Credentials::default(), true);
         login.ask_with(Box::new(|| {}));

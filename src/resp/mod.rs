@@ -5,15 +5,15 @@
 //! [`read_reply`] does the same in Rust for the few replies the core itself needs, and for tests.
 
 mod decode;
+mod push;
 mod shapes;
 mod tape;
 mod tree;
-mod unasked;
 
 pub use decode::{DecodeError, Decoder, Progress};
+pub use push::{is_confirmation, is_unasked};
 pub use shapes::{ShapeTable, Shapes};
 pub use tape::{Arena, Large, Mark, Tape, token};
 #[cfg(any(test, fuzzing))]
 pub(crate) use tape::{LARGE, OWN_CHUNK};
 pub use tree::{Reply, read_reply};
-pub use unasked::{is_confirmation, is_unasked};

@@ -1,28 +1,28 @@
-//! Similar hashes have the same fields. JavaScript gets their names once, and from then on only a number,
-//! which saves much of its time for HGETALL.
+//! Similar hashes have the same field names, which form a shape. JavaScript receives the names once and from then on
+//! only the number of the shape, which makes `HGETALL` much cheaper.
 
 use super::tape::{Mark, PlainHash, Shape, Tape};
 use std::sync::{Mutex, PoisonError};
 
 /// Hashes with more fields always include their names.
-const MOST_FIELDS: usize = 64;
-/// The same for longer names, to limit the memory.
-const MOST_BYTES: usize = 2048;
-/// How many lists of fields get a number. Most applications have few.
-const MOST_SHAPES: usize = 256;
-/// How many lists of fields a connection remembers at a time.
-const REMEMBERED: usize = 64;
+const MAX_SHAPE_FIELDS: usize = 64;
+/// Hashes with longer names in total always include them, which limits the memory.
+const MAX_SHAPE_NAME_BYTES: usize = 2048;
+/// How many shapes get a number. Most applications have few.
+const MAX_SHAPES: usize = 256;
+/// How many shapes a connection caches.
+const SHAPE_CACHE_SLOTS: usize = 64;
 
-/// The lists of fields of a client, by number. A number never changes its meaning.
+/// The shapes of a client, by number. A number never changes its meaning.
 #[derive(Debug, Default)]
 pub struct ShapeTable(Mutex<Vec<Shape>>);
 
 impl ShapeTable {
-    /// The number of a shape; `None` if it gets none any more.
+    /// The number of a shape; `None` if the table is full.
     fn number_of(&self, shape: &Shape) -> Option<u32> {
         let mut shapes = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let number = shapes.iter().position(|known| known == shape).or_else(|| {
-            let is_open = shapes.len() < MOST_SHAPES;
+            let is_open = shapes.len() < MAX_SHAPES;
             is_open.then(|| {
                 shapes.push(shape.clone());
                 shapes.len() - 1
@@ -38,7 +38,7 @@ impl ShapeTable {
     }
 }
 
-/// The shapes of the hashes that a connection brought; empty before the first.
+/// The shapes that a connection has recently received. It is empty before the first hash.
 #[derive(Debug, Default)]
 pub struct Shapes(Vec<Option<Seen>>);
 
@@ -50,15 +50,14 @@ struct Seen {
 
 #[derive(Debug, Clone, Copy)]
 enum Number {
-    /// Of a hash that came once, it is not known whether there will be others like it.
+    /// A shape gets a number only when it is seen again.
     NotAsked,
     Given(u32),
     Refused,
 }
 
 impl Shapes {
-    /// Has the reply after `start` become an object, if it is a hash; without names, if its shape has a
-    /// number.
+    /// Turns the reply after `start` into an object if it is a hash, and omits the names if its shape has a number.
     pub fn make_object(&mut self, tape: &mut Tape, start: Mark, table: &ShapeTable) {
         match tape.plain_hash(start).and_then(|hash| self.number_of(hash, table)) {
             Some(number) => tape.omit_names(start, number),
@@ -67,16 +66,16 @@ impl Shapes {
     }
 
     fn number_of(&mut self, hash: PlainHash<'_>, table: &ShapeTable) -> Option<u32> {
-        if hash.is_empty() || hash.len() > MOST_FIELDS {
+        if hash.is_empty() || hash.len() > MAX_SHAPE_FIELDS {
             return None;
         }
-        self.0.resize_with(REMEMBERED, || None);
-        let seen = &mut self.0[hash.digest() % REMEMBERED];
+        self.0.resize_with(SHAPE_CACHE_SLOTS, || None);
+        let seen = &mut self.0[hash.digest() % SHAPE_CACHE_SLOTS];
         match seen {
             Some(seen) if hash.has(&seen.shape) => seen.number(table),
             _ => {
                 let shape = hash.shape();
-                *seen = (shape.size() <= MOST_BYTES)
+                *seen = (shape.size() <= MAX_SHAPE_NAME_BYTES)
                     .then_some(Seen { shape, number: Number::NotAsked });
                 None
             }

@@ -5,13 +5,11 @@ use super::tape::{Mark, PAYLOAD_ESCAPE, Tape, token};
 /// One reply as a tree.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Reply {
-    /// Nothing there.
     Nil,
     /// A bulk or simple string.
     Text(String),
     /// A bulk string that was asked for as bytes.
     Bytes(Vec<u8>),
-    /// An integer.
     Integer(i64),
     /// RESP3 boolean.
     Boolean(bool),
@@ -46,9 +44,9 @@ struct Cursor<'a> {
     depth: usize,
 }
 
-/// What the core asks for has less than ten levels, and its stack is no larger than that of any
-/// thread: a reply that is nested deeper than this is none of those, and read no further.
-const DEEPEST: usize = 256;
+/// Limits the recursion. The replies that the core reads have fewer than ten levels, so deeper ones are not read
+/// further.
+const MAX_TREE_DEPTH: usize = 256;
 
 impl Cursor<'_> {
     fn value(&mut self) -> Reply {
@@ -87,7 +85,7 @@ impl Cursor<'_> {
     }
 
     fn elements<T>(&mut self, count: u32, read: impl Fn(&mut Self) -> T) -> Vec<T> {
-        if self.depth == DEEPEST {
+        if self.depth == MAX_TREE_DEPTH {
             self.at.words = self.tape.words.len();
         }
         self.depth += 1;

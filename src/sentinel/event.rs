@@ -21,7 +21,7 @@ pub enum SentinelEvent {
     Promoting(Address),
     /// `+promoted-slave`: the leader has seen that the replica is a master now.
     Promoted(Address),
-    /// `-failover-abort-*`, except for this one:
+    /// `-failover-abort-*`, except for `-failover-abort-not-elected`.
     Aborted,
     /// `-failover-abort-not-elected`: another Sentinel leads.
     NotElected,

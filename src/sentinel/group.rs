@@ -1,40 +1,40 @@
-//! What clients with the same Sentinel settings share, lanes included: two connections to each Sentinel, and one view
-//! of what they say.
+//! The state that all clients with the same Sentinel settings share: two connections to each Sentinel, and one view.
 
 use super::peer::{Peer, PeerReport};
 use super::{SentinelId, View};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
-use crate::time::{STANDSTILL, duration, millis};
+use crate::time::millis;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::task::AbortHandle;
 
-/// What a Sentinel has reported.
+/// Clients detect a pause of the process by a gap in these notifications, so the interval must stay well below the
+/// length of such a pause (500 ms).
+const LIVENESS_INTERVAL: Duration = Duration::from_millis(250);
+
+/// A report of a Sentinel, with the view that results from it.
 #[derive(Debug, Clone)]
 pub struct News {
-    /// What is known since.
     pub view: Arc<View>,
-    /// The Sentinel.
+    /// The Sentinel that sent the report.
     pub by: SentinelId,
-    /// Its report.
     pub report: PeerReport,
-    /// It has answered the same before.
+    /// True if the report equals the previous reply of this Sentinel.
     pub repeats: bool,
 }
 
-/// Tells a client the news, or without any, that the process runs.
+/// Passes an update to a client. `None` only signals that the process is running.
 pub type Listener = Box<dyn Fn(Option<&Arc<News>>) + Send + Sync>;
 
 thread_local! {
-    /// Those of this thread's runtime.
+    /// The groups of this thread's runtime.
     static GROUPS: RefCell<Vec<Weak<Group>>> = const { RefCell::new(Vec::new()) };
 }
 
-/// See the module documentation.
 struct Group {
     config: Arc<Config>,
     settings: SentinelGroup,
@@ -45,37 +45,37 @@ struct Group {
 #[derive(Default)]
 struct State {
     view: Arc<View>,
-    contacts: BTreeMap<SentinelId, Contact>,
+    peers: BTreeMap<SentinelId, PeerTask>,
     listeners: Vec<Weak<Listener>>,
 }
 
 impl State {
-    fn tell(&mut self, news: Option<&Arc<News>>) {
-        self.listeners.retain(|listener| listener.upgrade().map(|tell| tell(news)).is_some());
+    fn notify(&mut self, news: Option<&Arc<News>>) {
+        self.listeners.retain(|listener| listener.upgrade().map(|call| call(news)).is_some());
     }
 }
 
-/// The task that keeps in touch with a Sentinel; ends when it is dropped.
-struct Contact {
-    asked: Arc<Notify>,
+/// The task that monitors one Sentinel. It is aborted on drop.
+struct PeerTask {
+    wake: Arc<Notify>,
     task: AbortHandle,
 }
 
-impl Drop for Contact {
+impl Drop for PeerTask {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-/// The part of a client; ends when it is dropped.
+/// A client's membership in a group. It ends on drop.
 pub struct Subscription {
     group: Arc<Group>,
     _listener: Arc<Listener>,
 }
 
 impl Subscription {
-    /// Subscribes `listener` to the news, and asks for them. `None` without Sentinels. Must be called in the
-    /// runtime.
+    /// Subscribes `listener` to updates, and queries all Sentinels. Returns `None` without Sentinels. Must be called in
+    /// the runtime.
     pub fn new(config: &Arc<Config>, listener: Listener) -> Option<Self> {
         let group = Group::find_or_start(config)?;
         let listener = Arc::new(listener);
@@ -85,24 +85,23 @@ impl Subscription {
         Some(subscription)
     }
 
-    /// What is known.
     pub fn view(&self) -> Arc<View> {
         Arc::clone(&self.group.state().view)
     }
 
-    /// Asks each Sentinel now, and connects now to those that were lost.
+    /// Queries each Sentinel now, and reconnects now to those that were lost.
     pub fn ask(&self) {
-        self.group.state().contacts.values().for_each(|contact| contact.asked.notify_one());
+        self.group.state().peers.values().for_each(|peer| peer.wake.notify_one());
     }
 
-    /// Tells whether a node that they have named could be reached.
+    /// Records whether the client could connect to the reported node.
     pub fn reached(&self, is_reached: bool) {
-        self.group.hear(0, PeerReport::Reached(is_reached));
+        self.group.apply(0, PeerReport::Reached(is_reached));
     }
 
-    /// False if the login of the client has changed, so that it needs another subscription.
+    /// False if the credentials of the client have changed, so that it needs another subscription.
     pub fn suits(&self, config: &Config) -> bool {
-        self.group.serves(config)
+        self.group.is_shareable_with(config)
     }
 }
 
@@ -112,7 +111,7 @@ impl Group {
         GROUPS.with_borrow_mut(|groups| {
             groups.retain(|group| group.strong_count() > 0);
             let mut running = groups.iter().filter_map(Weak::upgrade);
-            if let Some(found) = running.find(|group| group.serves(config)) {
+            if let Some(found) = running.find(|group| group.is_shareable_with(config)) {
                 return Some(found);
             }
             let view = View::new(&settings.seeds, settings.learn);
@@ -122,24 +121,23 @@ impl Group {
                 started: Instant::now(),
                 state: Mutex::new(State { view: Arc::new(view), ..State::default() }),
             });
-            group.connect(&mut group.state());
-            tokio::spawn(Self::pulse(Arc::downgrade(&group)));
+            group.sync_peers(&mut group.state());
+            tokio::spawn(Self::signal_liveness(Arc::downgrade(&group)));
             groups.push(Arc::downgrade(&group));
             Some(group)
         })
     }
 
-    async fn pulse(group: Weak<Self>) {
+    async fn signal_liveness(group: Weak<Self>) {
         loop {
-            tokio::time::sleep(duration(STANDSTILL / 2)).await;
+            tokio::time::sleep(LIVENESS_INTERVAL).await;
             let Some(group) = group.upgrade() else { return };
-            group.state().tell(None);
-            group.hear(0, PeerReport::Nothing);
+            group.state().notify(None);
+            group.apply(0, PeerReport::Tick);
         }
     }
 
-    /// True if a client with this configuration can share it.
-    fn serves(&self, config: &Config) -> bool {
+    fn is_shareable_with(&self, config: &Config) -> bool {
         let Some(settings) = config.group() else { return false };
         let tls = |settings: &SentinelGroup| settings.tls.as_ref().map(|tls| tls.settings_hash);
         let own = &self.settings;
@@ -155,44 +153,44 @@ impl Group {
             && self.config.no_delay == config.no_delay
             && self.config.nat.is_like(&config.nat)
             // The runtime may have ended.
-            && self.state().contacts.values().all(|contact| !contact.task.is_finished())
+            && self.state().peers.values().all(|peer| !peer.task.is_finished())
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Keeps in touch with each Sentinel that is known, and with no other.
-    fn connect(self: &Arc<Self>, state: &mut State) {
-        let State { view, contacts, .. } = state;
-        contacts.retain(|&id, _| view.addresses().any(|(known, _)| known == id));
+    /// Starts a task for each known Sentinel, and ends those of forgotten ones.
+    fn sync_peers(self: &Arc<Self>, state: &mut State) {
+        let State { view, peers, .. } = state;
+        peers.retain(|&id, _| view.addresses().any(|(known, _)| known == id));
         for (id, address) in view.addresses() {
-            contacts.entry(id).or_insert_with(|| self.contact(id, address));
+            peers.entry(id).or_insert_with(|| self.start_peer(id, address));
         }
     }
 
-    fn contact(self: &Arc<Self>, id: SentinelId, address: &Address) -> Contact {
+    fn start_peer(self: &Arc<Self>, id: SentinelId, address: &Address) -> PeerTask {
         let group = Arc::downgrade(self);
         let reports = Box::new(move |report| {
             if let Some(group) = group.upgrade() {
-                group.hear(id, report);
+                group.apply(id, report);
             }
         });
-        let asked = Arc::new(Notify::new());
+        let wake = Arc::new(Notify::new());
         let (config, settings) = (Arc::clone(&self.config), self.settings.clone());
-        let peer = Peer::new(config, settings, address.clone(), reports, Arc::clone(&asked));
-        Contact { asked, task: tokio::spawn(peer.run()).abort_handle() }
+        let peer = Peer::new(config, settings, address.clone(), reports, Arc::clone(&wake));
+        PeerTask { wake, task: tokio::spawn(peer.run()).abort_handle() }
     }
 
-    fn hear(self: &Arc<Self>, by: SentinelId, report: PeerReport) {
+    fn apply(self: &Arc<Self>, by: SentinelId, report: PeerReport) {
         let mut state = self.state();
         let repeats =
             matches!(&report, PeerReport::Answer(it) if state.view.answer_of(by) == Some(it));
         let now = millis(self.started.elapsed());
         if Arc::make_mut(&mut state.view).hear(now, by, &report) {
-            self.connect(&mut state);
+            self.sync_peers(&mut state);
             let news = Arc::new(News { view: Arc::clone(&state.view), by, report, repeats });
-            state.tell(Some(&news));
+            state.notify(Some(&news));
         }
     }
 }

@@ -10,42 +10,39 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::task::{Context, Poll};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-/// Limit for a reply. The longest one, about the replicas, has less than a kilobyte for each.
-const ALLOWANCE: usize = 4 * 1024 * 1024;
+/// The longest reply, the list of replicas, has less than a kilobyte for each.
+const MAX_REPLY_BYTES: usize = 4 * 1024 * 1024;
 
-/// Number of bytes that may arrive before a complete reply.
+/// The number of bytes that may still arrive before a reply is complete.
 #[derive(Debug, Clone)]
 pub struct Allowance(Arc<AtomicUsize>);
 
 impl Allowance {
-    /// Creates one with the full number.
     pub fn new() -> Self {
-        Self(Arc::new(AtomicUsize::new(ALLOWANCE)))
+        Self(Arc::new(AtomicUsize::new(MAX_REPLY_BYTES)))
     }
 
-    /// A reply was complete: allows the full number again.
+    /// Resets the limit after a complete reply.
     pub fn renew(&self) {
-        self.0.store(ALLOWANCE, Ordering::Relaxed);
+        self.0.store(MAX_REPLY_BYTES, Ordering::Relaxed);
     }
 
     fn spend(&self, bytes: usize) -> io::Result<()> {
         let left = self.0.load(Ordering::Relaxed);
         if bytes > left {
-            return Err(io::Error::other("it says more than any Sentinel has to say"));
+            return Err(io::Error::other("Sentinel reply exceeds 4 MiB"));
         }
         self.0.store(left - bytes, Ordering::Relaxed);
         Ok(())
     }
 }
 
-/// See the module documentation.
 pub struct Metered<S> {
     stream: S,
     allowance: Allowance,
 }
 
 impl<S> Metered<S> {
-    /// Limits what is read from `stream`.
     pub fn new(stream: S, allowance: Allowance) -> Self {
         Self { stream, allowance }
     }
@@ -90,10 +87,10 @@ mod tests {
     use tokio::io::AsyncReadExt;
 
     #[tokio::test]
-    async fn what_is_understood_does_not_count() {
+    async fn only_bytes_since_the_last_complete_reply_count() {
         let allowance = Allowance::new();
         let mut stream = Metered::new(tokio::io::repeat(b'x'), allowance.clone());
-        let mut chunk = vec![0; ALLOWANCE / 2];
+        let mut chunk = vec![0; MAX_REPLY_BYTES / 2];
         for _ in 0..5 {
             stream.read_exact(&mut chunk).await.unwrap();
             allowance.renew();

@@ -1,8 +1,8 @@
-//! The task that keeps in touch with one Sentinel: it asks questions, and subscribes to events.
+//! The task that monitors one Sentinel: it polls the Sentinel and subscribes to its events.
 
-use super::ask::{Answer, Directory, Questions};
 use super::connect::{Authenticated, Messages, Transport};
 use super::event::{SentinelEvent, parse};
+use super::query::{Answer, Directory, Queries};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
 use crate::connection::connect_stream;
@@ -41,76 +41,74 @@ const REAUTH_INTERVAL: Duration = Duration::from_secs(1);
 /// The additional wait after such a login has failed.
 const REAUTH_RETRY_DELAY: Duration = Duration::from_secs(4);
 
-/// What was found when a Sentinel was connected.
+/// What the client has learned while connecting to a Sentinel.
 #[derive(Debug, Clone, Default)]
 pub struct Access {
-    /// False if the ACL denies the subscription.
+    /// False if the Sentinel denies or does not offer subscriptions.
     pub subscribed: bool,
-    /// It has no password, but the client has sent one.
+    /// The Sentinel has no password, but the client has sent one.
     pub needless_password: bool,
-    /// Its run id. Unknown before Redis 6.2, and if the ACL denies the question.
+    /// Unknown before Redis 6.2, and if the ACL denies `SENTINEL MYID`.
     pub run_id: Option<String>,
 }
 
 impl Access {
-    /// Time between questions: short if the client depends on the answers, otherwise only for events that get lost.
-    pub fn poll(&self) -> Millis {
+    pub fn poll_interval(&self) -> Millis {
         if self.subscribed { POLL_INTERVAL_MS } else { UNSUBSCRIBED_POLL_INTERVAL_MS }
     }
 }
 
-/// What the view is told, mostly of one Sentinel.
+/// An input of the view. All but the last few come from one Sentinel.
 #[derive(Debug, Clone)]
 pub enum PeerReport {
-    /// It is connected.
+    /// The Sentinel is connected.
     Up(Access),
-    /// It answered.
+    /// The Sentinel has replied to a poll.
     Answer(Answer),
-    /// It published something about the group.
+    /// The Sentinel has published an event of the group.
     Event(SentinelEvent),
     /// The other Sentinels that it knows.
     Directory(Directory),
-    /// Whether it is in TILT mode: then it does not trust its clock, and takes no action.
+    /// Whether the Sentinel is in TILT mode, in which it distrusts its clock and takes no action.
     Tilt(bool),
-    /// It cannot be reached, or its answer is late.
+    /// The Sentinel is unreachable, or its reply is late.
     Down(Error),
-    /// How long its answers take.
+    /// The round trip time to the Sentinel.
     RoundTrip(Millis),
-    /// Whether a client could connect to the node that they name.
+    /// Whether a client could connect to the reported node.
     Reached(bool),
-    /// A warning about commands that it does not offer.
+    /// A warning about commands that the Sentinel does not offer.
     Warning(Notice),
     /// Time has passed.
-    Nothing,
+    Tick,
 }
 
-/// Reports something to the group.
-pub type Reports = Box<dyn Fn(PeerReport) + Send + Sync>;
+/// Passes a report to the group.
+pub type Reporter = Box<dyn Fn(PeerReport) + Send + Sync>;
 
-/// See the module documentation.
 pub struct Peer {
     config: Arc<Config>,
     group: SentinelGroup,
     address: Address,
-    reports: Reports,
-    /// Wakes it to ask the Sentinel now, and to connect now if that was lost.
-    asked: Arc<Notify>,
+    reports: Reporter,
+    /// Makes the task poll now, or reconnect now.
+    wake: Arc<Notify>,
     state: Mutex<State>,
 }
 
 #[derive(Default)]
 struct State {
-    /// While it is connected.
+    /// Set while the Sentinel is connected.
     access: Option<Access>,
-    /// As the group was told last.
+    /// The state that was last reported to the group.
     is_up: bool,
-    /// How long the last two answers took. The shorter one is the line's.
-    took: Option<(Millis, Millis)>,
+    /// The shorter of the two is taken as the latency of the network.
+    last_round_trips: Option<[Millis; 2]>,
 }
 
 /// A Sentinel needs two connections, because in RESP2 a connection with subscriptions accepts no queries.
 struct Connections {
-    queries: Questions,
+    queries: Queries,
     /// `None` if the Sentinel offers no subscription.
     messages: Option<Messages>,
     credentials: Credentials,
@@ -122,10 +120,10 @@ impl Peer {
         config: Arc<Config>,
         group: SentinelGroup,
         address: Address,
-        reports: Reports,
-        asked: Arc<Notify>,
+        reports: Reporter,
+        wake: Arc<Notify>,
     ) -> Self {
-        Self { config, group, address, reports, asked, state: Mutex::default() }
+        Self { config, group, address, reports, wake, state: Mutex::default() }
     }
 
     /// Runs until its task is aborted.
@@ -143,7 +141,7 @@ impl Peer {
                 self.report_down(error);
             }
             // Any number of wake-ups cause one attempt.
-            let _ = timeout(duration(delay), self.asked.notified()).await;
+            let _ = timeout(duration(delay), self.wake.notified()).await;
             delay = (delay * 2).clamp(MIN_RECONNECT_DELAY_MS, MAX_RECONNECT_DELAY_MS);
         }
     }
@@ -153,19 +151,24 @@ impl Peer {
     }
 
     fn round_trip(&self) -> Millis {
-        self.state().took.map_or(0, |(before, last)| before.min(last).min(MAX_ROUND_TRIP_MS))
+        self.state()
+            .last_round_trips
+            .map_or(0, |[before, last]| before.min(last).min(MAX_ROUND_TRIP_MS))
     }
 
-    /// An answer has come to what was asked then.
-    fn measure(&self, asked: Instant) {
-        let (now, took) = (millis(asked.elapsed()), &mut self.state().took);
-        *took = Some((took.map_or(now, |(_, last)| last), now));
+    /// Records the round trip of a reply that has just arrived.
+    fn measure(&self, sent_at: Instant) {
+        let latest = millis(sent_at.elapsed());
+        let mut state = self.state();
+        let previous = state.last_round_trips.map_or(latest, |[_, last]| last);
+        state.last_round_trips = Some([previous, latest]);
     }
 
-    /// Whatever it says shows that it is up.
+    /// Any report shows that the Sentinel is up.
     fn report(&self, report: PeerReport) {
         let mut state = self.state();
-        if !std::mem::replace(&mut state.is_up, true) {
+        if !state.is_up {
+            state.is_up = true;
             (self.reports)(PeerReport::Up(state.access.clone().unwrap_or_default()));
         }
         (self.reports)(report);
@@ -176,23 +179,23 @@ impl Peer {
         (self.reports)(PeerReport::Down(error.at(format!("Sentinel {}", self.address))));
     }
 
-    /// Waits for a step. If that takes longer than its `work` and the line, the others decide without this Sentinel;
-    /// its connection is kept until the limit, because a new one would be no faster.
-    async fn in_time<T>(
+    /// Waits for a step. If it takes longer than `work` plus some round trips, the Sentinel is reported as down, so
+    /// that the others decide without it. Its connection is kept for longer, because a new one would be no faster.
+    async fn with_timeout<T>(
         &self,
         work: Millis,
         step: impl Future<Output = Result<T, Error>>,
         late: impl Fn(Duration) -> Error,
     ) -> Result<T, Error> {
-        let set = self.config.timings.sentinel;
-        let wait = set.unwrap_or_else(|| duration(patience(work, self.round_trip())));
+        let configured = self.config.timings.sentinel;
+        let wait = configured.unwrap_or_else(|| duration(patience(work, self.round_trip())));
         let (mut step, mut waited) = (pin!(step), Duration::ZERO);
         loop {
             if let Ok(outcome) = timeout(wait, &mut step).await {
                 return outcome;
             }
             waited += wait;
-            if waited >= set.unwrap_or(duration(GIVE_UP_TIMEOUT_MS)) {
+            if waited >= configured.unwrap_or(duration(GIVE_UP_TIMEOUT_MS)) {
                 return Err(late(waited));
             }
             self.report_down(late(waited));
@@ -216,17 +219,17 @@ impl Peer {
             )
         };
         let (for_queries, mut for_events) =
-            self.in_time(SETUP_TIMEOUT_MS, logins, Error::unanswered).await?;
+            self.with_timeout(SETUP_TIMEOUT_MS, logins, Error::unanswered).await?;
         self.measure(sent_at);
         let (run_id, needless_password) =
             (for_events.run_id.take(), for_events.auth_error.is_some());
         let subscribing = for_events.subscribe(&credentials);
-        let messages = self.in_time(SETUP_TIMEOUT_MS, subscribing, Error::unanswered).await?;
+        let messages = self.with_timeout(SETUP_TIMEOUT_MS, subscribing, Error::unanswered).await?;
         let (connection, allowance) = for_queries.into_multiplexed().await?;
         let subscribed = messages.is_some();
         self.state().access = Some(Access { subscribed, needless_password, run_id });
         self.report(PeerReport::RoundTrip(self.round_trip()));
-        let queries = Questions::new(connection, self.group.clone(), allowance);
+        let queries = Queries::new(connection, self.group.clone(), allowance);
         Ok(Connections { queries, messages, credentials })
     }
 
@@ -235,13 +238,13 @@ impl Peer {
         // The durations of the name lookup and of a round trip are not known yet, so the longest timeout applies.
         let connecting = Box::pin(connect_stream(&self.config, &reachable));
         let late = |limit| Error::timed_out_after("connecting", limit, "");
-        let tcp = self.in_time(GIVE_UP_TIMEOUT_MS, connecting, late).await?;
+        let tcp = self.with_timeout(GIVE_UP_TIMEOUT_MS, connecting, late).await?;
         let Some(tls) = &self.group.tls else { return Ok(Box::new(tcp)) };
         let host = &reachable.host;
         let handshake = TlsConnector::from(tls.config().await).connect(tls.name_for(host)?, tcp);
         let handshake = async { handshake.await.map_err(|error| handshake_error(host, &error)) };
         let stream =
-            self.in_time(SETUP_TIMEOUT_MS, Box::pin(handshake), handshake_timed_out).await?;
+            self.with_timeout(SETUP_TIMEOUT_MS, Box::pin(handshake), handshake_timed_out).await?;
         tls.record_handshake(&reachable, stream.get_ref().1);
         tls.warn_about_expiry();
         Ok(Box::new(stream))
@@ -252,14 +255,15 @@ impl Peer {
         Faults::of(&self.config).at("sentinel");
         loop {
             let Connections { queries, messages, credentials } = connections;
-            let poll =
-                duration(self.state().access.as_ref().map_or(POLL_INTERVAL_MS, Access::poll));
+            let poll = duration(
+                self.state().access.as_ref().map_or(POLL_INTERVAL_MS, Access::poll_interval),
+            );
             let messages = messages.unwrap_or_else(|| Box::pin(futures_util::stream::pending()));
             // These run concurrently, so that a slow reply does not delay events.
             connections = tokio::select! {
                 biased;
                 error = self.listen(messages) => return error,
-                error = self.ask(queries, poll) => return error,
+                error = self.poll(queries, poll) => return error,
                 next = Box::pin(self.reauthenticate(&credentials)) => next,
             };
         }
@@ -289,22 +293,22 @@ impl Peer {
         Error::protocol("the subscription ended")
     }
 
-    /// Asks regularly, and when it is asked to.
-    async fn ask(&self, mut questions: Questions, poll: Duration) -> Error {
+    /// Polls at the interval, and when the task is woken.
+    async fn poll(&self, mut queries: Queries, interval: Duration) -> Error {
         loop {
-            // This question answers the wishes so far.
-            self.asked.notified().now_or_never();
-            let (since, late) = (Instant::now(), |_| Error::timed_out("the answer"));
-            let reports = match self.in_time(REPLY_TIMEOUT_MS, questions.reports(), late).await {
+            // This poll serves all earlier wake-ups.
+            self.wake.notified().now_or_never();
+            let (sent_at, late) = (Instant::now(), |_| Error::timed_out("the answer"));
+            let reports = match self.with_timeout(REPLY_TIMEOUT_MS, queries.reports(), late).await {
                 Ok(reports) => reports,
                 Err(error) => return error,
             };
-            self.measure(since);
+            self.measure(sent_at);
             self.report(PeerReport::RoundTrip(self.round_trip()));
             for report in reports {
                 self.report(report);
             }
-            let _ = timeout(poll, self.asked.notified()).await;
+            let _ = timeout(interval, self.wake.notified()).await;
         }
     }
 }
@@ -317,7 +321,7 @@ mod tests {
     use tokio::sync::mpsc::unbounded_channel;
 
     #[tokio::test]
-    async fn wishes_that_piled_up_are_one_attempt() {
+    async fn many_wake_ups_cause_one_attempt() {
         let closed = TcpListener::bind("127.0.0.1:0").expect("a port");
         let port = closed.local_addr().expect("an address").port();
         drop(closed);
@@ -330,22 +334,22 @@ mod tests {
                 failures.send(Instant::now()).expect("the test waits for it");
             }
         });
-        let asked = Arc::new(Notify::new());
+        let wake = Arc::new(Notify::new());
         for _ in 0..1000 {
-            asked.notify_one();
+            wake.notify_one();
         }
-        let peer = Peer::new(config, group, address, reports, asked);
+        let peer = Peer::new(config, group, address, reports, wake);
         let three = async {
             failed.recv().await;
             (failed.recv().await, failed.recv().await)
         };
-        let (wished, next) = tokio::select! {
+        let (woken, next) = tokio::select! {
             () = peer.run() => unreachable!("it never ends by itself"),
-            (wished, next) = three => (wished.expect("a time"), next.expect("a time")),
+            (woken, next) = three => (woken.expect("a time"), next.expect("a time")),
         };
         assert!(
-            next - wished >= duration(MIN_RECONNECT_DELAY_MS),
-            "only the second one was wished for"
+            next - woken >= duration(MIN_RECONNECT_DELAY_MS),
+            "only the second attempt skips the delay"
         );
     }
 

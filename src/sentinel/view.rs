@@ -1,66 +1,76 @@
-//! What the Sentinels of a group say, and whom to believe if they disagree. Pure: reports in, facts out.
+//! What the Sentinels of a group report, and which of them to trust if they disagree. This module does no I/O.
 //!
 //! A Sentinel may have several addresses (a configured DNS name, and the IP address that others list), but it
 //! counts once.
 
 mod deployment;
 
-use super::peer::{Access, PeerReport};
+use super::peer::{Access, PeerReport, REPLY_TIMEOUT_MS};
 use super::{Answer, Leading, Listed, SentinelEvent, SentinelId};
 use crate::address::Address;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::time::{Millis, OUTAGE, SENTINEL_ANSWER, SLOW, patience};
+use crate::time::{Millis, patience};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-/// With this many, discovered Sentinels would only add connections. Configured ones are always asked.
-const ENOUGH: usize = 16;
+/// Beyond this number, discovered Sentinels would only add connections. Configured ones are always used.
+const MAX_SENTINELS: usize = 16;
+/// A Sentinel that restarts within this time causes no warning.
+const UNREACHABLE_WARNING_DELAY_MS: Millis = 2_000;
+/// A discovered Sentinel is forgotten after it has been unreachable for this long.
+const FORGET_DELAY_MS: Millis = 60_000;
 
-/// See the module documentation.
+/// The state of all Sentinels of a group.
 #[derive(Debug, Clone, Default)]
 pub struct View {
     sentinels: BTreeMap<SentinelId, Sentinel>,
-    /// Discovered Sentinels are asked, too.
-    learns: bool,
-    /// The deployment that is believed.
-    ours: Option<usize>,
-    /// A client has connected to one of its nodes.
-    is_used: bool,
-    /// Since when the choice of it waits for more answers.
-    first_answer: Option<Millis>,
+    /// Whether discovered Sentinels are used, too.
+    discovers: bool,
+    /// The number of the trusted deployment.
+    trusted: Option<usize>,
+    /// Whether a client has connected to a node of that deployment.
+    is_in_use: bool,
+    /// Since when the choice of a deployment has waited for more replies.
+    undecided_since: Option<Millis>,
 }
 
 #[derive(Debug, Clone, Default)]
 struct Sentinel {
     address: Address,
-    /// It was configured, so it is never forgotten: its name may get a new address.
-    seed: bool,
-    /// Its run id; it may also be known under other addresses.
+    /// A configured Sentinel is never forgotten, because its host name may get a new address.
+    is_seed: bool,
+    /// Identifies the process, which may also be known under other addresses.
     run_id: Option<String>,
-    /// The same number for those that belong together.
+    /// Sentinels of one deployment have the same number.
     deployment: usize,
-    /// [`Answer::nodes`], also while it is away.
+    /// The last [`Answer::nodes`], which is kept while the Sentinel is unreachable.
     nodes: Vec<Address>,
-    /// Whether it reaches other Sentinels, if it tells.
+    /// Whether it reaches other Sentinels; `None` if it does not list them.
     knows_others: Option<bool>,
-    /// How often the node that it names could not be reached at the start.
-    failures: u64,
+    /// How often a client failed to connect to the node that it reports.
+    connect_failures: u64,
     round_trip: Millis,
     tilt: bool,
-    /// While it is connected.
+    /// Set while the Sentinel is connected.
     access: Option<Access>,
     answer: Option<Answer>,
-    /// Its answer before it announced another master. A late reply may repeat it until then.
-    outdated: Option<(Answer, Millis)>,
-    away: Option<Away>,
+    outdated: Option<Outdated>,
+    outage: Option<Outage>,
 }
 
-/// Nobody answers at an address.
+/// A Sentinel's reply from before it announced another master. A delayed reply may repeat it for a while.
 #[derive(Debug, Clone)]
-struct Away {
+struct Outdated {
+    answer: Answer,
+    until: Millis,
+}
+
+/// A period in which a Sentinel is unreachable.
+#[derive(Debug, Clone)]
+struct Outage {
     since: Millis,
-    /// For so long that operators are told.
-    is_missed: bool,
+    /// Whether it has lasted long enough for a warning.
+    is_reportable: bool,
     error: Error,
 }
 
@@ -69,17 +79,18 @@ impl Sentinel {
         self.access.is_some()
     }
 
-    fn names(&self, node: &Address) -> bool {
+    fn reports(&self, node: &Address) -> bool {
         self.answer.as_ref().is_some_and(|answer| answer.node.as_ref() == Some(node))
     }
 
-    /// False if the answer is older than its last announcement, which came on another connection.
+    /// Returns false if the reply predates the last announcement, which arrived on the other connection.
     fn on_answer(&mut self, now: Millis, answer: &Answer) -> bool {
         self.access.get_or_insert_default();
-        self.away = None;
-        let is_outdated = self.outdated.as_ref().is_some_and(|(before, until)| {
-            now < *until && before.node == answer.node && before.epoch == answer.epoch
-        });
+        self.outage = None;
+        let is_outdated =
+            self.outdated.as_ref().is_some_and(|Outdated { answer: before, until }| {
+                now < *until && before.node == answer.node && before.epoch == answer.epoch
+            });
         if !is_outdated {
             self.answer = Some(answer.clone());
             if answer.node.is_some() {
@@ -89,7 +100,7 @@ impl Sentinel {
         !is_outdated
     }
 
-    /// What its next answer will say, too.
+    /// Updates the last reply to what the next one will contain.
     fn on_event(&mut self, now: Millis, event: &SentinelEvent) {
         let Some(answer) = &mut self.answer else { return };
         match event {
@@ -99,11 +110,13 @@ impl Sentinel {
             SentinelEvent::Promoted(_) | SentinelEvent::Ended => answer.step = None,
             SentinelEvent::Aborted | SentinelEvent::NotElected => {
                 answer.step = None;
-                answer.leading = answer.leading.take().and(Some(Leading::Nothing));
+                if answer.leading.is_some() {
+                    answer.leading = Some(Leading::Nothing);
+                }
             }
             SentinelEvent::Switched { from, to } if answer.node.as_ref() == Some(from) => {
-                self.outdated =
-                    Some((answer.clone(), now + patience(SENTINEL_ANSWER, self.round_trip)));
+                let until = now + patience(REPLY_TIMEOUT_MS, self.round_trip);
+                self.outdated = Some(Outdated { answer: answer.clone(), until });
                 answer.step = None;
                 answer.node = Some(to.clone());
             }
@@ -112,16 +125,16 @@ impl Sentinel {
     }
 }
 
-/// What changes.
+/// Updates.
 impl View {
-    /// The configured Sentinels, which have not answered yet.
-    pub fn new(seeds: &[Address], learns: bool) -> Self {
-        let mut view = Self { learns, ..Self::default() };
+    /// Creates the view of the configured Sentinels, none of which has replied yet.
+    pub fn new(seeds: &[Address], discovers: bool) -> Self {
+        let mut view = Self { discovers, ..Self::default() };
         for (deployment, seed) in seeds.iter().enumerate() {
             if view.sentinels.values().all(|known| known.address != *seed) {
                 view.add(Sentinel {
                     address: seed.clone(),
-                    seed: true,
+                    is_seed: true,
                     deployment,
                     ..Sentinel::default()
                 });
@@ -135,79 +148,87 @@ impl View {
         self.sentinels.insert(id, sentinel);
     }
 
-    /// Takes in what a Sentinel reports. False if that is no news for anybody.
+    /// Applies a report. Returns false if clients need not be notified.
     pub fn hear(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
-        let is_news = self.take_in(now, id, report);
-        let has_changed = self.choose(now);
-        is_news || has_changed
+        let is_relevant = self.update(now, id, report);
+        let has_changed = self.choose_deployment(now);
+        is_relevant || has_changed
     }
 
-    fn take_in(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
-        let is_stranger = self.is_stranger(id);
+    fn update(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
+        let is_foreign = self.is_stranger(id);
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return false };
         match report {
             PeerReport::Up(access) => {
                 sentinel.access = Some(access.clone());
                 sentinel.run_id = access.run_id.clone().or_else(|| sentinel.run_id.take());
-                sentinel.away = None;
+                sentinel.outage = None;
             }
             PeerReport::Answer(answer) => {
-                let repeats = is_stranger && sentinel.answer.as_ref() == Some(answer);
+                let repeats = is_foreign && sentinel.answer.as_ref() == Some(answer);
                 return sentinel.on_answer(now, answer) && !repeats;
             }
             // The failover of a Sentinel that has died will not continue.
             PeerReport::Event(_) if !sentinel.is_up() => return false,
             PeerReport::Event(event) => {
                 sentinel.on_event(now, event);
-                return self.ours == Some(sentinel.deployment);
+                return self.trusted == Some(sentinel.deployment);
             }
             PeerReport::RoundTrip(took) => {
                 sentinel.round_trip = *took;
                 return false;
             }
             PeerReport::Reached(is_reached) => return self.on_reached(*is_reached),
-            PeerReport::Nothing => return false,
-            PeerReport::Warning(_) => return !is_stranger,
+            PeerReport::Tick => return false,
+            PeerReport::Warning(_) => return !is_foreign,
             PeerReport::Directory(listed) => {
                 sentinel.knows_others = Some(listed.iter().any(|other| !other.is_down));
-                return listed.iter().filter(|other| self.on_listed(id, other)).count() > 0;
+                let mut has_changed = false;
+                for other in listed {
+                    has_changed |= self.on_listed(id, other);
+                }
+                return has_changed;
             }
-            PeerReport::Tilt(tilt) => return std::mem::replace(&mut sentinel.tilt, *tilt) != *tilt,
+            PeerReport::Tilt(tilt) if sentinel.tilt == *tilt => return false,
+            PeerReport::Tilt(tilt) => sentinel.tilt = *tilt,
             PeerReport::Down(error) => self.on_down(now, id, error),
         }
         true
     }
 
-    /// It cannot be reached. A discovered address at which nobody answers any more is forgotten.
+    /// Marks a Sentinel as unreachable, and eventually forgets a discovered one.
     fn on_down(&mut self, now: Millis, id: SentinelId, error: &Error) {
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return };
-        let since = sentinel.away.as_ref().map_or(now, |away| away.since);
+        let since = sentinel.outage.as_ref().map_or(now, |outage| outage.since);
         (sentinel.access, sentinel.answer) = (None, None);
-        // Operators are not told of each restart.
-        let is_missed = now >= since + patience(2 * SLOW, sentinel.round_trip);
-        sentinel.away = Some(Away { since, is_missed, error: error.clone() });
-        if !sentinel.seed && now >= since + OUTAGE {
+        let is_reportable =
+            now >= since + patience(UNREACHABLE_WARNING_DELAY_MS, sentinel.round_trip);
+        sentinel.outage = Some(Outage { since, is_reportable, error: error.clone() });
+        if !sentinel.is_seed && now >= since + FORGET_DELAY_MS {
             self.sentinels.remove(&id);
         }
     }
 
-    /// Sentinel `by` has listed another one. False if it is known.
+    /// Handles an entry in the list of Sentinel `by`. Returns false if it contains nothing new.
     fn on_listed(&mut self, by: SentinelId, Listed { address, run_id, is_down }: &Listed) -> bool {
         let Some(deployment) = self.sentinels.get(&by).map(|it| it.deployment) else {
             return false;
         };
-        let is_it = |it: &&mut Sentinel| {
-            it.address == *address || it.is_up() && run_id.is_some() && it.run_id == *run_id
+        let is_same = |it: &&mut Sentinel| {
+            let has_same_id = it.is_up() && run_id.is_some() && it.run_id == *run_id;
+            it.address == *address || has_same_id
         };
-        if let Some(known) = self.sentinels.values_mut().find(is_it) {
+        if let Some(known) = self.sentinels.values_mut().find(is_same) {
             let is_new = known.run_id.is_none() && run_id.is_some();
             known.run_id = known.run_id.take().or_else(|| run_id.clone());
             let other = known.deployment;
-            self.join(deployment, other);
+            self.merge(deployment, other);
             return is_new || deployment != other;
         }
-        let is_new =
-            self.learns && !is_down && !self.is_stranger(by) && self.sentinels.len() < ENOUGH;
+        let is_new = self.discovers
+            && !is_down
+            && !self.is_stranger(by)
+            && self.sentinels.len() < MAX_SENTINELS;
         if is_new {
             let (address, run_id) = (address.clone(), run_id.clone());
             self.add(Sentinel { address, run_id, deployment, ..Sentinel::default() });
@@ -216,19 +237,18 @@ impl View {
     }
 }
 
-/// What is known.
+/// Queries.
 impl View {
-    /// Each Sentinel.
     pub fn addresses(&self) -> impl Iterator<Item = (SentinelId, &Address)> {
         self.sentinels.iter().map(|(&id, sentinel)| (id, &sentinel.address))
     }
 
-    /// Its last answer since it was connected, if it is believed.
+    /// The last reply of a Sentinel on its current connection, if it is trusted.
     pub fn answer_of(&self, id: SentinelId) -> Option<&Answer> {
-        self.sentinels.get(&id).filter(|it| self.believes(it))?.answer.as_ref()
+        self.sentinels.get(&id).filter(|it| self.trusts(it))?.answer.as_ref()
     }
 
-    /// What a client that comes now has not heard.
+    /// The reports that bring a new client up to date.
     pub fn recap(&self) -> Vec<(SentinelId, PeerReport)> {
         let of_each = |(&id, sentinel): (&SentinelId, &Sentinel)| {
             let step = self.answer_of(id).and_then(|answer| answer.step.clone());
@@ -240,38 +260,38 @@ impl View {
         self.sentinels.iter().flat_map(of_each).collect()
     }
 
-    /// The warning of a Sentinel that does not answer for long.
+    /// The warning for a Sentinel that has been unreachable for some time.
     pub fn absence(&self, id: SentinelId) -> Option<Notice> {
-        let away = self
+        let outage = self
             .sentinels
             .get(&id)?
-            .away
+            .outage
             .as_ref()
-            .filter(|away| away.is_missed && !self.is_stranger(id))?;
-        let (up, all) = self.attendance();
-        let what = format!("{}; {up} of {all} Sentinels answer", away.error);
+            .filter(|outage| outage.is_reportable && !self.is_stranger(id))?;
+        let (up, all) = self.reachable_count();
+        let message = format!("{}; {up} of {all} Sentinels answer", outage.error);
         Some(if up * 2 > all {
-            Notice::Warning("REDIS_SENTINEL_AWAY", what)
+            Notice::Warning("REDIS_SENTINEL_AWAY", message)
         } else {
-            let what = format!("{what}: too few to replace a master that fails");
-            Notice::Warning("REDIS_SENTINELS_TOO_FEW", what)
+            let message = format!("{message}: too few to replace a master that fails");
+            Notice::Warning("REDIS_SENTINELS_TOO_FEW", message)
         })
     }
 
-    /// What to tell when it is back.
+    /// The notice for a Sentinel that is reachable again.
     pub fn return_of(&self, id: SentinelId) -> Notice {
-        let (up, all) = self.attendance();
-        let what =
+        let (up, all) = self.reachable_count();
+        let message =
             format!("Sentinel {} answers again; {up} of {all} Sentinels answer", self.name(id));
-        Notice::Warning("REDIS_SENTINEL_AWAY", what)
+        Notice::Warning("REDIS_SENTINEL_AWAY", message)
     }
 
-    /// Whether one has not answered since it was connected. It may be carrying out a failover.
+    /// True if a Sentinel has neither replied nor failed yet. It may be leading a failover.
     pub fn awaits_first_answer(&self) -> bool {
-        self.sentinels.values().any(|it| it.answer.is_none() && it.away.is_none())
+        self.sentinels.values().any(|it| it.answer.is_none() && it.outage.is_none())
     }
 
-    /// Whether the same Sentinel answers at another address.
+    /// True if the same Sentinel is reachable at another address.
     pub fn is_met_elsewhere(&self, id: SentinelId) -> bool {
         self.sentinels
             .iter()
@@ -284,66 +304,67 @@ impl View {
         a == b || run_id(a).is_some_and(|known| run_id(b) == Some(known))
     }
 
-    /// Whether the same Sentinel answers at an address that was known earlier, so that it counts there.
+    /// True if the same Sentinel is reachable at an address earlier in the list, where it is counted.
     fn is_counted_before(&self, id: SentinelId) -> bool {
         self.sentinels
             .range(..id)
             .any(|(&other, sentinel)| sentinel.is_up() && self.are_one(other, id))
     }
 
-    /// The Sentinels that answer, each once.
-    fn present(&self) -> impl Iterator<Item = &Sentinel> {
+    /// The trusted Sentinels that are reachable, each once.
+    fn reachable(&self) -> impl Iterator<Item = &Sentinel> {
         self.sentinels
             .iter()
             .filter(|&(&id, sentinel)| sentinel.is_up() && !self.is_counted_before(id))
             .map(|(_, sentinel)| sentinel)
-            .filter(|sentinel| self.believes(sentinel))
+            .filter(|sentinel| self.trusts(sentinel))
     }
 
-    fn believed(&self) -> impl Iterator<Item = &Sentinel> {
-        self.sentinels.values().filter(|sentinel| self.believes(sentinel))
+    fn trusted_sentinels(&self) -> impl Iterator<Item = &Sentinel> {
+        self.sentinels.values().filter(|sentinel| self.trusts(sentinel))
     }
 
     fn answers(&self) -> impl Iterator<Item = &Answer> {
-        self.believed().filter_map(|sentinel| sentinel.answer.as_ref())
+        self.trusted_sentinels().filter_map(|sentinel| sentinel.answer.as_ref())
     }
 
-    /// How many Sentinels answer, and how many there are. One that never answered at its configured name is
-    /// also known by the address that others list, which has a run id.
-    fn attendance(&self) -> (usize, usize) {
-        let up = self.present().count();
-        let seeds = self.believed().filter(|sentinel| sentinel.seed).count();
+    /// The number of reachable Sentinels, and of all. A Sentinel that never replied at its configured name may also be
+    /// known by the address that others list, so the total counts run ids.
+    fn reachable_count(&self) -> (usize, usize) {
+        let up = self.reachable().count();
+        let seeds = self.trusted_sentinels().filter(|sentinel| sentinel.is_seed).count();
         let known: HashSet<_> =
-            self.believed().filter_map(|sentinel| sentinel.run_id.as_ref()).collect();
+            self.trusted_sentinels().filter_map(|sentinel| sentinel.run_id.as_ref()).collect();
         (up, up.max(seeds).max(known.len()))
     }
 
-    /// Whether most Sentinels name this node.
+    /// True if a majority of the reachable Sentinels report this node.
     pub fn majority_names(&self, node: &Address) -> bool {
-        self.present().filter(|sentinel| sentinel.names(node)).count() * 2 > self.present().count()
+        self.reachable().filter(|sentinel| sentinel.reports(node)).count() * 2
+            > self.reachable().count()
     }
 
-    /// Whether all Sentinels name this node.
+    /// True if all reachable Sentinels report this node.
     pub fn all_name(&self, node: &Address) -> bool {
-        self.present().next().is_some() && self.present().all(|sentinel| sentinel.names(node))
+        self.reachable().next().is_some() && self.reachable().all(|sentinel| sentinel.reports(node))
     }
 
-    /// Epochs start at zero when Sentinels are set up again. So if all answers have a lower epoch than the
-    /// confirmed one, and most name the same node, the confirmed epoch is outdated.
+    /// True if the confirmed epoch is outdated. Epochs restart at zero when Sentinels are set up again; then all
+    /// replies have a lower epoch, and a majority report the same node.
     pub fn has_restarted(&self, confirmed: u64, node: &Address) -> bool {
-        let epochs = || self.present().filter_map(|sentinel| sentinel.answer.as_ref()?.epoch);
-        epochs().count() == self.present().count()
+        let epochs = || self.reachable().filter_map(|sentinel| sentinel.answer.as_ref()?.epoch);
+        epochs().count() == self.reachable().count()
             && epochs().all(|epoch| epoch < confirmed)
             && self.majority_names(node)
     }
 
-    /// The highest epoch under which another node than this one is named.
+    /// The highest epoch with which a Sentinel reports another node than this one.
     pub fn epoch_of_others(&self, node: &Address) -> u64 {
         let others = self.answers().filter(|answer| answer.node.as_ref() != Some(node));
         others.filter_map(|answer| answer.epoch).max().unwrap_or(0)
     }
 
-    /// Whether another master than `node` is being promoted, or most name one.
+    /// True if another node is being promoted, or a majority report another master.
     pub fn contests(&self, node: &Address) -> bool {
         self.answers().any(|answer| match &answer.step {
             Some(SentinelEvent::Selected(other) | SentinelEvent::Promoting(other)) => other != node,
@@ -354,29 +375,29 @@ impl View {
             .any(|other| other != node && self.majority_names(other))
     }
 
-    /// The longest round trip to one that answers.
+    /// The longest round trip to a reachable Sentinel.
     pub fn round_trip(&self) -> Millis {
-        self.present().map(|sentinel| sentinel.round_trip).max().unwrap_or(0)
+        self.reachable().map(|sentinel| sentinel.round_trip).max().unwrap_or(0)
     }
 
-    /// A node that one of them names.
+    /// The node that any trusted Sentinel reports.
     pub fn named(&self) -> Option<&Address> {
         self.answers().find_map(|answer| answer.node.as_ref())
     }
 
-    /// The names that Sentinels know instead, if one of them does not know the group.
+    /// If a Sentinel does not know the group, returns the names of the groups that the Sentinels do know.
     pub fn unknown_group(&self) -> Option<BTreeSet<&String>> {
-        let knows_not = |sentinel: &Sentinel| {
+        let lacks_group = |sentinel: &Sentinel| {
             sentinel.is_up() && sentinel.answer.as_ref().is_some_and(|answer| answer.node.is_none())
         };
-        let is_unknown = self.sentinels.values().any(knows_not);
+        let is_unknown = self.sentinels.values().any(lacks_group);
         is_unknown.then(|| self.answers().flat_map(|answer| &answer.others).collect())
     }
 
-    /// Why none of them answers.
+    /// The error when no Sentinel is reachable.
     pub fn why_unreachable(&self) -> Error {
-        let away = self.sentinels.values().filter_map(|sentinel| sentinel.away.as_ref());
-        let reasons: Vec<String> = away.map(|away| away.error.to_string()).collect();
+        let outage = self.sentinels.values().filter_map(|sentinel| sentinel.outage.as_ref());
+        let reasons: Vec<String> = outage.map(|outage| outage.error.to_string()).collect();
         if reasons.is_empty() {
             return Error::sentinels_unreachable("no Sentinel has answered yet");
         }
@@ -389,10 +410,11 @@ impl View {
         self.sentinels.get(&id).map(|sentinel| sentinel.address.to_string()).unwrap_or_default()
     }
 
-    /// Each Sentinel: reachable, subscribed, and the node it names.
+    /// For each Sentinel: its address, whether it is reachable, whether it is subscribed to, and the node that it
+    /// reports.
     pub fn list(&self) -> Vec<(Address, bool, bool, Option<Address>)> {
-        // Others may have listed the address of one that had not yet answered at its name.
-        let counts = |id, sentinel: &Sentinel| sentinel.seed || !self.is_counted_before(id);
+        // A configured Sentinel may have been discovered at its IP address before it replied at its name.
+        let counts = |id, sentinel: &Sentinel| sentinel.is_seed || !self.is_counted_before(id);
         let each = self.sentinels.iter().filter(|&(&id, sentinel)| counts(id, sentinel));
         each.map(|(_, sentinel)| {
             let node = sentinel.answer.as_ref().and_then(|answer| answer.node.clone());

@@ -1,26 +1,26 @@
-//! How large a reply may be, and what is wrong with a stream that exceeds it or is not RESP.
+//! The size limits of a reply, and the errors for a stream that exceeds them or is not RESP.
 
 use std::fmt;
 
-/// All bytes of one reply together, which are kept until it is whole. No Buffer of Node.js 20 is longer. Of
-/// a larger reply nothing is kept, and its caller gets an error.
-pub(super) const MAX_REPLY: usize = if cfg!(test) { 1 << 20 } else { 4 * 1024 * 1024 * 1024 - 1 };
-/// All elements of one reply together, beyond which it is the same. Each may cost JavaScript 40 bytes, and
-/// its heap ends at 4 GB.
+/// The size of a whole reply, which is the largest Buffer of Node.js 20. A larger reply is discarded, and its caller
+/// gets an error.
+pub(super) const MAX_REPLY_BYTES: usize =
+    if cfg!(test) { 1 << 20 } else { 4 * 1024 * 1024 * 1024 - 1 };
+/// The number of elements in a whole reply; a larger one is discarded, too. Each element may cost JavaScript 40 bytes,
+/// and its heap is limited to 4 GB.
 pub(super) const MAX_ITEMS: usize = 32 * 1024 * 1024;
-/// More elements, or bytes in one text, are in no server's memory: the stream is broken.
-pub(super) const MOST_ITEMS: usize = 1 << 32;
-pub(super) const MOST_BYTES: usize = 1 << 40;
-/// V8 makes no longer strings (`buffer.constants.MAX_STRING_LENGTH`).
-pub(super) const MAX_TEXT: usize = if cfg!(test) { 1 << 18 } else { (1 << 29) - 24 };
+/// No server holds this many elements, or this many bytes in one string, so a larger length means a corrupt stream.
+pub(super) const MAX_ANNOUNCED_ITEMS: usize = 1 << 32;
+pub(super) const MAX_ANNOUNCED_BYTES: usize = 1 << 40;
+/// The longest string in V8 (`buffer.constants.MAX_STRING_LENGTH`).
+pub(super) const MAX_STRING_BYTES: usize = if cfg!(test) { 1 << 18 } else { (1 << 29) - 24 };
 /// `MONITOR` writes up to four characters for each byte of a value, and a value has 512 MB
 /// (`proto-max-bulk-len`).
-pub(super) const LONGEST_LINE: usize = if cfg!(test) { MAX_REPLY } else { 5 << 29 };
-/// Replies of servers have less than ten levels, those of scripts at most the 8,000 that Lua's own
-/// stack takes (`LUAI_MAXCSTACK`).
+pub(super) const MAX_LINE_BYTES: usize = if cfg!(test) { MAX_REPLY_BYTES } else { 5 << 29 };
+/// Replies of commands have fewer than ten levels, and those of scripts at most 8,000 (`LUAI_MAXCSTACK`).
 pub(super) const MAX_DEPTH: usize = 8192;
-/// Numbers and lengths are shorter. A text in a line is taken in parts from here on.
-pub(super) const MAX_LINE: usize = 16 * 1024;
+/// Numbers and lengths are shorter than this. A longer simple string is decoded in parts.
+pub(super) const MAX_BUFFERED_LINE_BYTES: usize = 16 * 1024;
 
 /// The stream is not RESP, or exceeds what a server may send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub enum DecodeError {
     BadNumber,
     /// A line did not end with CR LF.
     BadLineEnd,
-    /// Longer than [`MOST_BYTES`] or [`LONGEST_LINE`], or more elements than [`MOST_ITEMS`].
+    /// Longer than [`MAX_ANNOUNCED_BYTES`] or [`MAX_LINE_BYTES`], or more elements than [`MAX_ANNOUNCED_ITEMS`].
     TooLong,
     /// More nested aggregates than [`MAX_DEPTH`].
     TooDeep,

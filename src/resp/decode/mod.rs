@@ -5,7 +5,10 @@ mod parts;
 mod scalar;
 
 use super::tape::{Mark, Tape, token};
-use limits::{MAX_DEPTH, MAX_ITEMS, MAX_LINE, MAX_REPLY, MOST_BYTES, MOST_ITEMS};
+use limits::{
+    MAX_ANNOUNCED_BYTES, MAX_ANNOUNCED_ITEMS, MAX_BUFFERED_LINE_BYTES, MAX_DEPTH, MAX_ITEMS,
+    MAX_REPLY_BYTES,
+};
 use parts::{Kind, Open};
 use scalar::{big_number, boolean, double, integer, nil, simple, text_after};
 
@@ -28,20 +31,19 @@ pub enum Progress {
 pub struct Decoder {
     /// Elements still missing, for each open aggregate.
     open: Vec<usize>,
-    /// A text that has begun.
+    /// The string that is being decoded, if it is incomplete.
     text: Option<Open>,
     /// True between the first byte of a reply and its end.
     started: bool,
     /// Elements that the aggregates of the reply announced, and its bytes so far.
     items: usize,
     size: usize,
-    /// Where it begins on the tape.
+    /// Where the reply begins on the tape.
     begin: Mark,
-    /// Bytes of an incomplete line that were searched for its end already: a peer that sends one
-    /// byte at a time would otherwise have the line searched again for each.
+    /// How much of an incomplete line was already searched for its end. Without this, a peer that sends one byte at a
+    /// time would cause quadratic work.
     searched: usize,
-    /// RESP3 attributes are read and dropped, one inside another too: the aggregate depth at which
-    /// each ends.
+    /// RESP3 attributes, which may be nested, are read and dropped. This has the aggregate depth at which each ends.
     attributes: Vec<(usize, Mark)>,
 }
 
@@ -51,7 +53,7 @@ impl Decoder {
         self.started
     }
 
-    /// Tells that what is on the tape since `start` was moved to the front of another tape.
+    /// Notes that the contents of the tape from `start` on were moved to the front of another tape.
     pub fn moved(&mut self, start: Mark) {
         self.begin = self.begin.since(start);
         for (_, mark) in &mut self.attributes {
@@ -84,9 +86,9 @@ impl Decoder {
             at += used;
             self.started = true;
             self.size += used;
-            let is_kept = self.size <= MAX_REPLY && self.items <= MAX_ITEMS;
+            let is_kept = self.size <= MAX_REPLY_BYTES && self.items <= MAX_ITEMS;
             if !is_kept {
-                // The rest is passed over. The connection is well, and so are the replies behind this one.
+                // The rest of the reply is skipped. The connection and the following replies are not affected.
                 tape.rewind(self.begin);
             }
             if closed_element && self.close_element(tape) {
@@ -122,8 +124,8 @@ impl Decoder {
         }
     }
 
-    /// Reads one element's line. `None`: not all of it is here. The flag says whether the element
-    /// is finished, which an aggregate or a bulk string that has only begun is not.
+    /// Reads the line of one element. Returns `None` if it is incomplete. The flag is true if the element is finished,
+    /// and false for an aggregate or bulk string that has only begun.
     fn element(
         &mut self,
         input: &[u8],
@@ -156,13 +158,13 @@ impl Decoder {
         Ok(Some((used, finished)))
     }
 
-    /// A line whose end is not here yet, and so much of it.
+    /// Handles a line whose end has not arrived.
     fn begin_line(
         &mut self,
         kind: u8,
         length: usize,
     ) -> Result<Option<(usize, bool)>, DecodeError> {
-        if length <= MAX_LINE {
+        if length <= MAX_BUFFERED_LINE_BYTES {
             return Ok(None);
         }
         let kind = match kind {
@@ -187,9 +189,9 @@ impl Decoder {
         per_item: usize,
         tape: &mut Tape,
     ) -> Result<bool, DecodeError> {
-        let Some(items) = length(line, MOST_ITEMS)? else { return Ok(nil(tape)) };
+        let Some(items) = length(line, MAX_ANNOUNCED_ITEMS)? else { return Ok(nil(tape)) };
         self.items += items * per_item;
-        if self.items > MOST_ITEMS {
+        if self.items > MAX_ANNOUNCED_ITEMS {
             return Err(DecodeError::TooLong);
         }
         tape.push_token(kind, items);
@@ -203,7 +205,7 @@ impl Decoder {
         Ok(false)
     }
 
-    /// A text with its length, whose first line has `head` bytes. Taken at once if all of it is here.
+    /// Reads a bulk string whose header has `head` bytes, in one step if it has arrived completely.
     fn bulk(
         &mut self,
         kind: Kind,
@@ -212,7 +214,7 @@ impl Decoder {
         as_bytes: bool,
         tape: &mut Tape,
     ) -> Result<Option<(usize, bool)>, DecodeError> {
-        let Some(total) = length(&input[1..head - 2], MOST_BYTES)? else {
+        let Some(total) = length(&input[1..head - 2], MAX_ANNOUNCED_BYTES)? else {
             return Ok(Some((head, nil(tape))));
         };
         match input.get(head..head + total + 2) {
@@ -246,8 +248,8 @@ impl Decoder {
     }
 }
 
-/// The line up to CR LF, or `None` while its end is not here; the next input begins with it then,
-/// and `searched` says how much of it needs no second look.
+/// The line up to CR LF, or `None` if its end has not arrived. The next input then begins with the same line, of which
+/// `searched` bytes need no second search.
 pub(super) fn line<'a>(
     input: &'a [u8],
     searched: &mut usize,
@@ -284,7 +286,7 @@ pub(super) fn number(line: &[u8]) -> Result<i64, DecodeError> {
         }
         let digit = i64::from(digit - b'0');
         value = value.checked_mul(10).ok_or(DecodeError::BadNumber)?;
-        // Towards the sign, so that i64::MIN is readable.
+        // Digits are accumulated with the sign, so that `i64::MIN` does not overflow.
         let next = if negative { value.checked_sub(digit) } else { value.checked_add(digit) };
         value = next.ok_or(DecodeError::BadNumber)?;
     }

@@ -1,17 +1,17 @@
-//! Texts, and those that come in parts.
+//! Decodes strings, including those that arrive in several reads.
 
 use super::DecodeError;
-use super::limits::{LONGEST_LINE, MAX_REPLY, MAX_TEXT};
+use super::limits::{MAX_LINE_BYTES, MAX_REPLY_BYTES, MAX_STRING_BYTES};
 use super::scalar::text_after;
 use crate::resp::tape::{LARGE, Tape, token};
 
-/// Room is reserved as data arrives, never because a length was announced.
-const MAX_RESERVE: usize = 1024 * 1024;
+/// Beyond this, memory is reserved as data arrives, and not for an announced length.
+const MAX_RESERVED_BYTES: usize = 1024 * 1024;
 
 const TOO_LONG_FOR_TEXT: &[u8] =
     b"TOOLONG the value is longer than a JavaScript string can be; ask for a Buffer";
 
-/// What to make of a text once it is there.
+/// How a complete string is written to the tape.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Text,
@@ -21,9 +21,9 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// V8 makes longer Buffers than strings.
+    /// V8 allows longer Buffers than strings.
     pub(super) fn fits(self, length: usize, as_bytes: bool) -> bool {
-        length <= if as_bytes && self != Self::Error { MAX_REPLY } else { MAX_TEXT }
+        length <= if as_bytes && self != Self::Error { MAX_REPLY_BYTES } else { MAX_STRING_BYTES }
     }
 
     /// Writes such a text to the tape.
@@ -42,15 +42,15 @@ impl Kind {
     }
 }
 
-/// A text that has begun.
+/// A string that has only partly arrived.
 #[derive(Debug)]
 pub(super) struct Open {
     kind: Kind,
-    /// Its length, unless it ends with its line.
+    /// The length of a bulk string; `None` for a simple string.
     length: Option<usize>,
-    /// How much of it has come, its end included.
+    /// The number of bytes received, including the final CR LF.
     come: usize,
-    /// The same, unless it is too long to be kept.
+    /// The bytes received, unless the string is too long to be kept.
     held: Vec<u8>,
 }
 
@@ -59,7 +59,7 @@ impl Open {
         Self { kind, length, come: 0, held: Vec::new() }
     }
 
-    /// Takes what is here of it: how much that was, and whether it is whole.
+    /// Consumes input. Returns the number of bytes used, and whether the string is complete.
     pub(super) fn take(
         &mut self,
         input: &[u8],
@@ -76,14 +76,14 @@ impl Open {
                 None => (input.len(), false, self.come + input.len()),
             },
         };
-        if self.length.is_none() && all > LONGEST_LINE {
+        if self.length.is_none() && all > MAX_LINE_BYTES {
             return Err(DecodeError::TooLong);
         }
         let fits = self.kind.fits(all, as_bytes);
         self.come += used;
         if fits {
             let missing = self.length.map_or(used, |length| length + 2 - self.held.len());
-            self.held.reserve(used.max(missing.min(MAX_RESERVE)));
+            self.held.reserve(used.max(missing.min(MAX_RESERVED_BYTES)));
             self.held.extend_from_slice(&input[..used]);
         } else {
             self.held = Vec::new();
@@ -96,7 +96,7 @@ impl Open {
 
     fn finish(&mut self, fits: bool, as_bytes: bool, tape: &mut Tape) -> Result<(), DecodeError> {
         if !fits {
-            // It is the caller who can do something about it, and the connection is well.
+            // This is an error for the caller only; the connection is not affected.
             text_after(token::ERROR, TOO_LONG_FOR_TEXT, tape);
             return Ok(());
         }
@@ -107,7 +107,7 @@ impl Open {
         held.truncate(held.len() - 2);
         let is_plain = matches!(self.kind, Kind::Text | Kind::Status);
         if is_plain && held.len() >= LARGE && (as_bytes || held.is_ascii()) {
-            // Not copied again.
+            // The tape takes over the memory without a copy.
             push_status(self.kind, as_bytes, tape);
             tape.push_large(held, !as_bytes);
         } else {
@@ -117,7 +117,7 @@ impl Open {
     }
 }
 
-/// Tells a simple string from a value, where that makes a difference.
+/// Marks a simple string as such where it must be distinguished from a bulk string.
 fn push_status(kind: Kind, as_bytes: bool, tape: &mut Tape) {
     if kind == Kind::Status && !as_bytes {
         tape.push_token(token::STATUS, 0);

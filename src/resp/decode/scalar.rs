@@ -29,7 +29,7 @@ pub(super) fn text_after(kind: u32, text: &[u8], tape: &mut Tape) -> bool {
     true
 }
 
-/// In RESP2 it is a bulk string, so it is kept as bytes where those are.
+/// RESP2 sends this value as a bulk string, so it is also returned as bytes if the caller wants bytes.
 pub(super) fn double(line: &[u8], as_bytes: bool, tape: &mut Tape) -> bool {
     tape.push_token(token::DOUBLE, 0);
     tape.push_string(line, as_bytes);
@@ -56,6 +56,6 @@ pub(super) fn big_number(line: &[u8], tape: &mut Tape) -> Result<bool, DecodeErr
     if digits.is_empty() || line.len() > MAX_DIGITS || !digits.iter().all(u8::is_ascii_digit) {
         return Err(DecodeError::BadNumber);
     }
-    // JavaScript's `BigInt()` takes no plus.
+    // JavaScript's `BigInt()` does not accept a plus sign.
     Ok(text_after(token::BIG_NUMBER, line.strip_prefix(b"+").unwrap_or(line), tape))
 }

@@ -1,6 +1,8 @@
 //! Whole replies, broken ones, and replies that come in pieces.
 
-use super::limits::{LONGEST_LINE, MAX_DEPTH, MAX_ITEMS, MAX_REPLY, MAX_TEXT, MOST_ITEMS};
+use super::limits::{
+    MAX_ANNOUNCED_ITEMS, MAX_DEPTH, MAX_ITEMS, MAX_LINE_BYTES, MAX_REPLY_BYTES, MAX_STRING_BYTES,
+};
 use super::*;
 use crate::resp::{Reply, read_reply};
 use proptest::prelude::*;
@@ -63,7 +65,7 @@ fn text_that_is_not_ascii_becomes_utf16_and_bad_bytes_the_replacement_character(
 }
 
 #[test]
-fn refuses_what_no_server_sends() {
+fn rejects_malformed_input() {
     for (input, error) in [
         (&b"HTTP/1.1 400\r\n"[..], DecodeError::UnknownType(b'H')),
         (b"$4611686018427387904\r\n", DecodeError::TooLong),
@@ -92,7 +94,7 @@ fn nesting_is_bounded() {
 fn the_elements_of_a_reply_are_counted_together() {
     let mut bomb = b"*32\r\n".to_vec();
     for _ in 0..32 {
-        bomb.extend(format!("*{}\r\n", MOST_ITEMS / 30).into_bytes());
+        bomb.extend(format!("*{}\r\n", MAX_ANNOUNCED_ITEMS / 30).into_bytes());
     }
     let got = Decoder::default().decode(&bomb, false, &mut Tape::default());
     assert_eq!(got, Err(DecodeError::TooLong));
@@ -156,8 +158,8 @@ fn a_line_may_be_as_long_as_a_value() {
 }
 
 #[test]
-fn what_is_too_long_for_a_string_is_an_error_and_not_the_end() {
-    let text = "x".repeat(MAX_TEXT + 1);
+fn an_overlong_string_fails_only_its_own_reply() {
+    let text = "x".repeat(MAX_STRING_BYTES + 1);
     let bulk = format!("*2\r\n${}\r\n{text}\r\n:1\r\n", text.len());
     for reply in [format!("+{text}\r\n"), format!("-{text}\r\n")] {
         let Reply::Error(error) = in_parts(reply.as_bytes().chunks(60_000), false) else {
@@ -173,10 +175,10 @@ fn what_is_too_long_for_a_string_is_an_error_and_not_the_end() {
 }
 
 #[test]
-fn a_reply_that_is_too_large_is_passed_over() {
+fn skips_a_reply_that_is_too_large() {
     let value = format!("$100000\r\n{}\r\n", "x".repeat(100_000));
     let many = format!("*20\r\n{}", value.repeat(20));
-    let one = format!("${0}\r\n{1}\r\n", MAX_REPLY + 1, "x".repeat(MAX_REPLY + 1));
+    let one = format!("${0}\r\n{1}\r\n", MAX_REPLY_BYTES + 1, "x".repeat(MAX_REPLY_BYTES + 1));
     for reply in [many, one] {
         for as_bytes in [false, true] {
             let got = in_parts(reply.as_bytes().chunks(60_000), as_bytes);
@@ -190,15 +192,15 @@ fn a_reply_that_is_too_large_is_passed_over() {
 }
 
 #[test]
-fn a_line_without_end_is_no_reply() {
+fn rejects_an_endless_line() {
     let (mut decoder, mut tape) = (Decoder::default(), Tape::default());
     let part = vec![b'+'; 60_000];
-    let parts = (0..=LONGEST_LINE / part.len()).map(|_| decoder.decode(&part, true, &mut tape));
+    let parts = (0..=MAX_LINE_BYTES / part.len()).map(|_| decoder.decode(&part, true, &mut tape));
     assert_eq!(parts.last(), Some(Err(DecodeError::TooLong)));
 }
 
 #[test]
-fn an_attribute_is_dropped_even_if_the_tape_was_handed_on_in_the_middle_of_it() {
+fn drops_an_attribute_across_a_split_of_the_tape() {
     let (mut decoder, mut tape) = (Decoder::default(), Tape::default());
     tape.push_text(b"an answer before it");
     let start = tape.mark();

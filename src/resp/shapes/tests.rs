@@ -1,6 +1,6 @@
 //! Which hashes lose their names, and that nothing else is changed by it.
 
-use super::{MOST_FIELDS, MOST_SHAPES, ShapeTable, Shapes};
+use super::{MAX_SHAPE_FIELDS, MAX_SHAPES, ShapeTable, Shapes};
 use crate::resp::tape::{Mark, token};
 use crate::resp::{Decoder, OWN_CHUNK, Tape};
 
@@ -42,7 +42,7 @@ fn texts(tape: &Tape) -> String {
 }
 
 #[test]
-fn the_second_hash_of_a_kind_comes_without_names() {
+fn omits_the_names_of_a_repeated_shape() {
     let mut connection = Connection::default();
     let first = connection.hash(&[("sid", "1"), ("from", "anna")]);
     let second = connection.hash(&[("sid", "2"), ("from", "bert")]);
@@ -53,7 +53,7 @@ fn the_second_hash_of_a_kind_comes_without_names() {
 }
 
 #[test]
-fn names_of_other_bytes_lengths_order_or_number_are_another_kind() {
+fn different_names_or_order_are_another_shape() {
     let known = [("ab", "1"), ("cd", "2")];
     let others: [&[(&str, &str)]; 4] = [
         &[("ab", "1"), ("ce", "2")],
@@ -71,7 +71,7 @@ fn names_of_other_bytes_lengths_order_or_number_are_another_kind() {
 }
 
 #[test]
-fn kinds_that_come_in_turns_keep_their_numbers() {
+fn alternating_shapes_keep_their_numbers() {
     let mut connection = Connection::default();
     let (call, queue) = ([("sid", "1"), ("to", "b")], [("name", "q"), ("size", "9")]);
     for _ in 0..2 {
@@ -111,7 +111,7 @@ fn values_that_are_not_ascii_or_have_chunks_of_their_own_stay_in_their_places() 
 }
 
 #[test]
-fn what_is_no_hash_of_texts_keeps_its_form() {
+fn leaves_other_replies_unchanged() {
     let mut connection = Connection::default();
     for (reply, kind) in [
         (&b"*3\r\n$1\r\na\r\n$1\r\nb\r\n$1\r\nc\r\n"[..], token::ARRAY),
@@ -129,15 +129,15 @@ fn what_is_no_hash_of_texts_keeps_its_form() {
 }
 
 #[test]
-fn shapes_without_end_are_not_remembered() {
+fn limits_the_number_of_shapes() {
     let mut connection = Connection::default();
-    for kind in 0..MOST_SHAPES + 10 {
+    for kind in 0..MAX_SHAPES + 10 {
         let name = format!("name{kind}");
         connection.hash(&[(&name, "1")]);
-        let expected = if kind < MOST_SHAPES { token::SHAPED } else { token::OBJECT };
+        let expected = if kind < MAX_SHAPES { token::SHAPED } else { token::OBJECT };
         assert_eq!(kind_of(&connection.hash(&[(&name, "1")])), expected);
     }
-    let names: Vec<String> = (0..=MOST_FIELDS).map(|i| format!("f{i}")).collect();
+    let names: Vec<String> = (0..=MAX_SHAPE_FIELDS).map(|i| format!("f{i}")).collect();
     let many: Vec<(&str, &str)> = names.iter().map(|name| (name.as_str(), "v")).collect();
     let mut connection = Connection::default();
     connection.hash(&many);

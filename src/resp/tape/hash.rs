@@ -6,7 +6,7 @@ use super::{Mark, Tape};
 /// The names of the fields of a hash, all of them ASCII, in the order in which the server sends them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Shape {
-    /// Their tokens, which have their lengths.
+    /// The tokens of the names, which contain their lengths.
     tokens: Vec<u32>,
     text: Vec<u8>,
 }
@@ -29,10 +29,10 @@ impl Shape {
     }
 }
 
-/// Texts with ASCII names: what a shape can stand for the names of.
+/// A hash of strings with ASCII field names. Only such a hash can have a shape.
 #[derive(Debug, Clone, Copy)]
 pub struct PlainHash<'a> {
-    /// A name, a value, a name, a value ...
+    /// Names and values in turn.
     fields: &'a [u32],
     narrow: &'a [u8],
 }
@@ -43,12 +43,11 @@ impl<'a> PlainHash<'a> {
         self.fields.len() / 2
     }
 
-    /// True if it has none.
     pub fn is_empty(self) -> bool {
         self.fields.is_empty()
     }
 
-    /// Differs for most hashes that have other fields, and is cheaper than to compare them.
+    /// A fingerprint of the field names, which is cheaper than comparing them.
     pub fn digest(self) -> usize {
         let lengths = self.fields.iter().step_by(2).map(|&token| token as usize);
         lengths.fold(0, |digest, token| digest.wrapping_mul(31).wrapping_add(token))
@@ -67,7 +66,7 @@ impl<'a> PlainHash<'a> {
         self.len() == shape.tokens.len() && shape.tokens.iter().zip(self.names()).all(is_next)
     }
 
-    /// What it has in common with hashes of its kind.
+    /// The shape of this hash.
     pub fn shape(self) -> Shape {
         let (mut tokens, mut text) = (Vec::with_capacity(self.len()), Vec::new());
         for (token, name) in self.names() {
@@ -88,7 +87,7 @@ impl<'a> PlainHash<'a> {
 }
 
 impl Tape {
-    /// Has the reply after `start` become an object, if it is a flat array or a map.
+    /// Turns the reply after `start` into an object if it is a flat array or a map.
     pub fn make_object(&mut self, start: Mark) {
         let Some(head) = self.words.get_mut(start.words) else { return };
         if let Some(fields) = fields_of(*head) {
@@ -103,7 +102,7 @@ impl Tape {
             kind(field[0]) == token::NARROW
                 && matches!(kind(field[1]), token::NARROW | token::WIDE | token::LARGE)
         };
-        // A token of two words would make more of them.
+        // A token of two words would make the count differ.
         let is_whole = fields.len() == 2 * fields_of(head)? as usize;
         (is_whole && fields.chunks_exact(2).all(is_plain))
             .then(|| PlainHash { fields, narrow: &self.narrow.data[start.narrow..] })
@@ -140,8 +139,8 @@ fn narrow_length(token: u32) -> usize {
     if kind(token) == token::NARROW { length(token) } else { 0 }
 }
 
-/// The number of fields, if it is the token of what can be a hash. The decoder takes fewer elements than
-/// would need a word of their own.
+/// The number of fields if this token can begin a hash. The element limit of the decoder ensures that the count fits in
+/// the token.
 fn fields_of(head: u32) -> Option<u32> {
     let items = head >> KIND_BITS;
     match kind(head) {

@@ -15,17 +15,15 @@ pub(super) const PAYLOAD_ESCAPE: u32 = (1 << (32 - KIND_BITS)) - 1;
 /// Longer values have their own memory, which JavaScript takes over instead of copying it.
 pub const LARGE: usize = if cfg!(fuzzing) { 128 } else { 128 * 1024 };
 
-/// A text this long gets a chunk of its own: JavaScript then takes the chunk as it is. (All sizes are small
-/// for the fuzzer, which then meets every boundary with little text.)
+/// A string this long gets a chunk of its own, which JavaScript uses without slicing. The sizes are small for the
+/// fuzzer, so that short inputs reach every boundary.
 pub(crate) const OWN_CHUNK: usize = if cfg!(fuzzing) { 16 } else { 4096 };
-/// Chunks end here. A slice of a chunk keeps the whole chunk alive in V8, so this is the most
-/// that one small string kept by the application can pin.
-const CHUNK: usize = if cfg!(fuzzing) { 64 } else { 16 * 1024 };
+/// A slice keeps its whole chunk alive in V8, so this is the most memory that one small string can retain.
+const MAX_CHUNK_ITEMS: usize = if cfg!(fuzzing) { 64 } else { 16 * 1024 };
 
-/// ASCII text or bytes that nothing copies any more.
+/// ASCII text or bytes that are passed to JavaScript without a copy.
 #[derive(Debug, Clone)]
 pub struct Large {
-    /// What it consists of.
     pub data: Vec<u8>,
     /// Text, not bytes that were asked for as a Buffer.
     pub is_text: bool,
@@ -73,7 +71,7 @@ pub struct Tape {
 impl Tape {
     /// Appends a token. A payload too large for its bits goes into a word of its own.
     pub fn push_token(&mut self, kind: u32, payload: usize) {
-        // Lengths beyond u32 cannot occur: the decoder refuses them (`MAX_REPLY`, `MAX_ITEMS`).
+        // Lengths beyond u32 cannot occur: the decoder refuses them (`MAX_REPLY_BYTES`, `MAX_ITEMS`).
         let payload = u32::try_from(payload).unwrap_or(u32::MAX);
         if payload < PAYLOAD_ESCAPE {
             self.words.push(payload << KIND_BITS | kind);
@@ -160,7 +158,7 @@ impl Tape {
         }
     }
 
-    /// Takes back everything after `mark`.
+    /// Discards everything after `mark`.
     pub fn rewind(&mut self, mark: Mark) {
         self.words.truncate(mark.words);
         self.narrow.truncate(mark.narrow);
@@ -271,7 +269,7 @@ impl<T: Copy> Arena<T> {
         let length = self.data.len() - start;
         let own = length >= OWN_CHUNK;
         let open = start - self.ends.last().copied().unwrap_or(0);
-        if open > 0 && length > 0 && (own || open + length > CHUNK) {
+        if open > 0 && length > 0 && (own || open + length > MAX_CHUNK_ITEMS) {
             self.ends.push(start);
         }
         if own {
@@ -289,15 +287,15 @@ impl<T: Copy> Arena<T> {
         self.ends.extend(other.ends.drain(..).map(|end| base + end));
     }
 
-    /// Moves everything from item `at` on to `into`, which is empty. The cut says what belongs to which
-    /// side, not the number of chunks before it: that changes when what stands before is moved elsewhere.
+    /// Moves everything from item `at` on to the empty arena `into`. The position is an item and not a chunk number,
+    /// because chunk numbers change when earlier items are moved.
     fn split_off(&mut self, at: usize, into: &mut Self) {
         into.data.extend(self.data.drain(at..));
         let closed = self.ends.partition_point(|&end| end <= at);
         into.ends.extend(self.ends.drain(closed..).map(|end| end - at));
     }
 
-    /// Takes back everything from item `at` on.
+    /// Discards everything from item `at` on.
     fn truncate(&mut self, at: usize) {
         self.data.truncate(at);
         self.ends.truncate(self.ends.partition_point(|&end| end <= at));
@@ -319,7 +317,7 @@ impl<T: Copy> Arena<T> {
         })
     }
 
-    /// Items of all chunks, counted from the first; fewer where it ends before.
+    /// A range of items across all chunks, shortened if the arena ends before it does.
     pub fn slice(&self, from: usize, length: usize) -> &[T] {
         let from = from.min(self.data.len());
         &self.data[from..from.saturating_add(length).min(self.data.len())]

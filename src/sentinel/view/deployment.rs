@@ -1,105 +1,158 @@
-//! Which Sentinels are believed. One of an old deployment may still be configured, and its epoch means nothing here.
+//! Decides which Sentinels are trusted. A Sentinel of an old deployment may still be configured, and its epoch cannot be
+//! compared with those of the others.
 //!
-//! Sentinels belong together if one lists the other, or names a master that the other knows as the master or as one
-//! of its replicas. They stay together when they are away. The deployment in use counts, unless it is a single
-//! Sentinel; otherwise the one with the most configured Sentinels.
+//! Two Sentinels belong to one deployment if one lists the other, or reports a master that the other knows as its
+//! master or as a replica. They stay together while they are unreachable. The deployment in use is kept, unless it is a
+//! single Sentinel; otherwise the one with the most configured Sentinels is chosen.
 
 use super::{Sentinel, View};
 use crate::outbox::Notice;
 use crate::sentinel::SentinelId;
-use crate::time::{Millis, SLOW, TICK, patience};
+use crate::time::{Millis, patience};
 use std::cmp::Reverse;
 
+/// How long a minority of the configured Sentinels waits for the replies of the others.
+const MINORITY_WAIT_MS: Millis = 100;
+/// The same if it lists fewer Sentinels than are configured, which suggests that it is the foreign one.
+const SMALL_DEPLOYMENT_WAIT_MS: Millis = 3_000;
+
+/// Orders the candidates for the trusted deployment. Fields are compared from top to bottom, and the greatest wins.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    is_in_use_with_peers: bool,
+    /// The number of its configured Sentinels that have reported a master.
+    votes: usize,
+    is_in_use: bool,
+    knows_others: Option<bool>,
+    connect_failures: Reverse<u64>,
+    position_in_list: Reverse<usize>,
+}
+
 impl Sentinel {
-    fn belongs_to(&self, other: &Self) -> bool {
-        // Where the ACL denies their lists, nothing tells them apart.
-        let is_secretive = |it: &Self| it.knows_others.is_none() && it.nodes.len() == 1;
-        self.run_id.is_some() && self.run_id == other.run_id
-            || self.nodes.first().is_some_and(|master| other.nodes.contains(master))
-            || is_secretive(self) && is_secretive(other)
+    fn has_reported_master(&self) -> bool {
+        !self.nodes.is_empty()
+    }
+
+    fn belongs_with(&self, other: &Self) -> bool {
+        let is_same_process = self.run_id.is_some() && self.run_id == other.run_id;
+        let shares_nodes = self.nodes.first().is_some_and(|master| other.nodes.contains(master));
+        // If the ACL denies the lists of replicas and Sentinels, nothing tells two deployments apart.
+        let hides_lists =
+            |sentinel: &Self| sentinel.knows_others.is_none() && sentinel.nodes.len() == 1;
+        is_same_process || shares_nodes || (hides_lists(self) && hides_lists(other))
     }
 }
 
 impl View {
-    /// Two deployments turn out to be one.
-    pub(super) fn join(&mut self, one: usize, other: usize) {
-        let all = self.sentinels.values_mut().map(|sentinel| &mut sentinel.deployment);
-        for deployment in all.chain(&mut self.ours).filter(|it| **it == one.max(other)) {
-            *deployment = one.min(other);
+    /// Merges two deployments that have turned out to be one.
+    pub(super) fn merge(&mut self, one: usize, other: usize) {
+        let (kept, replaced) = (one.min(other), one.max(other));
+        let numbers = self.sentinels.values_mut().map(|sentinel| &mut sentinel.deployment);
+        for number in numbers.chain(&mut self.trusted) {
+            if *number == replaced {
+                *number = kept;
+            }
         }
     }
 
-    fn next_to_join(&self) -> Option<(usize, usize)> {
+    fn next_to_merge(&self) -> Option<(usize, usize)> {
         let all = || self.sentinels.values();
         let mut pairs = all().flat_map(|a| all().map(move |b| (a, b)));
-        let (a, b) = pairs.find(|(a, b)| a.deployment != b.deployment && a.belongs_to(b))?;
+        let (a, b) = pairs.find(|(a, b)| a.deployment != b.deployment && a.belongs_with(b))?;
         Some((a.deployment, b.deployment))
     }
 
-    /// Decides which deployment counts. True if that is another one than before.
-    pub(super) fn choose(&mut self, now: Millis) -> bool {
-        if self.sentinels.values().all(|it| self.ours == Some(it.deployment)) {
+    fn seeds(&self) -> impl Iterator<Item = &Sentinel> {
+        self.sentinels.values().filter(|sentinel| sentinel.is_seed)
+    }
+
+    fn seeds_of(&self, deployment: usize) -> impl Iterator<Item = &Sentinel> {
+        self.seeds().filter(move |seed| seed.deployment == deployment)
+    }
+
+    fn rank(&self, seed: &Sentinel) -> Rank {
+        let is_in_use = self.is_in_use && self.trusted == Some(seed.deployment);
+        Rank {
+            is_in_use_with_peers: is_in_use && seed.knows_others == Some(true),
+            votes: self.seeds_of(seed.deployment).filter(|it| it.has_reported_master()).count(),
+            is_in_use,
+            knows_others: seed.knows_others,
+            connect_failures: Reverse(seed.connect_failures),
+            position_in_list: Reverse(seed.deployment),
+        }
+    }
+
+    /// Chooses the trusted deployment. Returns true if the choice has changed.
+    pub(super) fn choose_deployment(&mut self, now: Millis) -> bool {
+        if self.sentinels.values().all(|sentinel| self.trusted == Some(sentinel.deployment)) {
             return false;
         }
-        while let Some((one, other)) = self.next_to_join() {
-            self.join(one, other);
+        while let Some((one, other)) = self.next_to_merge() {
+            self.merge(one, other);
         }
-        let seeds = || self.sentinels.values().filter(|it| it.seed);
-        let with = |deployment| seeds().filter(move |it| it.deployment == deployment);
-        let has_named = |it: &&Sentinel| !it.nodes.is_empty();
-        // If equal: the one in use, one that has company, the first in the list whose master answers.
-        let rank = |it: &&Sentinel| {
-            let votes = with(it.deployment).filter(has_named).count();
-            let is_used = self.is_used && self.ours == Some(it.deployment);
-            (
-                is_used && it.knows_others == Some(true),
-                votes,
-                is_used,
-                it.knows_others,
-                Reverse((it.failures, it.deployment)),
-            )
-        };
-        let Some(best) = seeds().filter(has_named).max_by_key(rank) else { return false };
-        // A minority waits for the others. If it knows too few, then for as long as they need from far away.
-        let members = self.sentinels.values().filter(|it| it.deployment == best.deployment).count();
-        let wait =
-            if best.knows_others.is_some() && members < seeds().count() { 3 * SLOW } else { TICK };
-        let is_decided = self.ours.is_some()
-            || with(best.deployment).count() * 2 > seeds().count()
-            || !self.awaits_first_answer()
-            || now >= *self.first_answer.get_or_insert(now) + patience(wait, best.round_trip);
-        is_decided && self.ours.replace(best.deployment) != Some(best.deployment)
+        let candidates = self.seeds().filter(|seed| seed.has_reported_master());
+        let Some(best) = candidates.max_by_key(|seed| self.rank(seed)) else { return false };
+        let (deployment, wait) = (best.deployment, self.minority_wait(best));
+        let has_majority = self.seeds_of(deployment).count() * 2 > self.seeds().count();
+        if self.trusted.is_none() && !has_majority && self.awaits_first_answer() {
+            let waiting_since = *self.undecided_since.get_or_insert(now);
+            if now < waiting_since + wait {
+                return false;
+            }
+        }
+        let has_changed = self.trusted != Some(deployment);
+        self.trusted = Some(deployment);
+        has_changed
     }
 
-    /// A client has tried the node that they name. True at the first success.
+    fn minority_wait(&self, seed: &Sentinel) -> Millis {
+        let members = self.sentinels.values().filter(|it| it.deployment == seed.deployment).count();
+        let is_small = seed.knows_others.is_some() && members < self.seeds().count();
+        patience(
+            if is_small { SMALL_DEPLOYMENT_WAIT_MS } else { MINORITY_WAIT_MS },
+            seed.round_trip,
+        )
+    }
+
+    /// Records whether a client could connect to the reported node. Returns true at the first success.
     pub(super) fn on_reached(&mut self, is_reached: bool) -> bool {
-        for ours in self.sentinels.values_mut().filter(|it| self.ours == Some(it.deployment)) {
-            ours.failures += u64::from(!is_reached);
+        if is_reached {
+            let is_first = !self.is_in_use;
+            self.is_in_use = true;
+            return is_first;
         }
-        is_reached && !std::mem::replace(&mut self.is_used, true)
+        for sentinel in self.sentinels.values_mut() {
+            if self.trusted == Some(sentinel.deployment) {
+                sentinel.connect_failures += 1;
+            }
+        }
+        false
     }
 
-    /// Whether what it says counts. One that names no master can mislead nobody.
-    pub(super) fn believes(&self, sentinel: &Sentinel) -> bool {
-        sentinel.nodes.is_empty() || self.ours == Some(sentinel.deployment)
+    /// A Sentinel that reports no master cannot mislead the client, so it is trusted, too.
+    pub(super) fn trusts(&self, sentinel: &Sentinel) -> bool {
+        !sentinel.has_reported_master() || self.trusted == Some(sentinel.deployment)
     }
 
-    /// Whether it belongs to another deployment.
+    /// True if the Sentinel belongs to another deployment than the trusted one.
     pub fn is_stranger(&self, id: SentinelId) -> bool {
-        self.ours.is_some() && self.sentinels.get(&id).is_some_and(|it| !self.believes(it))
+        self.trusted.is_some() && self.sentinels.get(&id).is_some_and(|it| !self.trusts(it))
     }
 
-    /// Warnings of configured strangers that were not known `before`.
+    /// A warning for each configured Sentinel that has turned out to be foreign since the view `before`.
     pub fn strangers(&self, before: &Self) -> impl Iterator<Item = Notice> {
-        let is_new = |id| {
-            self.is_used && self.is_stranger(id) && !(before.is_used && before.is_stranger(id))
-        };
-        self.sentinels.iter().filter(move |&(&id, it)| it.seed && is_new(id)).filter_map(|(_, it)| {
-            let (address, master) = (&it.address, it.nodes.first()?);
-            let what = format!(
-                "Sentinel {address} names {master} as the master, but belongs to another deployment than the others and is ignored: take it out of JAMBONES_REDIS_SENTINELS"
+        // The choice may still change until a client has connected.
+        let is_certain = |view: &Self, id| view.is_in_use && view.is_stranger(id);
+        self.sentinels.iter().filter_map(move |(&id, sentinel)| {
+            if !sentinel.is_seed || !is_certain(self, id) || is_certain(before, id) {
+                return None;
+            }
+            let (address, master) = (&sentinel.address, sentinel.nodes.first()?);
+            let message = format!(
+                "Sentinel {address} reports {master} as the master, but belongs to another deployment than the others \
+                and is ignored: remove it from JAMBONES_REDIS_SENTINELS"
             );
-            Some(Notice::Warning("REDIS_SENTINEL_STRANGER", what))
+            Some(Notice::Warning("REDIS_SENTINEL_STRANGER", message))
         })
     }
 }

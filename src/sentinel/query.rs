@@ -1,4 +1,4 @@
-//! Questions to one Sentinel, over a connection of the redis crate.
+//! Queries to one Sentinel, over a connection of the redis crate.
 
 use super::PeerReport;
 use super::connect::reply_text;
@@ -14,9 +14,9 @@ use redis::aio::MultiplexedConnection;
 use redis::{Cmd, RedisError, Value};
 use std::collections::{HashMap, HashSet};
 
-/// The lists of replicas and Sentinels are long and seldom change: they are read with each n-th answer.
-const LISTS_EVERY: usize = 10;
-/// The one question that a client cannot do without.
+/// The lists of replicas and Sentinels are long and seldom change, so only every tenth poll reads them.
+const POLLS_PER_LISTING: usize = 10;
+/// The only query that a client cannot do without.
 const ADDRESS: &str = "get-master-addr-by-name";
 
 /// Each query that the client can do without, its command, and the consequence.
@@ -32,25 +32,25 @@ const OPTIONAL_QUERIES: [(&str, &str, &str); 4] = [
 pub struct Answer {
     /// The node to use; `None` if the Sentinel does not know the group.
     pub node: Option<Address>,
-    /// Its configuration epoch; `None` if the ACL denies the question.
+    /// The configuration epoch; `None` if `SENTINEL MASTER` is unavailable.
     pub epoch: Option<u64>,
-    /// The failover that it carries out, if the ACL allows the question.
+    /// The failover that the Sentinel leads; `None` if `SENTINEL MASTER` is unavailable.
     pub leading: Option<Leading>,
-    /// The step that it has reached before the promotion is announced. Who has just connected has not heard
-    /// the event.
+    /// The step that the failover has reached before the promotion is announced. A client that has just connected has
+    /// missed the event.
     pub step: Option<SentinelEvent>,
-    /// The names of the groups that it knows instead, if the ACL allows the question.
+    /// If the Sentinel does not know the group, the names of those that it knows.
     pub others: Vec<String>,
-    /// The master and the replicas that it can reach.
+    /// The master, and the replicas that the Sentinel can reach.
     pub nodes: Vec<Address>,
 }
 
-/// The failover that a Sentinel carries out.
+/// The failover that a Sentinel leads.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Leading {
-    /// None.
+    /// The Sentinel leads no failover.
     Nothing,
-    /// One that will not close the connections of the new master's clients, or has already done so.
+    /// A failover that will not close the connections of the new master's clients, or has already done so.
     Failover,
     /// `SENTINEL FAILOVER name COORDINATED` (Valkey 9), before the leader has seen the promotion. The old
     /// master hands over by itself, and the leader closes the new one's client connections only when it
@@ -61,19 +61,18 @@ pub enum Leading {
 /// A Sentinel in the list of another one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listed {
-    /// Where it is reached.
     pub address: Address,
-    /// Its run id, which is the same for all of its addresses.
+    /// The run id is the same for all addresses of a Sentinel.
     pub run_id: Option<String>,
-    /// The other one cannot reach it.
+    /// True if the listing Sentinel cannot reach it.
     pub is_down: bool,
 }
 
 /// The other Sentinels that a Sentinel knows.
 pub type Directory = Vec<Listed>;
 
-/// A connection for questions.
-pub struct Questions {
+/// A connection for queries.
+pub struct Queries {
     connection: MultiplexedConnection,
     group: SentinelGroup,
     round: usize,
@@ -83,12 +82,11 @@ pub struct Questions {
     has_warned: bool,
     /// The Sentinel knows `SENTINEL REPLICAS` only as `SENTINEL SLAVES`.
     uses_old_name: bool,
-    /// As last listed.
+    /// The last reply to `SENTINEL REPLICAS`.
     replicas: Option<Vec<HashMap<String, String>>>,
 }
 
-impl Questions {
-    /// Asks about `group` on `connection`.
+impl Queries {
     pub fn new(
         connection: MultiplexedConnection,
         group: SentinelGroup,
@@ -106,66 +104,73 @@ impl Questions {
         }
     }
 
-    /// Which node to use, and how recent this information is. The address comes from
-    /// `get-master-addr-by-name`, because `SENTINEL MASTER` on the leader of a failover has the old address
-    /// for longer (redis/redis#2615). The epoch is asked first: if the promotion happens in between, the
-    /// new master with the old epoch only causes a delay, but the old master with the new epoch would be
-    /// trusted.
+    /// Polls the Sentinel once.
     pub async fn reports(&mut self) -> Result<Vec<PeerReport>, Error> {
-        let wants_replica = self.group.role == WantedRole::Replica;
-        let questions: &[_] = match self.round % LISTS_EVERY {
-            // One that was stopped may have published its TILT mode before the client was connected.
-            0 => &["master", ADDRESS, "replicas", "sentinels", "info"],
-            _ if wants_replica
-                || self.replicas.iter().flatten().any(|it| has_flag(it, "s_down")) =>
-            {
-                &["master", ADDRESS, "replicas"]
-            }
-            _ => &["master", ADDRESS],
-        };
+        let mut replies = self.ask(self.next_queries()).await?;
         self.round += 1;
-        let mut said = self.ask(questions).await?;
-        let Some(master) = said.get(ADDRESS).and_then(pair) else {
+        let Some(master) = replies.get(ADDRESS).and_then(pair) else {
             self.round = 0;
             let masters =
                 self.ask(&["masters"]).await?.get("masters").map(list).unwrap_or_default();
             let others = masters.into_iter().filter_map(|mut it| it.remove("name")).collect();
             return Ok(vec![PeerReport::Answer(Answer { others, ..Answer::default() })]);
         };
-        let details = said.get("master").map(fields).unwrap_or_default();
+        let details = replies.get("master").map(fields).unwrap_or_default();
         let count = details.get("num-slaves").and_then(|count| count.parse().ok());
-        let has_changed = count.is_some() && count != self.replicas.as_ref().map(Vec::len);
-        if !said.contains_key("replicas") && (has_changed || is_choosing(&details)) {
-            said.extend(self.ask(&["replicas"]).await?);
+        let has_count_changed = count.is_some() && count != self.replicas.as_ref().map(Vec::len);
+        if !replies.contains_key("replicas") && (has_count_changed || is_promoting(&details)) {
+            replies.extend(self.ask(&["replicas"]).await?);
         }
-        self.replicas = said.get("replicas").map(list).or_else(|| self.replicas.take());
-        let replicas = || self.replicas.iter().flatten();
-        // A leader marks the replica that it has selected.
-        let selected = replicas().find(|it| has_flag(it, "promoted")).and_then(node_address);
-        let is_sent = details.get("failover-state").is_some_and(|it| it == "wait_promotion");
-        let step = if is_sent { SentinelEvent::Promoting } else { SentinelEvent::Selected };
-        let step = selected.map_or(SentinelEvent::Selecting, step);
-        let healthy: Vec<_> =
-            replicas().filter(|_| wants_replica).filter_map(healthy_replica).collect();
-        let reached = || replicas().filter(|it| !has_flag(it, "s_down")).filter_map(node_address);
-        let answer = Answer {
-            node: Some(healthy.get(self.round % healthy.len().max(1)).unwrap_or(&master).clone()),
-            epoch: details.get("config-epoch").and_then(|epoch| epoch.parse().ok()),
-            leading: leading(&details),
-            step: is_choosing(&details).then_some(step),
-            others: Vec::new(),
-            nodes: [master].into_iter().chain(reached()).collect(),
-        };
+        if let Some(replicas) = replies.get("replicas") {
+            self.replicas = Some(list(replicas));
+        }
         let directory =
             |value| PeerReport::Directory(list(value).iter().filter_map(listed).collect());
         let tilt = |info: String| PeerReport::Tilt(info.contains("sentinel_tilt:1"));
         let reports = [
-            said.get("sentinels").map(directory),
-            Some(PeerReport::Answer(answer)),
-            said.get("info").and_then(text).map(tilt),
+            replies.get("sentinels").map(directory),
+            Some(PeerReport::Answer(self.answer(master, &details))),
+            replies.get("info").and_then(text).map(tilt),
             self.take_warning().map(PeerReport::Warning),
         ];
         Ok(reports.into_iter().flatten().collect())
+    }
+
+    /// The address comes from `get-master-addr-by-name`, because `SENTINEL MASTER` on the leader of a failover keeps
+    /// the old address for longer (redis/redis#2615). The epoch is queried first: if the promotion happens in between,
+    /// the new master with the old epoch only causes a delay, but the old master with the new epoch would be trusted.
+    fn next_queries(&self) -> &'static [&'static str] {
+        let is_replica_down = self.replicas.iter().flatten().any(|it| has_flag(it, "s_down"));
+        if self.round.is_multiple_of(POLLS_PER_LISTING) {
+            // `INFO` shows a TILT mode that began before the client subscribed.
+            &["master", ADDRESS, "replicas", "sentinels", "info"]
+        } else if self.group.role == WantedRole::Replica || is_replica_down {
+            &["master", ADDRESS, "replicas"]
+        } else {
+            &["master", ADDRESS]
+        }
+    }
+
+    /// Combines the master's address, the reply to `SENTINEL MASTER` and the list of replicas.
+    fn answer(&self, master: Address, details: &HashMap<String, String>) -> Answer {
+        let replicas = self.replicas.as_deref().unwrap_or_default();
+        let mut node = master.clone();
+        if self.group.role == WantedRole::Replica {
+            let healthy: Vec<_> = replicas.iter().filter_map(healthy_replica).collect();
+            if !healthy.is_empty() {
+                node = healthy[self.round % healthy.len()].clone();
+            }
+        }
+        let reachable =
+            replicas.iter().filter(|it| !has_flag(it, "s_down")).filter_map(node_address);
+        Answer {
+            node: Some(node),
+            epoch: details.get("config-epoch").and_then(|epoch| epoch.parse().ok()),
+            leading: leading(details),
+            step: is_promoting(details).then(|| promotion_step(details, replicas)),
+            others: Vec::new(),
+            nodes: [master].into_iter().chain(reachable).collect(),
+        }
     }
 
     /// Sends the queries in one round trip, and returns the successful replies by query.
@@ -190,7 +195,7 @@ impl Questions {
             let is_group_unknown = replies.get(ADDRESS) == Some(&Value::Nil);
             match result {
                 Ok(value) => _ = replies.insert(query, value),
-                Err(error) if is_required && !is_group_unknown => return Err(refused(&error)),
+                Err(error) if is_required && !is_group_unknown => return Err(query_error(&error)),
                 Err(error) if is_unavailable(&error) => _ = self.unavailable.insert(query),
                 Err(_) => {}
             }
@@ -242,22 +247,36 @@ fn leading(master: &HashMap<String, String>) -> Option<Leading> {
 }
 
 /// True from the selection of a replica until the leader has seen its promotion.
-fn is_choosing(master: &HashMap<String, String>) -> bool {
+fn is_promoting(master: &HashMap<String, String>) -> bool {
     let others = ["none", "wait_start", "reconf_slaves", "update_config"];
     has_flag(master, "failover_in_progress")
         && master.get("failover-state").is_some_and(|state| !others.contains(&state.as_str()))
+}
+
+/// The event that a leader in this state has published last. It marks the replica that it has selected.
+fn promotion_step(
+    master: &HashMap<String, String>,
+    replicas: &[HashMap<String, String>],
+) -> SentinelEvent {
+    let selected = replicas.iter().find(|it| has_flag(it, "promoted")).and_then(node_address);
+    let is_sent = master.get("failover-state").is_some_and(|state| state == "wait_promotion");
+    match selected {
+        None => SentinelEvent::Selecting,
+        Some(replica) if is_sent => SentinelEvent::Promoting(replica),
+        Some(replica) => SentinelEvent::Selected(replica),
+    }
 }
 
 fn has_flag(instance: &HashMap<String, String>, flag: &str) -> bool {
     instance.get("flags").is_some_and(|flags| flags.split(',').any(|known| known == flag))
 }
 
-fn refused(error: &RedisError) -> Error {
+fn query_error(error: &RedisError) -> Error {
     match error.code() {
-        // A server that is no Sentinel does not know the command.
-        Some("ERR") if error.to_string().contains("unknown command") => {
-            Error::protocol("a Redis, and not a Sentinel, whose port is 26379 by default")
-        }
+        // A data node does not know the command.
+        Some("ERR") if error.to_string().contains("unknown command") => Error::protocol(
+            "this is a Redis data node, not a Sentinel (Sentinel's default port is 26379)",
+        ),
         Some(code) => Error::from_reply(&format!("{code} {}", error.detail().unwrap_or_default())),
         None => Error::protocol(error.to_string()),
     }
@@ -309,7 +328,7 @@ fn healthy_replica(fields: &HashMap<String, String>) -> Option<Address> {
     let unfit = ["s_down", "o_down", "disconnected"].iter().any(|flag| flags.contains(flag));
     // Without a connection to its master, a replica has old data or none.
     let cut_off = fields.get("master-link-status").is_some_and(|status| status != "ok");
-    (!unfit && !cut_off).then(|| node_address(fields))?
+    if unfit || cut_off { None } else { node_address(fields) }
 }
 
 fn text(value: &Value) -> Option<String> {
