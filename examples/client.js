@@ -1,6 +1,6 @@
 'use strict';
 
-// A client on its own, with ioredis' methods.
+// The client without the helpers, with ioredis' methods.
 //   REDIS_URL=redis://localhost:6379 node examples/client.js
 
 const { Redis } = require('@jambonz/redis-native');

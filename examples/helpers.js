@@ -8,7 +8,7 @@ const { client, addKey, retrieveKey, updateCallStatus, retrieveCall, pushBack, p
   require('@jambonz/redis-native')({}, logger);
 
 async function main() {
-  // No need to wait for the connection: commands do so themselves.
+  // Commands are queued until the connection is ready.
   await addKey('greeting', 'hello', 60);
   console.log(await retrieveKey('greeting'), await retrieveKey('nothing'));
 

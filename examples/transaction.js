@@ -1,6 +1,6 @@
 'use strict';
 
-// A pipeline, a transaction, and a transaction that is repeated if another one was faster.
+// A pipeline, a transaction, and a transaction that is retried after a conflict.
 //   REDIS_URL=redis://localhost:6379 node examples/transaction.js
 
 const { Redis } = require('@jambonz/redis-native');

@@ -11,7 +11,7 @@ function batchOf(name, sent) {
   return batch;
 }
 
-it('what a client had not sent when it ended goes to no other server', () => {
+it('commands that a closed client had not sent do not reach another server', () => {
   const sent = [];
   const [ended, other] = ['ended', 'other'].map((name) => batchOf(name, sent));
   ended.addOne(0, ['ping'], 0, 1000);

@@ -74,7 +74,7 @@ function inside() {
   const complaint = (client) => nextEvent(client, 'error');
 
   describe('a name', () => {
-    it('that is unknown is told of with its name, and used once it is known', async (t) => {
+    it('that does not resolve is named in the error, and used once it resolves', async (t) => {
       const { client } = open(t, 'new.test');
       const [error] = [await complaint(client)];
       assert.equal(error.code, 'ENOTFOUND');
@@ -90,7 +90,7 @@ function inside() {
       assert.equal(await client.echo('known'), 'known');
     });
 
-    it('that no name server can look up is told apart from one that does not exist', async (t) => {
+    it('whose lookup fails temporarily gives another error than one that does not exist', async (t) => {
       names.set('broken.test', { fails: true });
       const error = await complaint(open(t, 'broken.test').client);
       const { code, syscall, hostname } = error;
@@ -98,7 +98,7 @@ function inside() {
       assert.match(error.message, /getaddrinfo EAI_AGAIN broken\.test/);
     });
 
-    it('that leads elsewhere after a restart is followed', async (t) => {
+    it('that resolves to a new address after a restart is followed', async (t) => {
       const port = await freePort();
       const [first, second] = await Promise.all(
         ['127.0.0.2', '127.0.0.3'].map((host) => startRedis({ host, port }))
@@ -115,7 +115,7 @@ function inside() {
       assert.equal(where, 'second');
     });
 
-    it('that leads elsewhere while nobody answers at its old address is followed at once', async (t) => {
+    it('that changes while its old address is silent is followed at once', async (t) => {
       names.set('pod.test', { a: [FILTERED] });
       const { client } = open(t, 'pod.test', { connectTimeout: 60_000, commandDeadline: 10_000 });
       await assert.rejects(client.withOptions({ deadline: 300 }).ping());
@@ -123,7 +123,7 @@ function inside() {
       assert.equal(await client.ping(), 'PONG');
     });
 
-    it('that is slow to come holds up nobody else', async (t) => {
+    it('that resolves slowly does not delay other clients', async (t) => {
       names.set('slow.test', { a: ['127.0.0.1'], delay: 900 });
       const other = open(t, '127.0.0.1').client;
       await other.ping();
@@ -141,7 +141,7 @@ function inside() {
       assert.ok(answered > 20, `${answered} answers meanwhile`);
     });
 
-    it('that nobody answers for ends at the deadline', async (t) => {
+    it('whose lookup never ends causes commands to fail at their deadline', async (t) => {
       names.set('silent.test', { silent: true });
       const { client } = open(t, 'silent.test', { connectTimeout: 400 });
       await assert.rejects(client.withOptions({ deadline: 900 }).get('k'), {
@@ -162,7 +162,7 @@ function inside() {
       assert.equal((await complaint(four.client)).code, 'ENOTFOUND');
     });
 
-    it('of whose addresses the first leads nowhere: the next one is tried soon', async (t) => {
+    it('whose first address is unreachable is soon tried at the next one', async (t) => {
       names.set('two.test', { a: [FILTERED, '127.0.0.1'] });
       // A resolver sorts addresses by its own rules: both orders occur.
       names.set('one.test', { a: ['127.0.0.1', FILTERED] });
@@ -174,7 +174,7 @@ function inside() {
   });
 
   describe('a network', () => {
-    it('that drops what is sent: attempts end at connectTimeout, commands at their deadline', async (t) => {
+    it('that drops packets ends attempts at connectTimeout and commands at their deadline', async (t) => {
       const { client } = open(t, FILTERED, { connectTimeout: 300 });
       const pending = assert.rejects(client.withOptions({ deadline: 1_000 }).get('k'), {
         code: 'ERR_REDIS_DEADLINE',
@@ -186,7 +186,7 @@ function inside() {
       await pending;
     });
 
-    it('that is gone for a while: everything is settled, and goes on when it is back', async (t) => {
+    it('that is down for a while leaves no command unsettled, and the client recovers', async (t) => {
       const { client } = open(t, '127.0.0.1', {
         suspectAfter: 400,
         connectTimeout: 500,

@@ -45,7 +45,7 @@ function defineExitTests(connect) {
     assert.deepEqual([await server.cli('SCARD', 'set'), await server.cli('GET', 'n')], [1, '1']);
   });
 
-  it('so do those of a listener of `exit` that was added after the client', async () => {
+  it('writes of an `exit` listener that was added after the client arrive', async () => {
     await end(`
       const client = new Redis(options);
       client.once('ready', () => {
@@ -60,7 +60,7 @@ function defineExitTests(connect) {
     assert.deepEqual([await server.cli('GET', 'n'), await server.cli('STRLEN', 'large')], ['52', 100_000]);
   });
 
-  it('copies of the module, as clear-module makes them, end alike and without a warning', async () => {
+  it('several copies of the module all flush at exit, without a warning', async () => {
     const output = await end(`
       process.on('warning', (warning) => console.log(warning.message));
       (async () => {
@@ -79,7 +79,7 @@ function defineExitTests(connect) {
     assert.equal(await server.cli('GET', 'n'), '11');
   });
 
-  it('a client keeps the process as an open socket does, also if the one before was made while timers were mocked', async () => {
+  it('a client keeps the process alive, even if an earlier one was created with mocked timers', async () => {
     const output = await end(`
       const { mock } = require('node:test');
       const until = setInterval(() => {}, 1000);
@@ -100,7 +100,7 @@ function defineExitTests(connect) {
     assert.match(output, /there/);
   });
 
-  it('and so does one that is made while they are mocked, until it has quit', async () => {
+  it('a client created with mocked timers keeps the process alive until it quits', async () => {
     const output = await end(`
       const { mock } = require('node:test');
       mock.timers.enable();
@@ -208,7 +208,7 @@ describe('a process', () => {
     });
   }
 
-  it('is told of every command that disconnect() left behind before it ends', async () => {
+  it('receives the rejection of every command pending at disconnect() before it exits', async () => {
     const script = `
       const client = new Redis(options);
       client.on('error', () => undefined);
@@ -220,7 +220,7 @@ describe('a process', () => {
     assert.deepEqual([code, stdout.trim().split('\n').sort()], [0, ['ERR_REDIS_CLOSED', 'end']]);
   });
 
-  it('survives a lost connection that nobody listens to, and says so on stderr', async () => {
+  it('survives a lost connection without an error listener, and logs it to stderr', async () => {
     const { code, stderr } = await runChild(
       `
       const client = new Redis(options);

@@ -11,7 +11,7 @@ const { nextEvent } = require('../support/next-event');
 
 const PASSWORD = 'se:c/r@t%20é';
 
-describe('a client finds and enters its server', () => {
+describe('a client connects and authenticates', () => {
   const unixSocket = path.join(temporaryFolder('client-access-'), 'redis.sock');
   let server;
   const { create, disconnectAll } = clientMaker();
@@ -54,7 +54,7 @@ describe('a client finds and enters its server', () => {
     'no password': {}
   };
   for (const [title, credentials] of Object.entries(REFUSED)) {
-    it(`${title} is refused fast, and told`, async () => {
+    it(`${title} is rejected quickly, with an error event`, async () => {
       const client = access(credentials);
       const told = nextEvent(client, 'error');
       const start = performance.now();
@@ -71,7 +71,7 @@ describe('a client finds and enters its server', () => {
     });
   }
 
-  it('a client that was refused gets in once the password is right', async () => {
+  it('a rejected client connects once the server accepts its password', async () => {
     const own = await startRedis({ password: 'old' });
     const client = create({ host: own.host, port: own.port, password: 'new' });
     await assert.rejects(client.ping(), { code: 'ERR_REDIS_AUTH' });
@@ -82,7 +82,7 @@ describe('a client finds and enters its server', () => {
     await own.stop();
   });
 
-  it('a socket that is not there is told like a port that is closed', async () => {
+  it('a missing Unix socket is reported like a closed port', async () => {
     const client = create({ path: `${unixSocket}.missing`, commandTimeout: 100 });
     const told = nextEvent(client, 'error');
     await assert.rejects(client.ping(), { code: 'ERR_REDIS_DEADLINE' });

@@ -1,6 +1,6 @@
 'use strict';
 
-// Who gets in, also with a password that changes while a client runs.
+// Authentication, including passwords that change while a client runs.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -18,7 +18,7 @@ const QUICK = { reconnectDelay: 20, reconnectDelayMax: 20 };
 const { create, disconnectAll } = clientMaker();
 afterEach(disconnectAll);
 
-describe('a courtesy that a server refuses keeps nobody out', () => {
+describe('a client connects although the server rejects optional commands:', () => {
   let server;
   before(async () => {
     const users = [
@@ -94,7 +94,7 @@ describe('a password that changes', () => {
     assert.equal(client.duplicate({ lazyConnect: true }).options.password, 'new');
   });
 
-  it('is asked for anew where it is a function, which may take its time', async () => {
+  it('is fetched again from an async password function', async () => {
     let current = 'old';
     const calls = [];
     const password = async () => {
@@ -111,7 +111,7 @@ describe('a password that changes', () => {
     assert.deepEqual([calls[0], calls.at(-1)], ['old', 'newer']);
   });
 
-  it('is asked for again when its function never answered', async () => {
+  it('is fetched again after its function has never returned', async () => {
     let calls = 0;
     const password = () => (++calls === 1 ? new Promise(() => undefined) : 'old');
     const client = access({ password, connectTimeout: 100 });
@@ -119,7 +119,7 @@ describe('a password that changes', () => {
     assert.equal(await client.ping(), 'PONG');
   });
 
-  it('stays in use when its function fails, which is told', async () => {
+  it('stays in use when its function fails, which causes an error event', async () => {
     let works = true;
     const password = () => {
       if (works) return 'old';
@@ -134,7 +134,7 @@ describe('a password that changes', () => {
     assert.match((await told).message, /option password: the password function failed: the vault is closed/);
   });
 
-  it('is read anew from the file that a variable names', async () => {
+  it('is read again from the password file', async () => {
     const file = path.join(temporaryFolder('login-'), 'password');
     fs.writeFileSync(file, 'old\n');
     const env = { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) };
@@ -161,7 +161,7 @@ describe('a password that changes', () => {
   });
 });
 
-it('a password of Sentinels that changes is used, too', async (t) => {
+it('a changed Sentinel password is used by new connections', async (t) => {
   const cluster = await clusterFor(t, { sentinelPassword: 'old', replicas: 0 });
   // Both hear the same connections until one of them knows better.
   await clientFor(t, cluster, QUICK).client.ping();
@@ -178,7 +178,7 @@ it('a password of Sentinels that changes is used, too', async (t) => {
   assert.equal(await client.blpop('nothing', 0.01), null);
 });
 
-describe('the error of a refused password says what stands at its ends', () => {
+describe('the error for a rejected password names a likely mistake', () => {
   let server;
   before(async () => {
     server = await startRedis({ password: 'hush' });

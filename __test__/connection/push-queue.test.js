@@ -11,8 +11,8 @@ function slow() {
   while (performance.now() < until);
 }
 
-describe('what a server said unasked', () => {
-  it('is handed on in order, with what was answered in between', async () => {
+describe('the queue of push messages', () => {
+  it('delivers messages and the replies between them in order', async () => {
     const order = [];
     const told = new PushQueue(() => order.push('rested'));
     told.onFrame = (frame) => order.push(frame);
@@ -23,7 +23,7 @@ describe('what a server said unasked', () => {
     assert.deepEqual(order.slice(0, 3), ['first', 'answer', 'second']);
   });
 
-  it('leaves the event loop a turn after each slice, and is busy until it has turned', async () => {
+  it('yields to the event loop after each time slice, and stays busy until it resumes', async () => {
     const order = [];
     const rested = new Promise((resolve) => {
       const told = new PushQueue(() => resolve(told.isBusy));
@@ -42,7 +42,7 @@ describe('what a server said unasked', () => {
     assert.equal(order.indexOf('turn') < order.indexOf(2), true, order.join());
   });
 
-  it('makes room for what one of them puts in front of the others', async () => {
+  it('lets an entry insert others at the front', async () => {
     const order = [];
     await new Promise((rested) => {
       const told = new PushQueue(rested);
@@ -58,7 +58,7 @@ describe('what a server said unasked', () => {
     assert.deepEqual(order, ['answer', 'ready', 'message']);
   });
 
-  it('is not stopped by a frame that cannot be taken, which is an uncaught exception', async () => {
+  it('continues after a frame whose handler throws an uncaught exception', async () => {
     const order = [];
     const told = new PushQueue(() => undefined);
     told.onFrame = (frame) => {

@@ -93,14 +93,14 @@ describe('files of certificates that are renewed while a client runs', () => {
     });
   }
 
-  it('are not looked at where contents were given', async (t) => {
+  it('are not read if their contents were given as options', async (t) => {
     const { client } = open(t, { ca: pem(files.ca), cert: pem(files.cert), key: pem(files.key) });
     await client.call('whoami');
     install(certificates.server);
     assert.equal(await again(client), serialOf(certificates.client));
   });
 
-  it('authorities, too', async (t) => {
+  it('include the CA file', async (t) => {
     const { client, errors } = open(t, { files });
     await client.call('whoami');
     replace(files.ca, pem(certificates.wrongCa));
@@ -121,7 +121,7 @@ describe('files of certificates that are renewed while a client runs', () => {
     ]
   };
   for (const [what, [spoil, expected]] of Object.entries(BROKEN)) {
-    it(`${what} leave the last ones in use, are told of once, and repaired`, async (t) => {
+    it(`${what} leave the last ones in use, cause one warning, and can be repaired`, async (t) => {
       const { client, errors, warnings } = open(t, { files });
       await client.call('whoami');
       spoil();
@@ -139,7 +139,7 @@ describe('files of certificates that are renewed while a client runs', () => {
     });
   }
 
-  it('that cannot be read when the client is made are refused by name', () => {
+  it('that are unreadable when the client is created cause an error that names the option', () => {
     const missing = { ...files, key: `${files.key}.missing` };
     assert.throws(() => new Redis({ lazyConnect: true, tls: { files: missing } }), {
       code: 'ERR_REDIS_CONFIGURATION',
@@ -148,8 +148,8 @@ describe('files of certificates that are renewed while a client runs', () => {
   });
 });
 
-describe('a server that wants to negotiate again (TLS 1.2)', () => {
-  it('is refused or left alone: no reply is lost or given to another command', async (t) => {
+describe('a TLS 1.2 renegotiation', () => {
+  it('is refused or ignored, and no reply is lost or mismatched', async (t) => {
     const { cert, key } = certificates.server;
     const eager = await listenTls(
       { cert: pem(cert), key: pem(key), maxVersion: 'TLSv1.2' },

@@ -1,7 +1,7 @@
 'use strict';
 
-// TLS as Node.js has it: its options, its variables and flags, and files as people save them. Most servers are Node's
-// own: they take certificates, protocol versions and ends of connections that no Redis can be told to use.
+// The TLS options, variables and flags of Node.js, and PEM files in various encodings. Most servers here use Node's
+// `tls`, which can be configured in ways that Redis cannot.
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
@@ -77,14 +77,14 @@ describe('a Redis with TLS', async () => {
     assert.ok(answers.every((text, i) => text === String(i)));
   });
 
-  it('that does not know who signed the certificate of a client is heard', { skip }, async (t) => {
+  it('that does not trust the client certificate causes an error with its alert', { skip }, async (t) => {
     const tls = { ca, ...pairOf(certificates.strangeClient) };
     const error = await refusal(tls, await redisFor(t, { clientAuth: true }));
     assert.match(error.message, /127\.0\.0\.1.*(?:UnknownCA|unknown ?ca|certificate)/i);
   });
 });
 
-describe('certificates as people save them', () => {
+describe('a CA certificate is accepted', () => {
   /** @type {Record<string, (pem: string) => string | Buffer>} */
   const FORMS = {
     'with a byte-order mark': (text) => `\uFEFF${text}`,
@@ -109,7 +109,7 @@ describe('certificates as people save them', () => {
     });
   }
 
-  it('so is the certificate of a client, and its key', async () => {
+  it('and so are a client certificate and its key in each form', async () => {
     const { cert, key } = certificates.client;
     const alike = Object.entries(FORMS).filter(([form]) => !/TRUSTED|X509|bundle|one file/.test(form));
     assert.ok(alike.length > 5);
@@ -121,7 +121,7 @@ describe('certificates as people save them', () => {
     }
   });
 
-  it('a chain in the wrong order is told as that, and a certificate of version 1 is used', async () => {
+  it('and a client certificate of version 1 works, while a chain in the wrong order is reported', async () => {
     const { cert, key } = pairOf(certificates.client);
     const openWith = (/** @type {string} */ chain) => () =>
       new Redis({ lazyConnect: true, tls: { cert: chain, key } });
@@ -140,7 +140,7 @@ describe('certificates as people save them', () => {
     );
   });
 
-  it('one that cannot be used is refused by the name of its option, and not shown in any encoding', () => {
+  it('but unusable PEM causes an error that names the option and does not quote it', () => {
     const { cert, key } = pairOf(certificates.client);
     const broken = [key.replace('-----\n', '--\r'), key.slice(0, -30)];
     for (const [option, text] of [
@@ -208,7 +208,7 @@ describe("options of Node's tls.connect", () => {
     assert.throws(() => new Redis({ lazyConnect: true, tls: { serverName: 'a' } }), /is servername meant/);
   });
 
-  it('are taken where they ask for nothing, or for what holds anyway', async () => {
+  it('are accepted if they are empty or have the default value', async () => {
     const { DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, checkServerIdentity } = require('node:tls');
     const nothing = { pfx: null, cert: '', key: '', passphrase: '', ALPNProtocols: [], requestOCSP: false };
     const defaults = { ciphers: DEFAULT_CIPHERS, ecdhCurve: DEFAULT_ECDH_CURVE, checkServerIdentity };
@@ -258,13 +258,13 @@ describe("options of Node's tls.connect", () => {
     assert.throws(() => open(tls, mutual), /tls\.key: .*passphrase is needed/);
   });
 
-  it('host and port, which win as in ioredis', async () => {
+  it('host and port take precedence, as in ioredis', async () => {
     const tls = { ca, host: '127.0.0.1', port: server.port };
     assert.equal(await create({ host: 'nowhere.invalid', port: 1, tls }).echo('a'), 'a');
   });
 });
 
-describe('whom Node.js trusts', () => {
+describe('the default CAs follow Node.js:', () => {
   const SCRIPT = `
     const { Redis } = require(${JSON.stringify(path.join(__dirname, '../..'))});
     const client = new Redis({ port: +process.argv[1], host: '127.0.0.1', tls: {}, commandDeadline: 3000 });
@@ -307,11 +307,11 @@ describe('a server is refused, and the error names it and the check that failed,
   const showing = async (name, more) =>
     open({ ca }, await listen({ ...pairOf(certificates[name]), ...more }));
   const CASES = {
-    'whose certificate another authority signed': [
+    'whose certificate another CA has signed': [
       () => open({ ca: pem(certificates.wrongCa) }),
       /Unknown ?Issuer/i
     ],
-    'that nobody vouches for': [() => open({}), /Unknown ?Issuer/i],
+    'whose CA is not trusted': [() => open({}), /Unknown ?Issuer/i],
     'whose certificate has expired': [() => showing('expired'), /expired \d+ days ago$/],
     'whose certificate is not valid yet': [() => showing('notYetValid'), /not valid yet, for \d+ days/],
     'that has a certificate for another host': [() => showing('wrongHost'), /not valid for name/i],
@@ -339,7 +339,7 @@ describe('a server that', () => {
     'with close_notify': (socket) => socket.end(HALF),
     'without close_notify': (socket) => socket.write(HALF, () => socket.destroy())
   })) {
-    it(`ends in the middle of a reply, ${how}, has given no reply`, async () => {
+    it(`ends in the middle of a reply, ${how}, fails the command as maybe executed`, async () => {
       const one = await listen(pairOf(certificates.server), (_, __, socket) => {
         end(socket);
         return '';
@@ -349,7 +349,7 @@ describe('a server that', () => {
     });
   }
 
-  it('changes its certificate is looked at with each new connection, and believed or not', async () => {
+  it('changes its certificate is verified again on each new connection', async () => {
     const one = await listen(pairOf(certificates.server));
     const client = open({ ca }, one, { reconnectDelay: 20, reconnectDelayMax: 20 });
     assert.equal(await client.echo('first'), 'first');
@@ -367,7 +367,7 @@ describe('a server that', () => {
     assert.equal(await client.echo('repaired'), 'repaired');
   });
 
-  it('speaks plain text is told as one that does not speak TLS', async () => {
+  it('speaks plain text causes an error that says so', async () => {
     const plain = await startRedis();
     const [hasty, patient] = [open({}, plain, { connectTimeout: 300 }), open({}, plain)];
     const errors = await Promise.all([hasty, patient].map((client) => nextEvent(client, 'error')));
@@ -376,13 +376,13 @@ describe('a server that', () => {
     assert.match(errors[1].message, /TLS.* speaks plain text on this port/);
   });
 
-  it('speaks plain text, as its Sentinels do, is told at once as one that does not speak TLS', async (t) => {
+  it('speaks plain text, as its Sentinels do, causes an error about TLS', async (t) => {
     const cluster = await clusterFor(t, { replicas: 0 });
     for (const options of [{ tls: {} }, { tls: {}, sentinelTLS: {} }])
       assert.match((await nextEvent(clientFor(t, cluster, options).client, 'error')).message, /TLS/);
   });
 
-  it('speaks TLS is told to a client in plain text', async () => {
+  it('speaks TLS causes an error about TLS in a plain-text client', async () => {
     const error = await nextEvent(create({ host: '127.0.0.1', port: server.port }), 'error');
     assert.match(error.message, /TLS/);
   });
@@ -395,7 +395,7 @@ describe('a server that', () => {
     return pairOf(pair);
   }
 
-  it('shows its own authority, as `openssl req -x509` makes one, is believed where that is trusted', async () => {
+  it('has a self-signed certificate is accepted only if that is in tls.ca', async () => {
     const own = selfSigned('own', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256');
     const one = await listen(own);
     assert.equal(await open({ ca: own.cert }, one).echo('a'), 'a');
@@ -415,7 +415,7 @@ describe('a server that', () => {
     return listen(pairOf({ cert, key }));
   }
 
-  it('has its name as the CN of its subject is believed if it has no DNS name, as in Node.js', async () => {
+  it('has its name as the common name is accepted if it has no DNS name, as in Node.js', async () => {
     for (const names of [undefined, 'IP:10.0.0.11']) {
       const one = await listenAsLocalhost(names);
       assert.equal(await open({ ca, servername: 'localhost' }, one).echo('a'), 'a', names);

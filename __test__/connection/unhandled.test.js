@@ -27,12 +27,12 @@ describe('a command that fails', () => {
       options
     );
 
-  it('is an error event if nobody handles its promise, and leaves nothing behind in `process`', async () => {
+  it('emits an error event if its promise is unhandled, and leaves no listener on `process`', async () => {
     const { code, stdout } = await fail("client.lpush('text', 'x');");
     assert.deepEqual([code, stdout], [0, 'WRONGTYPE 0\n']);
   });
 
-  it("ends the process by Node's own rule if the application makes another promise of its own", async () => {
+  it('ends the process as an unhandled rejection if the application derives a promise from it', async () => {
     for (const how of [
       "(async () => { await client.lpush('text', 'x'); })();",
       "client.lpush('text', 'x').then(() => {});",
@@ -44,7 +44,7 @@ describe('a command that fails', () => {
     }
   });
 
-  it('does so, too, where `process.domain` has no effect', async () => {
+  it('behaves the same where `process.domain` has no effect', async () => {
     const { code, stderr } = await fail(
       "client.lpush('text', 'x');",
       "Object.defineProperty(process, 'domain', { value: undefined, writable: false, configurable: false });"

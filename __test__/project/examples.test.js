@@ -123,7 +123,8 @@ describe('the example', { concurrency: 4 }, () => {
   it('token-auth.js', async (t) => {
     const server = await startRedis({ users: ['user app on >token-1 >token-2 ~* +@all'] });
     t.after(() => server.stop());
-    const logins = async () => Number(/cmdstat_auth:calls=(\d+)/.exec(await server.cli('INFO', 'commandstats'))[1]);
+    const logins = async () =>
+      Number(/cmdstat_auth:calls=(\d+)/.exec(await server.cli('INFO', 'commandstats'))[1]);
     const before = await logins();
     const marker = path.join(project, 'token-fetched');
     const lines = await outputOf('token-auth.js', {

@@ -1,6 +1,6 @@
 'use strict';
 
-// A server that lies costs its own client the connection, and nobody anything else.
+// A malformed reply closes the connection of its client, and affects nothing else.
 
 const assert = require('node:assert/strict');
 const net = require('node:net');
@@ -68,7 +68,7 @@ const LIES = {
 
 describe('a server that answers a command with', () => {
   for (const [lie, [answer, complaint]] of Object.entries(LIES)) {
-    it(`${lie} loses its client`, async (t) => {
+    it(`${lie} is disconnected`, async (t) => {
       const server = await fakeServer(t, { onCommand: () => answer });
       const { client } = victimOf(t, server);
       const told = nextEvent(client, 'error');
@@ -89,14 +89,14 @@ describe('a server that answers a command with', () => {
     'noise without end': random(MB)
   };
   for (const [stream, text] of Object.entries(STREAMS)) {
-    it(`${stream} loses its client, and costs no memory`, async (t) => {
+    it(`${stream} is disconnected, and costs no memory`, async (t) => {
       const server = await fakeServer(t, { onCommand: (socket) => pourOut(socket, text) });
       const { client } = victimOf(t, server);
       await leavesOthersAlone(() => assert.rejects(client.incr('n'), { code: 'ERR_REDIS_MAYBE_EXECUTED' }));
     });
   }
 
-  it('a number for a subscription rejects it, and is the end of nothing else', async (t) => {
+  it('a number in reply to SUBSCRIBE fails only that command', async (t) => {
     const server = await fakeServer(t, {
       onCommand: (_, [name]) => (name === 'incr' ? ':1\r\n' : ':7\r\n')
     });
@@ -105,7 +105,7 @@ describe('a server that answers a command with', () => {
     assert.equal(await client.incr('n'), 1);
   });
 
-  it('more than a process can hold costs who asked for it that reply, and nothing else', async (t) => {
+  it('a reply too large for the process fails only that command', async (t) => {
     const asked = [];
     const elements = ':1\r\n'.repeat(2 ** 20);
     const server = await fakeServer(t, {
@@ -131,7 +131,7 @@ describe('a server that answers a command with', () => {
     ['the start of a long text', '$536870912\r\nx', { suspectAfter: 600_000 }],
     ['half a reply', '*2\r\n$5\r\nhello\r\n$5\r\nwo']
   ]) {
-    it(`${what}, and then says nothing, costs no memory and is given up at the deadline`, async (t) => {
+    it(`${what}, and then stalls, uses no memory, and the command fails at its deadline`, async (t) => {
       const { client } = victimOf(t, await fakeServer(t, { onCommand: () => answer }), options);
       const late = { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' };
       await leavesOthersAlone(() =>
@@ -140,7 +140,7 @@ describe('a server that answers a command with', () => {
     });
   }
 
-  it('two replies answers the command with the first, and loses its client', async (t) => {
+  it('two replies is disconnected after the command has received the first', async (t) => {
     const server = await fakeServer(t, { onCommand: () => ':1\r\n:2\r\n' });
     const { client } = victimOf(t, server);
     const told = nextEvent(client, 'error');
@@ -148,7 +148,7 @@ describe('a server that answers a command with', () => {
     assert.match((await told).message, /reply to nothing/);
   });
 
-  it('something before it was asked loses its client', async (t) => {
+  it('data before any command is disconnected', async (t) => {
     const server = await fakeServer(t, { onCommand: () => ':1\r\n' });
     const { client, errors } = victimOf(t, server);
     await nextEvent(client, 'ready');
@@ -160,7 +160,7 @@ describe('a server that answers a command with', () => {
   });
 });
 
-describe('an answer of the wrong shape', () => {
+describe('a reply of an unexpected type', () => {
   const answers = {
     hgetall: '*3\r\n+field\r\n+value\r\n+left over\r\n',
     get: '*1\r\n+list\r\n',
@@ -168,7 +168,7 @@ describe('an answer of the wrong shape', () => {
     exists: '$-1\r\n',
     echo: '|1\r\n+attribute\r\n|1\r\n+inner\r\n+x\r\n+y\r\n+plain\r\n'
   };
-  it('is handed to who asked, and to nobody else', async (t) => {
+  it('is returned to its own caller only', async (t) => {
     const server = await fakeServer(t, { onCommand: (_, [name]) => answers[name.toLowerCase()] });
     const { client } = victimOf(t, server);
     for (let round = 0; round < 3; round++) {
@@ -198,9 +198,9 @@ const GREETINGS = {
   'plain text where TLS is expected': [(socket) => socket.write('-ERR not TLS\r\n'), 'ERR_REDIS_TLS', {}]
 };
 
-describe('a server that greets with', () => {
+describe('a server that replies to the handshake with', () => {
   for (const [greeting, [onConnect, code, tls]] of Object.entries(GREETINGS)) {
-    it(`${greeting} is told from a Redis`, async (t) => {
+    it(`${greeting} is recognized as not being Redis`, async (t) => {
       const server = await fakeServer(t, { onConnect: (socket) => socket.resume() && onConnect(socket) });
       await leavesOthersAlone(async () => {
         const { client } = victimOf(t, server, { connectTimeout: 300, tls });

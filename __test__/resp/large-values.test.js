@@ -92,7 +92,7 @@ describe('large values', () => {
     assert.ok(all.every(([key, value], i) => key === pairs[i][0] && value === pairs[i][1]));
   });
 
-  it('can be what a script says of itself', async () => {
+  it('can be the status or error reply of a script', async () => {
     for (const [kind, command] of [
       ['ok', 'status_reply'],
       ['err', 'error_reply']

@@ -5,7 +5,7 @@ const { describe, it } = require('node:test');
 const { withClient } = require('../support/one-server');
 const { compareAll } = require('../support/side-by-side');
 
-describe('replies look as those of ioredis', () => {
+describe('replies equal those of ioredis', () => {
   compareAll({
     'a miss is null': (c) => Promise.all([c.get('no'), c.getBuffer('no'), c.hget('no', 'f'), c.lpop('no')]),
     'status and numbers': async (c) => [
@@ -115,7 +115,7 @@ describe('replies look as those of ioredis', () => {
   });
 });
 
-describe('replies that no other test has', () => {
+describe('unusual replies', () => {
   let client;
   withClient((own) => {
     client = own.client;
@@ -131,7 +131,7 @@ describe('replies that no other test has', () => {
     assert.equal(await client.ping(), 'PONG');
   });
 
-  it('a hash is whole, whatever Object.prototype has', async (t) => {
+  it('a hash keeps fields that are named like members of Object.prototype', async (t) => {
     const hash = { get: '1', set: '2', value: '3', toString: '4' };
     await client.hset('h', hash);
     t.after(() => {
@@ -184,7 +184,7 @@ describe('replies that no other test has', () => {
     assert.equal(await client.ping(), 'PONG');
   });
 
-  it('a Buffer is its own memory: later replies do not change it', async () => {
+  it('a Buffer is not changed by later replies', async () => {
     await client.set('k', 'first');
     const first = await client.getBuffer('k');
     await Promise.all(Array.from({ length: 100 }, () => client.setBuffer('k', 'other')));

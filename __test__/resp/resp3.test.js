@@ -86,7 +86,7 @@ describe('protocol: 3', () => {
     }
   }
 
-  it('attributes are dropped, and what they describe is not', async (t) => {
+  it('attributes are dropped, and the value after them is kept', async (t) => {
     const client = open(t);
     assert.match(String(await client.debug('PROTOCOL', 'attrib')), /Some real reply/);
     assert.equal(await client.ping(), 'PONG');
@@ -101,7 +101,7 @@ describe('protocol: 3', () => {
     assert.equal(await client.get('tracked'), 'v');
   });
 
-  it('a server that refuses HELLO is talked to in RESP2', async (t) => {
+  it('falls back to RESP2 if the server rejects HELLO', async (t) => {
     const old = await startRedis({ args: ['rename-command HELLO ""'] });
     const client = open(t, { port: old.port });
     t.after(() => old.stop());
@@ -114,7 +114,7 @@ describe('protocol: 3', () => {
     await assert.rejects(client.get('k'), { name: 'ReplyError' });
   });
 
-  it('replyMapping means nothing without it', () => {
+  it('replyMapping has no effect with RESP2', () => {
     assert.throws(() => new Redis({ replyMapping: 'resp3' }), {
       name: 'ConfigurationError',
       message: /replyMapping/

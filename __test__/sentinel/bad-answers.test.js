@@ -1,7 +1,6 @@
 'use strict';
 
-// Sentinels that lie, talk nonsense or talk for ever: the client finds its master through the one that does not, and
-// the process does not notice.
+// Sentinels that send wrong, malformed or endless replies. The client must find its master through the healthy one.
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
@@ -87,7 +86,7 @@ const SENTINELS = {
   'says nothing': { onConnect: (socket) => socket.resume() }
 };
 
-describe('next to one that is in its right mind, a Sentinel that', { concurrency: 6 }, () => {
+describe('with one healthy Sentinel, another Sentinel that', { concurrency: 6 }, () => {
   for (const [what, behaviour] of Object.entries(SENTINELS)) {
     it(`${what} does no harm`, async (t) => {
       const before = process.memoryUsage().rss;

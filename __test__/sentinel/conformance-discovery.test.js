@@ -75,7 +75,7 @@ test('S3: the only one that answers is the last of many', async (t) => {
   assert.equal(await client.set('key', 'value'), 'OK');
 });
 
-test('S4: when all Sentinels fail the caller is told, and the client goes on trying', async (t) => {
+test('S4: when all Sentinels fail, the client emits an error and keeps retrying', async (t) => {
   const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
   const door = await silent(t, cluster.sentinels[0]);
   const options = { sentinels: [door, await nobody()], lazyConnect: true, commandDeadline: 1_000 };
@@ -103,7 +103,7 @@ test('S5: a slow Sentinel at the head of the list delays nothing, now or at a re
   assert.ok(performance.now() - start < sentinelTimeout / 4);
 });
 
-test('S6: get-master-addr-by-name is the question, also where the ACL allows no other', async (t) => {
+test('S6: get-master-addr-by-name is enough if the ACL allows nothing else', async (t) => {
   const least = 'asker on >asker -@all +auth +hello +ping +psubscribe &* +sentinel|get-master-addr-by-name';
   const cluster = await clusterFor(t, { replicas: 1, sentinelUsers: [least] });
   const credentials = { sentinelUsername: 'asker', sentinelPassword: 'asker' };

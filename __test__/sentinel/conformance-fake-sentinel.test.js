@@ -1,7 +1,7 @@
 'use strict';
 
-// What to believe of what Sentinels say. Real ones cannot be told to lie or to be late, so the nodes here are real
-// and the Sentinel is not.
+// Which Sentinel reports the client trusts. A real Sentinel cannot be made to reply wrongly or late, so the Sentinel
+// here is a fake and the nodes are real.
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
@@ -122,7 +122,7 @@ function nodesUsed(client) {
   return nodes;
 }
 
-test('S8: a node that a stale Sentinel names is used only if it says that it is the master', async (t) => {
+test('S8: a node that a stale Sentinel reports is used only if its role is master', async (t) => {
   const cluster = await clusterFor(t, { replicas: 1, sentinels: 2 });
   const stale = await fakeSentinel(t, { master: cluster.replicas[0], epoch: 99 });
   for (const sentinel of cluster.sentinels) sentinel.pause();
@@ -149,14 +149,14 @@ test('S9: where the ACL denies ROLE, INFO tells a replica from the master', asyn
   assert.deepEqual(nodes, [nodeOf(master)]);
 });
 
-test('S9: where the ACL denies ROLE, a failover that is given up releases the writes', async (t) => {
+test('S9: where the ACL denies ROLE, an aborted failover releases the held writes', async (t) => {
   const { client, abort } = await inFailover(t, await redisFor(t, NO_ROLE), APP);
   const held = client.set('key', 'value');
   abort();
   assert.equal(await held, 'OK');
 });
 
-test('while a promotion is on its way, a transaction that only reads is answered, and one that writes is held', async (t) => {
+test('during a promotion, a read-only transaction is answered, and one that writes is held', async (t) => {
   const master = await redisFor(t);
   const { client, abort } = await inFailover(t, master);
   const read = await client.multi().get('key').strlen('key').exec();
@@ -211,7 +211,7 @@ test('S11: every reconnection asks Sentinels again, whatever ended the connectio
   }
 });
 
-test('S13: a client that wants a replica leaves a node that says it is none', async (t) => {
+test('S13: a client that wants a replica leaves a node that is not one', async (t) => {
   const { master, replica } = await pairFor(t);
   // Listed, and promoted in the meantime.
   const promoted = await redisFor(t);
@@ -247,7 +247,7 @@ test('S13: a replica that goes away, or that lost its master, is left for one th
   assert.equal(await client.get('key'), 'newer');
 });
 
-test('S13: reads that a replica refuses for want of its master are answered by another node', async (t) => {
+test('S13: reads that a replica rejects with MASTERDOWN are answered by another node', async (t) => {
   const { master, replica } = await pairFor(t, { args: ['replica-serve-stale-data no'] });
   const fake = await fakeSentinel(t, { master, replicas: [replica] });
   const { client } = clientOf(t, fake, { role: 'replica' });
@@ -258,7 +258,7 @@ test('S13: reads that a replica refuses for want of its master are answered by a
   assert.equal(await client.get('key'), 'value');
 });
 
-test('S18: an announcement makes the client look, and replaces no looking', async (t) => {
+test('S18: an announcement triggers a role check, and does not replace it', async (t) => {
   const { master, replica } = await pairFor(t);
   const { fake, client } = await listening(t, master);
   const nodes = nodesUsed(client);
@@ -282,7 +282,7 @@ test('S25: a Sentinel in TILT mode is reported', async (t) => {
   assert.equal(await client.set('key', 'value'), 'OK');
 });
 
-test('S25: a Sentinel that entered TILT mode when nobody listened is reported, too', async (t) => {
+test('S25: a Sentinel that entered TILT mode before the client subscribed is reported, too', async (t) => {
   const master = await redisFor(t);
   const fake = await fakeSentinel(t, {
     master,

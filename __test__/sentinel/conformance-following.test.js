@@ -12,7 +12,7 @@ const { pollUntil } = require('../support/poll-until');
 const nodeOf = ({ host, port }) => `${host}:${port}`;
 const readyAt = (client, server) => eventually(client, 'node', (node) => node === nodeOf(server));
 
-test('S12: CLIENT KILL, by which Sentinel ends a reconfiguration, costs no command', async (t) => {
+test('S12: CLIENT KILL, with which Sentinel ends a reconfiguration, fails no command', async (t) => {
   const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
   const { client } = clientFor(t, cluster);
   await nextEvent(client, 'ready');
@@ -76,7 +76,7 @@ test('S17: a Sentinel that was configured by a name, and is listed by its addres
   for (const { address } of seen()) assert.match(address, /^localhost:/);
 });
 
-test('S23: a failover of another group on the same Sentinels is none of its business', async (t) => {
+test('S23: a failover of another group on the same Sentinels is ignored', async (t) => {
   const cluster = await clusterFor(t, { replicas: 1, sentinels: 2, groups: ['other'] });
   const { client } = clientFor(t, cluster);
   await client.ping();
@@ -93,7 +93,7 @@ test('S23: a failover of another group on the same Sentinels is none of its busi
   assert.deepEqual(news, []);
 });
 
-test('S24: NOREPLICAS means not executed: tried again, and told at the deadline', async (t) => {
+test('S24: a write rejected with NOREPLICAS is retried, and fails with that error at the deadline', async (t) => {
   const cluster = await clusterFor(t, { replicas: 1, sentinels: 1 });
   const { client } = clientFor(t, cluster);
   const [replica] = cluster.replicas;

@@ -60,7 +60,7 @@ test('TLS to Sentinels and nodes is verified by the names that are announced, al
   assert.match(refusal.message, /certificate/i);
 });
 
-test('S20: natMap leads from announced addresses to those that can be reached', async (t) => {
+test('S20: natMap translates announced addresses to reachable ones', async (t) => {
   const cluster = await clusterFor(t, { replicas: 1, sentinels: 2 });
   const servers = [...cluster.nodes, ...cluster.sentinels];
   const doors = await Promise.all(servers.map((target) => startProxy({ target })));
@@ -84,7 +84,7 @@ async function applications(server) {
   return list.split('\n').filter((line) => / user=default /.test(line));
 }
 
-test('natMap leads nowhere: the error names the address that was tried, as with ioredis', async (t) => {
+test('if natMap gives an unreachable address, the error names the address that was tried, as with ioredis', async (t) => {
   const sentinel = await startServer(asSentinel({ master: ['127.0.0.2', 6379] }));
   t.after(() => sentinel.stop());
   const port = await freePort('127.0.0.1');
@@ -115,7 +115,7 @@ test('S21: Sentinels have credentials of their own', async (t) => {
   }
 });
 
-test('passwords that the data nodes and the Sentinels have no use for are told, and no obstacle', async (t) => {
+test('unneeded passwords for data nodes and Sentinels only cause a warning', async (t) => {
   const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
   const credentials = { password: 'for nothing', sentinelPassword: 'for nothing' };
   const { client, errors } = clientFor(t, cluster, credentials);
@@ -134,7 +134,7 @@ test('passwords that the data nodes and the Sentinels have no use for are told, 
   assert.doesNotMatch(JSON.stringify(warnings), /for nothing/);
 });
 
-test('S22: where the ACL forbids to subscribe the client polls, and says so', async (t) => {
+test('S22: if the ACL denies subscriptions, the client polls and warns', async (t) => {
   const cluster = await clusterFor(t, { replicas: 1, sentinels: 2, sentinelUsers: [LEAST_PRIVILEGE] });
   const credentials = { sentinelUsername: 'client', sentinelPassword: 'least' };
   const { client, errors } = clientFor(t, cluster, credentials);

@@ -5,7 +5,7 @@ const { once } = require('node:events');
 const { test } = require('node:test');
 const { behindProxies, clientFor, clusterFor } = require('../chaos/test-kit');
 
-test('a Sentinel of an old deployment is named once and ignored: first in the list, nearest, and left alone', async (t) => {
+test('a Sentinel of an old deployment causes one warning and is ignored, even if it is first, nearest or the only one left', async (t) => {
   const [ours, old] = await Promise.all([
     clusterFor(t),
     clusterFor(t, { sentinels: 1, quorum: 1, replicas: 1 })

@@ -80,7 +80,7 @@ test('scans find everything at the next master, and a WATCH does not outlive its
   assert.deepEqual(await client.multi().set('scan:1', 'y').exec(), [[null, 'OK']]);
 });
 
-test('natMap as a function is asked for what Sentinels announce', async (t) => {
+test('a natMap function is called with the addresses that Sentinels announce', async (t) => {
   const asked = new Set();
   const translate = (announced) => {
     asked.add(announced);

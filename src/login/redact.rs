@@ -71,7 +71,7 @@ mod tests {
         for (reply, password, expected) in [
             ("Too many logins in this minute", "pw", "Too many logins in this minute"),
             ("ERR token expired, reconnect", token, "ERR token expired, reconnect"),
-            ("ERR bad signature 0f3a9c77e1d2", token, "ERR bad signature ***"),
+            ("ERR bad value 0f3a9c77e1d2", token, "ERR bad value ***"),
             (
                 "ERR unknown command `auth`, with args beginning with: `hu",
                 "hunter2",

@@ -28,7 +28,7 @@ function nativeNat(natMap) {
 }
 
 /**
- * Whether the application has a strategy of its own. Lanes inherit their options, and do not ask it.
+ * Whether the application has its own retry strategy. Auxiliary connections do not call it.
  * @param {any} options
  * @param {string} strategy
  */
@@ -47,7 +47,7 @@ function libraryName({ disableClientInfo, clientInfoTag: tag }) {
 }
 
 /**
- * Options for the native half, which reads those that have the same meaning there from the client's. Unlike in
+ * The options for the addon. Those with the same name and meaning are passed as they are. Unlike in
  * ioredis, `tls` also applies in Sentinel mode without `enableTLSForSentinelMode`, where ioredis uses plain text.
  * @param {Options} options
  */
@@ -90,7 +90,7 @@ function nativeOptions(options) {
 }
 
 /**
- * Creates the native half of a connection.
+ * Creates the addon's client for a connection.
  * @param {import('../../types').Options} options
  * @param {import('../batch').Batch} batch
  * @param {Uint32Array} tape

@@ -45,7 +45,7 @@ function manifestOf(abi) {
 const versionIn = (manifest) => JSON.parse(fs.readFileSync(manifest, 'utf8')).version;
 
 /**
- * A binary in a checkout comes first, because somebody has built it.
+ * A binary in a checkout comes first, because it was built on purpose.
  * @param {string} abi
  * @returns {{file: string, version?: string} | undefined}
  */
@@ -56,7 +56,7 @@ function find(abi) {
   return { file: path.join(path.dirname(manifest), fileName(abi)), version: versionIn(manifest) };
 }
 
-/** The first thing that a client does: whatever follows may use what an older Node.js lacks. */
+/** A client calls this first, because later code may use features that an older Node.js lacks. */
 function checkNode() {
   if (Number.parseInt(process.versions.node, 10) >= Number(/\d+/.exec(engines.node))) return;
   throw loadError({
@@ -135,7 +135,7 @@ function damage({ file, version: theirs }) {
   return { reason: 'foreign', what: `${file} is for ${elf.cpu}, and this Node.js for ${process.arch}` };
 }
 
-/** @returns {string[]} each possible place of a binary, and what was found there; of other systems, only what is there */
+/** @returns {string[]} each location that was searched, and the result; for other platforms, only binaries that exist */
 function places() {
   const { abi } = host();
   const others = PLATFORMS.map((platform) => platform.abi).filter((other) => other !== abi);
@@ -171,7 +171,7 @@ function findAndLoad() {
 /** @type {any} */
 let loaded;
 
-/** Loads the native half once. Throws an error that says why it cannot be loaded. */
+/** Loads the addon once. Throws an error that says why it cannot be loaded. */
 function loadNative() {
   loaded ??= findAndLoad();
   return loaded;

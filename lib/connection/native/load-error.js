@@ -48,7 +48,7 @@ const REMEDIES = {
   refused: () => 'The error is from the dynamic loader of the system.'
 };
 
-/** The native half of the package cannot be loaded. Programs can read `reason`. */
+/** The addon cannot be loaded. Programs can read `reason`. */
 class LoadError extends RedisError {
   /**
    * @param {Problem} problem
@@ -84,7 +84,7 @@ function noexecVolume(file) {
     .readFileSync(MOUNTS, 'utf8')
     .split('\n')
     .map((line) => line.split(' '));
-  // Of several in one place, the last one is seen.
+  // The last mount at a path hides earlier ones.
   const [place, options] = mounts
     .map(([, , , , place = '', options = '']) => [place.replaceAll('\\040', ' '), options])
     .filter(([place]) => place && !path.relative(place, file).startsWith('..'))
@@ -93,7 +93,7 @@ function noexecVolume(file) {
 }
 
 /**
- * Explains why Node.js or the dynamic loader did not take a binary.
+ * Explains why Node.js or the dynamic loader did not load a binary.
  * @param {any} cause
  * @param {string} file
  * @returns {Problem}

@@ -14,11 +14,11 @@ const NODE = { username: 'username', password: 'password' };
 /** @type {Names} */
 const SENTINEL = { username: 'sentinelUsername', password: 'sentinelPassword' };
 
-/** Not for a Proxy of a Buffer. @param {unknown} value @returns {value is Buffer} */
+/** False for a Proxy of a Buffer. @param {unknown} value @returns {value is Buffer} */
 const isUtf8Bytes = (value) => Buffer.isBuffer(value) && ArrayBuffer.isView(value) && isUtf8(value);
 
 /**
- * Checks the type here, because errors of the native half quote the value, which may be a password.
+ * Checks the type here, because errors of the addon quote the value, which may be a password.
  * @param {string} option
  * @param {unknown} value
  * @returns {string | undefined}
@@ -43,7 +43,7 @@ const loginAs = (options, names, password) => ({
 });
 
 /**
- * The login for the first connection. A password function is called when the native half asks.
+ * The login for the first connection. A password function is called when the addon asks.
  * @param {Options} options
  * @param {Names} names
  */

@@ -7,7 +7,7 @@ const { TLS } = require('../../options/option-names');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');
 
-/** As Node.js calls them. */
+/** The names that Node.js uses. */
 const VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'];
 /** Values of `secureProtocol` and the newest version that each allows. @type {Record<string, string>} */
 const PROTOCOLS = { TLS: 'TLSv1.3', SSLv23: 'TLSv1.3', TLSv1_2: 'TLSv1.2' };
@@ -26,7 +26,7 @@ function isDefault(name, value) {
 /** @param {unknown} value one of them or a list */
 const list = (value) => (Array.isArray(value) ? value : [value]);
 
-/** The native half accepts any encoding and converts it to PEM. @param {unknown} value @returns {string} */
+/** The addon accepts any encoding and converts it to PEM. @param {unknown} value @returns {string} */
 const pem = (value) =>
   ArrayBuffer.isView(value)
     ? Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('latin1')
@@ -48,7 +48,7 @@ function contentOf(option, { files = {}, ...given }, part) {
 /**
  * @param {string} option
  * @param {any} tls
- * @returns {string | undefined} without the passphrase
+ * @returns {string | undefined} the decrypted key in PEM
  */
 function privateKey(option, tls) {
   const [first] = list(contentOf(option, tls, 'key'));
@@ -60,7 +60,7 @@ function privateKey(option, tls) {
   if (tls.files?.key) {
     throw new ConfigurationError(
       `option ${option}.passphrase`,
-      'cannot be honoured with files.key, which is read by the native half; give the key as key'
+      'cannot be honoured with files.key, which is read by the addon; give the key as key'
     );
   }
   try {
@@ -68,7 +68,7 @@ function privateKey(option, tls) {
     const open = isObject ? key : createPrivateKey({ key: pem(key), passphrase: String(passphrase) });
     return open.export({ type: 'pkcs8', format: 'pem' });
   } catch {
-    // Without the message of the crypto library, which may contain parts of the key or passphrase.
+    // The original message is dropped, because it may contain parts of the key or passphrase.
     throw new ConfigurationError(`option ${option}.key`, 'cannot be opened with this passphrase');
   }
 }
@@ -97,7 +97,10 @@ function versions(option, { minVersion, maxVersion, secureProtocol }) {
   const tls12 = least <= 2 && most >= 2;
   const tls13 = most >= 3;
   if (tls12 || tls13) return { tls12, tls13 };
-  throw new ConfigurationError(`option ${option}.maxVersion`, 'allows no TLS 1.2; older ones are not spoken');
+  throw new ConfigurationError(
+    `option ${option}.maxVersion`,
+    'allows no TLS 1.2; older versions are not supported'
+  );
 }
 
 let warned = false;
@@ -117,12 +120,12 @@ function isStrict(tls) {
 }
 
 /**
- * Node's options of TLS; all that asks for anything is honoured or refused by name.
+ * Converts Node's TLS options. Each one is either honoured or causes an error that names it.
  * @param {'tls' | 'sentinelTLS'} option
  * @param {unknown} given
  */
 function nativeTls(option, given) {
-  // A URL has words.
+  // Options from a URL are strings.
   if (!given || given === 'false') return undefined;
   if (typeof given === 'string' && !/^(?:true|1)$/.test(given)) {
     const reason = `is '${masked(given)}', but an object is expected; ${TLS.refused.get('profile')}`;
@@ -151,7 +154,7 @@ function nativeTls(option, given) {
 }
 
 /**
- * ioredis hands `tls` to Node with the address, where it wins.
+ * As in ioredis, `tls.host` and `tls.port` take precedence.
  * @param {any} options
  * @returns {{host: string, port: number}}
  */
