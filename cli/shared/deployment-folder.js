@@ -87,10 +87,17 @@ function editFile(name, change) {
   if (fs.existsSync(name)) writeFiles({ [name]: change(readFile(name)) });
 }
 
-/** @param {string} folder of a server @param {'redis' | 'sentinel'} kind */
+/**
+ * @param {string} folder of a server
+ * @param {'redis' | 'sentinel'} kind
+ */
 const confPath = (folder, kind) => `${folder}/${kind}/${kind}.conf`;
 
-/** @param {string} file @param {string} name @returns {string} */
+/**
+ * @param {string} file
+ * @param {string} name
+ * @returns {string}
+ */
 function requiredSetting(file, name) {
   const value = lineValue(readFile(file), `${name} `);
   if (value === undefined) throw new CommandLineError(`${file} has no line "${name}".`);
@@ -137,7 +144,10 @@ class DeploymentFolder {
     return Object.fromEntries([...lines].map(([, user, password]) => [user, password]));
   }
 
-  /** Writes the state into the files, so that a server that is installed later fits in. @param {State} state */
+  /**
+   * Writes the state into the files, so that a server that is installed later fits in.
+   * @param {State} state
+   */
   record(state) {
     for (const server of this.servers) {
       editFile(confPath(server.folder, 'redis'), (text) => this.#redisConf(text, server, state));
@@ -151,7 +161,11 @@ class DeploymentFolder {
     editFile('plain.env', (text) => this.#appEnv(text, false));
   }
 
-  /** @param {string} text @param {Server} server @param {State} state */
+  /**
+   * @param {string} text
+   * @param {Server} server
+   * @param {State} state
+   */
   #redisConf(text, { host, port }, { master, isTlsOnly, allowsFailover }) {
     const announcedPort = isTlsOnly ? port + this.tlsOffset : port;
     const isMaster = master.host === host && master.port === announcedPort;
@@ -168,7 +182,11 @@ class DeploymentFolder {
     });
   }
 
-  /** @param {string} text @param {Server} server @param {State} state */
+  /**
+   * @param {string} text
+   * @param {Server} server
+   * @param {State} state
+   */
   #sentinelConf(text, { sentinelPort }, { master, isTlsOnly }) {
     const withMaster = text.replace(/^(sentinel monitor \S+) \S+ \d+/m, `$1 ${master.host} ${master.port}`);
     if (!this.old) return withMaster;
@@ -179,7 +197,11 @@ class DeploymentFolder {
     });
   }
 
-  /** Adds the variables of tls.env to app.env, or removes them. @param {string} text @param {boolean} withTls */
+  /**
+   * Adds the variables of tls.env to app.env, or removes them.
+   * @param {string} text
+   * @param {boolean} withTls
+   */
   #appEnv(text, withTls) {
     const tlsLines = [...readFile('tls.env').matchAll(/^(\w+)=(.*)/gm)];
     const tlsVariables = Object.fromEntries(tlsLines.map(([, name, value]) => [name, value]));

@@ -13,7 +13,10 @@ const { connectToOld } = require('./old-redis');
 
 /** An error after which nothing has been changed. */
 class Refusal extends CommandLineError {
-  /** @param {string} reason @param {string[]} [details] */
+  /**
+   * @param {string} reason
+   * @param {string[]} [details]
+   */
   constructor(reason, details = []) {
     super([`Nothing was changed. ${reason}`, ...details]);
   }
@@ -45,7 +48,10 @@ class Deployment {
     return { instance: client && this.#track(address, client), problem };
   }
 
-  /** @param {Address[]} addresses @returns {Promise<Instance[]>} */
+  /**
+   * @param {Address[]} addresses
+   * @returns {Promise<Instance[]>}
+   */
   async connect(addresses) {
     const results = await Promise.all(addresses.map((address) => this.tryConnect(address)));
     const problems = results.flatMap(({ instance, problem }) => (instance ? [] : problem));
@@ -54,7 +60,10 @@ class Deployment {
     return results.flatMap(({ instance }) => instance ?? []);
   }
 
-  /** @param {Address} old @returns {Promise<Instance>} connected with the credentials that the apps had before */
+  /**
+   * @param {Address} old
+   * @returns {Promise<Instance>} connected with the credentials that the apps had before
+   */
   async connectWithOldCredentials(old) {
     return this.#track(old, await connectToOld(old));
   }
@@ -92,7 +101,11 @@ class Deployment {
     for (const client of this.#clients) client.disconnect();
   }
 
-  /** @param {Address} address @param {any} client @returns {Instance} */
+  /**
+   * @param {Address} address
+   * @param {any} client
+   * @returns {Instance}
+   */
   #track({ host, port }, client) {
     this.#clients.push(client);
     return { host, port, address: toText({ host, port }), client };

@@ -40,7 +40,10 @@ const call = ({ client, connectMs = 0 }, ...command) =>
  */
 const tryCall = (instance, ...command) => call(instance, ...command).catch(() => undefined);
 
-/** @param {Instance} node @returns {Promise<Role>} */
+/**
+ * @param {Instance} node
+ * @returns {Promise<Role>}
+ */
 async function roleOf(node) {
   const reply = await tryCall(node, 'role');
   const role = roleIn(reply);

@@ -30,11 +30,17 @@ function oldOptions() {
   return options;
 }
 
-/** @param {Address} address @param {string} reason */
+/**
+ * @param {Address} address
+ * @param {string} reason
+ */
 const unsuitable = (address, reason) =>
   new CommandLineError(`The old Redis, ${toText(address)}, ${reason}. See ${PAGE}#what-you-need`);
 
-/** @param {Address} address @returns {Promise<any>} a client that has logged in with the apps' old credentials */
+/**
+ * @param {Address} address
+ * @returns {Promise<any>} a client that has logged in with the apps' old credentials
+ */
 async function connectToOld({ host, port }) {
   const { username, password, tls } = oldOptions();
   if (tls) throw unsuitable({ host, port }, 'must use plain text, but ENABLE_JAMBONES_REDIS_TLS is set');
@@ -44,7 +50,10 @@ async function connectToOld({ host, port }) {
   throw unsuitable({ host, port }, `cannot be used: ${reach.message}${advice}`);
 }
 
-/** @param {any} client @returns {Promise<Pick<Old, 'settings' | 'modules'>>} */
+/**
+ * @param {any} client
+ * @returns {Promise<Pick<Old, 'settings' | 'modules'>>}
+ */
 async function settingsOf(client) {
   /** @type {Record<string, string>} */
   const settings = {};
@@ -60,7 +69,11 @@ async function settingsOf(client) {
 /** @param {string} size such as 4gb */
 const bytesOf = (size) => Number.parseInt(size, 10) * 2 ** (/g/i.test(size) ? 30 : 20);
 
-/** @param {any} client @param {string} [memory] @returns {Promise<Omit<Old, keyof Address>>} */
+/**
+ * @param {any} client
+ * @param {string} [memory]
+ * @returns {Promise<Omit<Old, keyof Address>>}
+ */
 async function examine(client, memory) {
   const info = parseInfo(await client.call('info'));
   const [version = 'unknown'] = /^\d+\.\d+/.exec(info.valkey_version ?? info.redis_version) ?? [];
@@ -86,7 +99,12 @@ async function examine(client, memory) {
   return { flavour: info.valkey_version ? 'valkey' : 'redis', version, users, ...(await settingsOf(client)) };
 }
 
-/** Reads the old Redis without changing it. @param {Address} address @param {string} [memory] the new nodes' maxmemory @returns {Promise<Old>} */
+/**
+ * Reads the old Redis without changing it.
+ * @param {Address} address
+ * @param {string} [memory] the new nodes' maxmemory
+ * @returns {Promise<Old>}
+ */
 async function describeOld(address, memory) {
   const client = await connectToOld(address);
   try {
