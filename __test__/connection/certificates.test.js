@@ -4,6 +4,8 @@
 
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
+const net = require('node:net');
+const { pipeline } = require('node:stream');
 const tls = require('node:tls');
 const { afterEach, describe, it } = require('node:test');
 const { metricsText } = require('../../lib/metrics');
@@ -157,6 +159,24 @@ describe('rejects, as Node.js does, and names the cause:', () => {
     const { node, ours } = await compare(t, certificateChain(P521, {}), { client });
     assert.equal(node, false);
     assert.match(ours, /UnknownIssuer|signature failure/);
+  });
+
+  it('a handshake signature over other data', async (t) => {
+    const { ca, ...pair } = certificateChain({}, { ...COMMON_NAME_ONLY, extensions: null });
+    const server = await listen(t, { ...pair, maxVersion: 'TLSv1.2' });
+    // TLS 1.2 signs the random bytes of the ServerHello, which begin at offset 11.
+    const proxy = net.createServer((client) => {
+      const upstream = net.connect(server.port, '127.0.0.1');
+      upstream.once('data', (hello) => {
+        hello[20] ^= 1;
+      });
+      pipeline(client, upstream, client, () => undefined);
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => proxy.close());
+    const [{ port }, options] = [proxy.address(), { ca, servername: 'localhost' }];
+    assert.equal(await nodeAccepts(port, options), false);
+    assert.match(await resultOfClient(port, options), /handshake signature does not match its certificate/);
   });
 
   it('a self-signed certificate that is not trusted', async (t) => {

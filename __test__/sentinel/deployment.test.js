@@ -23,5 +23,5 @@ test('a Sentinel of an old deployment causes one warning and is ignored, even if
   await Promise.all([once(client, 'warning'), setMode('refuse')]);
   assert.equal(await client.getset('k', 'still'), 'ours');
   assert.equal(told.length, 1);
-  assert.ok(told[0].startsWith(`Sentinel 127.0.0.1:${old.sentinels[0].port} names`), told[0]);
+  assert.ok(told[0].startsWith(`Sentinel 127.0.0.1:${old.sentinels[0].port} reports`), told[0]);
 });
