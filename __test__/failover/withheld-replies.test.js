@@ -89,6 +89,33 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     assert.deepEqual([await cluster.master.cli('GET', 'n'), await next.cli('GET', 'n')], ['1', '2']);
   });
 
+  it('wait for a new master that has no replica yet, with min-replicas-to-write', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000, args: ['min-replicas-to-write 1'] });
+    const { client } = clientFor(t, cluster);
+    const check = keepWriting(t, client, cluster);
+    await client.ping();
+    await Promise.all([once(client, 'failover'), cluster.failover()]);
+    await check();
+  });
+
+  it('are replayed after an abandoned promotion, except for pops and scripts, which wait', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const { client } = clientFor(t, cluster);
+    await client.rpush('callers', 'first', 'second');
+    await client.wait(2, 0);
+    // The leader cannot announce the promotion while it is stopped.
+    const followed = once(client, 'node').then(() => cluster.sentinels[0].pause());
+    await Promise.all([followed, cluster.sentinels[0].cli('SENTINEL', 'FAILOVER', cluster.name)]);
+    const over = once(client, 'failover');
+    assert.equal(await client.incr('n'), 1);
+    const held = Promise.all([client.lpop('callers'), client.eval('return redis.call("incr", "n")', 0)]);
+    cluster.sentinels[0].kill();
+    assert.deepEqual(await held, ['first', 2]);
+    const [{ commands }] = await over;
+    assert.deepEqual([commands.madeAgain, commands.abandoned], [1, 0]);
+    assert.deepEqual(await cluster.master.cli('LRANGE', 'callers', 0, -1), ['second']);
+  });
+
   it('resolve with the reply of the new master, so that a pop takes nothing twice', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 10_000 });
     const { client } = clientFor(t, cluster);

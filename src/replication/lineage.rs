@@ -84,7 +84,7 @@ impl Lineage {
     pub fn follow(&mut self, known: usize, history: &History) -> usize {
         let branch = self.learn(history, Role::Master);
         if branch != known {
-            self.0[branch].origin.get_or_insert(Origin::whole(known));
+            self.0[branch].origin.get_or_insert_with(|| Origin::whole(known));
         }
         branch
     }

@@ -60,6 +60,9 @@ const OVERWRITE: u32 = 1_000_000;
 /// The selection of a replica has reached a client by then, apart from the network delay.
 const SELECTION_KNOWN: Millis = START + 100 + 150;
 
+/// How long the client waits for the confirmation of a promotion.
+const CONFIRMATION: Millis = 2_000;
+
 /// What becomes of the promotion.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Fate {
@@ -146,8 +149,6 @@ struct World<'a> {
     /// When the last answer of each of them arrives.
     answered: [Millis; 3],
     silenced: bool,
-    /// A loss is allowed: a connection was closed during a failover, a master was missed, or `holdLimit` has passed.
-    is_excused: bool,
     dials: BTreeMap<Generation, (usize, Purpose, Millis)>,
     connection: Option<Connection>,
     next: Option<Next>,
@@ -221,7 +222,6 @@ impl<'a> World<'a> {
             named: [(OLD, 1); 3],
             answered: [0; 3],
             silenced: false,
-            is_excused: false,
             dials: BTreeMap::new(),
             connection: None,
             next: None,
@@ -398,8 +398,6 @@ impl<'a> World<'a> {
         let link = Arc::new(Link::new(next.generation, node(next.index), 0, stream));
         self.runtime.block_on(link.stream().writable()).unwrap();
         self.client.attach(&link, &next.said, &next.reason);
-        let was_at_first = self.connection.as_ref().is_none_or(|it| it.index == OLD);
-        self.is_excused |= was_at_first && self.nodes[next.index].history.1 > 0;
         let (index, unread, owed) = (next.index, Vec::new(), Vec::new());
         let connection = Connection { link, index, socket, on_the_line: Vec::new(), unread, owed };
         if next.is_lost {
@@ -494,7 +492,6 @@ impl<'a> World<'a> {
                 self.serve(&mut connection);
             }
             self.receive(&connection);
-            self.is_excused |= self.next.is_some() || self.client.pipeline().is_failing_over();
             let generation = connection.link.generation;
             self.tell(Input::LinkClosed(generation, "reset".into()));
         }
@@ -601,12 +598,10 @@ impl<'a> World<'a> {
     /// The second application learns of a write, and writes the same key.
     fn overwrite(&mut self, id: u32) {
         let master = self.named[1].0;
-        let used = self.connection.as_ref().map(|connection| connection.index);
         let is_executed = |node: &Node| node.executed.iter().any(|(executed, _)| *executed == id);
         if master == OLD && is_executed(&self.nodes[NEW]) && self.now >= self.promotion {
             self.provisional.insert(id);
         }
-        self.is_excused |= used == Some(OLD) && self.now >= START + self.machine.policy.hold;
         if self.role(master) == Role::Master && !self.nodes[master].dead {
             self.nodes[master].executed.push((OVERWRITE + id, self.now));
         }
@@ -728,8 +723,11 @@ impl<'a> World<'a> {
     /// Whether the guarantee allows that this acknowledged write is lost.
     fn may_lose(&self, id: u32) -> bool {
         let on_old_master = self.nodes[OLD].executed.iter().find(|(executed, _)| *executed == id);
-        let is_before_failover = on_old_master.is_some_and(|(_, at)| *at <= SELECTION_KNOWN);
-        is_before_failover || self.is_excused || self.second.is_some()
+        // The client returns to the old master if the failover stalls, or if the promotion is not confirmed in time.
+        let gives_up = (START + self.machine.policy.hold).min(self.promotion + CONFIRMATION);
+        let is_outside_failover =
+            on_old_master.is_some_and(|(_, at)| !(SELECTION_KNOWN..gives_up).contains(at));
+        is_outside_failover || self.second.is_some()
     }
 }
 

@@ -159,10 +159,6 @@ impl Machine {
             // It also refuses reads, if it may not return old data (`MASTERDOWN`).
             return self.on_demoted(now, "refusal");
         }
-        if refusal == Refusal::NoReplicas {
-            // Until Sentinels confirm this node, the replicas still follow the old master.
-            self.let_majority_decide();
-        }
         let Some(link) = &mut self.link else { return };
         if is_replica {
             link.look_elsewhere(now);

@@ -5,7 +5,7 @@ use crate::client::Input;
 use crate::connection::Role;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::pipeline::Refusal;
+use crate::pipeline::{Gate, Refusal};
 use crate::sentinel::SentinelEvent;
 use crate::session::actions::Action;
 
@@ -99,6 +99,9 @@ fn looks_within_a_minute(play: &mut Play, each: impl Fn(&mut Play)) -> usize {
 fn one_redis_that_became_a_replica_is_dialled_now_and_then() {
     let mut play = Play::serving_one();
     play.hear(Input::LinkRole(1, Role::Replica));
+    assert_eq!(play.machine.gate, Gate::CheckingAddress);
+    play.finds(1, Role::Replica);
+    assert!(play.machine.gate < Gate::Closed);
     let looks = looks_within_a_minute(&mut play, |_| {});
     assert!((5..12).contains(&looks), "{looks} times");
     assert!(!play.paused(), "it is read from");

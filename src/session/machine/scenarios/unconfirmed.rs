@@ -163,11 +163,9 @@ fn one_that_takes_no_writes_for_want_of_replicas_waits_for_its_announcement() {
     let (mut play, candidate) = Play::following();
     play.hear(Input::Refused(candidate, Refusal::NoReplicas));
     the_others_name_the_old_master(&mut play);
-    play.finds(1, Role::Master); // The old master has its replicas yet.
-    assert!(play.uses(1));
+    assert!(play.dialled(1).is_none(), "the old master would lose the writes");
     play.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
-    play.finds(2, Role::Master); // Now it gets them.
-    assert!(play.uses(2));
+    assert!(play.uses(2) && !play.holds());
 }
 
 #[test]
