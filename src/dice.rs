@@ -76,7 +76,7 @@ pub fn refused() -> Error {
 
 /// Time has passed, and the node has answered nothing for so long.
 pub fn tick(silent: Millis) -> Input {
-    Input::Tick { silent, unanswered: silent }
+    Input::Tick { silent }
 }
 
 /// As the group does for its clients: `None` if a report is no news.

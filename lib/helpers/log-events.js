@@ -49,7 +49,7 @@ function summaryOf({ from, to, aborted, commands }) {
 /** Errors whose own words do not name the cause. @type {Array<[RegExp, string]>} */
 const CAUSES = [
   [/^(?:MOVED|CLUSTERDOWN|CROSSSLOT) /, 'the server runs in cluster mode, which jambonz does not use'],
-  [/certificate expired/, "either the certificate has expired, or this machine's clock is fast"],
+  [/certificate.* expired/, "either the certificate has expired, or this machine's clock is fast"],
   [/UnknownIssuer/, "the authority of the server's certificate is unknown: see JAMBONES_REDIS_TLS_CA_FILE"],
   [/TLS handshake.*(?:closed|reset)/i, 'a server with TLS closes new connections when maxclients is reached'],
   [/connect(?:ing|ion attempt).* timed out/, 'no answer and no refusal: a firewall, or a server that is down']

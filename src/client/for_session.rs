@@ -280,8 +280,7 @@ impl Client {
         self.listens() || pipeline.link().is_some_and(|link| link.is_subscribed())
     }
 
-    /// For how many milliseconds nothing was received with commands in flight. Their system acknowledges what a
-    /// paused server is sent, so there is no silence ([`Self::silent_for`]) while the application sends more.
+    /// For how many milliseconds nothing was received with commands in flight, also on a retired connection.
     pub fn unanswered_for(&self) -> u64 {
         let pipeline = self.pipeline();
         let link =

@@ -29,8 +29,6 @@ pub enum Input {
     Tick {
         /// For how long no bytes have moved in either direction, with commands in flight.
         silent: Millis,
-        /// For how long none were received. Longer, if the system of a paused server acknowledges new commands.
-        unanswered: Millis,
     },
     /// A Sentinel has reported something.
     News(Arc<News>),

@@ -139,9 +139,7 @@ impl Driver {
         if silent >= TICK / 2 {
             self.member.iter().for_each(Member::alarm);
         }
-        // The connection that is being replaced is not the machine's any more.
-        let unanswered = if self.replacing.is_some() { 0 } else { self.client.unanswered_for() };
-        Input::Tick { silent, unanswered }
+        Input::Tick { silent }
     }
 
     /// When to check the client next, and whether another one sends heartbeats until then.

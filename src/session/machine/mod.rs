@@ -130,8 +130,8 @@ impl Machine {
             Input::AskRetry => self.policy.retry.asked = true,
             Input::RetryIn(delay) => self.on_retry_in(now, delay),
             Input::Close => self.on_close(),
-            Input::Tick { silent, unanswered } => {
-                self.tell_of_silence(silent, unanswered);
+            Input::Tick { silent } => {
+                self.tell_of_silence(silent);
                 self.on_tick(now, silent);
             }
             Input::News(news) => self.on_news(now, &news),

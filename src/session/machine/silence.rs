@@ -7,6 +7,9 @@ use crate::client::Generation;
 use crate::session::actions::{Action, Purpose};
 use crate::time::{LIMIT, Millis, SLOW};
 
+/// Operators are warned after this much silence, even if `suspectAfter` is longer.
+const SILENCE_WARNING_MS: Millis = 5_000;
+
 /// The reaction to the silence so far.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 enum Stage {
@@ -44,20 +47,22 @@ impl Silence {
 
 impl Machine {
     /// Warns once of a node that answers nothing, and says when that is over.
-    pub(super) fn tell_of_silence(&mut self, silent: Millis, unanswered: Millis) {
+    pub(super) fn tell_of_silence(&mut self, silent: Millis) {
         // A healthy server would have said by then that it works for the connection.
         let vouched_by = self.policy.suspect + self.patience(self.policy.suspect / 2);
         let Some(NodeInUse { node, silence, .. }) = &mut self.link else { return };
-        let is_due = silence.is_suspect() && silent >= vouched_by
-            || unanswered >= LIMIT / 2 && silent < SLOW;
-        let span =
-            |ms| if ms < LIMIT / 2 { format!("{ms} ms") } else { format!("{} s", ms / 1000) };
+        let is_due = (silence.is_suspect() && silent >= vouched_by)
+            || (silence.stage != Stage::Busy && silent >= SILENCE_WARNING_MS);
+        let span = |ms| if ms < 5_000 { format!("{ms} ms") } else { format!("{} s", ms / 1000) };
         let what = match silence.told.take() {
-            Some(told) if unanswered >= told => return silence.told = Some(unanswered),
+            Some(told) if silent >= told => {
+                silence.told = Some(silent);
+                return;
+            }
             Some(told) => format!("{node} answers again, after {}", span(told)),
             None if is_due => {
-                silence.told = Some(unanswered);
-                let time = span(unanswered);
+                silence.told = Some(silent);
+                let time = span(silent);
                 format!(
                     "{node} has answered nothing for {time}: is it paused, or busy with a long command?"
                 )

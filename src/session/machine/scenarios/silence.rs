@@ -18,13 +18,23 @@ fn warnings(play: &Play) -> Vec<&str> {
 }
 
 #[test]
-fn a_node_that_answers_nothing_is_told_once_whether_commands_are_sent_or_not() {
+fn a_silent_node_causes_one_warning_and_another_when_it_replies() {
     let mut play = Play::serving();
-    for (silent, unanswered) in [(1000, 1000), (1500, 1500), (0, 5000), (2000, 7000), (0, 0)] {
-        play.hear(Input::Tick { silent, unanswered });
+    for silent in [1000, 1500, 5000, 7000, 0] {
+        play.hear(tick(silent));
     }
     let said = ["1 has answered nothing for 1500 ms", "1 answers again, after 7 s"];
     assert_eq!(warnings(&play), said);
+}
+
+#[test]
+fn a_silent_node_causes_a_warning_after_five_seconds_whatever_suspect_after_is() {
+    let mut play = Play::serving();
+    play.machine.policy.suspect = 20_000;
+    play.hear(tick(4900));
+    assert!(warnings(&play).is_empty());
+    play.hear(tick(5000));
+    assert_eq!(warnings(&play), ["1 has answered nothing for 5 s"]);
 }
 
 #[test]
