@@ -205,7 +205,7 @@ describe("options of Node's tls.connect", () => {
         );
       }
     }
-    assert.throws(() => new Redis({ lazyConnect: true, tls: { serverName: 'a' } }), /is servername meant/);
+    assert.throws(() => new Redis({ lazyConnect: true, tls: { serverName: 'a' } }), /did you mean servername/);
   });
 
   it('are accepted if they are empty or have the default value', async () => {
