@@ -1,7 +1,6 @@
 'use strict';
 
-// Writes docs/options.md, a table of docs/configuration.md, and lib/options/option-names.js, which the client reads, from
-// scripts/option-table.js.
+// Generates docs/options.md and lib/options/option-names.js from scripts/option-table.js.
 // Usage: node scripts/generate-options.js
 
 const fs = require('node:fs');
@@ -11,101 +10,111 @@ const { DEFAULTS, RANGES } = require('../lib/options');
 const { NAT_MAP, TUNING } = require('../lib/options/environment/tuning');
 
 const ROOT = path.join(__dirname, '..');
-const CONFIGURATION = 'docs/configuration.md';
 
-const CHAPTERS = /** @type {const} */ ([
-  ['own', 'Options of this package'],
-  ['honoured', 'Options of ioredis 5.11 and 6'],
-  ['meaningless', 'Accepted without effect'],
-  ['refused', 'Refused with a `ConfigurationError`']
-]);
+/** @typedef {import('./option-table').Row} Row */
 
-/** @param {string} text */
-const cell = (text) => text.replaceAll('|', '\\|');
-
-/** @param {string} option */
-function defaultOf(option) {
-  const value = /** @type {Record<string, any>} */ (DEFAULTS)[option];
-  if (value === undefined) return '';
-  return value === '' || typeof value === 'object' ? 'empty' : `\`${value}\``;
-}
-
-/** @param {string} option */
-function rangeOf(option) {
-  const range = RANGES.find(([name]) => name === option);
-  return range ? `${range[1]} to ${range[2]}` : '';
-}
-
-/** @param {readonly [string, string]} chapter */
-function chapter([fate, title]) {
-  const rows = OPTIONS.filter((option) => option.fate === fate);
-  const taken = fate === 'own' || fate === 'honoured';
-  const line = (/** @type {import('./option-table').Row} */ { name, why }) =>
-    taken
-      ? `| \`${name}\` | ${defaultOf(name)} | ${rangeOf(name)} | ${cell(why)} |`
-      : `| \`${name}\` | ${cell(why)} |`;
-  const head = taken
-    ? ['| option | default | range | |', '|---|---|---|---|']
-    : ['| option | why |', '|---|---|'];
-  return [`## ${title}`, '', ...head, ...rows.map(line), ''];
-}
-
-/** @returns {string} */
-function optionsPage() {
-  return [
-    '# Options of `new Redis(...)`',
-    '',
-    'Durations are milliseconds. `null` and `undefined` mean that an option is absent, except for `retryStrategy: null`. Unknown',
-    'options, and values that ioredis ignores, have no effect and cause a warning (`REDIS_UNKNOWN_OPTION`, `REDIS_OPTION_IGNORED`).',
-    '',
-    'This page is written by `node scripts/generate-options.js` from `scripts/option-table.js`.',
-    '',
-    ...CHAPTERS.flatMap(chapter),
-    ...tlsChapter()
-  ].join('\n');
-}
-
-/** Variables by their options. */
+/** Environment variables by the option that they set. */
 const VARIABLES = new Map(
   Object.entries({ ...TUNING, [NAT_MAP]: 'natMap' }).map(([variable, option]) => [option, variable])
 );
 
-/** Where a text names an option, an operator needs the variable. @param {string} text */
-const withVariables = (text) =>
-  text.replace(/'?\b([a-z]+[A-Z]\w+)\b'?/g, (name, option) =>
-    VARIABLES.has(option) ? `\`${VARIABLES.get(option)}\`` : name
-  );
+/** Converts a description to a Markdown sentence. @param {string} text */
+const sentence = (text) =>
+  `${text[0].toUpperCase()}${text.slice(1)}.`.replace(/'([^']+)'/g, '`$1`').replace(/"([^"]+)"/g, "`'$1'`");
 
-/** @returns {string} docs/configuration.md with a new table of the variables that set options */
-function configurationPage() {
-  const rows = [...VARIABLES].map(([option, variable]) => {
-    const meaning = withVariables(cell(OPTIONS.find(({ name }) => name === option)?.why ?? ''));
-    return `| \`${variable}\` | ${meaning} | ${defaultOf(option) || 'none'} | ${rangeOf(option)} |`;
-  });
-  const table = ['| variable | meaning | default | range |', '|---|---|---|---|', ...rows].join('\n');
-  const page = fs.readFileSync(path.join(ROOT, CONFIGURATION), 'utf8');
-  return page.replace(/(?<=<!-- options:begin.*-->\n)[\s\S]*(?=<!-- options:end)/, () => `${table}\n`);
+/** @param {string} option */
+function defaultOf(option) {
+  const value = /** @type {Record<string, any>} */ (DEFAULTS)[option];
+  return value === undefined || value === '' || typeof value === 'object' ? 'not set' : `\`${value}\``;
 }
 
-/** What happens to an option of TLS. */
-const FATES = { own: 'honoured', honoured: 'honoured', meaningless: 'no effect', refused: 'refused' };
+/** @param {Row} row @returns {string} the description, followed by the range if the option has one */
+function describe({ name, description }) {
+  const [, min, max] = RANGES.find(([option]) => option === name) ?? [];
+  if (max === undefined) return sentence(description);
+  const limit = max === 2 ** 31 ? '2^31' : max;
+  return `${sentence(description)} Range: ${min} to ${limit}.`;
+}
 
-function tlsChapter() {
-  const line = (/** @type {import('./option-table').Row} */ { name, fate, why }) =>
-    `| \`${name}\` | ${FATES[fate]} | ${cell(why)} |`;
+/** @param {string[]} head @param {string[][]} rows @returns {string[]} the lines of a Markdown table */
+const table = (head, rows) => [
+  `| ${head.join(' | ')} |`,
+  `|${'---|'.repeat(head.length)}`,
+  ...rows.map((cells) => `| ${cells.join(' | ')} |`),
+  ''
+];
+
+/**
+ * Lists the options of one level of support. Options with the same description share a row.
+ * @param {Row[]} options
+ * @param {string[]} levels
+ * @param {string} heading of the second column
+ */
+function groupedTable(options, levels, heading) {
+  /** @type {Map<string, string[]>} */
+  const groups = new Map();
+  for (const { name, description } of options.filter(({ support }) => levels.includes(support))) {
+    groups.set(description, [...(groups.get(description) ?? []), `\`${name}\``]);
+  }
+  const rows = [...groups].map(([description, names]) => [names.join(', '), sentence(description)]);
+  return table(['option', heading], rows);
+}
+
+/** @returns {string} */
+function optionsPage() {
+  const effective = ['own', 'supported'].flatMap((level) =>
+    OPTIONS.filter(({ support }) => support === level)
+  );
+  const tuning = effective.filter(({ name }) => VARIABLES.has(name));
+  const others = effective.filter(({ name }) => !VARIABLES.has(name));
   return [
+    '<!-- Generated by `node scripts/generate-options.js` from scripts/option-table.js. -->',
+    '# Options of `new Redis(...)`',
+    '',
+    'The client accepts the options of ioredis 5.11 and 6, and adds some of its own. Durations are in milliseconds.',
+    '`null` and `undefined` mean that an option is not set, except for `retryStrategy: null`. Unknown options, and values that',
+    'ioredis ignores, have no effect and cause a warning (`REDIS_UNKNOWN_OPTION`, `REDIS_OPTION_IGNORED`).',
+    '',
+    '## Tuning options',
+    '',
+    'The variables apply wherever the client reads its [configuration from the environment](configuration.md).',
+    '',
+    ...table(
+      ['option', 'environment variable', 'default', 'description'],
+      tuning.map((row) => [
+        `\`${row.name}\``,
+        `\`${VARIABLES.get(row.name)}\``,
+        defaultOf(row.name),
+        describe(row)
+      ])
+    ),
+    '## Other options',
+    '',
+    ...table(
+      ['option', 'default', 'description'],
+      others.map((row) => [`\`${row.name}\``, defaultOf(row.name), describe(row)])
+    ),
+    '## Ignored options',
+    '',
+    ...groupedTable(OPTIONS, ['ignored'], 'reason'),
+    '## Unsupported options',
+    '',
+    'These options throw a `ConfigurationError`.',
+    '',
+    ...groupedTable(OPTIONS, ['rejected'], 'reason'),
     '## Options in `tls` and `sentinelTLS`',
     '',
-    "Those of Node's `tls.connect`, and `files`.",
+    ...groupedTable(TLS_OPTIONS, ['own', 'supported'], 'description'),
+    "These options of Node's `tls.connect` are ignored:",
     '',
-    '| option | | |',
-    '|---|---|---|',
-    ...TLS_OPTIONS.map(line),
-    ''
-  ];
+    ...groupedTable(TLS_OPTIONS, ['ignored'], 'reason'),
+    'These options throw a `ConfigurationError`:',
+    '',
+    ...groupedTable(TLS_OPTIONS, ['rejected'], 'reason')
+  ].join('\n');
 }
 
-/** @param {string[]} words @returns {string[]} in lines of about a hundred characters */
+/** @param {string[]} words @returns {string[]} the words, wrapped in lines of about a hundred characters */
 const inLines = (words) =>
   words
     .join(' ')
@@ -114,10 +123,10 @@ const inLines = (words) =>
 
 /**
  * @param {string} variable
- * @param {import('./option-table').Row[]} options
+ * @param {Row[]} options
  */
 function namesOf(variable, options) {
-  const refused = options.filter(({ fate }) => fate === 'refused');
+  const refused = options.filter(({ support }) => support === 'rejected');
   const taken = options.filter((option) => !refused.includes(option));
   return [
     `exports.${variable} = known(`,
@@ -125,13 +134,13 @@ function namesOf(variable, options) {
     ...inLines(taken.map(({ name }) => name)),
     '`,',
     '  `',
-    ...refused.map(({ name, why }) => `${name}|${why}`),
+    ...refused.map(({ name, description }) => `${name}|${description}`),
     '`',
     ');'
   ];
 }
 
-/** @returns {string} in the formatter's own style, whatever the names are */
+/** @returns {string} source code that the formatter leaves unchanged */
 function optionNames() {
   return [
     '// Generated by scripts/generate-options.js from scripts/option-table.js.',
@@ -139,8 +148,8 @@ function optionNames() {
     '',
     '/**',
     ' * @typedef {object} Known',
-    ' * @property {Set<string>} taken options, some of them without effect',
-    ' * @property {Map<string, string>} refused those that are refused, with the reason',
+    ' * @property {Set<string>} taken the accepted options, including those that have no effect',
+    ' * @property {Map<string, string>} refused the unsupported options, each with the reason',
     ' */',
     '',
     '/** @type {(line: string) => [string, string]} */',
@@ -157,7 +166,7 @@ function optionNames() {
     '',
     ...namesOf('CLIENT', OPTIONS),
     '',
-    '/** In `tls` and `sentinelTLS`. */',
+    '/** The options in `tls` and `sentinelTLS`. */',
     ...namesOf('TLS', TLS_OPTIONS),
     ''
   ].join('\n');
@@ -166,7 +175,6 @@ function optionNames() {
 /** Generators by the file that they write. */
 const GENERATED = {
   'docs/options.md': optionsPage,
-  [CONFIGURATION]: configurationPage,
   'lib/options/option-names.js': optionNames
 };
 

@@ -193,7 +193,7 @@ describe("options of Node's tls.connect", () => {
   });
 
   it('that are not honoured are refused by name, for Sentinels, too', () => {
-    for (const { name } of TLS_OPTIONS.filter(({ fate }) => fate === 'refused')) {
+    for (const { name } of TLS_OPTIONS.filter(({ support }) => support === 'rejected')) {
       for (const option of ['tls', 'sentinelTLS']) {
         const group = option === 'sentinelTLS' && { sentinels: [{ host: 'a' }], name: 'm' };
         assert.throws(
@@ -205,7 +205,10 @@ describe("options of Node's tls.connect", () => {
         );
       }
     }
-    assert.throws(() => new Redis({ lazyConnect: true, tls: { serverName: 'a' } }), /did you mean servername/);
+    assert.throws(
+      () => new Redis({ lazyConnect: true, tls: { serverName: 'a' } }),
+      /did you mean servername/
+    );
   });
 
   it('are accepted if they are empty or have the default value', async () => {

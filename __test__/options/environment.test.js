@@ -10,9 +10,10 @@ const { VARIABLES } = require('../../lib/helpers/variables');
 
 const SENTINEL_MODE = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'jambonz' };
 
-it('docs/configuration.md has every variable', () => {
-  const text = fs.readFileSync(path.join(__dirname, '../../docs/configuration.md'), 'utf8');
-  for (const name of Object.keys(VARIABLES)) assert.ok(text.includes(`\n| \`${name}\``), name);
+it('docs/configuration.md or docs/options.md lists every variable', () => {
+  const read = (page) => fs.readFileSync(path.join(__dirname, '../../docs', page), 'utf8');
+  const text = read('configuration.md') + read('options.md');
+  for (const name of Object.keys(VARIABLES)) assert.ok(text.includes(`| \`${name}\``), name);
 });
 
 describe('a standalone Redis', () => {

@@ -51,9 +51,9 @@ describe('the table of options', () => {
   });
 
   it('gives a reason for each ignored or unsupported option', () => {
-    for (const { fate, why, name } of OPTIONS) {
-      assert.ok(['own', 'honoured', 'meaningless', 'refused'].includes(fate), name);
-      if (fate === 'meaningless' || fate === 'refused') assert.notEqual(why, '', name);
+    for (const { support, description, name } of OPTIONS) {
+      assert.ok(['own', 'supported', 'ignored', 'rejected'].includes(support), name);
+      if (support === 'ignored' || support === 'rejected') assert.notEqual(description, '', name);
     }
   });
 
@@ -67,7 +67,7 @@ describe('the table of options', () => {
     const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
     const [, body] = /interface RedisOptions \{\n([\s\S]*?)\n {2}\}/.exec(types);
     const declared = [...body.matchAll(/^ {4}(\w+)\?:/gm)].map(([, option]) => option);
-    const taken = OPTIONS.filter(({ fate }) => fate !== 'refused').map(({ name }) => name);
+    const taken = OPTIONS.filter(({ support }) => support !== 'rejected').map(({ name }) => name);
     assert.deepEqual(declared.sort(), taken.sort());
   });
 

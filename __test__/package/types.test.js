@@ -97,7 +97,7 @@ describe('the types', () => {
     const library = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });
     const files = library.filter((file) => file !== path.join('options', 'option-names.js'));
     const code = files.filter((file) => file.endsWith('.js')).map((file) => source(`lib/${file}`));
-    const effective = new Set(OPTIONS.filter(({ fate }) => fate !== 'meaningless').map(({ name }) => name));
+    const effective = new Set(OPTIONS.filter(({ support }) => support !== 'ignored').map(({ name }) => name));
     for (const name of declared.filter((name) => effective.has(name))) {
       assert.match(code.join(), new RegExp(`\\b${name}\\b`), name);
     }

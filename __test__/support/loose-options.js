@@ -79,8 +79,8 @@ async function main() {
   process.on('unhandledRejection', () => undefined);
   console.warn = () => undefined;
   const differences = [];
-  for (const { name, fate } of OPTIONS) {
-    if (fate !== 'own' && !ADDRESS.has(name)) differences.push(...(await compare(name)));
+  for (const { name, support } of OPTIONS) {
+    if (support !== 'own' && !ADDRESS.has(name)) differences.push(...(await compare(name)));
   }
   process.stdout.write(JSON.stringify(differences), () => process.exit());
 }

@@ -3,8 +3,8 @@
 
 /**
  * @typedef {object} Known
- * @property {Set<string>} taken options, some of them without effect
- * @property {Map<string, string>} refused those that are refused, with the reason
+ * @property {Set<string>} taken the accepted options, including those that have no effect
+ * @property {Map<string, string>} refused the unsupported options, each with the reason
  */
 
 /** @type {(line: string) => [string, string]} */
@@ -36,13 +36,13 @@ reconnectDelay reconnectDelayMax queueMaxCommands queueMaxBytes waitReplicas wai
 passwordRefreshInterval slowCommand
 `,
   `
-Connector|sockets are opened by the native half
-preferredSlaves|the replica is chosen by its connection to the master; use natMap or one Redis
-himportFieldsets|prepare them by himport(), after each 'ready'
+Connector|sockets are opened by the addon
+preferredSlaves|the client chooses a replica by the state of its link to the master; use natMap, or connect to the replica directly
+himportFieldsets|prepare the field sets with himport() after each ready event
 `
 );
 
-/** In `tls` and `sentinelTLS`. */
+/** The options in `tls` and `sentinelTLS`. */
 exports.TLS = known(
   `
 ca cert key passphrase servername rejectUnauthorized minVersion maxVersion secureProtocol host port
@@ -51,37 +51,37 @@ server SNICallback ALPNCallback minDHSize session enableTrace highWaterMark allo
 writable
 `,
   `
-checkServerIdentity|the name is always checked, against servername or the host; give the name that the certificate has as servername
-pfx|give cert and key as PEM (openssl pkcs12 -in FILE -nodes)
-ciphers|AES-GCM and ChaCha20-Poly1305 with ephemeral keys are used, and nothing else can be chosen
-sigalgs|those of the certificate are used
-ecdhCurve|X25519, P-256 and P-384 are offered
-crl|revocation lists are not read; take the authority out of ca
+checkServerIdentity|the certificate is always checked against servername or the host; set servername to the name in the certificate
+pfx|pass cert and key in PEM format (openssl pkcs12 -in FILE -nodes)
+ciphers|the cipher suites are fixed: AES-GCM and ChaCha20-Poly1305 with ephemeral keys
+sigalgs|the certificate determines the signature algorithms
+ecdhCurve|the curves are fixed: X25519, P-256 and P-384
+crl|revocation lists are not read; remove the CA from the ca option instead
 secureOptions|use minVersion and maxVersion
-secureContext|give ca, cert and key
-allowPartialTrustChain|an authority in ca is trusted whoever signed it
-ALPNProtocols|no protocol is negotiated
-pskCallback|only certificates are used
-requestOCSP|OCSP answers are not looked at
-clientCertEngine|the key must be PEM
-privateKeyEngine|the key must be PEM
-privateKeyIdentifier|the key must be PEM
-socket|sockets are opened by the native half
-fd|sockets are opened by the native half
-onread|sockets are opened by the native half
+secureContext|pass ca, cert and key instead
+allowPartialTrustChain|every certificate in ca is trusted, regardless of its issuer
+ALPNProtocols|the client does not negotiate a protocol
+pskCallback|the client authenticates with certificates only
+requestOCSP|OCSP responses are not checked
+clientCertEngine|the key must be in PEM format
+privateKeyEngine|the key must be in PEM format
+privateKeyIdentifier|the key must be in PEM format
+socket|sockets are opened by the addon
+fd|sockets are opened by the addon
+onread|sockets are opened by the addon
 signal|use disconnect()
-path|TLS is for TCP; path stands beside tls
-lookup|names are resolved by the system
-hints|names are resolved by the system
-localAddress|the system chooses it
-localPort|the system chooses it
-family|set it beside tls
-noDelay|set it beside tls
-keepAlive|set it beside tls
-keepAliveInitialDelay|use keepAlive, beside tls
-autoSelectFamily|all addresses of a name are tried
+path|TLS requires TCP; for a Unix domain socket, set path in the client options
+lookup|host names are resolved by the operating system
+hints|host names are resolved by the operating system
+localAddress|the operating system chooses the local address and port
+localPort|the operating system chooses the local address and port
+family|set it in the client options, not in the TLS options
+noDelay|set it in the client options, not in the TLS options
+keepAlive|set it in the client options, not in the TLS options
+keepAliveInitialDelay|use the client option keepAlive
+autoSelectFamily|all addresses of a host name are always tried
 autoSelectFamilyAttemptTimeout|the next address is tried after 250 ms
-timeout|use connectTimeout and socketTimeout, beside tls
-profile|ioredis' profiles are not known; give the authority as ca
+timeout|use the client options connectTimeout and socketTimeout
+profile|the TLS profiles of ioredis are not included; pass the CA certificate as ca
 `
 );
