@@ -76,7 +76,7 @@ export interface Native {
   translate(announced: Address, reachable: Address): void;
   setLogin(sentinels: boolean, login: Login): void;
   /** Whether it may have to repeat acknowledged writes at another master. */
-  remembersWrites(): boolean;
+  isFailingOver(): boolean;
   /** Which server process it is connected to, the id that CLIENT LIST shows there, and what the server is. */
   identity(): [server: string, connection: string, product?: 'redis' | 'valkey'] | null;
   /** False if the server rejects PING, or closes the connection at it. */

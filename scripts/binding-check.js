@@ -27,7 +27,7 @@ const SKIPPED = new Set([
   'client/outage-memory.test.js',
   'binding/wipe.test.js',
   // Limits the address space, of which a sanitizer needs terabytes.
-  'pipeline/server-errors.test.js',
+  'dispatcher/server-errors.test.js',
   // Reads files of the checkout that are not in the copy.
   'session/clocks.test.js'
 ]);

@@ -11,7 +11,7 @@ const CHECKS = {
   loom: {
     what: 'every interleaving of two threads on the outbox, and two deliberate bugs that loom must find',
     execute: () =>
-      testCore(['--release', '--target-dir', 'target/loom', '--lib', 'model'], {
+      testCore(['--release', '--target-dir', 'target/loom', '--lib', 'outbox::tests'], {
         RUSTFLAGS: '--cfg loom_model'
       })
   },

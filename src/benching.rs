@@ -1,12 +1,12 @@
 //! What `bench/core/` measures, and otherwise cannot see.
 
-pub use crate::pipeline::Batch;
+pub use crate::dispatcher::Batch;
 pub use crate::resp::{Decoder, Progress, Tape, token};
 
 use crate::address::Address;
 use crate::config::QueueLimits;
-use crate::connection::{Link, Replication, Stream};
-use crate::pipeline::{Answers, Flags, Flushed, Pipeline, Request};
+use crate::connection::{Connection, Replication, Stream};
+use crate::dispatcher::{CompletedRequests, Dispatcher, Flags, Flushed, Request};
 use std::io;
 use std::sync::Arc;
 use tokio::net::UnixStream;
@@ -16,14 +16,14 @@ const GENERATION: u64 = 1;
 /// A pipeline without the session, the locks and the threads around it.
 #[derive(Debug)]
 pub struct Queue {
-    pipeline: Pipeline,
+    dispatcher: Dispatcher,
     rejected: Tape,
 }
 
 impl Queue {
     /// A queue without a connection: what is submitted waits.
     pub fn offline() -> Self {
-        Self { pipeline: Pipeline::new(QueueLimits::NONE, 0), rejected: Tape::default() }
+        Self { dispatcher: Dispatcher::new(QueueLimits::NONE, 0), rejected: Tape::default() }
     }
 
     /// A queue whose requests are written to `stream`; to be made inside a runtime.
@@ -31,9 +31,9 @@ impl Queue {
         let stream = Stream::unix(stream)?;
         // A runtime that nobody drives any more does not say later that the socket takes something.
         stream.writable().await?;
-        let link = Link::new(GENERATION, Address::new("bench", 0), 0, stream);
+        let connection = Connection::new(GENERATION, Address::new("bench", 0), 0, stream);
         let mut queue = Self::offline();
-        queue.pipeline.attach(Arc::new(link), &Replication::default(), &mut queue.rejected);
+        queue.dispatcher.attach(Arc::new(connection), &Replication::default(), &mut queue.rejected);
         Ok(queue)
     }
 
@@ -46,24 +46,24 @@ impl Queue {
                 range: (start, start + length),
                 ..Request::internal(Arc::clone(batch), 0)
             };
-            self.pipeline.submit([request], &mut self.rejected);
+            self.dispatcher.submit([request], &mut self.rejected);
         }
     }
 
     /// Writes what waits; true if the socket took everything.
     pub fn flush(&mut self) -> bool {
-        self.pipeline.flush() == Flushed::Everything
+        self.dispatcher.flush() == Flushed::Everything
     }
 
     /// The first `count` requests were answered.
     pub fn answer(&mut self, count: usize, tape: &mut Tape) {
-        let mut answers = Answers { count, ..Answers::default() };
-        self.pipeline.answered(GENERATION, &mut answers, tape);
+        let mut completed = CompletedRequests { count, ..CompletedRequests::default() };
+        self.dispatcher.answered(GENERATION, &mut completed, tape);
     }
 
     /// Requests that are not settled.
     pub fn len(&self) -> usize {
-        self.pipeline.queue().len()
+        self.dispatcher.queue().len()
     }
 
     /// True when there are none.

@@ -40,13 +40,13 @@ pub struct SentinelGroup {
 
 /// The protocol of data connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Dialect {
+pub enum ProtocolMode {
     /// RESP2: only replies to commands.
     Resp2,
     /// RESP3, with push messages. Falls back to RESP2 if the server refuses it.
     Resp3,
     /// RESP2 with the lines of `MONITOR`.
-    Listening,
+    Monitor,
 }
 
 /// The role a client wants its node to have.
@@ -69,9 +69,9 @@ pub struct QueueLimits {
     /// False to reject commands without a connection (`enableOfflineQueue: false`).
     pub offline: bool,
     /// How much longer than their deadline commands wait for a server that is connected.
-    pub for_answer: Millis,
+    pub extra_reply_wait: Millis,
     /// How much longer they wait for a connection, or for the next master.
-    pub for_connection: Millis,
+    pub extra_connection_wait: Millis,
 }
 
 #[cfg(any(test, feature = "bench"))]
@@ -81,8 +81,8 @@ impl QueueLimits {
         commands: usize::MAX,
         bytes: usize::MAX,
         offline: true,
-        for_answer: 0,
-        for_connection: 0,
+        extra_reply_wait: 0,
+        extra_connection_wait: 0,
     };
 }
 
@@ -106,7 +106,7 @@ pub struct RetryRules {
     /// Whether the application is asked for the delay before each attempt. Otherwise [`Timings::backoff`] applies.
     pub asked: bool,
     /// After more failed attempts than this, queued commands are rejected. With `None`, they wait until their deadline.
-    pub most: Option<u32>,
+    pub max_attempts: Option<u32>,
 }
 
 /// Timeouts and intervals.
@@ -153,7 +153,7 @@ pub struct Config {
     /// Limits for waiting commands.
     pub queue: QueueLimits,
     pub replica_wait: Option<ReplicaWait>,
-    pub dialect: Dialect,
+    pub protocol: ProtocolMode,
     /// How the application controls attempts to connect.
     pub retry: RetryRules,
     pub timings: Timings,
@@ -204,7 +204,7 @@ impl Config {
             nat: Arc::default(),
             queue: QueueLimits::NONE,
             replica_wait: None,
-            dialect: Dialect::Resp2,
+            protocol: ProtocolMode::Resp2,
             retry: RetryRules::default(),
             timings: Timings {
                 connect: Duration::from_secs(10),

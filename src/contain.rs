@@ -7,16 +7,16 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// Runs `work`. If it panics, the data that it was changing must not be used any more.
 pub fn contain<T>(work: impl FnOnce() -> T) -> Result<T, Error> {
-    catch_unwind(AssertUnwindSafe(work)).map_err(|panic| explain(&*panic))
+    catch_unwind(AssertUnwindSafe(work)).map_err(|panic| to_error(&*panic))
 }
 
 /// The same for a task.
 pub async fn contain_task<T>(work: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
-    AssertUnwindSafe(work).catch_unwind().await.unwrap_or_else(|panic| Err(explain(&*panic)))
+    AssertUnwindSafe(work).catch_unwind().await.unwrap_or_else(|panic| Err(to_error(&*panic)))
 }
 
-fn explain(panic: &(dyn Any + Send)) -> Error {
-    let said = panic.downcast_ref::<&str>().copied();
-    let said = said.or_else(|| panic.downcast_ref::<String>().map(String::as_str));
-    Error::internal(said.unwrap_or("no reason given"))
+fn to_error(panic: &(dyn Any + Send)) -> Error {
+    let message = panic.downcast_ref::<&str>().copied();
+    let message = message.or_else(|| panic.downcast_ref::<String>().map(String::as_str));
+    Error::internal(message.unwrap_or("no reason given"))
 }

@@ -17,8 +17,7 @@ mod client;
 mod config;
 mod connection;
 mod contain;
-#[cfg(test)]
-mod dice;
+mod dispatcher;
 mod error;
 mod faults;
 #[cfg(any(test, fuzzing))]
@@ -27,11 +26,12 @@ pub mod fuzzing;
 mod login;
 mod nat;
 mod outbox;
-mod pipeline;
 mod replication;
 mod resp;
 mod sentinel;
 mod session;
 mod sync;
+#[cfg(test)]
+mod tests;
 mod time;
 mod tls;

@@ -1,6 +1,6 @@
 //! How time is counted, and all durations that are not options.
 //!
-//! None of them includes the line: what waits for an answer adds that with [`patience`].
+//! None of them includes the line: what waits for an answer adds that with [`timeout_with_rtt`].
 
 use std::time::Duration;
 
@@ -32,12 +32,12 @@ pub const FAILOVER_TIMEOUT: Millis = 180_000;
 
 /// How long to wait for what takes a server `work`. Four round trips are a new connection with TLS and a login, or an
 /// answer that TCP has to send again.
-pub fn patience(work: Millis, round_trip: Millis) -> Millis {
+pub fn timeout_with_rtt(work: Millis, round_trip: Millis) -> Millis {
     (work + 4 * round_trip).min(LIMIT)
 }
 
 /// The pause before the next look at what is awaited for so long already. It adds a twentieth to the wait at most.
-pub fn pause_after(waited: Millis) -> Millis {
+pub fn poll_delay(waited: Millis) -> Millis {
     (waited / 20).clamp(MOMENT, SLOW)
 }
 

@@ -1,7 +1,14 @@
 'use strict';
 
 const { clearTimeout, performance, setTimeout } = require('../clock');
-const { BLOCKING, FOR_EVER, IDEMPOTENT, SELECT, STRICT, TAKING } = require('../commands/delivery');
+const {
+  BLOCKING,
+  FOR_EVER,
+  IDEMPOTENT,
+  SELECT,
+  USER_TIMEOUT,
+  BLOCKING_POP
+} = require('../commands/delivery');
 const { Connection } = require('../connection/connection');
 const { MAX_TIMER_MS } = require('../connection/durations');
 const { FAILURES } = require('../connection/native/shared');
@@ -106,7 +113,9 @@ class AuxConnection extends Connection {
     this.held.add(request);
     if (state === 'failed') return this.moveRequestsToMain();
     const limit =
-      flags & STRICT ? timeout : Math.max(timeout, core.options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply);
+      flags & USER_TIMEOUT
+        ? timeout
+        : Math.max(timeout, core.options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply);
     request.timer = setTimeout(() => this.expire(request), Math.min(limit, MAX_TIMER_MS)).unref();
   }
 
@@ -170,7 +179,7 @@ class AuxConnection extends Connection {
    * the meantime, or has writes to replay after a failover.
    */
   fallBackToMain() {
-    const isStuck = this.state === 'open' && !this.native.health().node && !this.native.remembersWrites();
+    const isStuck = this.state === 'open' && !this.native.health().node && !this.native.isFailingOver();
     if (this.state !== 'new' && !isStuck) return;
     this.state = 'failing';
     if (!this.blockingReply && this.node !== '') this.core.watches.lose();
@@ -187,7 +196,7 @@ class AuxConnection extends Connection {
     const isConnectFailure = CONNECT_FAILURES.has(error.code);
     if (isConnectFailure && this.core.connection.native.health().node) this.fallBackToMain();
     const isReturned = this.state === 'failing' && (isConnectFailure || error.code === 'ERR_REDIS_CLOSED');
-    const canResend = () => error.executed === 'no' || (request.flags & (IDEMPOTENT | TAKING)) !== 0;
+    const canResend = () => error.executed === 'no' || (request.flags & (IDEMPOTENT | BLOCKING_POP)) !== 0;
     if (isReturned && canResend()) this.returned.push(request);
     else super.fail(pending, error, this.core.isClosing ? this.core.connection.ended : this.ended);
   }

@@ -1,7 +1,7 @@
 'use strict';
 
 const { clearTimeout, setTimeout } = require('../clock');
-const { STRICT } = require('../commands/delivery');
+const { USER_TIMEOUT } = require('../commands/delivery');
 const { AUX_IDLE_TIMEOUT_MS } = require('../connection/durations');
 const { ReplyError } = require('../errors');
 const { AuxConnection } = require('./aux-connection');
@@ -55,7 +55,7 @@ class AuxPool {
     const { connection, deadline, activeConnection } = this.core;
     const aux = this.acquire(database);
     try {
-      const flags = limit === undefined ? 0 : STRICT;
+      const flags = limit === undefined ? 0 : USER_TIMEOUT;
       const earlier =
         activeConnection?.hasPendingRequests && activeConnection.waitForPending(limit ?? deadline, flags);
       aux.blockingReply = earlier ? earlier.then(() => send(aux)) : send(aux);

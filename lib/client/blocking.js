@@ -1,6 +1,6 @@
 'use strict';
 
-const { BLOCKING, FOR_EVER, STRICT, TAKING } = require('../commands/delivery');
+const { BLOCKING, FOR_EVER, USER_TIMEOUT, BLOCKING_POP } = require('../commands/delivery');
 const { streamOption } = require('../commands/key-positions');
 const { CommandError } = require('../errors');
 const { DEFAULT_BLOCKING_GRACE_MS } = require('../connection/durations');
@@ -118,7 +118,7 @@ class BlockingRedirect {
     const { connection, node, watches } = this.core;
     if (aux.state === 'new' || aux.state === 'failed') return true;
     if (aux.hasPendingRequests || connection.hasPendingRequests || watches.isActive) return false;
-    return aux.node === node && !aux.native.remembersWrites() && !connection.native.remembersWrites();
+    return aux.node === node && !aux.native.isFailingOver() && !connection.native.isFailingOver();
   }
 }
 
@@ -158,7 +158,7 @@ function sendBlocking(core, send) {
 function canBlockMain(core) {
   core.redirect?.tryEnd();
   const hasConnectionState = core.watches.isActive || core.tracking !== undefined || core.subscriber.size > 0;
-  return core.redirect === undefined && !hasConnectionState && !core.connection.native.remembersWrites();
+  return core.redirect === undefined && !hasConnectionState && !core.connection.native.isFailingOver();
 }
 
 /**
@@ -170,7 +170,7 @@ function runBlocking(core, handle, name, args, flags) {
   if (timeout === undefined) return core.sink.request(name, args, flags, handle.deadline);
   const deadline = blockingDeadline(core, handle, timeout);
   const isBounded = (core.options.blockingTimeout ?? 0) > 0;
-  const blockingFlags = flags | BLOCKING | TAKING | (isBounded ? STRICT : 0);
+  const blockingFlags = flags | BLOCKING | BLOCKING_POP | (isBounded ? USER_TIMEOUT : 0);
   const send = (/** @type {Connection} */ connection) =>
     connection.request(name, args, blockingFlags, deadline);
   // With `blockingTimeout`, the connection is closed when the time is up, so it must not be the main one. An

@@ -1,7 +1,7 @@
 'use strict';
 
 const { EventEmitter } = require('node:events');
-const { HELPER, STRICT } = require('../commands/delivery');
+const { HELPER, USER_TIMEOUT } = require('../commands/delivery');
 const { makeNonEnumerable } = require('../non-enumerable');
 
 /** These methods of an EventEmitter change its listeners. */
@@ -32,7 +32,7 @@ class ClientHandle extends EventEmitter {
     /** The deadline of a command, in milliseconds. */
     this.deadline = 0;
     /**
-     * The flags for every command: `STRICT` if the application has set the deadline, and `HELPER` for the
+     * The flags for every command: `USER_TIMEOUT` if the application has set the deadline, and `HELPER` for the
      * helpers.
      */
     this.commandFlags = 0;
@@ -57,7 +57,7 @@ class ClientHandle extends EventEmitter {
         `deadline is ${String(deadline)}, but an integer from 1 to ${2 ** 31} is expected`
       );
     }
-    return deriveHandle(this, { retry, deadline, commandFlags: STRICT });
+    return deriveHandle(this, { retry, deadline, commandFlags: USER_TIMEOUT });
   }
 }
 

@@ -1,7 +1,7 @@
 'use strict';
 
 const { setTimeout } = require('../clock');
-const { LOCAL, WRITE, withRetry } = require('../commands/delivery');
+const { ADMIN, WRITE, withRetry } = require('../commands/delivery');
 const { CLOSE_TIMEOUT_MS } = require('../connection/durations');
 
 /** @typedef {import('./core').Core} Core */
@@ -15,7 +15,7 @@ async function quitGracefully(core) {
   const { connection, deadline, auxPool } = core;
   const auxReplies = auxPool.pendingReplies();
   if (core.status === 'ready' || connection.hasPendingRequests || auxReplies.length > 0) {
-    const sendQuit = () => connection.request('quit', ['quit'], withRetry(WRITE | LOCAL, 'never'), deadline);
+    const sendQuit = () => connection.request('quit', ['quit'], withRetry(WRITE | ADMIN, 'never'), deadline);
     // QUIT waits for the auxiliary connections, because their commands may fall back to the main one.
     const reply = auxReplies.length > 0 ? Promise.allSettled(auxReplies).then(sendQuit) : sendQuit();
     core.beginClosing();

@@ -4,7 +4,7 @@ const { createHash } = require('node:crypto');
 const { performance } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const table = require('../commands/command-table');
-const { CODE, IDEMPOTENT, WRITE } = require('../commands/delivery');
+const { SCRIPT, IDEMPOTENT, WRITE } = require('../commands/delivery');
 const { ReplyError } = require('../errors');
 const { ConfigurationError } = require('../options/configuration-error');
 const { Pipeline } = require('./pipeline');
@@ -22,7 +22,7 @@ class Script {
     this.lua = lua;
     this.numberOfKeys = numberOfKeys;
     // A read-only script can be retried, and need not wait during a failover.
-    this.flags = CODE | (readOnly ? IDEMPOTENT : WRITE);
+    this.flags = SCRIPT | (readOnly ? IDEMPOTENT : WRITE);
   }
 
   /**

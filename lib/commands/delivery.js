@@ -11,7 +11,7 @@ const { readerOf } = require('./read-only');
 /** The longest deadline of a request, in milliseconds: 49 days. */
 const FOR_EVER = 2 ** 32 - 1;
 
-const { BYTES, CODE, IDEMPOTENT, LOCAL, NO_DATA, NO_RETRY, OBJECT, REPLAYABLE, UNWATCH, WATCH, WRITE } =
+const { BYTES, SCRIPT, IDEMPOTENT, ADMIN, NO_DATA, NO_RETRY, OBJECT, REPLAYABLE, UNWATCH, WATCH, WRITE } =
   FLAGS;
 
 /**
@@ -85,10 +85,10 @@ function classify(name) {
   const kind = table[name]?.[0];
   if (name === 'watch') return WATCH;
   if (name === 'unwatch') return IDEMPOTENT | UNWATCH;
-  if (kind === 'r' || HARMLESS.has(name)) return IDEMPOTENT | (RUNS_CODE.test(name) ? CODE : 0);
-  if (ABOUT_SERVER.has(name)) return WRITE | LOCAL;
+  if (kind === 'r' || HARMLESS.has(name)) return IDEMPOTENT | (RUNS_CODE.test(name) ? SCRIPT : 0);
+  if (ABOUT_SERVER.has(name)) return WRITE | ADMIN;
   // An unknown command may write: it waits during a failover, and is never repeated.
-  if (kind === undefined || RUNS_CODE.test(name)) return WRITE | CODE;
+  if (kind === undefined || RUNS_CODE.test(name)) return WRITE | SCRIPT;
   if (WITHOUT_DATA.has(name)) return WRITE | NO_DATA;
   if (IDEMPOTENT_WRITES.has(name)) return WRITE | IDEMPOTENT | REPLAYABLE;
   return UNCONDITIONAL_WRITES.has(name) ? WRITE | REPLAYABLE : WRITE;

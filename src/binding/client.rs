@@ -59,7 +59,7 @@ impl NativeClient {
             runtime::handle().map_err(|error| invalid(&format!("no runtime: {error}")))?;
         let certificates =
             (!tls_contexts.is_empty()).then(|| Box::pin(watch_certificates(config.clone())));
-        let (session, work) = {
+        let (session, task) = {
             let _context = runtime.enter();
             run(config)
         };
@@ -84,7 +84,7 @@ impl NativeClient {
             context.on_warning(Box::new(move |code, text| notify(Notice::Warning(code, text))));
         }
         let certificates = certificates.map(|task| runtime.spawn(task).abort_handle());
-        supervise(runtime, session.clone(), work, certificates);
+        supervise(runtime, session.clone(), task, certificates);
         Ok(Self {
             session,
             nat,
@@ -124,7 +124,7 @@ impl NativeClient {
     /// Begins to connect.
     #[napi(catch_unwind)]
     pub fn connect(&self) {
-        self.session.client.tell(Input::Connect);
+        self.session.client.send_input(Input::Connect);
     }
 
     /// Reconnects, when the commands in flight are answered.
@@ -137,19 +137,19 @@ impl NativeClient {
     /// From now on `retry` notices ask for each delay.
     #[napi(catch_unwind)]
     pub fn ask_retry(&self) {
-        self.session.client.tell(Input::AskRetry);
+        self.session.client.send_input(Input::AskRetry);
     }
 
     /// The answer to a `retry` notice: milliseconds until the next attempt.
     #[napi(catch_unwind)]
     pub fn retry_in(&self, delay: u32) {
-        self.session.client.tell(Input::RetryIn(u64::from(delay)));
+        self.session.client.send_input(Input::RetryIn(u64::from(delay)));
     }
 
     /// Closes the client and rejects unfinished commands.
     #[napi(catch_unwind)]
     pub fn close(&self) {
-        self.session.client.tell(Input::Close);
+        self.session.client.send_input(Input::Close);
     }
 
     /// Checks the server of an idle client; a later `health` has the result.
@@ -187,7 +187,7 @@ impl NativeClient {
     #[napi(catch_unwind)]
     pub fn fields_of_shape(&self, number: u32) -> Result<Vec<String>> {
         let shape = self.session.client.shapes.get(number);
-        Ok(shape.ok_or_else(|| invalid("no shape has this number"))?.names())
+        Ok(shape.ok_or_else(|| invalid("no shape has this number"))?.reporting())
     }
 
     /// Returns new notices.
@@ -229,27 +229,25 @@ impl NativeClient {
     /// The server process of the connection in use, the connection's id there, and the server's product.
     #[napi(catch_unwind)]
     pub fn identity(&self) -> Option<Vec<String>> {
-        let pipeline = self.session.client.pipeline();
-        let identity = pipeline.link()?.identity()?;
-        Some(vec![
-            identity.server.clone(),
-            identity.connection.to_string(),
-            identity.product.into(),
-        ])
+        let dispatcher = self.session.client.dispatcher();
+        let identity = dispatcher.connection()?.identity()?;
+        Some(vec![identity.server.clone(), identity.client_id.to_string(), identity.product.into()])
     }
 
     /// Whether a failover is under way, so that acknowledged writes may have to be repeated at another master.
     #[napi(catch_unwind)]
-    pub fn remembers_writes(&self) -> bool {
-        let pipeline = self.session.client.pipeline();
-        pipeline.is_failing_over() || pipeline.is_replaying()
+    pub fn is_failing_over(&self) -> bool {
+        let dispatcher = self.session.client.dispatcher();
+        dispatcher.is_failing_over() || dispatcher.is_replaying()
     }
 
     /// False if the server of the current connection rejects `PING`, or closes the connection at it.
     #[napi(catch_unwind)]
     pub fn supports_ping(&self) -> bool {
-        let pipeline = self.session.client.pipeline();
-        pipeline.link().is_none_or(|link| link.allowed(&[Probe::Ping]).is_some())
+        let dispatcher = self.session.client.dispatcher();
+        dispatcher
+            .connection()
+            .is_none_or(|connection| connection.allowed(&[Probe::Ping]).is_some())
     }
 
     /// The earliest expiry date for each kind of certificate in use, in seconds since 1970.
@@ -269,7 +267,7 @@ impl Drop for NativeClient {
     fn drop(&mut self) {
         // Garbage-collected, because it was unused or closed, or because its environment (a worker thread)
         // has ended.
-        self.session.client.tell(Input::Close);
+        self.session.client.send_input(Input::Close);
     }
 }
 
@@ -277,10 +275,10 @@ impl Drop for NativeClient {
 fn supervise(
     runtime: &Handle,
     session: SessionHandle,
-    work: impl Future<Output = ()> + Send + 'static,
+    task: impl Future<Output = ()> + Send + 'static,
     certificate_checks: Option<AbortHandle>,
 ) {
-    let running = runtime.spawn(work);
+    let running = runtime.spawn(task);
     runtime.spawn(async move {
         let result = running.await;
         certificate_checks.inspect(AbortHandle::abort);

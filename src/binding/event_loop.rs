@@ -6,7 +6,7 @@
 use super::exchange::Exchange;
 use super::uv::{Handle, UV_POLL, UV_READABLE, Uv};
 use crate::client::Client;
-use crate::connection::{LoopSeat, SocketId, SocketSet};
+use crate::connection::{LoopRegistration, SocketId, SocketSet};
 use napi::bindgen_prelude::{Env, Function, JsObjectValue, JsValue};
 use napi::sys;
 use std::cell::{Cell, RefCell};
@@ -20,29 +20,29 @@ use std::sync::Arc;
 
 /// Bun exports functions with the names of libuv's, and ends the process when one is called
 /// (oven-sh/bun#18546).
-fn has_only_the_names(env: Env) -> bool {
+fn is_bun(env: Env) -> bool {
     env.get_global().and_then(|global| global.has_named_property("Bun")).unwrap_or(false)
 }
 
 thread_local! {
     /// The handle of this thread's environment.
-    static WAITING: RefCell<Option<Rc<Waiting>>> = const { RefCell::new(None) };
+    static POLLER: RefCell<Option<Rc<UvPoller>>> = const { RefCell::new(None) };
 }
 
 /// The handle, and the clients that it serves.
-struct Waiting {
+struct UvPoller {
     uv: Uv,
     env: sys::napi_env,
     sockets: Arc<SocketSet>,
     /// Memory of the handle, in words for its alignment.
     handle: *mut Handle,
     cleanup: Cell<sys::napi_async_cleanup_hook_handle>,
-    seats: RefCell<HashMap<SocketId, Rc<Seat>>>,
-    next_seat: Cell<SocketId>,
+    registrations: RefCell<HashMap<SocketId, Rc<Registration>>>,
+    next_id: Cell<SocketId>,
 }
 
 /// A client whose replies the event loop reads.
-struct Seat {
+struct Registration {
     env: sys::napi_env,
     client: Arc<Client>,
     /// Weak: it refers to arrays of JavaScript, which must be released before their environment ends.
@@ -64,7 +64,7 @@ impl LoopReader {
         exchange: &Rc<Exchange>,
         drain: &Function<'_, (), ()>,
     ) -> Option<Self> {
-        let waiting = Waiting::of(env)?;
+        let poller = UvPoller::of(env)?;
         let mut reference = null_mut();
         // SAFETY: called on the thread of `env`, in which `drain` is alive.
         let created =
@@ -72,43 +72,43 @@ impl LoopReader {
         if created != sys::Status::napi_ok {
             return None;
         }
-        let id = waiting.next_seat.get();
-        waiting.next_seat.set(id + 1);
-        let seat = Seat {
+        let id = poller.next_id.get();
+        poller.next_id.set(id + 1);
+        let registration = Registration {
             env: env.raw(),
             client: Arc::clone(client),
             exchange: Rc::downgrade(exchange),
             drain: Cell::new(reference),
         };
-        waiting.seats.borrow_mut().insert(id, Rc::new(seat));
-        client.set_event_loop(Some(LoopSeat { sockets: Arc::clone(&waiting.sockets), id }));
+        poller.registrations.borrow_mut().insert(id, Rc::new(registration));
+        client.set_event_loop(Some(LoopRegistration { sockets: Arc::clone(&poller.sockets), id }));
         Some(Self(id))
     }
 
     /// Ends the waiting, and lets go of the function.
     pub(super) fn stop(self) {
-        let waiting = WAITING.with_borrow(Option::clone);
+        let poller = POLLER.with_borrow(Option::clone);
         // When the environment ends, all clients have been removed already.
-        let Some(waiting) = waiting else { return };
-        let seat = waiting.seats.borrow_mut().remove(&self.0);
-        if let Some(seat) = seat {
-            seat.end();
+        let Some(poller) = poller else { return };
+        let registration = poller.registrations.borrow_mut().remove(&self.0);
+        if let Some(registration) = registration {
+            registration.end();
         }
-        if waiting.seats.borrow().is_empty() {
-            waiting.close();
+        if poller.registrations.borrow().is_empty() {
+            poller.close();
         }
     }
 }
 
-impl Waiting {
+impl UvPoller {
     /// The handle of this environment, created for the first client. `None` if the event loop cannot wait
     /// for sockets.
     #[allow(unsafe_code, reason = "libuv and Node-API are C libraries")]
     fn of(env: &Env) -> Option<Rc<Self>> {
-        if let Some(waiting) = WAITING.with_borrow(Option::clone) {
-            return (waiting.env == env.raw()).then_some(waiting);
+        if let Some(poller) = POLLER.with_borrow(Option::clone) {
+            return (poller.env == env.raw()).then_some(poller);
         }
-        if has_only_the_names(*env) {
+        if is_bun(*env) {
             return None;
         }
         let uv = Uv::find()?;
@@ -124,63 +124,63 @@ impl Waiting {
                 drop(Box::from_raw(memory));
                 return None;
             }
-            let waiting = Rc::new(Self {
+            let poller = Rc::new(Self {
                 uv,
                 env: env.raw(),
                 sockets,
                 handle,
                 cleanup: Cell::new(null_mut()),
-                seats: RefCell::default(),
-                next_seat: Cell::new(0),
+                registrations: RefCell::default(),
+                next_id: Cell::new(0),
             });
             // `data`, the first field of each handle, belongs to the user. It has its own reference.
-            *handle.cast::<*const Self>() = Rc::into_raw(Rc::clone(&waiting));
+            *handle.cast::<*const Self>() = Rc::into_raw(Rc::clone(&poller));
             // A timer in JavaScript decides whether the process stays alive.
             (uv.unref)(handle);
-            WAITING.set(Some(Rc::clone(&waiting)));
+            POLLER.set(Some(Rc::clone(&poller)));
             let prepared = sys::napi_add_async_cleanup_hook(
                 env.raw(),
                 Some(on_cleanup),
                 null_mut(),
-                waiting.cleanup.as_ptr(),
+                poller.cleanup.as_ptr(),
             ) == sys::Status::napi_ok
                 && (uv.poll_start)(handle, UV_READABLE, on_readable) == 0;
             if !prepared {
-                waiting.close();
+                poller.close();
                 return None;
             }
-            Some(waiting)
+            Some(poller)
         }
     }
 
     /// The clients whose sockets are readable.
-    fn readable(&self) -> Vec<Rc<Seat>> {
-        let seats = self.seats.borrow();
-        if seats.len() == 1 {
+    fn readable(&self) -> Vec<Rc<Registration>> {
+        let registrations = self.registrations.borrow();
+        if registrations.len() == 1 {
             // It must be this one, so the system call is not needed.
-            return seats.values().cloned().collect();
+            return registrations.values().cloned().collect();
         }
         let mut ready = Vec::new();
         self.sockets.take_readable(&mut ready);
-        ready.iter().filter_map(|id| seats.get(id).cloned()).collect()
+        ready.iter().filter_map(|id| registrations.get(id).cloned()).collect()
     }
 
     /// Closes the handle; the next client creates another one.
     #[allow(unsafe_code, reason = "libuv is a C library")]
     fn close(&self) {
         // Taken out first, so that it is closed only once.
-        if WAITING.take().is_some() {
+        if POLLER.take().is_some() {
             // SAFETY: the handle is open, and this is its thread.
             unsafe { (self.uv.close)(self.handle, on_closed) }
         }
     }
 }
 
-impl Seat {
+impl Registration {
     /// Reads replies, lets JavaScript settle them, and sends the commands that it has collected meanwhile.
     fn serve(&self) {
         let Some(exchange) = self.exchange.upgrade() else { return };
-        exchange.attend();
+        exchange.begin_callback();
         if self.receive() {
             self.settle(&exchange);
         }
@@ -193,13 +193,13 @@ impl Seat {
 
     /// Reads replies. Returns true if JavaScript must drain.
     fn receive(&self) -> bool {
-        self.client.outbox.attend();
+        self.client.outbox.suspend_wake();
         if catch_unwind(AssertUnwindSafe(|| self.client.receive())).is_err() {
             // A panic must not reach libuv. The runtime reads instead; if it panics, too, the connection
             // ends with an error.
             self.client.move_to_runtime();
         }
-        self.client.outbox.has_mail()
+        self.client.outbox.resume_wake()
     }
 
     /// Calls JavaScript to settle the replies that are ready.
@@ -247,22 +247,22 @@ impl Seat {
 
 #[allow(unsafe_code, reason = "called by Node-API")]
 unsafe extern "C" fn on_cleanup(_hook: sys::napi_async_cleanup_hook_handle, _data: *mut c_void) {
-    let Some(waiting) = WAITING.with_borrow(Option::clone) else { return };
-    for (_, seat) in waiting.seats.take() {
-        seat.end();
+    let Some(poller) = POLLER.with_borrow(Option::clone) else { return };
+    for (_, registration) in poller.registrations.take() {
+        registration.end();
     }
-    waiting.close();
+    poller.close();
 }
 
 #[allow(unsafe_code, reason = "called by libuv")]
 unsafe extern "C" fn on_closed(handle: *mut Handle) {
     // SAFETY: the last call for this handle, whose data and memory `Waiting::of` has made.
     unsafe {
-        let waiting = Rc::from_raw(*handle.cast::<*const Waiting>());
-        if !waiting.cleanup.get().is_null() {
-            sys::napi_remove_async_cleanup_hook(waiting.cleanup.get());
+        let poller = Rc::from_raw(*handle.cast::<*const UvPoller>());
+        if !poller.cleanup.get().is_null() {
+            sys::napi_remove_async_cleanup_hook(poller.cleanup.get());
         }
-        let words = (waiting.uv.handle_size)(UV_POLL).div_ceil(size_of::<u64>());
+        let words = (poller.uv.handle_size)(UV_POLL).div_ceil(size_of::<u64>());
         drop(Box::from_raw(std::ptr::slice_from_raw_parts_mut(handle.cast::<u64>(), words)));
     }
 }
@@ -271,13 +271,13 @@ unsafe extern "C" fn on_closed(handle: *mut Handle) {
 unsafe extern "C" fn on_readable(handle: *mut Handle, _status: c_int, _events: c_int) {
     // SAFETY: the handle is open, so its data is alive. The reference taken here lasts until this
     // returns, even if JavaScript turns the event loop meanwhile, in which the handle may be freed.
-    let waiting = unsafe {
-        let waiting = *handle.cast::<*const Waiting>();
-        Rc::increment_strong_count(waiting);
-        Rc::from_raw(waiting)
+    let poller = unsafe {
+        let poller = *handle.cast::<*const UvPoller>();
+        Rc::increment_strong_count(poller);
+        Rc::from_raw(poller)
     };
-    for seat in waiting.readable() {
-        seat.serve();
+    for registration in poller.readable() {
+        registration.serve();
     }
 }
 

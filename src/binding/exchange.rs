@@ -14,18 +14,18 @@ use std::sync::Arc;
 const ENTRY_WORDS: usize = 5;
 /// Words before the entries: how many there are, the client whose entries Rust takes after the present
 /// callback, and whose they are.
-const TABLE_HEAD: usize = 3;
+const TABLE_HEADER_WORDS: usize = 3;
 /// Words before the tape: its length, and the number of notices.
-const TAPE_HEAD: usize = 2;
+const TAPE_HEADER_WORDS: usize = 2;
 /// Arena memory that is kept for the next batch of replies.
-const KEEP: usize = 64 * 1024;
+const RETAINED_ARENA_BYTES: usize = 64 * 1024;
 
 /// With more ASCII text than this at once, much of it outlives the next collection, and V8 of Node.js 24 lets its
 /// heap grow by 200 MB before it looks again.
-const MUCH: usize = 4 * 1024 * 1024;
+const LARGE_DRAIN_BYTES: usize = 4 * 1024 * 1024;
 /// Longer chunks are single values: of so much text, they stay outside of V8's heap. For shorter ones, this would
 /// cost more than copying.
-const LONG: usize = 16 * 1024;
+const MIN_EXTERNAL_CHUNK_BYTES: usize = 16 * 1024;
 
 /// See the module documentation. All clients of a JavaScript thread have the same arrays; they and JavaScript
 /// use them in turn, on that thread only.
@@ -85,18 +85,18 @@ impl Exchange {
     }
 
     /// From now on, JavaScript only collects commands, until [`Exchange::submit_collected`].
-    pub(super) fn attend(&self) {
+    pub(super) fn begin_callback(&self) {
         let mut table = self.table.borrow_mut();
-        if let [_, attended, ..] = memory(&mut table) {
-            *attended = self.number;
+        if let [_, in_callback, ..] = memory(&mut table) {
+            *in_callback = self.number;
         }
     }
 
-    /// Submits the commands that were collected since [`Exchange::attend`].
+    /// Submits the commands that were collected since [`Exchange::begin_callback`].
     pub(super) fn submit_collected(&self) -> Result<()> {
         let mut table = self.table.borrow_mut();
-        let [count, attended, owner, ..] = memory(&mut table) else { return Ok(()) };
-        *attended = 0;
+        let [count, in_callback, owner, ..] = memory(&mut table) else { return Ok(()) };
+        *in_callback = 0;
         if *owner != self.number {
             return Ok(());
         }
@@ -115,19 +115,20 @@ impl Exchange {
         if let Some(failure) = failure.take() {
             return Err(invalid(failure));
         }
-        let (mut tape, mut told) = self.client.outbox.drain(std::mem::take(spare));
+        let (mut tape, mut new_notices) = self.client.outbox.drain(std::mem::take(spare));
         self.client.faults.at("drain");
-        notices.append(&mut told);
-        let fits = tape.words.len() + TAPE_HEAD <= shared.len();
+        notices.append(&mut new_notices);
+        let fits = tape.words.len() + TAPE_HEADER_WORDS <= shared.len();
         let memory = memory(shared);
         memory[0] = u32::try_from(tape.words.len()).unwrap_or(u32::MAX);
         memory[1] = u32::try_from(notices.len()).unwrap_or(u32::MAX);
         if fits {
-            memory[TAPE_HEAD..TAPE_HEAD + tape.words.len()].copy_from_slice(&tape.words);
+            memory[TAPE_HEADER_WORDS..TAPE_HEADER_WORDS + tape.words.len()]
+                .copy_from_slice(&tape.words);
         }
-        let texts = hand_over(env, &mut tape, fits)?;
+        let texts = texts_to_js(env, &mut tape, fits)?;
         *spare = tape;
-        spare.clear(KEEP);
+        spare.clear(RETAINED_ARENA_BYTES);
         Ok(texts)
     }
 
@@ -154,9 +155,10 @@ fn memory(array: &mut Uint32Array) -> &mut [u32] {
 
 /// The first `count` entries of the table, and the length of their requests.
 fn entries(table: &[u32], count: usize) -> Result<(impl Iterator<Item = Entry>, usize)> {
-    let end = count.saturating_mul(ENTRY_WORDS).saturating_add(TABLE_HEAD);
-    let words =
-        table.get(TABLE_HEAD..end).ok_or_else(|| invalid("the table ends before `count`"))?;
+    let end = count.saturating_mul(ENTRY_WORDS).saturating_add(TABLE_HEADER_WORDS);
+    let words = table
+        .get(TABLE_HEADER_WORDS..end)
+        .ok_or_else(|| invalid("the table ends before `count`"))?;
     let words = words.chunks_exact(ENTRY_WORDS);
     let mut total = 0;
     for words in words.clone() {
@@ -178,7 +180,7 @@ fn entries(table: &[u32], count: usize) -> Result<(impl Iterator<Item = Entry>, 
 }
 
 /// The strings and bytes of a tape as values of JavaScript: the result of [`Exchange::drain`]. `fits`: the tokens were copied to the memory of JavaScript.
-fn hand_over<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Option<Unknown<'env>>> {
+fn texts_to_js<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Option<Unknown<'env>>> {
     if fits && tape.wide.is_empty() && tape.bytes.is_empty() && tape.large.is_empty() {
         let mut chunks = tape.narrow.chunks();
         match (chunks.next(), chunks.next()) {
@@ -188,12 +190,12 @@ fn hand_over<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Option
         }
     }
     let mut all = env.create_array(5)?;
-    let much = tape.narrow.len() > MUCH;
+    let is_large_drain = tape.narrow.len() > LARGE_DRAIN_BYTES;
     all.set(
         0,
         strings(env, &tape.narrow, |chunk| {
-            if much && chunk.len() > LONG {
-                return large::hand_over(env, Large { data: chunk.to_vec(), is_text: true });
+            if is_large_drain && chunk.len() > MIN_EXTERNAL_CHUNK_BYTES {
+                return large::to_js(env, Large { data: chunk.to_vec(), is_text: true });
             }
             Ok(env.create_string_latin1(chunk)?.to_unknown())
         })?,
@@ -208,7 +210,7 @@ fn hand_over<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Option
     )?;
     let mut large = env.create_array(0)?;
     for value in tape.large.drain(..) {
-        large.insert(large::hand_over(env, value)?)?;
+        large.insert(large::to_js(env, value)?)?;
     }
     all.set(3, large)?;
     if !fits {

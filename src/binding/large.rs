@@ -32,11 +32,11 @@ static CREATE_EXTERNAL: Lazy<Option<CreateExternal>> = Lazy::new(|| {
 
 /// V8 collects external strings only after 64 MB of them. Up to this many bytes it is told of twice their
 /// size, so that prompts that are played once take half of that.
-const COUNTED_TWICE: i64 = 32 << 20;
+const DOUBLE_COUNTED_BYTES: i64 = 32 << 20;
 
 thread_local! {
     /// Bytes that V8 counts and nobody uses.
-    static EXTRA: Cell<i64> = const { Cell::new(0) };
+    static EXTRA_BYTES: Cell<i64> = const { Cell::new(0) };
 }
 
 /// What an external string keeps in memory.
@@ -46,7 +46,7 @@ struct Owner {
 }
 
 /// A value whose data stay in memory of Rust.
-pub(super) fn hand_over(env: &Env, large: Large) -> Result<Unknown<'_>> {
+pub(super) fn to_js(env: &Env, large: Large) -> Result<Unknown<'_>> {
     if !large.is_text {
         return Ok(BufferSlice::from_data(env, large.data)?.to_unknown());
     }
@@ -60,10 +60,10 @@ pub(super) fn hand_over(env: &Env, large: Large) -> Result<Unknown<'_>> {
 fn external_string(env: &Env, create: CreateExternal, text: Vec<u8>) -> Result<Unknown<'_>> {
     let length = text.len();
     let size = size_of(&text);
-    let extra = if EXTRA.get() < COUNTED_TWICE { size } else { 0 };
+    let extra = if EXTRA_BYTES.get() < DOUBLE_COUNTED_BYTES { size } else { 0 };
     let owner = Box::into_raw(Box::new(Owner { text, extra }));
     let mut value = null_mut();
-    announce(env.raw(), size, extra);
+    adjust_external_memory(env.raw(), size, extra);
     // SAFETY: `owner` keeps the text where it is until `free`, which is called exactly once: when
     // the string is collected, or at once if Node.js preferred to copy. After a failure nothing
     // calls it and the memory is lost, which is better than freeing what may be in use.
@@ -87,7 +87,7 @@ fn external_string(env: &Env, create: CreateExternal, text: Vec<u8>) -> Result<U
 unsafe extern "C" fn free(env: sys::napi_env, _data: *mut c_void, owner: *mut c_void) {
     // SAFETY: made by `external_string`, and this is the only call.
     let owner = unsafe { Box::from_raw(owner.cast::<Owner>()) };
-    announce(env, -size_of(&owner.text), -owner.extra);
+    adjust_external_memory(env, -size_of(&owner.text), -owner.extra);
 }
 
 fn size_of(text: &[u8]) -> i64 {
@@ -97,12 +97,12 @@ fn size_of(text: &[u8]) -> i64 {
 /// Tells V8 how much memory its external strings use. V8 counts few bytes for such a string, so without
 /// this it would collect them too late.
 #[allow(unsafe_code, reason = "Node-API is a C library")]
-fn announce(env: sys::napi_env, size: i64, extra: i64) {
+fn adjust_external_memory(env: sys::napi_env, size: i64, extra: i64) {
     if env.is_null() {
         // The environment has ended before its strings.
         return;
     }
-    EXTRA.set(EXTRA.get() + extra);
+    EXTRA_BYTES.set(EXTRA_BYTES.get() + extra);
     let mut total = 0;
     // SAFETY: `env` is alive and this is its thread; the function may be called in finalizers. That
     // it fails is not to be expected, and would change only when V8 collects.
@@ -133,15 +133,15 @@ pub(super) fn join(env: &Env, parts: &Array<'_>, total: usize) -> Result<Vec<u8>
 #[allow(unsafe_code, reason = "Node-API is a C library")]
 fn append_text(env: &Env, text: &Unknown<'_>, joined: &mut Vec<u8>) -> Result<()> {
     let mut written = 0;
-    let room = joined.spare_capacity_mut();
+    let spare = joined.spare_capacity_mut();
     // SAFETY: Node-API writes at most as much as there is room, and says how much it was without
     // the zero behind it.
     unsafe {
         check_status!(sys::napi_get_value_string_latin1(
             env.raw(),
             text.raw(),
-            room.as_mut_ptr().cast(),
-            room.len(),
+            spare.as_mut_ptr().cast(),
+            spare.len(),
             &raw mut written
         ))?;
         joined.set_len(joined.len() + written);

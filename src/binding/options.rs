@@ -2,7 +2,7 @@
 
 use crate::address::Address;
 use crate::config::{
-    Config, Dialect, Endpoint, QueueLimits, ReplicaWait, RetryRules, SentinelGroup, Timings,
+    Config, Endpoint, ProtocolMode, QueueLimits, ReplicaWait, RetryRules, SentinelGroup, Timings,
     WantedRole,
 };
 use crate::error::Error;
@@ -142,9 +142,9 @@ pub struct NativeOptions {
     /// False refuses commands without a connection.
     pub enable_offline_queue: bool,
     /// How much longer than its deadline a command waits for a connected server.
-    pub for_answer: u32,
+    pub extra_reply_wait: u32,
     /// How much longer it waits for a connection.
-    pub for_connection: u32,
+    pub extra_connection_wait: u32,
     pub wait_replicas: u32,
     pub wait_timeout: u32,
     /// True to use RESP3.
@@ -156,7 +156,7 @@ pub struct NativeOptions {
     /// True to ask for the delay before each attempt to connect.
     pub asks_retry: bool,
     /// With more failed attempts to connect, waiting commands are rejected.
-    pub most_retries: Option<u32>,
+    pub max_retries: Option<u32>,
 }
 
 impl TryFrom<NativeOptions> for Config {
@@ -200,19 +200,19 @@ impl TryFrom<NativeOptions> for Config {
             no_delay: options.no_delay,
             nat: Arc::new(Nat::new(nat)),
             queue: QueueLimits {
-                commands: options.queue_max_commands.map_or(usize::MAX, |most| most as usize),
+                commands: options.queue_max_commands.map_or(usize::MAX, |max| max as usize),
                 bytes: usize::try_from(options.queue_max_bytes).unwrap_or(usize::MAX),
                 offline: options.enable_offline_queue,
-                for_answer: options.for_answer.into(),
-                for_connection: options.for_connection.into(),
+                extra_reply_wait: options.extra_reply_wait.into(),
+                extra_connection_wait: options.extra_connection_wait.into(),
             },
             replica_wait: ReplicaWait::new(options.wait_replicas, options.wait_timeout.into()),
-            dialect: match (options.listens, options.resp3) {
-                (true, _) => Dialect::Listening,
-                (false, true) => Dialect::Resp3,
-                (false, false) => Dialect::Resp2,
+            protocol: match (options.listens, options.resp3) {
+                (true, _) => ProtocolMode::Monitor,
+                (false, true) => ProtocolMode::Resp3,
+                (false, false) => ProtocolMode::Resp2,
             },
-            retry: RetryRules { asked: options.asks_retry, most: options.most_retries },
+            retry: RetryRules { asked: options.asks_retry, max_attempts: options.max_retries },
             timings: Timings {
                 connect: ms(options.connect_timeout),
                 sentinel: options.sentinel_timeout.map(ms),

@@ -1,7 +1,7 @@
 //! Why a connection ends.
 
 use super::Client;
-use crate::connection::Link;
+use crate::connection::Connection;
 use crate::error::Error;
 use crate::outbox::Notice;
 use crate::resp::DecodeError;
@@ -16,15 +16,15 @@ pub const CLOSED_BY_CLIENT: &str = "closed by this client";
 pub enum ReadError {
     Decode(DecodeError),
     /// A reply without a request.
-    Unasked,
+    Unexpected,
     /// A reply to an incomplete command.
-    TooEarly,
+    Premature,
     /// The application's database cannot be selected; the server's error.
     Database(String),
 }
 
 /// The server has answered a command that was only sent in part.
-pub const TOO_EARLY: &str =
+pub const PREMATURE_REPLY: &str =
     "protocol error: the server answered a command before all of it was sent";
 
 impl From<DecodeError> for ReadError {
@@ -37,26 +37,26 @@ impl fmt::Display for ReadError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Decode(error) => error.fmt(f),
-            Self::TooEarly => f.write_str(TOO_EARLY),
+            Self::Premature => f.write_str(PREMATURE_REPLY),
             Self::Database(text) => f.write_str(text),
-            Self::Unasked => f.write_str("protocol error: the server sent a reply to nothing"),
+            Self::Unexpected => f.write_str("protocol error: the server sent a reply to nothing"),
         }
     }
 }
 
 impl ReadError {
     /// Tells the application what is wrong with the server, and returns the reason for the end of the connection.
-    pub fn tell(&self, client: &Client, link: &Link) -> String {
+    pub fn report(&self, client: &Client, connection: &Connection) -> String {
         // Not the server's fault: the request of this reply was taken back with the connection.
-        if matches!(self, Self::Unasked | Self::Database(_))
-            && !client.pipeline().uses(link.generation)
+        if matches!(self, Self::Unexpected | Self::Database(_))
+            && !client.dispatcher().uses(connection.generation)
         {
             return CLOSED_BY_CLIENT.to_owned();
         }
-        client.tell_end(
-            link,
+        client.report_error(
+            connection,
             match self {
-                Self::Database(text) => Error::no_database(client.pipeline().database(), text),
+                Self::Database(text) => Error::no_database(client.dispatcher().database(), text),
                 _ => Error::protocol(self.to_string()),
             },
         )
@@ -65,9 +65,9 @@ impl ReadError {
 
 impl Client {
     /// Tells the application why the connection ends, and returns the reason.
-    pub(super) fn tell_end(&self, link: &Link, error: Error) -> String {
+    pub(super) fn report_error(&self, connection: &Connection, error: Error) -> String {
         let reason = error.message().to_owned();
-        self.outbox.notify(Notice::Error(error.at(&link.node)));
+        self.outbox.notify(Notice::Error(error.at(&connection.node)));
         reason
     }
 }

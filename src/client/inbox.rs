@@ -4,12 +4,12 @@
 
 use super::Client;
 use super::end::{CLOSED_BY_CLIENT, CLOSED_BY_SERVER, ReadError};
-use super::for_session::Heard;
 use super::messages::Messages;
-use super::verdict::Verdict;
-use crate::connection::{Link, Replication};
+use super::session_api::NodeSignal;
+use super::status::ExecutionStatus;
+use crate::connection::{Connection, Replication};
 use crate::contain::contain;
-use crate::pipeline::{Answered, Answers, Expected, Flags, Note, Pipeline};
+use crate::dispatcher::{CompletedRequests, Dispatcher, Expected, Flags, Note, ReplyOutcome};
 use crate::resp::{Decoder, Mark, Progress, Reply, Shapes, Tape, read_reply};
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -17,15 +17,15 @@ use std::io::ErrorKind;
 use std::sync::atomic::Ordering;
 
 /// Bytes per read.
-const READ: usize = 64 * 1024;
+const READ_BUFFER_BYTES: usize = 64 * 1024;
 /// With this many bytes of replies, JavaScript gets them before more is read.
-const HAND_ON: usize = 256 * 1024;
+const MAX_UNDELIVERED_BYTES: usize = 256 * 1024;
 /// Memory that the tape keeps for the next replies.
-const KEEP: usize = 16 * 1024;
+const RETAINED_TAPE_BYTES: usize = 16 * 1024;
 
 thread_local! {
     /// Room for what is read. A thread reads one connection after the other, so they share it.
-    static ROOM: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+    static READ_BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 
 /// The result of receiving.
@@ -48,7 +48,7 @@ pub(super) struct Current {
     start: Mark,
     /// Where the current reply begins.
     pub(super) reply: Mark,
-    verdict: Verdict,
+    status: ExecutionStatus,
 }
 
 /// What was received on the connection in use, until complete replies can be passed on.
@@ -69,14 +69,14 @@ pub struct Inbox {
     /// The answer to a probe has not come together with the reply before it.
     is_probe_apart: bool,
     /// Room for the answer to a probe.
-    own: Tape,
+    scratch: Tape,
     /// Completely answered requests that are still in the pipeline.
-    answers: Answers,
+    completed: CompletedRequests,
     pub(super) messages: Messages,
     /// A command of the application was answered.
     used: bool,
     /// For the session.
-    heard: Vec<Heard>,
+    signals: Vec<NodeSignal>,
 }
 
 impl Inbox {
@@ -88,61 +88,67 @@ impl Inbox {
     /// Reads what has arrived, and settles the answered requests.
     ///
     /// Ends the connection after a panic, because the next reply could not be matched with its request.
-    pub fn receive(&mut self, client: &Client, link: &Link) -> Received {
-        if let Some(reason) = link.why_ended() {
+    pub fn receive(&mut self, client: &Client, connection: &Connection) -> Received {
+        if let Some(reason) = connection.why_ended() {
             return Received::End(reason.to_owned());
         }
-        if self.generation != link.generation {
+        if self.generation != connection.generation {
             return Received::End(CLOSED_BY_CLIENT.to_owned());
         }
-        let received = contain(|| self.receive_or_panic(client, link))
-            .unwrap_or_else(|panic| Received::End(client.tell_end(link, panic)));
+        let received = contain(|| self.receive_or_panic(client, connection))
+            .unwrap_or_else(|panic| Received::End(client.report_error(connection, panic)));
         if let Received::End(reason) = &received {
-            link.end(reason.clone());
+            connection.end(reason.clone());
         }
         received
     }
 
-    fn receive_or_panic(&mut self, client: &Client, link: &Link) -> Received {
+    fn receive_or_panic(&mut self, client: &Client, connection: &Connection) -> Received {
         let received =
-            if client.outbox.is_full() { Received::Part } else { self.read(client, link) };
+            if client.outbox.is_full() { Received::Part } else { self.read(client, connection) };
         // Also at the end of the connection: answered commands were executed, and must not be sent again.
-        let handed_on = self.hand_on(client, link);
-        client.heard(link.generation, &mut self.heard);
-        handed_on.map_or_else(|failure| Received::End(failure.tell(client, link)), |()| received)
+        let delivered = self.deliver(client, connection);
+        client.send_signals(connection.generation, &mut self.signals);
+        delivered
+            .map_or_else(|failure| Received::End(failure.report(client, connection)), |()| received)
     }
 
-    fn read(&mut self, client: &Client, link: &Link) -> Received {
-        let mut room = ROOM.take();
-        room.resize(READ, 0);
-        let received = self.read_into(&mut room, client, link);
-        ROOM.set(room);
+    fn read(&mut self, client: &Client, connection: &Connection) -> Received {
+        let mut buffer = READ_BUFFER.take();
+        buffer.resize(READ_BUFFER_BYTES, 0);
+        let received = self.read_into(&mut buffer, client, connection);
+        READ_BUFFER.set(buffer);
         received
     }
 
-    fn read_into(&mut self, room: &mut [u8], client: &Client, link: &Link) -> Received {
+    fn read_into(
+        &mut self,
+        buffer: &mut [u8],
+        client: &Client,
+        connection: &Connection,
+    ) -> Received {
         loop {
             let kept = self.kept.len();
-            room[..kept].copy_from_slice(&self.kept);
-            let offered = room.len() - kept;
-            let read = match link.stream().read(&mut room[kept..]) {
+            buffer[..kept].copy_from_slice(&self.kept);
+            let offered = buffer.len() - kept;
+            let read = match connection.stream().read(&mut buffer[kept..]) {
                 Ok(0) => return Received::End(CLOSED_BY_SERVER.to_owned()),
                 Ok(read) => read,
                 Err(error) if error.kind() == ErrorKind::WouldBlock => return Received::Everything,
                 Err(error) if error.kind() == ErrorKind::Interrupted => continue,
                 Err(error) => return Received::End(error.to_string()),
             };
-            link.received_at(client.now());
+            connection.received_at(client.now());
             client.received.fetch_add(read as u64, Ordering::Relaxed);
-            if let Err(failure) = self.decode(client, &room[..kept + read]) {
-                return Received::End(failure.tell(client, link));
+            if let Err(failure) = self.decode(client, &buffer[..kept + read]) {
+                return Received::End(failure.report(client, connection));
             }
-            if self.tape.size() + self.messages.size() > HAND_ON {
+            if self.tape.size() + self.messages.size() > MAX_UNDELIVERED_BYTES {
                 return Received::Part;
             }
             // New data will be announced again. But TLS may have read more than it has returned, and the
             // runtime is told only once of data and the end of the connection behind it.
-            let stream = link.stream();
+            let stream = connection.stream();
             if read < offered && !stream.is_encrypted() && stream.poller.is_by_loop() {
                 return Received::Everything;
             }
@@ -173,20 +179,20 @@ impl Inbox {
     /// Decodes more of a reply. Returns the number of decoded bytes.
     fn decode_reply(&mut self, client: &Client, input: &[u8]) -> Result<usize, ReadError> {
         if self.current.is_none() {
-            self.begin_answer(client)?;
+            self.begin_request(client)?;
         }
         let Some(current) = &mut self.current else { return Ok(0) };
         let first = (!self.decoder.is_mid_reply()).then(|| input[0]);
         if first == Some(b'>') {
             // RESP2 has no push messages, and no request is waiting for this reply.
-            return Err(ReadError::Unasked);
+            return Err(ReadError::Unexpected);
         }
-        let Current { expected, missing, verdict, .. } = current;
+        let Current { expected, missing, status, .. } = current;
         let flags = if *missing > 0 { expected.flags } else { Flags::internal() };
         if first.is_some() {
             current.reply = self.tape.mark();
             if *missing == 1 && flags.has(Flags::TRANSACTION) {
-                verdict.is_conflict = input.starts_with(b"*-1") || input[0] == b'_';
+                status.is_conflict = input.starts_with(b"*-1") || input[0] == b'_';
             }
         }
         let progress = self.decoder.decode(input, flags.has(Flags::BYTES), &mut self.tape)?;
@@ -207,16 +213,16 @@ impl Inbox {
             return Some(current.expected.flags);
         }
         if self.expected.is_empty() {
-            let answered = self.answers.count;
-            client.pipeline().expected(self.generation, answered, &mut self.expected);
+            let answered = self.completed.count;
+            client.dispatcher().expected(self.generation, answered, &mut self.expected);
         }
         self.expected.front().map(|next| next.flags)
     }
 
     /// Looks at the flags of the next requests again, because some were given up.
-    pub(super) fn look_again(&mut self, pipeline: &Pipeline) {
+    pub(super) fn refresh_expected(&mut self, dispatcher: &Dispatcher) {
         self.expected.clear();
-        pipeline.expected(self.generation, 0, &mut self.expected);
+        dispatcher.expected(self.generation, 0, &mut self.expected);
         if let Some(current) = &mut self.current
             && let Some(same) = self.expected.pop_front()
         {
@@ -225,14 +231,14 @@ impl Inbox {
     }
 
     /// The next reply on the tape answers the oldest request.
-    pub(super) fn begin_answer(&mut self, client: &Client) -> Result<(), ReadError> {
+    pub(super) fn begin_request(&mut self, client: &Client) -> Result<(), ReadError> {
         self.next_flags(client);
-        let expected = self.expected.pop_front().ok_or(ReadError::Unasked)?;
+        let expected = self.expected.pop_front().ok_or(ReadError::Unexpected)?;
         let start = self.tape.mark();
         self.tape.push_id(expected.id);
         let (missing, reply) = (expected.replies, self.tape.mark());
-        let verdict = Verdict::default();
-        self.current = Some(Current { expected, missing, start, reply, verdict });
+        let status = ExecutionStatus::default();
+        self.current = Some(Current { expected, missing, start, reply, status });
         Ok(())
     }
 
@@ -243,12 +249,12 @@ impl Inbox {
         let is_wait = flags.has(Flags::INTERNAL) && flags.has(Flags::DURABLE);
         if current.missing == 0 {
             let start = current.reply;
-            let said = Replication::parse(&self.take_reply(start));
+            let replication = Replication::parse(&self.take_reply(start));
             if flags.has(Flags::INTERNAL) {
-                self.hear(Heard::Role(said.role));
+                self.signal(NodeSignal::Role(replication.role));
             }
             let is_apart = std::mem::take(&mut self.is_probe_apart);
-            self.answers.probes.push((self.answers.count, said, is_apart));
+            self.completed.probes.push((self.completed.count, replication, is_apart));
         } else {
             match error.map(<[u8]>::trim_ascii_end) {
                 Some(_) if is_wait => {}
@@ -256,24 +262,24 @@ impl Inbox {
                 Some(text) if flags.has(Flags::INTERNAL) => {
                     return Err(ReadError::Database(String::from_utf8_lossy(text).into_owned()));
                 }
-                Some(text) => current.verdict.note_error(&current.expected, current.missing, text),
+                Some(text) => current.status.note_error(&current.expected, current.missing, text),
                 None => {}
             }
-            current.verdict.is_error = error.is_some();
+            current.status.is_error = error.is_some();
             current.missing -= 1;
             if current.missing > 0 || current.expected.is_probed {
                 return Ok(());
             }
         }
-        let Some(Current { start, reply, verdict, .. }) = self.current.take() else {
+        let Some(Current { start, reply, status, .. }) = self.current.take() else {
             return Ok(());
         };
         self.used |= !flags.has(Flags::INTERNAL);
-        let has_failed = verdict.is_error || verdict.is_conflict;
+        let has_failed = status.is_error || status.is_conflict;
         let note = if is_wait {
             Some(Note::Wait(self.take_reply(reply)))
-        } else if let Some((kind, text)) = verdict.refusal(flags) {
-            self.hear(Heard::Refused(kind));
+        } else if let Some((kind, text)) = status.refusal(flags) {
+            self.signal(NodeSignal::Refused(kind));
             Some(Note::Refused(kind, text))
         } else if has_failed {
             Some(Note::Failed)
@@ -285,36 +291,36 @@ impl Inbox {
         {
             self.tape.rewind(start);
         }
-        self.answers.starts.push(start);
-        self.answers.notes.extend(note.map(|note| (self.answers.count, note)));
-        self.answers.count += 1;
+        self.completed.starts.push(start);
+        self.completed.notes.extend(note.map(|note| (self.completed.count, note)));
+        self.completed.count += 1;
         Ok(())
     }
 
     /// Removes the reply that begins at `start` from the tape, because it is meant for the core.
     fn take_reply(&mut self, start: Mark) -> Reply {
-        self.tape.split_off(start, &mut self.own);
-        let reply = read_reply(&self.own);
-        self.own.clear(KEEP);
+        self.tape.split_off(start, &mut self.scratch);
+        let reply = read_reply(&self.scratch);
+        self.scratch.clear(RETAINED_TAPE_BYTES);
         reply
     }
 
     /// The session needs to know only once if many replies say the same.
-    fn hear(&mut self, heard: Heard) {
-        if self.heard.last() != Some(&heard) {
-            self.heard.push(heard);
+    fn signal(&mut self, signals: NodeSignal) {
+        if self.signals.last() != Some(&signals) {
+            self.signals.push(signals);
         }
     }
 
     /// Passes complete replies to the client, or drops them if the connection was detached.
-    fn hand_on(&mut self, client: &Client, link: &Link) -> Result<(), ReadError> {
-        self.hand_on_messages(client);
-        link.subscribe(self.messages.are_subscribed());
-        if self.answers.count == 0 {
+    fn deliver(&mut self, client: &Client, connection: &Connection) -> Result<(), ReadError> {
+        self.deliver_messages(client);
+        connection.subscribe(self.messages.are_subscribed());
+        if self.completed.count == 0 {
             return Ok(());
         }
         if self.used {
-            link.mark_used();
+            connection.mark_used();
         }
         let mut rest = Tape::default();
         if let Some(current) = &mut self.current {
@@ -324,13 +330,13 @@ impl Inbox {
             current.start = Mark::default();
         }
         // After a process pause, replies are withheld until the Sentinels have been read.
-        client.notice_standstill(link.last_received());
-        let answered = client.answered(link.generation, &mut self.answers, &mut self.tape);
-        self.answers.clear();
-        self.tape.clear(KEEP);
+        client.detect_process_pause(connection.last_received());
+        let answered = client.answered(connection.generation, &mut self.completed, &mut self.tape);
+        self.completed.clear();
+        self.tape.clear(RETAINED_TAPE_BYTES);
         if self.current.is_some() {
             std::mem::swap(&mut self.tape, &mut rest);
         }
-        if answered == Answered::TooEarly { Err(ReadError::TooEarly) } else { Ok(()) }
+        if answered == ReplyOutcome::Premature { Err(ReadError::Premature) } else { Ok(()) }
     }
 }

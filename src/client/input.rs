@@ -1,9 +1,9 @@
 //! Inputs of the session: from the application, its connections and Sentinels.
 
 use crate::connection::Role;
+use crate::dispatcher::Refusal;
 use crate::error::Error;
-use crate::pipeline::Refusal;
-use crate::sentinel::News;
+use crate::sentinel::SentinelUpdate;
 use crate::time::Millis;
 use std::sync::Arc;
 
@@ -31,27 +31,27 @@ pub enum Input {
         silent: Millis,
     },
     /// A Sentinel has reported something.
-    News(Arc<News>),
+    SentinelUpdate(Arc<SentinelUpdate>),
     /// A new connection is ready; the node has reported its role.
     DialReady(Generation, Role),
     /// The same, but it leads to the server of the connection in use.
-    LedBack(Generation, Role),
+    SameServer(Generation, Role),
     /// A connection attempt waits for a node that loads its data, and has said so.
-    DialWaits(Error),
+    NodeLoading(Error),
     /// A connection attempt has failed.
     DialFailed(Generation, Error),
     /// The ending connection has answered commands.
-    LinkUsed(Generation),
+    ConnectionUsed(Generation),
     /// The server is busy with a command of the current, silent connection.
-    LinkBusy(Generation),
+    ConnectionBusy(Generation),
     /// The process goes on after a standstill.
-    Awake,
+    ProcessResumed,
     /// It is known whether the commands of the replaced connection were executed.
-    Parted,
+    Drained,
     /// The current connection ended.
-    LinkClosed(Generation, String),
+    ConnectionClosed(Generation, String),
     /// The answer to a heartbeat.
-    LinkRole(Generation, Role),
+    ConnectionRole(Generation, Role),
     /// The server refused a command without executing it.
     Refused(Generation, Refusal),
 }

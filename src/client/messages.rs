@@ -4,17 +4,17 @@
 use super::Client;
 use super::end::ReadError;
 use super::inbox::Inbox;
-use crate::config::Dialect;
-use crate::pipeline::Flags;
-use crate::resp::{Mark, Progress, Reply, Tape, is_confirmation, is_unasked, read_reply};
+use crate::config::ProtocolMode;
+use crate::dispatcher::Flags;
+use crate::resp::{Mark, Progress, Reply, Tape, is_confirmation, is_push, read_reply};
 
 /// The id of messages that answer no request. Mirrored in `lib/connection/connection.js`.
-const UNASKED: u32 = u32::MAX;
+const PUSH_ID: u32 = u32::MAX;
 
 /// Frames that may be messages: only a complete one shows whether it is a reply.
 #[derive(Default)]
 pub struct Messages {
-    told: Tape,
+    tape: Tape,
     /// Where the current frame begins.
     frame: Option<Mark>,
     /// Subscriptions on this connection: to channels and patterns, and to channels of shards.
@@ -26,7 +26,7 @@ pub struct Messages {
 impl Messages {
     /// Bytes that were not passed on yet.
     pub fn size(&self) -> usize {
-        self.told.size()
+        self.tape.size()
     }
 
     /// True while the connection has subscriptions.
@@ -46,13 +46,13 @@ impl Messages {
 impl Inbox {
     /// True if what begins with `next` may answer nothing. RESP3 marks it.
     pub(super) fn may_be_message(&mut self, client: &Client, next: u8) -> bool {
-        if self.messages.frame.is_some() || client.listens() {
+        if self.messages.frame.is_some() || client.is_monitor() {
             return true;
         }
         if self.decoder.is_mid_reply() {
             return false;
         }
-        if client.dialect == Dialect::Resp3 && next == b'>' {
+        if client.protocol == ProtocolMode::Resp3 && next == b'>' {
             self.messages.are_marked = true;
             return true;
         }
@@ -71,38 +71,38 @@ impl Inbox {
         client: &Client,
         input: &[u8],
     ) -> Result<usize, ReadError> {
-        let told = &mut self.messages.told;
+        let tape = &mut self.messages.tape;
         let start = *self.messages.frame.get_or_insert_with(|| {
-            let start = told.mark();
-            told.push_id(UNASKED);
+            let start = tape.mark();
+            tape.push_id(PUSH_ID);
             start
         });
         let is_error = !self.decoder.is_mid_reply() && input[0] == b'-';
-        let used = match self.decoder.decode(input, true, told)? {
+        let used = match self.decoder.decode(input, true, tape)? {
             Progress::Partial(used) => return Ok(used),
             Progress::Complete(used) => used,
         };
         self.messages.frame = None;
-        let told = &self.messages.told;
+        let tape = &self.messages.tape;
         let answers = if self.messages.are_marked {
-            (is_error || is_confirmation(told, start)) && self.awaits_confirmation(client)
+            (is_error || is_confirmation(tape, start)) && self.awaits_confirmation(client)
         } else {
-            !is_unasked(told, start)
+            !is_push(tape, start)
         };
         if answers {
             let mut reply = Tape::default();
-            self.messages.told.split_off(start, &mut reply);
+            self.messages.tape.split_off(start, &mut reply);
             // The tape has the id of the request.
             reply.words.remove(0);
-            self.answer_with(client, reply)?;
+            self.append_reply(client, reply)?;
             self.finish_reply(is_error.then_some(&input[1..used]))?;
         }
         Ok(used)
     }
 
-    fn answer_with(&mut self, client: &Client, mut reply: Tape) -> Result<(), ReadError> {
+    fn append_reply(&mut self, client: &Client, mut reply: Tape) -> Result<(), ReadError> {
         if self.current.is_none() {
-            self.begin_answer(client)?;
+            self.begin_request(client)?;
         }
         if let Some(current) = &mut self.current
             && current.expected.flags.has(Flags::SUBSCRIPTION)
@@ -122,17 +122,17 @@ impl Inbox {
     }
 
     /// Passes complete messages to the client.
-    pub(super) fn hand_on_messages(&mut self, client: &Client) {
-        let Messages { told, frame, .. } = &mut self.messages;
+    pub(super) fn deliver_messages(&mut self, client: &Client) {
+        let Messages { tape, frame, .. } = &mut self.messages;
         let mut rest = Tape::default();
         if let Some(start) = frame {
-            told.split_off(*start, &mut rest);
+            tape.split_off(*start, &mut rest);
             self.decoder.moved(*start);
             *start = Mark::default();
         }
-        if !told.is_empty() {
-            client.told(self.generation, told);
+        if !tape.is_empty() {
+            client.deliver_messages(self.generation, tape);
         }
-        std::mem::swap(told, &mut rest);
+        std::mem::swap(tape, &mut rest);
     }
 }

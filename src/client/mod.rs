@@ -3,30 +3,32 @@
 //! This file has the way of a command: submitted by JavaScript, answered by the connection in use.
 
 mod end;
-mod for_session;
 mod inbox;
 mod input;
 mod messages;
+mod session_api;
+mod status;
 mod tasks;
-mod verdict;
 
 #[cfg(test)]
-mod schedules;
+mod tests;
 
 pub use inbox::Received;
 pub use input::{Generation, Input};
 pub use tasks::read_replies;
 
-use crate::config::{Config, Dialect};
-use crate::connection::{Link, LoopSeat};
+use crate::config::{Config, ProtocolMode};
+use crate::connection::{Connection, LoopRegistration};
+use crate::dispatcher::{
+    Batch, CompletedRequests, Dispatcher, Flags, Flushed, Gate, ReplyOutcome, Request,
+};
 use crate::faults::Faults;
 use crate::outbox::Outbox;
-use crate::pipeline::{Answered, Answers, Batch, Flags, Flushed, Gate, Pipeline, Request};
 use crate::resp::{ShapeTable, Tape};
 use crate::time::{MOMENT, millis};
-use end::TOO_EARLY;
-use for_session::ReadingPauses;
+use end::PREMATURE_REPLY;
 use inbox::Inbox;
+use session_api::ReadingPauses;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -36,11 +38,11 @@ use tokio::sync::mpsc::UnboundedSender;
 /// See the module documentation.
 pub struct Client {
     inbox: Mutex<Inbox>,
-    pipeline: Mutex<Pipeline>,
+    dispatcher: Mutex<Dispatcher>,
     /// Replies and notices for JavaScript.
     pub outbox: Outbox,
     /// The protocol of its connection.
-    pub dialect: Dialect,
+    pub protocol: ProtocolMode,
     /// Lists of field names that JavaScript knows by number.
     pub shapes: ShapeTable,
     /// Failures that a test requests.
@@ -51,13 +53,13 @@ pub struct Client {
     role_checked_until: AtomicU64,
     started: Instant,
     /// With Sentinels: when the runtime has last shown that it runs.
-    pulse: AtomicU64,
+    last_alive: AtomicU64,
     received: AtomicU64,
     pauses: ReadingPauses,
-    event_loop: Mutex<Option<LoopSeat>>,
+    event_loop: Mutex<Option<LoopRegistration>>,
     session: UnboundedSender<Input>,
     /// The session sleeps until something is submitted.
-    rests: AtomicBool,
+    is_session_idle: AtomicBool,
     submitted: Notify,
 }
 
@@ -79,32 +81,32 @@ pub struct Entry {
 impl Client {
     /// A client whose session listens at the other end of `session`.
     pub fn new(config: &Config, session: UnboundedSender<Input>) -> Self {
-        let mut pipeline = Pipeline::new(config.queue, config.database);
-        pipeline.follows_master = config.follows_master();
-        pipeline.replica_wait = config.replica_wait;
+        let mut dispatcher = Dispatcher::new(config.queue, config.database);
+        dispatcher.follows_master = config.follows_master();
+        dispatcher.replica_wait = config.replica_wait;
         Self {
             inbox: Mutex::default(),
-            pipeline: Mutex::new(pipeline),
+            dispatcher: Mutex::new(dispatcher),
             outbox: Outbox::default(),
-            dialect: config.dialect,
+            protocol: config.protocol,
             shapes: ShapeTable::default(),
             faults: Faults::of(config),
             has_heartbeat: config.timings.heartbeat.is_some(),
             role_checked_until: AtomicU64::new(0),
             started: Instant::now(),
-            pulse: AtomicU64::new(u64::MAX),
+            last_alive: AtomicU64::new(u64::MAX),
             received: AtomicU64::new(0),
             pauses: ReadingPauses::default(),
             event_loop: Mutex::default(),
             session,
-            rests: AtomicBool::new(false),
+            is_session_idle: AtomicBool::new(false),
             submitted: Notify::new(),
         }
     }
 
     /// True for a connection in `MONITOR`.
-    pub fn listens(&self) -> bool {
-        self.dialect == Dialect::Listening
+    pub fn is_monitor(&self) -> bool {
+        self.protocol == ProtocolMode::Monitor
     }
 
     /// Milliseconds since the client was created; monotonic.
@@ -119,25 +121,28 @@ impl Client {
 
     /// Locks the pipeline. Ignores a poisoned lock: after a panic, the remaining requests must still be
     /// settled.
-    pub fn pipeline(&self) -> MutexGuard<'_, Pipeline> {
-        self.pipeline.lock().unwrap_or_else(PoisonError::into_inner)
+    pub fn dispatcher(&self) -> MutexGuard<'_, Dispatcher> {
+        self.dispatcher.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Submits a batch and, if possible, writes it from the calling thread. This saves a thread switch,
     /// which would be most of the latency of a single command.
     pub fn submit(&self, batch: &Batch, entries: impl Iterator<Item = Entry>) {
         let now = self.now();
-        self.notice_standstill(now);
+        self.detect_process_pause(now);
         let mut rejected = Tape::default();
-        let mut pipeline = self.pipeline();
+        let mut dispatcher = self.dispatcher();
         // The server may have closed the connection while the process was busy. What is written then gets no reply,
         // and nobody would know that it was not executed.
-        if pipeline.link().is_some_and(|link| now.saturating_sub(link.last_moved()) > 2 * MOMENT) {
-            drop(pipeline);
+        if dispatcher
+            .connection()
+            .is_some_and(|connection| now.saturating_sub(connection.last_moved()) > 2 * MOMENT)
+        {
+            drop(dispatcher);
             self.receive();
-            pipeline = self.pipeline();
+            dispatcher = self.dispatcher();
         }
-        self.check_role_if_idle(&mut pipeline, now);
+        self.check_role_if_idle(&mut dispatcher, now);
         let mut end = 0;
         let requests = entries.map(|entry| {
             let start = end;
@@ -157,45 +162,51 @@ impl Client {
                 history: None,
             }
         });
-        pipeline.submit(requests, &mut rejected);
+        dispatcher.submit(requests, &mut rejected);
         self.faults.at("submit");
-        flush_or_wait(&mut pipeline);
-        drop(pipeline);
-        self.end_rest();
+        flush_or_wait(&mut dispatcher);
+        drop(dispatcher);
+        self.wake_session();
         self.outbox.push(&mut rejected);
     }
 
     /// Receives on the JavaScript thread what has arrived for its event loop. The runtime continues if there
     /// is more than JavaScript should take at once, and at the end of the connection.
     pub fn receive(&self) {
-        let link = self.pipeline().link().cloned();
-        if let Some(link) = link
-            && (self.receive_from(&link) != Received::Everything || link.is_subscribed())
+        let connection = self.dispatcher().connection().cloned();
+        if let Some(connection) = connection
+            && (self.receive_from(&connection) != Received::Everything
+                || connection.is_subscribed())
         {
-            tasks::hand_to_runtime(&link);
+            tasks::read_on_runtime(&connection);
         }
     }
 
     /// Reads what has arrived on `link`, and settles the requests that it answers.
-    pub fn receive_from(&self, link: &Link) -> Received {
-        self.inbox().receive(self, link)
+    pub fn receive_from(&self, connection: &Connection) -> Received {
+        self.inbox().receive(self, connection)
     }
 
     /// Settles answered requests, if their connection is still the current one.
-    fn answered(&self, generation: u64, answers: &mut Answers, tape: &mut Tape) -> Answered {
-        let mut pipeline = self.pipeline();
+    fn answered(
+        &self,
+        generation: u64,
+        completed: &mut CompletedRequests,
+        tape: &mut Tape,
+    ) -> ReplyOutcome {
+        let mut dispatcher = self.dispatcher();
         // Under the pipeline's lock, so that no reply is accepted after its connection was detached.
         self.faults.at("settle");
-        let answered = pipeline.answered(generation, answers, tape);
+        let answered = dispatcher.answered(generation, completed, tape);
         match answered {
-            Answered::InStep => {}
-            Answered::Released => flush_or_wait(&mut pipeline),
-            Answered::TooEarly => {
+            ReplyOutcome::InSync => {}
+            ReplyOutcome::Released => flush_or_wait(&mut dispatcher),
+            ReplyOutcome::Premature => {
                 // Here already, because a submitting thread is faster than the session.
-                if let Some(link) = pipeline.link() {
-                    link.give_up(TOO_EARLY.to_owned());
+                if let Some(connection) = dispatcher.connection() {
+                    connection.give_up(PREMATURE_REPLY.to_owned());
                 }
-                pipeline.detach(TOO_EARLY, tape);
+                dispatcher.detach(PREMATURE_REPLY, tape);
             }
         }
         self.outbox.push(tape);
@@ -203,9 +214,9 @@ impl Client {
     }
 
     /// Passes on messages, if their connection is still the current one.
-    fn told(&self, generation: u64, tape: &mut Tape) {
-        let pipeline = self.pipeline();
-        if pipeline.uses(generation) {
+    fn deliver_messages(&self, generation: u64, tape: &mut Tape) {
+        let dispatcher = self.dispatcher();
+        if dispatcher.uses(generation) {
             self.outbox.push(tape);
         }
         tape.clear(0);
@@ -221,27 +232,27 @@ impl Client {
             self.outbox.discard_if_full();
             self.catch_up();
             {
-                let mut pipeline = self.pipeline();
-                if pipeline.link().is_none() {
+                let mut dispatcher = self.dispatcher();
+                if dispatcher.connection().is_none() {
                     return false;
                 }
-                flush_or_wait(&mut pipeline);
-                let queue = pipeline.queue();
+                flush_or_wait(&mut dispatcher);
+                let queue = dispatcher.queue();
                 let first = queue.sent().front();
                 // What is behind a command that blocks may never be answered.
                 let blocked = first.is_some_and(|first| first.flags.has(Flags::BLOCKING));
                 let is_done = queue.withheld().is_empty()
                     && queue.waiting().is_empty()
                     && (first.is_none() || blocked);
-                if is_done && !pipeline.may_replay() {
+                if is_done && !dispatcher.may_replay() {
                     return true;
                 }
             }
             if Instant::now() >= until {
                 // Sends held writes, as ioredis would have done: the server may only be busy.
-                self.regulate(|pipeline| {
-                    if pipeline.gate < Gate::Replaced {
-                        pipeline.gate = Gate::Open;
+                self.update_and_flush(|dispatcher| {
+                    if dispatcher.gate < Gate::Replaced {
+                        dispatcher.gate = Gate::Open;
                     }
                 });
                 return false;
@@ -252,10 +263,10 @@ impl Client {
     }
 }
 
-fn flush_or_wait(pipeline: &mut Pipeline) {
-    if pipeline.flush_if_open() == Flushed::Blocked
-        && let Some(link) = pipeline.link()
+fn flush_or_wait(dispatcher: &mut Dispatcher) {
+    if dispatcher.flush_if_open() == Flushed::Blocked
+        && let Some(connection) = dispatcher.connection()
     {
-        link.want_write();
+        connection.want_write();
     }
 }

@@ -8,11 +8,11 @@
 use super::Client;
 use super::end::{CLOSED_BY_CLIENT, CLOSED_BY_SERVER};
 use super::inbox::Received;
-use crate::connection::{Link, LoopSeat};
+use crate::connection::{Connection, LoopRegistration};
 use crate::contain::contain_task;
+use crate::dispatcher::Flushed;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::pipeline::Flushed;
 use crate::time::SLOW;
 use std::sync::{Arc, PoisonError};
 
@@ -21,15 +21,15 @@ const TOO_SLOW: &str = "closed by the server, because this process read too slow
     (client-output-buffer-limit)";
 
 /// Reads from an attached connection until it ends. Returns the reason.
-pub async fn read_replies(client: Arc<Client>, link: Arc<Link>) -> String {
-    let writing = keep_writing(Arc::clone(&client), Arc::clone(&link));
+pub async fn read_replies(client: Arc<Client>, connection: Arc<Connection>) -> String {
+    let writing = keep_writing(Arc::clone(&client), Arc::clone(&connection));
     let mut writer = tokio::spawn(contain_task(writing));
-    client.hand_to_loop(&link);
+    client.move_to_event_loop(&connection);
     let reason = tokio::select! {
-        reason = read_until_end(&client, &link) => reason,
+        reason = read_until_end(&client, &connection) => reason,
         // Received data may be the reason.
-        () = link.closed() => link.why_ended().unwrap_or(CLOSED_BY_CLIENT).to_owned(),
-        Ok(Err(panic)) = &mut writer => client.tell_end(&link, panic),
+        () = connection.closed() => connection.why_ended().unwrap_or(CLOSED_BY_CLIENT).to_owned(),
+        Ok(Err(panic)) = &mut writer => client.report_error(&connection, panic),
     };
     writer.abort();
     reason
@@ -37,14 +37,16 @@ pub async fn read_replies(client: Arc<Client>, link: Arc<Link>) -> String {
 
 /// Continues writing when the socket has room again. The reader reports a broken connection; only panics
 /// are errors.
-async fn keep_writing(client: Arc<Client>, link: Arc<Link>) -> Result<(), Error> {
+async fn keep_writing(client: Arc<Client>, connection: Arc<Connection>) -> Result<(), Error> {
     loop {
-        link.write_wanted().await;
+        connection.write_wanted().await;
         loop {
-            if link.stream().writable().await.is_err() || link.stream().flush_records().is_err() {
+            if connection.stream().writable().await.is_err()
+                || connection.stream().flush_records().is_err()
+            {
                 return Ok(());
             }
-            match client.flush_for(link.generation) {
+            match client.flush_for(connection.generation) {
                 Flushed::Everything => break,
                 Flushed::Blocked => {}
                 // A broken socket is always writable, so this loop would block all clients of the process.
@@ -54,21 +56,21 @@ async fn keep_writing(client: Arc<Client>, link: Arc<Link>) -> Result<(), Error>
     }
 }
 
-async fn read_until_end(client: &Client, link: &Link) -> String {
+async fn read_until_end(client: &Client, connection: &Connection) -> String {
     let mut last_pause = None;
     loop {
         tokio::select! {
-            readable = link.stream().readable() => if let Err(error) = readable {
+            readable = connection.stream().readable() => if let Err(error) = readable {
                 return error.to_string();
             },
-            () = link.read_wanted() => {}
+            () = connection.read_wanted() => {}
         }
         loop {
-            if wait_for_room(client, link).await {
+            if wait_for_capacity(client, connection).await {
                 last_pause = Some(client.now());
             }
             let is_awake = client.outbox.is_collected();
-            match client.receive_from(link) {
+            match client.receive_from(connection) {
                 Received::End(reason) if reason == CLOSED_BY_SERVER => {
                     let behind = last_pause.is_some_and(|at| client.now() < at + SLOW);
                     return if behind { TOO_SLOW.to_owned() } else { reason };
@@ -78,7 +80,7 @@ async fn read_until_end(client: &Client, link: &Link) -> String {
                 Received::Everything => {
                     // While JavaScript is busy, nobody else would read before the next tick.
                     if is_awake {
-                        client.hand_to_loop(link);
+                        client.move_to_event_loop(connection);
                     }
                     break;
                 }
@@ -88,17 +90,17 @@ async fn read_until_end(client: &Client, link: &Link) -> String {
 }
 
 /// Stops reading until JavaScript has collected earlier replies. False if that was not necessary.
-async fn wait_for_room(client: &Client, link: &Link) -> bool {
+async fn wait_for_capacity(client: &Client, connection: &Connection) -> bool {
     if !client.outbox.is_full() {
         return false;
     }
     let since = client.now();
-    link.pause_reading(true);
-    client.outbox.room().await;
+    connection.pause_reading(true);
+    client.outbox.capacity().await;
     let now = client.now();
     // The server was not silent; this side did not read.
-    link.received_at(now);
-    link.pause_reading(false);
+    connection.received_at(now);
+    connection.pause_reading(false);
     let paused = now.saturating_sub(since);
     client.pauses.add(paused);
     if paused >= SLOW {
@@ -106,7 +108,7 @@ async fn wait_for_room(client: &Client, link: &Link) -> bool {
             "REDIS_READING_PAUSED",
             format!(
                 "this process was too busy to take its replies and messages: for {paused} ms nothing more was read from {}",
-                link.node
+                connection.node
             ),
         ));
     }
@@ -114,9 +116,9 @@ async fn wait_for_room(client: &Client, link: &Link) -> bool {
 }
 
 /// Has the runtime read and wait from now on.
-pub fn hand_to_runtime(link: &Link) {
-    link.move_to_runtime();
-    link.want_read();
+pub fn read_on_runtime(connection: &Connection) {
+    connection.move_to_runtime();
+    connection.want_read();
 }
 
 impl Client {
@@ -124,28 +126,28 @@ impl Client {
     ///
     /// `None` ends that, and closes a descriptor that would otherwise stay open until the client is
     /// garbage-collected.
-    pub fn set_event_loop(&self, event_loop: Option<LoopSeat>) {
+    pub fn set_event_loop(&self, event_loop: Option<LoopRegistration>) {
         *self.event_loop.lock().unwrap_or_else(PoisonError::into_inner) = event_loop;
     }
 
     /// Makes the event loop wait for data on `link`, if it can.
-    fn hand_to_loop(&self, link: &Link) {
+    fn move_to_event_loop(&self, connection: &Connection) {
         // Any amount of messages may arrive, so they are decoded in parallel to JavaScript.
-        if self.listens() || link.is_subscribed() {
+        if self.is_monitor() || connection.is_subscribed() {
             return;
         }
-        if let Some(seat) = &*self.event_loop.lock().unwrap_or_else(PoisonError::into_inner)
-            && link.stream().poller.move_to_loop(seat).is_err()
+        if let Some(registration) = &*self.event_loop.lock().unwrap_or_else(PoisonError::into_inner)
+            && connection.stream().poller.move_to_loop(registration).is_err()
         {
             // No descriptors or memory: the runtime continues.
-            link.move_to_runtime();
+            connection.move_to_runtime();
         }
     }
 
     /// The event loop does not receive any more; the runtime does.
     pub fn move_to_runtime(&self) {
-        if let Some(link) = self.pipeline().link() {
-            hand_to_runtime(link);
+        if let Some(connection) = self.dispatcher().connection() {
+            read_on_runtime(connection);
         }
     }
 
@@ -160,8 +162,8 @@ impl Client {
 
     /// Continues writing for connection `generation`.
     pub(super) fn flush_for(&self, generation: u64) -> Flushed {
-        let mut pipeline = self.pipeline();
+        let mut dispatcher = self.dispatcher();
         self.faults.at("write");
-        if pipeline.uses(generation) { pipeline.flush() } else { Flushed::Everything }
+        if dispatcher.uses(generation) { dispatcher.flush() } else { Flushed::Everything }
     }
 }

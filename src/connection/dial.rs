@@ -3,7 +3,7 @@
 use super::addresses::connect_any;
 use super::handshake::Handshake;
 use super::stream::{RawIo, Stream};
-use super::{Link, Replication};
+use super::{Connection, Replication};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::error::Error;
@@ -40,7 +40,7 @@ pub async fn dial(
     node: Address,
     database: u32,
     generation: u64,
-) -> Result<(Link, Replication), Error> {
+) -> Result<(Connection, Replication), Error> {
     let (is_in_tls_handshake, was_connected) = Default::default();
     let dial = Dial { config, node, database, generation, is_in_tls_handshake, was_connected };
     let result = timeout(config.timings.connect, Box::pin(dial.run())).await;
@@ -62,7 +62,7 @@ struct Dial<'a> {
 }
 
 impl Dial<'_> {
-    async fn run(&self) -> Result<(Link, Replication), Error> {
+    async fn run(&self) -> Result<(Connection, Replication), Error> {
         let config = self.config;
         Faults::of(config).at("dial");
         if let Endpoint::Unix(path) = &config.endpoint {
@@ -79,7 +79,7 @@ impl Dial<'_> {
         };
         // A name may stand for a master and its replicas, as a headless service in Kubernetes does.
         let wants_master = config.group().is_none() && !config.read_only;
-        let is_preferred = |(_, replication): &(Link, Replication)| {
+        let is_preferred = |(_, replication): &(Connection, Replication)| {
             !(wants_master && replication.role.is_replica())
         };
         connect_any(reachable, config.family, set_up, is_preferred).await
@@ -90,15 +90,16 @@ impl Dial<'_> {
         &self,
         mut stream: Stream,
         reopen: impl Fn() -> F,
-    ) -> Result<(Link, Replication), Error> {
+    ) -> Result<(Connection, Replication), Error> {
         self.was_connected.store(true, Ordering::Relaxed);
         let mut handshake = Handshake::new(self.config).await?;
         loop {
-            let link = Link::new(self.generation, self.node.clone(), self.database, stream);
-            if let Some(replication) = handshake.run(&link).await? {
-                return Ok((link, replication));
+            let connection =
+                Connection::new(self.generation, self.node.clone(), self.database, stream);
+            if let Some(replication) = handshake.run(&connection).await? {
+                return Ok((connection, replication));
             }
-            drop(link);
+            drop(connection);
             stream = reopen().await?;
         }
     }

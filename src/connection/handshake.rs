@@ -6,9 +6,9 @@
 //!
 //! RESP2 is the default, as in ioredis 5, so `HELLO` is only sent on request.
 
-use super::witness::{Identity, run_id};
-use super::{Conversation, Link, Probe, Replication, Role};
-use crate::config::{Config, Dialect};
+use super::client_list::{Identity, run_id};
+use super::{Connection, Probe, Replication, Role, SetupConnection};
+use crate::config::{Config, ProtocolMode};
 use crate::error::{Error, is_unavailable_command};
 use crate::login::Credentials;
 use crate::outbox::Notice;
@@ -76,24 +76,24 @@ impl<'a> Handshake<'a> {
     }
 
     /// Returns the role of the node, or `None` if the handshake must be repeated on a new connection.
-    pub async fn run(&mut self, link: &Link) -> Result<Option<Replication>, Error> {
-        let commands = self.commands(link.database);
+    pub async fn run(&mut self, connection: &Connection) -> Result<Option<Replication>, Error> {
+        let commands = self.commands(connection.database);
         let batch_size = if self.first_error.is_some() { 1 } else { commands.len() };
-        let mut connection = Conversation::new(link);
+        let mut setup = SetupConnection::new(connection);
         let mut replies = Vec::with_capacity(commands.len());
         for batch in commands.chunks(batch_size) {
             let parts: Vec<&[u8]> = batch.iter().map(|command| &command.bytes[..]).collect();
             let (bytes, sent_at) = (Zeroizing::new(parts.concat()), Instant::now());
-            if let Err(error) = connection.exchange(&bytes, batch.len(), &mut replies).await {
-                return self.plan_retry(link, &commands, &replies, error).map(|()| None);
+            if let Err(error) = setup.exchange(&bytes, batch.len(), &mut replies).await {
+                return self.plan_retry(connection, &commands, &replies, error).map(|()| None);
             }
-            link.takes(sent_at.elapsed());
+            connection.set_round_trip(sent_at.elapsed());
         }
-        self.check_replies(link, &commands, &replies)?;
+        self.check_replies(connection, &commands, &replies)?;
         let reply_to = |step| {
             commands.iter().zip(&replies).find(|(it, _)| it.step == step).map(|(_, reply)| reply)
         };
-        link.introduce(identity(reply_to(Step::ServerInfo), reply_to(Step::ClientId)));
+        connection.set_identity(identity(reply_to(Step::ServerInfo), reply_to(Step::ClientId)));
         let steps = [
             (Probe::Ping, Step::Probe(Probe::Ping)),
             (Probe::Role, Step::Probe(Probe::Role)),
@@ -101,20 +101,20 @@ impl<'a> Handshake<'a> {
         ];
         for (probe, step) in steps {
             if reply_to(step).is_none_or(|reply| Replication::parse(reply).is_denied) {
-                link.deny(probe);
+                connection.deny(probe);
             }
         }
         let role = reply_to(Step::Probe(Probe::Role));
         if role.is_some_and(is_sentinel) {
-            link.warn(Notice::sentinel_as_node(&link.node));
+            connection.warn(Notice::sentinel_as_node(&connection.node));
         }
         let reports = [reply_to(Step::Probe(Probe::Info)), role].into_iter().flatten();
         let mut replication =
             reports.map(Replication::parse).find(|it| it.role != Role::Unknown).unwrap_or_default();
-        if replication.role == Role::Unknown && link.allowed(&[Probe::Info]).is_some() {
-            replication = connection.probe(Probe::Info).await?;
+        if replication.role == Role::Unknown && connection.allowed(&[Probe::Info]).is_some() {
+            replication = setup.probe(Probe::Info).await?;
         }
-        self.warn(link, &replication, reply_to(Step::ClientId));
+        self.warn(connection, &replication, reply_to(Step::ClientId));
         Ok(Some(replication))
     }
 
@@ -126,7 +126,7 @@ impl<'a> Handshake<'a> {
         if self.first_error.is_some() {
             commands.push(Command::new("exists", &["redis-native:handshake"], Step::Liveness));
         }
-        if config.dialect == Dialect::Resp3 {
+        if config.protocol == ProtocolMode::Resp3 {
             // If the server rejects it, the connection uses RESP2.
             commands.push(Command::new("hello", &["3"], Step::Setting));
         }
@@ -159,7 +159,7 @@ impl<'a> Handshake<'a> {
     /// Handles a failed exchange. Succeeds if another connection may get further.
     fn plan_retry(
         &mut self,
-        link: &Link,
+        connection: &Connection,
         commands: &[Command],
         replies: &[Reply],
         error: Error,
@@ -170,7 +170,7 @@ impl<'a> Handshake<'a> {
             return Err(reason);
         }
         // A server may close the connection after it has rejected the credentials.
-        self.check_replies(link, commands, replies)?;
+        self.check_replies(connection, commands, replies)?;
         if !error.is_reset() {
             return Err(error);
         }
@@ -178,7 +178,7 @@ impl<'a> Handshake<'a> {
             self.first_error = Some(match replies {
                 [Reply::Error(text)] => error.hint(self.credentials.redact(text)),
                 // A server that expects TLS closes the connection without a reply.
-                [] if !link.stream().is_encrypted() => error.hint("does it expect TLS?"),
+                [] if !connection.stream().is_encrypted() => error.hint("does it expect TLS?"),
                 _ => error,
             });
             return Ok(());
@@ -191,7 +191,7 @@ impl<'a> Handshake<'a> {
                 Ok(())
             }
             Some(command) if is_alive && command.step == Step::Select => Err(error
-                .at(format_args!("SELECT {}", link.database))
+                .at(format_args!("SELECT {}", connection.database))
                 .hint("a proxy may have only database 0")),
             _ => Err(first_error.clone()),
         }
@@ -200,7 +200,7 @@ impl<'a> Handshake<'a> {
     /// Fails if a reply shows that the connection cannot serve commands.
     fn check_replies(
         &self,
-        link: &Link,
+        connection: &Connection,
         commands: &[Command],
         replies: &[Reply],
     ) -> Result<(), Error> {
@@ -209,10 +209,10 @@ impl<'a> Handshake<'a> {
             match command.step {
                 // As in ioredis, a password for a server that has none is not an error.
                 Step::Auth if Error::is_needless_login(text) => {
-                    link.warn(Notice::needless_password(&link.node));
+                    connection.warn(Notice::needless_password(&connection.node));
                 }
                 Step::Auth => return Err(self.credentials.rejected(text).at("AUTH")),
-                Step::Select => return Err(Error::no_database(link.database, text)),
+                Step::Select => return Err(Error::no_database(connection.database, text)),
                 Step::Probe(Probe::Ping) if !can_serve_despite(text) => {
                     return Err(self.credentials.add_hint(Error::from_reply(text).at("PING")));
                 }
@@ -226,12 +226,12 @@ impl<'a> Handshake<'a> {
         Ok(())
     }
 
-    fn warn(&self, link: &Link, replication: &Replication, client_id: Option<&Reply>) {
+    fn warn(&self, connection: &Connection, replication: &Replication, client_id: Option<&Reply>) {
         let expects_master = self.config.group().is_none() && !self.config.read_only;
         if expects_master && let Some(master) = &replication.master {
-            link.warn(Notice::replica_as_node(&link.node, master));
+            connection.warn(Notice::replica_as_node(&connection.node, master));
         }
-        let lacks = |probe| link.allowed(&[probe]).is_none();
+        let lacks = |probe| connection.allowed(&[probe]).is_none();
         let lacks_id = client_id.is_none_or(|reply| Replication::parse(reply).is_denied);
         let costs = [
             (
@@ -249,8 +249,8 @@ impl<'a> Handshake<'a> {
         ];
         let costs: Vec<_> =
             costs.into_iter().filter(|cost| cost.0).map(|(_, name, cost)| (name, cost)).collect();
-        if let Some(warning) = unavailable_commands(&link.node, &costs) {
-            link.warn(warning);
+        if let Some(warning) = unavailable_commands(&connection.node, &costs) {
+            connection.warn(warning);
         }
     }
 }
@@ -276,9 +276,9 @@ fn is_sentinel(role: &Reply) -> bool {
 
 /// The server process and its id for this connection, if it reports both.
 fn identity(info: Option<&Reply>, client_id: Option<&Reply>) -> Option<Identity> {
-    let (Reply::Text(info), &Reply::Integer(connection)) = (info?, client_id?) else { return None };
+    let (Reply::Text(info), &Reply::Integer(client_id)) = (info?, client_id?) else { return None };
     let product = if info.contains("valkey_version:") { "valkey" } else { "redis" };
-    Some(Identity { server: run_id(info)?.to_owned(), connection, product })
+    Some(Identity { server: run_id(info)?.to_owned(), client_id, product })
 }
 
 /// True if this error reply to `PING` does not apply to all commands: `PING` is unavailable, the server rejects writes

@@ -2,23 +2,23 @@
 
 mod addresses;
 mod certificate_check;
-mod delivery;
+mod client_list;
 mod dial;
 mod handshake;
-mod link;
 mod poller;
 mod replication;
 mod setup;
+mod state;
 mod stream;
-mod witness;
+mod tcp_acks;
 
 pub use certificate_check::watch_certificates;
-pub use delivery::Delivery;
+pub use client_list::{Activity, close_postponed, query_activity, same_server};
 pub use dial::{connect_stream, dial};
 pub use handshake::unavailable_commands;
-pub use link::{Link, ServerId};
-pub use poller::{LoopSeat, SocketId, SocketSet};
+pub use poller::{LoopRegistration, SocketId, SocketSet};
 pub use replication::{History, Probe, Replication, Role};
-pub use setup::Conversation;
+pub use setup::SetupConnection;
+pub use state::{Connection, ServerId};
 pub use stream::Stream;
-pub use witness::{Work, ask_about, close_postponed, same_server};
+pub use tcp_acks::TcpAcks;

@@ -84,7 +84,7 @@ impl SocketSet {
 
 /// A client's connection in the set of an event loop.
 #[derive(Debug, Clone)]
-pub struct LoopSeat {
+pub struct LoopRegistration {
     /// The set of the event loop.
     pub sockets: Arc<SocketSet>,
     /// The number of the connection in it.
@@ -123,12 +123,12 @@ impl Poller {
 
     /// Lets the event loop wait instead of the runtime. It is also told about data that has already
     /// arrived.
-    pub fn move_to_loop(&self, seat: &LoopSeat) -> io::Result<()> {
+    pub fn move_to_loop(&self, registration: &LoopRegistration) -> io::Result<()> {
         let mut by_loop = self.by_loop();
         if by_loop.is_none() {
-            seat.sockets.add(self.socket, seat.id)?;
+            registration.sockets.add(self.socket, registration.id)?;
             self.runtime.sockets.remove(self.socket)?;
-            *by_loop = Some(Arc::clone(&seat.sockets));
+            *by_loop = Some(Arc::clone(&registration.sockets));
         }
         Ok(())
     }

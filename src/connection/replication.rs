@@ -12,7 +12,7 @@ pub enum Role {
     /// Replicates another node.
     Replica,
     /// A replica without a connection to its master, so its data may be old.
-    CutOff,
+    Disconnected,
     /// A replica whose data is being replaced by that of its master.
     Syncing,
     /// The ACL denies `ROLE` and `INFO`.
@@ -23,7 +23,7 @@ pub enum Role {
 impl Role {
     /// True for any kind of replica.
     pub fn is_replica(self) -> bool {
-        matches!(self, Self::Replica | Self::CutOff | Self::Syncing)
+        matches!(self, Self::Replica | Self::Disconnected | Self::Syncing)
     }
 }
 
@@ -92,28 +92,28 @@ impl Replication {
 
     fn from_role(items: &[Reply]) -> Self {
         let text = |index| items.get(index).and_then(Reply::as_text);
-        let mut said = Self::default();
+        let mut replication = Self::default();
         if text(0) == Some("master") {
-            said.role = Role::Master;
+            replication.role = Role::Master;
             if let [_, Reply::Integer(offset), Reply::Array(replicas)] = items {
                 let acknowledged = |replica: &Reply| match replica {
                     Reply::Array(fields) => fields.get(2)?.as_text()?.parse().ok(),
                     _ => None,
                 };
-                said.offset = u64::try_from(*offset).ok();
-                said.replicas = replicas.iter().filter_map(acknowledged).collect();
+                replication.offset = u64::try_from(*offset).ok();
+                replication.replicas = replicas.iter().filter_map(acknowledged).collect();
             }
         } else if text(0) == Some("slave") {
-            said.role = match text(3) {
+            replication.role = match text(3) {
                 Some("sync") => Role::Syncing,
                 Some("connected") | None => Role::Replica,
-                Some(_) => Role::CutOff,
+                Some(_) => Role::Disconnected,
             };
             if let [_, Reply::Text(host), Reply::Integer(port), ..] = items {
-                said.master = u16::try_from(*port).ok().map(|port| Address::new(host, port));
+                replication.master = u16::try_from(*port).ok().map(|port| Address::new(host, port));
             }
         }
-        said
+        replication
     }
 
     fn from_info(info: &str) -> Self {
@@ -123,7 +123,7 @@ impl Replication {
         let role = match field("role") {
             Some("master") => Role::Master,
             Some("slave") if number("master_sync_in_progress") == Some(1) => Role::Syncing,
-            Some("slave") if field("master_link_status") == Some("down") => Role::CutOff,
+            Some("slave") if field("master_link_status") == Some("down") => Role::Disconnected,
             Some("slave") => Role::Replica,
             _ => Role::Unknown,
         };
@@ -150,13 +150,16 @@ mod tests {
 
     #[test]
     fn reads_both_ids_and_the_replicas_that_are_online() {
-        let said = Replication::from_info(
+        let replication = Replication::from_info(
             "role:master\r\nslave0:ip=a,port=1,state=online,offset=9,lag=0\r\n\
              slave1:ip=b,port=1,state=wait_bgsave,offset=0,lag=0\r\nmaster_replid:ab1\r\n\
              master_replid2:cd2\r\nmaster_repl_offset:12\r\nsecond_repl_offset:8\r\n",
         );
         let history = History { current: "ab1".into(), before: Some(("cd2".into(), 7)) };
-        assert_eq!((said.history, said.offset, said.replicas), (Some(history), Some(12), vec![9]));
+        assert_eq!(
+            (replication.history, replication.offset, replication.replicas),
+            (Some(history), Some(12), vec![9])
+        );
         let first = "master_replid:ab1\r\nmaster_replid2:0000\r\nsecond_repl_offset:-1\r\n";
         assert_eq!(Replication::from_info(first).history.expect("it has an id").before, None);
     }

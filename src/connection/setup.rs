@@ -1,6 +1,6 @@
 //! Request and reply on a connection that carries no commands of the application.
 
-use super::{Link, Probe, Replication};
+use super::{Connection, Probe, Replication};
 use crate::error::Error;
 use crate::resp::{DecodeError, Decoder, Progress, Reply, Tape, read_reply};
 use redis::Cmd;
@@ -10,15 +10,15 @@ use std::io::{self, IoSlice};
 const MAX_REPLY_BYTES: usize = 256 * 1024;
 
 /// Sends commands and waits for their replies, on a connection that nothing else uses.
-pub struct Conversation<'a> {
-    link: &'a Link,
+pub struct SetupConnection<'a> {
+    connection: &'a Connection,
     decoder: Decoder,
     unread: Vec<u8>,
 }
 
-impl<'a> Conversation<'a> {
-    pub fn new(link: &'a Link) -> Self {
-        Self { link, decoder: Decoder::default(), unread: Vec::new() }
+impl<'a> SetupConnection<'a> {
+    pub fn new(connection: &'a Connection) -> Self {
+        Self { connection, decoder: Decoder::default(), unread: Vec::new() }
     }
 
     /// Asks the node about replication.
@@ -27,7 +27,7 @@ impl<'a> Conversation<'a> {
         self.exchange(probe.bytes(), 1, &mut replies).await?;
         let replication = replies.first().map(Replication::parse).unwrap_or_default();
         if replication.is_denied {
-            self.link.deny(probe);
+            self.connection.deny(probe);
         }
         Ok(replication)
     }
@@ -63,14 +63,14 @@ impl<'a> Conversation<'a> {
 
     async fn send(&self, mut bytes: &[u8]) -> io::Result<()> {
         while !bytes.is_empty() {
-            match self.link.stream().write(&[IoSlice::new(bytes)])? {
-                0 => self.link.stream().writable().await?,
+            match self.connection.stream().write(&[IoSlice::new(bytes)])? {
+                0 => self.connection.stream().writable().await?,
                 written => bytes = &bytes[written..],
             }
         }
-        while self.link.stream().has_unsent() {
-            self.link.stream().writable().await?;
-            self.link.stream().flush_records()?;
+        while self.connection.stream().has_unsent() {
+            self.connection.stream().writable().await?;
+            self.connection.stream().flush_records()?;
         }
         Ok(())
     }
@@ -105,14 +105,14 @@ impl<'a> Conversation<'a> {
     async fn fill(&mut self) -> io::Result<()> {
         let mut chunk = [0; 4096];
         loop {
-            match self.link.stream().read(&mut chunk) {
+            match self.connection.stream().read(&mut chunk) {
                 Ok(0) => return Err(io::ErrorKind::UnexpectedEof.into()),
                 Ok(read) => {
                     self.unread.extend_from_slice(&chunk[..read]);
                     return Ok(());
                 }
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
-                    self.link.stream().readable().await?;
+                    self.connection.stream().readable().await?;
                 }
                 Err(error) => return Err(error),
             }

@@ -1,6 +1,6 @@
 //! A non-blocking socket that any thread can use, with TLS if configured.
 
-use super::Delivery;
+use super::TcpAcks;
 use super::poller::{HAS_NESTED_EPOLL, Poller, on_runtime};
 use rustls::ClientConnection;
 use std::io::{self, IoSlice, Read, Write};
@@ -169,12 +169,12 @@ impl Stream {
     }
 
     /// False if sent bytes are unacknowledged, in which case they did not cause the server to close the connection.
-    pub fn was_taken(&self) -> bool {
-        self.delivery().is_none_or(|delivery| delivery.queued == 0)
+    pub fn is_acknowledged(&self) -> bool {
+        self.tcp_acks().is_none_or(|tcp_acks| tcp_acks.queued == 0)
     }
 
     /// Sends the TLS closing alert.
-    pub fn say_end(&self) {
+    pub fn send_close_notify(&self) {
         if let Some(tls) = &self.tls {
             let mut tls = Self::lock(tls);
             tls.send_close_notify();
@@ -233,9 +233,9 @@ impl Stream {
     }
 
     /// Whether the peer has acknowledged the written bytes, if known.
-    pub fn delivery(&self) -> Option<Delivery> {
+    pub fn tcp_acks(&self) -> Option<TcpAcks> {
         match self.socket.get_ref() {
-            Socket::Tcp(stream) => Delivery::of(stream),
+            Socket::Tcp(stream) => TcpAcks::of(stream),
             Socket::Unix(_) => None,
         }
     }
@@ -245,7 +245,7 @@ impl Stream {
     /// A demoted or hung master must not execute commands that are still in the socket's send buffer when
     /// it continues. If the peer has acknowledged everything, the connection ends in order.
     pub fn abort_on_close(&self) {
-        if self.delivery().is_some_and(|delivery| delivery.queued == 0) {
+        if self.tcp_acks().is_some_and(|tcp_acks| tcp_acks.queued == 0) {
             return;
         }
         if let Socket::Tcp(stream) = self.socket.get_ref() {

@@ -84,19 +84,19 @@ fn bulk(body: &[u8], into: &mut Vec<u8>) {
 }
 
 #[cfg(test)]
-impl crate::dice::Dice {
+impl crate::tests::support::Rng {
     pub fn bytes(&mut self, most: usize) -> Vec<u8> {
-        (0..self.index(most)).map(|_| self.roll(256).to_le_bytes()[0]).collect()
+        (0..self.index(most)).map(|_| self.below(256).to_le_bytes()[0]).collect()
     }
 
     /// One of `seeds`, with up to four bytes changed, put in or left out, or the end cut off.
     pub fn damaged(&mut self, seeds: &[Vec<u8>]) -> Vec<u8> {
         const TELLING: &[u8] = b"\r\n$*+-:0123456789%|>\xff";
         let mut bytes = seeds[self.index(seeds.len())].clone();
-        for _ in 0..=self.roll(4) {
+        for _ in 0..=self.below(4) {
             let at = self.index(bytes.len() + 1);
             let byte = TELLING[self.index(TELLING.len())];
-            match self.roll(4) {
+            match self.below(4) {
                 0 => bytes.truncate(at),
                 1 if at < bytes.len() => drop(bytes.remove(at)),
                 2 if at < bytes.len() => bytes[at] = byte,

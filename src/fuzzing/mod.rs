@@ -15,7 +15,7 @@ pub use walk::Walk;
 
 #[cfg(test)]
 mod tests {
-    use crate::dice::Dice;
+    use crate::tests::support::Rng;
     use std::path::Path;
 
     const EXECUTIONS: u64 = 1_000;
@@ -31,7 +31,7 @@ mod tests {
         for seed in &seeds {
             target(seed);
         }
-        let mut random = Dice::new(7);
+        let mut random = Rng::new(7);
         for _ in 0..EXECUTIONS {
             target(&random.bytes(120));
             target(&random.damaged(&seeds));

@@ -3,7 +3,7 @@
 use super::generate::Choices;
 use super::walk::Walk;
 use crate::resp::{
-    DecodeError, Decoder, Progress, Reply, ShapeTable, Shapes, Tape, is_unasked, read_reply,
+    DecodeError, Decoder, Progress, Reply, ShapeTable, Shapes, Tape, is_push, read_reply,
 };
 
 /// Replies in order on one tape, at which word each ends, and what ended them.
@@ -86,7 +86,7 @@ pub fn frames(data: &[u8]) {
             Ok(Progress::Complete(used)) => at += used,
             Ok(Progress::Partial(_)) | Err(_) => return,
         }
-        let told = is_unasked(&tape, start);
+        let told = is_push(&tape, start);
         let mut frame = Tape::default();
         tape.split_off(first, &mut frame);
         assert_eq!(told, answers_nothing(&read_reply(&frame)));

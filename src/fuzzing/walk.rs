@@ -113,7 +113,7 @@ impl<'a> Walk<'a> {
         let number = self.tape.words[self.at + 1];
         self.at += 2;
         let shape = self.shapes.and_then(|shapes| shapes.get(number));
-        let names = shape.map(|shape| shape.names()).unwrap_or_default();
+        let names = shape.map(|shape| shape.reporting()).unwrap_or_default();
         assert_eq!(names.len(), fields as usize, "the shape is that of another hash");
         copy.words(&[fields << token::KIND_BITS | token::OBJECT]);
         for name in names {

@@ -47,12 +47,12 @@ pub struct CommandCounts {
     /// Refused by a node without being executed, and sent again.
     pub refused: u64,
     /// Acknowledged writes that the next master did not have.
-    pub again: MadeAgain,
+    pub replays: ReplayCounts,
 }
 
 /// Acknowledged writes that the next node did not have.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct MadeAgain {
+pub struct ReplayCounts {
     /// Repeated there.
     pub writes: u64,
     /// Those of them with another reply than the first time.
@@ -61,7 +61,7 @@ pub struct MadeAgain {
     pub lost: u64,
 }
 
-impl MadeAgain {
+impl ReplayCounts {
     /// What was added to earlier totals.
     pub fn since(self, before: Self) -> Self {
         Self {

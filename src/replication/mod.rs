@@ -8,7 +8,7 @@ mod lineage;
 
 pub use lineage::{Position, Replicated, UNKNOWN_OFFSET};
 
-use crate::connection::{Link, Probe, Replication};
+use crate::connection::{Connection, Probe, Replication};
 use crate::time::Millis;
 use acknowledged::AcknowledgedWrites;
 use lineage::Lineage;
@@ -71,7 +71,12 @@ impl Tracker {
     }
 
     /// Chooses the probe that follows a write, if any.
-    pub fn probe_for(&mut self, link: &Link, need: ProbeNeed, now: Millis) -> Option<Probe> {
+    pub fn probe_for(
+        &mut self,
+        connection: &Connection,
+        need: ProbeNeed,
+        now: Millis,
+    ) -> Option<Probe> {
         self.offset?;
         let mut probes = [Probe::Role, Probe::Info];
         if now >= self.next_info {
@@ -89,7 +94,7 @@ impl Tracker {
         }
         self.probes_since_info = self.probes_since_info.saturating_add(1);
         self.next_shared_probe = now + SHARED_PROBE_INTERVAL_MS;
-        link.allowed(&probes)
+        connection.allowed(&probes)
     }
 
     /// Applies the reply to a probe. Returns the offset at or before which all earlier writes end.
@@ -114,14 +119,14 @@ impl Tracker {
     /// that this node may lack. `last_reply` is when the previous connection last received data.
     pub fn change_node(
         &mut self,
-        link: &Link,
+        connection: &Connection,
         replication: &Replication,
         last_reply: Millis,
     ) -> u64 {
-        self.branch = match (&replication.history, link.identity()) {
+        self.branch = match (&replication.history, connection.identity()) {
             (Some(history), _) => self.lineage.learn(history, replication.role),
             (None, Some(identity)) => self.lineage.branch(&identity.server),
-            (None, None) => self.lineage.branch(&link.node.to_string()),
+            (None, None) => self.lineage.branch(&connection.node.to_string()),
         };
         self.offset = replication.offset.filter(|_| replication.history.is_some());
         self.acknowledged.take_lost(last_reply, |position| self.lineage.has(self.branch, position))

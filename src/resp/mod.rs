@@ -11,7 +11,7 @@ mod tape;
 mod tree;
 
 pub use decode::{DecodeError, Decoder, Progress};
-pub use push::{is_confirmation, is_unasked};
+pub use push::{is_confirmation, is_push};
 pub use shapes::{ShapeTable, Shapes};
 pub use tape::{Arena, Large, Mark, Tape, token};
 #[cfg(any(test, fuzzing))]

@@ -7,7 +7,7 @@ const MESSAGES: [&[u8]; 3] = [b"message", b"pmessage", b"smessage"];
 
 /// True if the frame at `start` (after its id) is a pub/sub message or a line of `MONITOR`. It must have been decoded
 /// as bytes.
-pub fn is_unasked(tape: &Tape, start: Mark) -> bool {
+pub fn is_push(tape: &Tape, start: Mark) -> bool {
     let mut words = tape.words[start.words..].iter().skip(1).copied();
     let first = words.next().unwrap_or_default();
     match first & token::KIND {
@@ -56,7 +56,7 @@ mod tests {
         tape.push_id(7);
         let progress = Decoder::default().decode(frame, true, &mut tape);
         assert_eq!(progress, Ok(Progress::Complete(frame.len())));
-        is_unasked(&tape, start)
+        is_push(&tape, start)
     }
 
     #[test]

@@ -18,7 +18,7 @@ const LIVENESS_INTERVAL: Duration = Duration::from_millis(250);
 
 /// A report of a Sentinel, with the view that results from it.
 #[derive(Debug, Clone)]
-pub struct News {
+pub struct SentinelUpdate {
     pub view: Arc<View>,
     /// The Sentinel that sent the report.
     pub by: SentinelId,
@@ -28,7 +28,7 @@ pub struct News {
 }
 
 /// Passes an update to a client. `None` only signals that the process is running.
-pub type Listener = Box<dyn Fn(Option<&Arc<News>>) + Send + Sync>;
+pub type Listener = Box<dyn Fn(Option<&Arc<SentinelUpdate>>) + Send + Sync>;
 
 thread_local! {
     /// The groups of this thread's runtime.
@@ -50,8 +50,8 @@ struct State {
 }
 
 impl State {
-    fn notify(&mut self, news: Option<&Arc<News>>) {
-        self.listeners.retain(|listener| listener.upgrade().map(|call| call(news)).is_some());
+    fn notify(&mut self, update: Option<&Arc<SentinelUpdate>>) {
+        self.listeners.retain(|listener| listener.upgrade().map(|call| call(update)).is_some());
     }
 }
 
@@ -187,10 +187,11 @@ impl Group {
         let repeats =
             matches!(&report, PeerReport::Answer(it) if state.view.answer_of(by) == Some(it));
         let now = millis(self.started.elapsed());
-        if Arc::make_mut(&mut state.view).hear(now, by, &report) {
+        if Arc::make_mut(&mut state.view).apply(now, by, &report) {
             self.sync_peers(&mut state);
-            let news = Arc::new(News { view: Arc::clone(&state.view), by, report, repeats });
-            state.notify(Some(&news));
+            let update =
+                Arc::new(SentinelUpdate { view: Arc::clone(&state.view), by, report, repeats });
+            state.notify(Some(&update));
         }
     }
 }

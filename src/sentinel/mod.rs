@@ -9,7 +9,7 @@ mod query;
 mod view;
 
 pub use event::SentinelEvent;
-pub use group::{News, Subscription};
+pub use group::{SentinelUpdate, Subscription};
 pub use peer::{Access, PeerReport};
 pub use query::{Answer, Leading, Listed};
 pub use view::View;

@@ -11,7 +11,7 @@ use crate::error::Error;
 use crate::faults::Faults;
 use crate::login::Credentials;
 use crate::outbox::Notice;
-use crate::time::{Millis, duration, millis, patience};
+use crate::time::{Millis, duration, millis, timeout_with_rtt};
 use crate::tls::{handshake_error, handshake_timed_out};
 use futures_util::{FutureExt, StreamExt};
 use std::pin::pin;
@@ -188,7 +188,8 @@ impl Peer {
         late: impl Fn(Duration) -> Error,
     ) -> Result<T, Error> {
         let configured = self.config.timings.sentinel;
-        let wait = configured.unwrap_or_else(|| duration(patience(work, self.round_trip())));
+        let wait =
+            configured.unwrap_or_else(|| duration(timeout_with_rtt(work, self.round_trip())));
         let (mut step, mut waited) = (pin!(step), Duration::ZERO);
         loop {
             if let Ok(outcome) = timeout(wait, &mut step).await {

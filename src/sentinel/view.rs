@@ -10,7 +10,7 @@ use super::{Answer, Leading, Listed, SentinelEvent, SentinelId};
 use crate::address::Address;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::time::{Millis, patience};
+use crate::time::{Millis, timeout_with_rtt};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// Beyond this number, discovered Sentinels would only add connections. Configured ones are always used.
@@ -115,7 +115,7 @@ impl Sentinel {
                 }
             }
             SentinelEvent::Switched { from, to } if answer.node.as_ref() == Some(from) => {
-                let until = now + patience(REPLY_TIMEOUT_MS, self.round_trip);
+                let until = now + timeout_with_rtt(REPLY_TIMEOUT_MS, self.round_trip);
                 self.outdated = Some(Outdated { answer: answer.clone(), until });
                 answer.step = None;
                 answer.node = Some(to.clone());
@@ -149,14 +149,14 @@ impl View {
     }
 
     /// Applies a report. Returns false if clients need not be notified.
-    pub fn hear(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
+    pub fn apply(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
         let is_relevant = self.update(now, id, report);
         let has_changed = self.choose_deployment(now);
         is_relevant || has_changed
     }
 
     fn update(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
-        let is_foreign = self.is_stranger(id);
+        let is_foreign = self.is_foreign(id);
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return false };
         match report {
             PeerReport::Up(access) => {
@@ -202,7 +202,7 @@ impl View {
         let since = sentinel.outage.as_ref().map_or(now, |outage| outage.since);
         (sentinel.access, sentinel.answer) = (None, None);
         let is_reportable =
-            now >= since + patience(UNREACHABLE_WARNING_DELAY_MS, sentinel.round_trip);
+            now >= since + timeout_with_rtt(UNREACHABLE_WARNING_DELAY_MS, sentinel.round_trip);
         sentinel.outage = Some(Outage { since, is_reportable, error: error.clone() });
         if !sentinel.is_seed && now >= since + FORGET_DELAY_MS {
             self.sentinels.remove(&id);
@@ -227,7 +227,7 @@ impl View {
         }
         let is_new = self.discovers
             && !is_down
-            && !self.is_stranger(by)
+            && !self.is_foreign(by)
             && self.sentinels.len() < MAX_SENTINELS;
         if is_new {
             let (address, run_id) = (address.clone(), run_id.clone());
@@ -249,7 +249,7 @@ impl View {
     }
 
     /// The reports that bring a new client up to date.
-    pub fn recap(&self) -> Vec<(SentinelId, PeerReport)> {
+    pub fn snapshot(&self) -> Vec<(SentinelId, PeerReport)> {
         let of_each = |(&id, sentinel): (&SentinelId, &Sentinel)| {
             let step = self.answer_of(id).and_then(|answer| answer.step.clone());
             let access = sentinel.access.clone().map(PeerReport::Up);
@@ -267,7 +267,7 @@ impl View {
             .get(&id)?
             .outage
             .as_ref()
-            .filter(|outage| outage.is_reportable && !self.is_stranger(id))?;
+            .filter(|outage| outage.is_reportable && !self.is_foreign(id))?;
         let (up, all) = self.reachable_count();
         let message = format!("{}; {up} of {all} Sentinels answer", outage.error);
         Some(if up * 2 > all {
@@ -293,13 +293,13 @@ impl View {
 
     /// True if the same Sentinel is reachable at another address.
     pub fn is_met_elsewhere(&self, id: SentinelId) -> bool {
-        self.sentinels
-            .iter()
-            .any(|(&other, sentinel)| sentinel.is_up() && other != id && self.are_one(other, id))
+        self.sentinels.iter().any(|(&other, sentinel)| {
+            sentinel.is_up() && other != id && self.is_same_sentinel(other, id)
+        })
     }
 
     /// Whether two addresses lead to the same Sentinel.
-    pub fn are_one(&self, a: SentinelId, b: SentinelId) -> bool {
+    pub fn is_same_sentinel(&self, a: SentinelId, b: SentinelId) -> bool {
         let run_id = |id| self.sentinels.get(&id)?.run_id.as_ref();
         a == b || run_id(a).is_some_and(|known| run_id(b) == Some(known))
     }
@@ -308,7 +308,7 @@ impl View {
     fn is_counted_before(&self, id: SentinelId) -> bool {
         self.sentinels
             .range(..id)
-            .any(|(&other, sentinel)| sentinel.is_up() && self.are_one(other, id))
+            .any(|(&other, sentinel)| sentinel.is_up() && self.is_same_sentinel(other, id))
     }
 
     /// The trusted Sentinels that are reachable, each once.
@@ -339,13 +339,13 @@ impl View {
     }
 
     /// True if a majority of the reachable Sentinels report this node.
-    pub fn majority_names(&self, node: &Address) -> bool {
+    pub fn majority_reports(&self, node: &Address) -> bool {
         self.reachable().filter(|sentinel| sentinel.reports(node)).count() * 2
             > self.reachable().count()
     }
 
     /// True if all reachable Sentinels report this node.
-    pub fn all_name(&self, node: &Address) -> bool {
+    pub fn all_report(&self, node: &Address) -> bool {
         self.reachable().next().is_some() && self.reachable().all(|sentinel| sentinel.reports(node))
     }
 
@@ -355,7 +355,7 @@ impl View {
         let epochs = || self.reachable().filter_map(|sentinel| sentinel.answer.as_ref()?.epoch);
         epochs().count() == self.reachable().count()
             && epochs().all(|epoch| epoch < confirmed)
-            && self.majority_names(node)
+            && self.majority_reports(node)
     }
 
     /// The highest epoch with which a Sentinel reports another node than this one.
@@ -372,7 +372,7 @@ impl View {
         }) || self
             .answers()
             .filter_map(|it| it.node.as_ref())
-            .any(|other| other != node && self.majority_names(other))
+            .any(|other| other != node && self.majority_reports(other))
     }
 
     /// The longest round trip to a reachable Sentinel.

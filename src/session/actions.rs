@@ -2,8 +2,8 @@
 
 use crate::address::Address;
 use crate::client::Generation;
+use crate::dispatcher::{FailoverStatus, Gate};
 use crate::outbox::Notice;
-use crate::pipeline::{FailoverStatus, Gate};
 use crate::time::Millis;
 
 /// Purpose of a new connection.
@@ -14,7 +14,7 @@ pub enum Purpose {
     /// The node is being promoted: wait until it reports itself as master.
     Promote,
     /// To check a silent connection to the same server, and to replace it if it is dead.
-    Witness,
+    CheckLiveness,
 }
 
 /// One decision.

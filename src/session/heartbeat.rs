@@ -4,7 +4,7 @@
 //! heartbeats. It wakes the others if the answer is late or different, or if its connection is lost; then
 //! each checks the node itself.
 
-use crate::connection::Link;
+use crate::connection::Connection;
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -13,82 +13,82 @@ use tokio::sync::Notify;
 
 thread_local! {
     /// Of the clients of this runtime, which has one thread.
-    static CIRCLES: RefCell<HashMap<Node, Weak<Circle>>> = RefCell::default();
+    static GROUPS: RefCell<HashMap<GroupKey, Weak<HeartbeatGroup>>> = RefCell::default();
 }
 
 /// The node of a connection, and the kind of heartbeat.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-struct Node {
+struct GroupKey {
     peer: String,
     kind: &'static str,
 }
 
 #[derive(Debug, Default)]
-struct Circle {
+struct HeartbeatGroup {
     is_led: AtomicBool,
     /// Wakes all sleeping clients.
-    alarm: Notify,
+    wake_all: Notify,
     /// Wakes one of them, to lead.
-    vacancy: Notify,
+    leader_gone: Notify,
 }
 
 /// A client among those that use the same node.
 #[derive(Debug)]
-pub struct Member {
-    circle: Arc<Circle>,
+pub struct Membership {
+    group: Arc<HeartbeatGroup>,
     leads: bool,
 }
 
-impl Member {
+impl Membership {
     /// For the client of `link`, and others of this `kind`.
-    pub fn new(link: &Link, kind: &'static str) -> Self {
-        let node = Node { peer: link.stream().peer(), kind };
-        let circle = CIRCLES.with_borrow_mut(|circles| {
-            if let Some(circle) = circles.get(&node).and_then(Weak::upgrade) {
-                return circle;
+    pub fn new(connection: &Connection, kind: &'static str) -> Self {
+        let node = GroupKey { peer: connection.stream().peer(), kind };
+        let group = GROUPS.with_borrow_mut(|groups| {
+            if let Some(group) = groups.get(&node).and_then(Weak::upgrade) {
+                return group;
             }
-            circles.retain(|_, circle| circle.strong_count() > 0);
-            let circle = Arc::default();
-            circles.insert(node, Arc::downgrade(&circle));
-            circle
+            groups.retain(|_, group| group.strong_count() > 0);
+            let group = Arc::default();
+            groups.insert(node, Arc::downgrade(&group));
+            group
         });
-        Self { circle, leads: false }
+        Self { group, leads: false }
     }
 
     /// True if this client may sleep, because another one leads. A client that `can_lead` does so if nobody
     /// does.
     pub fn may_sleep(&mut self, can_lead: bool) -> bool {
         if !self.leads && can_lead {
-            self.leads = !self.circle.is_led.swap(true, Ordering::Relaxed);
+            self.leads = !self.group.is_led.swap(true, Ordering::Relaxed);
         }
-        !self.leads && self.circle.is_led.load(Ordering::Relaxed)
+        !self.leads && self.group.is_led.load(Ordering::Relaxed)
     }
 
     /// Wakes the others, if this one leads.
-    pub fn alarm(&self) {
+    pub fn wake_all(&self) {
         if self.leads {
-            self.circle.alarm.notify_waiters();
+            self.group.wake_all.notify_waiters();
         }
     }
 
     /// Lets another client lead.
     pub fn resign(&mut self) {
         if std::mem::take(&mut self.leads) {
-            self.circle.is_led.store(false, Ordering::Relaxed);
-            self.circle.vacancy.notify_one();
+            self.group.is_led.store(false, Ordering::Relaxed);
+            self.group.leader_gone.notify_one();
         }
     }
 
     /// Waits until this client has to check the node itself.
-    pub async fn called(&self, can_lead: bool) {
+    pub async fn woken(&self, can_lead: bool) {
         tokio::select! {
-            () = self.circle.alarm.notified() => {}
-            () = self.circle.vacancy.notified(), if can_lead => {}
+            () = self.group.wake_all.notified() => {}
+            () = self.group.leader_gone.notified(), if can_lead => {}
         }
     }
 }
 
-impl Drop for Member {
+impl Drop for Membership {
     fn drop(&mut self) {
         self.resign();
     }

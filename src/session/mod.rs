@@ -4,13 +4,13 @@
 //! can run thousands of schedules. The driver ([`run`]) passes inputs to it and carries out the actions.
 
 mod actions;
-mod doubt;
+mod connect;
+mod drain;
 mod driver;
 mod heartbeat;
+mod liveness;
 mod machine;
-mod parting;
-mod reach;
 mod reports;
 
+pub use drain::reconnect;
 pub use driver::{SessionHandle, run};
-pub use parting::reconnect;

@@ -2,8 +2,8 @@
 
 use crate::address::Address;
 use crate::client::Client;
-use crate::outbox::{CommandCounts, FailoverReport, MadeAgain, Notice};
-use crate::pipeline::Counters;
+use crate::dispatcher::Counters;
+use crate::outbox::{CommandCounts, FailoverReport, Notice, ReplayCounts};
 use crate::time::{Millis, duration, millis};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -18,7 +18,7 @@ pub struct Reports {
     /// The machine's report, which lacks the counts.
     pub failover: Option<Box<FailoverReport>>,
     /// The node whose promotion was abandoned, and the totals then.
-    abandoned: Option<(Address, MadeAgain)>,
+    abandoned: Option<(Address, ReplayCounts)>,
     /// The node of the latest connection.
     node: Option<Address>,
     /// The total of possibly lost writes before that connection was attached.
@@ -36,7 +36,7 @@ impl Reports {
     /// A connection is about to take what waits.
     pub fn resume(&mut self, client: &Client) {
         let load = client.load();
-        self.lost_before = load.counters.again.lost;
+        self.lost_before = load.counters.replays.lost;
         self.held = self.held.max(load.waiting);
         if load.waiting > 0 {
             self.longest_wait = self.longest_wait.max(load.oldest_ms);
@@ -45,7 +45,7 @@ impl Reports {
 
     /// Warns of writes that a master has lost in a restart, for which there is no failover report.
     pub fn attached(&mut self, node: &Address, client: &Client) {
-        let lost = client.load().counters.again.lost - self.lost_before;
+        let lost = client.load().counters.replays.lost - self.lost_before;
         let is_same_node = self.node.replace(node.clone()).as_ref() == Some(node);
         if is_same_node && lost > 0 {
             let message =
@@ -56,23 +56,24 @@ impl Reports {
 
     /// The Sentinels have not kept this master. Its writes count together with those of an earlier one.
     pub fn abandon(&mut self, node: Address, client: &Client) {
-        let before = self.abandoned.take().map_or_else(|| client.load().counters.again, |it| it.1);
+        let before =
+            self.abandoned.take().map_or_else(|| client.load().counters.replays, |it| it.1);
         self.abandoned = Some((node, before));
     }
 
     /// True if the application knows everything.
-    pub fn are_told(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.failover.is_none() && self.abandoned.is_none()
     }
 
     /// Tells the application, unless writes are still being repeated.
-    pub fn tell(&mut self, client: &Client) {
-        if self.are_told() || client.pipeline().is_replaying() {
+    pub fn emit(&mut self, client: &Client) {
+        if self.is_empty() || client.dispatcher().is_replaying() {
             return;
         }
         let (now, before) = (client.load().counters, self.before);
         if let Some((node, before)) = self.abandoned.take() {
-            let MadeAgain { writes, differing, lost } = now.again.since(before);
+            let ReplayCounts { writes, differing, lost } = now.replays.since(before);
             client.outbox.notify(Notice::Warning(
                 "REDIS_PROMOTION_ABANDONED",
                 format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were repeated on the new master ({differing} of them with another reply), and {lost} are possibly lost"),
@@ -86,7 +87,7 @@ impl Reports {
             maybe_executed: now.maybe_executed - before.maybe_executed,
             expired: now.expired - before.expired,
             refused: now.refused - before.refused,
-            again: now.again.since(before.again),
+            replays: now.replays.since(before.replays),
         };
         let first = report.moments.first().map_or(0, |moment| moment.at);
         let wall_clock = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();

@@ -78,12 +78,12 @@ function nativeOptions(options) {
     natFunction: typeof options.natMap === 'function',
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
-    forAnswer: beyondDeadline(options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply),
-    forConnection: beyondDeadline(
+    extraReplyWait: beyondDeadline(options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply),
+    extraConnectionWait: beyondDeadline(
       options.commandDeadline ?? same.answerDeadline ?? DEFAULT_DEADLINES_MS.connection
     ),
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
-    mostRetries: options.maxRetriesPerRequest ?? undefined,
+    maxRetries: options.maxRetriesPerRequest ?? undefined,
     resp3: options.protocol === 3,
     listens: options.monitor === true
   };

@@ -49,7 +49,7 @@ fn omits_the_names_of_a_repeated_shape() {
     assert_eq!((kind_of(&first), texts(&first)), (token::OBJECT, "sid1fromanna".into()));
     assert_eq!((kind_of(&second), texts(&second)), (token::SHAPED, "2bert".into()));
     let shape = connection.table.get(second.words[1]).unwrap();
-    assert_eq!(shape.names(), ["sid", "from"]);
+    assert_eq!(shape.reporting(), ["sid", "from"]);
 }
 
 #[test]

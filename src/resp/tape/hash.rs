@@ -18,7 +18,7 @@ impl Shape {
     }
 
     /// The names as texts.
-    pub fn names(&self) -> Vec<String> {
+    pub fn reporting(&self) -> Vec<String> {
         let mut rest = self.text.as_slice();
         let name = |&token: &u32| {
             let (name, after) = rest.split_at(length(token));
@@ -63,20 +63,20 @@ impl<'a> PlainHash<'a> {
                     first == name
                 })
         };
-        self.len() == shape.tokens.len() && shape.tokens.iter().zip(self.names()).all(is_next)
+        self.len() == shape.tokens.len() && shape.tokens.iter().zip(self.reporting()).all(is_next)
     }
 
     /// The shape of this hash.
     pub fn shape(self) -> Shape {
         let (mut tokens, mut text) = (Vec::with_capacity(self.len()), Vec::new());
-        for (token, name) in self.names() {
+        for (token, name) in self.reporting() {
             tokens.push(token);
             text.extend_from_slice(name);
         }
         Shape { tokens, text }
     }
 
-    fn names(self) -> impl Iterator<Item = (u32, &'a [u8])> {
+    fn reporting(self) -> impl Iterator<Item = (u32, &'a [u8])> {
         let mut rest = self.narrow;
         self.fields.chunks_exact(2).map(move |field| {
             let (name, after) = rest.split_at(length(field[0]));

@@ -8,7 +8,7 @@
 use super::{Sentinel, View};
 use crate::outbox::Notice;
 use crate::sentinel::SentinelId;
-use crate::time::{Millis, patience};
+use crate::time::{Millis, timeout_with_rtt};
 use std::cmp::Reverse;
 
 /// How long a minority of the configured Sentinels waits for the replies of the others.
@@ -108,7 +108,7 @@ impl View {
     fn minority_wait(&self, seed: &Sentinel) -> Millis {
         let members = self.sentinels.values().filter(|it| it.deployment == seed.deployment).count();
         let is_small = seed.knows_others.is_some() && members < self.seeds().count();
-        patience(
+        timeout_with_rtt(
             if is_small { SMALL_DEPLOYMENT_WAIT_MS } else { MINORITY_WAIT_MS },
             seed.round_trip,
         )
@@ -135,14 +135,14 @@ impl View {
     }
 
     /// True if the Sentinel belongs to another deployment than the trusted one.
-    pub fn is_stranger(&self, id: SentinelId) -> bool {
+    pub fn is_foreign(&self, id: SentinelId) -> bool {
         self.trusted.is_some() && self.sentinels.get(&id).is_some_and(|it| !self.trusts(it))
     }
 
     /// A warning for each configured Sentinel that has turned out to be foreign since the view `before`.
-    pub fn strangers(&self, before: &Self) -> impl Iterator<Item = Notice> {
+    pub fn foreign_warnings(&self, before: &Self) -> impl Iterator<Item = Notice> {
         // The choice may still change until a client has connected.
-        let is_certain = |view: &Self, id| view.is_in_use && view.is_stranger(id);
+        let is_certain = |view: &Self, id| view.is_in_use && view.is_foreign(id);
         self.sentinels.iter().filter_map(move |(&id, sentinel)| {
             if !sentinel.is_seed || !is_certain(self, id) || is_certain(before, id) {
                 return None;

@@ -10,18 +10,18 @@ impl Machine {
     pub(super) fn on_connect(&mut self, now: Millis) {
         if self.phase == Phase::Idle {
             self.seek(now);
-            self.actions.extend(self.view.strangers(&View::default()).map(Action::Notify));
-            for (id, report) in self.view.recap() {
+            self.actions.extend(self.view.foreign_warnings(&View::default()).map(Action::Notify));
+            for (id, report) in self.view.snapshot() {
                 self.on_report(now, id, &report);
             }
         }
     }
 
     /// What the Sentinels have said before a standstill may be out of date.
-    pub(super) fn on_awake(&mut self, now: Millis) {
-        let until = now + self.patience(2 * TICK);
-        if let Some(link) = &mut self.link {
-            link.news_until = until;
+    pub(super) fn on_process_resumed(&mut self, now: Millis) {
+        let until = now + self.timeout_with_rtt(2 * TICK);
+        if let Some(connection) = &mut self.connection {
+            connection.await_sentinels_until = until;
             self.ask_sentinels();
         }
     }
@@ -31,10 +31,10 @@ impl Machine {
             // There is no connection, and none is wanted.
             return;
         }
-        self.drop_witness();
-        if let Some(link) = self.link.take() {
+        self.cancel_liveness_check();
+        if let Some(connection) = self.connection.take() {
             let reason = "disconnect() was called";
-            self.actions.push(Action::Detach(link.generation, reason.into()));
+            self.actions.push(Action::Detach(connection.generation, reason.into()));
             self.actions.push(Action::Notify(Notice::Disconnected(reason.into())));
             if self.policy.retry.asked {
                 self.count_failure();
@@ -47,7 +47,7 @@ impl Machine {
 
     pub(super) fn on_close(&mut self) {
         self.cancel_dials(|_| true);
-        self.link = None;
+        self.connection = None;
         self.failover = None;
         self.provisional = None;
         self.phase = Phase::Idle;
@@ -60,19 +60,19 @@ impl Machine {
             Phase::Waiting { until } if now >= until => self.seek(now),
             _ => {}
         }
-        self.check_link(now, silent);
+        self.check_connection(now, silent);
         self.check_failover(now);
         self.check_provisional(now);
     }
 
-    pub(super) fn check_link(&mut self, now: Millis, silent: Millis) {
-        let Some(link) = &mut self.link else { return };
-        if link.resume_at.is_some_and(|at| now >= at) {
-            link.resume_at = None;
+    pub(super) fn check_connection(&mut self, now: Millis, silent: Millis) {
+        let Some(connection) = &mut self.connection else { return };
+        if connection.resume_at.is_some_and(|at| now >= at) {
+            connection.resume_at = None;
         }
-        if now >= link.next_heartbeat {
+        if now >= connection.next_heartbeat {
             // Also while replies arrive, because a demoted master still answers reads.
-            link.next_heartbeat = now + self.policy.heartbeat;
+            connection.next_heartbeat = now + self.policy.heartbeat;
             self.actions.push(Action::Heartbeat);
         }
         self.check_silence(now, silent);

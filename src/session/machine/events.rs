@@ -15,7 +15,7 @@ impl Machine {
         }
         match event {
             SentinelEvent::Down => self.note(now, Step::Down, id),
-            SentinelEvent::Up => self.on_good_news(now),
+            SentinelEvent::Up => self.on_master_up(now),
             SentinelEvent::Started => self.on_selecting(now, id, Step::Started),
             SentinelEvent::Selecting => self.on_selecting(now, id, Step::Selecting),
             SentinelEvent::Selected(node) => self.on_selected(now, id, node, Step::Selected),
@@ -29,7 +29,7 @@ impl Machine {
     }
 
     /// News from a Sentinel ends the delay before the next attempt.
-    pub(super) fn on_good_news(&mut self, now: Millis) {
+    pub(super) fn on_master_up(&mut self, now: Millis) {
         if matches!(self.phase, Phase::Waiting { .. }) {
             self.seek(now);
         } else {
@@ -47,8 +47,8 @@ impl Machine {
             return self.confirm(now, id, None);
         }
         let before = self.provisional.as_ref().and_then(|it| it.instead_of.as_ref());
-        let is_news = current.is_none_or(|node| node == from) || before == Some(from);
-        if self.policy.wanted == WantedRole::Replica || !is_news {
+        let is_current_failover = current.is_none_or(|node| node == from) || before == Some(from);
+        if self.policy.wanted == WantedRole::Replica || !is_current_failover {
             // This announcement may belong to the previous failover.
             return;
         }
@@ -57,7 +57,7 @@ impl Machine {
         self.provisional.take_if(|provisional| provisional.node == to);
         self.announce(now, id, &to);
         if matches!(self.phase, Phase::Waiting { .. }) {
-            self.go_on_seeking(now);
+            self.extend_search(now);
         }
         self.dial(to, Purpose::Serve, None);
     }

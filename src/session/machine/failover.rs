@@ -3,8 +3,8 @@
 use super::{Machine, Phase};
 use crate::address::Address;
 use crate::config::WantedRole;
+use crate::dispatcher::Gate;
 use crate::error::Error;
-use crate::pipeline::Gate;
 use crate::sentinel::SentinelId;
 use crate::session::actions::{Action, Purpose};
 use crate::time::{FAILOVER_TIMEOUT, Millis, SLOW, STEP};
@@ -25,14 +25,14 @@ pub struct Failover {
     /// A Sentinel names another master.
     pub is_announced: bool,
     /// Operators know what writes wait for.
-    is_told: bool,
+    has_warned: bool,
 }
 
 impl Machine {
     /// A failover has made progress.
     pub(super) fn step(&mut self, now: Millis, leader: SentinelId) -> &mut Failover {
         self.actions.push(Action::Cause("a failover is under way".into()));
-        if self.failover.is_none() && self.link.is_some() {
+        if self.failover.is_none() && self.connection.is_some() {
             // The reply has the replication offset of all writes so far, which the next master is compared with.
             self.actions.push(Action::Heartbeat);
         }
@@ -53,7 +53,7 @@ impl Machine {
     /// Whether Sentinels have replaced this master. Against most of them, an announcement holds for `holdLimit`.
     pub(super) fn is_replaced(&self, now: Millis, node: &Address) -> bool {
         let announced = self.failover.as_ref().filter(|failover| failover.is_announced);
-        if self.view.majority_names(node) {
+        if self.view.majority_reports(node) {
             return announced.is_some_and(|failover| now < failover.step_at + self.policy.hold);
         }
         announced.is_some()
@@ -77,17 +77,19 @@ impl Machine {
         }
         let is_over = match self.serving() {
             None => age >= self.policy.hold,
-            Some(node) if is_announced => age >= self.patience(STEP) && self.view.all_name(node),
+            Some(node) if is_announced => {
+                age >= self.timeout_with_rtt(STEP) && self.view.all_report(node)
+            }
             Some(_) => age >= FAILOVER_TIMEOUT,
         };
         if is_over {
             self.end_failover(now);
         } else if self.gate == Gate::Replaced
-            && age >= self.patience(SLOW)
-            && let Some(Failover { candidate: Some(next), is_told: is_told @ false, .. }) =
+            && age >= self.timeout_with_rtt(SLOW)
+            && let Some(Failover { candidate: Some(next), has_warned: has_warned @ false, .. }) =
                 &mut self.failover
         {
-            *is_told = true;
+            *has_warned = true;
             let why =
                 self.last_error.as_ref().map_or_else(|| "it does not answer".into(), Error::brief);
             let what =
@@ -99,10 +101,10 @@ impl Machine {
     /// No new master has appeared: continues with the old one.
     pub(super) fn end_failover(&mut self, now: Millis) {
         self.failover = None;
-        if self.link.is_none() {
+        if self.connection.is_none() {
             // The node that was followed early cannot be reached.
             self.let_majority_decide();
-            self.actions.push(Action::Cause(self.why_no_node().brief()));
+            self.actions.push(Action::Cause(self.search_error().brief()));
         }
         self.cancel_dials(|dial| dial.purpose == Purpose::Promote);
         if self.serving().is_some() {

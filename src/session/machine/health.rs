@@ -19,10 +19,10 @@ pub struct Health {
 impl Machine {
     /// The present state.
     pub fn health(&self) -> Health {
-        let state = match (&self.phase, &self.link) {
+        let state = match (&self.phase, &self.connection) {
             _ if self.failover.is_some() => "failover",
             (_, Some(_)) if self.gate == Gate::Replaced => "failover",
-            (_, Some(link)) if link.silence.is_suspect() => "suspect",
+            (_, Some(connection)) if connection.silence.is_suspect() => "suspect",
             (Phase::Serving, _) => "ready",
             (Phase::Idle, _) => "idle",
             (Phase::Seeking { .. }, _) => "seeking",
@@ -30,7 +30,7 @@ impl Machine {
         };
         Health {
             state,
-            node: self.link.as_ref().map(|link| link.node.clone()),
+            node: self.connection.as_ref().map(|connection| connection.node.clone()),
             epoch: self.epoch,
             sentinels: self.view.list(),
         }

@@ -3,38 +3,34 @@
 //! The [`Phase`] is that of the connection. A [`Failover`] is under way while Sentinels replace the master;
 //! `early` follows it before it is announced.
 
-mod answers;
 mod calls;
+mod connection;
 mod early;
 mod events;
 mod failover;
 mod health;
-mod link;
 mod policy;
 mod report;
 mod retry;
 mod seek;
 mod silence;
+mod updates;
 
 #[cfg(test)]
-mod handover;
-#[cfg(test)]
-mod scenarios;
-#[cfg(test)]
-mod simulation;
+mod tests;
 
 use crate::address::Address;
 use crate::client::{Generation, Input};
 use crate::connection::Role;
+use crate::dispatcher::{FailoverStatus, Gate};
 use crate::error::Error;
 use crate::outbox::FailoverReport;
-use crate::pipeline::{FailoverStatus, Gate};
 use crate::sentinel::{SentinelId, View};
 use crate::session::actions::{Action, Purpose};
-use crate::time::{MOMENT, Millis, STEP, TICK, patience};
+use crate::time::{MOMENT, Millis, STEP, TICK, timeout_with_rtt};
+use connection::AddressPoll;
 use early::Provisional;
 use failover::Failover;
-use link::Elsewhere;
 use retry::Retries;
 use silence::Silence;
 use std::collections::BTreeSet;
@@ -57,7 +53,7 @@ enum Phase {
 }
 
 #[derive(Debug)]
-struct NodeInUse {
+struct ConnectionState {
     generation: Generation,
     since: Millis,
     node: Address,
@@ -68,10 +64,10 @@ struct NodeInUse {
     /// After a temporary refusal, commands wait until then.
     resume_at: Option<Millis>,
     /// Until then, writes wait for Sentinels that are not heard yet: one may be leading a failover.
-    news_until: Millis,
+    await_sentinels_until: Millis,
     next_heartbeat: Millis,
     silence: Silence,
-    look_elsewhere: Option<Elsewhere>,
+    address_poll: Option<AddressPoll>,
     /// The dial that first checks the address after a demotion, and the time until which replies wait for it.
     address_check: Option<(Generation, Millis)>,
 }
@@ -92,16 +88,16 @@ struct Dial {
 pub struct Machine {
     policy: Policy,
     phase: Phase,
-    link: Option<NodeInUse>,
+    connection: Option<ConnectionState>,
     dials: Vec<Dial>,
     /// That of the latest dial.
     generation: Generation,
     /// What the Sentinels say, as of the last news.
     pub view: Arc<View>,
     /// Sentinels that have neither answered nor failed since the search began, or since a standstill.
-    unheard: BTreeSet<SentinelId>,
+    pending_sentinels: BTreeSet<SentinelId>,
     /// Sentinels that do not answer, once operators were told.
-    missed: BTreeSet<SentinelId>,
+    unreachable_sentinels: BTreeSet<SentinelId>,
     failover: Option<Failover>,
     provisional: Option<Provisional>,
     report: Option<FailoverReport>,
@@ -131,22 +127,26 @@ impl Machine {
             Input::RetryIn(delay) => self.on_retry_in(now, delay),
             Input::Close => self.on_close(),
             Input::Tick { silent } => {
-                self.tell_of_silence(silent);
+                self.warn_of_silence(silent);
                 self.on_tick(now, silent);
             }
-            Input::News(news) => self.on_news(now, &news),
+            Input::SentinelUpdate(update) => self.on_sentinel_update(now, &update),
             Input::DialReady(generation, role) => self.on_dial_ready(now, generation, role),
-            Input::LedBack(generation, role) => self.on_led_back(now, generation, role),
-            Input::DialWaits(error) => self.on_dial_waits(error),
+            Input::SameServer(generation, role) => self.on_same_server(now, generation, role),
+            Input::NodeLoading(error) => self.on_node_loading(error),
             Input::DialFailed(generation, error) => self.on_dial_failed(now, generation, error),
-            Input::LinkUsed(generation) => self.on_link_used(generation),
-            Input::LinkBusy(generation) => self.on_link_busy(generation),
+            Input::ConnectionUsed(generation) => self.on_connection_used(generation),
+            Input::ConnectionBusy(generation) => self.on_connection_busy(generation),
             // Handled by the driver.
-            Input::Parted => {}
+            Input::Drained => {}
             Input::HealthCheck => self.actions.push(Action::Heartbeat),
-            Input::Awake => self.on_awake(now),
-            Input::LinkClosed(generation, reason) => self.on_link_closed(now, generation, &reason),
-            Input::LinkRole(generation, role) => self.on_link_role(now, generation, role),
+            Input::ProcessResumed => self.on_process_resumed(now),
+            Input::ConnectionClosed(generation, reason) => {
+                self.on_connection_closed(now, generation, &reason)
+            }
+            Input::ConnectionRole(generation, role) => {
+                self.on_connection_role(now, generation, role)
+            }
             Input::Refused(generation, refusal) => self.on_refused(now, generation, refusal),
         }
         let status = self.failover_status();
@@ -160,26 +160,30 @@ impl Machine {
     /// What may be sent: the first row that applies. It is derived after each input, so that no path can forget to
     /// hold or release writes.
     fn gate_at(&self, now: Millis) -> Gate {
-        let Some(link) = &self.link else { return self.gate };
+        let Some(connection) = &self.connection else { return self.gate };
         let holds_for_failover = self.failover.as_ref().is_some_and(|failover| {
             // A promotion is always preceded by the selection of a replica, so a leader that stalls earlier is harmless.
-            let limit =
-                if failover.candidate.is_some() { Millis::MAX } else { self.patience(STEP) };
+            let limit = if failover.candidate.is_some() {
+                Millis::MAX
+            } else {
+                self.timeout_with_rtt(STEP)
+            };
             now < failover.step_at + limit.min(self.policy.hold)
         });
-        let awaits_news = !self.unheard.is_empty() || self.view.awaits_first_answer();
+        let awaits_sentinels =
+            !self.pending_sentinels.is_empty() || self.view.awaits_first_answer();
         let is_early =
             self.provisional.as_ref().is_some_and(|it| now < it.since + self.policy.hold);
-        let checks_address = link.address_check.is_some_and(|(generation, until)| {
+        let checks_address = connection.address_check.is_some_and(|(generation, until)| {
             now < until && self.dials.iter().any(|dial| dial.generation == generation)
         });
         let table = [
             (checks_address, Gate::CheckingAddress),
-            (link.is_demoted || link.resume_at.is_some(), Gate::Closed),
-            (self.is_replaced(now, &link.node), Gate::Replaced),
+            (connection.is_demoted || connection.resume_at.is_some(), Gate::Closed),
+            (self.is_replaced(now, &connection.node), Gate::Replaced),
             (holds_for_failover, Gate::Reads),
-            (awaits_news && now < link.news_until, Gate::Reads),
-            (link.silence.holds_writes(), Gate::Reads),
+            (awaits_sentinels && now < connection.await_sentinels_until, Gate::Reads),
+            (connection.silence.holds_writes(), Gate::Reads),
             (is_early, Gate::Provisional),
         ];
         table.into_iter().find_map(|(applies, gate)| applies.then_some(gate)).unwrap_or(Gate::Open)
@@ -193,7 +197,10 @@ impl Machine {
 
     fn failover_status(&self) -> FailoverStatus {
         let is_promoting = self.failover.as_ref().is_some_and(|it| it.candidate.is_some())
-            || self.link.as_ref().is_some_and(|link| self.view.contests(&link.node));
+            || self
+                .connection
+                .as_ref()
+                .is_some_and(|connection| self.view.contests(&connection.node));
         if self.provisional.is_some() {
             FailoverStatus::Provisional
         } else if is_promoting {
@@ -204,31 +211,37 @@ impl Machine {
     }
 
     /// How long `work` takes as seen from here.
-    fn patience(&self, work: Millis) -> Millis {
-        patience(work, self.view.round_trip())
+    fn timeout_with_rtt(&self, work: Millis) -> Millis {
+        timeout_with_rtt(work, self.view.round_trip())
     }
 
     /// The node in use, unless it is no master any more.
     fn serving(&self) -> Option<&Address> {
-        self.link.as_ref().filter(|link| !link.is_demoted).map(|link| &link.node)
+        self.connection
+            .as_ref()
+            .filter(|connection| !connection.is_demoted)
+            .map(|connection| &connection.node)
     }
 
     /// Whether all Sentinels name the node in use, so that it is no news if they do so again.
     pub fn is_agreed(&self) -> bool {
-        self.link.as_ref().is_some_and(|link| self.view.all_name(&link.node))
+        self.connection.as_ref().is_some_and(|connection| self.view.all_report(&connection.node))
     }
 
     /// True if only heartbeats are needed.
-    pub fn is_at_rest(&self, now: Millis) -> bool {
+    pub fn is_steady(&self, now: Millis) -> bool {
         self.phase == Phase::Serving
             && self.gate == Gate::Open
-            && !self.link.as_ref().is_some_and(|link| self.is_makeshift(link.role))
+            && !self.connection.as_ref().is_some_and(|connection| self.is_fallback(connection.role))
             && self.next_step(now) == Millis::MAX
     }
 
     /// Milliseconds until the next tick; earlier ones are harmless.
     pub fn next_tick(&self, now: Millis) -> Millis {
-        let heartbeat = self.link.as_ref().map(|link| link.next_heartbeat.saturating_sub(now));
+        let heartbeat = self
+            .connection
+            .as_ref()
+            .map(|connection| connection.next_heartbeat.saturating_sub(now));
         self.next_step(now).min(heartbeat.unwrap_or(Millis::MAX))
     }
 
@@ -238,12 +251,12 @@ impl Machine {
             Phase::Seeking { until } | Phase::Waiting { until } => Some(until),
             Phase::Idle | Phase::Serving => None,
         };
-        let link = self.link.as_ref();
+        let connection = self.connection.as_ref();
         [
             phase,
-            link.and_then(|link| link.resume_at),
-            link.and_then(|link| link.look_elsewhere.as_ref()?.next_look()),
-            link.filter(|_| self.gate == Gate::Reads).map(|_| now + MOMENT),
+            connection.and_then(|connection| connection.resume_at),
+            connection.and_then(|connection| connection.address_poll.as_ref()?.next_poll()),
+            connection.filter(|_| self.gate == Gate::Reads).map(|_| now + MOMENT),
             self.failover.as_ref().map(|failover| failover.redial_at.unwrap_or(now + TICK)),
             self.provisional.as_ref().map(|provisional| provisional.ask_at),
         ]

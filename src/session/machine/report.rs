@@ -12,17 +12,17 @@ impl Machine {
     /// The current report. An old entry without a lost connection belongs to a failover that never
     /// happened.
     pub(super) fn report(&mut self, now: Millis) -> &mut FailoverReport {
-        let is_calm =
+        let is_stable =
             self.failover.is_none() && self.provisional.is_none() && self.serving().is_some();
         self.report
-            .take_if(|report| is_calm && report.latest().is_some_and(|at| now > at + OUTAGE));
+            .take_if(|report| is_stable && report.latest().is_some_and(|at| now > at + OUTAGE));
         self.actions.extend(self.report.is_none().then_some(Action::BeginReport));
         self.report.get_or_insert_default()
     }
 
     pub(super) fn note(&mut self, now: Millis, step: Step, id: SentinelId) {
         if self.policy.wanted == WantedRole::Master {
-            let from = self.link.as_ref().map(|link| link.node.clone());
+            let from = self.connection.as_ref().map(|connection| connection.node.clone());
             let by = self.view.name(id);
             let report = self.report(now);
             report.from = report.from.take().or(from);

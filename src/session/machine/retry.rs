@@ -8,7 +8,7 @@ use crate::session::actions::Action;
 use crate::time::{Millis, SLOW};
 
 /// After up to this many short connections, the client reconnects at once, because a failover may close several.
-const SHORT_LIVES: u64 = 3;
+const MAX_SHORT_CONNECTIONS: u64 = 3;
 
 /// What has gone wrong in a row.
 #[derive(Debug, Default)]
@@ -18,7 +18,7 @@ pub(super) struct Retries {
     /// The same, and the connection that was lost before them.
     failures: u64,
     /// Connections that ended soon, and had answered no command.
-    short_lives: u64,
+    short_connections: u64,
 }
 
 impl Retries {
@@ -29,26 +29,27 @@ impl Retries {
 
 impl Machine {
     /// However short the connection was, it has answered commands.
-    pub(super) fn on_link_used(&mut self, generation: Generation) {
+    pub(super) fn on_connection_used(&mut self, generation: Generation) {
         if self.is_current(generation) {
-            self.retries.short_lives = 0;
+            self.retries.short_connections = 0;
         }
     }
 
     /// The delay after a connection that lasted for `age`. If a server accepts connections and closes them
     /// at once, reconnecting without a delay would mean a thousand attempts a second.
-    pub(super) fn rest_after(&mut self, age: Millis) -> Millis {
-        self.retries.short_lives = if age < SLOW { self.retries.short_lives + 1 } else { 0 };
-        let (first, most) = self.policy.backoff;
-        (first * self.retries.short_lives.saturating_sub(SHORT_LIVES)).min(most)
+    pub(super) fn reconnect_delay(&mut self, age: Millis) -> Millis {
+        self.retries.short_connections =
+            if age < SLOW { self.retries.short_connections + 1 } else { 0 };
+        let (first, max) = self.policy.backoff;
+        (first * self.retries.short_connections.saturating_sub(MAX_SHORT_CONNECTIONS)).min(max)
     }
 
     /// Counts a lost connection or a failed attempt. After each `maxRetriesPerRequest` of them, waiting
     /// commands are rejected.
     pub(super) fn count_failure(&mut self) {
         self.retries.failures += 1;
-        let Some(most) = self.policy.retry.most else { return };
-        if self.retries.failures.is_multiple_of(u64::from(most) + 1) {
+        let Some(max) = self.policy.retry.max_attempts else { return };
+        if self.retries.failures.is_multiple_of(u64::from(max) + 1) {
             let codes = (failure::RETRIES, failure::RETRIES_SENT);
             let message = format!("{} attempts failed", self.retries.failures);
             self.actions.push(Action::FailWaiting(codes, message));
@@ -57,26 +58,31 @@ impl Machine {
 
     /// Waits before the next attempt: for the time that the application's strategy returns, or a little
     /// longer each time plus `patience`.
-    pub(super) fn wait_to_retry(&mut self, now: Millis, patience: Millis, error: Option<&Error>) {
+    pub(super) fn wait_to_retry(
+        &mut self,
+        now: Millis,
+        extra_delay: Millis,
+        error: Option<&Error>,
+    ) {
         if self.policy.retry.asked {
             self.phase = Phase::Waiting { until: Millis::MAX };
             let unknown = error.is_some_and(Error::is_about_sentinels);
             self.actions.push(Action::Notify(Notice::Retry(self.retries.failures, unknown)));
             return;
         }
-        let (first, most) = self.policy.backoff;
+        let (first, max) = self.policy.backoff;
         self.retries.attempts += 1;
-        let delay = patience + (first * self.retries.attempts).min(most);
+        let delay = extra_delay + (first * self.retries.attempts).min(max);
         self.phase = Phase::Waiting { until: now + delay };
         self.actions.push(Action::Notify(Notice::Reconnecting(delay)));
     }
 
     /// The connection is gone and nothing was tried yet; `rest` is how long nothing should be.
-    pub(super) fn seek_or_ask(&mut self, now: Millis, rest: Millis) {
+    pub(super) fn seek_after(&mut self, now: Millis, delay: Millis) {
         if self.policy.retry.asked {
             self.wait_to_retry(now, 0, None);
-        } else if rest > 0 {
-            self.phase = Phase::Waiting { until: now + rest };
+        } else if delay > 0 {
+            self.phase = Phase::Waiting { until: now + delay };
         } else {
             self.seek(now);
         }

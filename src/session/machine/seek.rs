@@ -1,7 +1,7 @@
 //! Looks for a node: asks Sentinels, connects, checks the role, and waits before the next attempt.
 
 use super::silence::Silence;
-use super::{Dial, Machine, NodeInUse, Phase};
+use super::{ConnectionState, Dial, Machine, Phase};
 use crate::address::Address;
 use crate::client::Generation;
 use crate::config::WantedRole;
@@ -14,7 +14,7 @@ use crate::time::{Millis, SENTINEL_ANSWER, TICK};
 impl Machine {
     /// Starts a search: every reconnection asks Sentinels.
     pub(super) fn seek(&mut self, now: Millis) {
-        self.go_on_seeking(now);
+        self.extend_search(now);
         if self.dials.is_empty() {
             self.last_error = None;
         }
@@ -30,27 +30,28 @@ impl Machine {
 
     pub(super) fn ask_sentinels(&mut self) {
         let all = self.view.addresses().map(|(id, _)| id);
-        self.unheard = all.filter(|&id| !self.view.is_stranger(id)).collect();
+        self.pending_sentinels = all.filter(|&id| !self.view.is_foreign(id)).collect();
         self.actions.push(Action::AskSentinels);
     }
 
-    pub(super) fn go_on_seeking(&mut self, now: Millis) {
-        self.phase = Phase::Seeking { until: now + self.patience(SENTINEL_ANSWER) };
+    pub(super) fn extend_search(&mut self, now: Millis) {
+        self.phase = Phase::Seeking { until: now + self.timeout_with_rtt(SENTINEL_ANSWER) };
     }
 
     /// A search does not fail because it takes long: each connection has its own limit.
     pub(super) fn check_search(&mut self, now: Millis) {
-        if self.dials.is_empty() && (self.unheard.is_empty() || self.last_error.is_some()) {
-            return self.give_up_for_now(now);
+        if self.dials.is_empty() && (self.pending_sentinels.is_empty() || self.last_error.is_some())
+        {
+            return self.fail_attempt(now);
         }
-        self.actions.push(Action::Cause(self.why_no_node().brief()));
-        self.go_on_seeking(now);
+        self.actions.push(Action::Cause(self.search_error().brief()));
+        self.extend_search(now);
     }
 
-    pub(super) fn give_up_for_now(&mut self, now: Millis) {
-        let error = self.why_no_node();
+    pub(super) fn fail_attempt(&mut self, now: Millis) {
+        let error = self.search_error();
         // Sentinels that name a node with the wrong role are outdated, and need time.
-        let patience = if error.is_wrong_role() { 2 * TICK } else { 0 };
+        let extra_delay = if error.is_wrong_role() { 2 * TICK } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
         if error.is_auth() {
             let codes = (failure::AUTH, failure::AUTH);
@@ -58,11 +59,11 @@ impl Machine {
         }
         self.count_failure();
         self.actions.push(Action::Notify(Notice::Error(error.clone())));
-        self.wait_to_retry(now, patience, Some(&error));
+        self.wait_to_retry(now, extra_delay, Some(&error));
     }
 
     /// "No Sentinel answers" and "unknown master name" are different errors.
-    pub(super) fn why_no_node(&self) -> Error {
+    pub(super) fn search_error(&self) -> Error {
         if let Some(error) = &self.last_error {
             return error.clone();
         }
@@ -129,14 +130,14 @@ impl Machine {
         let Some(dial) = self.take_dial(generation) else { return };
         if !self.is_wanted(role) {
             self.actions.push(Action::CancelDial(generation));
-            let says = match self.policy.wanted {
+            let problem = match self.policy.wanted {
                 WantedRole::Master => "was named as the master but says that it is a replica",
                 WantedRole::Replica => "is a replica that is not in sync with its master",
             };
-            self.last_error = Some(Error::wrong_role(format!("{} {says}", dial.node)));
-            return self.without_dial(now);
+            self.last_error = Some(Error::wrong_role(format!("{} {problem}", dial.node)));
+            return self.retry_if_exhausted(now);
         }
-        if dial.purpose == Purpose::Serve && self.looks_elsewhere() {
+        if dial.purpose == Purpose::Serve && self.is_polling_address() {
             if role.is_replica() {
                 self.actions.push(Action::CancelDial(generation));
                 return;
@@ -147,7 +148,7 @@ impl Machine {
             );
             self.actions.push(Action::Notify(Notice::Warning("REDIS_MASTER_MOVED", what)));
         }
-        if dial.voted && self.link.is_some() && !self.view.majority_names(&dial.node) {
+        if dial.voted && self.connection.is_some() && !self.view.majority_reports(&dial.node) {
             // Some of the votes were from before an announcement.
             self.actions.push(Action::CancelDial(generation));
             return self.end_wait_for(&dial.node);
@@ -156,7 +157,7 @@ impl Machine {
             if epoch < self.epoch || self.dials.iter().any(|other| other.epoch > dial.epoch) {
                 // Named by an outdated Sentinel: an old master also reports itself as master.
                 self.actions.push(Action::CancelDial(generation));
-                return self.without_dial(now);
+                return self.retry_if_exhausted(now);
             }
             self.epoch = epoch;
         }
@@ -175,7 +176,9 @@ impl Machine {
         }
         let what = if role.is_replica() { "replica" } else { "master" };
         let reason = match dial.purpose {
-            Purpose::Witness => "the server has no pending work for this connection".to_owned(),
+            Purpose::CheckLiveness => {
+                "the server has no pending work for this connection".to_owned()
+            }
             _ => format!("another server is the {what} now"),
         };
         self.attach(now, generation, dial.node, role, &reason);
@@ -188,10 +191,11 @@ impl Machine {
         match (self.policy.wanted, role) {
             (WantedRole::Master, role) => !role.is_replica(),
             // Without a healthy replica, the master serves reads.
-            (WantedRole::Replica, Role::Master) => {
-                self.link.as_ref().is_none_or(|link| link.is_demoted || link.role != Role::Master)
-            }
-            (WantedRole::Replica, role) => !matches!(role, Role::CutOff | Role::Syncing),
+            (WantedRole::Replica, Role::Master) => self
+                .connection
+                .as_ref()
+                .is_none_or(|connection| connection.is_demoted || connection.role != Role::Master),
+            (WantedRole::Replica, role) => !matches!(role, Role::Disconnected | Role::Syncing),
         }
     }
 
@@ -212,21 +216,25 @@ impl Machine {
         let is_planned =
             self.failover.is_some() && self.report.as_ref().is_some_and(|it| !it.has(Step::Down));
         let busy = if is_planned { self.policy.hold } else { 0 };
-        let awaits_news = self.policy.follows_early && self.view.awaits_first_answer();
-        self.unheard.clear();
+        let awaits_sentinels = self.policy.follows_early && self.view.awaits_first_answer();
+        self.pending_sentinels.clear();
         self.abandon_unless(&node);
-        let before = self.link.take().map(|link| link.node);
-        self.link = Some(NodeInUse {
+        let before = self.connection.take().map(|connection| connection.node);
+        self.connection = Some(ConnectionState {
             generation,
             since: now,
             node: node.clone(),
             role,
             is_demoted: false,
             resume_at: None,
-            news_until: if awaits_news { now + self.patience(2 * TICK) } else { 0 },
+            await_sentinels_until: if awaits_sentinels {
+                now + self.timeout_with_rtt(2 * TICK)
+            } else {
+                0
+            },
             next_heartbeat: now + self.policy.heartbeat,
             silence: Silence::default(),
-            look_elsewhere: None,
+            address_poll: None,
             address_check: None,
         });
         self.phase = Phase::Serving;
@@ -250,7 +258,7 @@ impl Machine {
         }
     }
 
-    pub(super) fn on_dial_waits(&mut self, error: Error) {
+    pub(super) fn on_node_loading(&mut self, error: Error) {
         self.warn("REDIS_NODE_LOADING", error.message());
         self.actions.push(Action::Cause(error.brief()));
         self.last_error = Some(error);
@@ -260,20 +268,20 @@ impl Machine {
         let Some(dial) = self.take_dial(generation) else { return };
         match dial.purpose {
             Purpose::Promote => self.on_candidate_failed(now, &dial.node, &error),
-            Purpose::Witness => self.on_witness_failed(now),
+            Purpose::CheckLiveness => self.on_liveness_check_failed(now),
             Purpose::Serve => self.last_error = Some(error),
         }
-        self.without_dial(now);
+        self.retry_if_exhausted(now);
     }
 
     /// A connection attempt has failed: waits and starts again, unless another one is in progress.
-    pub(super) fn without_dial(&mut self, now: Millis) {
+    pub(super) fn retry_if_exhausted(&mut self, now: Millis) {
         let seeking = matches!(self.phase, Phase::Seeking { .. });
         if !seeking || !self.dials.is_empty() {
             return;
         }
-        if self.policy.fixed.is_some() || self.unheard.is_empty() {
-            self.give_up_for_now(now);
+        if self.policy.fixed.is_some() || self.pending_sentinels.is_empty() {
+            self.fail_attempt(now);
         }
     }
 }

@@ -8,7 +8,7 @@ use crate::address::Address;
 use crate::outbox::Step;
 use crate::sentinel::{Answer, SentinelId};
 use crate::session::actions::{Action, Purpose};
-use crate::time::{Millis, PERIOD, TICK, pause_after};
+use crate::time::{Millis, PERIOD, TICK, poll_delay};
 
 /// See the module documentation.
 #[derive(Debug)]
@@ -34,7 +34,7 @@ impl Machine {
     pub fn follow_early(&mut self, now: Millis, node: &Address) {
         self.abandon_unless(node);
         let lost = self.report.as_ref().and_then(|report| report.from.clone());
-        let before = self.link.as_ref().map(|link| link.node.clone()).or(lost);
+        let before = self.connection.as_ref().map(|connection| connection.node.clone()).or(lost);
         self.provisional = Some(Provisional {
             leader: self.failover.as_ref().map_or(0, |failover| failover.leader),
             node: node.clone(),
@@ -96,10 +96,10 @@ impl Machine {
     /// epoch confirms it.
     pub fn on_agreement(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
         if let Some(provisional) = &self.provisional {
-            let told = !self.view.are_one(id, provisional.leader)
+            let has_newer_epoch = !self.view.is_same_sentinel(id, provisional.leader)
                 && answer.epoch.is_some_and(|epoch| epoch > self.epoch);
-            let agreed = answer.node.as_ref().is_some_and(|node| self.view.majority_names(node));
-            if !told && !agreed {
+            let agreed = answer.node.as_ref().is_some_and(|node| self.view.majority_reports(node));
+            if !has_newer_epoch && !agreed {
                 return;
             }
         }
@@ -126,11 +126,12 @@ impl Machine {
 
     pub fn check_provisional(&mut self, now: Millis) {
         // The leader sees a promotion within one period, and tells the others.
-        let within = self.patience(2 * PERIOD);
-        let silent = self.link.as_ref().is_some_and(|link| link.silence.is_suspect());
+        let within = self.timeout_with_rtt(2 * PERIOD);
+        let silent =
+            self.connection.as_ref().is_some_and(|connection| connection.silence.is_suspect());
         let Some(provisional) = &mut self.provisional else { return };
         if now >= provisional.ask_at {
-            provisional.ask_at = now + pause_after(now - provisional.since).max(TICK);
+            provisional.ask_at = now + poll_delay(now - provisional.since).max(TICK);
             self.actions.push(Action::AskSentinels);
         }
         if silent || now >= provisional.since + within {

@@ -6,7 +6,7 @@ use crate::outbox::Step;
 use crate::sentinel::{Answer, Leading, SentinelId};
 use crate::session::actions::{Action, Purpose};
 use crate::session::machine::Machine;
-use crate::time::{Millis, STEP, TICK, pause_after};
+use crate::time::{Millis, STEP, TICK, poll_delay};
 
 impl Machine {
     /// A leader is about to select a replica. Over a short line, writes still come in time if it has only `started`.
@@ -14,7 +14,7 @@ impl Machine {
         self.note(now, step, id);
         let is_close =
             step != Step::Started || self.failover.is_none() && self.view.round_trip() > TICK / 2;
-        let is_new = self.expected().is_none_or(|it| !self.view.are_one(it.leader, id));
+        let is_new = self.expected().is_none_or(|it| !self.view.is_same_sentinel(it.leader, id));
         if self.policy.follows_early && is_close && is_new {
             self.step(now, id);
         }
@@ -48,15 +48,15 @@ impl Machine {
             let leading = self.view.answer_of(id).and_then(|answer| answer.leading.as_ref());
             if self.provisional.is_some()
                 && leading == Some(&Leading::Coordinated)
-                && let Some(link) = &mut self.link
+                && let Some(connection) = &mut self.connection
             {
                 // It closes the connections as soon as it has seen the promotion.
-                link.resume_at = Some(now + TICK);
+                connection.resume_at = Some(now + TICK);
             }
             return self.end_wait_for(node);
         }
         let provisional = self.provisional.as_mut();
-        if let Some(it) = provisional.filter(|it| !self.view.are_one(it.leader, id)) {
+        if let Some(it) = provisional.filter(|it| !self.view.is_same_sentinel(it.leader, id)) {
             (it.leader, it.since, it.is_expected) = (id, now, true);
             self.step(now, id).candidate = Some(node.clone());
         }
@@ -74,14 +74,14 @@ impl Machine {
         self.note_aborted(now, id);
         let leads = self.failover.as_ref().map(|failover| failover.leader);
         let led = self.provisional.as_ref().map(|provisional| provisional.leader);
-        if leads.or(led).is_some_and(|leader| !self.view.are_one(leader, id)) {
+        if leads.or(led).is_some_and(|leader| !self.view.is_same_sentinel(leader, id)) {
             // Another failover has begun meanwhile.
             return;
         }
         if let Some(report) = &mut self.report {
             report.aborted = true;
         }
-        if self.is_led_by(id) || self.link.is_none() {
+        if self.is_led_by(id) || self.connection.is_none() {
             self.end_failover(now);
         }
         self.let_majority_decide();
@@ -91,7 +91,7 @@ impl Machine {
     fn is_led_by(&self, id: SentinelId) -> bool {
         self.failover
             .as_ref()
-            .is_some_and(|it| !it.is_announced && self.view.are_one(it.leader, id))
+            .is_some_and(|it| !it.is_announced && self.view.is_same_sentinel(it.leader, id))
     }
 
     /// The process of a Sentinel has ended.
@@ -99,7 +99,7 @@ impl Machine {
         if self.view.is_met_elsewhere(id) {
             return;
         }
-        if self.provisional.as_ref().is_some_and(|it| self.view.are_one(it.leader, id)) {
+        if self.provisional.as_ref().is_some_and(|it| self.view.is_same_sentinel(it.leader, id)) {
             self.let_majority_decide();
         }
         if self.is_led_by(id) {
@@ -108,10 +108,12 @@ impl Machine {
     }
 
     /// A leader's answer about its failover. If it leads none, it will not complete a promotion any more.
-    pub fn hear_leader(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
+    pub fn on_leader_reply(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
         // An answer may be older than the last event.
-        let is_newer =
-            self.failover.as_ref().is_some_and(|it| now >= it.step_at + self.patience(STEP));
+        let is_newer = self
+            .failover
+            .as_ref()
+            .is_some_and(|it| now >= it.step_at + self.timeout_with_rtt(STEP));
         if answer.leading == Some(Leading::Nothing) && is_newer && self.is_led_by(id) {
             self.end_failover(now);
         }
@@ -120,10 +122,10 @@ impl Machine {
     /// The selected replica cannot be reached (yet).
     pub fn on_candidate_failed(&mut self, now: Millis, node: &Address, error: &Error) {
         if let Some(failover) = &mut self.failover {
-            failover.redial_at = Some(now + pause_after(now - failover.step_at));
+            failover.redial_at = Some(now + poll_delay(now - failover.step_at));
         }
         let is_followed = self.expected().is_some_and(|it| it.node == *node);
-        if error.is_refused() && is_followed && self.link.is_none() {
+        if error.is_refused() && is_followed && self.connection.is_none() {
             // The promoted process has ended, so it cannot be confirmed. The old master may still work.
             self.end_failover(now);
             self.seek(now);

@@ -1,0 +1,328 @@
+//! A client as its session sees it: which connection to use, what may be sent, what has to end, and whether
+//! all is well.
+
+use super::{Client, Inbox, Input, flush_or_wait};
+use crate::connection::{Connection, Probe, Replication, Role};
+use crate::dispatcher::{Counters, Dispatcher, Flags, Idle, Refusal, Request};
+use crate::resp::Tape;
+use crate::time::{Millis, STANDSTILL};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// After this long without a reply, what a client without heartbeats knows about its server is checked again.
+const IDLE_MS: Millis = 500;
+
+/// Information from a connection for the session.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NodeSignal {
+    /// The answer to a heartbeat.
+    Role(Role),
+    /// The server refused something.
+    Refused(Refusal),
+}
+
+/// The load of a client.
+#[derive(Debug, Clone, Copy)]
+pub struct Load {
+    /// Commands handed to the connection and not answered.
+    pub in_flight: usize,
+    /// Commands that no connection has taken.
+    pub waiting: usize,
+    /// Their bytes.
+    pub waiting_bytes: usize,
+    /// Age of the oldest unsettled command in milliseconds.
+    pub oldest_ms: u64,
+    /// Totals.
+    pub counters: Counters,
+    /// Received bytes, without handshakes.
+    pub received_bytes: u64,
+    /// How often reading paused because JavaScript did not collect replies.
+    pub read_pauses: u64,
+    /// For how many milliseconds in total.
+    pub read_paused_ms: u64,
+}
+
+/// Times in which nothing was read.
+#[derive(Debug, Default)]
+pub struct ReadingPauses {
+    count: AtomicU64,
+    millis: AtomicU64,
+}
+
+impl ReadingPauses {
+    /// Adds one.
+    pub fn add(&self, millis: u64) {
+        self.count.fetch_add(1, Ordering::Relaxed);
+        self.millis.fetch_add(millis, Ordering::Relaxed);
+    }
+}
+
+impl Client {
+    /// Sends an input to the session.
+    pub fn send_input(&self, input: Input) {
+        // Fails only if the session has ended.
+        let _ = self.session.send(input);
+    }
+
+    /// The runtime shows that it runs, twice within [`STANDSTILL`].
+    pub fn mark_alive(&self) {
+        let now = self.now();
+        self.detect_process_pause(now);
+        self.last_alive.store(now, Ordering::Relaxed);
+    }
+
+    /// After a standstill, whichever thread runs first keeps writes from going out before the Sentinels are heard.
+    pub fn detect_process_pause(&self, now: Millis) {
+        if now.saturating_sub(self.last_alive.load(Ordering::Relaxed)) > STANDSTILL {
+            self.dispatcher().was_paused = true;
+            self.last_alive.store(now, Ordering::Relaxed);
+            self.send_input(Input::ProcessResumed);
+        }
+    }
+
+    /// Passes information about a node to the session.
+    pub(super) fn send_signals(&self, generation: u64, signals: &mut Vec<NodeSignal>) {
+        for what in signals.drain(..) {
+            self.send_input(match what {
+                NodeSignal::Role(role) => Input::ConnectionRole(generation, role),
+                NodeSignal::Refused(refusal) => Input::Refused(generation, refusal),
+            });
+        }
+    }
+
+    /// Makes `link` the current connection and detaches the previous one.
+    pub fn attach(&self, connection: &Arc<Connection>, replication: &Replication, cause: &str) {
+        let mut tape = Tape::default();
+        let mut inbox = self.inbox();
+        let mut dispatcher = self.dispatcher();
+        if let Some(old) = dispatcher.connection().cloned() {
+            old.close(true);
+            dispatcher.detach(cause, &mut tape);
+        }
+        *inbox = Inbox::new(connection.generation);
+        connection.received_at(self.now());
+        dispatcher.attach(Arc::clone(connection), replication, &mut tape);
+        flush_or_wait(&mut dispatcher);
+        self.outbox.push(&mut tape);
+    }
+
+    /// Gives up the connection, if it is still `generation`.
+    pub fn detach(&self, generation: u64, cause: &str) {
+        let mut tape = Tape::default();
+        let mut dispatcher = self.dispatcher();
+        match dispatcher.connection() {
+            Some(connection) if connection.generation == generation => connection.close(true),
+            _ => return,
+        }
+        dispatcher.detach(cause, &mut tape);
+        self.outbox.push(&mut tape);
+    }
+
+    /// Changes what may be sent, and sends what now may.
+    pub fn update_and_flush(&self, change: impl FnOnce(&mut Dispatcher)) {
+        let mut dispatcher = self.dispatcher();
+        change(&mut dispatcher);
+        let mut released = Tape::default();
+        dispatcher.release(self.now(), &mut released);
+        flush_or_wait(&mut dispatcher);
+        self.outbox.push(&mut released);
+    }
+
+    /// Sends a heartbeat on the current connection, unless the previous one is still unanswered.
+    pub fn send_heartbeat(&self) {
+        let now = self.now();
+        if now < self.role_checked_until.load(Ordering::Relaxed) {
+            return;
+        }
+        self.update_and_flush(|dispatcher| {
+            // A connection with subscriptions cannot use ROLE.
+            let probes = [Probe::Role, Probe::Info, Probe::Ping];
+            let probes = if self.is_subscribed(dispatcher) { &probes[2..] } else { &probes };
+            let is_heartbeat = |request: &Request| request.replies == 0;
+            if !dispatcher.queue().iter().any(is_heartbeat)
+                && let Some(probe) =
+                    dispatcher.connection().and_then(|connection| connection.allowed(probes))
+            {
+                dispatcher.submit_internal(Request::probe(probe, now));
+            }
+        });
+    }
+
+    /// True if the client has no heartbeats, and has not heard from its server for [`IDLE_MS`].
+    fn is_idle(&self, dispatcher: &Dispatcher, now: Millis) -> bool {
+        !self.has_heartbeat
+            && dispatcher.queue().is_empty()
+            && dispatcher
+                .connection()
+                .is_some_and(|connection| now >= connection.last_received() + IDLE_MS)
+    }
+
+    /// Puts a probe before the first command after an idle period, in which the node may have become a replica.
+    pub(super) fn check_role_if_idle(&self, dispatcher: &mut Dispatcher, now: Millis) {
+        if self.is_idle(dispatcher, now)
+            && !self.is_subscribed(dispatcher)
+            && let Some(probe) = dispatcher
+                .connection()
+                .and_then(|connection| connection.allowed(&[Probe::Role, Probe::Info]))
+        {
+            dispatcher.submit_internal(Request::probe(probe, now));
+            self.role_checked_until.store(now + IDLE_MS, Ordering::Relaxed);
+        }
+    }
+
+    /// Has an idle client send a heartbeat, so that a later `health()` shows a server that hangs.
+    pub fn check_health(&self) {
+        if self.is_idle(&self.dispatcher(), self.now()) {
+            self.send_input(Input::HealthCheck);
+        }
+    }
+
+    /// Rejects requests that have no reply at their deadline, and retries refused ones.
+    pub fn expire(&self) {
+        let now = self.now();
+        self.catch_up();
+        let mut tape = Tape::default();
+        // With both locks, no reply is on its way from one to the other.
+        let mut inbox = self.inbox();
+        let mut dispatcher = self.dispatcher();
+        dispatcher.expire(now, &mut tape);
+        if !tape.is_empty() {
+            inbox.refresh_expected(&dispatcher);
+        }
+        if dispatcher.send_write_probe(now) || !tape.is_empty() {
+            flush_or_wait(&mut dispatcher);
+        }
+        self.outbox.push(&mut tape);
+    }
+
+    /// Rejects everything that waits.
+    pub fn fail_waiting(&self, codes: (u32, u32), message: &str) {
+        let mut tape = Tape::default();
+        self.dispatcher().fail_waiting(codes, message, &mut tape);
+        self.outbox.push(&mut tape);
+    }
+
+    /// Rejects everything and accepts nothing more.
+    pub fn close(&self) {
+        let mut tape = Tape::default();
+        let mut dispatcher = self.dispatcher();
+        if let Some(connection) = dispatcher.connection() {
+            connection.close(false);
+        }
+        dispatcher.close(&mut tape);
+        self.outbox.push(&mut tape);
+    }
+
+    /// Whether the session may sleep. From then on the next submission ends [`Client::submitted`].
+    pub fn idle(&self) -> Idle {
+        let dispatcher = self.dispatcher();
+        let idle = dispatcher.idle();
+        // Under the pipeline's lock, so that no submission is missed.
+        self.is_session_idle.store(idle != Idle::No, Ordering::Relaxed);
+        idle
+    }
+
+    /// A command was submitted. Called without the lock, after it was sent.
+    pub(super) fn wake_session(&self) {
+        if self.is_session_idle.load(Ordering::Relaxed)
+            && self.is_session_idle.swap(false, Ordering::Relaxed)
+        {
+            self.submitted.notify_one();
+        }
+    }
+
+    /// Waits for that.
+    pub async fn submitted(&self) {
+        self.submitted.notified().await;
+    }
+
+    /// The load of the client.
+    pub fn load(&self) -> Load {
+        let now = self.now();
+        let dispatcher = self.dispatcher();
+        let queue = dispatcher.queue();
+        // A blocking command waits because that is what it is for.
+        let waits =
+            |request: &&Request| !request.flags.is_settled() && !request.flags.has(Flags::BLOCKING);
+        let oldest = queue.iter().find(waits);
+        Load {
+            in_flight: queue.withheld().len() + queue.sent().len(),
+            waiting: queue.waiting().len(),
+            waiting_bytes: queue.waiting_bytes(),
+            oldest_ms: oldest.map_or(0, |request| now.saturating_sub(request.submitted)),
+            counters: dispatcher.counters,
+            received_bytes: self.received.load(Ordering::Relaxed),
+            read_pauses: self.pauses.count.load(Ordering::Relaxed),
+            read_paused_ms: self.pauses.millis.load(Ordering::Relaxed),
+        }
+    }
+
+    /// Gives up the connection if sent data is not acknowledged. A busy server does acknowledge it, even if
+    /// it accepts no more.
+    pub fn check_acknowledgements(&self) {
+        let connection = self.dispatcher().connection().cloned();
+        if let Some(connection) = connection
+            && let Some(reason) = connection.check_acknowledgements(self.now(), || {
+                self.dispatcher().queue().bytes_after_oldest()
+            })
+        {
+            connection.give_up(reason);
+        }
+    }
+
+    /// The current connection, if a command is in flight that is not safe to repeat.
+    pub fn connection_to_drain(&self) -> Option<Arc<Connection>> {
+        let dispatcher = self.dispatcher();
+        dispatcher.connection().filter(|_| dispatcher.has_non_idempotent()).cloned()
+    }
+
+    /// True if a loss of the connection would affect commands.
+    pub fn has_connection_state(&self) -> bool {
+        let dispatcher = self.dispatcher();
+        self.is_subscribed(&dispatcher)
+            || dispatcher.has_non_idempotent()
+            || dispatcher.is_watching()
+    }
+
+    /// True if the server may send messages.
+    fn is_subscribed(&self, dispatcher: &Dispatcher) -> bool {
+        self.is_monitor()
+            || dispatcher.connection().is_some_and(|connection| connection.is_subscribed())
+    }
+
+    /// For how many milliseconds nothing was received with commands in flight, also on a retired connection.
+    pub fn unanswered_for(&self) -> u64 {
+        let dispatcher = self.dispatcher();
+        let connection = dispatcher
+            .connection()
+            .filter(|connection| !connection.is_reading_paused() && !self.outbox.is_full());
+        let since = connection.zip(dispatcher.in_flight_since());
+        since.map_or(0, |(connection, since)| {
+            self.now().saturating_sub(since.max(connection.last_received()))
+        })
+    }
+
+    /// For how many milliseconds no data was sent or received with commands in flight, beyond the usual
+    /// time of an answer.
+    pub fn silent_for(&self) -> u64 {
+        let now = self.now();
+        let dispatcher = self.dispatcher();
+        match dispatcher.connection() {
+            // Nothing is read at the moment.
+            Some(connection)
+                if connection.is_reading_paused()
+                    || self.outbox.is_full()
+                    || dispatcher.is_retired() =>
+            {
+                0
+            }
+            Some(connection) => match dispatcher.in_flight_since() {
+                Some(since) => {
+                    now.saturating_sub(since.max(connection.last_moved()) + connection.round_trip())
+                }
+                None => 0,
+            },
+            None => 0,
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! Decides from its replies whether the server has executed a request: some errors mean that it has not.
+
+use crate::dispatcher::{Expected, Flags, Refusal, is_exec_abort, refusal};
+
+/// What the replies to one request have shown so far. `missing` is always the number of incomplete replies.
+#[derive(Default)]
+pub struct ExecutionStatus {
+    refused: Option<(Refusal, Box<str>)>,
+    /// `EXEC` has executed nothing.
+    aborted: bool,
+    /// The last reply is an error.
+    pub is_error: bool,
+    /// `EXEC` has returned nil, because a watched key has changed.
+    pub is_conflict: bool,
+}
+
+impl ExecutionStatus {
+    /// Checks whether an error reply means that nothing was executed.
+    pub fn note_error(&mut self, request: &Expected, missing: u32, text: &[u8]) {
+        let flags = request.flags;
+        let transaction = flags.has(Flags::TRANSACTION);
+        if !transaction && missing != request.replies && flags.has(Flags::WRITE) {
+            // The first command of the group was executed.
+            return;
+        }
+        if let Some(kind) = refusal(text, flags.has(Flags::SCRIPT) && !transaction) {
+            let text = String::from_utf8_lossy(text).into_owned().into_boxed_str();
+            self.refused = Some((kind, text));
+        } else if transaction && missing == 1 && is_exec_abort(text) {
+            self.aborted = true;
+        } else if transaction {
+            // Another error in the transaction: the caller must see it.
+            self.refused = None;
+        }
+    }
+
+    /// Why the server has refused the whole request, if the request is to be sent again.
+    pub fn refusal(self, flags: Flags) -> Option<(Refusal, Box<str>)> {
+        let is_whole = self.is_error || self.aborted || !flags.has(Flags::TRANSACTION);
+        self.refused.filter(|_| is_whole && !flags.has(Flags::NO_RETRY))
+    }
+}

@@ -1,0 +1,3 @@
+//! Tests of a client over real sockets.
+
+mod schedules;

@@ -1,0 +1,315 @@
+//! Seeded schedules of one client and its server, over real sockets that take little at once.
+//!
+//! Requests of all kinds are submitted, held, given up and sent in pieces. The server answers some of them,
+//! refuses some (or only writes, because it has no replicas), ignores some, and answers some before it has
+//! read them completely. Connections are lost, and the next one may use another database.
+//!
+//! These must hold at any time:
+//! - No unsafe command is executed twice.
+//! - Each command is executed in its own database, and in the order of submission. Only reads may overtake
+//!   refused writes.
+//! - Each promise is settled once, by its own reply.
+//!
+//! In the end the server works, and everything must be settled. A failing seed is printed; run it alone with
+//! `SEED=n cargo test --no-default-features client::schedules`.
+
+mod server;
+
+use crate::address::Address;
+use crate::client::Input;
+use crate::client::Received;
+use crate::client::{Client, Entry};
+use crate::config::{Config, Endpoint};
+use crate::connection::{Connection, Replication, Stream};
+use crate::dispatcher::{Flags, Gate};
+use crate::fuzzing::Walk;
+use crate::resp::{Tape, token};
+use crate::tests::support::{Rng, seeds};
+use server::Server;
+use std::sync::Arc;
+use tokio::runtime::{Builder, Runtime};
+use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
+
+const SEEDS: u64 = 200;
+const WILD_STEPS: usize = 120;
+/// A few kilobytes leave in each.
+const SETTLING_STEPS: usize = 5_000;
+/// One more and a request is given up because connections are lost over it.
+const MAX_DISCONNECTS: u32 = 8;
+/// Contracts: reads, writes that may run twice and that may not, and transactions.
+const FLAG_SETS: [u32; 5] = [
+    Flags::IDEMPOTENT,
+    Flags::IDEMPOTENT | Flags::WRITE,
+    Flags::WRITE,
+    Flags::WRITE | Flags::TRANSACTION,
+    Flags::IDEMPOTENT | Flags::TRANSACTION,
+];
+const SELECT: u32 = Flags::IDEMPOTENT | Flags::SELECT;
+/// What a socket takes at once lies between the second and the third.
+const SIZES: [usize; 4] = [0, 500, 20_000, 60_000];
+
+/// A request, as its promise sees it.
+#[derive(Default)]
+struct Promise {
+    flags: u32,
+    replies: u32,
+    /// The one that the last `SELECT` before it chose.
+    database: u32,
+    executed: u32,
+    settled: bool,
+}
+
+struct World<'a> {
+    rng: Rng,
+    runtime: &'a Runtime,
+    client: Client,
+    _session: UnboundedReceiver<Input>,
+    promises: Vec<Promise>,
+    database: u32,
+    generation: u64,
+    disconnects: u32,
+    current: Option<(Arc<Connection>, Server)>,
+}
+
+impl<'a> World<'a> {
+    fn new(seed: u64, runtime: &'a Runtime) -> Self {
+        let (inputs, session) = unbounded_channel();
+        Self {
+            rng: Rng::new(seed),
+            runtime,
+            client: Client::new(&Config::for_tests(Endpoint::Unix("schedules".into())), inputs),
+            _session: session,
+            promises: Vec::new(),
+            database: 0,
+            generation: 0,
+            disconnects: 0,
+            current: None,
+        }
+    }
+
+    fn random_step(&mut self) {
+        match self.rng.below(16) {
+            0..=3 => self.submit(),
+            4 | 5 => self.flush(),
+            6 | 7 => {
+                let most = [1, 30, 5_000, 200_000][self.rng.index(4)];
+                self.serve(most, true);
+            }
+            8 | 9 => self.answer(),
+            10 | 11 => self.receive(),
+            12 => self.lose_or_replace(),
+            13 => match self.rng.below(4) {
+                0 => self.client.update_and_flush(|dispatcher| dispatcher.gate = Gate::Reads),
+                1 => self.client.update_and_flush(|dispatcher| dispatcher.gate = Gate::Closed),
+                _ => self.client.update_and_flush(|dispatcher| dispatcher.gate = Gate::Open),
+            },
+            14 if self.rng.below(3) == 0 => {
+                if let Some((_, server)) = &mut self.current {
+                    server.reply_prematurely(&self.promises);
+                }
+            }
+            14 => self.client.send_heartbeat(),
+            _ => self.client.expire(),
+        }
+        self.settle();
+    }
+
+    fn submit(&mut self) {
+        let (mut batch, mut entries) = (Vec::new(), Vec::new());
+        for _ in 0..=self.rng.below(3) {
+            let start = batch.len();
+            let is_select = self.rng.below(12) == 0;
+            let flags = if is_select { SELECT } else { FLAG_SETS[self.rng.index(FLAG_SETS.len())] };
+            let replies = if flags & Flags::TRANSACTION == 0 { 1 } else { 3 };
+            let mut body = vec![b'x'; SIZES[self.rng.index(4)]];
+            if is_select {
+                self.database = u32::try_from(self.rng.below(4)).unwrap();
+                body.extend(format!("\r\n$6\r\nselect\r\n$1\r\n{}\r\n", self.database).bytes());
+            }
+            batch.extend(format!("Q{:08}{:08}", self.promises.len(), body.len()).into_bytes());
+            batch.extend(body);
+            entries.push(Entry {
+                id: u32::try_from(self.promises.len()).unwrap(),
+                length: batch.len() - start,
+                flags,
+                replies,
+                timeout: if is_select || self.rng.below(8) > 0 { u32::MAX } else { 0 },
+            });
+            let database = self.database;
+            self.promises.push(Promise { flags, replies, database, ..Promise::default() });
+        }
+        self.client.submit(&batch.into(), entries.into_iter());
+    }
+
+    fn flush(&mut self) {
+        // The runtime has to notice that the socket takes something again.
+        self.runtime.block_on(tokio::task::yield_now());
+        self.client.flush_for(self.generation);
+    }
+
+    /// The server takes up to `most` bytes, and executes or refuses what it has whole.
+    fn serve(&mut self, most: usize, may_refuse: bool) {
+        let Some((_, server)) = &mut self.current else { return };
+        server.read(most);
+        loop {
+            let choice = if may_refuse { self.rng.index(12) } else { 2 };
+            let refusal = ["-LOADING not now\r\n", "-NOREPLICAS for now\r\n"].get(choice).copied();
+            if !server.execute(&mut self.promises, refusal) {
+                break;
+            }
+        }
+    }
+
+    fn answer(&mut self) {
+        let most = self.rng.index(4) + 1;
+        if let Some((_, server)) = &mut self.current {
+            server.answer(most);
+        }
+    }
+
+    fn receive(&mut self) {
+        let Some((connection, _)) = &self.current else { return };
+        let received = self.client.receive_from(connection);
+        if let Received::End(reason) = received {
+            self.lose(&reason);
+        }
+    }
+
+    fn lose_or_replace(&mut self) {
+        match self.rng.below(4) {
+            1 if self.disconnects < MAX_DISCONNECTS => self.lose("it was cut"),
+            2 if self.disconnects < MAX_DISCONNECTS => {
+                let earlier = self.rng.below(4);
+                self.connect(u32::try_from(earlier).ok());
+            }
+            _ if self.current.is_none() => self.connect(None),
+            _ => {}
+        }
+    }
+
+    fn lose(&mut self, reason: &str) {
+        self.disconnects += 1;
+        let before = self.current.take();
+        self.client.detach(self.generation, reason);
+        self.end(before);
+    }
+
+    /// The greeting was on this database, or on the one in use.
+    fn connect(&mut self, handshake_database: Option<u32>) {
+        let chosen = self.client.dispatcher().database();
+        let database = handshake_database.unwrap_or(chosen);
+        let before = self.current.take();
+        self.disconnects += u32::from(before.is_some());
+        self.generation += 1;
+        let (server, socket) = Server::new(database);
+        let stream = tokio::net::UnixStream::from_std(socket).and_then(Stream::unix).unwrap();
+        let node = Address::new("schedules", 0);
+        let connection = Arc::new(Connection::new(self.generation, node, database, stream));
+        self.runtime.block_on(connection.stream().writable()).unwrap();
+        self.client.attach(&connection, &Replication::default(), "replaced");
+        self.current = Some((connection, server));
+        self.end(before);
+    }
+
+    /// What the old server was sent it executes and answers, and nobody hears of it.
+    fn end(&mut self, before: Option<(Arc<Connection>, Server)>) {
+        let Some((connection, mut server)) = before else { return };
+        server.read(usize::MAX);
+        while server.execute(&mut self.promises, None) {}
+        server.answer(usize::MAX);
+        self.settle();
+        self.runtime.block_on(tokio::task::yield_now());
+        self.client.receive_from(&connection);
+        let (_, notices) = self.client.outbox.drain(Tape::default());
+        assert!(notices.is_empty(), "a late reply is reported");
+    }
+
+    /// JavaScript collects.
+    fn settle(&mut self) {
+        let (tape, _) = self.client.outbox.drain(Tape::default());
+        let mut walk = Walk::of(&tape);
+        while let Some(id) = walk.next_id() {
+            let promise = &mut self.promises[id as usize];
+            assert!(!std::mem::replace(&mut promise.settled, true), "{id} is settled twice");
+            for reply in 0..promise.replies {
+                let mut copy = Tape::default();
+                walk.value(&mut copy);
+                let kind = copy.words[0] & token::KIND;
+                if kind == token::FAILURE {
+                    assert_eq!(reply, 0, "{id} fails in the middle of its replies");
+                    walk.value(&mut copy);
+                    break;
+                }
+                let is_own_reply =
+                    kind == token::INTEGER && copy.words[0] >> token::KIND_BITS == id;
+                let agreed = kind == token::OK && promise.flags & Flags::SELECT != 0;
+                assert!(
+                    is_own_reply || agreed || kind == token::ERROR,
+                    "{id} has the reply of another"
+                );
+            }
+        }
+        assert!(walk.is_done());
+        for (id, promise) in self.promises.iter().enumerate() {
+            assert!(
+                promise.flags & Flags::IDEMPOTENT != 0 || promise.executed <= 1,
+                "{id} ran twice"
+            );
+        }
+    }
+
+    /// As the session does, which asks for nothing else: that something is in flight.
+    fn notice_silence(&mut self) {
+        let suspected = self.client.dispatcher().in_flight_since().is_some();
+        if suspected && self.current.as_ref().is_some_and(|(_, server)| server.is_silent()) {
+            self.lose("it is silent");
+        }
+    }
+
+    fn finish(&mut self) {
+        self.client.update_and_flush(|dispatcher| {
+            dispatcher.gate = Gate::Open;
+        });
+        for _ in 0..SETTLING_STEPS {
+            if self.current.is_none() {
+                self.connect(None);
+            }
+            self.client.expire();
+            self.flush();
+            self.serve(usize::MAX, false);
+            if let Some((_, server)) = &mut self.current {
+                server.answer(usize::MAX);
+            }
+            self.receive();
+            self.notice_silence();
+            self.settle();
+            let dispatcher = self.client.dispatcher();
+            if dispatcher.queue().is_empty() {
+                break;
+            }
+        }
+        for (id, promise) in self.promises.iter().enumerate() {
+            assert!(promise.settled, "{id} is never settled");
+        }
+    }
+}
+
+fn run_schedule(seed: u64, runtime: &Runtime) {
+    let mut world = World::new(seed, runtime);
+    world.connect(None);
+    for _ in 0..WILD_STEPS {
+        world.random_step();
+    }
+    world.finish();
+}
+
+#[test]
+fn whatever_a_server_does_each_promise_is_settled_once_and_nothing_runs_twice_or_elsewhere() {
+    // The driver of sockets has its turn each time.
+    let runtime = Builder::new_current_thread().enable_io().event_interval(1).build().unwrap();
+    let _context = runtime.enter();
+    for seed in seeds(SEEDS) {
+        let result = std::panic::catch_unwind(|| run_schedule(seed, &runtime));
+        assert!(result.is_ok(), "seed {seed}");
+    }
+}

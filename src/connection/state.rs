@@ -1,0 +1,289 @@
+//! A connection to a server, and what is known about it.
+
+use super::client_list::Identity;
+use super::{Probe, Stream};
+use crate::address::Address;
+use crate::outbox::Notice;
+use crate::time::{SLOW, TICK, millis};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering};
+use std::sync::{Mutex, OnceLock, PoisonError};
+use std::time::Duration;
+use tokio::sync::Notify;
+
+/// Unacknowledged transmissions that end a connection. The kernel doubles the delay each time.
+const MAX_UNACKNOWLEDGED_TRANSMISSIONS: u8 = 6;
+
+/// What is known about sent bytes.
+#[derive(Debug, Default)]
+struct Outgoing {
+    /// The number of acknowledged bytes at the last query to the kernel, and the time of that query.
+    acknowledged: AtomicU64,
+    last_query: AtomicU64,
+    last_moved: AtomicU64,
+}
+
+/// Identifies the server of a connection after that connection is closed.
+#[derive(Debug)]
+pub struct ServerId {
+    node: Address,
+    /// The run id, unless the ACL denies it.
+    process: Option<String>,
+}
+
+impl ServerId {
+    /// False if `link` is known to lead to another server, or to this one after a restart.
+    pub fn serves(&self, connection: &Connection) -> bool {
+        match (&self.process, connection.identity()) {
+            (Some(process), Some(identity)) => *process == identity.server,
+            _ => self.node == connection.node,
+        }
+    }
+}
+
+/// One connection. Both the JavaScript thread and the runtime write to it.
+#[derive(Debug)]
+pub struct Connection {
+    /// Increases with each connection of a client; replies of older connections are ignored.
+    pub generation: u64,
+    /// The node it is connected to, by its announced address.
+    pub node: Address,
+    /// The database that the handshake selected.
+    pub database: u32,
+    stream: Stream,
+    /// Given once the connection is used.
+    warnings: Mutex<Vec<Notice>>,
+    /// Why nothing more is read from it.
+    end: OnceLock<String>,
+    /// The server has answered a command of the application.
+    used: AtomicBool,
+    /// The server may send messages.
+    subscribed: AtomicBool,
+    identity: OnceLock<Identity>,
+    /// A bit for each probe that the server has refused.
+    denied: AtomicU8,
+    round_trip: AtomicU64,
+    last_received: AtomicU64,
+    outgoing: Outgoing,
+    reading_paused: AtomicBool,
+    wants_write: Notify,
+    wants_read: Notify,
+    closing: Notify,
+}
+
+impl Connection {
+    /// Wraps a connected stream, after the TLS handshake if there is one.
+    pub fn new(generation: u64, node: Address, database: u32, stream: Stream) -> Self {
+        Self {
+            generation,
+            node,
+            database,
+            stream,
+            warnings: Mutex::default(),
+            end: OnceLock::new(),
+            used: AtomicBool::new(false),
+            subscribed: AtomicBool::new(false),
+            identity: OnceLock::new(),
+            denied: AtomicU8::new(0),
+            round_trip: AtomicU64::new(0),
+            last_received: AtomicU64::new(0),
+            outgoing: Outgoing::default(),
+            reading_paused: AtomicBool::new(false),
+            wants_write: Notify::new(),
+            wants_read: Notify::new(),
+            closing: Notify::new(),
+        }
+    }
+
+    /// Notes something that operators should know about the server, for when the connection is used.
+    pub fn warn(&self, warning: Notice) {
+        self.warnings.lock().unwrap_or_else(PoisonError::into_inner).push(warning);
+    }
+
+    /// Takes what was noted.
+    pub fn take_warnings(&self) -> Vec<Notice> {
+        std::mem::take(&mut *self.warnings.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Notes the process of the server, and its number for this connection.
+    pub fn set_identity(&self, identity: Option<Identity>) {
+        if let Some(identity) = identity {
+            let _ = self.identity.set(identity);
+        }
+    }
+
+    /// The process of the server, and its number for this connection, if known.
+    pub fn identity(&self) -> Option<&Identity> {
+        self.identity.get()
+    }
+
+    pub fn server_id(&self) -> ServerId {
+        let process = self.identity().map(|identity| identity.server.clone());
+        ServerId { node: self.node.clone(), process }
+    }
+
+    /// Notes the round trip time of the first request. More than [`SLOW`] is due to the server.
+    pub fn set_round_trip(&self, time: Duration) {
+        self.round_trip.store(millis(time).min(SLOW), Ordering::Relaxed);
+    }
+
+    /// The round trip time in milliseconds.
+    pub fn round_trip(&self) -> u64 {
+        self.round_trip.load(Ordering::Relaxed)
+    }
+
+    /// Notes that the server refuses this probe. Each refusal is an entry in its `ACL LOG`, so it is not asked again.
+    pub fn deny(&self, probe: Probe) {
+        self.denied.fetch_or(1 << probe as u8, Ordering::Relaxed);
+    }
+
+    /// The first of these probes that the server has not refused.
+    pub fn allowed(&self, probes: &[Probe]) -> Option<Probe> {
+        let denied = self.denied.load(Ordering::Relaxed);
+        probes.iter().copied().find(|&probe| denied >> probe as u8 & 1 == 0)
+    }
+
+    /// The stream below.
+    pub fn stream(&self) -> &Stream {
+        &self.stream
+    }
+
+    /// When bytes were last received, in milliseconds on the client's clock.
+    pub fn last_received(&self) -> u64 {
+        self.last_received.load(Ordering::Relaxed)
+    }
+
+    /// When bytes were last received or acknowledged, in milliseconds on the client's clock.
+    pub fn last_moved(&self) -> u64 {
+        let outgoing = self.outgoing.last_moved.load(Ordering::Relaxed);
+        self.last_received().max(outgoing)
+    }
+
+    /// True if all sent bytes are known to be acknowledged.
+    pub fn is_acknowledged(&self) -> bool {
+        self.stream.written() == self.outgoing.acknowledged.load(Ordering::Relaxed)
+    }
+
+    /// Asks the kernel now and then whether sent bytes are acknowledged. Returns the reason if the
+    /// connection must be given up. `after_oldest` returns the bytes sent after the oldest unanswered request.
+    pub fn check_acknowledgements(
+        &self,
+        now: u64,
+        after_oldest: impl FnOnce() -> u64,
+    ) -> Option<String> {
+        let outgoing = &self.outgoing;
+        let (written, before) =
+            (self.stream.written(), outgoing.acknowledged.load(Ordering::Relaxed));
+        let last_query = outgoing.last_query.load(Ordering::Relaxed);
+        let silence = now.saturating_sub(self.last_moved());
+        if written == before || silence < TICK || now < last_query + (silence / 4).clamp(TICK, SLOW)
+        {
+            return None;
+        }
+        outgoing.last_query.store(now, Ordering::Relaxed);
+        let tcp_acks = self.stream.tcp_acks()?;
+        let acknowledged = written.saturating_sub(u64::from(tcp_acks.queued));
+        outgoing.acknowledged.store(acknowledged, Ordering::Relaxed);
+        // An acknowledgement is progress only while the oldest request is still being transmitted, because the kernel
+        // of a hung server also acknowledges new commands. The first query after a reply has nothing to compare with.
+        let is_transmitting_oldest = u64::from(tcp_acks.queued) > after_oldest();
+        if acknowledged > before && is_transmitting_oldest && last_query > self.last_received() {
+            outgoing.last_moved.store(now, Ordering::Relaxed);
+        }
+        (tcp_acks.retransmits >= MAX_UNACKNOWLEDGED_TRANSMISSIONS).then(|| {
+            format!("what was sent was not acknowledged, {} times in a row", tcp_acks.retransmits)
+        })
+    }
+
+    /// Notes that bytes arrived.
+    pub fn received_at(&self, now: u64) {
+        self.last_received.store(now, Ordering::Relaxed);
+    }
+
+    /// True while the client does not read from it on purpose, so that its silence means nothing.
+    pub fn is_reading_paused(&self) -> bool {
+        self.reading_paused.load(Ordering::Acquire)
+    }
+
+    /// Notes whether the client reads from it.
+    pub fn pause_reading(&self, paused: bool) {
+        self.reading_paused.store(paused, Ordering::Release);
+    }
+
+    /// Asks the runtime to continue writing when the socket accepts more.
+    pub fn want_write(&self) {
+        self.wants_write.notify_one();
+    }
+
+    /// Waits for [`Connection::want_write`].
+    pub async fn write_wanted(&self) {
+        self.wants_write.notified().await;
+    }
+
+    /// Notes that the server has answered a command of the application.
+    pub fn mark_used(&self) {
+        self.used.store(true, Ordering::Relaxed);
+    }
+
+    /// True once the server has answered a command of the application.
+    pub fn was_used(&self) -> bool {
+        self.used.load(Ordering::Relaxed)
+    }
+
+    /// Notes whether the server may send messages.
+    pub fn subscribe(&self, subscribed: bool) {
+        self.subscribed.store(subscribed, Ordering::Relaxed);
+    }
+
+    /// True while the server may send messages.
+    pub fn is_subscribed(&self) -> bool {
+        self.subscribed.load(Ordering::Relaxed)
+    }
+
+    /// Nothing more is read from it, for this reason; the first one counts.
+    pub fn end(&self, reason: String) {
+        let _ = self.end.set(reason);
+    }
+
+    /// Why nothing more is read from it.
+    pub fn why_ended(&self) -> Option<&str> {
+        self.end.get().map(String::as_str)
+    }
+
+    /// Asks the runtime to read, even if nothing more arrives.
+    pub fn want_read(&self) {
+        self.wants_read.notify_one();
+    }
+
+    /// Waits for [`Connection::want_read`].
+    pub async fn read_wanted(&self) {
+        self.wants_read.notified().await;
+    }
+
+    /// Lets the runtime wait for this connection instead of the event loop of JavaScript.
+    pub fn move_to_runtime(&self) {
+        // This fails only without memory. The session still reads at each tick.
+        let _ = self.stream.poller.move_to_runtime();
+    }
+
+    /// Ends the tasks that serve this connection; with `abort`, unsent data is discarded.
+    pub fn close(&self, abort: bool) {
+        self.move_to_runtime();
+        if abort {
+            self.stream.abort_on_close();
+        } else {
+            self.stream.send_close_notify();
+        }
+        self.closing.notify_one();
+    }
+
+    /// Ends the connection for this reason.
+    pub fn give_up(&self, reason: String) {
+        self.end(reason);
+        self.close(true);
+    }
+
+    /// Waits for [`Connection::close`].
+    pub async fn closed(&self) {
+        self.closing.notified().await;
+    }
+}

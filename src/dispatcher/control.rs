@@ -1,0 +1,163 @@
+//! What the session asks of the pipeline, and what it has it do: hold, test and reject commands, and end.
+
+use super::{Dispatcher, FailoverStatus, Flags, Queue, Request, Retired};
+use crate::connection::Connection;
+use crate::outbox::failure;
+use crate::resp::Tape;
+use crate::time::{Millis, TICK};
+use std::sync::Arc;
+
+/// `NOREPLICAS` and `READONLY`: a node refuses writes. They wait, while other commands are sent.
+#[derive(Debug)]
+pub struct WritesRefused {
+    /// The server's error, for writes that reach their deadline before they are sent.
+    pub refusal: Box<str>,
+    next_try: u64,
+}
+
+impl WritesRefused {
+    /// The node has refused a write with these words.
+    pub fn new(refusal: &str) -> Self {
+        Self { refusal: refusal.into(), next_try: 0 }
+    }
+}
+
+/// Whether the session may sleep.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Idle {
+    /// No: a command may reach its deadline at any time.
+    No,
+    /// Only blocking commands are in flight, until this time on the client's clock.
+    Blocked(Millis),
+    /// No command is unanswered.
+    Full,
+}
+
+impl Dispatcher {
+    /// Sends nothing more on this connection because the application reconnects, but still delivers replies.
+    pub fn retire(&mut self) {
+        self.retired = Some(Retired::Reconnecting);
+    }
+
+    /// Sends nothing more on this connection because another node replaces it.
+    pub fn retire_replaced(&mut self) {
+        self.retired = Some(Retired::Replaced);
+    }
+
+    /// The server has confirmed that it has executed none of the unanswered commands.
+    pub fn nothing_ran(&mut self) {
+        if self.is_retired() {
+            self.retired = Some(Retired::NothingRan);
+        }
+    }
+
+    /// True while another connection is about to replace this one.
+    pub fn is_retired(&self) -> bool {
+        self.retired.is_some()
+    }
+
+    /// The current connection.
+    pub fn connection(&self) -> Option<&Arc<Connection>> {
+        self.active.as_ref().map(|active| &active.connection)
+    }
+
+    /// Whether this connection is the current one.
+    pub fn uses(&self, generation: u64) -> bool {
+        self.connection().is_some_and(|connection| connection.generation == generation)
+    }
+
+    /// The database for new connections.
+    pub fn database(&self) -> u32 {
+        self.database
+    }
+
+    /// The unanswered requests.
+    pub fn queue(&self) -> &Queue {
+        &self.queue
+    }
+
+    /// True if a command is in flight that is not safe to repeat.
+    pub fn has_non_idempotent(&self) -> bool {
+        let settled = Flags::IDEMPOTENT | Flags::ABANDONED;
+        self.queue.sent().iter().any(|request| !request.flags.has(settled))
+    }
+
+    /// True if the application waits for a reply that no blocking command holds up.
+    pub fn awaits_replies(&self) -> bool {
+        let flags = self.queue.sent().iter().map(|request| request.flags);
+        flags.take_while(|flags| !flags.has(Flags::BLOCKING)).any(|flags| !flags.is_settled())
+    }
+
+    /// True while the next transaction is under a `WATCH`.
+    pub fn is_watching(&self) -> bool {
+        self.watched.is_active()
+    }
+
+    /// True during a failover, when writes may have to be sent to another master.
+    pub fn is_failing_over(&self) -> bool {
+        self.failover != FailoverStatus::None
+    }
+
+    /// When the oldest request in flight was submitted. `None` also for a blocking command.
+    pub fn in_flight_since(&self) -> Option<u64> {
+        let oldest = self.queue.sent().front()?;
+        (!oldest.flags.has(Flags::BLOCKING)).then_some(oldest.submitted)
+    }
+
+    /// Whether the session may sleep.
+    pub fn idle(&self) -> Idle {
+        if self.queue.is_empty() {
+            Idle::Full
+        } else if self.queue.waiting().is_empty()
+            && self.in_flight_since().is_none()
+            && self.connection().is_some_and(|connection| connection.is_acknowledged())
+        {
+            Idle::Blocked(self.deadlines.next)
+        } else {
+            Idle::No
+        }
+    }
+
+    /// Sends the oldest write as a test, if the node refuses writes; if it accepts this one, the others
+    /// follow. True if there is something to send.
+    pub fn send_write_probe(&mut self, now: u64) -> bool {
+        let Some(active) = &mut self.active else { return false };
+        let Some(writes_refused) = &mut active.writes_refused else { return false };
+        let is_write_probe = |request: &Request| request.flags.has(Flags::WRITE_PROBE);
+        if now < writes_refused.next_try || self.queue.sent().iter().any(is_write_probe) {
+            return false;
+        }
+        writes_refused.next_try = now + TICK;
+        match self.queue.waiting_mut(0).find(|request| request.flags.has(Flags::WRITE)) {
+            Some(oldest) => oldest.flags.set(Flags::WRITE_PROBE),
+            None => active.writes_refused = None,
+        }
+        true
+    }
+
+    /// Rejects all waiting requests, because no connection can be made. The second code is for those that
+    /// were sent on an earlier connection.
+    pub fn fail_waiting(&mut self, codes: (u32, u32), message: &str, tape: &mut Tape) {
+        let withheld = self.queue.remove_withheld(|_| true);
+        for request in withheld.into_iter().chain(self.queue.take_waiting()) {
+            let was_sent = request.attempts > 0 || request.history.is_some();
+            if !request.flags.is_settled() {
+                tape.push_failure(request.id, if was_sent { codes.1 } else { codes.0 }, message);
+            }
+            self.counters.replays.lost += u64::from(request.flags.has(Flags::REPLAY));
+        }
+    }
+
+    /// Accepts no more requests, and rejects the remaining ones.
+    pub fn close(&mut self, tape: &mut Tape) {
+        self.closed = true;
+        self.active = None;
+        let message = "Connection is closed.";
+        for request in self.queue.take_sent().0 {
+            if !request.flags.is_settled() {
+                tape.push_failure(request.id, failure::CLOSED_IN_FLIGHT, message);
+            }
+        }
+        self.fail_waiting((failure::CLOSED, failure::CLOSED_IN_FLIGHT), message, tape);
+    }
+}

@@ -1,0 +1,164 @@
+//! Rejects requests at their deadline.
+//!
+//! The deadline itself is for a server that refuses the command for now. Unless the application has named it, a
+//! command waits longer for a connection, and longer still for a connected server, which may be paused or busy. The
+//! time starts again when the connection is lost or found.
+
+use super::{Dispatcher, Flags, Gate, Request, push_refusal};
+use crate::outbox::failure;
+use crate::resp::Tape;
+
+/// See the module documentation.
+#[derive(Debug)]
+pub struct Deadlines {
+    /// No request is overdue before.
+    pub next: u64,
+    /// Whether commands had a connected server to wait for at the last look, and since when.
+    was_connected: bool,
+    changed_at: u64,
+}
+
+impl Default for Deadlines {
+    fn default() -> Self {
+        Self { next: u64::MAX, was_connected: false, changed_at: 0 }
+    }
+}
+
+impl Dispatcher {
+    /// Rejects everything that is past its deadline.
+    pub fn expire(&mut self, now: u64, tape: &mut Tape) {
+        if self.is_connected() != self.deadlines.was_connected {
+            self.deadlines.was_connected = !self.deadlines.was_connected;
+            self.deadlines.changed_at = now;
+        }
+        self.reject_unreplicated(now, tape);
+        if now >= self.deadlines.next {
+            self.reject_overdue(now, tape);
+        }
+        self.release(now, tape);
+    }
+
+    fn reject_overdue(&mut self, now: u64, tape: &mut Tape) {
+        let overdue: Vec<bool> =
+            self.queue.iter().map(|request| self.expires_at(request) <= now).collect();
+        if overdue.contains(&true) {
+            self.reject(&overdue, now, tape);
+        }
+        let open = self.queue.iter().filter(|request| !request.flags.has(Flags::ABANDONED));
+        self.deadlines.next = open.map(|request| request.deadline).min().unwrap_or(u64::MAX);
+    }
+
+    /// True while commands wait for a server, and not for a connection or for another master.
+    fn is_connected(&self) -> bool {
+        self.active.is_some() && self.gate < Gate::Replaced
+    }
+
+    /// When a request has waited long enough, as things stand.
+    fn expires_at(&self, request: &Request) -> u64 {
+        if request.flags.has(Flags::ABANDONED) {
+            return u64::MAX;
+        }
+        if request.flags.has(Flags::USER_TIMEOUT | Flags::INTERNAL) {
+            return request.deadline;
+        }
+        let last = request.deadline.saturating_add(self.limits.extra_reply_wait);
+        let more = match self.refusal_of(request) {
+            _ if !self.is_connected() => self.limits.extra_connection_wait,
+            Some(_) => 0,
+            None => return last,
+        };
+        let later = self.deadlines.changed_at.saturating_sub(request.submitted);
+        last.min(request.deadline.saturating_add(later + more))
+    }
+
+    /// How the server has refused it, or refuses all writes.
+    fn refusal_of<'a>(&'a self, request: &'a Request) -> Option<&'a str> {
+        let of_all = || {
+            let writes_refused = self.active.as_ref()?.writes_refused.as_ref()?;
+            request.flags.has(Flags::WRITE).then_some(&*writes_refused.refusal)
+        };
+        request.refusal.as_deref().or_else(of_all)
+    }
+
+    /// Rejects the requests that are `overdue`, by their place.
+    fn reject(&mut self, overdue: &[bool], now: u64, tape: &mut Tape) {
+        for (request, _) in self.queue.iter().zip(overdue).filter(|(_, overdue)| **overdue) {
+            if request.flags.has(Flags::REPLAY) {
+                self.counters.replays.lost += 1;
+            } else {
+                self.counters.expired += 1;
+            }
+        }
+        let (withheld, unanswered) = overdue.split_at(self.queue.withheld().len());
+        let mut withheld = withheld.iter();
+        for request in self.queue.remove_withheld(|_| withheld.next() == Some(&true)) {
+            fail_at_deadline(&request, true, now, &self.cause, tape);
+        }
+        let (sent, waiting) = unanswered.split_at(self.queue.sent().len());
+        for (request, _) in self.queue.sent_mut().zip(sent).filter(|(_, overdue)| **overdue) {
+            // A refusal was for an earlier attempt: this one may have been executed.
+            fail_at_deadline(request, true, now, &self.cause, tape);
+            request.flags.set(Flags::ABANDONED);
+            request.flags.clear(Flags::REPLAY);
+        }
+        for (request, _) in
+            self.queue.waiting().iter().zip(waiting).filter(|(_, overdue)| **overdue)
+        {
+            match self.refusal_of(request) {
+                Some(refusal) if request.attempts == 0 && !request.flags.is_settled() => {
+                    push_refusal(request, refusal, tape);
+                }
+                _ => fail_at_deadline(request, request.attempts > 0, now, &self.cause, tape),
+            }
+        }
+        let mut waiting = waiting.iter();
+        self.queue.retain_waiting(|_| waiting.next() != Some(&true));
+    }
+}
+
+fn fail_at_deadline(request: &Request, sent: bool, now: u64, cause: &str, tape: &mut Tape) {
+    if request.flags.is_settled() {
+        return;
+    }
+    let waited = now.saturating_sub(request.submitted);
+    let cause_text = if cause.is_empty() { "the server did not answer" } else { cause };
+    let (code, what) =
+        if sent { (failure::DEADLINE_SENT, "reply") } else { (failure::DEADLINE, "connection") };
+    tape.push_failure(request.id, code, &format!("no {what} within {waited} ms ({cause_text})"));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{Batch, QueueLimits};
+    use super::*;
+
+    const DEADLINE: u64 = 15_000;
+
+    /// When a command is rejected that finds no connection, by looks every 100 ms.
+    fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
+        let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
+        let mut dispatcher = Dispatcher::new(limits, 0);
+        let mut tape = Tape::default();
+        let batch = Batch::new(b"*1\r\n$4\r\nping\r\n".to_vec());
+        let request = Request {
+            flags: Flags::from_bits(0),
+            deadline: DEADLINE,
+            ..Request::internal(batch, 0)
+        };
+        dispatcher.submit([request], &mut tape);
+        let mut looks = (0..=1_000_000).step_by(100);
+        looks
+            .find(|now| {
+                dispatcher.expire(*now, &mut tape);
+                !tape.is_empty()
+            })
+            .expect("an end")
+    }
+
+    #[test]
+    fn an_outage_is_waited_for_unless_the_application_has_named_a_deadline() {
+        assert_eq!(waits(585_000, 45_000), 60_000);
+        assert_eq!(waits(0, 0), DEADLINE, "a deadline for everything");
+        assert_eq!(waits(585_000, 0), DEADLINE, "another one for answers");
+    }
+}

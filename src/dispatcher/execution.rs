@@ -1,0 +1,79 @@
+//! What is known about the executions of a request that is not settled yet, or that may have to be replayed.
+
+use super::{Flags, Request};
+use crate::connection::ServerId;
+use crate::replication::{Position, Replicated, Tracker};
+use crate::resp::Tape;
+
+/// A node has executed a request, or may have.
+#[derive(Debug)]
+pub struct Execution {
+    pub position: Position,
+    pub database: u32,
+    /// The reply, with the id of the request, until it is delivered.
+    pub reply: Option<Tape>,
+    pub is_error: bool,
+    /// The server, if the connection to it was lost before the reply.
+    pub server: Option<ServerId>,
+    /// `WAIT` has confirmed that enough replicas have the write.
+    pub is_replicated: bool,
+    pub is_counted_as_lost: bool,
+}
+
+impl Execution {
+    pub fn new(position: Position, database: u32) -> Self {
+        Self {
+            position,
+            database,
+            reply: None,
+            is_error: false,
+            server: None,
+            is_replicated: false,
+            is_counted_as_lost: false,
+        }
+    }
+}
+
+/// All executions of a request. Earlier ones matter because an abandoned promotion leads back to the old master.
+#[derive(Debug, Default)]
+pub struct ExecutionLog {
+    executions: Vec<Execution>,
+    /// The digest of the reply that the caller has received, if the write may be replayed.
+    pub acknowledged_digest: u64,
+}
+
+impl Request {
+    pub(super) fn history_mut(&mut self) -> &mut ExecutionLog {
+        self.history.get_or_insert_default()
+    }
+
+    pub(super) fn add_execution(&mut self, execution: Execution) {
+        self.history_mut().executions.push(execution);
+    }
+
+    pub(super) fn last_execution(&self) -> Option<&Execution> {
+        self.history.as_ref()?.executions.last()
+    }
+
+    pub(super) fn last_execution_mut(&mut self) -> Option<&mut Execution> {
+        self.history.as_mut()?.executions.last_mut()
+    }
+
+    /// Moves the execution that the node in use most likely has to the end, and returns whether the node has it.
+    pub(super) fn select_execution(&mut self, tracker: &Tracker) -> Option<Replicated> {
+        let executions = &mut self.history.as_mut()?.executions;
+        let replicated = |execution: &Execution| match tracker.has(&execution.position) {
+            Replicated::Yes if execution.server.is_some() => Replicated::Maybe,
+            other => other,
+        };
+        executions.sort_by_key(replicated);
+        executions.last().map(replicated)
+    }
+
+    /// True for a write under `waitReplicas` that no `WAIT` has confirmed, unless it has failed.
+    pub(super) fn awaits_replicas(&self) -> bool {
+        self.flags.has(Flags::DURABLE)
+            && !self.flags.is_settled()
+            && !self.last_execution().is_some_and(|it| it.is_replicated || it.is_error)
+    }
+}

@@ -1,0 +1,121 @@
+//! A server closes the connection if replies exceed its `client-output-buffer-limit` or `maxmemory-clients`.
+//!
+//! It sends neither that reply nor those just before it, so any command in flight may be the cause. They
+//! are sent again to the same server one by one, and the command that is alone when the connection is closed
+//! again is the cause. If there are many, they are sent in groups first, because one by one would take too
+//! long over a slow network.
+
+use super::{Dispatcher, Flags, Queue, Request};
+use crate::connection::{Connection, SetupConnection};
+use crate::error::Error;
+use crate::resp::Reply;
+
+/// Up to this many are sent one by one from the beginning.
+const MIN_GROUP_SIZE: usize = 16;
+
+/// See the module documentation.
+#[derive(Debug)]
+pub struct OversizedReplySearch {
+    /// The process that closed the connection.
+    server: String,
+    /// It has such a limit.
+    is_limited: bool,
+    /// Requests up to this one were in flight. None of the later ones is sent before they are answered.
+    last: u64,
+    /// Requests up to this sequence are sent one at a time.
+    last_alone: u64,
+    /// How many of the later ones are sent at a time.
+    group: usize,
+}
+
+impl OversizedReplySearch {
+    /// `server` has closed a connection with so many requests in flight, of which `last` is the last one.
+    pub fn new(before: Option<Self>, server: String, in_flight: usize, last: u64) -> Self {
+        let (latest, group) = before.map_or_else(
+            || (last, MIN_GROUP_SIZE.max(in_flight.isqrt())),
+            |before| (last.max(before.last), before.group),
+        );
+        let last_alone = if in_flight <= group { last } else { 0 };
+        Self { server, is_limited: false, last: latest, last_alone, group }
+    }
+
+    /// How many requests may be in flight at once, and the last one that may.
+    pub fn window(&self, queue: &Queue) -> (usize, u64) {
+        match queue.sent().front().or_else(|| queue.waiting().front()) {
+            Some(first) if first.sequence <= self.last_alone => (1, self.last),
+            _ => (self.group, self.last),
+        }
+    }
+
+    /// True once all of them are answered.
+    pub fn is_over(&self, queue: &Queue) -> bool {
+        let first = queue.sent().front().or_else(|| queue.waiting().front());
+        first.is_none_or(|first| first.sequence > self.last)
+    }
+
+    /// True if the reply of this request may be why the server has closed the connection.
+    pub fn is_candidate(request: &Request) -> bool {
+        !request.flags.is_settled() && !request.flags.has(Flags::BLOCKING | Flags::BLOCKING_POP)
+    }
+
+    /// True if this request, the only one in flight when the connection was closed again, is the cause.
+    pub fn is_cause(&self, request: &Request, max_attempts: u32) -> bool {
+        let was_in_flight = request.sequence <= self.last;
+        was_in_flight && (self.is_limited || request.attempts + 1 >= max_attempts)
+    }
+}
+
+impl Dispatcher {
+    /// True if this connection leads to the server that closed the one before, perhaps over a reply.
+    pub fn is_searching_at(&self, next: &Connection) -> bool {
+        let server = next.identity().map(|identity| &identity.server);
+        self.reply_search.as_ref().is_some_and(|reply_search| server == Some(&reply_search.server))
+    }
+
+    /// That server has answered [`ask_reply_limit`].
+    pub fn set_reply_limit(&mut self, is_limited: bool) {
+        self.reply_search.take_if(|_| !is_limited);
+        if let Some(reply_search) = &mut self.reply_search {
+            reply_search.is_limited = true;
+        }
+    }
+}
+
+/// Asks whether a server closes connections over large replies, which by default it does not. `None` if the ACL denies
+/// the question.
+pub async fn ask_reply_limit(connection: &Connection) -> Result<Option<bool>, Error> {
+    // A proxy without `INFO` has no `CONFIG` either, and may close the connection at it.
+    if connection.allowed(&[crate::connection::Probe::Info]).is_none() {
+        return Ok(None);
+    }
+    let names = ["client-output-buffer-limit", "maxmemory-clients"];
+    let questions = names.map(|name| redis::cmd("config").arg("GET").arg(name).clone());
+    let replies = SetupConnection::new(connection).ask(&questions).await?;
+    let value = |index: usize| match replies.get(index)? {
+        Reply::Array(pair) => pair.get(1)?.as_text(),
+        Reply::Map(fields) => fields.first()?.1.as_text(),
+        _ => None,
+    };
+    let evicts = value(1).is_some_and(|limit| limit != "0");
+    Ok(value(0).and_then(parse_limit).map(|is_limited| is_limited || evicts))
+}
+
+/// `normal 0 0 0 slave 268435456 67108864 60 ...`: hard limit, soft limit, seconds.
+fn parse_limit(value: &str) -> Option<bool> {
+    let mut arguments = value.split_whitespace().skip_while(|word| *word != "normal").skip(1);
+    let (at_once, in_time) = (arguments.next()?, arguments.next()?);
+    Some(at_once != "0" || in_time != "0")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reads_the_limit_of_normal_clients_wherever_it_stands() {
+        assert_eq!(parse_limit("normal 0 0 0 slave 268435456 67108864 60"), Some(false));
+        assert_eq!(parse_limit("slave 1 1 60 normal 1048576 0 0"), Some(true));
+        assert_eq!(parse_limit("normal 0 1048576 10 pubsub 0 0 0"), Some(true));
+        assert_eq!(parse_limit(""), None);
+    }
+}

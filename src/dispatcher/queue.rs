@@ -1,0 +1,278 @@
+//! The requests of a client in the order of submission: first those whose reply is withheld, then those in
+//! flight, then those that wait to be sent.
+
+use super::{Batch, Flags, Request};
+use crate::connection::Stream;
+use std::collections::VecDeque;
+use std::collections::vec_deque::IterMut;
+use std::io::{ErrorKind, IoSlice};
+use std::sync::Arc;
+
+/// Slices handed to one `writev`; Linux takes 1024, but one batch is usually one slice.
+const MAX_WRITE_SLICES: usize = 64;
+/// Bytes offered to one `writev`. Socket buffers hold less; looking further would only cost time.
+const MAX_WRITE_BYTES: usize = 1024 * 1024;
+
+/// Whether everything that may be sent was sent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Flushed {
+    /// Nothing is left that may be sent now.
+    Everything,
+    /// The socket takes no more at the moment.
+    Blocked,
+    /// The socket is broken; its reader is about to say so.
+    Broken,
+}
+
+#[derive(Debug, Default)]
+pub struct Queue {
+    withheld: VecDeque<Request>,
+    sent: VecDeque<Request>,
+    /// Bytes of the last one sent and of its probe that the socket has not taken yet.
+    unsent_tail: usize,
+    waiting: VecDeque<Request>,
+    /// Their bytes.
+    waiting_bytes: usize,
+}
+
+impl Queue {
+    /// Adds a request behind all others.
+    pub fn push(&mut self, request: Request) {
+        self.waiting_bytes += request.len();
+        self.waiting.push_back(request);
+    }
+
+    /// Adds a request before all that wait.
+    pub fn push_first(&mut self, request: Request) {
+        self.waiting_bytes += request.len();
+        self.waiting.push_front(request);
+    }
+
+    /// Has these wait (again), among the others in the order of submission.
+    pub fn put_back(&mut self, requests: impl IntoIterator<Item = Request>) {
+        requests.into_iter().for_each(|request| self.push(request));
+        self.waiting.make_contiguous().sort_by_key(|request| request.sequence);
+    }
+
+    /// Moves other commands before the waiting writes, up to the next `SELECT`, which changes the database.
+    pub fn move_reads_first(&mut self) {
+        let mut held = Vec::new();
+        let mut after_select = false;
+        for request in std::mem::take(&mut self.waiting) {
+            let first = request.flags.has(Flags::INTERNAL | Flags::WRITE_PROBE);
+            after_select |= !first && request.flags.has(Flags::SELECT);
+            if first || !after_select && !request.flags.has(Flags::WRITE) {
+                self.waiting.push_back(request);
+            } else {
+                held.push(request);
+            }
+        }
+        self.waiting.extend(held);
+    }
+
+    /// Writes what waits, as long as `may_send` accepts the next request and the socket takes it, with `most`
+    /// requests in flight.
+    pub fn send(
+        &mut self,
+        stream: &Stream,
+        max_in_flight: usize,
+        may_send: impl Fn(&Request) -> bool,
+    ) -> Flushed {
+        loop {
+            let written = {
+                let mut slices = [IoSlice::new(&[]); MAX_WRITE_SLICES];
+                let count = self.gather(max_in_flight, &may_send, &mut slices);
+                if count == 0 {
+                    return if stream.has_unsent() {
+                        Flushed::Blocked
+                    } else {
+                        Flushed::Everything
+                    };
+                }
+                match stream.write(&slices[..count]) {
+                    Ok(written) => written,
+                    Err(error) if error.kind() == ErrorKind::Interrupted => continue,
+                    // Reported by the reader, which also sees what arrived before the end.
+                    Err(_) => return Flushed::Broken,
+                }
+            };
+            self.advance(written);
+            if written == 0 {
+                return Flushed::Blocked;
+            }
+        }
+    }
+
+    /// Collects what may be sent next; neighbours of one batch become one slice.
+    fn gather<'a>(
+        &'a self,
+        max_in_flight: usize,
+        may_send: impl Fn(&Request) -> bool,
+        slices: &mut [IoSlice<'a>; MAX_WRITE_SLICES],
+    ) -> usize {
+        let (mut count, mut total) = (0, 0);
+        // The batch of the last slice, and its range there.
+        let mut open: Option<(&'a Batch, usize, usize)> = None;
+        let tail = self.sent.back().filter(|_| self.unsent_tail > 0);
+        let tail = tail.map(|it| (it, it.len() + it.probe_bytes().len() - self.unsent_tail));
+        let waiting = self.waiting.iter().take(max_in_flight.saturating_sub(self.sent.len()));
+        let waiting = waiting.take_while(|request| may_send(request)).map(|request| (request, 0));
+        for (request, written) in tail.into_iter().chain(waiting) {
+            // A write and its probe go together.
+            if total >= MAX_WRITE_BYTES || count + 2 > MAX_WRITE_SLICES {
+                break;
+            }
+            let (batch, end) = (&request.batch, request.range.1);
+            let mut start = end.min(request.range.0 + written);
+            total += end - start;
+            match open {
+                Some((last, from, to)) if to == start && Arc::ptr_eq(last, batch) => start = from,
+                _ => count += 1,
+            }
+            slices[count - 1] = IoSlice::new(&batch[start..end]);
+            open = Some((batch, start, end));
+            if let Some(probe) = request.probe {
+                slices[count] =
+                    IoSlice::new(&probe.bytes()[written.saturating_sub(request.len())..]);
+                (count, open) = (count + 1, None);
+            }
+        }
+        count
+    }
+
+    /// Counts `written` more bytes as sent.
+    fn advance(&mut self, mut written: usize) {
+        let tail = written.min(self.unsent_tail);
+        self.unsent_tail -= tail;
+        written -= tail;
+        while written > 0 {
+            let Some(request) = self.waiting.pop_front() else { break };
+            let length = request.len() + request.probe_bytes().len();
+            self.waiting_bytes -= request.len();
+            self.unsent_tail = length.saturating_sub(written);
+            written = written.saturating_sub(length);
+            self.sent.push_back(request);
+        }
+    }
+
+    /// Removes the oldest request in flight, which is answered.
+    pub fn pop_answered(&mut self) -> Option<Request> {
+        self.sent.pop_front()
+    }
+
+    pub fn push_withheld(&mut self, request: Request) {
+        self.withheld.push_back(request);
+    }
+
+    /// Removes the oldest request whose reply is withheld, unless it `must_wait`.
+    pub fn pop_withheld_unless(&mut self, must_wait: impl Fn(&Request) -> bool) -> Option<Request> {
+        if must_wait(self.withheld.front()?) { None } else { self.withheld.pop_front() }
+    }
+
+    /// Removes and returns the matching requests whose reply is withheld.
+    pub fn remove_withheld(&mut self, matches: impl FnMut(&Request) -> bool) -> VecDeque<Request> {
+        let removed;
+        (removed, self.withheld) =
+            std::mem::take(&mut self.withheld).into_iter().partition(matches);
+        removed
+    }
+
+    /// Removes and returns, in the order of submission, all requests that a node has executed or may have. None may be
+    /// in flight.
+    pub fn take_executed(&mut self) -> Vec<Request> {
+        let mut executed = Vec::from(std::mem::take(&mut self.withheld));
+        for request in self.take_waiting() {
+            if request.history.is_some() {
+                executed.push(request);
+            } else {
+                self.push(request);
+            }
+        }
+        executed.sort_by_key(|request| request.sequence);
+        executed
+    }
+
+    pub fn withheld(&self) -> &VecDeque<Request> {
+        &self.withheld
+    }
+
+    pub fn withheld_mut(&mut self) -> IterMut<'_, Request> {
+        self.withheld.iter_mut()
+    }
+
+    /// True if the server has answered a request that was only sent in part.
+    pub fn take_premature_reply(&mut self) -> bool {
+        self.sent.is_empty() && std::mem::take(&mut self.unsent_tail) > 0
+    }
+
+    /// Takes off all requests of a lost connection, and tells how many of them it was given completely.
+    pub fn take_sent(&mut self) -> (VecDeque<Request>, usize) {
+        let probe = self.sent.back().map_or(0, |last| last.probe_bytes().len());
+        let partial = usize::from(std::mem::take(&mut self.unsent_tail) > probe);
+        let sent = std::mem::take(&mut self.sent);
+        let whole = sent.len().saturating_sub(partial);
+        (sent, whole)
+    }
+
+    /// Removes those that wait and for which `stays` is false.
+    pub fn retain_waiting(&mut self, mut keep: impl FnMut(&mut Request) -> bool) {
+        let bytes = &mut self.waiting_bytes;
+        self.waiting.retain_mut(|request| {
+            let keep = keep(request);
+            *bytes -= if keep { 0 } else { request.len() };
+            keep
+        });
+    }
+
+    /// Removes all that wait.
+    pub fn take_waiting(&mut self) -> VecDeque<Request> {
+        self.waiting_bytes = 0;
+        std::mem::take(&mut self.waiting)
+    }
+
+    /// Those that the connection in use was given.
+    pub fn sent(&self) -> &VecDeque<Request> {
+        &self.sent
+    }
+
+    /// The same, to be changed.
+    pub fn sent_mut(&mut self) -> impl Iterator<Item = &mut Request> {
+        self.sent.iter_mut()
+    }
+
+    /// Those that wait.
+    pub fn waiting(&self) -> &VecDeque<Request> {
+        &self.waiting
+    }
+
+    /// The same from this index on, to be changed.
+    pub fn waiting_mut(&mut self, from: usize) -> impl Iterator<Item = &mut Request> {
+        self.waiting.range_mut(from..)
+    }
+
+    /// The bytes that the socket has taken after the oldest request in flight.
+    pub fn bytes_after_oldest(&self) -> u64 {
+        let later = self.sent.iter().skip(1).map(|it| it.len() + it.probe_bytes().len());
+        later.sum::<usize>().saturating_sub(self.unsent_tail) as u64
+    }
+
+    /// Bytes of those that wait.
+    pub fn waiting_bytes(&self) -> usize {
+        self.waiting_bytes
+    }
+
+    /// All of them.
+    pub fn iter(&self) -> impl Iterator<Item = &Request> {
+        self.withheld.iter().chain(&self.sent).chain(&self.waiting)
+    }
+
+    /// How many there are.
+    pub fn len(&self) -> usize {
+        self.withheld.len() + self.sent.len() + self.waiting.len()
+    }
+
+    /// True if there are none.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+}

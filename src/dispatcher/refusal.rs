@@ -1,0 +1,119 @@
+//! Error replies by which a server says that it did not execute a command.
+
+/// Why a server refused a command without executing it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Refusal {
+    /// The node is a replica, and takes no writes (`READONLY`).
+    ReadOnly,
+    /// It has just become one, or lost its master, and does not read either (`MASTERDOWN`).
+    NotMaster,
+    /// The node is not ready yet (`LOADING`, `TRYAGAIN`).
+    NotReady,
+    /// The master has too few good replicas to accept writes (`NOREPLICAS`).
+    NoReplicas,
+}
+
+/// The beginning of error replies by which Redis 5 to 8 and Valkey refuse a command without executing it.
+const REFUSAL_PREFIXES: [(&[u8], Refusal); 7] = [
+    (b"READONLY You can't write against a read only ", Refusal::ReadOnly),
+    (b"READONLY Can not run script with write flag on readonly replica", Refusal::ReadOnly),
+    (b"MASTERDOWN Link with MASTER is down", Refusal::NotMaster),
+    // A demoted master sends this to blocked clients. The same code with another text comes from CLIENT
+    // UNBLOCK, and is for the caller.
+    (b"UNBLOCKED force unblock", Refusal::NotMaster),
+    (b"TRYAGAIN Multiple keys request during rehashing of slot", Refusal::NotReady),
+    (b"NOREPLICAS Not enough good replicas to write", Refusal::NoReplicas),
+    (b"NOREPLICAS Not enough good slaves to write", Refusal::NoReplicas),
+];
+
+/// Recognises a refusal by the first word of the error. A script or a module may return any word, even after it has
+/// written: if the command `runs_code`, only the server's own sentences count.
+pub fn refusal(error: &[u8], is_script: bool) -> Option<Refusal> {
+    let own = if is_script { unwrap_script_error(error) } else { error };
+    let prefix = REFUSAL_PREFIXES.iter().find(|(prefix, _)| own.starts_with(prefix));
+    if let Some(&(_, refusal)) = prefix {
+        return Some(refusal);
+    }
+    let (code, text) = own.split_at(own.iter().position(|&byte| byte == b' ')?);
+    match code {
+        b"LOADING" if !is_script || text.ends_with(b" is loading the dataset in memory") => {
+            Some(Refusal::NotReady)
+        }
+        b"READONLY" if !is_script => Some(Refusal::ReadOnly),
+        b"MASTERDOWN" if !is_script => Some(Refusal::NotMaster),
+        b"TRYAGAIN" if !is_script => Some(Refusal::NotReady),
+        b"NOREPLICAS" if !is_script => Some(Refusal::NoReplicas),
+        _ => None,
+    }
+}
+
+/// The error of a command in a script. Redis 6 and older wrap it: `ERR Error running script (call
+/// to f_..): @user_script:1: @user_script: 1: -READONLY You can't ...`.
+fn unwrap_script_error(error: &[u8]) -> &[u8] {
+    const BEFORE: &[u8] = b"@user_script: ";
+    if !error.starts_with(b"ERR Error running script") && !error.starts_with(BEFORE) {
+        return error;
+    }
+    let Some(at) = error.windows(BEFORE.len()).position(|window| window == BEFORE) else {
+        return error;
+    };
+    let line = &error[at + BEFORE.len()..];
+    let digits = line.iter().take_while(|byte| byte.is_ascii_digit()).count();
+    line[digits..].strip_prefix(b": -").unwrap_or(error)
+}
+
+/// True for the reply of an `EXEC` that executed nothing.
+pub fn is_exec_abort(error: &[u8]) -> bool {
+    error.starts_with(b"EXECABORT")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const READONLY: &[u8] = b"READONLY You can't write against a read only replica.";
+
+    #[test]
+    fn only_replies_that_rule_out_execution_count() {
+        for (text, expected) in [
+            (READONLY, Some(Refusal::ReadOnly)),
+            (
+                b"MASTERDOWN Link with MASTER is down and replica-serve-stale-data",
+                Some(Refusal::NotMaster),
+            ),
+            (b"LOADING Valkey is loading the dataset in memory", Some(Refusal::NotReady)),
+            (b"NOREPLICAS Not enough good replicas to write.", Some(Refusal::NoReplicas)),
+            (
+                b"UNBLOCKED force unblock from blocking operation, instance",
+                Some(Refusal::NotMaster),
+            ),
+            (b"ERR READONLY is not at the front", None),
+            (b"UNBLOCKED client unblocked via CLIENT UNBLOCK", None),
+            (b"", None),
+        ] {
+            assert_eq!(refusal(text, false), expected);
+            assert_eq!(refusal(text, true), expected);
+        }
+    }
+
+    #[test]
+    fn a_code_alone_proves_nothing_where_a_script_may_have_said_it() {
+        for text in
+            [&b"TRYAGAIN later"[..], b"READONLY mode", b"LOADING the rules", b"NOREPLICAS yet"]
+        {
+            assert!(refusal(text, false).is_some());
+            assert_eq!(refusal(text, true), None);
+        }
+    }
+
+    #[test]
+    fn what_a_server_said_to_a_script_is_found_within_what_the_script_raised() {
+        let behind = |before: &[u8]| [before, READONLY].concat();
+        let call = b"ERR Error running script (call to f_92): @user_script:1: @user_script: 1: -";
+        assert_eq!(refusal(&behind(call), true), Some(Refusal::ReadOnly));
+        assert_eq!(refusal(&behind(b"@user_script: 12: -"), true), Some(Refusal::ReadOnly));
+        let own = b"ERR Error running script (call to f_92): @user_script:1: user_script:1: -";
+        assert_eq!(refusal(&behind(own), true), None);
+        assert_eq!(refusal(b"@user_script: 1: -READONLY mode", true), None);
+    }
+}

@@ -1,0 +1,137 @@
+//! The only case in which an acknowledged write is sent again: the client used a promoted replica before its
+//! announcement, and the Sentinels then abandoned that promotion. Without the replay, following early would lose writes
+//! that other clients keep.
+//!
+//! Writes whose reply depends on the data, such as pops, locks and the application's scripts, are never replayed. They
+//! are held until the promotion is confirmed.
+
+use super::{Dispatcher, FailoverStatus, Flags, Gate, Request};
+use crate::replication::Replicated;
+use crate::resp::Tape;
+use crate::time::Millis;
+
+/// With this many bytes kept for a replay, further writes wait for the confirmation.
+const MAX_REPLAY_BYTES: usize = 32 * 1024 * 1024;
+/// An older write is counted as lost, because a replay would probably undo newer writes.
+const MAX_REPLAY_AGE_MS: Millis = 15_000;
+
+/// The writes that an unconfirmed master has acknowledged, in order.
+#[derive(Debug, Default)]
+pub struct ReplayLog {
+    writes: Vec<Request>,
+    bytes: usize,
+    /// The promotion was abandoned, and the next connection is not attached yet.
+    is_abandoned: bool,
+}
+
+impl ReplayLog {
+    pub fn is_empty(&self) -> bool {
+        self.writes.is_empty()
+    }
+
+    pub fn writes_mut(&mut self) -> std::slice::IterMut<'_, Request> {
+        self.writes.iter_mut()
+    }
+
+    /// Whether a request may be sent to an unconfirmed master.
+    pub fn admits(&self, request: &Request) -> bool {
+        if request.changes_data() {
+            request.is_replayable() && self.bytes < MAX_REPLAY_BYTES
+        } else {
+            self.is_empty() || !request.is("quit")
+        }
+    }
+}
+
+impl Dispatcher {
+    pub fn set_failover_status(&mut self, status: FailoverStatus, now: Millis) {
+        self.failover = status;
+        if status != FailoverStatus::Provisional && !self.replay.is_abandoned {
+            for write in std::mem::take(&mut self.replay).writes {
+                if let Some(execution) = write.last_execution() {
+                    self.tracker.acknowledge(execution.position, now);
+                }
+            }
+        }
+    }
+
+    /// The Sentinels have not kept the master in use. Another connection follows.
+    pub fn abandon_promotion(&mut self) {
+        self.replay.is_abandoned = true;
+    }
+
+    /// True while a replayed write has no reply.
+    pub fn is_replaying(&self) -> bool {
+        self.queue.iter().any(|request| request.flags.has(Flags::REPLAY))
+    }
+
+    /// True if writes may have to be replayed before this client ends.
+    pub fn may_replay(&self) -> bool {
+        !self.replay.is_empty() && self.gate != Gate::Open
+    }
+
+    /// Keeps an acknowledged write if its master is unconfirmed. Returns false if it was not kept.
+    pub(super) fn keep_for_replay(
+        &mut self,
+        mut write: Request,
+        reply: &Tape,
+        now: Millis,
+    ) -> bool {
+        let has_failed = write.last_execution().is_some_and(|execution| execution.is_error);
+        if self.failover != FailoverStatus::Provisional || has_failed || !self.replay.admits(&write)
+        {
+            return false;
+        }
+        if !write.flags.has(Flags::REPLAY) {
+            write.flags.set(Flags::REPLAY | Flags::USER_TIMEOUT);
+            write.deadline = now + MAX_REPLAY_AGE_MS;
+            write.history_mut().acknowledged_digest = reply.digest();
+        }
+        self.replay.bytes += size_of::<Request>() + write.len();
+        self.replay.writes.push(write);
+        true
+    }
+
+    /// Counts the reply to a replayed write.
+    pub(super) fn count_replay(&mut self, write: &Request, reply: &Tape) {
+        let (Some(history), Some(execution)) = (&write.history, write.last_execution()) else {
+            return;
+        };
+        if execution.is_error {
+            self.counters.replays.lost += 1;
+        } else {
+            self.counters.replays.writes += 1;
+            self.counters.replays.differing +=
+                u64::from(reply.digest() != history.acknowledged_digest);
+        }
+    }
+
+    /// After a change of connection, queues the writes of an abandoned promotion that the new node lacks.
+    pub(super) fn queue_replays(&mut self, now: Millis) {
+        if !self.replay.is_abandoned {
+            return;
+        }
+        let mut replays = Vec::new();
+        for mut write in std::mem::take(&mut self.replay).writes {
+            let Some(last) = write.last_execution().map(|it| (it.position, it.database)) else {
+                continue;
+            };
+            let (position, database) = last;
+            let Some(replicated) = write.select_execution(&self.tracker) else { continue };
+            if replicated == Replicated::Yes {
+                write.last_execution().inspect(|it| self.tracker.acknowledge(it.position, now));
+                continue;
+            }
+            // If the node was a replica of the abandoned master, the promotion did succeed, and this is a later failover.
+            let was_abandoned = !self.tracker.descends_from(&position);
+            let is_safe = replicated == Replicated::No || write.flags.has(Flags::IDEMPOTENT);
+            if was_abandoned && is_safe && database == self.database && now < write.deadline {
+                self.deadlines.next = self.deadlines.next.min(write.deadline);
+                replays.push(write);
+            } else {
+                self.counters.replays.lost += 1;
+            }
+        }
+        self.queue.put_back(replays);
+    }
+}

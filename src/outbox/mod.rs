@@ -1,0 +1,175 @@
+//! Replies and notices for JavaScript, and the call that wakes it.
+
+mod notice;
+mod report;
+
+pub use notice::{Notice, Server};
+pub use report::{CommandCounts, FailoverReport, ReplayCounts, Step};
+
+use crate::resp::Tape;
+use crate::sync::{AtomicUsize, Mutex, MutexGuard, Ordering};
+use std::pin::pin;
+use std::sync::PoisonError;
+use tokio::sync::Notify;
+
+/// Codes of [`crate::resp::token::FAILURE`] tokens. See `scripts/generate-shared.js`.
+pub mod failure {
+    /// The client was closed; the command was not executed.
+    pub const CLOSED: u32 = 0;
+    /// The client was closed with the command in flight.
+    pub const CLOSED_IN_FLIGHT: u32 = 1;
+    /// The deadline passed before the command was ever handed to a connection.
+    pub const DEADLINE: u32 = 2;
+    /// The deadline passed after it was handed to one.
+    pub const DEADLINE_SENT: u32 = 3;
+    /// The connection was lost with a command in flight that is not safe to repeat.
+    pub const MAYBE_EXECUTED: u32 = 4;
+    /// The queue is full.
+    pub const QUEUE_FULL: u32 = 5;
+    /// No connection and no offline queue.
+    pub const OFFLINE: u32 = 6;
+    /// The server refuses the credentials.
+    pub const AUTH: u32 = 7;
+    /// `maxRetriesPerRequest` attempts to connect failed, and the command was never sent.
+    pub const RETRIES: u32 = 8;
+    /// The same, and it was sent on an earlier connection.
+    pub const RETRIES_SENT: u32 = 9;
+    /// The server closed the connection because of the command, twice in a row.
+    pub const NO_REPLY: u32 = 10;
+    /// The write was executed, but too few replicas have confirmed it within `waitTimeout`.
+    pub const NOT_REPLICATED: u32 = 11;
+}
+
+/// With more bytes of uncollected replies, reading stops. JavaScript collects all at once; then reading
+/// continues.
+const MAX_UNCOLLECTED_BYTES: usize = 16 * 1024 * 1024;
+
+/// Called from any thread when there is something to collect.
+pub type Wake = Box<dyn Fn() + Send + Sync>;
+
+#[derive(Default)]
+struct Contents {
+    tape: Tape,
+    notices: Vec<Notice>,
+    woken: bool,
+    /// JavaScript's thread will look without being woken.
+    is_wake_suspended: bool,
+}
+
+/// See the module documentation.
+#[derive(Default)]
+pub struct Outbox {
+    contents: Mutex<Contents>,
+    /// Size of the tape, readable without the lock.
+    uncollected: AtomicUsize,
+    wake: Mutex<Option<Wake>>,
+    drained: Notify,
+}
+
+impl Outbox {
+    /// Sets the wake, and calls it if there is something already.
+    pub fn set_wake(&self, wake: Wake) {
+        *self.wake.lock().unwrap_or_else(PoisonError::into_inner) = Some(wake);
+        if self.lock().woken {
+            self.call_wake();
+        }
+    }
+
+    /// Releases the wake. It refers to a function of JavaScript, and so to the client and to this outbox: a
+    /// closed client could not be garbage-collected.
+    pub fn drop_wake(&self) {
+        *self.wake.lock().unwrap_or_else(PoisonError::into_inner) = None;
+    }
+
+    /// Adds settled replies.
+    pub fn push(&self, tape: &mut Tape) {
+        if tape.is_empty() {
+            return;
+        }
+        let mut contents = self.lock();
+        self.uncollected.fetch_add(tape.size(), Ordering::Relaxed);
+        contents.tape.append(tape);
+        self.wake_once(contents);
+    }
+
+    /// Adds a notice.
+    pub fn notify(&self, notice: Notice) {
+        let mut contents = self.lock();
+        contents.notices.push(notice);
+        self.wake_once(contents);
+    }
+
+    /// Takes everything, and uses `spare` for the next replies.
+    pub fn drain(&self, spare: Tape) -> (Tape, Vec<Notice>) {
+        let mut contents = self.lock();
+        contents.woken = false;
+        self.uncollected.store(0, Ordering::Relaxed);
+        self.drained.notify_waiters();
+        (std::mem::replace(&mut contents.tape, spare), std::mem::take(&mut contents.notices))
+    }
+
+    /// True if JavaScript has to collect before more is read. The rest waits at the server, within its
+    /// limits for slow clients.
+    pub fn is_full(&self) -> bool {
+        self.uncollected.load(Ordering::Relaxed) > MAX_UNCOLLECTED_BYTES
+    }
+
+    /// True if JavaScript has collected all replies.
+    pub fn is_collected(&self) -> bool {
+        self.uncollected.load(Ordering::Relaxed) == 0
+    }
+
+    /// Drops everything if it is full and nobody will collect it.
+    pub fn discard_if_full(&self) {
+        if self.is_full() {
+            self.drain(Tape::default());
+        }
+    }
+
+    /// Waits until it is not full.
+    pub async fn capacity(&self) {
+        loop {
+            let mut drained = pin!(self.drained.notified());
+            // Registered before the check, so that a drain in between is noticed.
+            drained.as_mut().enable();
+            if !self.is_full() {
+                return;
+            }
+            drained.await;
+        }
+    }
+
+    /// Does not wake JavaScript until [`Outbox::resume_wake`] was called, from its thread.
+    pub fn suspend_wake(&self) {
+        self.lock().is_wake_suspended = true;
+    }
+
+    /// Ends [`Outbox::suspend_wake`]. If true, the caller must drain.
+    pub fn resume_wake(&self) -> bool {
+        let mut contents = self.lock();
+        contents.is_wake_suspended = false;
+        contents.woken = !contents.tape.is_empty() || !contents.notices.is_empty();
+        contents.woken
+    }
+
+    /// Wakes only if it was empty before: once per batch, not per reply.
+    fn wake_once(&self, mut contents: MutexGuard<'_, Contents>) {
+        if !std::mem::replace(&mut contents.woken, true) && !contents.is_wake_suspended {
+            drop(contents);
+            self.call_wake();
+        }
+    }
+
+    fn call_wake(&self) {
+        if let Some(wake) = &*self.wake.lock().unwrap_or_else(PoisonError::into_inner) {
+            wake();
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Contents> {
+        self.contents.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(all(test, loom_model))]
+mod tests;

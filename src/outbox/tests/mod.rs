@@ -1,0 +1,141 @@
+//! Tests with loom every order in which the runtime may add replies while JavaScript takes them. If a wake
+//! is lost, loom reports a deadlock.
+
+use super::Outbox;
+use crate::outbox::Notice;
+use crate::resp::Tape;
+use loom::sync::atomic::{AtomicBool, Ordering};
+use loom::sync::{Arc, Notify};
+use loom::thread;
+
+/// An outbox, and an event loop that runs when it is woken.
+fn outbox() -> (Arc<Outbox>, Arc<Notify>) {
+    let (outbox, event_loop) = (Arc::new(Outbox::default()), Arc::new(Notify::new()));
+    let wake = Arc::clone(&event_loop);
+    outbox.set_wake(Box::new(move || wake.notify()));
+    (outbox, event_loop)
+}
+
+fn bring(outbox: &Arc<Outbox>, count: usize) -> thread::JoinHandle<()> {
+    let outbox = Arc::clone(outbox);
+    thread::spawn(move || {
+        for _ in 0..count {
+            outbox.notify(Notice::Connecting);
+        }
+    })
+}
+
+fn collect(outbox: &Outbox) -> usize {
+    outbox.drain(Tape::default()).1.len()
+}
+
+/// Takes replies at each wake, until it has all.
+fn collect_when_woken(outbox: &Outbox, event_loop: &Notify, mut missing: usize) {
+    while missing > 0 {
+        event_loop.wait();
+        missing -= collect(outbox);
+    }
+}
+
+#[test]
+fn what_two_threads_bring_is_collected_by_wakes_alone() {
+    loom::model(|| {
+        let (outbox, event_loop) = outbox();
+        let threads = [bring(&outbox, 1), bring(&outbox, 2)];
+        collect_when_woken(&outbox, &event_loop, 3);
+        for thread in threads {
+            thread.join().unwrap();
+        }
+    });
+}
+
+#[test]
+fn what_comes_while_javascript_attends_is_seen_by_it_or_wakes_it() {
+    loom::model(|| {
+        let (outbox, event_loop) = outbox();
+        let thread = bring(&outbox, 2);
+        outbox.suspend_wake();
+        let seen = if outbox.resume_wake() { collect(&outbox) } else { 0 };
+        collect_when_woken(&outbox, &event_loop, 2 - seen);
+        thread.join().unwrap();
+    });
+}
+
+#[test]
+fn what_comes_before_there_is_a_wake_is_announced_by_it() {
+    loom::model(|| {
+        let (outbox, event_loop) = (Arc::new(Outbox::default()), Arc::new(Notify::new()));
+        let thread = bring(&outbox, 1);
+        let wake = Arc::clone(&event_loop);
+        outbox.set_wake(Box::new(move || wake.notify()));
+        collect_when_woken(&outbox, &event_loop, 1);
+        thread.join().unwrap();
+    });
+}
+
+#[test]
+fn a_client_that_ends_may_drop_its_wake_while_it_rings() {
+    loom::model(|| {
+        let (outbox, _event_loop) = outbox();
+        let thread = bring(&outbox, 1);
+        outbox.drop_wake();
+        thread.join().unwrap();
+        assert_eq!(collect(&outbox), 1);
+    });
+}
+
+/// Runs `look` while another thread adds something. Asserts that JavaScript is woken if `look` has not
+/// taken it.
+fn assert_woken_for_what_is_left(look: fn(&Outbox)) {
+    loom::model(move || {
+        let (outbox, rung) = (Arc::new(Outbox::default()), Arc::new(AtomicBool::new(false)));
+        let wake = Arc::clone(&rung);
+        outbox.set_wake(Box::new(move || wake.store(true, Ordering::SeqCst)));
+        let thread = bring(&outbox, 2);
+        rung.store(false, Ordering::SeqCst);
+        look(&outbox);
+        thread.join().unwrap();
+        let is_woken = rung.load(Ordering::SeqCst);
+        assert!(is_woken || collect(&outbox) == 0, "a wake was lost");
+    });
+}
+
+#[test]
+fn what_one_look_leaves_rings_the_wake() {
+    assert_woken_for_what_is_left(|outbox| {
+        collect(outbox);
+    });
+    assert_woken_for_what_is_left(|outbox| {
+        outbox.suspend_wake();
+        if outbox.resume_wake() {
+            collect(outbox);
+        }
+    });
+}
+
+/// [`Outbox::drain`] with separate locks for its steps, to show that the model can fail.
+#[test]
+#[should_panic(expected = "a wake was lost")]
+fn a_wake_that_is_asked_for_after_the_look_is_found_to_be_lost() {
+    assert_woken_for_what_is_left(|outbox| {
+        outbox.lock().notices.clear();
+        outbox.lock().woken = false;
+    });
+}
+
+/// [`Outbox::resume_wake`] in the wrong order: it checks before it ends the attendance.
+#[test]
+#[should_panic(expected = "a wake was lost")]
+fn a_look_before_the_end_of_the_attendance_is_found_to_lose_a_wake() {
+    assert_woken_for_what_is_left(|outbox| {
+        outbox.suspend_wake();
+        let resume_wake = !outbox.lock().notices.is_empty();
+        let mut contents = outbox.lock();
+        contents.attended = false;
+        contents.woken = resume_wake;
+        drop(contents);
+        if resume_wake {
+            collect(outbox);
+        }
+    });
+}

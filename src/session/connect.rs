@@ -1,0 +1,58 @@
+//! Connects to a node for the machine.
+
+use super::liveness::wait_until_dead;
+use crate::address::Address;
+use crate::client::{Client, Generation, Input};
+use crate::config::Config;
+use crate::connection::{Connection, Probe, Replication, Role, SetupConnection, dial};
+use crate::dispatcher::ask_reply_limit;
+use crate::error::Error;
+use crate::session::actions::Purpose;
+use crate::time::{TICK, duration, millis, poll_delay};
+use std::time::Instant;
+use tokio::time::sleep;
+
+/// Connects to a node. If it loads its data, waits for that; if its promotion is expected, until it reports itself as
+/// master; if there is a silent connection to it, until that one is proven to be dead.
+pub(super) async fn connect(
+    config: &Config,
+    client: &Client,
+    node: Address,
+    generation: Generation,
+    purpose: Purpose,
+) -> Result<(Connection, Replication), Error> {
+    let mut loading_since = None;
+    let (connection, mut replication) = loop {
+        let database = client.dispatcher().database();
+        match dial(config, node.clone(), database, generation).await {
+            // No failed attempt: `retryStrategy` and `maxRetriesPerRequest` would give up on a server that is well.
+            Err(error) if error.is_loading() && purpose == Purpose::Serve => {
+                let since = loading_since.get_or_insert_with(|| {
+                    client.send_input(Input::NodeLoading(error));
+                    Instant::now()
+                });
+                sleep(duration(poll_delay(millis(since.elapsed())).max(TICK))).await;
+            }
+            dialled => break dialled?,
+        }
+    };
+    client.dispatcher().tracker.learn(&replication);
+    let since = Instant::now();
+    while purpose == Purpose::Promote && replication.role != Role::Master {
+        sleep(duration(poll_delay(millis(since.elapsed())))).await;
+        if let Some(probe) = connection.allowed(&[Probe::Info, Probe::Role]) {
+            replication = SetupConnection::new(&connection).probe(probe).await?;
+        }
+    }
+    if purpose == Purpose::CheckLiveness {
+        wait_until_dead(client, &connection, |silent| {
+            client.send_input(Input::ConnectionBusy(silent))
+        })
+        .await?;
+    }
+    let oversized_reply = client.dispatcher().is_searching_at(&connection);
+    if oversized_reply && let Some(limits) = ask_reply_limit(&connection).await? {
+        client.dispatcher().set_reply_limit(limits);
+    }
+    Ok((connection, replication))
+}

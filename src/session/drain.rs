@@ -1,0 +1,108 @@
+//! When another node replaces a responsive one: finds out whether the unanswered commands were executed.
+//!
+//! Most of them are answered at once. But before a planned switch, the server may hold writes (`CLIENT
+//! PAUSE ... WRITE`). These were not executed, and never will be after their connection is closed. A second
+//! connection checks this and closes the first one in a single transaction.
+
+use crate::client::{Client, Input};
+use crate::config::Config;
+use crate::connection::{Connection, close_postponed, dial};
+use crate::dispatcher::Dispatcher;
+use crate::time::{MOMENT, Millis, SLOW, TICK, duration, millis, timeout_with_rtt};
+use std::sync::Arc;
+use std::time::Instant;
+use tokio::task::JoinHandle;
+use tokio::time::{sleep, timeout};
+
+/// Settles the unanswered commands of a connection before another one replaces it.
+pub(super) struct Drain {
+    from: Arc<Connection>,
+    since: Instant,
+    second: JoinHandle<Option<Connection>>,
+}
+
+impl Drain {
+    /// Connects to the node a second time, while the client connects to its successor.
+    pub fn prepare(config: &Arc<Config>, from: Arc<Connection>) -> Self {
+        let (config, old) = (Arc::clone(config), Arc::clone(&from));
+        let second = tokio::spawn(async move {
+            let connecting = dial(&config, old.node.clone(), old.database, old.generation);
+            Some(Box::pin(connecting).await.ok()?.0)
+        });
+        Self { from, since: Instant::now(), second }
+    }
+
+    /// True if it is about this connection.
+    pub fn is_from(&self, connection: &Connection) -> bool {
+        self.from.generation == connection.generation
+    }
+
+    /// Waits for the last replies, of a node that may be silent for `busy`. True if it has confirmed that the remaining
+    /// commands were not executed.
+    pub async fn settle(mut self, client: &Client, busy: Millis) -> bool {
+        let round_trip = self.from.round_trip();
+        let connect_wait =
+            timeout_with_rtt(TICK, round_trip).saturating_sub(millis(self.since.elapsed()));
+        let wait = connect_wait.max(busy.saturating_sub(client.unanswered_for()));
+        let work = async {
+            tokio::select! {
+                () = wait_while(client, Dispatcher::has_non_idempotent) => false,
+                nothing_ran = self.close(client, wait) => nothing_ran,
+            }
+        };
+        timeout(duration(wait + timeout_with_rtt(SLOW, round_trip)), Box::pin(work))
+            .await
+            .unwrap_or(false)
+    }
+
+    /// Makes the server close the connection, and reads what it has sent before.
+    async fn close(&mut self, client: &Client, wait: Millis) -> bool {
+        let Some(postponed) = self.ask_to_close(wait).await else {
+            // Replies may be on their way.
+            sleep(duration(TICK / 2 + self.from.round_trip())).await;
+            return false;
+        };
+        loop {
+            client.catch_up();
+            if self.from.why_ended().is_some() {
+                // After a reset some replies may be missing.
+                return postponed && self.from.stream().has_ended();
+            }
+            sleep(duration(MOMENT)).await;
+        }
+    }
+
+    /// True if the server holds the unanswered commands. `None` if it does not answer, or may not.
+    async fn ask_to_close(&mut self, wait: Millis) -> Option<bool> {
+        let second = timeout(duration(wait), &mut self.second).await.ok()?.ok()??;
+        close_postponed(&second, &self.from).await.ok()?
+    }
+}
+
+impl Drop for Drain {
+    fn drop(&mut self) {
+        self.second.abort();
+    }
+}
+
+/// For `disconnect(true)`: from now on nothing is sent on the connection. The future has it replaced when its replies
+/// are there, or after as long as ioredis waits for them.
+pub fn reconnect(client: Arc<Client>) -> impl Future<Output = ()> {
+    let current =
+        |client: &Client| client.dispatcher().connection().map(|connection| connection.generation);
+    client.dispatcher().retire();
+    let before = current(&client);
+    async move {
+        let _ = timeout(duration(2 * SLOW), wait_while(&client, Dispatcher::awaits_replies)).await;
+        if current(&client) == before {
+            client.send_input(Input::Reconnect);
+        }
+    }
+}
+
+async fn wait_while(client: &Client, is_unanswered: fn(&Dispatcher) -> bool) {
+    while is_unanswered(&client.dispatcher()) {
+        sleep(duration(MOMENT)).await;
+        client.catch_up();
+    }
+}

@@ -1,0 +1,53 @@
+//! Checks a silent connection from a second one to the same address.
+//!
+//! Silence alone proves nothing: a server may keep one client waiting for minutes while it serves others,
+//! and the network may be slow. So the server is asked about this connection.
+
+use crate::client::{Client, Generation};
+use crate::connection::{Activity, Connection, query_activity};
+use crate::error::Error;
+use crate::time::{LIMIT, Millis, SLOW, duration, timeout_with_rtt};
+use tokio::time::{sleep, timeout};
+
+/// Returns once it is proven that the connection in use is dead. Fails if this cannot be found out. `vouch`
+/// is called whenever the server is working for the connection.
+///
+/// TCP retransmits lost data, at the latest after as long as the interruption lasted. If the server still
+/// has no work then, a command or its reply is lost. If no command can be lost, the connection is replaced
+/// without this delay.
+pub(super) async fn wait_until_dead(
+    client: &Client,
+    checker: &Connection,
+    on_busy: impl Fn(Generation) + Send,
+) -> Result<(), Error> {
+    let mut pause = SLOW / 4;
+    let mut reached: Option<Millis> = None;
+    loop {
+        let Some(connection) = client.dispatcher().connection().cloned() else { return Ok(()) };
+        let late = |_| Error::timed_out("the answer about a silent connection");
+        let limit = duration(timeout_with_rtt(SLOW, checker.round_trip()));
+        let activity =
+            timeout(limit, query_activity(checker, &connection)).await.map_err(late)??;
+        let silence = client.silent_for();
+        let lost = connection.stream().tcp_acks().is_some_and(|tcp_acks| tcp_acks.retransmits > 0);
+        match activity {
+            Activity::Busy => {
+                on_busy(connection.generation);
+                reached = None;
+                pause = (pause * 2).min(LIMIT / 2);
+            }
+            Activity::Unknown if !lost => return Err(Error::protocol("the server cannot tell")),
+            Activity::Idle | Activity::Unknown if lost && !client.has_connection_state() => {
+                return Ok(());
+            }
+            Activity::Idle | Activity::Unknown => {
+                let first = *reached.insert(reached.map_or(silence, |first| first.min(silence)));
+                if silence > 2 * first + timeout_with_rtt(SLOW / 2, connection.round_trip()) {
+                    return Ok(());
+                }
+                pause = SLOW / 4;
+            }
+        }
+        sleep(duration(pause)).await;
+    }
+}

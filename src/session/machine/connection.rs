@@ -1,0 +1,190 @@
+//! The connection in use: its end, its role, its refusals.
+
+use super::{ConnectionState, Machine, Phase};
+use crate::client::Generation;
+use crate::config::WantedRole;
+use crate::connection::Role;
+use crate::dispatcher::Refusal;
+use crate::outbox::{Notice, Step};
+use crate::session::actions::{Action, Purpose};
+use crate::time::{Millis, OUTAGE, SLOW, TICK};
+
+/// How long the replies of a demoted node wait for a connection to the same address.
+const ADDRESS_CHECK_TIMEOUT_MS: Millis = 2_000;
+
+/// Without Sentinels, the node is a replica: its address may soon lead to a master.
+#[derive(Debug)]
+pub(super) struct AddressPoll {
+    at: Millis,
+    pause: Millis,
+}
+
+impl AddressPoll {
+    /// Time of the next check, if any.
+    pub(super) fn next_poll(&self) -> Option<Millis> {
+        (self.at != Millis::MAX).then_some(self.at)
+    }
+}
+
+impl Machine {
+    /// Checks the address again, because this node may have old data. Without another one, the connection
+    /// stays.
+    pub(super) fn check_address(&mut self, now: Millis) {
+        let Some(node) = self.policy.fixed.clone() else { return };
+        let poll = self.connection.as_mut().and_then(|connection| connection.address_poll.as_mut());
+        let Some(poll) = poll.filter(|poll| now >= poll.at) else { return };
+        let is_last = poll.pause > OUTAGE / 2;
+        poll.at = if is_last { Millis::MAX } else { now + poll.pause };
+        poll.pause *= 2;
+        self.dial(node, Purpose::Serve, None);
+    }
+
+    /// True while the address may lead to a better node than the one in use.
+    pub(super) fn is_polling_address(&self) -> bool {
+        self.connection.as_ref().is_some_and(|connection| connection.address_poll.is_some())
+    }
+
+    /// The address still leads to the server in use: the connection stays. The server may have been
+    /// promoted.
+    pub(super) fn on_same_server(&mut self, now: Millis, generation: Generation, role: Role) {
+        let Some(connection) = self.connection.as_ref().filter(|_| self.policy.fixed.is_some())
+        else {
+            return self.on_dial_ready(now, generation, role);
+        };
+        let used = connection.generation;
+        self.cancel_dials(|dial| dial.generation == generation);
+        self.on_connection_role(now, used, role);
+    }
+
+    pub(super) fn is_current(&self, generation: Generation) -> bool {
+        self.connection.as_ref().is_some_and(|connection| connection.generation == generation)
+    }
+
+    pub(super) fn on_connection_closed(
+        &mut self,
+        now: Millis,
+        generation: Generation,
+        reason: &str,
+    ) {
+        if !self.is_current(generation) {
+            return;
+        }
+        let Some(connection) = self.connection.take() else { return };
+        self.note_lost(now, &connection.node, "connection");
+        let delay = self.reconnect_delay(now.saturating_sub(connection.since));
+        self.actions.push(Action::Detach(generation, reason.to_owned()));
+        let lost = format!("{}: {reason}", connection.node);
+        self.actions.push(Action::Notify(Notice::Disconnected(lost)));
+        if !self.policy.retry.asked {
+            self.actions.push(Action::Notify(Notice::Reconnecting(delay)));
+        }
+        self.count_failure();
+        self.cancel_liveness_check();
+        self.follow_again(now);
+        // During a promotion, its candidate is the most likely master, but not the only possible one.
+        if delay > 0 || !matches!(self.phase, Phase::Seeking { .. }) {
+            self.seek_after(now, delay);
+        }
+    }
+
+    pub(super) fn on_connection_role(&mut self, now: Millis, generation: Generation, role: Role) {
+        if !self.is_current(generation) {
+            return;
+        }
+        let Some(connection) = &mut self.connection else { return };
+        let before = std::mem::replace(&mut connection.role, role);
+        if self.policy.fixed.is_some() {
+            if role == Role::Master {
+                connection.address_poll = None;
+                self.cancel_dials(|dial| dial.purpose == Purpose::Serve);
+            } else if before == Role::Master && role.is_replica() {
+                connection.start_address_poll(now);
+                // The dial that follows gets the next generation.
+                connection.address_check =
+                    Some((self.generation + 1, now + ADDRESS_CHECK_TIMEOUT_MS));
+                self.check_address(now);
+            }
+            return;
+        }
+        match (self.policy.wanted, role) {
+            (WantedRole::Master, role) if role.is_replica() => self.on_demoted(now, "heartbeat"),
+            // Its data is about to be replaced, or differs from that of the others.
+            (WantedRole::Replica, Role::Syncing) => self.on_demoted(now, "heartbeat"),
+            (WantedRole::Replica, Role::Disconnected) if before == Role::Master => {
+                self.on_demoted(now, "heartbeat");
+            }
+            (WantedRole::Replica, Role::Disconnected | Role::Master) => {
+                self.actions.push(Action::AskSentinels);
+            }
+            // If the ACL denies ROLE and INFO, only a refused write shows that a node is a replica.
+            (WantedRole::Master, Role::Master | Role::Unknown) if self.failover.is_none() => {
+                self.on_still_master(now);
+            }
+            _ => {}
+        }
+    }
+
+    /// The node is still the master, and there is no failover any more.
+    fn on_still_master(&mut self, now: Millis) {
+        if let Some(report) = &mut self.report
+            && report.aborted
+        {
+            report.note(Step::Resumed, now, "heartbeat");
+            report.to.clone_from(&report.from);
+            self.finish_report();
+        }
+    }
+
+    /// Sends nothing more to a node with the wrong role, but accepts its replies: these commands were
+    /// executed or refused.
+    pub(super) fn on_demoted(&mut self, now: Millis, by: &str) {
+        let Some(connection) = &mut self.connection else { return };
+        if std::mem::replace(&mut connection.is_demoted, true) {
+            return;
+        }
+        let node = connection.node.clone();
+        let age = now.saturating_sub(connection.since);
+        if self.policy.wanted == WantedRole::Master {
+            self.actions.push(Action::Cause("the server is a replica now".into()));
+            self.note_lost(now, &node, by);
+        } else {
+            self.actions.push(Action::Cause("the replica is not in sync with its master".into()));
+        }
+        // A replica with a hidden role would be taken for the master repeatedly.
+        match self.reconnect_delay(age) {
+            0 => self.seek(now),
+            delay => self.phase = Phase::Waiting { until: now + delay },
+        }
+    }
+
+    pub(super) fn on_refused(&mut self, now: Millis, generation: Generation, refusal: Refusal) {
+        if !self.is_current(generation) {
+            return;
+        }
+        let is_replica = matches!(refusal, Refusal::ReadOnly | Refusal::NotMaster);
+        if is_replica && self.policy.fixed.is_none() {
+            // It also refuses reads, if it may not return old data (`MASTERDOWN`).
+            return self.on_demoted(now, "refusal");
+        }
+        let Some(connection) = &mut self.connection else { return };
+        if is_replica {
+            connection.start_address_poll(now);
+        }
+        if matches!(refusal, Refusal::ReadOnly | Refusal::NoReplicas) {
+            // The pipeline holds writes. A master without replicas may have been replaced.
+            return self.actions.push(Action::AskSentinels);
+        }
+        if connection.resume_at.is_none() {
+            connection.resume_at = Some(now + TICK);
+            self.actions.push(Action::AskSentinels);
+        }
+    }
+}
+
+impl ConnectionState {
+    fn start_address_poll(&mut self, now: Millis) {
+        let first = AddressPoll { at: now, pause: TICK };
+        let poll = self.address_poll.get_or_insert(first);
+        poll.at = poll.at.min(now + 2 * SLOW);
+    }
+}

@@ -1,0 +1,153 @@
+//! The connection in use ends, is refused or turns out to be the wrong one.
+
+use super::{Harness, node, reporting};
+use crate::client::Input;
+use crate::connection::Role;
+use crate::dispatcher::{Gate, Refusal};
+use crate::error::Error;
+use crate::outbox::Notice;
+use crate::sentinel::SentinelEvent;
+use crate::session::actions::Action;
+
+#[test]
+fn a_lost_connection_is_sought_anew_from_the_sentinels() {
+    let mut harness = Harness::serving();
+    harness.input(Input::ConnectionClosed(1, "reset".into()));
+    assert!(
+        harness.did(|action| matches!(action, Action::AskSentinels)),
+        "every reconnection asks Sentinels"
+    );
+    harness.answer(0, reporting(1, 5));
+    let generation = harness.dialled(1).unwrap();
+    harness.input(Input::DialFailed(generation, Error::timed_out("dial")));
+    for id in [1, 2] {
+        harness.answer(id, reporting(1, 5));
+    }
+    harness.done.clear();
+    harness.event(2, SentinelEvent::Switched { from: node(1), to: node(2) });
+    assert!(harness.dialled(2).is_some(), "good news ends a back-off at once");
+}
+
+#[test]
+fn nobody_is_dialled_before_a_connection_was_asked_for() {
+    let mut harness = Harness::with(|_| {});
+    harness.input(Input::Reconnect);
+    harness.all_answer(&reporting(1, 5));
+    assert!(harness.dialled(1).is_none());
+    harness.input(Input::Connect);
+    harness.answer(0, reporting(1, 5));
+    assert!(harness.dialled(1).is_some());
+}
+
+#[test]
+fn a_wrong_role_is_given_a_few_hundred_milliseconds_unless_there_is_better_news() {
+    let mut harness = Harness::started();
+    harness.all_answer(&reporting(1, 5));
+    harness.finds(1, Role::Replica);
+    assert!(
+        harness.did(|action| matches!(
+            action,
+            Action::Notify(Notice::Reconnecting(delay)) if (200..500).contains(delay)
+        )),
+        "a node with the wrong role"
+    );
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    assert!(harness.dialled(2).is_some());
+}
+
+#[test]
+fn nothing_is_sent_to_a_demoted_node_but_its_answers_are_taken() {
+    let mut harness = Harness::serving();
+    harness.input(Input::Refused(1, Refusal::NotMaster));
+    assert!(harness.paused());
+    assert!(!harness.did(|action| matches!(action, Action::Detach(..))));
+    harness.answer(0, reporting(2, 6));
+    let generation = harness.finds(2, Role::Master);
+    assert!(harness.attached(generation));
+}
+
+#[test]
+fn inputs_of_connections_that_are_gone_do_nothing() {
+    let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
+    harness.finds(2, Role::Master);
+    harness.done.clear();
+    harness.input(Input::ConnectionClosed(1, "late".into()));
+    harness.input(Input::ConnectionRole(1, Role::Replica));
+    harness.input(Input::Refused(1, Refusal::NotMaster));
+    harness.input(Input::DialReady(99, Role::Master));
+    assert!(harness.done.is_empty() && harness.uses(2));
+}
+
+/// How often one Redis is dialled within a minute, when each attempt leads to a replica.
+fn looks_within_a_minute(harness: &mut Harness, each: impl Fn(&mut Harness)) -> usize {
+    let mut looks = 0;
+    for _ in 0..600 {
+        harness.done.clear();
+        each(harness);
+        harness.wait(99);
+        if let Some(again) = harness.dialled(1) {
+            looks += 1;
+            harness.input(Input::DialReady(again, Role::Replica));
+            assert!(!harness.attached(again), "it is no better");
+        }
+    }
+    looks
+}
+
+#[test]
+fn one_redis_that_became_a_replica_is_dialled_now_and_then() {
+    let mut harness = Harness::serving_one();
+    harness.input(Input::ConnectionRole(1, Role::Replica));
+    assert_eq!(harness.machine.gate, Gate::CheckingAddress);
+    harness.finds(1, Role::Replica);
+    assert!(harness.machine.gate < Gate::Closed);
+    let looks = looks_within_a_minute(&mut harness, |_| {});
+    assert!((5..12).contains(&looks), "{looks} times");
+    assert!(!harness.paused(), "it is read from");
+}
+
+#[test]
+fn one_redis_that_refuses_writes_is_dialled_until_it_takes_them() {
+    let mut harness = Harness::serving_one();
+    let refused = |harness: &mut Harness| harness.input(Input::Refused(1, Refusal::ReadOnly));
+    let looks = looks_within_a_minute(&mut harness, refused);
+    assert!((25..45).contains(&looks), "{looks} times");
+    assert!(!harness.paused(), "it is read from");
+    harness.wait(2000);
+    let moved = harness.finds(1, Role::Master); // As long as writes are refused.
+    assert!(harness.attached(moved));
+}
+
+#[test]
+fn one_redis_that_is_promoted_in_place_keeps_its_connection() {
+    let mut harness = Harness::serving_one();
+    harness.input(Input::Refused(1, Refusal::ReadOnly));
+    harness.wait(1);
+    let again = harness.dialled(1).expect("there may be a master by now");
+    harness.input(Input::SameServer(again, Role::Master));
+    assert!(!harness.attached(again), "it is the same one");
+    harness.done.clear();
+    harness.wait(3000);
+    assert!(harness.dialled(1).is_none(), "nothing better is looked for");
+}
+
+#[test]
+fn a_replica_that_hides_its_role_is_not_dialled_without_a_pause() {
+    let mut harness = Harness::serving();
+    let mut generation = 1;
+    let mut at_once = 0;
+    for _ in 0..20 {
+        harness.done.clear();
+        harness.input(Input::Refused(generation, Refusal::NotMaster));
+        harness.answer(0, reporting(1, 5));
+        let Some(next) = harness.dialled(1) else { break };
+        generation = next;
+        harness.input(Input::DialReady(generation, Role::Unknown));
+        at_once += 1;
+    }
+    assert!(at_once < 10, "{at_once} connections in as many milliseconds");
+    harness.wait(2000);
+    harness.answer(0, reporting(2, 6));
+    assert!(harness.dialled(2).is_some(), "it goes on in time");
+}

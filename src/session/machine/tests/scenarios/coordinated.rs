@@ -1,0 +1,36 @@
+//! The leader of a coordinated failover closes the connections of the new master: nothing is in flight at
+//! that moment.
+
+use super::{Harness, leads, node};
+use crate::client::Input;
+use crate::connection::Role;
+use crate::sentinel::{Leading, SentinelEvent};
+
+#[test]
+fn nothing_is_on_its_way_when_the_leader_closes_the_clients_of_the_new_master() {
+    let (mut harness, candidate) = Harness::following();
+    harness.answer(1, leads(1, 5, Leading::Coordinated));
+    assert!(!harness.paused());
+    harness.event(1, SentinelEvent::Promoted(node(2)));
+    assert!(harness.paused());
+    harness.input(Input::ConnectionClosed(candidate, "reset".into()));
+    harness.finds(2, Role::Master); // It is the master all the same.
+    assert!(!harness.paused());
+}
+
+#[test]
+fn if_it_does_not_close_them_all_goes_on() {
+    let (mut harness, _) = Harness::following();
+    harness.answer(1, leads(1, 5, Leading::Coordinated));
+    harness.event(1, SentinelEvent::Promoted(node(2)));
+    harness.wait(100);
+    assert!(!harness.paused());
+}
+
+#[test]
+fn an_ordinary_failover_that_has_closed_the_clients_stalls_nobody_again() {
+    let (mut harness, _) = Harness::following();
+    harness.answer(1, leads(1, 5, Leading::Failover));
+    harness.event(1, SentinelEvent::Promoted(node(2)));
+    assert!(!harness.paused());
+}

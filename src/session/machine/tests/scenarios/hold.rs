@@ -1,0 +1,107 @@
+//! Writes wait while a failover is under way, and are released however it ends.
+
+use super::{Gate, Harness, leads, node, refused, reporting};
+use crate::client::Input;
+use crate::connection::Role;
+use crate::dispatcher::FailoverStatus;
+use crate::outbox::Notice;
+use crate::sentinel::{Leading, PeerReport, SentinelEvent};
+use crate::session::actions::Action;
+use crate::tests::support::reports;
+
+#[test]
+fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
+    let mut harness = Harness::serving();
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    harness.all_answer(&reporting(2, 6));
+    for id in 0..3 {
+        harness.wait(100_000);
+        harness.input(reports(id, refused()));
+        harness.input(Input::ConnectionRole(1, Role::Master));
+        assert_eq!(
+            (harness.machine.gate, harness.machine.health().state),
+            (Gate::Replaced, "failover")
+        );
+    }
+    assert!(
+        harness
+            .did(|it| matches!(it, Action::Notify(Notice::Warning("REDIS_MASTER_UNREACHABLE", _))))
+    );
+    harness.finds(2, Role::Master);
+    assert!(!harness.holds());
+}
+
+#[test]
+fn a_connection_lost_during_a_hold_does_not_end_the_hold() {
+    let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Selecting);
+    harness.input(Input::ConnectionClosed(1, "reset".into()));
+    harness.answer(0, reporting(1, 5));
+    let again = harness.finds(1, Role::Master); // The old master is still named.
+    assert!(harness.attached(again));
+    assert!(harness.holds(), "it may serve reads, not writes");
+    let last_word = |harness: &Harness| {
+        harness.done.iter().rposition(|action| matches!(action, Action::Gate(_)))
+    };
+    let attached = harness.done.iter().position(|action| matches!(action, Action::Attach(..)));
+    assert!(last_word(&harness) < attached, "and is never let loose in between");
+    harness.event(1, SentinelEvent::Promoting(node(2)));
+    harness.finds(2, Role::Master);
+    assert!(harness.uses(2) && !harness.holds());
+}
+
+#[test]
+fn a_failover_that_is_given_up_releases_the_writes_to_the_old_master() {
+    for end in [reports(1, SentinelEvent::Aborted), reports(1, leads(1, 5, Leading::Nothing))] {
+        let mut harness = Harness::serving();
+        harness.event(1, SentinelEvent::Selected(node(2)));
+        harness.wait(200);
+        harness.input(end);
+        assert!(
+            harness.machine.gate == Gate::Open && harness.machine.status == FailoverStatus::None
+        );
+    }
+}
+
+#[test]
+fn after_a_standstill_writes_wait_for_what_the_sentinels_say() {
+    let mut harness = Harness::serving();
+    harness.input(Input::ProcessResumed);
+    for id in 0..3 {
+        assert!(harness.holds());
+        harness.answer(id, reporting(1, 5));
+    }
+    assert!(!harness.holds());
+}
+
+#[test]
+fn far_away_writes_wait_earlier_and_longer() {
+    let mut harness = Harness::serving();
+    harness.input(reports(1, PeerReport::RoundTrip(200)));
+    harness.event(1, SentinelEvent::Started);
+    harness.wait(900);
+    assert!(harness.holds());
+}
+
+#[test]
+fn losing_an_election_aborts_nothing() {
+    let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Selecting);
+    harness.event(2, SentinelEvent::NotElected);
+    harness.input(Input::ConnectionRole(1, Role::Master));
+    assert!(harness.holds());
+}
+
+#[test]
+fn writes_wait_for_a_selected_replica_until_the_hold_limit() {
+    let mut harness = Harness::serving();
+    for step in [SentinelEvent::Selected(node(2)), SentinelEvent::Promoting(node(2))] {
+        harness.event(1, step);
+        for (wait, gate) in [(2_950, Gate::Reads), (50, Gate::Open)] {
+            harness.wait(wait);
+            assert_eq!(harness.machine.gate, gate);
+        }
+    }
+    harness.finds(2, Role::Master); // It may be promoted at any time.
+    assert!(harness.uses(2) && !harness.holds());
+}

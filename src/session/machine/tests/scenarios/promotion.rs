@@ -1,0 +1,152 @@
+//! A promotion is followed before it is announced, and the announcement outranks it.
+
+use super::{Harness, node, reporting};
+use crate::client::Input;
+use crate::connection::Role;
+use crate::outbox::{Notice, Step};
+use crate::sentinel::{Answer, SentinelEvent};
+use crate::session::actions::Action;
+
+#[test]
+fn a_promotion_is_followed_before_it_is_announced() {
+    let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Selecting);
+    assert!(harness.holds(), "writes wait before a replica is chosen");
+    harness.event(1, SentinelEvent::Promoting(node(2)));
+    let candidate = harness.dialled(2).expect("the chosen replica is dialled");
+    assert!(!harness.attached(candidate), "the event alone is not trusted");
+    harness.input(Input::DialReady(candidate, Role::Master));
+    assert!(harness.attached(candidate) && harness.uses(2));
+    assert!(!harness.holds());
+}
+
+#[test]
+fn followed_early_the_old_master_of_the_other_sentinels_is_no_news() {
+    let (mut harness, _) = Harness::following();
+    for id in [0, 2] {
+        harness.answer(id, reporting(1, 5));
+    }
+    assert!(harness.dialled(1).is_none() && harness.uses(2));
+    harness.answer(1, reporting(2, 6));
+    assert!(
+        !harness.did(|action| matches!(action, Action::Notify(Notice::Failover(_)))),
+        "the leader confirms nothing by itself"
+    );
+    harness.answer(2, reporting(2, 6));
+    assert!(harness.did(|action| matches!(action, Action::Notify(Notice::Failover(report))
+        if report.early && report.epoch == Some(6) && report.to == Some(node(2)))));
+}
+
+#[test]
+fn a_provisional_master_is_dialled_again_and_not_traded_for_the_old_one() {
+    let (mut harness, candidate) = Harness::following();
+    harness.input(Input::ConnectionClosed(candidate, "reset".into()));
+    for id in [0, 2] {
+        harness.answer(id, reporting(1, 5));
+    }
+    assert!(harness.dialled(1).is_none());
+    harness.finds(2, Role::Master);
+    assert!(harness.uses(2));
+}
+
+#[test]
+fn the_announcement_outranks_the_candidate() {
+    let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Promoting(node(2)));
+    let candidate = harness.dialled(2).unwrap();
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(3) });
+    assert!(
+        harness.did(
+            |action| matches!(action, Action::CancelDial(cancelled) if *cancelled == candidate)
+        )
+    );
+    harness.finds(3, Role::Master);
+    assert!(harness.uses(3));
+}
+
+#[test]
+fn followed_early_it_stays_reported_as_early_when_the_connection_is_lost_before_the_announcement() {
+    let (mut harness, candidate) = Harness::following();
+    harness.input(Input::ConnectionClosed(candidate, "reset".into()));
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    harness.finds(2, Role::Master);
+    assert!(harness.reports(|report| report.early && report.to == Some(node(2))));
+}
+
+#[test]
+fn early_is_what_was_followed_early_and_not_what_was_announced_instead() {
+    let (mut harness, candidate) = Harness::following();
+    harness.input(Input::ConnectionClosed(candidate, "reset".into()));
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(3) });
+    harness.finds(3, Role::Master);
+    assert!(harness.reports(|report| !report.early && report.to == Some(node(3))));
+}
+
+#[test]
+fn what_the_others_say_afterwards_does_not_begin_the_report_of_the_next_failover() {
+    let (mut harness, _) = Harness::following();
+    for id in [0, 2] {
+        harness.event(id, SentinelEvent::Switched { from: node(1), to: node(2) });
+    }
+    harness.event(0, SentinelEvent::NotElected);
+    assert!(harness.reports(|report| report.to == Some(node(2))));
+    harness.event(1, SentinelEvent::Promoting(node(3)));
+    harness.finds(3, Role::Master);
+    harness.event(0, SentinelEvent::Switched { from: node(2), to: node(3) });
+    assert!(
+        harness.reports(
+            |report| report.to == Some(node(3)) && report.moments[0].step == Step::Promoting
+        )
+    );
+}
+
+#[test]
+fn announced_mode_neither_holds_nor_follows_early() {
+    let mut harness = Harness::with(|policy| policy.follows_early = false);
+    harness.input(Input::Connect);
+    harness.answer(0, reporting(1, 5));
+    harness.finds(1, Role::Master);
+    harness.event(1, SentinelEvent::Selecting);
+    harness.event(1, SentinelEvent::Selected(node(2)));
+    assert!(harness.dialled(2).is_none());
+    assert!(!harness.holds());
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    assert!(harness.dialled(2).is_some());
+}
+
+/// What a Sentinel says whose ACL denies `SENTINEL MASTER`.
+fn only_names(port: u16) -> Answer {
+    Answer { epoch: None, ..reporting(port, 0) }
+}
+
+#[test]
+fn answers_from_before_the_announcement_do_not_lead_back() {
+    let mut harness = Harness::started();
+    harness.all_answer(&only_names(1));
+    harness.finds(1, Role::Master);
+    harness.event(1, SentinelEvent::Promoting(node(2)));
+    harness.finds(2, Role::Master);
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    harness.done.clear();
+    harness.answer(2, only_names(1));
+    if let Some(old) = harness.dialled(1) {
+        harness.answer(0, only_names(2));
+        harness.answer(1, only_names(2));
+        harness.input(Input::DialReady(old, Role::Master));
+    }
+    assert!(harness.uses(2), "a majority was counted of what it had said before");
+    assert!(!harness.holds());
+}
+
+#[test]
+fn a_node_that_is_still_a_master_is_used_after_its_promotion_has_closed_the_connections() {
+    let mut harness = Harness::serving();
+    for step in [SentinelEvent::Selected(node(2)), SentinelEvent::Promoting(node(2))] {
+        harness.event(1, step);
+        harness.finds(2, Role::Master);
+        assert!(harness.uses(1));
+    }
+    harness.wait(50);
+    harness.finds(2, Role::Master);
+    assert!(harness.uses(2));
+}

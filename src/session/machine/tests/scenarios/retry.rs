@@ -1,0 +1,95 @@
+//! When the next attempt is made, and for how many of them commands wait.
+
+use super::{Harness, node};
+use crate::client::Input;
+use crate::config::RetryRules;
+use crate::connection::Role;
+use crate::error::Error;
+use crate::outbox::Notice;
+use crate::session::actions::Action;
+
+const OWN: RetryRules = RetryRules { asked: false, max_attempts: None };
+const ASKED: RetryRules = RetryRules { asked: true, max_attempts: None };
+
+impl Harness {
+    /// A client of one Redis whose first attempt is under way.
+    fn connecting(retry: RetryRules) -> Self {
+        let mut harness =
+            Self::with(|policy| (policy.fixed, policy.retry) = (Some(node(1)), retry));
+        harness.input(Input::Connect);
+        harness
+    }
+
+    /// The attempt fails. Returns what the application is told last: a delay, or the failures that it is asked about.
+    fn fail(&mut self) -> u64 {
+        let generation = self.dialled(1).expect("an attempt is under way");
+        self.tells(Input::DialFailed(generation, Error::timed_out("dial")))
+    }
+
+    /// The same for an attempt that succeeds, and whose connection is closed after so long.
+    fn lose(&mut self, after: u64, was_used: bool) -> u64 {
+        let generation = self.dialled(1).expect("an attempt is under way");
+        self.input(Input::DialReady(generation, Role::Master));
+        self.wait(after);
+        if was_used {
+            self.input(Input::ConnectionUsed(generation));
+        }
+        self.tells(Input::ConnectionClosed(generation, "reset".into()))
+    }
+
+    fn tells(&mut self, input: Input) -> u64 {
+        self.done.clear();
+        self.input(input);
+        let told = self.done.iter().rev().find_map(|action| match action {
+            Action::Notify(Notice::Reconnecting(told) | Notice::Retry(told, _)) => Some(*told),
+            _ => None,
+        });
+        told.expect("the application is told")
+    }
+}
+
+#[test]
+fn delays_grow_and_every_so_many_failures_what_waits_is_rejected() {
+    let mut harness = Harness::connecting(RetryRules { max_attempts: Some(1), ..OWN });
+    for (delay, rejects) in [(50, false), (100, true), (150, false), (200, true)] {
+        assert_eq!(harness.fail(), delay);
+        assert_eq!(harness.did(|action| matches!(action, Action::FailWaiting(..))), rejects);
+        harness.wait(delay);
+    }
+}
+
+#[test]
+fn a_server_that_closes_every_connection_at_once_is_tried_less_and_less_often() {
+    let mut harness = Harness::connecting(OWN);
+    for delay in [0, 0, 0, 50, 100, 150, 200, 250] {
+        assert_eq!(harness.lose(0, false), delay);
+        harness.wait(delay);
+    }
+    assert_eq!(harness.lose(1_000, false), 0, "one that has lasted is replaced at once");
+    assert!((0..8).all(|_| harness.lose(0, true) == 0), "and so are those that were of use");
+}
+
+#[test]
+fn the_next_attempt_begins_when_the_application_says() {
+    let mut harness = Harness::connecting(ASKED);
+    assert_eq!(harness.fail(), 1);
+    harness.wait(60_000);
+    harness.input(Input::RetryIn(30));
+    harness.wait(28);
+    assert!(harness.dialled(1).is_none());
+    harness.wait(0);
+    assert_eq!(harness.lose(0, false), 1, "counted anew since the connection");
+    assert!(harness.dialled(1).is_none());
+}
+
+#[test]
+fn the_application_may_end_a_wait() {
+    for rules in [ASKED, OWN] {
+        let mut harness = Harness::connecting(rules);
+        harness.fail();
+        harness.input(Input::RetryIn(60_000));
+        harness.input(Input::RetryIn(0));
+        harness.wait(0);
+        assert!(harness.dialled(1).is_some());
+    }
+}

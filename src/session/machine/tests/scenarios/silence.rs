@@ -1,0 +1,115 @@
+//! A node that is silent may hang, or may be busy.
+
+use super::Harness;
+use crate::client::Input;
+use crate::connection::Role;
+use crate::dispatcher::Refusal;
+use crate::error::Error;
+use crate::outbox::Notice;
+use crate::session::actions::{Action, Purpose};
+use crate::tests::support::tick;
+
+fn warnings(harness: &Harness) -> Vec<&str> {
+    let warnings = harness.done.iter().filter_map(|action| match action {
+        Action::Notify(Notice::Warning("REDIS_NODE_SILENT", what)) => what.split(':').nth(1),
+        _ => None,
+    });
+    warnings.collect()
+}
+
+#[test]
+fn a_silent_node_causes_one_warning_and_another_when_it_replies() {
+    let mut harness = Harness::serving();
+    for silent in [1000, 1500, 5000, 7000, 0] {
+        harness.input(tick(silent));
+    }
+    let replication = ["1 has answered nothing for 1500 ms", "1 answers again, after 7 s"];
+    assert_eq!(warnings(&harness), replication);
+}
+
+#[test]
+fn a_silent_node_causes_a_warning_after_five_seconds_whatever_suspect_after_is() {
+    let mut harness = Harness::serving();
+    harness.machine.policy.suspect = 20_000;
+    harness.input(tick(4900));
+    assert!(warnings(&harness).is_empty());
+    harness.input(tick(5000));
+    assert_eq!(warnings(&harness), ["1 has answered nothing for 5 s"]);
+}
+
+#[test]
+fn silence_holds_writes_then_asks_and_ends_with_the_first_answer() {
+    let mut harness = Harness::serving();
+    harness.input(tick(300));
+    assert!(harness.holds());
+    harness.input(tick(1001));
+    assert!(harness.did(|action| matches!(action, Action::AskSentinels)));
+    let witness = harness.dialled(1).expect("the server is asked on a second connection");
+    harness.input(tick(0));
+    assert!(!harness.holds());
+    assert!(harness.did(|action| matches!(action, Action::CancelDial(gone) if *gone == witness)));
+}
+
+#[test]
+fn a_server_that_is_at_work_for_a_connection_is_not_suspected_however_long_it_takes() {
+    let mut harness = Harness::serving();
+    harness.input(tick(1001));
+    harness.input(Input::ConnectionBusy(1));
+    assert!(!harness.holds());
+    for silent in [1500, 60_000, 600_000] {
+        harness.input(tick(silent));
+    }
+    assert_eq!((harness.holds(), harness.machine.health().state), (false, "ready"));
+    assert!(warnings(&harness).is_empty());
+    let witness = harness.dialled(1).unwrap();
+    harness.input(Input::DialFailed(witness, Error::timed_out("the answer")));
+    for silent in [600_010, 600_020] {
+        harness.input(tick(silent));
+    }
+    assert!(harness.holds() && warnings(&harness).len() == 1, "nobody vouches for it any more");
+}
+
+#[test]
+fn a_connection_that_is_proven_to_be_of_no_use_is_replaced() {
+    let mut harness = Harness::serving();
+    harness.input(tick(1001));
+    let witness = harness.finds(1, Role::Master);
+    assert!(harness.attached(witness));
+}
+
+#[test]
+fn a_server_that_cannot_tell_is_asked_less_and_less_often() {
+    let mut harness = Harness::serving();
+    let mut asked = 0;
+    for silent in (1_000..61_000).step_by(10) {
+        harness.now += 9;
+        harness.input(tick(silent));
+        if let Some(witness) = harness.dialled(1) {
+            asked += 1;
+            harness.input(Input::DialFailed(witness, Error::protocol("the server cannot tell")));
+        }
+        harness.done.clear();
+    }
+    assert!((5..15).contains(&asked), "{asked} times in a minute");
+}
+
+#[test]
+fn one_redis_that_was_demoted_and_then_silent_is_left_for_the_next_master_at_its_address() {
+    let mut harness = Harness::serving_one();
+    harness.input(Input::Refused(1, Refusal::ReadOnly));
+    harness.input(tick(1001));
+    harness.input(Input::DialFailed(harness.dialled(1).unwrap(), Error::timed_out("dial")));
+    for silent in (1_100..3_000).step_by(100) {
+        harness.now += 99;
+        harness.input(tick(silent));
+    }
+    let purposes = harness.machine.dials.iter().map(|dial| dial.purpose).collect::<Vec<_>>();
+    assert!(
+        purposes.contains(&Purpose::Serve),
+        "asking about the old one is not all: {purposes:?}"
+    );
+    let next = harness.machine.dials.iter().find(|dial| dial.purpose == Purpose::Serve);
+    let next = next.map(|dial| dial.generation).unwrap();
+    harness.input(Input::DialReady(next, Role::Master));
+    assert!(harness.attached(next));
+}

@@ -1,0 +1,114 @@
+//! A client connects in the middle of a failover, of which it has heard no event.
+
+use super::{Harness, node, refused, reporting};
+use crate::client::Input;
+use crate::connection::Role;
+use crate::error::Error;
+use crate::sentinel::{Answer, Leading, SentinelEvent};
+use crate::tests::support::{UP, reports};
+use std::sync::Arc;
+
+/// A client whose connection to the old master is ready, before the other two Sentinels have answered.
+fn just_connected() -> Harness {
+    let mut harness = Harness::started();
+    harness.answer(0, reporting(1, 5));
+    harness.finds(1, Role::Master);
+    harness
+}
+
+#[test]
+fn the_first_write_waits_until_each_sentinel_has_answered() {
+    let mut harness = just_connected();
+    assert!(harness.holds());
+    harness.answer(1, reporting(1, 5));
+    assert!(harness.holds());
+    harness.input(reports(2, refused()));
+    assert!(!harness.holds());
+}
+
+#[test]
+fn it_does_not_wait_for_a_sentinel_that_hangs() {
+    let mut harness = just_connected();
+    harness.wait(200);
+    assert!(!harness.holds());
+}
+
+#[test]
+fn a_promotion_that_the_leader_tells_of_is_followed_as_by_those_who_heard_it() {
+    for step in [SentinelEvent::Selecting, SentinelEvent::Selected(node(2))] {
+        let mut harness = just_connected();
+        let leading = Some(Leading::Failover);
+        harness.answer(1, reporting(1, 5));
+        let answer = Answer { leading, step: Some(step.clone()), ..reporting(1, 5) };
+        harness.answer(2, answer);
+        assert!(harness.holds(), "{step:?}");
+        harness.event(2, SentinelEvent::Promoting(node(2)));
+        harness.finds(2, Role::Master); // The replica that was selected.
+        assert!(harness.uses(2) && !harness.holds());
+    }
+}
+
+/// A client that is made now, beside the one of `play`.
+fn made_beside(harness: &Harness) -> Harness {
+    let mut other = Harness::with(|_| {});
+    other.view = harness.view.clone();
+    other.machine.view = Arc::new(harness.view.clone());
+    other.input(Input::Connect);
+    other.answer(0, reporting(1, 5));
+    other
+}
+
+#[test]
+fn a_client_that_is_made_later_knows_of_the_promotion_that_others_have_heard_of() {
+    for step in [
+        SentinelEvent::Selecting,
+        SentinelEvent::Selected(node(2)),
+        SentinelEvent::Promoting(node(2)),
+    ] {
+        let mut harness = Harness::serving();
+        harness.event(1, step.clone());
+        let mut other = made_beside(&harness);
+        other.finds(1, Role::Master);
+        assert!(other.holds(), "{step:?}");
+        other.event(1, SentinelEvent::Promoting(node(2)));
+        other.finds(2, Role::Master); // The replica that was selected.
+        assert!(other.uses(2) && !other.holds());
+    }
+}
+
+#[test]
+fn of_one_that_is_over_it_hears_nothing() {
+    for end in [SentinelEvent::Aborted, SentinelEvent::Ended, SentinelEvent::Promoted(node(2))] {
+        let mut harness = Harness::serving();
+        harness.event(1, SentinelEvent::Selected(node(2)));
+        harness.event(1, end);
+        let other = made_beside(&harness);
+        assert!(other.dialled(2).is_none() && !other.holds());
+    }
+}
+
+#[test]
+fn a_sentinel_that_comes_back_tells_of_the_failover_that_it_leads() {
+    let mut harness = Harness::serving();
+    harness.input(reports(1, Error::timed_out("the answer")));
+    harness.input(reports(1, UP));
+    let step = Some(SentinelEvent::Promoting(node(2)));
+    harness.answer(1, Answer { step, ..reporting(1, 5) });
+    assert!(harness.holds());
+    harness.finds(2, Role::Master); // The replica that was selected meanwhile.
+    assert!(harness.uses(2) && !harness.holds());
+}
+
+#[test]
+fn a_failover_that_was_given_up_is_not_begun_again_by_what_its_leader_repeats() {
+    let mut harness = just_connected();
+    harness.answer(1, reporting(1, 5));
+    let step = Some(SentinelEvent::Selected(node(2)));
+    let answer = Answer { leading: Some(Leading::Failover), step, ..reporting(1, 5) };
+    harness.answer(2, answer.clone());
+    harness.wait(3_000);
+    harness.input(Input::ConnectionRole(1, Role::Master));
+    assert!(!harness.holds());
+    harness.answer(2, answer);
+    assert!(!harness.holds());
+}

@@ -1,0 +1,194 @@
+//! A promotion was followed, and is not confirmed: the leader vanishes, or says nothing of use, or the node
+//! itself is of none.
+
+use super::{Harness, leads, node, refused, reporting};
+use crate::client::Input;
+use crate::connection::Role;
+use crate::dispatcher::{FailoverStatus, Refusal};
+use crate::error::Error;
+use crate::outbox::Notice;
+use crate::sentinel::{Leading, SentinelEvent};
+use crate::session::actions::Action;
+use crate::tests::support::reports;
+
+#[test]
+fn when_the_leader_vanishes_the_remaining_sentinels_decide() {
+    let (mut harness, _) = Harness::following();
+    harness.input(reports(1, refused()));
+    assert!(harness.did(|action| matches!(action, Action::AskSentinels)));
+    harness.answer(0, reporting(1, 5));
+    harness.answer(2, reporting(1, 5));
+    harness.finds(1, Role::Master); // The majority of those that are left is believed.
+    assert!(harness.uses(1));
+}
+
+#[test]
+fn a_leader_that_dies_before_the_promotion_releases_the_writes() {
+    let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Selected(node(2)));
+    harness.input(reports(1, refused()));
+    assert!(harness.did(|action| matches!(action, Action::Heartbeat)));
+    harness.input(Input::ConnectionRole(1, Role::Master));
+    assert!(!harness.holds());
+}
+
+#[test]
+fn a_leader_that_dies_after_the_promotion_takes_its_word_with_it() {
+    let (mut harness, _) = Harness::following();
+    harness.answer(1, reporting(2, 6));
+    harness.input(reports(1, refused()));
+    harness.answer(0, reporting(1, 5));
+    harness.answer(2, reporting(1, 5));
+    harness.finds(1, Role::Master); // The others never heard of the promotion.
+    assert!(harness.uses(1));
+    assert!(
+        harness.did(|action| matches!(action, Action::Abandon(_))),
+        "what that cost is counted"
+    );
+    assert!(harness.did(|action| matches!(action, Action::Notify(Notice::Failover(report))
+        if report.aborted && report.to == Some(node(1)))));
+}
+
+/// All but the leader name the old master.
+fn the_others_name_the_old_master(harness: &mut Harness) {
+    for id in [0, 2] {
+        harness.answer(id, reporting(1, 5));
+    }
+}
+
+#[test]
+fn a_blip_of_the_leaders_connection_changes_nothing() {
+    let (mut harness, _) = Harness::following();
+    harness.input(reports(1, Error::timed_out("the answer")));
+    the_others_name_the_old_master(&mut harness);
+    assert!(harness.dialled(1).is_none() && harness.uses(2));
+}
+
+#[test]
+fn a_leader_that_is_busy_for_long_confirms_nothing() {
+    let (mut harness, _) = Harness::following();
+    for _ in 0..19 {
+        harness.wait(100);
+        harness.answer(1, leads(1, 5, Leading::Failover));
+        the_others_name_the_old_master(&mut harness);
+    }
+    assert!(harness.dialled(1).is_none(), "the announcement may come yet");
+    harness.wait(100);
+    the_others_name_the_old_master(&mut harness);
+    assert!(!harness.holds(), "until there is another master this one serves");
+    harness.finds(1, Role::Master); // The others decide.
+    assert!(harness.uses(1));
+}
+
+#[test]
+fn an_announcement_stops_the_way_back() {
+    let (mut harness, _) = Harness::following();
+    harness.input(reports(1, refused()));
+    the_others_name_the_old_master(&mut harness);
+    let back = harness.dialled(1).expect("the others decide");
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    harness.input(Input::DialReady(back, Role::Master));
+    assert!(harness.uses(2));
+}
+
+#[test]
+fn answers_from_before_an_announcement_are_no_news() {
+    let (mut harness, _) = Harness::following();
+    harness.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
+    harness.answer(1, reporting(1, 5));
+    the_others_name_the_old_master(&mut harness);
+    assert!(harness.dialled(1).is_none() && !harness.holds());
+}
+
+#[test]
+fn one_that_was_given_up_may_be_announced_after_all() {
+    let (mut harness, _) = Harness::following();
+    harness.input(reports(1, refused()));
+    the_others_name_the_old_master(&mut harness);
+    harness.finds(1, Role::Master); // The others decide.
+    harness.done.clear();
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    harness.finds(2, Role::Master); // It is announced.
+    assert!(harness.uses(2));
+    assert!(harness.reports(|report| report.from == Some(node(1))), "what that cost is counted");
+}
+
+#[test]
+fn where_nobody_reaches_the_old_master_the_promoted_node_goes_on() {
+    let (mut harness, _) = Harness::following();
+    harness.input(reports(1, refused()));
+    the_others_name_the_old_master(&mut harness);
+    let dead = harness.dialled(1).expect("they name the old master");
+    harness.input(Input::DialFailed(dead, Error::timed_out("dial")));
+    harness.wait(20_000);
+    assert!(
+        harness.uses(2)
+            && !harness.holds()
+            && harness.machine.status == FailoverStatus::Provisional
+    );
+    harness.event(0, SentinelEvent::Promoting(node(3)));
+    harness.finds(3, Role::Master); // The new leader chose another replica.
+    assert!(harness.uses(3) && !harness.holds());
+    assert!(
+        harness.did(|action| matches!(action, Action::Abandon(_))),
+        "what that cost is counted"
+    );
+}
+
+#[test]
+fn one_that_is_promoted_again_is_dialled_again() {
+    let (mut harness, orphan) = Harness::following();
+    harness.input(reports(1, refused()));
+    harness.event(0, SentinelEvent::Selected(node(2)));
+    assert!(harness.holds(), "its clients are about to be closed");
+    harness.done.clear();
+    harness.input(Input::ConnectionClosed(orphan, "reset".into()));
+    harness.finds(2, Role::Master); // The promotion closed its clients.
+    assert!(harness.uses(2) && !harness.holds());
+    assert!(!harness.did(|action| matches!(action, Action::Abandon(_))));
+}
+
+#[test]
+fn one_that_another_sentinel_was_told_of_is_the_master() {
+    let (mut harness, _) = Harness::following();
+    harness.input(reports(1, refused()));
+    harness.answer(2, reporting(2, 6));
+    assert!(harness.machine.status == FailoverStatus::None);
+    assert!(harness.reports(|report| report.early && !report.aborted && report.epoch == Some(6)));
+}
+
+#[test]
+fn one_whose_process_is_gone_is_left_at_once() {
+    let (mut harness, lost) = Harness::following();
+    harness.input(Input::ConnectionClosed(lost, "reset".into()));
+    let again = harness.dialled(2).expect("a promotion closes the clients, too");
+    harness.input(Input::DialFailed(again, refused()));
+    the_others_name_the_old_master(&mut harness);
+    harness.finds(1, Role::Master); // Nobody can confirm it.
+    assert!(harness.uses(1) && !harness.holds());
+}
+
+#[test]
+fn one_that_takes_no_writes_for_want_of_replicas_waits_for_its_announcement() {
+    let (mut harness, candidate) = Harness::following();
+    harness.input(Input::Refused(candidate, Refusal::NoReplicas));
+    the_others_name_the_old_master(&mut harness);
+    assert!(harness.dialled(1).is_none(), "the old master would lose the writes");
+    harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    assert!(harness.uses(2) && !harness.holds());
+}
+
+#[test]
+fn the_abort_of_an_earlier_failover_ends_no_later_one() {
+    let (mut harness, _) = Harness::following();
+    harness.event(0, SentinelEvent::Aborted);
+    the_others_name_the_old_master(&mut harness);
+    assert!(harness.dialled(1).is_none() && harness.uses(2));
+}
+
+#[test]
+fn the_announcement_of_an_earlier_failover_is_no_news() {
+    let mut harness = Harness::serving();
+    harness.event(0, SentinelEvent::Switched { from: node(3), to: node(2) });
+    assert!(harness.dialled(2).is_none() && harness.uses(1));
+}

@@ -1,0 +1,167 @@
+//! Handles reports of Sentinels, and decides which master they name.
+
+use super::{Machine, Phase};
+use crate::address::Address;
+use crate::config::WantedRole;
+use crate::connection::Role;
+use crate::error::Error;
+use crate::outbox::{Notice, Step};
+use crate::sentinel::{Access, Answer, PeerReport, SentinelId, SentinelUpdate};
+use crate::session::actions::{Action, Purpose};
+use crate::time::Millis;
+use std::sync::Arc;
+
+impl Machine {
+    pub(super) fn on_sentinel_update(&mut self, now: Millis, update: &SentinelUpdate) {
+        let before = std::mem::replace(&mut self.view, Arc::clone(&update.view));
+        self.actions.extend(update.view.foreign_warnings(&before).map(Action::Notify));
+        self.pending_sentinels.retain(|&id| !update.view.is_foreign(id));
+        for (id, _) in update.view.addresses() {
+            let Some(answer) = update.view.answer_of(id) else { continue };
+            let is_first = before.answer_of(id).is_none();
+            if is_first && let Some(step) = &answer.step {
+                // Its event came before the connection.
+                self.on_event(now, id, step.clone());
+            }
+            if is_first || id == update.by && matches!(update.report, PeerReport::Answer(_)) {
+                self.on_sentinel_reply(now, id, answer);
+            }
+        }
+        self.on_report(now, update.by, &update.report);
+    }
+
+    pub(super) fn on_report(&mut self, now: Millis, id: SentinelId, report: &PeerReport) {
+        match report {
+            PeerReport::Up(access) => self.on_sentinel_up(id, access),
+            PeerReport::Down(error) => self.on_sentinel_down(now, id, error),
+            PeerReport::Event(event) => self.on_event(now, id, event.clone()),
+            PeerReport::Warning(warning) => self.actions.push(Action::Notify(warning.clone())),
+            PeerReport::Tilt(true) => self.warn(
+                "REDIS_SENTINEL_TILT",
+                "a Sentinel is in TILT mode: its clock jumped, and it takes no part in failovers",
+            ),
+            // The view has it.
+            _ => {}
+        }
+    }
+
+    fn on_sentinel_up(&mut self, id: SentinelId, access: &Access) {
+        if self.unreachable_sentinels.remove(&id) {
+            self.actions.push(Action::Notify(self.view.return_of(id)));
+        }
+        if access.needless_password {
+            let server = format!("Sentinel {}", self.view.name(id));
+            self.actions.push(Action::Notify(Notice::needless_password(server)));
+        }
+        if !access.subscribed {
+            self.warn(
+                "REDIS_SENTINEL_POLLING",
+                "a Sentinel denies or does not know PSUBSCRIBE: the client polls it five times a second, and follows a failover a second later",
+            );
+        }
+    }
+
+    pub(super) fn warn(&mut self, code: &'static str, what: &str) {
+        self.actions.push(Action::Notify(Notice::Warning(code, what.into())));
+    }
+
+    fn on_sentinel_down(&mut self, now: Millis, id: SentinelId, error: &Error) {
+        // A lost connection may be temporary. If the process has ended, the next connection is refused.
+        if error.is_refused() {
+            self.on_leader_gone(now, id);
+        }
+        // Without a connection, the errors of the client say it.
+        if self.connection.is_some()
+            && let Some(absence) = self.view.absence(id)
+            && self.unreachable_sentinels.insert(id)
+        {
+            self.actions.push(Action::Notify(absence));
+        }
+        self.pending_sentinels.remove(&id);
+        if self.failover.is_none() {
+            self.retry_if_exhausted(now);
+        }
+    }
+
+    /// The highest configuration epoch wins; if equal, the node in use stays.
+    fn on_sentinel_reply(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
+        self.pending_sentinels.remove(&id);
+        self.learn_epoch_before();
+        self.on_leader_reply(now, id, answer);
+        let Some(node) = answer.node.clone() else {
+            return self.retry_if_exhausted(now);
+        };
+        if let Some(epoch) = answer.epoch
+            && epoch < self.epoch
+        {
+            if self.provisional.is_some() || !self.view.has_restarted(self.epoch, &node) {
+                return;
+            }
+            self.epoch = epoch;
+        }
+        match self.serving() {
+            Some(current) if *current == node => self.on_agreement(now, id, answer),
+            Some(_) if self.policy.wanted == WantedRole::Replica => {
+                // The node in use was promoted, has lost its master, or was the only one available.
+                let is_fallback = self
+                    .connection
+                    .as_ref()
+                    .is_some_and(|connection| self.is_fallback(connection.role));
+                if is_fallback {
+                    self.dial(node, Purpose::Serve, None);
+                }
+            }
+            Some(_) => {
+                if self.outvotes_current(&node, answer.epoch) {
+                    self.note(now, Step::Announced, id);
+                    let epoch = answer.epoch.filter(|&epoch| epoch > self.epoch);
+                    if epoch.is_some() || self.provisional.is_none() {
+                        self.announce(now, id, &node);
+                    }
+                    if let Some(dial) = self.dial(node, Purpose::Serve, epoch) {
+                        dial.voted = epoch.is_none();
+                    }
+                }
+            }
+            None => self.dial_when_seeking(node, answer.epoch),
+        }
+    }
+
+    /// A replica is wanted, but this node was promoted, has lost its master, or was the only one available.
+    pub(super) fn is_fallback(&self, role: Role) -> bool {
+        self.policy.wanted == WantedRole::Replica
+            && matches!(role, Role::Master | Role::Disconnected)
+    }
+
+    pub(super) fn dial_when_seeking(&mut self, node: Address, epoch: Option<u64>) {
+        if self.expected().is_some_and(|it| it.node != node)
+            && epoch.is_none_or(|epoch| epoch <= self.epoch)
+        {
+            // Until the announcement, they name the old master; see `on_link_closed`.
+            return;
+        }
+        let wanted = match self.phase {
+            Phase::Seeking { .. } => true,
+            // Only a Sentinel with a higher epoch ends the wait.
+            Phase::Waiting { .. } => epoch.is_some_and(|epoch| epoch > self.epoch),
+            Phase::Idle | Phase::Serving => false,
+        };
+        if wanted {
+            self.dial(node, Purpose::Serve, epoch);
+        }
+    }
+
+    /// Whether the answer of a Sentinel may replace the node in use.
+    pub(super) fn outvotes_current(&self, node: &Address, epoch: Option<u64>) -> bool {
+        if epoch.is_some_and(|epoch| epoch > self.epoch) {
+            return true;
+        }
+        if self.provisional.is_some() {
+            // Until the announcement, all Sentinels name the old master: ignored for a limited time.
+            return self.expected().is_none() && self.view.majority_reports(node);
+        }
+        // Without epochs (least-privilege ACL) a majority must agree. All of them do after `SENTINEL REMOVE` and
+        // `MONITOR` with another master, which is no failover and has no new epoch.
+        if epoch.is_none() { self.view.majority_reports(node) } else { self.view.all_report(node) }
+    }
+}
