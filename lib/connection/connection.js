@@ -41,6 +41,8 @@ class Connection {
   constructor(options, onNotice, onUnhandled, metrics) {
     this.pending = new PendingTable();
     this.batch = new Batch((error) => this.abort(error));
+    /** With `waitReplicas`, the second half of a batch would wait for the WAIT of the first. */
+    this.splitsBatches = !options.waitReplicas;
     this.onNotice = onNotice;
     this.onUnhandled = onUnhandled;
     /** The connection closes when all pending requests have their replies. */
@@ -266,7 +268,7 @@ class Connection {
     } catch (error) {
       this.abort(/** @type {Error} */ (error));
     }
-    if (reader.hasMore) this.batch.onReplies(this.pending.size);
+    if (reader.hasMore && this.splitsBatches) this.batch.onReplies(this.pending.size);
     // The application is notified of a new connection before it receives replies from it.
     const isNewConnection = reader.notices > 0 && this.notices.some(({ kind }) => kind === 'ready');
     if (isNewConnection) this.pushes.pause();
