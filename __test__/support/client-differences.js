@@ -10,101 +10,96 @@ const { table } = require('./differences-table');
 const CLIENT_DIFFERENCES = [
   {
     id: 'errors-say-more',
-    theirs:
-      'client errors are plain `Error`s; some server errors (in a transaction) do not name their command',
-    ours: 'each has a class, a `code` and `command.name`',
-    why: 'the logged error alone shows what failed'
+    theirs: 'client errors are plain `Error`s, and some errors in transactions do not name their command',
+    ours: 'every error has a class, a `code` and `command.name`',
+    why: 'a logged error shows what failed'
   },
   {
     id: 'transaction-hashes',
     theirs:
-      'after `multi({ pipeline: false })`, `exec()` gives hashes as lists, no Buffers, and applies no transformers; `execBuffer()` gives bare values',
-    ours: 'each reply has the form that it has in any other transaction',
-    why: 'a command should always return the same type'
+      'after `multi({ pipeline: false })`, `exec()` returns hashes as arrays, never returns Buffers, and ignores transformers; `execBuffer()` returns bare values',
+    ours: 'replies have the same form as in any transaction',
+    why: 'a command always returns the same type'
   },
   {
     id: 'transaction-in-one-piece',
-    theirs:
-      'after `multi({ pipeline: false })`, each command is sent when it is called, and rejects when it cannot be queued',
-    ours: 'the transaction is sent by `exec()`, whose error has the causes as `previousErrors`',
-    why: 'half of it could be lost with the connection'
+    theirs: 'after `multi({ pipeline: false })`, each command is sent, and can fail, immediately',
+    ours: '`exec()` sends all commands, and reports failures in `previousErrors`',
+    why: 'a lost connection could split the transaction'
   },
   {
     id: 'transaction-callbacks',
     theirs: 'the callback of a command in `multi()` receives `QUEUED`',
-    ours: 'the reply of the command, as in a pipeline',
-    why: '`QUEUED` is of no use to the caller'
+    ours: 'it receives the reply',
+    why: '`QUEUED` carries no result'
   },
   {
     id: 'transaction-used-again',
-    theirs: 'a second `exec()` of the same `multi()` repeats the first commands, beside the new ones',
-    ours: 'only the new ones are executed',
-    why: 'adding a command should not repeat the others'
+    theirs: 'a second `exec()` of a `multi()` also runs the earlier commands again',
+    ours: 'it runs only the new commands',
+    why: 'commands should not run twice'
   },
   {
     id: 'transaction-send-command',
-    theirs: 'an overridden `sendCommand()` is also called for each command of a transaction',
-    ours: 'only for commands and pipelines',
-    why: 'a transaction is sent in one piece, or not at all'
+    theirs: 'an overridden `sendCommand()` sees the commands of transactions',
+    ours: 'it sees only single commands and pipelines',
+    why: 'a transaction is sent as a unit'
   },
   {
     id: 'errors-end-no-process',
-    theirs: 'a command that fails ends the process if nobody handles its promise',
-    ours: 'its error is an `error` event, or a line on standard error if nobody listens',
-    why: 'a failed write in a timer must not end all telephone calls',
+    theirs: 'an unhandled rejection of a command ends the process',
+    ours: 'the error is [reported](#effects-on-the-process)',
+    why: 'one failed write must not end all phone calls',
     test: 'client/endings.test.js'
   },
   {
     id: 'subscriber-ping',
-    theirs: "`ping()` answers `['pong', '']` in subscriber mode",
-    ours: "`'PONG'`, as always",
-    why: 'health checks compare the answer'
+    theirs: "in subscriber mode, `ping()` returns `['pong', '']`",
+    ours: "it returns `'PONG'`",
+    why: 'health checks compare the reply'
   },
   {
     id: 'monitor-unescaped',
-    theirs: '`monitor` events have escaped arguments: `\\n`, `\\x01`',
-    ours: 'the arguments as they were sent',
-    why: 'a backslash and an `n` differ from a line break'
+    theirs: '`monitor` events have escaped arguments, such as `\\n`',
+    ours: 'arguments appear as they were sent',
+    why: 'escaped text differs from the real value'
   },
   {
     id: 'errors-own-words',
-    theirs:
-      "`Command timed out`, `Stream isn't writeable ...`, `Reached the max retries per request limit ...`",
-    ours: 'which command failed, whether it was executed, and why',
-    why: 'that decides what may be done next; programs read `code` and `executed`'
+    theirs: 'generic messages, such as `Command timed out`',
+    ours: 'messages name the command and the cause, and say whether it was executed',
+    why: 'the caller must decide whether to retry'
   },
   {
     id: 'connect-says-why',
     theirs: '`connect()` always rejects with `Connection is closed.`',
-    ours: 'with the error of the attempt',
-    why: 'a wrong password needs another reaction than a server that is down'
+    ours: 'it rejects with the actual error',
+    why: 'a wrong password is not an outage'
   },
   {
     id: 'errors-keep-secrets',
-    theirs: '`command.args` holds the arguments of the command that failed',
-    ours: '`command` has only the name',
-    why: 'errors are logged, and arguments may be passwords, tokens or personal data',
+    theirs: '`error.command.args` contains the arguments',
+    ours: '`error.command` contains only the name',
+    why: 'arguments may be secrets, and errors are logged',
     test: 'client/secrets.test.js'
   },
   {
     id: 'transaction-scripts-recovered',
-    theirs:
-      'a script in a transaction fails with `NOSCRIPT` if the server does not have it any more (restart, failover)',
-    ours: "the script's text is sent, and the transaction works",
-    why: 'the other commands of the transaction were executed without it'
+    theirs: 'after a restart or failover, a script in a transaction fails with `NOSCRIPT`',
+    ours: 'transactions send the source of their scripts',
+    why: 'the other commands would run without the script'
   },
   {
     id: 'internals-hidden',
     theirs: '`connector`, `stream`, `condition`, `commandQueue` and `offlineQueue` are accessible',
-    ours: 'they do not exist; `health()` has `node`, `inFlight` and `waiting`',
-    why: 'the connections are native, and there may be several'
+    ours: 'they do not exist; use `health()`',
+    why: 'the addon owns the connections'
   },
   {
     id: 'bytes-stay-bytes',
-    theirs:
-      'of typed arrays only a `Buffer` is sent as its bytes; a `Uint8Array` becomes a text such as `65,66`',
-    ours: 'any typed array and any `DataView` is sent as its bytes',
-    why: '`fetch` and web streams return audio as `Uint8Array`, and a list of numbers as text is useless'
+    theirs: 'a `Uint8Array` is sent as text, such as `65,66`',
+    ours: 'typed arrays and `DataView`s are sent as bytes',
+    why: '`fetch` and web streams return audio as `Uint8Array`'
   }
 ];
 
