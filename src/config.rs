@@ -104,7 +104,7 @@ impl ReplicaWait {
 #[derive(Debug, Clone, Copy, Default)]
 pub struct RetryRules {
     /// Whether the application is asked for the delay before each attempt. Otherwise [`Timings::backoff`] applies.
-    pub asked: bool,
+    pub is_custom: bool,
     /// After more failed attempts than this, queued commands are rejected. With `None`, they wait until their deadline.
     pub max_attempts: Option<u32>,
 }

@@ -118,10 +118,10 @@ impl Error {
         Self::new(Kind::TimedOut, format!("{what} timed out (ETIMEDOUT)"))
     }
 
-    /// A step that has exceeded this time limit, with a question that leads to the cause.
-    pub fn timed_out_after(what: &str, limit: Duration, question: &str) -> Self {
-        let colon = if question.is_empty() { "" } else { ": " };
-        let message = format!("{what} timed out after {limit:?} (ETIMEDOUT){colon}{question}");
+    /// A step that has exceeded this time limit, with a hint at the cause.
+    pub fn timed_out_after(what: &str, limit: Duration, hint: &str) -> Self {
+        let colon = if hint.is_empty() { "" } else { ": " };
+        let message = format!("{what} timed out after {limit:?} (ETIMEDOUT){colon}{hint}");
         Self::new(Kind::TimedOut, message)
     }
 

@@ -34,7 +34,7 @@ impl Nat {
     }
 
     /// True if both translate in the same way. Two functions never count as equal.
-    pub fn is_like(&self, other: &Self) -> bool {
+    pub fn is_equivalent(&self, other: &Self) -> bool {
         if std::ptr::eq(self, other) {
             return true;
         }

@@ -212,7 +212,7 @@ impl TryFrom<NativeOptions> for Config {
                 (false, true) => ProtocolMode::Resp3,
                 (false, false) => ProtocolMode::Resp2,
             },
-            retry: RetryRules { asked: options.asks_retry, max_attempts: options.max_retries },
+            retry: RetryRules { is_custom: options.asks_retry, max_attempts: options.max_retries },
             timings: Timings {
                 connect: ms(options.connect_timeout),
                 sentinel: options.sentinel_timeout.map(ms),

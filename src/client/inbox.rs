@@ -149,7 +149,7 @@ impl Inbox {
             // New data will be announced again. But TLS may have read more than it has returned, and the
             // runtime is told only once of data and the end of the connection behind it.
             let stream = connection.stream();
-            if read < offered && !stream.is_encrypted() && stream.poller.is_by_loop() {
+            if read < offered && !stream.is_encrypted() && stream.poller.is_on_event_loop() {
                 return Received::Everything;
             }
         }

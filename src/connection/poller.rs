@@ -144,7 +144,7 @@ impl Poller {
     }
 
     /// True while the event loop waits.
-    pub fn is_by_loop(&self) -> bool {
+    pub fn is_on_event_loop(&self) -> bool {
         self.by_loop().is_some()
     }
 

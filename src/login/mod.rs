@@ -159,7 +159,7 @@ impl Login {
     }
 
     /// True if both have the same credentials. Two password functions never count as equal.
-    pub fn is_like(&self, other: &Self) -> bool {
+    pub fn is_equivalent(&self, other: &Self) -> bool {
         let fixed = |login: &Self| {
             let state = login.state.borrow();
             let Credentials { username, password, .. } = &state.credentials;
@@ -218,13 +218,15 @@ mod tests {
             login
         };
         let own = login("old", false);
-        assert!(own.is_like(&login("old", false)));
-        assert!(!own.is_like(&login("new", false)));
+        assert!(own.is_equivalent(&login("old", false)));
+        assert!(!own.is_equivalent(&login("new", false)));
         own.set(password("new"), false);
-        assert!(own.is_like(&login("new", false)));
+        assert!(own.is_equivalent(&login("new", false)));
         let asked = login("new", true);
         assert!(
-            asked.is_like(&asked) && !asked.is_like(&own) && !asked.is_like(&login("new", true))
+            asked.is_equivalent(&asked)
+                && !asked.is_equivalent(&own)
+                && !asked.is_equivalent(&login("new", true))
         );
     }
 

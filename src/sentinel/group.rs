@@ -145,13 +145,13 @@ impl Group {
             && own.seeds == settings.seeds
             && own.learn == settings.learn
             && own.role == settings.role
-            && own.login.is_like(&settings.login)
+            && own.login.is_equivalent(&settings.login)
             && tls(own) == tls(settings)
             && self.config.timings.sentinel == config.timings.sentinel
             && self.config.family == config.family
             && self.config.keep_alive == config.keep_alive
             && self.config.no_delay == config.no_delay
-            && self.config.nat.is_like(&config.nat)
+            && self.config.nat.is_equivalent(&config.nat)
             // The runtime may have ended.
             && self.state().peers.values().all(|peer| !peer.task.is_finished())
     }

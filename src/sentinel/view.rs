@@ -261,7 +261,7 @@ impl View {
     }
 
     /// The warning for a Sentinel that has been unreachable for some time.
-    pub fn absence(&self, id: SentinelId) -> Option<Notice> {
+    pub fn unreachable_warning(&self, id: SentinelId) -> Option<Notice> {
         let outage = self
             .sentinels
             .get(&id)?
@@ -279,7 +279,7 @@ impl View {
     }
 
     /// The notice for a Sentinel that is reachable again.
-    pub fn return_of(&self, id: SentinelId) -> Notice {
+    pub fn reachable_notice(&self, id: SentinelId) -> Notice {
         let (up, all) = self.reachable_count();
         let message =
             format!("Sentinel {} answers again; {up} of {all} Sentinels answer", self.name(id));
@@ -292,7 +292,7 @@ impl View {
     }
 
     /// True if the same Sentinel is reachable at another address.
-    pub fn is_met_elsewhere(&self, id: SentinelId) -> bool {
+    pub fn is_reachable_elsewhere(&self, id: SentinelId) -> bool {
         self.sentinels.iter().any(|(&other, sentinel)| {
             sentinel.is_up() && other != id && self.is_same_sentinel(other, id)
         })

@@ -36,7 +36,7 @@ impl Machine {
             let reason = "disconnect() was called";
             self.actions.push(Action::Detach(connection.generation, reason.into()));
             self.actions.push(Action::Notify(Notice::Disconnected(reason.into())));
-            if self.policy.retry.asked {
+            if self.policy.retry.is_custom {
                 self.count_failure();
                 return self.wait_to_retry(now, 0, None);
             }

@@ -75,7 +75,7 @@ impl Machine {
         self.actions.push(Action::Detach(generation, reason.to_owned()));
         let lost = format!("{}: {reason}", connection.node);
         self.actions.push(Action::Notify(Notice::Disconnected(lost)));
-        if !self.policy.retry.asked {
+        if !self.policy.retry.is_custom {
             self.actions.push(Action::Notify(Notice::Reconnecting(delay)));
         }
         self.count_failure();

@@ -123,7 +123,7 @@ impl Machine {
         match input {
             Input::Connect => self.on_connect(now),
             Input::Reconnect => self.on_reconnect(now),
-            Input::AskRetry => self.policy.retry.asked = true,
+            Input::AskRetry => self.policy.retry.is_custom = true,
             Input::RetryIn(delay) => self.on_retry_in(now, delay),
             Input::Close => self.on_close(),
             Input::Tick { silent } => {

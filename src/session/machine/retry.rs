@@ -64,7 +64,7 @@ impl Machine {
         extra_delay: Millis,
         error: Option<&Error>,
     ) {
-        if self.policy.retry.asked {
+        if self.policy.retry.is_custom {
             self.phase = Phase::Waiting { until: Millis::MAX };
             let unknown = error.is_some_and(Error::is_about_sentinels);
             self.actions.push(Action::Notify(Notice::Retry(self.retries.failures, unknown)));
@@ -79,7 +79,7 @@ impl Machine {
 
     /// The connection is gone and nothing was tried yet; `rest` is how long nothing should be.
     pub(super) fn seek_after(&mut self, now: Millis, delay: Millis) {
-        if self.policy.retry.asked {
+        if self.policy.retry.is_custom {
             self.wait_to_retry(now, 0, None);
         } else if delay > 0 {
             self.phase = Phase::Waiting { until: now + delay };

@@ -47,7 +47,7 @@ impl Machine {
 
     fn on_sentinel_up(&mut self, id: SentinelId, access: &Access) {
         if self.unreachable_sentinels.remove(&id) {
-            self.actions.push(Action::Notify(self.view.return_of(id)));
+            self.actions.push(Action::Notify(self.view.reachable_notice(id)));
         }
         if access.needless_password {
             let server = format!("Sentinel {}", self.view.name(id));
@@ -72,7 +72,7 @@ impl Machine {
         }
         // Without a connection, the errors of the client say it.
         if self.connection.is_some()
-            && let Some(absence) = self.view.absence(id)
+            && let Some(absence) = self.view.unreachable_warning(id)
             && self.unreachable_sentinels.insert(id)
         {
             self.actions.push(Action::Notify(absence));

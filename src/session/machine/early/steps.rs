@@ -96,7 +96,7 @@ impl Machine {
 
     /// The process of a Sentinel has ended.
     pub fn on_leader_gone(&mut self, now: Millis, id: SentinelId) {
-        if self.view.is_met_elsewhere(id) {
+        if self.view.is_reachable_elsewhere(id) {
             return;
         }
         if self.provisional.as_ref().is_some_and(|it| self.view.is_same_sentinel(it.leader, id)) {

@@ -8,8 +8,8 @@ use crate::error::Error;
 use crate::outbox::Notice;
 use crate::session::actions::Action;
 
-const OWN: RetryRules = RetryRules { asked: false, max_attempts: None };
-const ASKED: RetryRules = RetryRules { asked: true, max_attempts: None };
+const OWN: RetryRules = RetryRules { is_custom: false, max_attempts: None };
+const ASKED: RetryRules = RetryRules { is_custom: true, max_attempts: None };
 
 impl Harness {
     /// A client of one Redis whose first attempt is under way.
