@@ -5,7 +5,7 @@ import { EventEmitter } from 'node:events';
 import { Readable, type ReadableOptions } from 'node:stream';
 
 /**
- * Creates a Redis client and the helper functions of jambonz' apps.
+ * Creates a Redis client and the helper functions that jambonz apps use.
  *
  * @example
  * const { client, addKey, retrieveKey } = createHelpers({}, { error: console.error });
@@ -13,11 +13,11 @@ import { Readable, type ReadableOptions } from 'node:stream';
  * console.log(await retrieveKey('greeting')); // hello
  * await client.quit();
  *
- * @param opts Options of the client, or its URL. Absent, `null` or `{}`: read from the environment (`JAMBONES_REDIS_*`).
- *   Other options replace the environment, except for the lifetimes of calls.
- * @param logger pino, or an object with some of `debug`, `info` and `error`.
- * @param ignored Some apps pass a tracer.
- * @throws ConfigurationError if an option or a variable is missing or malformed.
+ * @param opts Client options or a URL. If this is `undefined`, `null` or `{}`, the options come from the
+ *   `JAMBONES_REDIS_*` environment variables. Otherwise only the call lifetimes come from the environment.
+ * @param logger A pino logger, or an object with any of the methods `debug`, `info` and `error`.
+ * @param ignored Has no effect. Some apps pass a tracer here.
+ * @throws ConfigurationError if an option or an environment variable is missing or invalid.
  */
 declare function createHelpers(
   opts?: createHelpers.RedisOptions | string | null,
@@ -26,13 +26,14 @@ declare function createHelpers(
 ): createHelpers.Helpers;
 
 declare namespace createHelpers {
-  // Naming the exports switches the implicit ones off: below, each has its own `export`.
+  // An export list disables implicit exports, so each declaration below needs its own `export`.
   export { createHelpers, createHelpers as default };
 
   // ---- helpers ---------------------------------------------------------------------------------------------
 
+  /** The logger that the helpers write to. Every method is optional. */
   export interface Logger {
-    // biome-ignore lint/suspicious/noExplicitAny: pino's first argument is an object or a text
+    // biome-ignore lint/suspicious/noExplicitAny: pino's first argument is an object or a string
     debug?(...args: any[]): void;
     // biome-ignore lint/suspicious/noExplicitAny: see above
     info?(...args: any[]): void;
@@ -40,6 +41,7 @@ declare namespace createHelpers {
     error?(...args: any[]): void;
   }
 
+  /** The status of a phone call. */
   export type CallStatus =
     | 'trying'
     | 'ringing'
@@ -51,18 +53,22 @@ declare namespace createHelpers {
     | 'no-answer'
     | 'queued';
 
-  /** A call. Stored as strings, without properties that are null, undefined or objects. */
+  /**
+   * A call record. Values are stored as strings. Properties that are null, undefined or objects are not
+   * stored.
+   */
   export interface CallInfo {
     callSid: string;
     callId: string;
     accountSid: string;
-    /** The number 100 (not the string) adds the call to the list of calls. */
+    /** The SIP status code. The number 100 (not the string) adds the call to the set of active calls. */
     sipStatus: number;
     callStatus: CallStatus;
-    // biome-ignore lint/suspicious/noExplicitAny: `any` lets instances of classes in, `unknown` does not
+    // biome-ignore lint/suspicious/noExplicitAny: `any` accepts class instances, and `unknown` does not
     [property: string]: any;
   }
 
+  /** A filter for `listCalls`. */
   export interface CallQuery {
     accountSid: string;
     direction?: string;
@@ -71,19 +77,20 @@ declare namespace createHelpers {
     callStatus?: string;
   }
 
+  /** The name and the length of a queue. */
   export interface NamedLength {
     name: string;
     length: number;
   }
 
-  /** Stops monitoring; the callback is not called any more. Works with `using`, too. */
+  /** Stops `monitorSet`. It also works with a `using` declaration. */
   export type StopMonitoring = (() => void) & Disposable;
 
   /**
-   * The client and its 37 helper functions, which may be destructured.
+   * The client and 37 helper functions, which can be destructured.
    *
-   * Where a type has both `null` and `undefined`: `null` means that Redis has no such value, `undefined` that
-   * an error occurred and was logged.
+   * Unless its description says otherwise, a helper logs an error and resolves to `undefined`. A result of
+   * `null` means that the value does not exist in Redis.
    *
    * @example
    * const { client, pushBack, popFront, monitorSet } = createHelpers();
@@ -94,47 +101,67 @@ declare namespace createHelpers {
    * await client.quit();
    */
   export interface Helpers {
+    /** The client that the helpers use. */
     client: Redis;
 
     /**
-     * Stores a call, or changes it. It expires after `JAMBONES_MAX_CALL_LIFETIME` seconds, or `_AFTER_COMPLETED`.
-     * False on an error.
+     * Creates or updates a call. The call expires after `JAMBONES_MAX_CALL_LIFETIME` seconds, or after
+     * `JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED` seconds if `sipStatus` is 200 or higher. Returns false on
+     * an error.
      */
     updateCallStatus(callInfo: CallInfo, serviceUrl?: string): Promise<boolean>;
-    /** Returns a call. */
+    /** Returns the fields of a call. */
     retrieveCall(accountSid: string, callSid: string): Promise<Record<string, string> | null | undefined>;
-    /** Deletes a call, and removes it from the list. */
+    /**
+     * Deletes a call and removes it from the set of active calls. Returns false if it did not exist, or on an
+     * error.
+     */
     deleteCall(accountSid: string, callSid: string): Promise<boolean>;
-    /** Returns the calls of an account, oldest first. Incomplete after an error, which is logged. */
+    /**
+     * Returns the calls of an account, oldest first. After an error, it returns the calls that it has read so
+     * far.
+     */
     listCalls(query: string | CallQuery): Promise<Record<string, string>[]>;
-    /** Removes expired calls from the list, and returns how many; undefined if another process is doing it. */
+    /**
+     * Removes expired calls from the set of active calls and returns their number. Returns undefined if
+     * another process is purging.
+     */
     purgeCalls(): Promise<number | undefined>;
-    /** Returns how many calls an account has: a string, as Redis stores it, or the number 0. */
+    /**
+     * Returns the call counters of an account. Each is a string, or the number 0 if the counter does not
+     * exist.
+     */
     getCallCount(accountSid: string): Promise<{ inbound: string | 0; outbound: string | 0 } | undefined>;
-    /** Returns the keys of an account's conferences. */
+    /** Returns the keys of the conferences of an account. */
     listConferences(accountSid: string, glob?: string | null): Promise<string[] | undefined>;
-    /** Returns an account's queues that are lists, with their lengths. */
+    /** Returns the names and lengths of the list-based queues of an account. */
     listQueues(accountSid: string, glob?: string | null): Promise<NamedLength[] | undefined>;
-    /** Returns an account's queues that are sorted sets. Rejects if the length of one cannot be read. */
+    /**
+     * Returns the names and lengths of the sorted-set queues of an account. Rejects if it cannot read a
+     * length.
+     */
     listSortedSets(accountSid: string, glob?: string | null): Promise<NamedLength[] | undefined>;
 
-    /** Creates a set, or replaces it, and returns the number of its members. */
+    /** Creates or replaces a set. Returns the number of members. */
     createSet(name: string, members: Iterable<Value>): Promise<number | undefined>;
-    /** Adds members to a set, and returns how many of them are new. */
+    /** Adds members to a set. Returns the number of new members. */
     addToSet(
       name: string,
       members: Value | readonly Value[] | ReadonlySet<Value>
     ): Promise<number | undefined>;
-    /** Removes members of a set, and returns how many there were. */
+    /** Removes members from a set. Returns the number of removed members. */
     removeFromSet(
       name: string,
       members: Value | readonly Value[] | ReadonlySet<Value>
     ): Promise<number | undefined>;
     /** Returns all members of a set. */
     retrieveSet(name: string): Promise<string[] | undefined>;
-    /** Returns 1 if the set has the member, otherwise 0. */
+    /** Returns 1 if the set contains the member, otherwise 0. */
     isMemberOfSet(name: string, member: Value): Promise<0 | 1 | undefined>;
-    /** Calls back with the members of a set at once and after each change. `interval`: seconds, at least 10. */
+    /**
+     * Polls a set, and calls `callback` with its members immediately and after each change. `interval` is in
+     * seconds, and values below 10 are raised to 10.
+     */
     monitorSet(
       name: string,
       interval: number,
@@ -142,105 +169,113 @@ declare namespace createHelpers {
     ): Promise<StopMonitoring>;
 
     /**
-     * Creates a hash. True only for the caller that created it: an existing one only gets the new expiry. Rejects on
-     * an error.
+     * Creates a hash and returns true. If the key exists, it only renews the expiry (in seconds) and returns
+     * false. Rejects on an error.
      */
     createHash(key: string, obj: object | string, expiry?: number | string): Promise<boolean>;
-    /** Returns a hash. */
+    /** Returns the fields of a hash. */
     retrieveHash(key: string): Promise<Record<string, string> | null | undefined>;
-    /** Accepts calls of a carrier from an address for some seconds. Rejects on an error. */
+    /** Registers an IP address as a gateway of a carrier for `ttlSeconds`. Rejects on an error. */
     createEphemeralGateway(ipAddress: string, voipCarrierSid: string, ttlSeconds: number): Promise<boolean>;
-    /** Ends that, and returns whether there was anything to end. Rejects on an error. */
+    /** Deletes an ephemeral gateway. Returns true if it existed. Rejects on an error. */
     deleteEphemeralGateway(ipAddress: string, voipCarrierSid: string): Promise<boolean>;
-    /** Returns the carriers of an address. Rejects on an error. */
+    /**
+     * Returns the SIDs of the carriers that have an unexpired gateway at this IP address. Rejects on an
+     * error.
+     */
     queryEphemeralGateways(ipAddress: string): Promise<string[]>;
 
-    /** Stores a value, with an expiry if one is given. */
+    /** Sets a key, with an optional expiry. */
     addKey(key: string, value: Value, expirySeconds?: number | string): Promise<'OK' | undefined>;
-    /** Stores a value unless the key exists: then it returns null. */
+    /** Sets a key if it does not exist. Returns null if it exists. */
     addKeyNx(key: string, value: Value, expirySeconds?: number | string): Promise<'OK' | null | undefined>;
-    /** Returns a value. */
+    /** Returns the value of a key. */
     retrieveKey(key: string): Promise<string | null | undefined>;
-    /** Deletes a key. False if it did not exist, or on an error. */
+    /** Deletes a key. Returns false if it did not exist, or on an error. */
     deleteKey(key: string): Promise<boolean>;
-    /** Adds 1 to a counter, and returns the result. An expiry begins again each time. */
+    /** Increments a counter and returns the new value. Each call with `expirySeconds` resets the expiry. */
     incrKey(key: string, expirySeconds?: number | string): Promise<number | undefined>;
-    /** Subtracts 1 from a counter, and returns the result. */
+    /** Decrements a counter and returns the new value. */
     decrKey(key: string): Promise<number | undefined>;
-    /** As `decrKey`, but a missing counter stays missing, and the result is 0. */
+    /**
+     * Decrements a counter and returns the new value. If the counter does not exist, it returns 0 and creates
+     * nothing.
+     */
     decrKeyIfExists(key: string): Promise<number | undefined>;
 
-    /** Adds an item to a queue by priority: the lowest number is served first, 999 if there is none. */
+    /** Adds an item to a priority queue. Lower numbers are served first. The default priority is 999. */
     addToSortedSet(name: string, item: Value, priority?: number): Promise<number | undefined>;
-    /** Removes the next item of such a queue, and returns it; undefined if the queue is empty. */
+    /** Removes and returns the next item of a priority queue. Returns undefined if the queue is empty. */
     retrieveFromSortedSet(name: string): Promise<string | undefined>;
-    /** Removes the items that match, and returns them, also those removed before an error. */
+    /**
+     * Removes and returns the items that match a pattern. After an error, it returns the items removed so
+     * far.
+     */
     retrieveByPatternSortedSet(name: string, pattern: string): Promise<string[]>;
-    /** Returns the length of such a queue. */
+    /** Returns the length of a priority queue. */
     sortedSetLength(name: string): Promise<number | undefined>;
-    /** Returns the positions of the items that match. */
+    /** Returns the queue positions of the items that match a pattern. */
     sortedSetPositionByPattern(name: string, pattern: string): Promise<number[] | undefined>;
 
-    /** Adds an item at the end of a list, and returns its new length. */
+    /** Appends an item to a list. Returns the new length. */
     pushBack(name: string, item: Value): Promise<number | undefined>;
-    /** Removes the first item of a list, and returns it. */
+    /** Removes and returns the first item of a list. */
     popFront(name: string): Promise<string | null | undefined>;
     /** Returns the length of a list. */
     lengthOfList(name: string): Promise<number | undefined>;
-    /** Removes items that are equal to this one, and returns how many there were. */
+    /** Removes all occurrences of an item from a list. Returns the number of removed items. */
     removeFromList(name: string, item: Value): Promise<number | undefined>;
-    /** Returns the position of an item in a list, or -1. */
+    /** Returns the index of an item in a list, or -1 if the list does not contain it. */
     getListPosition(name: string, item: string): Promise<number | undefined>;
   }
 
   // ---- options ---------------------------------------------------------------------------------------------
 
+  /** The address of a server. */
   export interface Address {
     host: string;
     port: number;
   }
 
+  /** A password, or a function that returns the current password. */
   export type Password = string | (() => string | Promise<string>);
 
   type SecureVersion = 'TLSv1.3' | 'TLSv1.2' | 'TLSv1.1' | 'TLSv1';
 
-  /**
-   * Options of Node's `tls.connect`, certificates and keys in PEM. docs/options.md has those that are
-   * refused.
-   */
+  /** The supported options of Node's `tls.connect`. Certificates and keys are in PEM format. */
   export interface TlsOptions {
-    /** Authorities to trust instead of those that Node.js trusts. */
+    /** CA certificates to trust instead of the CAs that Node.js trusts. */
     ca?: string | Buffer | (string | Buffer)[];
-    /** The client's certificate, with its chain. */
+    /** The client certificate and its chain. */
     cert?: string | Buffer | (string | Buffer)[];
-    /** Its private key. */
+    /** The private key of the client certificate. */
     key?: string | Buffer;
-    /** Of `key`. */
+    /** The passphrase of `key`. */
     passphrase?: string;
-    /** Name that the server's certificate must have, instead of the host. */
+    /** The name that the server certificate must match. Default: the host. */
     servername?: string;
-    /** `false` accepts any certificate. Default: true. */
+    /** If false, any certificate is accepted. Default: true. */
     rejectUnauthorized?: boolean;
-    /** The oldest version to use; versions before `TLSv1.2` are never used. */
+    /** The lowest TLS version to use. Versions before `TLSv1.2` are never used. */
     minVersion?: SecureVersion;
-    /** The newest version to use. */
+    /** The highest TLS version to use. */
     maxVersion?: SecureVersion;
-    /** `TLSv1_2_method` for TLS 1.2 only. */
+    /** `TLSv1_2_method` restricts the connection to TLS 1.2. */
     secureProtocol?: string;
-    /** Host of a single Redis, instead of `host` beside `tls`. */
+    /** Overrides the client option `host`. Not allowed with Sentinels. */
     host?: string;
-    /** As `host`. */
+    /** Overrides the client option `port`. Not allowed with Sentinels. */
     port?: number;
     /**
-     * Paths of PEM files, read again for each new connection. Until the first one, `ca`, `cert` and `key` are
-     * used. If renewed files cannot be used, the last usable ones stay in use, with the warning
-     * `REDIS_TLS_FILES`.
+     * Paths of PEM files, which are read again for each new connection. `ca`, `cert` and `key` provide the
+     * initial values. If renewed files are invalid, the client keeps the last valid ones and emits the
+     * warning `REDIS_TLS_FILES`.
      */
     files?: { ca?: string; cert?: string; key?: string };
   }
 
   /**
-   * Durations are milliseconds throughout.
+   * The options of `new Redis()` and `createHelpers()`. All durations are in milliseconds.
    *
    * @example
    * const sentinels = [{ host: '10.0.0.1' }, { host: '10.0.0.2' }, { host: '10.0.0.3' }];
@@ -248,110 +283,119 @@ declare namespace createHelpers {
    * client.disconnect();
    */
   export interface RedisOptions {
-    /** `redis[s]://[[user]:password@]host[:port][/db][?option=value]`. Other options override its parts. */
+    /**
+     * `redis[s]://[[user]:password@]host[:port][/db][?option=value]`. Other options override parts of the
+     * URL.
+     */
     url?: string;
-    /** Default: `localhost`. */
+    /** The host name or IP address. Default: `localhost`. */
     host?: string;
-    /** 1 to 65535. Default: 6379. */
+    /** The TCP port. Default: 6379. */
     port?: number | string;
-    /** Unix domain socket, instead of host and port. */
+    /** The path of a Unix domain socket, used instead of `host` and `port`. */
     path?: string;
-    /** IP version to use for host names that have both; 0: whichever answers first. Default: 0. */
+    /** The IP version for a host name that has both. 0 uses the first address that connects. Default: 0. */
     family?: 0 | 4 | 6 | 'IPv4' | 'IPv6';
-    /** ACL user. */
+    /** The ACL user for the data nodes. */
     username?: string;
     /**
-     * A string, or a function called for each new connection. A new value assigned later is used by the next
-     * connection.
+     * The password for the data nodes. A function is called for each new connection. A new value assigned to
+     * `client.options.password` applies to the next connection.
      */
     password?: Password;
     /**
-     * Interval at which a password function is called. Open connections send AUTH when its result changes. 0: only
-     * for new connections. Default: 10,000, and 1,000 for a password file.
+     * The interval between calls of a password function. Open connections send AUTH when the password
+     * changes. With 0, the function is called only for new connections. Default: 10,000, or 1,000 for a
+     * password file.
      */
     passwordRefreshInterval?: number;
-    /** Logical database. Default: 0. */
+    /** The number of the logical database. Default: 0. */
     db?: number;
-    /** Shown by CLIENT LIST. */
+    /** The connection name that CLIENT LIST shows. */
     connectionName?: string;
-    /** No CLIENT SETINFO. Default: false. */
+    /** If true, the client does not send CLIENT SETINFO. Default: false. */
     disableClientInfo?: boolean;
     /** CLIENT LIST shows the library as `jambonz-redis-native(tag)`. */
     clientInfoTag?: string;
-    /** READONLY after each handshake, for replicas of a Cluster. Default: false. */
+    /** Sends READONLY on every connection, for replicas in a Redis Cluster. Default: false. */
     readOnly?: boolean;
-    /** 3 requests RESP3 and falls back to RESP2 if the server refuses it. Default: 2. */
+    /** 3 requests RESP3 and falls back to RESP2 if the server rejects it. Default: 2. */
     protocol?: 2 | 3;
     /**
-     * With protocol 3: `resp3` returns maps as objects, doubles as numbers and big numbers as BigInt;
-     * `legacy` returns what RESP2 would. Default: `legacy`.
+     * Applies to RESP3. `resp3` returns maps as objects, doubles as numbers and big numbers as BigInt.
+     * `legacy` returns the same values as RESP2. Default: `legacy`.
      */
     replyMapping?: 'legacy' | 'resp3';
-    /** Prepended to every key, but not to patterns. */
+    /** A prefix for every key. It does not apply to patterns. */
     keyPrefix?: string | Buffer;
-    /**
-     * TLS to the server, or to the data nodes behind Sentinels. `{}` trusts the authorities that Node.js
-     * trusts.
-     */
+    /** Enables TLS for the data nodes. With `{}`, the client trusts the same CAs as Node.js. */
     tls?: TlsOptions;
     /**
-     * Idle time before TCP keepalive probes; after ten unanswered ones, one a second, the connection ends. 0:
-     * none. Default: 0.
+     * The idle time before TCP keepalive probes start. Ten failed probes, one second apart, close the
+     * connection. 0 means 5 seconds. Default: 0.
      */
     keepAlive?: number;
-    /** TCP_NODELAY. Default: true. */
+    /** Sets TCP_NODELAY. Default: true. */
     noDelay?: boolean;
 
-    /** Sentinels to ask for the master. Default port: 26379. Others are discovered through these. */
+    /**
+     * The Sentinels to query for the master. The client discovers the other Sentinels. Default port: 26379.
+     */
     sentinels?: { host?: string; port?: number | string }[] | null;
-    /** Name of the master group, as in `sentinel monitor`. Required with `sentinels`. */
+    /** The name of the master group, as in `sentinel monitor`. Required with `sentinels`. */
     name?: string;
-    /** `replica` (or `slave`): read from a replica of that master. Default: `master`. */
+    /** With `replica` or `slave`, the client reads from a replica of the master. Default: `master`. */
     role?: 'master' | 'replica' | 'slave' | 'slave-master';
+    /** The ACL user for the Sentinels. */
     sentinelUsername?: string;
-    /** As `password`. */
+    /** The password for the Sentinels, in the same forms as `password`. */
     sentinelPassword?: Password;
-    /** `false` ignores Sentinels that are not in the list. Default: true. */
+    /** If false, the client ignores Sentinels that are not in `sentinels`. Default: true. */
     updateSentinels?: boolean;
     /**
-     * As `retryStrategy`, while no Sentinel answers or none knows the name. Default: `reconnectDelay` more
-     * after each attempt. `null`: the client ends.
+     * Works like `retryStrategy`, but is called when no Sentinel replies or none knows the master group.
+     * `null` closes the client in that case. By default, each delay is `reconnectDelay` longer than the
+     * previous one.
      */
     sentinelRetryStrategy?: ((failures: number) => unknown) | null;
-    /** TLS to the Sentinels. */
+    /** Enables TLS for the Sentinels. */
     sentinelTLS?: TlsOptions;
-    /** No effect: `tls` also applies in Sentinel mode, unlike in ioredis. */
+    /** Has no effect. Unlike in ioredis, `tls` always applies in Sentinel mode. */
     enableTLSForSentinelMode?: boolean;
     /**
-     * Maps addresses that Sentinels announce (`host:port`) to reachable ones: an object, or a synchronous
-     * function that is called once for each address.
+     * Maps the addresses that Sentinels announce (`host:port`) to reachable addresses. A function must be
+     * synchronous, and is called once for each address.
      */
     natMap?: Record<string, Address> | ((announced: string) => Address | null | undefined);
     /**
-     * `early`: use a promoted node as soon as it reports itself as master, about a second before Sentinels
-     * announce it; docs/failover has the risk. `announced`: wait for the announcement. Default: `early`.
+     * `early` uses a promoted replica as soon as it reports the master role, about a second before the
+     * Sentinels announce it. `announced` waits for the announcement. See docs/reliability.md for the
+     * guarantees. Default: `early`.
      */
     followPromotion?: 'early' | 'announced';
 
-    /** Connect at the first command or `connect()`, not at once. Default: false. */
+    /** If true, the client does not connect until the first command or `connect()`. Default: false. */
     lazyConnect?: boolean;
-    /** `false` rejects commands while there is no connection. Default: true. */
+    /** If false, commands are rejected while there is no connection. Default: true. */
     enableOfflineQueue?: boolean;
-    /** How many commands may wait for a connection. Without it, only `queueMaxBytes` limits them. */
+    /**
+     * The maximum number of commands in the offline queue. By default, only `queueMaxBytes` limits the queue.
+     */
     queueMaxCommands?: number;
-    /** How many bytes of commands may wait for a connection. Default: 256 MiB. */
+    /** The maximum size of the offline queue in bytes. Default: 256 MiB. */
     queueMaxBytes?: number;
     /**
-     * How long a command waits, for a connection and for its answer. 1 to 2^31. Default: none; a command waits
-     * 60 s for a connection, 15 s for a server that refuses it for now, and `answerDeadline` for an answer.
+     * The total time that a command may wait for a connection and for its reply. By default, a command waits
+     * 60 s for a connection, 15 s while the server rejects it temporarily, and `answerDeadline` for the
+     * reply. Range: 1 to 2^31.
      */
     commandDeadline?: number;
     /**
-     * How long a command waits for the answer of a connected server; if it is set and `commandDeadline` is not,
-     * also for a connection. 1 to 2^31. Default: 600,000.
+     * The time that a command may wait for the reply of a connected server. If this option is set and
+     * `commandDeadline` is not, it also limits the wait for a connection. Range: 1 to 2^31. Default: 600,000.
      */
     answerDeadline?: number;
-    /** ioredis' name for `commandDeadline`. */
+    /** An alias of `commandDeadline`. */
     commandTimeout?: number;
     /**
      * Queued commands are rejected with MaxRetriesPerRequestError after this many failed connection attempts.
@@ -359,77 +403,95 @@ declare namespace createHelpers {
      */
     maxRetriesPerRequest?: number | null;
     /**
-     * Called after a lost connection and after each failed attempt, with the number of consecutive failures.
-     * Returns the delay before the next attempt; if it returns anything but a number, or is null itself, the
-     * client closes. News from a Sentinel ends any delay. Default: at once, then `reconnectDelay` more after
-     * each attempt.
+     * Returns the reconnection delay. It is called after a lost connection and after each failed attempt,
+     * with the number of consecutive failures. Any result other than a number closes the client, and so does
+     * `retryStrategy: null`. A Sentinel update ends the delay early. By default, the first attempt is
+     * immediate, and each further delay is `reconnectDelay` longer.
      */
     retryStrategy?: ((failures: number) => unknown) | null;
     /**
-     * Called for each error reply. `true` or 1: reconnect. 2: reconnect and send the command again, unless it
-     * is part of a transaction.
+     * Decides whether an error reply causes a reconnection. `true` or 1 reconnects. 2 also retries the
+     * command, unless it is part of a transaction.
      */
     reconnectOnError?: ((error: ReplyError) => boolean | 0 | 1 | 2) | null;
-    /** `false` means `retry: 'never'`. */
+    /** `false` is the same as `retry: 'never'`. */
     autoResendUnfulfilledCommands?: boolean;
     /**
-     * Which commands are retried if the connection is lost while they are in flight. `idempotent`: those that
-     * are safe to repeat, also together with the others of their pipeline or transaction; the rest is
-     * rejected with ERR_REDIS_MAYBE_EXECUTED. `always`: all. `never`: none. Default: `idempotent`.
+     * Selects the commands that are retried if the connection is lost while they are in flight. `idempotent`
+     * retries a command if it is safe to run twice, together with the rest of its pipeline or transaction.
+     * Commands that are not retried are rejected with ERR_REDIS_MAYBE_EXECUTED. Default: `idempotent`.
      */
     retry?: Retry;
-    /** A write resolves once this many replicas have it (WAIT). 0 to 100. Default: 0. */
+    /**
+     * A write resolves only after this many replicas have acknowledged it. One WAIT covers all writes in
+     * flight. Range: 0 to 100. Default: 0.
+     */
     waitReplicas?: number;
     /**
-     * How long to wait for them before rejecting with ERR_REDIS_NOT_REPLICATED. 1 to 60,000. Default: 1,000.
+     * The timeout for `waitReplicas`. When it expires, the write is rejected with ERR_REDIS_NOT_REPLICATED.
+     * Range: 1 to 60,000. Default: 1,000.
      */
     waitTimeout?: number;
 
     /**
-     * Limit for one connection attempt, TLS and Redis handshake included. 0: no limit. 0 to 2^31. Default:
-     * 10,000.
+     * The timeout for one connection attempt, including the TLS and Redis handshakes. 0 disables it. Range: 0
+     * to 2^31. Default: 10,000.
      */
     connectTimeout?: number;
-    /** Limit for connecting to a Sentinel and for each answer. 10 to 60,000. Without it, it follows the round trip. */
+    /**
+     * The timeout for connecting to a Sentinel and for each of its replies. By default, it adapts to the
+     * round-trip time. Range: 10 to 60,000.
+     */
     sentinelTimeout?: number;
-    /** ioredis' name for `sentinelTimeout`. */
+    /** An alias of `sentinelTimeout`. */
     sentinelCommandTimeout?: number;
-    /** Interval at which the server is asked for its role. 20 to 600,000. With Sentinels 500, else none while idle. */
+    /**
+     * The interval between checks of the server's role. Range: 20 to 600,000. Default: 500 with Sentinels.
+     * Without Sentinels it is 5,000, and an idle client sends no checks.
+     */
     heartbeatInterval?: number;
     /**
-     * After this long without data, with commands in flight, the client checks whether the node is alive. 50
-     * to 600,000. Default: 1,000.
+     * The stall timeout. If commands are in flight and no data arrives for this long, the client checks
+     * whether the node is alive. Range: 50 to 600,000. Default: 1,000.
      */
     suspectAfter?: number;
-    /** ioredis' name for `suspectAfter`. */
+    /** An alias of `suspectAfter`. */
     socketTimeout?: number;
     /**
-     * Commands that take longer appear in `stats().slow` and in a warning. 0: none. 0 to 2,147,483,648.
-     * Default: 0.
+     * Commands that take longer than this cause a warning and appear in `stats().slow`. 0 disables the check.
+     * Range: 0 to 2^31. Default: 0.
      */
     slowCommand?: number;
-    /** How long writes wait at most during a failover that makes no progress. 0 to 60,000. Default: 3,000. */
+    /**
+     * The maximum time that writes wait for the promotion of a replica that a Sentinel has selected. Range: 0
+     * to 60,000. Default: 3,000.
+     */
     holdLimit?: number;
-    /** First delay between connection attempts; it grows by this much each time. 1 to 60,000. Default: 50. */
+    /**
+     * The first delay between connection attempts. Each further delay is longer by this amount. Range: 1 to
+     * 60,000. Default: 50.
+     */
     reconnectDelay?: number;
-    /** Largest delay between connection attempts. 1 to 600,000. Default: 2,000. */
+    /** The maximum delay between connection attempts. Range: 1 to 600,000. Default: 2,000. */
     reconnectDelayMax?: number;
-    /** Error stacks show where the command was called. Slows down every command. Default: false. */
+    /** Error stacks show where the app called the command. This slows down every command. Default: false. */
     showFriendlyErrorStack?: boolean;
-    /** Lua scripts that become methods; see `defineCommand()`. */
+    /** Lua scripts to add as methods. See `defineCommand()`. */
     scripts?: Record<string, ScriptDefinition>;
-    /** Return integers as strings. Otherwise those beyond 2^53 are BigInt. Default: false. */
+    /**
+     * Returns integers as strings. Otherwise, integers beyond 2^53 are returned as BigInt. Default: false.
+     */
     stringNumbers?: boolean;
-    /** Subscribe again after a connection was lost. Default: true. */
+    /** Restores subscriptions after a reconnection. Default: true. */
     autoResubscribe?: boolean;
-    /** Make a client like that of `monitor()`. Default: false. */
+    /** Creates the client in monitor mode, as `monitor()` does. Default: false. */
     monitor?: boolean;
-    /** A blocking command that is not answered within this time resolves to null. Default: none. */
+    /** A blocking command resolves to null if no reply arrives in this time. Default: not set. */
     blockingTimeout?: number;
-    /** Added to the timeout that a blocking command names itself. */
+    /** Extra time that is added to the timeout argument of a blocking command. */
     blockingTimeoutGrace?: number;
 
-    // Options of ioredis that are accepted and have no effect; docs/options.md says why.
+    // These ioredis options are accepted and have no effect. See docs/options.md for the reasons.
     autoPipeliningIgnoredCommands?: string[];
     commandQueue?: boolean;
     disconnectTimeout?: number;
@@ -446,18 +508,28 @@ declare namespace createHelpers {
     sentinelReconnectStrategy?: (failures: number) => unknown;
   }
 
+  /** A Lua script for `defineCommand()`. */
   export interface ScriptDefinition {
+    /** The source code of the script. */
     lua: string;
-    /** How many of the arguments are keys. If absent, the first argument of each call says so. */
+    /**
+     * The number of arguments that are keys. If it is not set, each call passes the number as its first
+     * argument.
+     */
     numberOfKeys?: number | null;
-    /** The script writes nothing: it is safe to retry, and does not wait during a failover. */
+    /**
+     * Declares that the script does not write. The client can then retry it, and does not hold it during a
+     * failover.
+     */
     readOnly?: boolean;
   }
 
+  /** Selects the commands that are retried after a lost connection. */
   export type Retry = 'idempotent' | 'always' | 'never';
 
   // ---- client ----------------------------------------------------------------------------------------------
 
+  /** The connection status of a client, as in ioredis. */
   export type Status =
     | 'wait'
     | 'connecting'
@@ -469,122 +541,136 @@ declare namespace createHelpers {
     | 'end';
 
   /**
-   * Names of events, and what listeners get.
+   * The events of a client, each with the arguments of its listeners.
    *
    * @example
    * const subscriber = client.duplicate();
-   * const heard = new Promise((resolve) => subscriber.on('message', (...args) => resolve(args)));
+   * const received = new Promise((resolve) => subscriber.on('message', (...args) => resolve(args)));
    * await subscriber.subscribe('news');
    * await client.publish('news', 'it rains');
-   * console.log(await heard); // [ 'news', 'it rains' ]
+   * console.log(await received); // [ 'news', 'it rains' ]
    * subscriber.disconnect();
    */
   export interface RedisEvents {
-    /** With `lazyConnect`: no command was called yet. */
+    /** The client has `lazyConnect` and waits for its first command. */
     wait: [];
+    /** A connection attempt has started. */
     connecting: [];
     /** A connection was established. */
     connect: [];
-    /** Commands are sent. */
+    /** The client is ready to send commands. */
     ready: [];
-    /** The connection was lost, or an attempt to connect failed. */
+    /** The connection was lost, or a connection attempt failed. */
     close: [];
-    /** Before `connect`: `host:port` of the connected node. */
+    /** Reports the `host:port` of the connected node. Emitted before `connect`. */
     node: [address: string];
-    /** Before `close`, if the connection was in use: why it was lost. */
+    /** Reports why an established connection was lost. Emitted before `close`. */
     lost: [reason: string];
-    /** The next attempt begins after this many milliseconds. */
+    /** The next connection attempt starts after `delay` milliseconds. */
     reconnecting: [delay: number];
-    /** The client was closed for good. */
+    /** The client has closed and will not reconnect. */
     end: [];
-    /** An attempt to connect failed; the client keeps trying. Printed if nobody listens. */
+    /** A connection attempt failed. The client keeps trying. Without a listener, the error is printed. */
     error: [error: ConnectionError];
-    /** Something that an operator should know. */
+    /** The client has noticed a condition that may need an operator's attention. */
     warning: [warning: Warning];
-    /** A failover is over. */
+    /** A failover has completed or was aborted. */
     failover: [report: FailoverReport];
-    /** SELECT succeeded. */
+    /** A SELECT command succeeded. */
     select: [database: number];
-    /** What was published to a channel. */
+    /** A message was published to a subscribed channel. */
     message: [channel: string, message: string];
+    /** Like `message`, with Buffers. */
     messageBuffer: [channel: Buffer, message: Buffer];
-    /** What was published to a channel that a pattern matches. */
+    /** A message was published to a channel that matches a subscribed pattern. */
     pmessage: [pattern: string, channel: string, message: string];
+    /** Like `pmessage`, with Buffers. */
     pmessageBuffer: [pattern: string, channel: Buffer, message: Buffer];
-    /** What was published to a shard channel. */
+    /** A message was published to a subscribed shard channel. */
     smessage: [channel: string, message: string];
+    /** Like `smessage`, with Buffers. */
     smessageBuffer: [channel: Buffer, message: Buffer];
-    /** With protocol 3: a push message of the server, for example `invalidate` and the keys. */
+    /** The server sent a RESP3 push message, for example `invalidate` with a list of keys. */
     push: [kind: string, ...data: unknown[]];
-    /** A client from `monitor()` receives commands from now on. */
+    /** A client created by `monitor()` has started to receive commands. */
     monitoring: [];
-    /** A command was executed; `time` in seconds since 1970. */
+    /** The monitored server executed a command. `time` is a Unix timestamp in seconds. */
     monitor: [time: string, args: string[], source: string, database: string];
   }
 
   // biome-ignore lint/suspicious/noExplicitAny: as in ioredis, a listener may declare any parameters
   type Listener = (...args: any[]) => void;
 
+  /** The argument of the `warning` event. */
   export interface Warning {
     code: WarningCode;
     message: string;
   }
 
   export type WarningCode =
-    /** A Sentinel's ACL forbids subscriptions: it is polled, and failovers are noticed later. */
+    /** The ACL of a Sentinel denies subscriptions. The client polls it and detects failovers later. */
     | 'REDIS_SENTINEL_POLLING'
-    /** A Sentinel is in TILT mode: it takes no part in failovers for now. */
+    /** A Sentinel is in TILT mode and temporarily does not take part in failovers. */
     | 'REDIS_SENTINEL_TILT'
-    /** A Sentinel does not answer, or answers again; the others are a majority. */
+    /** A Sentinel has become unreachable or reachable again. The other Sentinels are still a majority. */
     | 'REDIS_SENTINEL_AWAY'
-    /** The Sentinels that answer are too few to replace a master that fails. */
+    /** Too few Sentinels are reachable to fail over the master. */
     | 'REDIS_SENTINELS_TOO_FEW'
-    /** The node loads its data, and the client waits for it. */
+    /** The node is loading its data, and the client waits for it. */
     | 'REDIS_NODE_LOADING'
-    /** The node does not answer. */
+    /** The node does not reply. */
     | 'REDIS_NODE_SILENT'
     /**
-     * Without Sentinels: the node became a replica, and its address now leads to another master, which is
-     * used.
+     * Without Sentinels: the node became a replica, and the client has reconnected to the master that the
+     * same address now leads to.
      */
     | 'REDIS_MASTER_MOVED'
-    /** A password is configured for a node or Sentinel that has none. */
+    /** A password is configured for a node or Sentinel that does not require one. */
     | 'REDIS_PASSWORD_NOT_NEEDED'
-    /** The address without `sentinels` is that of a Sentinel, which stores no data. */
+    /** The address belongs to a Sentinel, which stores no data, but `sentinels` is not set. */
     | 'REDIS_IS_SENTINEL'
-    /** The address without `sentinels` is that of a replica, which takes no writes. */
+    /** The address belongs to a replica, which rejects writes, and `sentinels` is not set. */
     | 'REDIS_NODE_IS_REPLICA'
-    /** A configured Sentinel belongs to another deployment, and is ignored. */
+    /** A configured Sentinel belongs to another deployment and is ignored. */
     | 'REDIS_SENTINEL_STRANGER'
-    /** Writes wait, because the master that the Sentinels have announced cannot be reached. */
+    /** Writes are held because the master that the Sentinels have announced is unreachable. */
     | 'REDIS_MASTER_UNREACHABLE'
-    /** Subscriptions were interrupted; messages published meanwhile are lost. */
+    /** Subscriptions were interrupted. Messages that were published in that time are lost. */
     | 'REDIS_MESSAGES_MISSED'
+    /** An auxiliary connection failed, so other commands must wait for a blocking command. */
     | 'REDIS_NO_SECOND_CONNECTION'
     /**
-     * Reading from a server paused for a second or more, because this process did not handle replies or
-     * messages.
+     * The client stopped reading from a server for at least a second, because the process did not keep up
+     * with replies or messages.
      */
     | 'REDIS_READING_PAUSED'
-    /** Renewed files of `tls.files` cannot be used; the last usable ones stay in use. */
+    /** The renewed files in `tls.files` are invalid. The client keeps the last valid ones. */
     | 'REDIS_TLS_FILES'
-    /** A server denies or does not know commands that the client sends for itself; the message has the consequences. */
+    /**
+     * A server denies or does not support commands that the client uses internally. The message states the
+     * consequences.
+     */
     | 'REDIS_COMMAND_UNAVAILABLE'
-    /** The server rejected a new password on an open connection, which keeps its previous login. */
+    /**
+     * The server rejected a new password on an open connection. The connection keeps its previous
+     * credentials.
+     */
     | 'REDIS_REAUTH_FAILED'
-    /** A server, CA or client certificate in use expires within 30 days. Repeated daily. */
+    /** A server, CA or client certificate expires within 30 days. The warning is emitted once a day. */
     | 'REDIS_TLS_EXPIRING'
-    /** The master has restarted, and may have lost acknowledged writes. */
+    /** The master has restarted and may have lost acknowledged writes. */
     | 'REDIS_WRITES_POSSIBLY_LOST'
     /** A command took longer than the option `slowCommand`. */
     | 'REDIS_SLOW_COMMAND'
     /**
-     * Sentinels abandoned a promotion that was followed early; its writes were repeated on the next master.
+     * The Sentinels abandoned the promotion of a node that the client had already written to. The client
+     * replayed those writes on the master.
      */
     | 'REDIS_PROMOTION_ABANDONED';
 
   /**
-   * What happened in a failover: the event `failover`, and `lastFailover` in `health()`.
+   * Describes a failover. It is the argument of the `failover` event and the value of
+   * `health().lastFailover`.
    *
    * @example
    * client.on('failover', ({ from, to, commands }) => {
@@ -592,53 +678,65 @@ declare namespace createHelpers {
    * });
    */
   export interface FailoverReport {
-    /** The master before, `host:port`. */
+    /** The `host:port` of the old master. */
     from?: string;
-    /** The master after; the same if the failover was aborted. */
+    /** The `host:port` of the new master. It equals `from` if the failover was aborted. */
     to?: string;
-    /** Configuration epoch that the Sentinels confirmed. */
+    /** The configuration epoch that the Sentinels confirmed. */
     epoch?: number;
-    /** The promotion was followed before it was announced. */
+    /** True if the client switched to the new master before the Sentinels announced it. */
     early: boolean;
-    /** The failover was aborted, and the old master stays. */
+    /** True if the failover was aborted and the old master remains the master. */
     aborted: boolean;
-    /** Each step once, in the order in which they were noticed. */
+    /** The steps of the failover, each listed once, in the order in which the client observed them. */
     moments: FailoverMoment[];
-    /** When the first step was noticed, as of `Date.now()`. */
+    /** The value of `Date.now()` when the client observed the first step. */
     startedAt: number;
+    /** The effect of the failover on commands. */
     commands: FailoverToll;
   }
 
-  /** Commands that were affected by a failover. */
+  /** Counts the commands that a failover affected. */
   export interface FailoverToll {
     /** Commands that waited for the new connection. */
     held: number;
-    /** How long the oldest of them waited, in milliseconds. */
+    /** The longest wait of a held command, in milliseconds. */
     longestWait: number;
-    /** Sent again. */
+    /** Commands that were retried after the connection was lost. */
     retried: number;
-    /** Rejected with ERR_REDIS_MAYBE_EXECUTED. */
+    /** Commands that were rejected with ERR_REDIS_MAYBE_EXECUTED. */
     maybeExecuted: number;
-    /** Rejected with ERR_REDIS_DEADLINE. */
+    /** Commands that were rejected with ERR_REDIS_DEADLINE. */
     expired: number;
-    /** Refused by a server without being executed, and sent again. */
+    /** Commands that were retried because a server rejected them without executing them. */
     refused: number;
     /** Writes that were replayed because the Sentinels abandoned the promotion of the node that had acknowledged them. */
     madeAgain: number;
-    /** Replayed writes whose reply differs from the first one, such as an INCR after another client's. */
+    /**
+     * Replayed writes whose reply differs from the first reply, such as an INCR after another client's INCR.
+     */
     differing: number;
-    /** Acknowledged writes that the new master may lack. The count may be too high. */
+    /** Possibly lost writes: acknowledged writes that the new master may lack. The count may be too high. */
     abandoned: number;
   }
 
+  /** One step of a failover, as the client observed it. */
   export interface FailoverMoment {
+    /** The name of the step. */
     step: FailoverStep;
-    /** Milliseconds since the first step. */
+    /** The time since the first step, in milliseconds. */
     at: number;
-    /** Who noticed: the address of a Sentinel or node, `connection`, `heartbeat`, or `refusal` (of a write). */
+    /**
+     * The source of the observation: the address of a Sentinel or node, `connection`, `heartbeat`, or
+     * `refusal` (a rejected write).
+     */
     by: string;
   }
 
+  /**
+   * The steps of a failover. The client itself records `lost` (it lost the master), `verified` (the new
+   * master confirmed its role) and `resumed` (commands are sent again). The other steps are Sentinel events.
+   */
   export type FailoverStep =
     | 'lost'
     | 'down'
@@ -652,50 +750,58 @@ declare namespace createHelpers {
     | 'announced'
     | 'aborted';
 
-  /** For probes and metrics. */
+  /** The connection state and the counters of a client. Counters are totals since the client was created. */
   export interface CoreHealth {
+    /**
+     * `idle`: not started. `seeking`: finding a node or connecting to it. `waiting`: between connection
+     * attempts. `ready`: connected. `failover`: a failover is in progress. `suspect`: the node has stopped
+     * replying.
+     */
     state: 'idle' | 'seeking' | 'waiting' | 'ready' | 'failover' | 'suspect';
-    /** The node in use, `host:port`. */
+    /** The `host:port` of the connected node. */
     node?: string;
-    /** Configuration epoch that Sentinels confirmed. */
+    /** The configuration epoch that the Sentinels confirmed. */
     epoch: number;
+    /** The state of each known Sentinel. */
     sentinels: SentinelHealth[];
-    /** Commands that were sent and not answered yet. */
+    /** Commands that were sent and have no reply yet. */
     inFlight: number;
-    /** Commands that wait for a connection. */
+    /** Commands in the offline queue. */
     waiting: number;
-    /** Their bytes. */
+    /** The size of the offline queue in bytes. */
     waitingBytes: number;
-    /** Age of the oldest unsettled command in milliseconds. */
+    /** The age of the oldest pending command, in milliseconds. */
     oldest: number;
-    /** Commands called. This and the following are totals since the client was created. */
+    /** Commands that were submitted. */
     submitted: number;
-    /** Bytes of commands. */
+    /** The total size of the submitted commands in bytes. */
     submittedBytes: number;
-    /** Bytes of replies. */
+    /** The total size of the received replies in bytes. */
     receivedBytes: number;
-    /** How often reading paused because this process did not handle replies. */
+    /**
+     * The number of times that the client stopped reading because the process did not keep up with replies.
+     */
     readPauses: number;
-    /** How long it paused in total. */
+    /** The total duration of those read pauses, in milliseconds. */
     readPausedMs: number;
-    /** Commands with a reply. */
+    /** Commands that received a reply. */
     answered: number;
-    /** Sent again after a connection was lost. */
+    /** Commands that were retried after a lost connection. */
     retried: number;
-    /** Rejected with ERR_REDIS_MAYBE_EXECUTED. */
+    /** Commands that were rejected with ERR_REDIS_MAYBE_EXECUTED. */
     maybeExecuted: number;
-    /** Rejected with ERR_REDIS_DEADLINE. */
+    /** Commands that were rejected with ERR_REDIS_DEADLINE. */
     expired: number;
-    /** Rejected with ERR_REDIS_QUEUE_FULL. */
+    /** Commands that were rejected with ERR_REDIS_QUEUE_FULL. */
     overflowed: number;
-    /** Refused by a server without being executed (READONLY, LOADING ...). */
+    /** Commands that a server rejected without executing them, for example with READONLY or LOADING. */
     refused: number;
-    /** Acknowledged writes that the next master may lack. */
+    /** Acknowledged writes that may have been lost in a failover or restart. */
     possiblyLost: number;
   }
 
   /**
-   * Result of `health()`.
+   * The result of `health()`. It also has all fields of `CoreHealth`.
    *
    * @example
    * await client.ping();
@@ -703,20 +809,24 @@ declare namespace createHelpers {
    * console.log(state, inFlight, waiting); // ready 0 0
    */
   export interface Health extends CoreHealth {
-    /** The report of the last failover. */
+    /** The report of the last failover, or null if there was none. */
     lastFailover: FailoverReport | null;
   }
 
+  /** The state of one Sentinel. */
   export interface SentinelHealth {
+    /** The `host:port` of the Sentinel. */
     address: string;
+    /** True if the Sentinel replies. */
     reachable: boolean;
+    /** True if the client is subscribed to the events of the Sentinel. */
     subscribed: boolean;
-    /** The master it names, `host:port`. */
+    /** The `host:port` that the Sentinel reports as the master. */
     names?: string;
   }
 
   /**
-   * Result of `stats()`. Durations are in seconds.
+   * The result of `stats()`. Durations are in seconds.
    *
    * @example
    * await client.set('text', 'x');
@@ -724,50 +834,64 @@ declare namespace createHelpers {
    * console.log(client.stats().errors); // { ERR: 1 }
    */
   export interface Stats {
-    /** Number of the client, unique within its thread. */
+    /** The ID of the client, unique within its thread. */
     client: number;
-    /** The option `connectionName`. */
+    /** The value of the option `connectionName`. */
     name: string | null;
+    /** The value of `client.status`. */
     status: string;
+    /** The value of `health().state`. */
     state: CoreHealth['state'];
-    /** The node in use, `host:port`. */
+    /** The `host:port` of the connected node. */
     node: string | null;
-    /** How many Sentinels are known, and how many of them answer; 0 without Sentinels. */
+    /** The numbers of known and of reachable Sentinels. Both are 0 without Sentinels. */
     sentinels: { known: number; reached: number };
-    /** Seconds until the first certificate of each kind expires. Empty without TLS and before the first connection. */
+    /**
+     * The time until the first certificate of each kind expires. Empty without TLS and before the first
+     * connection.
+     */
     certificateExpiry: { server?: number; ca?: number; client?: number };
-    /** As in `CoreHealth`. */
+    /** The command counters of `CoreHealth`. */
     commands: Pick<
       CoreHealth,
       'submitted' | 'answered' | 'retried' | 'refused' | 'maybeExecuted' | 'expired' | 'overflowed'
     >;
-    /** Rejected commands by `code`. Errors among the results of an executed transaction are not counted. */
+    /**
+     * The number of rejected commands for each `code`. Errors in the results of an executed transaction are
+     * not counted.
+     */
     errors: Record<string, number>;
+    /** Commands that were sent and have no reply yet. */
     inFlight: number;
-    /** What waits for a connection, and how old the oldest unsettled command is. */
+    /** The length and size of the offline queue, and the age of the oldest pending command. */
     queue: { commands: number; bytes: number; oldest: number };
+    /** The total size of the commands and of the replies. */
     bytes: { sent: number; received: number };
     /**
-     * How often and how long reading paused because this process did not handle replies or messages
-     * (docs/reliability.md has the limit), including the open connections of subscriptions and blocking
-     * commands.
+     * The number and total duration of read pauses, including those of open auxiliary connections. The client
+     * stops reading when the process does not keep up with replies or messages.
      */
     pauses: { count: number; seconds: number };
-    /** Connections that were used, and how many of them were reconnections. */
+    /** The number of established connections (`made`), and how many of them were reconnections (`again`). */
     connections: { made: number; again: number };
-    /** Acknowledged writes that the next master may lack after a failover or restart. The count may be too high. */
+    /** Acknowledged writes that may have been lost in a failover or restart. The count may be too high. */
     possiblyLostWrites: number;
-    /** Completed and aborted failovers; durations from the first sign until commands were sent again. */
+    /**
+     * The numbers of completed (`followed`) and aborted failovers, and their total, longest and last
+     * duration. A duration runs from the first step until the client sends commands again.
+     */
     failovers: { followed: number; aborted: number; seconds: number; longest: number; last: number };
-    /** `null` unless `measureLatency()` was called. Each bucket counts all commands up to its limit. */
+    /** The latency histogram, with cumulative buckets. It is null unless `measureLatency()` was called. */
     latency: { count: number; sum: number; buckets: Array<{ upTo: number; count: number }> } | null;
-    /** Commands slower than `slowCommand`: the name, and the first key up to its first `:`. */
+    /**
+     * Commands that exceeded `slowCommand`, grouped by command name and by the first key up to its first `:`.
+     */
     slow: Array<{ command: string; keys: string; count: number; longest: number }>;
   }
 
   /**
-   * A client as in ioredis: every command is a method that returns a promise and takes a callback. With `Buffer` at the
-   * end of its name it returns Buffers.
+   * A client with the API of ioredis. Every Redis command is a method that returns a promise and accepts an
+   * optional callback. Commands, scan streams and message events have `Buffer` variants, such as `getBuffer`.
    *
    * @example
    * const client = new Redis('redis://localhost');
@@ -778,114 +902,139 @@ declare namespace createHelpers {
    * await client.quit();
    */
   export class Redis extends EventEmitter {
+    /** Creates a client, which connects immediately unless `lazyConnect` is set. */
     constructor(port: number | string, host: string, options?: RedisOptions);
     constructor(port: number, options?: RedisOptions);
-    /** @param address a URL, a host, a port, or the path of a Unix domain socket (beginning with `/`) */
+    /** @param address A URL, a host, a port, or the absolute path of a Unix domain socket. */
     constructor(address: string, options?: RedisOptions);
     constructor(options?: RedisOptions);
 
-    /** As `new Redis(...)`. */
+    /** Takes the same arguments as `new Redis()`. */
     static createClient(port: number | string, host: string, options?: RedisOptions): Redis;
     static createClient(port: number, options?: RedisOptions): Redis;
     static createClient(address: string, options?: RedisOptions): Redis;
     static createClient(options?: RedisOptions): Redis;
+    /** Provided for compatibility with ioredis. Its constructor throws. */
     static readonly Cluster: typeof Cluster;
+    /** The `Command` class. */
     static readonly Command: typeof Command;
+    /** The `ReplyError` class. */
     static readonly ReplyError: typeof ReplyError;
+    /** The `print` function. */
     static readonly print: typeof print;
 
+    /** The connection status. */
     readonly status: Status;
+    /** Always false. */
     readonly isCluster: false;
+    /** Shows whether the client has subscriptions or is in monitor mode. */
     readonly mode: 'normal' | 'subscriber' | 'monitor';
-    /** With `enableAutoPipelining`: commands of this turn that are not sent yet. Otherwise 0. */
+    /**
+     * The number of unsent commands from this event loop iteration. It is 0 without `enableAutoPipelining`.
+     */
     readonly autoPipelineQueueSize: number;
-    /** The application has closed the client. */
+    /** True if the app has closed the client. */
     readonly manuallyClosing: boolean;
-    /** New values count from the next connection on. */
+    /** The options of the client. A new address or new credentials apply to the next connection. */
     readonly options: RedisOptions & { keyPrefix?: string };
 
+    /** Adds a listener for one of the `RedisEvents`. */
     on<E extends keyof RedisEvents>(event: E, listener: (...args: RedisEvents[E]) => void): this;
     on(event: string | symbol, listener: Listener): this;
+    /** Adds a listener that is called at most once. */
     once<E extends keyof RedisEvents>(event: E, listener: (...args: RedisEvents[E]) => void): this;
     once(event: string | symbol, listener: Listener): this;
+    /** Removes a listener. */
     off<E extends keyof RedisEvents>(event: E, listener: (...args: RedisEvents[E]) => void): this;
     off(event: string | symbol, listener: Listener): this;
 
-    /** Resolves when the client is ready. Rejects if the first attempt fails; the client keeps trying. */
+    /**
+     * Connects, and resolves when the client is ready. Rejects if the first attempt fails, but the client
+     * keeps trying.
+     */
     connect(callback?: Callback<undefined>): Promise<void>;
-    /** Logs in again, also on later connections. */
+    /** Authenticates the connection. Later connections use the same credentials. */
     auth(password: string, callback?: Callback<'OK'>): Promise<'OK'>;
     auth(username: string, password: string, callback?: Callback<'OK'>): Promise<'OK'>;
     /**
-     * Closes after submitted commands have finished, or if none of them was answered for two seconds. Rejects
-     * if it is called again.
+     * Closes the client after all pending commands have finished, or after two seconds without a reply. A
+     * second call rejects.
      */
     quit(callback?: Callback<'OK'>): Promise<'OK'>;
     /**
-     * Closes when the commands that were sent are answered, after two seconds at the latest, and rejects the
-     * others. `true`: reconnects instead, and keeps the others for the new connection.
+     * Closes the client. It waits up to two seconds for the replies to commands in flight, and rejects queued
+     * commands. With `true`, the client reconnects instead and keeps the queued commands.
      */
     disconnect(reconnect?: boolean): void;
-    /** node_redis' name for `disconnect()`. */
+    /** An alias of `disconnect()`, as in node_redis. */
     end(flush?: boolean): void;
-    /** Another client with the same options, except for these. */
+    /** Creates another client with the same options, except for `overrides`. */
     duplicate(overrides?: RedisOptions): Redis;
-    /** Another client that reads from a replica of the same master; its data may be older. */
+    /** Creates another client that reads from a replica of the same master. Its data may be stale. */
     replica(overrides?: RedisOptions): Redis;
-    /** The same client with other retry rules or another deadline, for example for single commands. */
+    /** Returns a view of this client that shares its connection but uses another retry policy or deadline. */
     withOptions(contract: { retry?: Retry; deadline?: number }): this;
-    /** The present state of the connection, the Sentinels and the queue, for probes. */
+    /** Returns the current state of the connection, the Sentinels and the queue, for health checks. */
     health(): Health;
-    /** Counters since the client was created. `@jambonz/redis-native/metrics` formats them for Prometheus. */
+    /** Returns the counters of the client. `@jambonz/redis-native/metrics` formats them for Prometheus. */
     stats(): Stats;
 
     /**
-     * Adds a Lua script as a method to this client, its pipelines and its duplicates, together with a variant
-     * that ends in `Buffer`. It is called by its digest, and loaded if the server does not know it. To
-     * declare its type: `declare module '@jambonz/redis-native' { interface RedisCommander<Context> { ... } }`,
-     * where a method returns `Result<string, Context>`.
-     * @throws ConfigurationError
+     * Adds a Lua script as a method, with a `Buffer` variant, to this client, its pipelines and its
+     * duplicates. The client calls the script by its SHA-1 digest and loads it when necessary. To type the
+     * method, add it to `RedisCommander<Context>` in `declare module '@jambonz/redis-native'`, with a return
+     * type such as `Result<string, Context>`.
+     * @throws ConfigurationError if the name or the definition is invalid.
      */
     defineCommand(name: string, definition: ScriptDefinition): void;
 
-    /** The keys of the database, page by page. `keyPrefix` is not added to `match`. */
+    /** Streams the keys of the database in pages. `keyPrefix` is not added to `match`. */
     scanStream(options?: ScanStreamOptions & { type?: string }): ScanStream<string>;
+    /** Like `scanStream`, with Buffers. */
     scanBufferStream(options?: ScanStreamOptions & { type?: string }): ScanStream<Buffer>;
-    /** Alternating fields and values, or with `noValues` (Redis 7.4) only fields. */
+    /** Streams alternating fields and values of a hash, or only the fields with `noValues` (Redis 7.4). */
     hscanStream(key: Key, options?: ScanStreamOptions & { noValues?: boolean }): ScanStream<string>;
+    /** Like `hscanStream`, with Buffers. */
     hscanBufferStream(key: Key, options?: ScanStreamOptions & { noValues?: boolean }): ScanStream<Buffer>;
+    /** Streams the members of a set. */
     sscanStream(key: Key, options?: ScanStreamOptions): ScanStream<string>;
+    /** Like `sscanStream`, with Buffers. */
     sscanBufferStream(key: Key, options?: ScanStreamOptions): ScanStream<Buffer>;
-    /** Alternating members and scores. */
+    /** Streams alternating members and scores of a sorted set. */
     zscanStream(key: Key, options?: ScanStreamOptions): ScanStream<string>;
+    /** Like `zscanStream`, with Buffers. */
     zscanBufferStream(key: Key, options?: ScanStreamOptions): ScanStream<Buffer>;
 
-    /** Commands that are sent together. Others may be executed between them. */
+    /**
+     * Creates a pipeline. Its commands are sent together, but the server may run other commands between them.
+     */
     pipeline(commands?: readonly QueuedCommand[]): Pipeline;
-    /** A transaction: commands that are executed together or not at all. */
+    /** Creates a transaction. The server runs its commands as one isolated operation. */
     multi(commands?: readonly QueuedCommand[]): Pipeline;
-    /** Queues the commands that are called on this client until `exec()` or `discard()`. */
+    /** With `pipeline: false`, the client queues its own commands until `exec()` or `discard()`. */
     multi(options: { pipeline: false }): Promise<'OK'>;
-    /** Executes what was queued since `multi({ pipeline: false })`. */
+    /** Executes the transaction that `multi({ pipeline: false })` started. */
     exec(callback?: Callback<Outcome[] | null>): Promise<Outcome[] | null>;
-    /** Another client, which emits `monitor` for every command that the server executes. */
+    /** Creates another client that emits a `monitor` event for every command that the server executes. */
     monitor(callback?: Callback<Redis>): Promise<Redis>;
     /** Sends a `Command` object and settles its promise. */
     sendCommand(command: Command): Promise<unknown>;
-    /** The names of all commands that are methods. */
+    /** Returns the names of all commands that are available as methods. */
     getBuiltinCommands(): string[];
-    /** The functions for a command, to be added as methods to a client or a pipeline. */
+    /**
+     * Returns the string and Buffer functions for a command, which can be added to a client or a pipeline.
+     */
     createBuiltinCommand(name: string): { string: OtherCommand<'promise'>; buffer: OtherCommand<'promise'> };
     /** Adds a command of a module or of a newer server as a method to this client and its pipelines. */
     addBuiltinCommand(name: string): void;
-    /** `using`: as `disconnect()`. */
+    /** Calls `disconnect()` at the end of a `using` block. */
     [Symbol.dispose](): void;
-    /** `await using`: as `quit()`. */
+    /** Calls `quit()` at the end of an `await using` block. */
     [Symbol.asyncDispose](): Promise<void>;
-    /** Any command by its name. */
+    /** Sends any command by name. */
     call<T = unknown>(name: string, ...args: Loose): Promise<T>;
     call<T = unknown>(name: string, ...args: [...args: Loose, callback: Callback<T>]): Promise<T>;
-    /** The same with Buffers in place of strings. */
+    /** Like `call`, with Buffers. */
     callBuffer<T = unknown>(name: string, ...args: Loose): Promise<T>;
     callBuffer<T = unknown>(name: string, ...args: [...args: Loose, callback: Callback<T>]): Promise<T>;
   }
@@ -893,33 +1042,43 @@ declare namespace createHelpers {
   export interface Redis extends Commands<'promise'>, RedisCommander {}
 
   /**
-   * A command as an object. Without `replyEncoding`, strings in the reply are Buffers.
+   * A command object for `sendCommand()`. Without `replyEncoding`, strings in the reply are Buffers.
    *
    * @example
    * const command = new Redis.Command('echo', ['hi'], { replyEncoding: 'utf8' });
    * console.log(await client.sendCommand(command)); // hi
    */
   export class Command {
+    /** Creates a command without sending it. */
     constructor(
       name: string,
       args?: Loose,
       options?: { replyEncoding?: string | null; keyPrefix?: Key },
       callback?: Callback<unknown>
     );
+    /** The name of the command. */
     readonly name: string;
+    /** The arguments of the command. */
     args: Value[];
+    /** Settles with the reply or the error. */
     readonly promise: Promise<unknown>;
-    /** The keys among the arguments, with their prefix. */
+    /** Returns the keys among the arguments, including their prefix. */
     getKeys(): Array<string | Buffer>;
-    /** For all clients of the process: receives the flat list of arguments and returns those to send. */
+    /**
+     * Sets a function that transforms the flattened arguments of a command before it is sent. It applies to
+     * all clients.
+     */
     static setArgumentTransformer<A = Value>(command: string, transform: (args: A[]) => unknown[]): void;
-    /** For all clients of the process: gets what the server replied, and makes what the caller gets. */
+    /**
+     * Sets a function that transforms the reply of a command before the caller gets it. It applies to all
+     * clients.
+     */
     static setReplyTransformer<R = unknown>(command: string, transform: (reply: R) => unknown): void;
   }
 
   /**
-   * There is no Cluster client: the constructor throws `ERR_REDIS_NOT_SUPPORTED`. The type is for functions that take
-   * `Redis | Cluster`.
+   * Redis Cluster is not supported, and the constructor throws `ERR_REDIS_NOT_SUPPORTED`. The type exists for
+   * functions that accept `Redis | Cluster`.
    */
   export class Cluster {
     constructor(nodes?: ClusterNode[], options?: ClusterOptions);
@@ -929,20 +1088,21 @@ declare namespace createHelpers {
     duplicate(nodes?: ClusterNode[], options?: ClusterOptions): Cluster;
   }
 
-  /** What a Redis alone has. */
+  /** The members of `Redis` that `Cluster` lacks or declares differently. */
   type Single = 'isCluster' | 'options' | 'duplicate' | 'replica' | 'withOptions' | 'health' | 'stats';
   export interface Cluster extends Omit<Redis, Single> {}
 
-  /** `highWaterMark` counts pages. */
+  /** The options of `scanStream()` and its variants. `highWaterMark` counts pages. */
   export interface ScanStreamOptions extends ReadableOptions {
-    /** Glob pattern. */
+    /** A glob pattern that the elements must match. */
     match?: Key;
-    /** Approximate number of elements in a page; the server decides. */
+    /** The approximate number of elements per page. The server treats it as a hint. */
     count?: number | string;
   }
 
   /**
-   * Each chunk is a page, which may be empty. The next page is requested when the reader asks for it.
+   * A readable stream of scan results. Each chunk is one page, which may be empty. The stream requests the
+   * next page when the consumer reads.
    *
    * @example
    * await client.mset({ 'user:1': 'a', 'user:2': 'b' });
@@ -953,47 +1113,56 @@ declare namespace createHelpers {
   export interface ScanStream<T extends Key> extends Readable {
     /** Ends the stream after the page that was already requested. */
     close(): void;
+    /** Iterates over the pages. */
     [Symbol.asyncIterator](): NodeJS.AsyncIterator<T[]>;
   }
 
-  /** Name and arguments; a callback may follow. */
+  /** A command name, its arguments and an optional callback. */
   export type QueuedCommand =
     | readonly [name: string, ...args: Loose]
     | readonly [name: string, ...args: [...args: Loose, callback: Callback<unknown>]];
 
-  /** Result of one command of a pipeline or transaction. */
+  /** The result of one command in a pipeline or transaction. */
   export type Outcome = [error: Error | null, value: unknown];
 
   /**
-   * Commands that are sent together, by `pipeline()`, or executed together, by `multi()`.
+   * A batch of commands, created by `pipeline()` or `multi()`. Every Redis command is a chainable method.
    *
    * @example
    * console.log(await client.multi().set('visits', 1).incr('visits').exec()); // [ [ null, 'OK' ], [ null, 2 ] ]
    */
   export interface Pipeline extends Commands<'chain'>, RedisCommander<{ type: 'pipeline' }> {
+    /** The number of queued commands. */
     readonly length: number;
-    /** What `exec()` returns; it may be awaited before. */
+    /** The promise that `exec()` returns. It is available before `exec()` is called. */
     readonly promise: Promise<Outcome[] | null>;
-    /** Resolves to null if a watched key has changed; nothing was executed then. */
+    /**
+     * Sends the commands. Resolves to null, without executing the transaction, if a watched key has changed.
+     */
     exec(callback?: Callback<Outcome[] | null>): Promise<Outcome[] | null>;
-    /** Same as `exec()`: each command chooses between strings and Buffers by its name. */
+    /** An alias of `exec()`. The name of each command determines whether it returns strings or Buffers. */
     execBuffer(callback?: Callback<Outcome[] | null>): Promise<Outcome[] | null>;
-    /** Starts a transaction inside the pipeline. Its `exec()` ends it, and sends nothing yet. */
+    /**
+     * Starts a transaction inside the pipeline. The `exec()` of that transaction does not send the pipeline.
+     */
     multi(): InnerTransaction;
-    /** Adds commands from a list. */
+    /** Adds the commands in a list. */
     addBatch(commands: readonly QueuedCommand[]): Pipeline;
+    /** Adds any command by name. */
     call(name: string, ...args: [...args: Loose, callback: Callback<unknown>] | Loose): Pipeline;
+    /** Like `call`, with Buffers. */
     callBuffer(name: string, ...args: [...args: Loose, callback: Callback<unknown>] | Loose): Pipeline;
   }
 
-  /** A transaction among the commands of a pipeline. */
+  /** A transaction inside a pipeline. */
   export interface InnerTransaction extends Commands<'inner'> {
+    /** The number of queued commands. */
     readonly length: number;
-    /** Ends the transaction, and returns to the pipeline. */
+    /** Ends the transaction and returns the pipeline. */
     exec(callback?: Callback<unknown[] | null>): Pipeline;
   }
 
-  /** A callback for trying things out: writes the error or the reply to the console. */
+  /** A callback for debugging that prints the error or the reply to the console. */
   export function print(error: unknown, reply?: unknown): void;
 
   // ---- names of ioredis ------------------------------------------------------------------------------------
@@ -1016,7 +1185,7 @@ declare namespace createHelpers {
     hostname: string,
     callback: (error: NodeJS.ErrnoException | null | undefined, records?: SrvRecord[]) => void
   ) => void;
-  /** For packages that name this type; see `Cluster`. */
+  /** This type exists for packages that import it. See `Cluster`. */
   export interface ClusterOptions
     extends Pick<
       RedisOptions,
@@ -1048,14 +1217,15 @@ declare namespace createHelpers {
   }
   export type ClientContext = { type: 'default' | 'pipeline' };
   export type Result<T, C extends ClientContext> = C['type'] extends 'pipeline' ? Pipeline : Promise<T>;
-  /** Commands that an application declares for the client and its pipelines at once. */
-  // biome-ignore lint/suspicious/noEmptyInterface: applications add to it
+  /** An app extends this interface to declare its own commands for both clients and pipelines. */
+  // biome-ignore lint/suspicious/noEmptyInterface: applications extend it
   export interface RedisCommander<Context extends ClientContext = { type: 'default' }> {}
 
   // ---- errors ----------------------------------------------------------------------------------------------
 
   /**
-   * Base of the errors below. Thrown itself if the client cannot do what was asked.
+   * The base class of `ReplyError`, `CommandError` and `ConnectionError`. The client throws it directly when
+   * a call is not allowed in its current state.
    *
    * @example
    * await client.set('name', 'alice');
@@ -1064,6 +1234,7 @@ declare namespace createHelpers {
    */
   export class RedisError extends Error {
     constructor(message: string, code?: string);
+    /** Identifies the cause of the error. */
     code?: RedisErrorCode | CommandErrorCode | ConnectionErrorCode | (string & {});
   }
 
@@ -1072,84 +1243,95 @@ declare namespace createHelpers {
     | 'ERR_REDIS_CLOSED'
     /** `connect()` was called on a client that is already connecting or connected. */
     | 'ERR_REDIS_CONNECTING'
-    /** The command would break the shared connection: HELLO, RESET, CLIENT REPLY ... */
+    /** The command would break the shared connection. Examples are HELLO, RESET and CLIENT REPLY. */
     | 'ERR_REDIS_NOT_SUPPORTED'
-    /** The client has subscriptions and takes no other commands until it has unsubscribed. */
+    /** The client has subscriptions and rejects other commands until it has unsubscribed. */
     | 'ERR_REDIS_SUBSCRIBER_MODE'
-    /** The client came from `monitor()` and takes no commands. */
+    /** The client is in monitor mode and rejects all commands. */
     | 'ERR_REDIS_MONITORING';
 
-  /** An error reply of the server. Contains no arguments, because they may be secrets. */
+  /**
+   * An error reply from the server. It does not include the arguments of the command, which may be secret.
+   */
   export class ReplyError extends RedisError {
     constructor(message: string, command?: string);
-    /** The first word of the reply: `ERR`, `WRONGTYPE`, `NOSCRIPT`, `NOPERM`, `OOM`, `EXECABORT` ... */
+    /**
+     * The first word of the reply, such as `ERR`, `WRONGTYPE`, `NOSCRIPT`, `NOPERM`, `OOM` or `EXECABORT`.
+     */
     code?: string;
+    /** The command that failed. */
     command?: { name: string };
-    /** Why a transaction was aborted. */
+    /** The errors that caused the server to abort a transaction. */
     previousErrors?: ReplyError[];
   }
 
   /**
-   * A command failed without an error reply of the server.
+   * A command failed without an error reply from the server.
    *
    * @example
-   * const impatient = client.duplicate({ enableOfflineQueue: false });
-   * const error = await impatient.get('key').catch((error) => error);
+   * const unqueued = client.duplicate({ enableOfflineQueue: false });
+   * const error = await unqueued.get('key').catch((error) => error);
    * console.log(error.code, error.executed); // ERR_REDIS_OFFLINE no
-   * impatient.disconnect();
+   * unqueued.disconnect();
    */
   export class CommandError extends RedisError {
     constructor(message: string, code: CommandErrorCode, executed: 'no' | 'maybe' | 'yes', command: string);
+    /** Identifies the cause of the error. */
     code: CommandErrorCode;
     /**
-     * `no`: safe to try again. `maybe`: it was sent, but no reply arrived. `yes`: executed; `code` says what
-     * failed.
+     * `no`: the command was not executed and is safe to retry. `maybe`: it was sent, but no reply arrived.
+     * `yes`: it was executed, and `code` identifies what failed afterwards.
      */
     executed: 'no' | 'maybe' | 'yes';
+    /** The command that failed. */
     command: { name: string };
   }
 
   export type CommandErrorCode =
     /** The client was closed. */
     | 'ERR_REDIS_CLOSED'
-    /** `commandDeadline` or `answerDeadline` has passed; the message says what the command waited for. */
+    /** `commandDeadline` or `answerDeadline` has expired. The message states what the command waited for. */
     | 'ERR_REDIS_DEADLINE'
-    /** The connection was lost before the reply, and the command is not safe to repeat. */
+    /** The connection was lost before the reply arrived, and the command is not safe to retry. */
     | 'ERR_REDIS_MAYBE_EXECUTED'
     /**
-     * The server closed the connection repeatedly instead of answering: the reply probably exceeds its limit.
+     * The server repeatedly closed the connection instead of replying. The reply probably exceeds its output
+     * buffer limit.
      */
     | 'ERR_REDIS_NO_REPLY'
-    /** `queueMaxCommands` or `queueMaxBytes` was reached. */
+    /** The offline queue has reached `queueMaxCommands` or `queueMaxBytes`. */
     | 'ERR_REDIS_QUEUE_FULL'
     /** There is no connection, and `enableOfflineQueue` is false. */
     | 'ERR_REDIS_OFFLINE'
-    /** The server refuses the credentials. */
+    /** The server rejected the credentials. */
     | 'ERR_REDIS_AUTH'
-    /** Not used: scans continue at the next server by themselves. */
+    /** The client never reports this code, because a scan continues on the next server automatically. */
     | 'ERR_REDIS_CURSOR_LOST'
-    /** `maxRetriesPerRequest` attempts to connect failed while the command waited. */
+    /** `maxRetriesPerRequest` connection attempts failed while the command was queued. */
     | 'ERR_REDIS_MAX_RETRIES'
-    /** Executed, but fewer than `waitReplicas` replicas confirmed it in time. */
+    /** The write was executed, but fewer than `waitReplicas` replicas acknowledged it in time. */
     | 'ERR_REDIS_NOT_REPLICATED';
 
-  /** The client gave up on the command, for example because it was closed. */
+  /** The client aborted the command, for example because the client was closed. */
   export class AbortError extends CommandError {}
 
-  /** `maxRetriesPerRequest` attempts to connect failed while the command waited. */
+  /** `maxRetriesPerRequest` connection attempts failed while the command was queued. */
   export class MaxRetriesPerRequestError extends AbortError {}
 
   /** The connection to a node or to the Sentinels failed. */
   export class ConnectionError extends RedisError {
     constructor(message: string, code: ConnectionErrorCode, node?: Address);
+    /** Identifies the cause of the error. */
     code: ConnectionErrorCode;
-    /** `errno` and `syscall` are set for errors of the operating system, as Node.js does. */
+    /** The error number, if the error comes from the operating system. */
     errno?: number;
+    /** The system call that failed, if the error comes from the operating system. */
     syscall?: 'connect' | 'read' | 'getaddrinfo';
-    /** Address of the node, or the path of its socket. */
+    /** The host of the node, or the path of its socket. */
     address?: string;
+    /** The port of the node. */
     port?: number;
-    /** The name that could not be resolved. */
+    /** The host name that could not be resolved. */
     hostname?: string;
   }
 
@@ -1164,41 +1346,42 @@ declare namespace createHelpers {
     | 'ENOENT'
     /** The TLS handshake failed, or the certificate is not trusted. */
     | 'ERR_REDIS_TLS'
-    /** The other side does not speak the Redis protocol. */
+    /** The server does not speak the Redis protocol. */
     | 'ERR_REDIS_PROTOCOL'
-    /** The server refuses the credentials. */
+    /** The server rejected the credentials. */
     | 'ERR_REDIS_AUTH'
-    /** The server refuses another step of the handshake. */
+    /** The server rejected a handshake command other than AUTH. */
     | 'ERR_REDIS_HANDSHAKE'
-    /** No Sentinel answers. */
+    /** No Sentinel replies. */
     | 'ERR_REDIS_SENTINELS_UNREACHABLE'
-    /** Sentinels answer, and none knows the name of the master. */
+    /** The Sentinels reply, but none of them knows the master group. */
     | 'ERR_REDIS_MASTER_UNKNOWN'
-    /** The node that Sentinels name has another role than they say. */
+    /** The node does not have the role that the Sentinels report for it. */
     | 'ERR_REDIS_WRONG_ROLE'
     | 'ERR_REDIS_CONFIGURATION'
-    /** A bug in this package: please report it. */
+    /** The error is a bug in this package. Please report it. */
     | 'ERR_REDIS_INTERNAL';
 
-  /** An option or a variable is missing or malformed. Thrown by constructors. */
+  /** An option or an environment variable is missing or invalid. Constructors throw this error. */
   export class ConfigurationError extends Error {
     constructor(variable: string, explanation: string, options?: { cause?: unknown });
+    /** Always has this value. */
     code: 'ERR_REDIS_CONFIGURATION';
-    /** The variable, or `option NAME`. */
+    /** The name of the environment variable, or `option NAME`. */
     variable: string;
   }
 
   // ---- commands --------------------------------------------------------------------------------------------
 
   export type Key = string | Buffer;
-  /** Converted by `String()`, except for bytes. */
+  /** A command argument. Bytes are sent unchanged, and other values are converted with `String()`. */
   export type Value = string | number | bigint | boolean | Uint8Array;
   export type Callback<T> = (error: Error | null, value?: T) => void;
   /** Arrays among the arguments are flattened by one level. */
   export type Loose = (Value | readonly Value[])[];
-  /** As separate arguments, or in one array. */
+  /** Values that are passed as separate arguments or as one array. */
   export type Many<T> = T[] | [list: readonly T[]];
-  /** Fields or keys with their values. */
+  /** Fields or keys with their values, as a flat list, an object or a Map. */
   export type Pairs =
     | Many<Value>
     | [object: Record<string, unknown> | object]
@@ -1211,14 +1394,14 @@ declare namespace createHelpers {
       ? InnerTransaction
       : Promise<T>;
 
-  /** Arguments as documented, or all of them in one array; a callback may follow. */
+  /** A method that takes its arguments separately or as one array, followed by an optional callback. */
   interface Method<A extends unknown[], T, C extends Context> {
     (...args: A): Answer<T, C>;
     (...args: [...args: A, callback: Callback<T>]): Answer<T, C>;
     (args: readonly (Value | readonly Value[])[], callback?: Callback<T>): Answer<T, C>;
   }
 
-  /** A command without a signature; `R` is its usual reply. */
+  /** A command without a typed signature. `R` is the type of its usual reply. */
   interface OtherCommand<C extends Context, R = unknown> {
     <T = R>(...args: Loose): Answer<T, C>;
     <T = R>(...args: [...args: Loose, callback: Callback<T>]): Answer<T, C>;
@@ -1226,7 +1409,7 @@ declare namespace createHelpers {
 
   type ReplyOf<K> = K extends keyof Replies ? Replies[K] : unknown;
 
-  /** The reply of the method whose name ends in `Buffer`. */
+  /** The reply type of the `Buffer` variant of a method. */
   type Bytes<T> = T extends string
     ? Buffer
     : T extends readonly unknown[]
@@ -1239,7 +1422,9 @@ declare namespace createHelpers {
     ? I
     : never;
 
-  /** One `Method` for each form, because TypeScript drops overloads if two of them take a union of forms. */
+  /**
+   * Creates one `Method` per form, because TypeScript drops overloads if two of them take a union of forms.
+   */
   type Overloads<U, C extends Context, B extends boolean> = Intersection<
     U extends [infer A, infer T]
       ? A extends unknown[]
@@ -1248,7 +1433,10 @@ declare namespace createHelpers {
       : never
   >;
 
-  /** `RedisCommands` has what is called without a callback, because editors show no sentence for a mapped method. */
+  /**
+   * All command methods. `RedisCommands` declares the forms without a callback explicitly, because editors
+   * show no documentation for mapped methods.
+   */
   type Commands<C extends Context> = RedisCommands<C> & {
     [K in keyof RedisCommands<C>]: K extends keyof Signatures
       ? Overloads<Signatures[K], C, false>
@@ -1264,7 +1452,7 @@ declare namespace createHelpers {
     | ['KEEPTTL' | 'keepttl'];
   type Lower = 'ex' | 'px' | 'exat' | 'pxat';
   type Condition = 'NX' | 'XX' | 'nx' | 'xx';
-  /** Of a command that waits for this many seconds. */
+  /** The keys and the timeout of a blocking command. */
   type Keys = [...keys: Key[], seconds: number | string] | [keys: readonly Key[], seconds: number | string];
   type ExpireCondition = [] | [condition: 'NX' | 'XX' | 'GT' | 'LT'];
   type Side = 'LEFT' | 'RIGHT' | 'left' | 'right';
@@ -1272,7 +1460,7 @@ declare namespace createHelpers {
   type WithScores = 'WITHSCORES' | 'withscores';
   type Limit = [] | ['LIMIT' | 'limit', offset: number, count: number];
 
-  /** Arguments and reply of the commands that are used most; a union where there are several forms. */
+  /** The argument and reply types of the most common commands. A command with several forms has a union. */
   interface Signatures {
     // keys
     del: [Many<Key>, number];
@@ -1419,7 +1607,7 @@ declare namespace createHelpers {
     select: [[database: number | string], 'OK'];
     wait: [[replicas: number | string, milliseconds: number | string], number];
 
-    // blocking commands: seconds, 0 for as long as it takes
+    // blocking commands (the timeout is in seconds, and 0 waits indefinitely)
     blpop: [Keys, [key: string, item: string] | null];
     brpop: [Keys, [key: string, item: string] | null];
     blmove: [[source: Key, destination: Key, from: Side, to: Side, seconds: number | string], string | null];
@@ -1433,7 +1621,7 @@ declare namespace createHelpers {
       [key: string, member: string, score: string] | null
     ];
 
-    // subscriptions: how many there are now
+    // subscriptions (the reply is the current number of subscriptions)
     subscribe: [Many<Key>, number];
     psubscribe: [Many<Key>, number];
     ssubscribe: [Many<Key>, number];
@@ -1447,11 +1635,11 @@ declare namespace createHelpers {
     time: [[], [seconds: string, microseconds: string]];
   }
 
-  /** Key, and cursor and options in an array. */
+  /** A key, followed by an array of the cursor and the options. */
   type ScanList = [key: Key, cursorAndOptions: readonly Value[]];
 
-  // biome-ignore format: one name a line would be a hundred lines
-  /** What commands without a signature reply, unless it depends on their arguments. */
+  // biome-ignore format: one name per line would take a hundred lines
+  /** The reply types of commands without a typed signature, if the type does not depend on the arguments. */
   type Replies = Record<
     | 'arcount' | 'ardel' | 'ardelrange' | 'arinsert' | 'arlen' | 'armset' | 'arring' | 'arseek' | 'arset' | 'bitcount'
     | 'bitop' | 'bitpos' | 'copy' | 'expiretime' | 'geoadd' | 'geosearchstore' | 'getbit' | 'hsetex' | 'hstrlen'
@@ -1476,9 +1664,8 @@ declare namespace createHelpers {
     & Record<'xread', [key: string, items: [id: string, fields: string[]][]][] | null>
     & Record<'geosearch' | 'georadius' | 'pubsub' | 'role' | 'xautoclaim' | 'xclaim' | 'xpending' | 'xreadgroup', unknown[]>;
 
-  // Written by scripts/generate-types.js from lib/commands/command-table.js and scripts/command-sentences.js: all
-  // commands, with what editors show of them.
-  // <generated>
+  // scripts/generate-types.js generates this block from lib/commands/command-table.js and
+  // scripts/command-sentences.js.
   // biome-ignore format: a command a line
   interface RedisCommands<C extends Context> {
     /** Manages the users of the server and their permissions. */ acl<T = ReplyOf<'acl'>>(...args: Loose): Answer<T, C>;
@@ -1820,7 +2007,7 @@ declare namespace createHelpers {
   // </generated>
 }
 
-/** With `new`, and as a type, it is the client, like the default export of ioredis. */
+/** When it is called with `new` or used as a type, the default export is the client, as in ioredis. */
 // biome-ignore lint/suspicious/noRedeclare: TypeScript merges a function and a class
 declare class createHelpers {
   constructor(port: number | string, host: string, options?: createHelpers.RedisOptions);

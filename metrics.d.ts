@@ -1,11 +1,11 @@
 import type { Redis } from './index.js';
 
-/** What to answer in `Content-Type` with `metricsText()`. */
+/** The `Content-Type` header value for the output of `metricsText()`. */
 export const contentType: string;
 
 /**
- * All counters in Prometheus' text format: `redis_native_*`, labelled `client` (a number) and, where the option
- * `connectionName` is set, `name`.
+ * Returns all counters in the Prometheus text format. The metrics are named `redis_native_*`. They have the
+ * label `client` (a number), and the label `name` if the option `connectionName` is set.
  *
  * @example
  * const { contentType, metricsText } = require('@jambonz/redis-native/metrics');
@@ -15,13 +15,13 @@ export const contentType: string;
  * });
  * server.listen(9121).unref();
  *
- * @param clients Those of this thread that are not closed, if left out.
+ * @param clients The clients to report. Default: all open clients of this thread.
  */
 export function metricsText(clients?: readonly Redis[]): string;
 
 /**
- * Fills the latency histogram of a client, from now on: `redis_native_command_duration_seconds`, and `latency` in
- * `stats()`. Off by default, because it looks at the clock twice for every command. `false` forgets what was
- * measured.
+ * Enables the latency histogram of a client: `redis_native_command_duration_seconds` and `stats().latency`.
+ * It is disabled by default, because it reads the clock twice per command. Pass `false` to disable it and
+ * discard the measurements.
  */
 export function measureLatency(client: Redis, on?: boolean): void;

@@ -1,24 +1,25 @@
 import type { MeterProvider, TracerProvider } from '@opentelemetry/api';
 
+/** The options of `instrument()`. */
 export interface TelemetryOptions {
-  /** The global one of `@opentelemetry/api` by default. */
+  /** The tracer provider to use. Default: the global provider of `@opentelemetry/api`. */
   tracerProvider?: TracerProvider;
-  /** The global one of `@opentelemetry/api` by default. */
+  /** The meter provider to use. Default: the global provider of `@opentelemetry/api`. */
   meterProvider?: MeterProvider;
-  /** A span for each command; `true` by default. */
+  /** Creates a span for each command. Default: true. */
   spans?: boolean;
-  /** `db.client.operation.duration` and others; `true` by default. */
+  /** Records `db.client.operation.duration` and other metrics. Default: true. */
   metrics?: boolean;
   /**
-   * The node in use as `server.address` and `server.port`, and Valkey as `redis`: by default in metrics, with `true` in
-   * spans too, with `false` nowhere. From the next version on, it is always `false`.
+   * Reports the connected node as `server.address` and `server.port`, and Valkey as `redis`. By default this
+   * applies only to metrics. `true` also applies it to spans, and `false` disables it.
    */
   formerAttributes?: boolean;
 }
 
 /**
- * Reports the commands of all clients of this thread to OpenTelemetry, by its conventions for databases. Needs
- * `@opentelemetry/api`.
+ * Reports the commands of all clients in this thread to OpenTelemetry, following the semantic conventions for
+ * databases. Requires `@opentelemetry/api`.
  *
  * @example
  * const { instrument } = require('@jambonz/redis-native/telemetry');
@@ -26,7 +27,7 @@ export interface TelemetryOptions {
  * await client.get('key'); // a span of the global tracer provider
  * stop();
  *
- * @returns ends it.
- * @throws RedisError with `code` `ERR_REDIS_TELEMETRY` if `@opentelemetry/api` is not installed.
+ * @returns A function that removes the instrumentation.
+ * @throws RedisError with the code `ERR_REDIS_TELEMETRY` if `@opentelemetry/api` is not installed.
  */
 export function instrument(options?: TelemetryOptions): () => void;

@@ -4,7 +4,7 @@ import type { Address, FailoverReport, RedisOptions, ScriptDefinition, WarningCo
 
 type Defaults = typeof import('./options').DEFAULTS;
 
-/** Options after `lib/options/index.js` has checked them and added the defaults. */
+/** The options after `lib/options/index.js` has validated them and added the defaults. */
 export interface Options extends Omit<RedisOptions, keyof Defaults | 'sentinels'> {
   host: string;
   port: number;
@@ -36,29 +36,32 @@ export interface Options extends Omit<RedisOptions, keyof Defaults | 'sentinels'
   showFriendlyErrorStack: boolean;
   scripts: Record<string, ScriptDefinition>;
   autoResubscribe: boolean;
-  /** `null` without Sentinels. */
+  /** The Sentinel addresses, or `null` without Sentinels. */
   sentinels: Address[] | null;
-  /** Where a password came from, for error messages; only if it was read from the environment. */
+  /** The environment variable that each password came from, for error messages. */
   origins?: Record<string, string>;
 }
 
-/** Strings and bytes of replies, by arena; a single string if one chunk of ASCII holds all of them. */
+/**
+ * The strings and bytes of a batch of replies, by arena. It is a single string if they fit into one ASCII
+ * chunk.
+ */
 export type Texts =
   | string
   | [ascii: string[], utf16: string[], bytes: Buffer[], large: (string | Buffer)[], words?: Uint32Array]
   | null
   | undefined;
 
-/** User name and password for data nodes or Sentinels. */
+/** The credentials for the data nodes or the Sentinels. */
 export interface Login {
   username?: string;
   password?: string;
   source?: string;
-  /** The password comes from a function: ask for it with a notice. */
+  /** True if the password comes from a function. The addon then requests it with a `login` notice. */
   ask: boolean;
 }
 
-/** A client of the native half: `NativeClient` in `src/binding/client.rs`. */
+/** The client object of the addon: `NativeClient` in `src/binding/client.rs`. */
 export interface Native {
   listen(wake: (texts?: Texts) => void): void;
   connect(): void;
@@ -75,37 +78,39 @@ export interface Native {
   settleBeforeExit(milliseconds: number): boolean;
   translate(announced: Address, reachable: Address): void;
   setLogin(sentinels: boolean, login: Login): void;
-  /** Whether it may have to repeat acknowledged writes at another master. */
+  /** Returns true during a failover, when the client may still have to send writes to another master. */
   isFailingOver(): boolean;
-  /** Which server process it is connected to, the id that CLIENT LIST shows there, and what the server is. */
+  /**
+   * Returns the ID of the server process, the connection ID that CLIENT LIST shows, and the server product.
+   */
   identity(): [server: string, connection: string, product?: 'redis' | 'valkey'] | null;
-  /** False if the server rejects PING, or closes the connection at it. */
+  /** Returns false if the server rejects PING or closes the connection in response to it. */
   supportsPing(): boolean;
-  /** The earliest expiry date for each kind of certificate in use, in seconds since 1970. */
+  /** Returns the earliest expiry of each kind of certificate in use, as a Unix timestamp in seconds. */
   certificateExpiry(): Record<string, number>;
   checkHealth(): void;
   health(): import('../index.js').CoreHealth;
 }
 
-/** What the native half reports about a connection. Created in `src/binding/objects.rs`. */
+/** A connection event or a request from the addon. Notices are created in `src/binding/objects.rs`. */
 export type Notice =
   | { kind: 'connecting' }
-  /** `message`: the node, `host:port`. */
+  /** `message` is the `host:port` of the node. */
   | { kind: 'ready'; message: string }
-  /** `message`: the reason. */
+  /** `message` is the reason for the disconnection. */
   | { kind: 'disconnected'; message: string }
-  /** `delay`: milliseconds until the next attempt. */
+  /** `delay` is the time until the next attempt, in milliseconds. */
   | { kind: 'reconnecting'; delay: number }
-  /** Asks for the delay before the next attempt; answered by `retryIn`. */
+  /** Requests the delay before the next attempt. JavaScript responds with `retryIn`. */
   | { kind: 'retry'; failures: number; sentinels?: boolean }
   | { kind: 'error'; code: string; message: string; node?: Address }
   | { kind: 'warning'; code: WarningCode; message: string }
   | { kind: 'failover'; failover: FailoverReport }
-  /** Asks where an announced address leads; answered by `translate`. */
+  /** Requests the reachable address for an announced one. JavaScript responds with `translate`. */
   | { kind: 'translate'; node: Address }
-  /** Asks for the password of the data nodes or of the Sentinels; answered by `setLogin`. */
+  /** Requests the password for the data nodes or the Sentinels. JavaScript responds with `setLogin`. */
   | { kind: 'login'; sentinels?: boolean }
   | { kind: 'ended' };
 
-/** The notice of one kind. */
+/** Selects the notice type with the given `kind`. */
 export type NoticeOf<K extends Notice['kind']> = Extract<Notice, { kind: K }>;

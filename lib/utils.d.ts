@@ -1,33 +1,42 @@
-/** A logger that discards every line: `info`, `debug` and `error` only. */
+/** A logger whose methods do nothing. */
 export const noopLogger: {
   info(...args: unknown[]): void;
   debug(...args: unknown[]): void;
   error(...args: unknown[]): void;
 };
 
-/** Sorted set of the keys of all calls, scored by the time (ms) at which they were added. */
+/**
+ * The key of the sorted set of active calls. Its members are call keys, scored by creation time in
+ * milliseconds.
+ */
 export const CALL_SET: 'active-call-sids';
 
-/** Held by the process that is running `purgeCalls`. */
+/** The key of the lock that a process holds while it runs `purgeCalls`. */
 export const PURGE_CALLS_LOCK_KEY: 'purge-calls-lock';
 
-/** Message of the errors of a closed client. BullMQ 5 imports it from `ioredis/built/utils`. */
+/** The error message of a closed client. BullMQ 5 imports it from `ioredis/built/utils`. */
 export const CONNECTION_CLOSED_ERROR_MSG: 'Connection is closed.';
 
 /**
- * The key of a call.
+ * Returns the key of a call.
  *
  * @example
  * const { makeCallKey } = require('@jambonz/redis-native/lib/utils');
  * console.log(makeCallKey('account', 'call')); // call:account:call
  */
 export function makeCallKey(accountSid: string, callSid: string): string;
+/** Returns the SCAN pattern for the calls of an account. */
 export function makePatternForCallScan(accountSid: string): string;
+/** Returns the SCAN pattern for the queues of an account. */
 export function makePatternForQueueScan(accountSid: string, glob?: string | null): string;
+/** Returns the SCAN pattern for the conferences of an account. */
 export function makePatternForConferenceScan(accountSid: string, glob?: string | null): string;
 
-/** `{}` unless both halves are given. */
+/** Returns an HTTP Basic `Authorization` header, or `{}` if the user name or the password is missing. */
 export function makeBasicAuthHeader(username?: string, password?: string): { Authorization?: string };
 
-/** A copy without the properties that are null, undefined or objects. Throws `AssertionError` for a non-object. */
+/**
+ * Returns a copy without the properties that are null, undefined or objects. Throws an `AssertionError` if
+ * the argument is not an object.
+ */
 export function filterNullsAndObjects(obj: object): Record<string, unknown>;

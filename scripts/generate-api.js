@@ -1,6 +1,6 @@
 'use strict';
 
-// Writes docs/api.md from the type declarations. Examples are those behind `@example`.
+// Generates docs/api.md from the type declarations. The examples come from their `@example` tags.
 // Usage: node scripts/generate-api.js
 
 const fs = require('node:fs');
@@ -13,7 +13,7 @@ const { readDeclarations } = require('./declarations');
 const ROOT = path.join(__dirname, '..');
 const FILE = path.join(ROOT, 'docs', 'api.md');
 
-/** Each file with how an app gets at it. */
+/** The declaration files, each with the module name that an app imports. */
 const SOURCES = {
   'index.d.ts': '@jambonz/redis-native',
   'metrics.d.ts': '@jambonz/redis-native/metrics',
@@ -21,29 +21,32 @@ const SOURCES = {
   'lib/utils.d.ts': '@jambonz/redis-native/lib/utils'
 };
 
-/** What a chapter begins with. */
+/** The first paragraph of a chapter. */
 const INTRODUCTIONS = /** @type {Record<string, string>} */ ({
-  options: 'For `new Redis(...)` and the factory. [Options](options.md) has all of them.',
-  errors: '[Troubleshooting](troubleshooting.md) has every `code`, with its causes and what to do.'
+  options: '[Options](options.md) describes every client option and every TLS option.',
+  errors: '[Troubleshooting](troubleshooting.md) lists every `code` with its causes and remedies.'
 });
 
-/** Chapters for editors and for code that was written for ioredis. */
+/** These chapters serve only editors and code that was written for ioredis. */
 const LEFT_OUT = ['commands', 'names of ioredis'];
-/** What their chapters are about. */
+/** These declarations open their chapters. */
 const FIRST = ['Helpers', 'RedisOptions', 'Redis'];
-/** Another page has their members, or nobody needs them. */
+/** The members of these declarations are described on another page, or cannot be used. */
 const WITHOUT_MEMBERS = ['RedisOptions', 'TlsOptions', 'Cluster'];
+/** Error constructors, event methods, Buffer variants, static aliases and overloads that only add a callback. */
+const OMITTED_MEMBERS =
+  /^constructor\((?:message|variable)|^(?:on|once|off)\b|^\w+Buffer|^static readonly|callback: .*\]\)/;
 
 const code = (/** @type {string} */ text) => `\`${text}\``;
 
-/** @param {string} text @returns {string} for a cell of a table, in which a paragraph cannot end */
-const cell = (text) => text.replaceAll('|', '\\|').replace(/\n\n/g, '<br>').replace(/\n/g, ' ');
+/** Formats a list item with the code on its first line and the description below. @type {(code: string, doc: string) => string} */
+const item = (code, doc) => `- ${code}${doc && `<br>${doc.replace(/\n+/g, ' ')}`}`;
 
 /** @param {Member} member @returns {string} */
 const memberName = ({ signature }) =>
   /^(?:static |readonly )*(\[[^\]]+\]|[\w$]+)/.exec(signature)?.[1] ?? signature;
 
-/** @param {Member[]} members @returns {Member[][]} overloads together */
+/** @param {Member[]} members @returns {Member[][]} the members, grouped by name */
 function overloads(members) {
   /** @type {Map<string, Member[]>} */
   const byName = new Map();
@@ -55,14 +58,15 @@ function overloads(members) {
 }
 
 /** @param {Member[]} members @returns {string[]} */
-function memberTable(members) {
-  if (members.length === 0) return [];
-  const rows = overloads(members).map((same) => {
-    const signatures = same.map(({ signature }) => code(cell(signature))).join('<br>');
-    const docs = same.map(({ doc }) => cell(doc)).filter(Boolean);
-    return `| ${signatures} | ${docs.join('<br>')} |`;
+function memberList(members) {
+  const shown = members.filter(({ signature }) => !OMITTED_MEMBERS.test(signature));
+  if (shown.length === 0) return [];
+  const items = overloads(shown).map((same) => {
+    const signatures = same.map(({ signature }) => code(signature)).join('<br>');
+    const docs = same.map(({ doc }) => doc).filter(Boolean);
+    return item(signatures, docs.join(' '));
   });
-  return ['| | |', '|---|---|', ...rows, ''];
+  return [...items, ''];
 }
 
 /** @param {string} language @param {string} text @returns {string[]} */
@@ -81,14 +85,14 @@ function section(declarations) {
     ...fence('ts', functions.map(({ head }) => head).join('\n')),
     ...declarations.flatMap(({ doc }) => (doc ? [doc, ''] : [])),
     ...declarations.flatMap(({ example }) => fence('js', example)),
-    ...memberTable(members)
+    ...memberList(members)
   ];
 }
 
-/** @param {Declaration} declaration @returns {boolean} whether a line can tell it */
-function isShort({ head, doc, example, members }) {
+/** @param {Declaration} declaration @returns {boolean} whether one list item is enough for it */
+function isShort({ head, example, members }) {
   if (head.startsWith('type ')) return true;
-  return head.startsWith('interface ') && !doc && !example && members.every((member) => !member.doc);
+  return head.startsWith('interface ') && !example && members.every((member) => !member.doc);
 }
 
 /** @param {Declaration} declaration @returns {string} */
@@ -101,14 +105,11 @@ function typeOf({ head, members }) {
 /** @param {Declaration[]} declarations @returns {string[]} */
 function shortTypes(declarations) {
   if (declarations.length === 0) return [];
-  const rows = declarations.map(
-    (declaration) =>
-      `| ${code(declaration.name)} | ${code(cell(typeOf(declaration)))} | ${cell(declaration.doc)} |`
-  );
-  return ['### Types', '', '| | | |', '|---|---|---|', ...rows, ''];
+  const items = declarations.map((type) => item(code(`${type.name} = ${typeOf(type)}`), type.doc));
+  return ['### Types', '', ...items, ''];
 }
 
-/** @param {Declaration[]} declarations @returns {string[]} those of one name together */
+/** @param {Declaration[]} declarations @returns {string[]} one section for each name */
 function sections(declarations) {
   // Codes are described in docs/troubleshooting.md.
   const shown = declarations.filter(({ name }) => !name.endsWith('Code'));
@@ -149,11 +150,12 @@ function apiPage() {
   const read = readDeclarations(Object.fromEntries(texts));
   const all = Object.entries(read).flatMap(([file, declarations]) => chapters(file, declarations));
   return [
+    '<!-- Generated by `node scripts/generate-api.js` from the type declarations. -->',
     '# API reference',
     '',
     "In the examples, `createHelpers` is `require('@jambonz/redis-native')`, `Redis` is `createHelpers.Redis`, and `client` is",
-    '`new Redis()`, unless an example makes its own. `await` needs an `async` function around it, and a comment behind `console.log`',
-    'is what it prints. Durations are milliseconds unless something else is said.',
+    '`new Redis()`, unless the example creates its own. The examples run inside an `async` function. A comment after `console.log`',
+    'shows the output. Durations are in milliseconds unless stated otherwise.',
     '',
     ...all.map(({ title }) => `- [${title}](#${anchor(title)})`),
     '',
@@ -162,9 +164,7 @@ function apiPage() {
       '',
       ...(introduction ? [introduction, ''] : []),
       ...sections(declarations)
-    ]),
-    'Written by `node scripts/generate-api.js` from the type declarations.',
-    ''
+    ])
   ].join('\n');
 }
 

@@ -79,7 +79,8 @@ function members(name, signature) {
 /** @param {string} types @returns {string} the same with the generated part as it should be */
 function withCommands(types) {
   const signatures = signaturesIn(types);
-  const head = '  // biome-ignore format: a command a line\n  interface RedisCommands<C extends Context> {\n';
+  const head =
+    '  // biome-ignore format: one command per line\n  interface RedisCommands<C extends Context> {\n';
   const body = typedCommands(types).flatMap((name) => members(name, signatures.get(name)));
   return types.replace(GENERATED, (_, begin, end) => `${begin}${head}${body.join('')}  }\n${end}`);
 }
