@@ -1,6 +1,6 @@
 'use strict';
 
-// The client without the helpers, with ioredis' methods.
+// Uses the client without the helpers. It has the methods of ioredis.
 //   REDIS_URL=redis://localhost:6379 node examples/client.js
 
 const { Redis } = require('@jambonz/redis-native');
@@ -17,8 +17,8 @@ async function main() {
   try {
     await client.incr('text');
   } catch (error) {
-    // An error reply has its first word as `code`. Errors of the client also have `executed`: 'no' (safe to try again),
-    // 'maybe' or 'yes'.
+    // The `code` of an error reply is its first word. Errors from the client also have `executed`, which is
+    // 'no' (safe to retry), 'maybe' or 'yes'.
     console.log(error.name, error.code, error.command.name);
   }
   await client.del('text', 'hash');

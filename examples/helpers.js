@@ -1,6 +1,6 @@
 'use strict';
 
-// As jambonz' apps use the package: helper functions and a client, configured by the environment.
+// Uses the helper functions and a client, configured by environment variables, as the jambonz apps do.
 //   JAMBONES_REDIS_HOST=localhost JAMBONES_REDIS_PORT=6379 node examples/helpers.js
 
 const logger = { debug() {}, info: console.info, error: console.error };

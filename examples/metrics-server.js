@@ -1,6 +1,6 @@
 'use strict';
 
-// Metrics for Prometheus at /metrics, a liveness probe at /healthz, and a readiness probe at /readyz.
+// Serves Prometheus metrics at /metrics, a liveness probe at /healthz, and a readiness probe at /readyz.
 //   REDIS_URL=redis://localhost:6379 PORT=9464 node examples/metrics-server.js
 
 const http = require('node:http');
@@ -9,14 +9,14 @@ const { contentType, measureLatency, metricsText } = require('@jambonz/redis-nat
 
 const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379', { connectionName: 'example' });
 client.on('error', ({ code, message }) => console.error(code, message));
-// Latency is off by default, because it costs time for every command.
+// The latency histogram is disabled by default, because it adds overhead to every command.
 measureLatency(client);
 
 const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 60_000);
 let downSince;
 
-// Restarting all apps would make an outage of Redis longer. So the probe fails only after a minute, when this process may
-// be the cause.
+// Restarting all apps would prolong a Redis outage. The probe therefore fails only after a minute, when this
+// process may be the cause.
 function isAlive(state) {
   if (state === 'ready' || state === 'suspect') downSince = undefined;
   else downSince ??= performance.now();
@@ -37,6 +37,6 @@ const server = http.createServer((request, response) => {
   response.end(state);
 });
 
-// Probes and metrics must answer without Redis, too, so this does not wait for it.
+// The server starts without waiting for Redis, because probes and metrics must also work during an outage.
 server.listen(process.env.PORT ?? 9464, () => console.log(`port ${server.address().port}`));
 client.incr('starts').catch(({ code, message }) => console.error(code, message));

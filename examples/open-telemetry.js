@@ -1,6 +1,6 @@
 'use strict';
 
-// A span for each command. An app that already uses OpenTelemetry only needs `instrument()`.
+// Creates a span for each command. An app that already uses OpenTelemetry only needs `instrument()`.
 //   npm install @opentelemetry/api @opentelemetry/sdk-trace-base
 //   REDIS_URL=redis://localhost:6379 node examples/open-telemetry.js
 

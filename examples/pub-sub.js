@@ -1,6 +1,6 @@
 'use strict';
 
-// Publish and subscribe. As with ioredis, a client that has subscribed takes no other commands, so another one publishes.
+// Publish and subscribe. As with ioredis, a client that has subscribed accepts no other commands, so another one publishes.
 //   REDIS_URL=redis://localhost:6379 node examples/pub-sub.js
 
 const { once } = require('node:events');

@@ -1,6 +1,7 @@
 'use strict';
 
-// A master behind Sentinels, with TLS and the users of docs/operations. Without the variables: plain text, no passwords.
+// Connects to a master through Sentinels, with TLS and the ACL users from docs/operations.
+// Without CA_FILE and the password variables, it connects without TLS and without authentication.
 //   SENTINELS=10.0.0.11,10.0.0.12,10.0.0.13 CA_FILE=ca.crt APP_PASSWORD=... SENTINEL_PASSWORD=... node examples/sentinel.js
 
 const fs = require('node:fs');

@@ -7,7 +7,7 @@ const { Redis } = require('@jambonz/redis-native');
 
 const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379');
 
-/** Tries again if the balance was changed between reading and writing it. */
+/** Retries if the balance changes between the read and the write. */
 async function withdraw(key, amount) {
   for (;;) {
     await client.watch(key);
@@ -25,11 +25,11 @@ async function withdraw(key, amount) {
 }
 
 async function main() {
-  // Sent together, executed one by one; each result is [error, value].
+  // A pipeline sends its commands together, but is not atomic. Each result is [error, value].
   const [[, ,], [, word]] = await client.pipeline().set('word', 'hello').get('word').exec();
   console.log(word);
 
-  // Executed together: no other client sees one without the other.
+  // A transaction is atomic: no other client sees one write without the other.
   await client.multi().set('balance', 100).incr('changes').exec();
   // Each `watch` only applies to the function that called it, so these two can share a client.
   console.log(

@@ -70,7 +70,7 @@ test('every write command of the server is classified as idempotent or not', () 
 test('commands that are neither reads nor writes are retried only if they are listed as harmless', () => {
   const others = Object.keys(table).filter((name) => table[name][0] === '-' || table[name][0] === 'p');
   const repeated = others.filter((name) => repeatable(name)).sort();
-  assert.deepEqual(repeated, [...delivery.HARMLESS, 'command', 'unwatch'].sort());
+  assert.deepEqual(repeated, [...delivery.STATUS_COMMANDS, 'command', 'unwatch'].sort());
 });
 
 test('options that make a write conditional prevent its retry', () => {

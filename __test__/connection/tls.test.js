@@ -200,7 +200,7 @@ describe("options of Node's tls.connect", () => {
           () => new Redis({ lazyConnect: true, ...group, [option]: { [name]: () => undefined } }),
           {
             code: 'ERR_REDIS_CONFIGURATION',
-            message: new RegExp(`^option ${option}\\.${name} (is not supported|cannot be honoured)`)
+            message: new RegExp(`^option ${option}\\.${name} is not supported`)
           }
         );
       }
@@ -246,7 +246,7 @@ describe("options of Node's tls.connect", () => {
       [{ secureProtocol: 'TLSv1_2_method' }, fresh]
     ])
       assert.equal((await refusal({ ca, ...tls }, one)).code, 'ERR_REDIS_TLS');
-    assert.throws(() => open({ maxVersion: 'TLSv1.1' }), /tls\.maxVersion allows no TLS 1\.2/);
+    assert.throws(() => open({ maxVersion: 'TLSv1.1' }), /tls\.maxVersion excludes TLS 1\.2/);
   });
 
   it('passphrase', async () => {
@@ -256,7 +256,7 @@ describe("options of Node's tls.connect", () => {
     assert.equal(await open({ ...tls, passphrase: 'hush' }, mutual).echo('a'), 'a');
     assert.throws(
       () => open({ ...tls, passphrase: 'hushhush' }, mutual),
-      /tls\.key cannot be opened with this passphrase/
+      /tls\.key cannot be decrypted with this passphrase/
     );
     assert.throws(() => open(tls, mutual), /tls\.key: .*passphrase is needed/);
   });

@@ -81,7 +81,10 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
     await once(filler, 'connect');
     const walled = { ...env, JAMBONES_REDIS_NAT_MAP: `${at(master)}=${at(wall)}` };
     const cause = `firewall .* from 127.0.0.1 .* to its port ${wall.port}.* Open TCP port ${wall.port}`;
-    assert.doesNotMatch(await assertBothReport(t, walled, /no refusal: a firewall/, cause), /announce/);
+    assert.doesNotMatch(
+      await assertBothReport(t, walled, /timed out: a firewall drops packets/, cause),
+      /announce/
+    );
   });
 
   it('too few replicas for min-replicas-to-write', async (t) => {
@@ -218,7 +221,7 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
     await assertBothReport(
       t,
       { ...env, JAMBONES_REDIS_TLS_CA_FILE: '' },
-      /authority/,
+      /unknown CA/,
       /not trusted.*JAMBONES_REDIS_TLS_CA_FILE/
     );
     await assertBothReport(t, { ...env, ENABLE_JAMBONES_REDIS_TLS: '' }, /(?:expects?|speaks) TLS/);

@@ -3,7 +3,7 @@
 const { clearTimeout, performance, setTimeout } = require('../clock');
 const {
   BLOCKING,
-  FOR_EVER,
+  MAX_DEADLINE_MS,
   IDEMPOTENT,
   SELECT,
   USER_TIMEOUT,
@@ -164,7 +164,7 @@ class AuxConnection extends Connection {
       if (database === selected) return;
       selected = database;
       connection
-        .requestInternal('select', ['select', `${database}`], IDEMPOTENT | SELECT, FOR_EVER)
+        .requestInternal('select', ['select', `${database}`], IDEMPOTENT | SELECT, MAX_DEADLINE_MS)
         .catch(() => undefined);
     };
     for (const one of this.takeRequests()) {

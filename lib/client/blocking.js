@@ -1,6 +1,6 @@
 'use strict';
 
-const { BLOCKING, FOR_EVER, USER_TIMEOUT, BLOCKING_POP } = require('../commands/delivery');
+const { BLOCKING, MAX_DEADLINE_MS, USER_TIMEOUT, BLOCKING_POP } = require('../commands/delivery');
 const { streamOption } = require('../commands/key-positions');
 const { CommandError } = require('../errors');
 const { DEFAULT_BLOCKING_GRACE_MS } = require('../connection/durations');
@@ -41,11 +41,11 @@ function blockingDeadline(core, handle, timeout, limits = core.options) {
   const { blockingTimeout = 0, blockingTimeoutGrace = DEFAULT_BLOCKING_GRACE_MS } = limits;
   // The server rejects an invalid timeout at once.
   if (Number.isNaN(timeout) || timeout < 0) return handle.deadline;
-  if (timeout === 0) return blockingTimeout > 0 ? blockingTimeout : FOR_EVER;
+  if (timeout === 0) return blockingTimeout > 0 ? blockingTimeout : MAX_DEADLINE_MS;
   // Without a connection, no server ends the command when its timeout expires.
   if (blockingTimeout > 0 && core.status !== 'ready') return blockingTimeout;
   const grace = blockingTimeout > 0 ? blockingTimeoutGrace : handle.deadline;
-  return Math.min(Math.ceil(timeout) + grace, FOR_EVER);
+  return Math.min(Math.ceil(timeout) + grace, MAX_DEADLINE_MS);
 }
 
 /**
@@ -132,7 +132,7 @@ class BlockingRedirect {
 function sendBlocking(core, send) {
   const { connection } = core;
   const earlier = connection.hasPendingRequests
-    ? connection.waitForPending(FOR_EVER).catch(() => undefined)
+    ? connection.waitForPending(MAX_DEADLINE_MS).catch(() => undefined)
     : undefined;
   const reply = send();
   // The command is sent at once, because XREAD would miss entries that are added before the end of the tick.

@@ -3,7 +3,7 @@
 // SELECT, AUTH and CLIENT TRACKING change the state of a connection. The client restores that state after a
 // reconnect.
 
-const { BYTES, FOR_EVER, IDEMPOTENT, SELECT } = require('../commands/delivery');
+const { BYTES, MAX_DEADLINE_MS, IDEMPOTENT, SELECT } = require('../commands/delivery');
 const { RedisError } = require('../errors');
 const { openClients } = require('../metrics/registry');
 
@@ -26,7 +26,7 @@ function sendStateChange(core, name, args, flags, deadline) {
   const { connection, redirect } = core;
   if (redirect === undefined) return connection.request(name, args, flags, deadline);
   // The reply arrives only after that of the blocking command, so there is no deadline.
-  connection.request(name, args, flags, FOR_EVER).catch(() => undefined);
+  connection.request(name, args, flags, MAX_DEADLINE_MS).catch(() => undefined);
   return redirect.connection().request(name, args, flags, deadline);
 }
 

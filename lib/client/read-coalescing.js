@@ -1,7 +1,7 @@
 'use strict';
 
 const table = require('../commands/command-table');
-const { CURSOR_AT, IDEMPOTENT, wantedAs, withRetry } = require('../commands/delivery');
+const { CURSOR_AT, IDEMPOTENT, replyFlags, withRetry } = require('../commands/delivery');
 const { ReplyError, withCommandName } = require('../errors');
 const { replyTransformer } = require('./callbacks');
 const { sendCommand } = require('./routes');
@@ -69,7 +69,7 @@ async function sendReadGroup(client, reads, unsafe) {
     const replies = await core.sink.requestGroup(
       name,
       reads.map(({ args }) => args),
-      flags | wantedAs(name, asBytes) | client.commandFlags,
+      flags | replyFlags(name, asBytes) | client.commandFlags,
       client.deadline
     );
     return replies.map((reply, i) =>

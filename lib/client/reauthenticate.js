@@ -119,7 +119,7 @@ async function authenticate(core, connection, args, password) {
     const reason = /^[A-Z]+$/.test(code) && !password.includes(code) ? ` (${code})` : '';
     core.warn(
       'REDIS_REAUTH_FAILED',
-      `the server rejected the new password${reason}; open connections keep their login, and AUTH is retried`
+      `the server rejected the new password${reason}; open connections keep their credentials, and AUTH is retried`
     );
   } finally {
     awaitingReply.delete(connection);

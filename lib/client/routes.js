@@ -3,7 +3,14 @@
 // Dispatches commands by name. Most go straight to the client's sink; some have a handler.
 
 const { commandArguments } = require('../commands/arguments');
-const { BYTES, OBJECT, contractOf, flagsUnder, wantedAs, withRetry } = require('../commands/delivery');
+const {
+  BYTES,
+  OBJECT,
+  commandInfo,
+  flagsForArguments,
+  replyFlags,
+  withRetry
+} = require('../commands/delivery');
 const { runBlocking } = require('./blocking');
 const {
   CLIENT_REPLY_ADVICE,
@@ -119,7 +126,7 @@ function routeAll(run, names) {
 
 /**
  * The retry flags of a command, and its handler if it has one.
- * @typedef {import('../commands/delivery').Contract & {run: Handler | undefined}} Route
+ * @typedef {import('../commands/delivery').CommandInfo & {run: Handler | undefined}} Route
  */
 
 /** @type {Map<string, Route>} */
@@ -132,7 +139,7 @@ const routes = new Map();
 function routeOf(name) {
   let route = routes.get(name);
   if (route === undefined) {
-    route = { ...contractOf(name), run: Object.hasOwn(ROUTES, name) ? ROUTES[name] : undefined };
+    route = { ...commandInfo(name), run: Object.hasOwn(ROUTES, name) ? ROUTES[name] : undefined };
     routes.set(name, route);
   }
   return route;
@@ -187,9 +194,9 @@ function sendCommand(command) {
 function dispatch(handle, name, args, asBytes, given) {
   const { core } = handle;
   const route = routeOf(name);
-  let flags = given ?? flagsUnder(route, args);
+  let flags = given ?? flagsForArguments(route, args);
   if (handle.retry !== 'idempotent') flags = withRetry(flags, handle.retry);
-  flags |= wantedAs(name, asBytes) | handle.commandFlags;
+  flags |= replyFlags(name, asBytes) | handle.commandFlags;
   const transform = replyTransformer(name);
   // As in ioredis, a transformer receives a hash as a flat array.
   if (transform !== undefined) flags &= ~OBJECT;
@@ -229,7 +236,7 @@ function flagsInTransaction(name, args) {
   if (name === 'auth') throw unsupportedCommand('AUTH', 'call auth() outside a transaction');
   if (name === 'client' && /^reply$/i.test(String(args[1])))
     throw unsupportedCommand('CLIENT REPLY', CLIENT_REPLY_ADVICE);
-  if (run === undefined || !NOT_IN_TRANSACTION.has(run)) return flagsUnder(route, args);
+  if (run === undefined || !NOT_IN_TRANSACTION.has(run)) return flagsForArguments(route, args);
   throw new RedisError(
     `${name.toUpperCase()} in a transaction would change the connection that all commands of this client share`,
     'ERR_REDIS_NOT_SUPPORTED'

@@ -1,7 +1,8 @@
 'use strict';
 
-// Which commands are safe to repeat after their connection was lost. `__test__/commands/delivery.test.js`
-// compares this with the COMMAND reply of real servers.
+// Assigns request flags to commands, which decide whether a command is retried, held during a failover or
+// replayed. `__test__/commands/delivery.test.js` compares the classification with the COMMAND reply of real
+// servers.
 
 const { FLAGS } = require('../connection/native/shared');
 const table = require('./command-table');
@@ -9,22 +10,23 @@ const { UNSAFE_WITH } = require('./unsafe-arguments');
 const { readerOf } = require('./read-only');
 
 /** The longest deadline of a request, in milliseconds: 49 days. */
-const FOR_EVER = 2 ** 32 - 1;
+const MAX_DEADLINE_MS = 2 ** 32 - 1;
 
 const { BYTES, SCRIPT, IDEMPOTENT, ADMIN, NO_DATA, NO_RETRY, OBJECT, REPLAYABLE, UNWATCH, WATCH, WRITE } =
   FLAGS;
 
 /**
- * Writes that have the same result and the same reply if they run twice in a row. Only the number of changes
- * may differ (SADD, HSET, DEL: 0 instead of 1), which is better than a failure. `unsafe-arguments.js` has arguments
- * that make them unsafe, `pipeline-safety.js` combinations of several commands. SORT and similar ones only read
- * unless they store, but replicas refuse them, so they count as writes.
+ * These writes have the same effect and the same reply if they run twice in a row. Only a reported number of
+ * changes may differ (SADD, HSET or DEL returns 0 instead of 1), which is preferable to an error.
+ * `unsafe-arguments.js` lists the arguments that make a retry unsafe, and `pipeline-safety.js` finds unsafe
+ * combinations of commands. SORT and GEORADIUS write only with STORE, but replicas always reject them, so
+ * they count as writes.
  *
- * Left out on purpose, because the second run would change data again or have a wrong reply: commands that
- * remove and return something (LPOP, SPOP, GETDEL), count (INCR), append (RPUSH, APPEND, XADD), move (RENAME,
+ * A command is not listed if a second run would change the data again or return a wrong reply. That applies
+ * to commands that pop (LPOP, SPOP, GETDEL), count (INCR), append (RPUSH, APPEND, XADD), move (RENAME,
  * SMOVE), store into a key that may be one of their sources (ZUNIONSTORE, SDIFFSTORE, BITOP), run code (EVAL,
- * FCALL), set only what does not exist (SETNX, HSETNX, MSETNX), or return the previous state (SETBIT,
- * PERSIST). Also FLUSHALL, ARSEEK and XNACK, which would undo what others have done meanwhile.
+ * FCALL), set only missing keys (SETNX, HSETNX, MSETNX), or return the previous state (SETBIT, PERSIST).
+ * FLUSHALL, ARSEEK and XNACK are not listed because a retry would undo the changes of other clients.
  */
 const IDEMPOTENT_WRITES = new Set(
   `ardel ardelrange armset arset bitfield del expire expireat geoadd georadius georadiusbymember getex hdel hexpire hexpireat
@@ -35,47 +37,53 @@ const IDEMPOTENT_WRITES = new Set(
 );
 
 /**
- * Writes that are not idempotent, but have the same effect whatever they find. Like the idempotent ones, they are sent
- * to a promoted replica before the Sentinels confirm it, because they can be replayed if the promotion is abandoned.
+ * These writes are not idempotent, but their effect does not depend on a condition. Like idempotent writes,
+ * they are sent to a promoted replica before the Sentinels confirm it, because they can be replayed if the
+ * promotion is abandoned.
  */
 const UNCONDITIONAL_WRITES = new Set(
   'append decr decrby hincrby hincrbyfloat incr incrby incrbyfloat lpush ltrim rpush xtrim zincrby'.split(' ')
 );
 
-/** Held during a failover like writes, but they change no data that the failover could lose. */
-const WITHOUT_DATA = new Set('publish spublish wait waitaof'.split(' '));
+/**
+ * These commands are held during a failover like writes, but they change no data that a failover could lose.
+ */
+const NO_DATA_WRITES = new Set('publish spublish wait waitaof'.split(' '));
 
-/** The server calls them neither reads nor writes; safe to repeat. */
-const HARMLESS = new Set('echo info lastsave ping role select time'.split(' '));
+/** The server flags these commands as neither reads nor writes. They are safe to retry. */
+const STATUS_COMMANDS = new Set('echo info lastsave ping role select time'.split(' '));
 
-/** Scripts and functions may fail with any error, also after they have written. */
-const RUNS_CODE = /^(?:eval|evalsha|fcall)(?:_ro)?$/;
+/** Scripts and functions may fail with any error, even after they have written. */
+const SCRIPT_COMMANDS = /^(?:eval|evalsha|fcall)(?:_ro)?$/;
 
-/** About one server or its clients, not about data: never sent to another master. */
-const ABOUT_SERVER = new Set(
+/** These commands affect one server or its clients, so they are never sent to another master. */
+const ADMIN_COMMANDS = new Set(
   `acl asking auth bgrewriteaof bgsave client cluster commandlog config debug failover hotkeys latency memory module monitor
   psync quit readonly readwrite replconf replicaof reset save sentinel shutdown slaveof slowlog sync`.split(
     /\s+/
   )
 );
 
-/** Position of a scan's cursor. @type {Record<string, number>} */
+/**
+ * The position of the cursor among the arguments of each scan command.
+ * @type {Record<string, number>}
+ */
 const CURSOR_AT = { scan: 1, hscan: 2, sscan: 2, zscan: 2 };
 
 /**
- * Everything that is known about a command by its name, so that one lookup is enough.
- * @typedef {object} Contract
+ * The properties of a command that follow from its name, so that one lookup is enough.
+ * @typedef {object} CommandInfo
  * @property {number} flags
- * @property {((args: Arguments) => boolean) | undefined} unsafeWith whether these arguments make it unsafe to
- *   repeat
- * @property {((args: Arguments) => boolean) | undefined} reads whether it only reads, if that depends on the
- *   arguments
+ * @property {((args: Arguments) => boolean) | undefined} unsafeWith tests whether the arguments make a retry
+ *   unsafe
+ * @property {((args: Arguments) => boolean) | undefined} reads tests whether the arguments make the command
+ *   read-only
  */
 
-/** @typedef {import('../connection/encode').Argument[]} Arguments with the name of the command first */
+/** @typedef {import('../connection/encode').Argument[]} Arguments a command name, followed by its arguments */
 
-/** @param {string} name lower case @returns {Contract} */
-function contractOf(name) {
+/** @param {string} name lower case @returns {CommandInfo} */
+function commandInfo(name) {
   const unsafeWith = Object.hasOwn(UNSAFE_WITH, name) ? UNSAFE_WITH[name] : undefined;
   return { flags: classify(name), unsafeWith, reads: readerOf(name) };
 }
@@ -85,33 +93,34 @@ function classify(name) {
   const kind = table[name]?.[0];
   if (name === 'watch') return WATCH;
   if (name === 'unwatch') return IDEMPOTENT | UNWATCH;
-  if (kind === 'r' || HARMLESS.has(name)) return IDEMPOTENT | (RUNS_CODE.test(name) ? SCRIPT : 0);
-  if (ABOUT_SERVER.has(name)) return WRITE | ADMIN;
-  // An unknown command may write: it waits during a failover, and is never repeated.
-  if (kind === undefined || RUNS_CODE.test(name)) return WRITE | SCRIPT;
-  if (WITHOUT_DATA.has(name)) return WRITE | NO_DATA;
+  if (kind === 'r' || STATUS_COMMANDS.has(name))
+    return IDEMPOTENT | (SCRIPT_COMMANDS.test(name) ? SCRIPT : 0);
+  if (ADMIN_COMMANDS.has(name)) return WRITE | ADMIN;
+  // An unknown command may write, so it is held during a failover and is never retried.
+  if (kind === undefined || SCRIPT_COMMANDS.test(name)) return WRITE | SCRIPT;
+  if (NO_DATA_WRITES.has(name)) return WRITE | NO_DATA;
   if (IDEMPOTENT_WRITES.has(name)) return WRITE | IDEMPOTENT | REPLAYABLE;
   return UNCONDITIONAL_WRITES.has(name) ? WRITE | REPLAYABLE : WRITE;
 }
 
 /** @param {string} name lower case @param {Arguments} args */
-const deliveryFlags = (name, args) => flagsUnder(contractOf(name), args);
+const deliveryFlags = (name, args) => flagsForArguments(commandInfo(name), args);
 
 /**
- * @param {Contract} contract
+ * @param {CommandInfo} info
  * @param {Arguments} args
  */
-function flagsUnder({ flags, unsafeWith, reads }, args) {
+function flagsForArguments({ flags, unsafeWith, reads }, args) {
   if (reads?.(args)) return IDEMPOTENT;
   return unsafeWith?.(args) ? flags & ~(IDEMPOTENT | REPLAYABLE) : flags;
 }
 
 /**
- * Flags for the reply of a single command, outside of a transaction.
+ * Returns the flags that select the reply type of a single command outside a transaction.
  * @param {string} name lower case
  * @param {boolean} asBytes
  */
-const wantedAs = (name, asBytes) => (asBytes ? BYTES : 0) | (name === 'hgetall' ? OBJECT : 0);
+const replyFlags = (name, asBytes) => (asBytes ? BYTES : 0) | (name === 'hgetall' ? OBJECT : 0);
 
 /**
  * Applies the option `retry`.
@@ -126,12 +135,12 @@ function withRetry(flags, retry) {
 module.exports = {
   ...FLAGS,
   CURSOR_AT,
-  FOR_EVER,
+  MAX_DEADLINE_MS,
   IDEMPOTENT_WRITES,
-  HARMLESS,
-  contractOf,
+  STATUS_COMMANDS,
+  commandInfo,
   deliveryFlags,
-  flagsUnder,
-  wantedAs,
+  flagsForArguments,
+  replyFlags,
   withRetry
 };

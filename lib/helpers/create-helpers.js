@@ -10,7 +10,7 @@ const {
   optionsFromEnvironment
 } = require('../options/environment');
 const { deleteCall, retrieveCall, updateCallStatus } = require('./calls');
-const { explaining, logEvents } = require('./log-events');
+const { withHints, logEvents } = require('./log-events');
 const { describeUnknownVariable, unknownVariables } = require('./variables');
 
 const HELPERS = {
@@ -86,7 +86,7 @@ function createHelpers(opts, logger, ...rest) {
   if (new.target) return Reflect.construct(Redis, [opts, logger, ...rest], new.target);
   // This comes first, so that a malformed variable does not leave an open client.
   const lifetimes = callLifetimes();
-  const log = explaining(tolerantLogger(logger));
+  const log = withHints(tolerantLogger(logger));
   if (!hasOptions(opts))
     for (const one of unknownVariables(process.env)) log.info(`redis: ${describeUnknownVariable(one)}`);
   // Only own properties count, as in realtimedb-helpers: otherwise a swapped app could use another database.

@@ -3,9 +3,9 @@
 const { catchAndLog } = require('./catch-and-log');
 const { isEmpty } = require('./results');
 
-// One step, so that two writers cannot mix their fields. A later writer only renews the expiry: sbc-outbound
-// then finds the Call-ID of its first attempt. EXPIRE runs first, so that a malformed expiry fails before
-// anything is written. One HSET for 500 fields, which fit on Lua's stack, is faster than one for each field.
+// The script is atomic, so two writers cannot mix their fields. A later writer only renews the expiry, which
+// lets sbc-outbound find the Call-ID of its first attempt. EXPIRE runs first, so that an invalid expiry fails
+// before anything is written. Each HSET sets up to 500 fields, which fit on the Lua stack.
 const CREATE_HASH = `
 local key, expiry = KEYS[1], ARGV[1]
 if expiry ~= '' and redis.call('EXPIRE', key, expiry) == 1 or redis.call('EXISTS', key) == 1 then return 0 end
@@ -14,8 +14,8 @@ if expiry ~= '' then redis.call('EXPIRE', key, expiry) end
 return 1`;
 
 /**
- * An array would become several arguments, and shift the next fields.
- *
+ * Converts a field value to one argument. An array would otherwise be flattened and shift the following
+ * fields.
  * @param {unknown} value
  */
 const asArgument = (value) => (Buffer.isBuffer(value) ? value : String(value ?? ''));
@@ -38,7 +38,7 @@ function createHash(client, logger, key, obj, expiry = 0) {
     const value = /** @type {any} */ (obj)[field];
     if (value !== null) fields.push(field, asArgument(value));
   }
-  return claim(client, logger, key, expiry || '', fields);
+  return createIfMissing(client, logger, key, expiry || '', fields);
 }
 
 /**
@@ -48,11 +48,11 @@ function createHash(client, logger, key, obj, expiry = 0) {
  * @param {number | string} expiry
  * @param {any[]} fields
  */
-async function claim(client, logger, key, expiry, fields) {
+async function createIfMissing(client, logger, key, expiry, fields) {
   if (!fields.length) return false;
   try {
     const created = (await client.eval(CREATE_HASH, 1, key, expiry, fields)) === 1;
-    if (!created) logger.info(`createHash: ${key} exists already`);
+    if (!created) logger.info(`createHash: ${key} already exists`);
     return created;
   } catch (err) {
     logger.error(err, `createHash: error creating hash ${key}`);

@@ -4,9 +4,9 @@ const { catchAndLog } = require('./catch-and-log');
 const { firstError } = require('./results');
 
 /** @typedef {string} Key */
-/** @typedef {number | string} Seconds as strings, if they come from configuration */
+/** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
 
-// One script instead of EXISTS and DECR, because a counter could expire in between and start again at -1.
+// A script makes EXISTS and DECR atomic. Otherwise the counter could expire between them and restart at -1.
 const DECREMENT_IF_EXISTS = `
 if redis.call('EXISTS', KEYS[1]) == 0 then return 0 end
 return redis.pcall('DECR', KEYS[1])`;
@@ -22,8 +22,8 @@ const addKey = catchAndLog(
   (key) => `addKey: error writing ${key}`
 );
 
-// Value and expiry in one command: after a crash in between, `regbot-token` would stay for ever, and no SBC
-// would register its trunks again.
+// One command sets both the value and the expiry. With two commands, a crash between them would leave
+// `regbot-token` without an expiry, and no SBC would register its trunks again.
 const addKeyNx = catchAndLog(
   (client, _logger, /** @type {Key} */ key, /** @type {any} */ value, /** @type {Seconds} */ expires = 0) =>
     expires ? client.set(key, value, 'EX', expires, 'NX') : client.set(key, value, 'NX'),

@@ -4,8 +4,11 @@ const { ConnectionError } = require('../errors');
 
 const LIFECYCLE_EVENTS = ['ready', 'connect', 'reconnecting', 'end'];
 
-/** Nothing works with them, or nothing will after the next fault. @type {Set<import('../..').WarningCode>} */
-const GRAVE_WARNINGS = new Set([
+/**
+ * These warnings are logged as errors, because the app cannot work or will not survive the next fault.
+ * @type {Set<import('../..').WarningCode>}
+ */
+const SEVERE_WARNINGS = new Set([
   'REDIS_IS_SENTINEL',
   'REDIS_NODE_IS_REPLICA',
   'REDIS_NODE_LOADING',
@@ -16,95 +19,103 @@ const GRAVE_WARNINGS = new Set([
 ]);
 
 /**
- * The apps' test suites start and stop Redis while a client runs, and expect no log lines.
- *
+ * Suppresses connection errors in the test suites of the apps, which stop Redis while a client is running.
  * @param {any} err
  */
 const isMuted = (err) => process.env.NODE_ENV === 'test' && err?.code === 'ECONNREFUSED';
 
-/** Milliseconds without a connection that are logged even if no attempt to connect has failed. */
-const WORTH_A_LINE = 1000;
+/** An outage of at least this length is logged even if no connection attempt has failed. */
+const MIN_LOGGED_OUTAGE_MS = 1000;
 
 /** @param {number} ms @returns {string} `175 ms`, `1.3 s`, `12 s` */
-const spoken = (ms) => {
+const formatDuration = (ms) => {
   if (ms < 1000) return `${Math.round(ms)} ms`;
   return `${ms < 10_000 ? Math.round(ms / 100) / 10 : Math.round(ms / 1000)} s`;
 };
 
 /**
  * @param {import('../..').FailoverReport} report
- * @returns {string} who was and who is the master, how long writes waited, and what went wrong
+ * @returns {string} the old and the new master, the longest wait of a write, and any rejected or lost
+ *   commands
  */
-function summaryOf({ from, to, aborted, commands }) {
+function summarizeFailover({ from, to, aborted, commands }) {
   const { longestWait, maybeExecuted, expired, abandoned } = commands;
   const rejected = maybeExecuted + expired;
   return [
-    aborted ? `aborted, ${to} stays the master` : `${from ? `from ${from} ` : ''}to ${to}`,
-    longestWait > 0 ? `writes waited ${spoken(longestWait)}` : 'no write waited',
+    aborted ? `aborted, ${to} remains the master` : `${from ? `from ${from} ` : ''}to ${to}`,
+    longestWait > 0 ? `writes waited ${formatDuration(longestWait)}` : 'no write waited',
     ...(rejected > 0 ? [`${rejected} ${rejected === 1 ? 'command was' : 'commands were'} rejected`] : []),
     ...(abandoned > 0 ? [`${abandoned} acknowledged writes are possibly lost`] : [])
   ].join(', ');
 }
 
-/** Errors whose own words do not name the cause. @type {Array<[RegExp, string]>} */
-const CAUSES = [
+/**
+ * Hints for errors whose message does not state the cause.
+ * @type {Array<[RegExp, string]>}
+ */
+const HINTS = [
   [/^(?:MOVED|CLUSTERDOWN|CROSSSLOT) /, 'the server runs in cluster mode, which jambonz does not use'],
   [/certificate.* expired/, "either the certificate has expired, or this machine's clock is fast"],
-  [/UnknownIssuer/, "the authority of the server's certificate is unknown: see JAMBONES_REDIS_TLS_CA_FILE"],
+  [/UnknownIssuer/, 'the server certificate was issued by an unknown CA: see JAMBONES_REDIS_TLS_CA_FILE'],
   [/TLS handshake.*(?:closed|reset)/i, 'a server with TLS closes new connections when maxclients is reached'],
-  [/connect(?:ing|ion attempt).* timed out/, 'no answer and no refusal: a firewall, or a server that is down']
+  [
+    /connect(?:ing|ion attempt).* timed out/,
+    'the connection timed out: a firewall drops packets, or the host is down'
+  ]
 ];
 
 /**
  * @param {import('./types').Logger} logger
- * @returns {import('./types').Logger} one that adds the cause to the first of such errors
+ * @returns {import('./types').Logger} a logger that adds each hint once, after the first matching error
  */
-function explaining(logger) {
-  const untold = new Map(CAUSES);
+function withHints(logger) {
+  const unusedHints = new Map(HINTS);
   const error = (/** @type {any[]} */ ...args) => {
     logger.error(...args);
-    for (const [words, cause] of untold)
-      if (words.test(args[0]?.message) && untold.delete(words)) logger.error(`redis: ${cause}`);
+    for (const [pattern, hint] of unusedHints)
+      if (pattern.test(args[0]?.message) && unusedHints.delete(pattern)) logger.error(`redis: ${hint}`);
   };
   return { ...logger, error };
 }
 
-/** Operators search their logs for this text, so it is that of `@jambonz/realtimedb-helpers`. */
+/** This is the text of `@jambonz/realtimedb-helpers`, because operators search their logs for it. */
 const ERROR_LINE = '@jambonz/realtimedb-helpers - redis error';
 
-/** Milliseconds between lines about the same error. */
-const PAUSE = 10_000;
+/** The minimum interval between log lines for the same error code. */
+const ERROR_LOG_INTERVAL_MS = 10_000;
 
-/** Lines about errors that repeat with each attempt to connect: the first in full, then one every ten seconds. */
-class ErrorLines {
+/**
+ * Logs connection errors, which recur with each attempt: the first one immediately, then one per interval.
+ */
+class ErrorLog {
   /** @param {import('./types').Logger} logger @param {boolean} hasSentinels */
   constructor(logger, hasSentinels) {
     this.hasSentinels = hasSentinels;
     this.logger = logger;
-    /** By code. @type {Map<string, {at: number, more: number}>} */
-    this.told = new Map();
+    /** The last log line for each error code. @type {Map<string, {at: number, suppressed: number}>} */
+    this.lastLines = new Map();
   }
 
-  get haveBeenTold() {
-    return this.told.size > 0;
+  get hasLoggedErrors() {
+    return this.lastLines.size > 0;
   }
 
-  /** The trouble is over. */
-  forget() {
-    this.told.clear();
+  /** Ends the outage, so that the next error is logged immediately. */
+  reset() {
+    this.lastLines.clear();
   }
 
   /** @param {any} err */
-  tell(err) {
+  report(err) {
     const now = performance.now();
-    const last = this.told.get(err.code);
-    if (last !== undefined && now < last.at + PAUSE) {
-      last.more++;
+    const last = this.lastLines.get(err.code);
+    if (last !== undefined && now < last.at + ERROR_LOG_INTERVAL_MS) {
+      last.suppressed++;
       return;
     }
-    this.told.set(err.code, { at: now, more: 0 });
-    if (last === undefined || last.more === 0) this.write(err);
-    else this.write(err, last.more + 1, Math.round((now - last.at) / 1000));
+    this.lastLines.set(err.code, { at: now, suppressed: 0 });
+    if (last === undefined || last.suppressed === 0) this.write(err);
+    else this.write(err, last.suppressed + 1, Math.round((now - last.at) / 1000));
   }
 
   /**
@@ -113,9 +124,9 @@ class ErrorLines {
    * @param {number} [seconds]
    */
   write(err, count, seconds) {
-    // Its address is in no variable, so say where it comes from.
-    const origin = this.hasSentinels && err?.port ? { server: 'the master that the Sentinels name' } : {};
-    // Only message and code: an error may contain its command, such as AUTH with a password.
+    // The address is not in the configuration, so the line states where it comes from.
+    const origin = this.hasSentinels && err?.port ? { server: 'the master that the Sentinels report' } : {};
+    // Only the message and the code are logged, because an error may contain its command, such as AUTH with a password.
     const line = { message: err?.message, code: err?.code, ...origin };
     if (count === undefined) this.logger.error(line, ERROR_LINE);
     else this.logger.error({ ...line, count }, `${ERROR_LINE}, ${count} times in ${seconds} s`);
@@ -123,16 +134,15 @@ class ErrorLines {
 }
 
 /**
- * Writes what an operator has to know: the first error of an outage in full, then one line every ten seconds, and
- * when it is over.
+ * Logs the events of a client for operators: connections, outages, failovers and warnings.
  *
  * @param {import('./types').EventSource} client
  * @param {import('./types').Logger} logger
  */
 function logEvents(client, logger) {
-  const errors = new ErrorLines(logger, Boolean(client.options?.sentinels));
+  const errors = new ErrorLog(logger, Boolean(client.options?.sentinels));
   let isFirst = true;
-  /** When the connection was lost. @type {number | undefined} */
+  /** The time at which the connection was lost. @type {number | undefined} */
   let lostAt;
   for (const event of LIFECYCLE_EVENTS) {
     client.on(event, (...args) => logger.debug({ args }, `redis event ${event}`));
@@ -142,28 +152,28 @@ function logEvents(client, logger) {
   });
   client.on('node', (node) => {
     if (isFirst) logger.info(`redis connected to ${node}`);
-    // In a planned failover nothing was lost, and there is a line about that.
+    // A planned failover has no `lost` event, and the `failover` listener logs it.
     else if (lostAt !== undefined) {
       const gap = performance.now() - lostAt;
-      if (errors.haveBeenTold || gap >= WORTH_A_LINE)
-        logger.info(`redis connected again after ${spoken(gap)}, to ${node}`);
+      if (errors.hasLoggedErrors || gap >= MIN_LOGGED_OUTAGE_MS)
+        logger.info(`redis connected again after ${formatDuration(gap)}, to ${node}`);
     }
     isFirst = false;
     lostAt = undefined;
-    errors.forget();
+    errors.reset();
   });
   client.on('error', (err) => {
     if (isMuted(err)) return;
-    if (err instanceof ConnectionError) errors.tell(err);
+    if (err instanceof ConnectionError) errors.report(err);
     else errors.write(err);
   });
   client.on('failover', (report) =>
-    logger.info({ failover: report }, `redis failover: ${summaryOf(report)}`)
+    logger.info({ failover: report }, `redis failover: ${summarizeFailover(report)}`)
   );
   client.on('warning', (warning) => {
-    const level = GRAVE_WARNINGS.has(warning?.code) ? 'error' : 'info';
+    const level = SEVERE_WARNINGS.has(warning?.code) ? 'error' : 'info';
     logger[level]({ warning }, `redis warning: ${warning?.message}`);
   });
 }
 
-module.exports = { explaining, logEvents };
+module.exports = { withHints, logEvents };

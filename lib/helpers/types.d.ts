@@ -1,10 +1,10 @@
-// What the helpers need from a client. They must not know which client it is: the tests also run them on
-// ioredis.
+// The client interface that the helpers use. It is not specific to this package, because the tests also run
+// the helpers on ioredis.
 
 type Args = unknown[];
 type Hash = Record<string, string>;
 
-/** One answer of a pipeline or a transaction; the command it belongs to decides what the value is. */
+/** One result of a pipeline or a transaction. The type of the value depends on the command. */
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type Result = [error: Error | null, value: any];
 
@@ -71,8 +71,8 @@ export interface EventSource {
 }
 
 export interface CallLifetimes {
-  /** seconds a call lives in Redis before its first final status */
+  /** The TTL of a call in seconds, while its SIP status is below 200. */
   ringing: number;
-  /** seconds it lives from its first status of 200 or above */
+  /** The TTL of a call in seconds, once its SIP status is 200 or higher. */
   final: number;
 }

@@ -28,7 +28,7 @@ function nativeNat(natMap) {
 }
 
 /**
- * Whether the application has its own retry strategy. Auxiliary connections do not call it.
+ * Returns true if the application has its own retry strategy. Auxiliary connections do not call it.
  * @param {any} options
  * @param {string} strategy
  */
@@ -37,7 +37,7 @@ const isAsked = (options, strategy) =>
   options[strategy] !== undefined &&
   !isDefaultStrategy(options[strategy]);
 
-/** The system accepts only whole seconds. @param {number} ms */
+/** The operating system accepts only whole seconds. @param {number} ms */
 const wholeSeconds = (ms) => Math.min(Math.ceil(ms / 1000), 32_767) * 1000;
 
 /** @param {Options} options @returns {string | undefined} for CLIENT SETINFO */
@@ -52,7 +52,7 @@ function libraryName({ disableClientInfo, clientInfoTag: tag }) {
  * @param {Options} options
  */
 function nativeOptions(options) {
-  // Copied, with those that a further connection inherits: V8 keeps 20 kB for an object that is a prototype.
+  // The options, including inherited ones, are copied, because V8 keeps 20 kB for each prototype object.
   /** @type {any} */
   const same = {};
   for (const name in options) same[name] = /** @type {any} */ (options)[name];

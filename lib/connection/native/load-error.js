@@ -22,10 +22,10 @@ const REMEDIES = {
     `@jambonz/redis-native-${abi}, npm has left it out on another platform: delete package-lock.json and node_modules, ` +
     'and run `npm install`.',
   vendor: () =>
-    'Take the file of a release, which has the binaries of all systems, or make one in a checkout of the package: ' +
+    'Use a release tarball, which has the binaries of all platforms, or build a tarball in a checkout of the package: ' +
     '`npm run pack:vendor` for systems like the one it runs on, `npm run pack:vendor -- --linux` for all of Linux, Alpine too.',
   bundled: () =>
-    'Mark the package as external under the name that the app requires, and install it beside the bundle: ' +
+    'Mark the package as external under the name that the app requires, and install it next to the bundle: ' +
     'esbuild --external:@jambonz/realtimedb-helpers, or ncc build --external @jambonz/realtimedb-helpers.',
   uncompiled: () =>
     'In a checkout of the package, run `npm run build`. In an app, install it from the git URL or folder again, ' +
@@ -74,7 +74,7 @@ function hostText() {
   return [process.platform, process.arch, ...(libc ? [libc + version] : [])].join(' ');
 }
 
-/** Linux' list of volumes. */
+/** The mount table of Linux. */
 const MOUNTS = '/proc/self/mountinfo';
 
 /** @param {string} file @returns {string | undefined} the volume that it is on, if no program may run there */

@@ -43,7 +43,7 @@ const loginAs = (options, names, password) => ({
 });
 
 /**
- * The login for the first connection. A password function is called when the addon asks.
+ * Returns the credentials for the first connection. A password function is called on request from the addon.
  * @param {Options} options
  * @param {Names} names
  */

@@ -7,13 +7,14 @@ const { TLS } = require('../../options/option-names');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');
 
-/** The names that Node.js uses. */
+/** The TLS version names of Node.js, in ascending order. */
 const VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'];
+const TLS_1_2 = VERSIONS.indexOf('TLSv1.2');
 /** Values of `secureProtocol` and the newest version that each allows. @type {Record<string, string>} */
 const PROTOCOLS = { TLS: 'TLSv1.3', SSLv23: 'TLSv1.3', TLSv1_2: 'TLSv1.2' };
 
 /**
- * An app may pass the default of a refused option.
+ * Tests for the default value of an unsupported option, which an app is allowed to pass.
  * @param {string} name
  * @param {unknown} value
  */
@@ -23,7 +24,7 @@ function isDefault(name, value) {
   return Object.hasOwn(defaults, name) && value === /** @type {any} */ (defaults)[name];
 }
 
-/** @param {unknown} value one of them or a list */
+/** @param {unknown} value a single value or an array */
 const list = (value) => (Array.isArray(value) ? value : [value]);
 
 /** The addon accepts any encoding and converts it to PEM. @param {unknown} value @returns {string} */
@@ -33,7 +34,7 @@ const pem = (value) =>
     : String(value);
 
 /**
- * The option itself, or the content of its file.
+ * Returns the value of `ca`, `cert` or `key`, or else the content of the matching file in `files`.
  * @param {string} option
  * @param {any} tls
  * @param {'ca' | 'cert' | 'key'} part
@@ -60,16 +61,16 @@ function privateKey(option, tls) {
   if (tls.files?.key) {
     throw new ConfigurationError(
       `option ${option}.passphrase`,
-      'cannot be honoured with files.key, which is read by the addon; give the key as key'
+      'is not supported with files.key; pass the encrypted key in the key option instead'
     );
   }
   try {
     const { createPrivateKey } = require('node:crypto');
-    const open = isObject ? key : createPrivateKey({ key: pem(key), passphrase: String(passphrase) });
-    return open.export({ type: 'pkcs8', format: 'pem' });
+    const keyObject = isObject ? key : createPrivateKey({ key: pem(key), passphrase: String(passphrase) });
+    return keyObject.export({ type: 'pkcs8', format: 'pem' });
   } catch {
     // The original message is dropped, because it may contain parts of the key or passphrase.
-    throw new ConfigurationError(`option ${option}.key`, 'cannot be opened with this passphrase');
+    throw new ConfigurationError(`option ${option}.key`, 'cannot be decrypted with this passphrase');
   }
 }
 
@@ -79,34 +80,34 @@ function privateKey(option, tls) {
  */
 function versions(option, { minVersion, maxVersion, secureProtocol }) {
   const { DEFAULT_MIN_VERSION, DEFAULT_MAX_VERSION } = require('node:tls');
-  const place = (/** @type {string} */ name, /** @type {any} */ version) => {
+  const versionIndex = (/** @type {string} */ name, /** @type {any} */ version) => {
     const at = VERSIONS.indexOf(version);
     if (at >= 0) return at;
     throw new ConfigurationError(`option ${option}.${name}`, 'is unknown; TLSv1.2 or TLSv1.3 is expected');
   };
-  let least = place('minVersion', minVersion ?? DEFAULT_MIN_VERSION);
-  let most = place('maxVersion', maxVersion ?? DEFAULT_MAX_VERSION);
+  let min = versionIndex('minVersion', minVersion ?? DEFAULT_MIN_VERSION);
+  let max = versionIndex('maxVersion', maxVersion ?? DEFAULT_MAX_VERSION);
   if (secureProtocol !== undefined) {
     const [, protocol] = /^(\w+?)(?:_client)?_method$/.exec(secureProtocol) ?? [];
     const newest = Object.hasOwn(PROTOCOLS, protocol ?? '')
       ? PROTOCOLS[/** @type {string} */ (protocol)]
       : '';
-    most = Math.min(most, place('secureProtocol', newest));
-    if (newest === 'TLSv1.2') least = most;
+    max = Math.min(max, versionIndex('secureProtocol', newest));
+    if (newest === 'TLSv1.2') min = max;
   }
-  const tls12 = least <= 2 && most >= 2;
-  const tls13 = most >= 3;
+  const tls12 = min <= TLS_1_2 && max >= TLS_1_2;
+  const tls13 = max > TLS_1_2;
   if (tls12 || tls13) return { tls12, tls13 };
   throw new ConfigurationError(
     `option ${option}.maxVersion`,
-    'allows no TLS 1.2; older versions are not supported'
+    'excludes TLS 1.2; older versions are not supported'
   );
 }
 
 let warned = false;
 
-/** @param {any} tls @returns {boolean} whether certificates of servers are checked */
-function isStrict(tls) {
+/** @param {any} tls @returns {boolean} whether server certificates are verified */
+function verifiesCertificates(tls) {
   if ('rejectUnauthorized' in tls) return tls.rejectUnauthorized !== false;
   if (process.env.NODE_TLS_REJECT_UNAUTHORIZED !== '0') return true;
   if (!warned) {
@@ -120,7 +121,7 @@ function isStrict(tls) {
 }
 
 /**
- * Converts Node's TLS options. Each one is either honoured or causes an error that names it.
+ * Converts Node's TLS options. An unsupported option causes an error that names it.
  * @param {'tls' | 'sentinelTLS'} option
  * @param {unknown} given
  */
@@ -148,7 +149,7 @@ function nativeTls(option, given) {
     certFile: text(`${option}.files.cert`, files.cert),
     keyFile: text(`${option}.files.key`, files.key),
     serverName: text(`${option}.servername`, tls.servername || undefined),
-    rejectUnauthorized: isStrict(tls),
+    rejectUnauthorized: verifiesCertificates(tls),
     ...versions(option, tls)
   };
 }
@@ -159,11 +160,14 @@ function nativeTls(option, given) {
  * @returns {{host: string, port: number}}
  */
 function addressOf({ host, port, tls, sentinels }) {
-  const own = { host: tls?.host ?? host, port: tls?.port ?? port };
+  const address = { host: tls?.host ?? host, port: tls?.port ?? port };
   if (sentinels && (tls?.host || tls?.port)) {
-    throw new ConfigurationError('option tls.host', 'cannot be honoured with sentinels, which name the host');
+    throw new ConfigurationError(
+      'option tls.host',
+      'is not supported with sentinels, which provide the host'
+    );
   }
-  return { host: own.host, port: Number(own.port) };
+  return { host: address.host, port: Number(address.port) };
 }
 
 module.exports = { addressOf, nativeTls };
