@@ -1,6 +1,7 @@
 'use strict';
 
-// What comes faster than it is taken. The stream of a gigabyte is `npm run leaks -- --stream 1024`.
+// Back pressure when data arrives faster than the app consumes it. `npm run leaks -- --stream 1024` tests a 1
+// GB stream.
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
@@ -11,7 +12,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
 
 const SIZE = 200_000;
-/** Far more than is read ahead and than fits into sockets. */
+/** This many values far exceed the read-ahead limit and the socket buffers. */
 const COUNT = 300;
 
 let server;
@@ -23,13 +24,13 @@ after(() => server.stop());
 
 const options = (more) => ({ host: server.host, port: server.port, ...more });
 
-/** The event loop does not turn for so many milliseconds. */
+/** Blocks the event loop for `ms` milliseconds. */
 function block(ms) {
   const until = performance.now() + ms;
   while (performance.now() < until);
 }
 
-/** Has more asked for than is read ahead, and takes nothing for a while once the first of it is there. */
+/** Requests more data than the read-ahead limit, and blocks the event loop after the first reply. */
 function askAndBlock(client, ms) {
   const values = Array.from({ length: COUNT }, () => client.get('value'));
   values[0].then(() => block(ms));
@@ -102,7 +103,7 @@ describe('a process that consumes replies too slowly', () => {
 });
 
 describe('a slow subscriber', () => {
-  /** Publishes more than a socket and what is read ahead hold. */
+  /** Publishes more data than the socket buffers and the read-ahead limit can hold. */
   const flood = async (channel) => {
     const publisher = new Redis(options());
     const message = 'x'.repeat(SIZE);

@@ -1,7 +1,7 @@
 'use strict';
 
-// What nobody holds any more is given back, descriptors included. Only a process of its own, that can be told to
-// collect its garbage, shows that.
+// Unreferenced clients are garbage-collected, and their file descriptors are closed. The test runs in a child
+// process so that it can force a collection.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -39,15 +39,15 @@ const SCRIPT = `
     }
   };
 
-  // A client that was never opened does not keep the process.
+  // A client that was never opened does not keep the process alive.
   const awake = setInterval(() => undefined, 1_000);
   (async () => {
-    // The thread and the descriptors that all clients share.
+    // The first client creates the thread and the file descriptors that all clients share.
     const first = make();
     await first.quit();
     const before = count();
     for (const use of Object.values(kinds)) for (let i = 0; i < ${CLIENTS}; i++) await use();
-    // Finalizers run in turns of their own, and connections end on another thread.
+    // Finalizers run in later event loop iterations, and connections close on another thread.
     for (let round = 0; round < 200 && (kept > 10 || count() - before > 10); round++) {
       gc();
       await new Promise((resolve) => setTimeout(resolve, 10));
@@ -73,7 +73,7 @@ describe('an unreferenced client', {
       { flags: ['--expose-gc'], limit: 60_000 }
     );
     assert.equal(code, 0, stderr);
-    // Conservative: the last ones may still be on a stack.
+    // The limits allow for a few clients that are still referenced from a stack.
     const { kept, descriptors, listed } = JSON.parse(stdout);
     assert.ok(
       kept <= 10 && descriptors <= 10 && listed < CLIENTS,

@@ -1,6 +1,7 @@
 'use strict';
 
-// How processes, workers and contexts end, with work under way. connection/exit.test.js has the polite endings.
+// Processes, workers and contexts that end with commands in flight. connection/exit.test.js covers graceful
+// exits.
 
 const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');

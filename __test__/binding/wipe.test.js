@@ -1,7 +1,7 @@
 'use strict';
 
-// What a core dump would show. Only the memory of the native half can be told: V8 keeps strings where it likes, and
-// overwrites none. With one arena, all that Rust allocates is the mapping that Linux calls [heap].
+// Passwords must not remain in a core dump. Only the memory of the addon can be checked, because V8 never
+// overwrites strings. With a single malloc arena, all Rust allocations are in the [heap] mapping of Linux.
 
 const assert = require('node:assert/strict');
 const { spawn } = require('node:child_process');
@@ -15,7 +15,10 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const ROOT = path.join(__dirname, '../..');
 const SEED = 7;
 
-/** Made of characters one by one: read from a file or a pipe, a password lies in the buffers of Node.js, too. */
+/**
+ * Builds the password character by character. A password from a file or a pipe would also be in a Node.js
+ * buffer.
+ */
 const canary = `(seed) => Array.from({ length: 48 }, (_, i) => String.fromCharCode(65 + ((seed * (i + 3) * (i + 7)) % 53) % 26)).join('')`;
 /** @type {(seed: number) => string} */
 const canaryOf = new Function(`return ${canary}`)();
@@ -32,14 +35,18 @@ async function main() {
   await new Promise((resolve) => client.once('end', resolve));
 }
 main().then(() => {
-  // The finalizers of what is collected run in a turn of their own.
+  // Finalizers run in a later event loop iteration.
   gc();
   setTimeout(() => { gc(); setTimeout(() => process.stdout.write('closed'), 50); }, 50);
 });
 process.stdin.resume();
 `;
 
-/** @param {number} pid @param {string} needle @returns {number} how often it stands in the native heap */
+/**
+ * @param {number} pid
+ * @param {string} needle
+ * @returns {number} the number of occurrences in the native heap
+ */
 function inHeap(pid, needle) {
   const line = fs
     .readFileSync(`/proc/${pid}/maps`, 'utf8')
@@ -70,7 +77,7 @@ it('the native heap has one copy of the password while the client is open, and n
     stdio: ['pipe', 'pipe', 'inherit']
   });
   t.after(() => child.kill('SIGKILL'));
-  // What the allocator itself writes into memory that is free covers the beginning.
+  // The allocator overwrites the start of a freed block, so the test searches for the end of the password.
   const needle = password.slice(24);
   assert.equal(String((await once(child.stdout, 'data'))[0]), 'connected');
   assert.equal(inHeap(child.pid, needle), 1, 'for connections to come');

@@ -31,7 +31,7 @@ afterEach(() => {
 const OBSTACLES = {
   'maxclients is reached': () => admin.config('SET', 'maxclients', 2),
   'the password has changed': () => admin.acl('SETUSER', 'app', 'resetpass', '>new'),
-  // An empty label: no name server is asked.
+  // A name with an empty label fails without a DNS query.
   'the name does not resolve': () => Object.assign(client.options, { host: 'no..name' }),
   'the server does not reply': () => Object.assign(client.options, { port: mute.address().port })
 };

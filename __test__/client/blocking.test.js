@@ -108,7 +108,7 @@ describe('a blocking command', () => {
     const before = (await server.cli('INFO', 'stats')).match(/total_connections_received:(\d+)/)[1];
     for (let i = 0; i < 5; i++) await client.blpop('queue', 0.01);
     const after = (await server.cli('INFO', 'stats')).match(/total_connections_received:(\d+)/)[1];
-    // The two questions themselves come on connections of their own.
+    // The INFO commands of the test use their own connections.
     assert.ok(after - before <= 1, `${after - before} connections`);
   });
 });
@@ -130,7 +130,7 @@ describe('WAIT', () => {
     const waited = client.wait(1, 200);
     assert.equal(await client.get('k'), 'w');
     assert.equal(await waited, 0);
-    // What changes nothing is not replicated: it says nothing of the write before.
+    // A no-op write is not replicated, so WAIT must still cover the write before it.
     assert.equal(await client.del('nothing'), 0);
     assert.equal(await client.wait(1, 100), 0);
     const durable = client.duplicate({ waitReplicas: 1, waitTimeout: 100 });
@@ -151,7 +151,8 @@ describe('WAIT', () => {
     });
     const settled = [];
     for (const time of [0, 2 ** 32 - 100]) client.wait(1, time).catch(({ code }) => settled.push(code));
-    // A third one, of a time beyond the deadline of other commands, is answered while they still wait.
+    // A third WAIT, whose timeout exceeds the command deadline, gets its reply while the first two still
+    // wait.
     assert.equal(await client.wait(1, 1200), 0);
     assert.deepEqual(settled, []);
     client.disconnect();

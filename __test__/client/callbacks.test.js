@@ -1,6 +1,6 @@
 'use strict';
 
-// In which surroundings an application's code is called.
+// The async context in which the client calls application code.
 
 const assert = require('node:assert/strict');
 const { AsyncLocalStorage } = require('node:async_hooks');
@@ -29,7 +29,7 @@ describe('an AsyncLocalStorage store', () => {
     const heard = new Promise((resolve) => {
       subscriber.on('message', (_, text) => text === 'last' && resolve());
     });
-    // In one piece, and then one by one.
+    // The first three messages arrive together, and the others arrive separately.
     await publisher.pipeline().publish('news', 1).publish('news', 2).publish('news', 3).exec();
     await publisher.publish('news', 4);
     await publisher.publish('news', 'last');

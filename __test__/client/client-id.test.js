@@ -1,6 +1,7 @@
 'use strict';
 
-// What CLIENT ID says is how other commands name a client, whatever connection it blocks or listens on.
+// The result of CLIENT ID identifies a client in other commands, on whichever connection it blocks or
+// subscribes.
 
 const assert = require('node:assert/strict');
 const { once } = require('node:events');

@@ -1,13 +1,13 @@
 'use strict';
 
-// Tests of an application replace timers. The client goes on with those of Node.js.
+// The client keeps using the real timers when the tests of an application install fake ones.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { runChild } = require('../support/child');
 const { withServer } = require('../support/one-server');
 
-/** What Sinon and Jest replace, in their way. */
+/** Replaces the same functions as the fake timers of Sinon and Jest. */
 const FAKES = `
   const still = { setTimeout() {}, setInterval() {}, setImmediate() {}, clearTimeout() {}, clearInterval() {} };
   const replaced = [[process, 'nextTick', () => {}], [performance, 'now', () => 0], [globalThis, 'queueMicrotask', () => {}]];

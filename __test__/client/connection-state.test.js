@@ -1,6 +1,6 @@
 'use strict';
 
-// What the connections beside the shared one owe to the state of their client: its database, its end, its new beginning.
+// Auxiliary connections follow their client when it selects a database, closes or reopens.
 
 const assert = require('node:assert/strict');
 const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
@@ -25,7 +25,7 @@ beforeEach(async () => {
 });
 afterEach(clients.disconnectAll);
 
-/** Ends the client and opens it again. */
+/** Closes the client and opens it again. */
 async function reopen() {
   const end = nextEvent(client, 'end');
   client.disconnect();
@@ -33,7 +33,7 @@ async function reopen() {
   await client.connect();
 }
 
-/** The same list in two databases, with another element in each. */
+/** Creates a list with the same key and a different element in two databases. */
 async function fill() {
   for (const db of [0, 5]) {
     const writer = create({ db });

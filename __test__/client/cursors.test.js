@@ -1,7 +1,7 @@
 'use strict';
 
-// A cursor means something to one process only. A scan whose server is another one in the middle of it finds everything
-// all the same, and its caller sees an ordinary scan.
+// A cursor is valid only in one server process. If the server changes during a scan, the scan still finds
+// every element, and the caller needs no special handling.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
@@ -13,7 +13,7 @@ const KEYS = 3000;
 describe('a scan', () => {
   const place = behindProxy();
 
-  /** @param {(server: any) => Promise<void>} between the third and the fourth page */
+  /** @param {(server: any) => Promise<void>} between runs between the third and the fourth page */
   async function scanAll(client, between, command = 'scan', ...key) {
     const found = [];
     let cursor = '0';
@@ -62,7 +62,7 @@ describe('a scan', () => {
       };
       const found = await scanAll(client, restart, command, ...write.slice(1));
       assert.equal(new Set(found.filter((_, i) => i % each === 0)).size, KEYS);
-      // What was seen before comes again, and nothing besides.
+      // The restart returns the earlier elements once more, and adds no other duplicates.
       assert.ok(found.length < (KEYS + 1000) * each, `${found.length}`);
     });
   }
@@ -76,10 +76,10 @@ describe('a scan', () => {
   });
 });
 
-// When the server changes, replies of the old one and the news of the new one can come in the same batch: which came first
-// cannot be staged with real servers.
+// Replies from the old server and the notice of the new one can arrive in the same batch. Real servers cannot
+// produce a chosen order, so these tests use a stub.
 describe('while the connection is replaced', () => {
-  /** A client of processes that each know their own cursors. */
+  /** Creates a stub client whose server processes each have their own cursors. */
   function scanner() {
     const state = { process: 'one', sent: [] };
     const cursors = new Cursors({ sink: { request: async () => `run_id:${state.process}\r\n` } });

@@ -1,6 +1,6 @@
 'use strict';
 
-// What was written after `select()` is in that database, or nowhere.
+// A write after `select()` goes to the selected database, or it fails.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -9,7 +9,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 const { openClient } = require('../chaos/test-kit');
 
-/** A Redis, and a client of it that has chosen database 3. */
+/** Starts a server and a client that has selected database 3. */
 async function chosen(t, options) {
   const redis = await startRedis({ users: ['user app on nopass ~* &* +@all'] });
   const login = { username: 'app', password: 'any' };

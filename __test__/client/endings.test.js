@@ -1,6 +1,6 @@
 'use strict';
 
-// Clients that are closed while something is under way, and errors that nobody waits for.
+// Clients that close with work in progress, and errors of promises that are not awaited.
 
 const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
@@ -40,7 +40,7 @@ describe('disconnect(), as in ioredis', () => {
       const client = stage.create().on('error', () => undefined);
       const written = client.set('k', 'v').catch((error) => error.message);
       client.disconnect(true);
-      // Time for another thread to connect.
+      // Gives the addon's thread time to connect.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
       client.disconnect();
       await once(client, 'connecting');
@@ -84,7 +84,8 @@ describe('a client', () => {
 
   it('rejects monitor() if the connection is refused', async () => {
     const client = new Redis({ port: await freePort(), lazyConnect: true });
-    // As in ioredis at the first error; its second client would go on trying, and keep this process.
+    // `monitor()` rejects at the first error, as in ioredis. There, the second client keeps retrying and
+    // keeps the process alive.
     await assert.rejects(client.monitor(), { code: 'ECONNREFUSED' });
     client.disconnect();
   });
@@ -140,7 +141,7 @@ describe('a client', () => {
     assert.equal(await quit, 'OK');
   });
 
-  /** What nobody waits for, and the error that is told. */
+  /** Calls that are not awaited, each with the error that the client emits. */
   const UNHEARD = {
     'a command': [(client) => void client.lpush('text', 'x'), /^WRONGTYPE/],
     'a command by its name': [(client) => void client.call('LPUSH', 'text', 'x'), /^WRONGTYPE/],

@@ -11,7 +11,10 @@ const { clientMaker } = require('../support/client-maker');
 
 const EVENTS = ['connecting', 'connect', 'ready', 'close', 'reconnecting', 'end', 'error'];
 
-/** The events of a client as they come; each must find the status that it announces, and `close` what comes of it. */
+/**
+ * Records the events of a client in order. Each event must see the matching status, and `close` the status
+ * that follows.
+ */
 function record(client) {
   const seen = [];
   for (const event of EVENTS) {
@@ -24,7 +27,7 @@ function record(client) {
   return seen;
 }
 
-/** Whether all of `expected` happened, in that order, whatever came between. */
+/** Returns true if `expected` is a subsequence of `seen`. */
 function inOrder(seen, expected) {
   let at = 0;
   for (const event of seen) if (event === expected[at]) at++;
@@ -235,7 +238,7 @@ describe('the lifecycle of a client', () => {
     const listener = () => {};
     assert.equal(view.on('error', listener), view);
     view.once('ready', listener).prependListener('close', listener);
-    // Listeners of its own that come and go.
+    // `connect()` adds and removes its own listeners.
     await client.connect();
     assert.deepEqual(client.eventNames().sort(), ['close', 'error']);
     assert.deepEqual(view.listeners('error'), [listener]);

@@ -1,6 +1,6 @@
 'use strict';
 
-// What a client adds to the process that it lives in.
+// Checks what a client adds to the global state of its process.
 
 const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
@@ -23,7 +23,7 @@ const script = (/** @type {object} */ address) => `
     ...process.eventNames().map((event) => ['listeners of ' + event, process.listenerCount(event)])
   ];
   setImmediate(async () => {
-    // Node.js makes some globals when they are looked at.
+    // Node.js creates some globals on first access.
     look();
     const before = look();
     const isOld = (one) => before.some((old) => old.every((part, i) => part === one[i]));

@@ -1,7 +1,7 @@
 'use strict';
 
-// An outage must cost what waits, and no more the longer it lasts. Only a process that does nothing else, and
-// that can be told to collect its garbage, shows that: this file is its program, too.
+// Memory use in an outage depends on the queued commands and does not grow with time. This file also runs as
+// the child process that measures it with forced garbage collection.
 
 const assert = require('node:assert/strict');
 const { fork } = require('node:child_process');
@@ -25,13 +25,11 @@ const SAMPLE_MS = 500;
 
 const MB = 2 ** 20;
 /**
- * Between the two halves of the samples there are 12,500 commands. If each left only an empty object behind,
- * that would be 0.8 MB.
+ * The two halves of the samples are 12,500 commands apart. A leak of one empty object per command would add
+ * 0.8 MB.
  */
 const HEAP_BOUND = 0.5 * MB;
-/**
- * For the native half, which only shows in the RSS. If it kept the bytes of each command, that would be 6 MB.
- */
+/** The memory of the addon shows only in the RSS. A leak of the bytes of each command would add 6 MB. */
 const RSS_BOUND = 3 * MB;
 const VALUE = 'x'.repeat(500);
 
@@ -44,7 +42,7 @@ class Outage {
     this.samples = [];
   }
 
-  /** Issues what is due, alternating between the clients. */
+  /** Issues the commands that are due, alternating between the clients. */
   issue(due) {
     for (; this.issued < due; this.issued++) {
       const client = this.clients[this.issued % this.clients.length];
@@ -81,7 +79,7 @@ class Outage {
   }
 }
 
-/** What the child does: a server that dies, and Sentinels that are not there. */
+/** Runs in the child process, against a server that dies and Sentinels that do not exist. */
 async function outage({ port, nowhere }) {
   const options = { commandDeadline: DEADLINE_MS };
   const sentinels = nowhere.map((port) => ({ host: '127.0.0.1', port }));
@@ -103,7 +101,8 @@ async function outage({ port, nowhere }) {
 }
 
 /**
- * Growth over the samples, from the mean of the first half to that of the second: single samples are noisy.
+ * Returns the difference between the means of the two halves of the samples, because single samples are
+ * noisy.
  */
 function growth(samples, what) {
   const mean = (some) => some.reduce((sum, sample) => sum + sample[what], 0) / some.length;

@@ -127,7 +127,7 @@ describe('while the server is unreachable', () => {
   it('the queue limits do not apply once the client is connected', async () => {
     const client = place.create({ port: place.server.port, queueMaxCommands: 10 });
     await client.ping();
-    // More than it takes at once.
+    // These commands are more than the socket accepts in one write.
     const value = 'x'.repeat(100_000);
     const answers = await Promise.all(Array.from({ length: 1000 }, () => client.set('k', value)));
     assert.deepEqual(new Set(answers), new Set(['OK']));

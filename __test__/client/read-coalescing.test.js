@@ -1,6 +1,6 @@
 'use strict';
 
-// Equal reads in a row share a request in a pipeline, which nobody may notice.
+// Consecutive reads of the same kind in a pipeline share one request. This must be invisible to the caller.
 
 const assert = require('node:assert/strict');
 const { beforeEach, describe, it } = require('node:test');
@@ -74,7 +74,7 @@ describe('reads in a pipeline', () => {
 
 describe('reads in a pipeline on a loading server', () => {
   it('are all retried if one is rejected', async (t) => {
-    // The second GET is refused, as by a server that is loading.
+    // The server rejects the second GET with LOADING.
     let gets = 0;
     const { host, port } = await fakeServer(t, {
       onCommand: () => (++gets === 2 ? '-LOADING Redis is loading the dataset in memory\r\n' : `:${gets}\r\n`)

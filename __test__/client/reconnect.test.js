@@ -6,11 +6,11 @@ const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 
-/** Writers that never stop, so that every kill finds commands in flight and others being written. */
+/** Starts continuous writers, so that every kill happens with commands in flight and others being sent. */
 function writeForEver(client, writers) {
   let stopped = false;
   const loops = Array.from({ length: writers }, async () => {
-    // A client that was closed rejects at once: without the second condition that would be a busy loop.
+    // A closed client rejects immediately, so the loop would spin without the second condition.
     while (!stopped && client.status !== 'end')
       await client.set('key', 'value'.repeat(20)).catch(() => undefined);
   });

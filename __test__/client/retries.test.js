@@ -87,7 +87,7 @@ describe('without a connection', () => {
       ['MaxRetriesPerRequestError', 'ERR_REDIS_MAX_RETRIES', 'no', { name: 'get' }]
     );
     assert.match(error.message, /\d attempts failed/);
-    // The client itself goes on.
+    // The client keeps reconnecting.
     await place.proxy.setMode('pass');
     await nextEvent(client, 'ready');
     assert.equal(await client.get('k'), null);
@@ -121,7 +121,7 @@ describe('without a connection', () => {
   });
 
   describe('reconnectOnError', () => {
-    /** Fails until the key has been set, so that a second try can succeed. */
+    /** This script fails on its first run and succeeds on a retry. */
     const SCRIPT =
       'if redis.call("incr", KEYS[1]) < 2 then return redis.error_reply("MINE not yet") end return "done"';
 

@@ -41,7 +41,7 @@ describe('a scan stream', () => {
     const stream = client.scanStream({ count: 1, highWaterMark: 3 });
     const iterator = stream[Symbol.asyncIterator]();
     await iterator.next();
-    // Had it read on, its requests would have been ahead of this one.
+    // If the stream had read ahead, its requests would have been executed before this PING.
     await client.ping();
     const asked = await scans();
     assert.ok(asked >= 1 && asked <= 5, `${asked} pages were read for one`);

@@ -28,7 +28,7 @@ describe('scripts', () => {
     await server.stop();
   });
 
-  /** How often the server executed a command. */
+  /** Returns the number of times that the server has executed a command. */
   const calls = async (name) =>
     Number(
       new RegExp(`cmdstat_${name}:calls=(\\d+)`).exec(await server.cli('INFO', 'commandstats'))?.[1] ?? 0
@@ -101,7 +101,7 @@ describe('a read-only script that is called while a WATCH is in flight', () => {
     client.on('error', () => undefined);
     await client.set('k', 'v');
     await client.read('k');
-    // WATCH is answered; the reply to the script is not.
+    // The reply to WATCH arrives, and the reply to the script is lost.
     place.proxy.cutAfterRequests(1);
     const [, value] = await Promise.all([client.watch('k'), client.read('k')]);
     assert.equal(value, 'v');

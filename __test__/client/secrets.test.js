@@ -1,6 +1,6 @@
 'use strict';
 
-// A process in which everything fails, and which prints all that it can get hold of: no secret is in it.
+// A child process provokes many errors and prints everything it can reach. The output must contain no secret.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -17,7 +17,7 @@ const { inspect } = require('node:util');
 const { subscribe } = require('node:diagnostics_channel');
 const { once } = require('node:events');
 
-/** Prints in every way that loggers know. */
+/** Prints values in all the formats that loggers use. */
 function show(...values) {
   for (const value of values) {
     const everything = { depth: 12, maxStringLength: null, maxArrayLength: null };
@@ -99,11 +99,11 @@ async function main() {
   await told;
   show(live, live.health(), live.lastFailover);
   for (const client of clients) client.disconnect();
-  // Nobody listens: what the package prints by itself, and what Node prints at the end.
+  // This client has no error listener, which covers the output of the package and of Node.js itself.
   const alone = new Redis({ host, port, password: secret });
   await alone.get('key').catch(() => undefined);
   alone.disconnect();
-  // Node would end without what it has not written yet.
+  // Flushes stdout, because Node.js would exit without writing it.
   await new Promise((written) => process.stdout.write('EVERYTHING FAILED\\n', written));
   Promise.reject(await alone.set('key', options.argument).catch((error) => error));
 }

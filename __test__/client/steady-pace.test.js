@@ -1,6 +1,6 @@
 'use strict';
 
-// One command at a time with a large value now and then, as an application has it that plays prompts.
+// One command at a time with an occasional large value, which is the pattern of an app that plays prompts.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -11,7 +11,7 @@ const TASKS = '/proc/self/task';
 const ROUNDS = 30;
 const SMALL = 8;
 
-/** How often the thread that carries the connections was woken. */
+/** Returns the number of times that the addon's I/O thread has woken up. */
 function wakeUps() {
   const ofThread = (/** @type {string} */ file, /** @type {string} */ id) =>
     fs.readFileSync(`${TASKS}/${id}/${file}`, 'utf8');
@@ -30,7 +30,7 @@ describe('sequential commands', { skip: process.platform !== 'linux' }, () => {
     it(`do not wake the addon's thread for small replies between replies of ${kilobytes} kB`, async () => {
       const prompt = 'x'.repeat(kilobytes * 1000);
       await client.set('prompt', prompt);
-      // Two at once are a burst.
+      // Two concurrent commands count as a burst.
       await Promise.all([client.get('prompt'), client.get('prompt')]);
       const before = wakeUps();
       for (let round = 0; round < ROUNDS; round++) {

@@ -13,13 +13,13 @@ const { clientMaker } = require('../support/client-maker');
 const { withClient } = require('../support/one-server');
 const { clientFor } = require('../chaos/test-kit');
 
-/** All arguments of the next event. */
+/** Resolves to all arguments of the next event. */
 const nextCall = (emitter, event) =>
   new Promise((resolve) => emitter.once(event, (...args) => resolve(args)));
 
 /**
- * While this process does nothing else: the server confirms a subscription to `channel`, loses the subscriber, and has
- * it back.
+ * Blocks this process while the server confirms a subscription to `channel`, drops the subscriber, and
+ * accepts its reconnection.
  */
 function loseSubscriber({ connection }, channel) {
   const script = `
@@ -32,14 +32,14 @@ function loseSubscriber({ connection }, channel) {
       const before = await connections();
       await ask('CLIENT', 'KILL', 'TYPE', 'pubsub');
       await until(async () => (await connections()) === before);
-      // The handshake is a few more commands.
+      // Allows time for the remaining commands of the handshake.
       for (let i = 0; i < 20; i++) await ask('PING');
     })();
   `;
   execFileSync(process.execPath, ['-e', script], { timeout: 10_000 });
 }
 
-/** While this process does nothing else: the server confirms a subscription to `channel`, and dies. */
+/** Blocks this process while the server confirms a subscription to `channel` and is then killed. */
 function killSubscribed({ connection, pid }, channel) {
   const script = `
     const { askOnce } = require(${JSON.stringify(require.resolve('../../scripts/servers/resp-client'))});
@@ -127,7 +127,8 @@ describe('subscriptions', () => {
     const own = await startRedis();
     const subscriber = connect({ port: own.port });
     await subscriber.subscribe('early');
-    // Behind what sends them: their answers and the next loss are heard together, the next connection later.
+    // This runs after the subscriptions are resent. Their replies and the next disconnection then arrive in
+    // one batch, and the next connection arrives later.
     subscriber.once('ready', () => setImmediate(() => killSubscribed(own, 'early')));
     await own.cli('CLIENT', 'KILL', 'TYPE', 'pubsub');
     await own.exited;
@@ -160,7 +161,7 @@ describe('subscriptions', () => {
       assert.deepEqual(await client.pubsub('NUMSUB', 'once'), ['once', 0]);
       assert.equal(subscriber.mode, 'normal');
       assert.equal(await subscriber.echo('x'), 'x');
-      // And may begin again before that is confirmed, too.
+      // A new subscription may start before the unsubscription is confirmed.
       const answers = [subscriber.subscribe('once'), subscriber.unsubscribe(), subscriber.subscribe('once')];
       assert.deepEqual(await Promise.all(answers), [1, 0, 1]);
       assert.equal(subscriber.mode, 'subscriber');
@@ -175,7 +176,7 @@ describe('subscriptions', () => {
     const before = await received();
     assert.deepEqual(await Promise.all([subscriber.unsubscribe(), subscriber.punsubscribe('p*')]), [0, 0]);
     for (let i = 0; i < 20; i++) await subscriber.ping();
-    // The second question comes on a connection of its own.
+    // The second query of the test uses its own connection.
     assert.equal((await received()) - before, 1);
   });
 

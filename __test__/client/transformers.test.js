@@ -5,7 +5,7 @@ const Ioredis = require('ioredis');
 const { Redis } = require('../..');
 const { compareAll } = require('../support/side-by-side');
 
-// They concern all clients of the process, which is why this file has nothing else.
+// Transformers apply to all clients of the process, so these tests have their own file.
 for (const { Command } of [Ioredis, Redis]) {
   Command.setArgumentTransformer('hmset', ([key, fields]) => [
     key,

@@ -6,9 +6,9 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
 
 /**
- * Runs a program with a ready client in a process of its own.
+ * Runs a program with a ready client in a child process.
  * @param {any} t
- * @param {string} program knows `client`
+ * @param {string} program can use the variable `client`
  */
 async function inProcess(t, program) {
   const server = await startRedis();
@@ -97,7 +97,8 @@ test('a burst after a few commands is written in large pieces', async (t) => {
       few[19].then(() => burst(before));
     });`
   );
-  // 1.3 MB, of which a server reads 16 kB at a time. Writes of a few commands each would be a thousand.
+  // The server reads the 1.3 MB in chunks of 16 kB. Small writes of a few commands each would cause a
+  // thousand reads.
   assert.ok(Number(stdout) < 400, stdout);
 });
 

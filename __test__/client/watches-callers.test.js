@@ -1,6 +1,6 @@
 'use strict';
 
-// WATCH in one function, EXEC in another, as applications have it.
+// Applications often call WATCH in one function and EXEC in another.
 
 const assert = require('node:assert/strict');
 const { AsyncLocalStorage, createHook } = require('node:async_hooks');
@@ -10,7 +10,7 @@ const { createHelpers } = require('../..');
 const { withClient } = require('../support/one-server');
 const { pollUntil } = require('../support/poll-until');
 
-/** Functions that watch a key and read it for their callers. */
+/** These functions watch a key and read it on behalf of their callers. */
 const READERS = {
   'a function that awaits something first': async (redis, key) => {
     await redis.ping();
@@ -90,7 +90,7 @@ const READERS = {
   }
 };
 
-/** Functions that hide who awaits them. */
+/** These functions leave no async link to their callers. */
 const HIDDEN_READERS = {
   'a function that is counted with a slower one': (redis, key) =>
     new Promise((resolve) => {
@@ -129,14 +129,14 @@ describe('WATCH and EXEC in different functions', () => {
   });
   afterEach(() => client.disconnect());
 
-  /** What the transaction does has nothing to do with what it is protected by. */
+  /** A transaction may or may not write the watched key. */
   const TRANSACTIONS = {
     'writes the key': () => client.multi().set('n', 'mine').exec(),
     'writes another key': () => client.multi().set('elsewhere', 'mine').exec()
   };
   const OK = [[null, 'OK']];
 
-  /** Runs from before the WATCH, as other requests do. */
+  /** Starts concurrent work before the WATCH, like other requests in an app. */
   const others = (work) => {
     let isOver = false;
     const done = (async () => {
@@ -170,7 +170,7 @@ describe('WATCH and EXEC in different functions', () => {
     if (name in HIDDEN_READERS) continue;
 
     it(`WATCH in ${name} survives the transactions of other callers`, async () => {
-      // Who was at work when the first WATCH was called may be meant by it.
+      // A caller that was active during the first WATCH could be taken for its owner.
       await read(client, 'n');
       await client.multi().get('n').exec();
       const stop = others(() => client.multi().set('plain', 1).exec());
@@ -183,7 +183,7 @@ describe('WATCH and EXEC in different functions', () => {
       }
       const results = await stop();
       assert.ok(results.length > 0);
-      // As in ioredis, a change is also the conflict of the next transaction of the client, and of no other.
+      // As in ioredis, a change also aborts the next transaction of the client, but no later one.
       const conflicts = results.filter((replies) => replies === null).length;
       assert.ok(conflicts <= 4, `${conflicts} conflicts`);
     });

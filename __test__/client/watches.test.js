@@ -86,7 +86,7 @@ describe('WATCH', () => {
   });
   beforeEach(() => server.cli('FLUSHALL'));
 
-  /** Adds one, the way one does with WATCH; null if somebody else came between. */
+  /** Increments a key with optimistic locking. Returns null on a conflict. */
   async function addOne(key, between = async () => undefined) {
     await client.watch(key);
     const value = Number(await client.get(key));

@@ -143,7 +143,7 @@ describe('keyPrefix', () => {
         await stage.outcome('many', c.migrate(...target, '', 1, 1000, 'COPY', 'KEYS', 'k', 'no'));
       },
       'is put before the keys of MSETEX': async (c, stage) => {
-        // A server that does not know it quotes its arguments.
+        // A server that does not support MSETEX quotes the arguments in its error.
         await stage.outcome('msetex', c.msetex(2, 'a', 1, 'b', 2, 'EX', 10));
       },
       'is put before keys in transactions': (c) => c.multi().set('k', 'v').hset('h', { f: 1 }).exec(),

@@ -1,7 +1,7 @@
 'use strict';
 
-// What applications hand over by mistake must end as an error where it was made: the commands before it, beside
-// it and after it get their own replies.
+// An invalid argument must fail only its own call. Earlier, concurrent and later commands still get their own
+// replies.
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
@@ -16,8 +16,8 @@ const { uncaughtDuring } = require('../support/uncaught');
 const { OPTIONS } = require('../../scripts/option-table');
 
 /**
- * They end the client or the server, stop it, or say what a connection is. (For POST and Host: a Redis closes the
- * connection: it takes them for an attack by way of a browser.)
+ * These methods close the client, stop or block the server, or change the connection state. Redis treats POST
+ * and Host: as a cross-protocol attack and closes the connection.
  */
 const NOT_TRIED =
   /^(?:post|host:|quit|end|disconnect|connect|shutdown|debug|failover|replicaof|slaveof|migrate|monitor|client|config|acl|module|watch|wait|waitaof|select|duplicate|replica|revive|open|refuse|dispatch(?:Command|Group|Reads)?|heard|sayGoodbye|createConnection|constructor|emit|on|once|off|.*subscribe|.*listener.*|listeners|rawListeners|eventNames|setMaxListeners|getMaxListeners|restore-asking|save|bgsave|bgrewriteaof|psubscribe|b[lrz].*)(?:Buffer)?$/i;
@@ -33,7 +33,10 @@ after(async () => {
   await server.stop();
 });
 
-/** Commands before and after an abuse in the same batch, and one in the next, are answered as they should be. */
+/**
+ * Checks the replies to the commands before and after an invalid call in the same batch, and to one in the
+ * next batch.
+ */
 async function aroundIt(abuse, name) {
   const earlier = client.echo('before');
   const outcome = attempt(abuse);
@@ -50,7 +53,7 @@ async function aroundIt(abuse, name) {
   return result;
 }
 
-/** @returns {Promise<{value?: any, error?: any}>} whether it was thrown or rejected */
+/** @returns {Promise<{value?: any, error?: any}>} the result, or the error from a throw or a rejection */
 async function attempt(abuse) {
   try {
     return { value: await abuse() };
@@ -64,7 +67,7 @@ function methodsOf(object) {
   for (let at = object; at && at !== Object.prototype; at = Object.getPrototypeOf(at)) {
     for (const name of Object.getOwnPropertyNames(at)) names.add(name);
   }
-  // What ends in Buffer takes the same way in.
+  // The Buffer variants convert their arguments with the same code.
   const isMethod = (name) =>
     !NOT_TRIED.test(name) && !/Buffer$/.test(name) && typeof object[name] === 'function';
   return [...names].filter(isMethod).sort();
@@ -217,7 +220,7 @@ describe('an exception in application code', () => {
       const all = [];
       for (let i = 0; i < 50; i++)
         all.push(client.echo(`${i}`, i % 10 === 0 ? thrower(`callback ${i}`) : undefined));
-      // A function in last place is a callback; `undefined` is an argument.
+      // A function in the last position is a callback, but `undefined` is an argument.
       const answers = await Promise.allSettled(all);
       assert.deepEqual(
         answers.filter(({ status }) => status === 'fulfilled').map(({ value }) => value),

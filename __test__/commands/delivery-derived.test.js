@@ -1,7 +1,8 @@
 'use strict';
 
-// What may be sent again is not a matter of opinion: each command of the server, with each of its options, runs once and
-// runs as it does when its reply is lost. Replies and data must be the same. REDIS_SERVER_BIN chooses another server.
+// Verifies the retry classification against a real server. Each command, with each of its options, runs once
+// normally and once with a lost reply. The replies and the data must be equal. REDIS_SERVER_BIN selects
+// another server.
 
 const assert = require('node:assert/strict');
 const { before, describe, it } = require('node:test');
@@ -14,11 +15,11 @@ const { CommandGenerator } = require('../support/generated-commands');
 const { withClient } = require('../support/one-server');
 const { STATES, commandOf, compare, loseReply } = require('../support/run-twice');
 
-/** Other databases, other servers, and what is another answer each time. */
+/** These commands involve other databases or servers, or have nondeterministic replies. */
 const LEFT_OUT = /^(?:swapdb|migrate|restore|dump|keys|pfdebug|object|copy|spop|.*scan|.*rand.*)$/;
 
 describe('a command whose reply was lost', () => {
-  /** Always the same sequence: a failure is to be found again. */
+  /** A fixed seed makes failures reproducible. */
   const random = seeded(1);
   /** @param {any[]} from */
   const pick = (from) => from[random(from.length)];
@@ -36,7 +37,7 @@ describe('a command whose reply was lost', () => {
   /** @param {import('node:test').TestContext} t */
   const isDescribed = (t) => generator !== undefined || t.skip('COMMAND DOCS is Redis 7');
 
-  /** @param {string} group of the commands of one type */
+  /** @param {string} group the command group, such as `hash` */
   const namesOf = (group) =>
     [...generator.known.entries()]
       .filter(([name, known]) => known.group === group && /^[wr]/.test(table[name]) && !LEFT_OUT.test(name))

@@ -9,8 +9,8 @@ const { CAN_UNPACK, condaServer } = require('../../scripts/servers/conda-forge')
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 /**
- * Writes that must not run twice, reviewed one by one: they take something out, count, append, move, run code,
- * say who was first or what was there, or would take what others have stored since.
+ * The manually reviewed writes that must not run twice. They pop, count, append, move, run code, report the
+ * previous state, or would delete what other clients have stored since.
  */
 const NOT_REPEATABLE = new Set(
   `append bitop copy decr decrby delifeq flushall flushdb geosearchstore getdel
@@ -21,7 +21,10 @@ const NOT_REPEATABLE = new Set(
   blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin xreadgroup`.split(/\s+/)
 );
 
-/** Of the server in use, and of the newest ones. @type {Array<[string, number, string[]]>} */
+/**
+ * The commands of the installed server and of the newest servers.
+ * @type {Array<[string, number, string[]]>}
+ */
 const commands = [];
 
 before(async () => {
@@ -40,7 +43,7 @@ const repeatable = (name, ...args) =>
 const isWrite = (name) => Boolean(delivery.deliveryFlags(name, [name]) & delivery.WRITE);
 
 test('read-only commands are retried and not held, and write commands are held', () => {
-  // Redis 6 says nothing of subcommands, and calls XREAD a read with any arguments.
+  // Redis 6 does not describe subcommands, and flags XREAD as a read regardless of its arguments.
   const reads = flagged('readonly').filter(
     (name) => table[name] && readerOf(name) === undefined && !flagged('blocking').includes(name)
   );

@@ -1,6 +1,6 @@
 'use strict';
 
-// Commands that may each run twice, and what of that is left when they are sent together.
+// Commands that are safe to retry alone may be unsafe to retry together.
 
 const assert = require('node:assert/strict');
 const { beforeEach, describe, it } = require('node:test');
@@ -9,14 +9,14 @@ const { unsafeToRetry } = require('../../lib/commands/pipeline-safety');
 const { pollUntil } = require('../support/poll-until');
 const { behindProxy } = require('../support/behind-proxy');
 
-/** @param {string} text commands as one would type them */
+/** @param {string} text commands in redis-cli syntax, separated by commas */
 const queueOf = (text) =>
   text.split(', ').map((command) => {
     const args = command.split(' ');
     return { name: args[0], args };
   });
 
-/** Those of a pipeline that are rejected if the connection is lost behind them. */
+/** Returns the commands of a pipeline that are rejected if the connection is lost after they were sent. */
 function rejected(queue) {
   const unsafe = unsafeToRetry(queue);
   const isRepeated = (sent) => deliveryFlags(sent.name, sent.args) & IDEMPOTENT && !unsafe?.has(sent);
@@ -25,7 +25,7 @@ function rejected(queue) {
 
 describe('pipelines that are safe to retry', () => {
   for (const text of [
-    // What jambonz does.
+    // These pipelines come from jambonz.
     'hmset call a 1, expire call 60, zadd calls 1 call',
     'hmset call a 1, expire call 60',
     'hset gateway sid 1, expire gateway 60',
@@ -133,7 +133,7 @@ describe('when the reply to a pipeline or transaction is lost', () => {
     ['appends', (multi) => multi.rpush('q', 'd').set('k', 'v'), 4]
   ]) {
     it(`a transaction that ${what} is executed once, and rejected as a whole`, async () => {
-      // MULTI and both commands are answered; the reply to EXEC is not.
+      // The replies to MULTI and both commands arrive, and the reply to EXEC is lost.
       place.proxy.cutAfterRequests(3);
       await assert.rejects(build(client.multi()).exec(), { code: MAYBE, executed: 'maybe' });
       assert.equal(await place.server.cli('LLEN', 'q'), left);

@@ -1,6 +1,6 @@
 'use strict';
 
-// The same packages, each with the same clients before and after their master is killed.
+// Runs the packages of ecosystem.test.js with the same clients before and after their master is killed.
 
 const { after, before, it } = require('node:test');
 const { clientFactory } = require('../support/client-factory');

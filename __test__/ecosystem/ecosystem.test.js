@@ -1,6 +1,7 @@
 'use strict';
 
-// Packages that are handed an ioredis client get this one, on a single Redis, near and far.
+// Runs packages that expect an ioredis client with this client, against a standalone Redis with and without
+// latency.
 
 const { after, before, describe, it } = require('node:test');
 const { clientFactory } = require('../support/client-factory');
@@ -9,11 +10,11 @@ const { speechUtils } = require('../support/packages/speech-utils');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
-/** A package that waits for ever fails, and the next one is tried. */
+/** A package that hangs fails its own test, and the others still run. */
 const timeout = 20_000;
 
 let server;
-/** Each packet needs 5 ms. */
+/** This proxy delays each packet by 5 ms. */
 let line;
 before(async () => {
   server = await startRedis();

@@ -1,6 +1,6 @@
 'use strict';
 
-// The call counters of the helpers, under calls that do not wait for earlier replies.
+// The call counters of the helpers during a failover, with calls that do not wait for earlier replies.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
@@ -55,7 +55,7 @@ describe('counters in a failover', { concurrency: true }, () => {
     });
   }
 
-  it('a hung master is suspected although its kernel acknowledges new commands', async (t) => {
+  it('detects a hung master although its kernel acknowledges new commands', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 3_000 });
     const { client } = helpersFor(t, cluster);
     await client.ping();

@@ -5,7 +5,7 @@ const { it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFleet } = require('../chaos/fleet');
 
-it('redis-native failover: no client loses anything or sees an error, whatever library it is of', async () => {
+it('redis-native failover: no client library loses a write or sees an error', async () => {
   const outcomes = await runFleet(faultById('fleet'), {
     clients: ['ioredis', 'node-redis', 'native'],
     tail: 3000

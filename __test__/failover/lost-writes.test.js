@@ -7,7 +7,7 @@ const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { clientFor, clusterFor } = require('../chaos/test-kit');
 
-/** The only replica misses what `write` does, and is promoted. */
+/** Promotes the only replica after it has missed the writes of `write`. */
 async function failOverToLaggingReplica(t, { rights = '', options = {} }, write) {
   const users = [`app on >app ~* &* +@all ${rights}`];
   const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000, users });
@@ -70,7 +70,7 @@ describe('acknowledged writes that the new master lacks', { concurrency: true },
     assert.equal(await client.get('precious'), 'in the backup');
   });
 
-  it('are none in an ordinary planned failover', async (t) => {
+  it('do not occur in an ordinary planned failover', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 10_000 });
     await cluster.settled();
     const { client } = clientFor(t, cluster);

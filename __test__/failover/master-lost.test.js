@@ -6,7 +6,10 @@ const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
 const { QUICK, clientFor, clusterFor } = require('../chaos/test-kit');
 
-/** Runs a fault that may leave a command in doubt, and do no more. @returns {Promise<import('../chaos/types').Outcome>} */
+/**
+ * Runs a fault whose only allowed effect is that some commands may or may not have been executed.
+ * @returns {Promise<import('../chaos/types').Outcome>}
+ */
 async function survived(id, changes) {
   const outcome = await runFault(faultById(id), 'native', { cluster: QUICK, tail: 300, ...changes });
   const { acknowledged, lost, twice, unsettled, failed, firstWrite } = outcome;
@@ -22,11 +25,11 @@ async function survived(id, changes) {
 describe('the master is lost', () => {
   for (const id of ['kill', 'stop']) it(faultById(id).title, () => survived(id));
 
-  it('a master that comes back from a hang is fenced off', async () => {
+  it('the client does not read from an old master that recovers from a hang', async () => {
     assert.equal((await survived('zombie', { limit: 4_000 })).stale, 0, 'reads from the old master');
   });
 
-  it('none will come: every promise settles by its deadline, and a full queue says why it refuses', async (t) => {
+  it('without a replica, every promise settles by its deadline, and a queue-full error names the cause', async (t) => {
     const cluster = await clusterFor(t, { replicas: 0 });
     const { client } = clientFor(t, cluster, { commandDeadline: 700, queueMaxCommands: 200 });
     await client.set('before', '1');
@@ -52,7 +55,7 @@ describe('the master is lost', () => {
   });
 });
 
-it('only the reply is lost: counting and appending happen once and are rejected, the rest succeeds', async () => {
+it('after a lost reply, INCR and RPUSH run once and are rejected, and idempotent commands succeed', async () => {
   const { extras } = await runFault(faultById('reply-cut'), 'native', { cluster: QUICK });
   assert.deepEqual(extras, {
     'INCR executed': 10,

@@ -1,6 +1,6 @@
 'use strict';
 
-// A client that is opened while a promotion is not yet announced.
+// Clients that open between a promotion and its announcement.
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
@@ -9,7 +9,7 @@ const { portIn } = require('../chaos/faults/steps');
 const { clientFor, clusterFor } = require('../chaos/test-kit');
 const { pollUntil } = require('../support/poll-until');
 
-it('a new client goes where the others of its process have gone already', async (t) => {
+it('a new client uses the promoted master that other clients in its process already use', async (t) => {
   const cluster = await clusterFor(t);
   const { client: first } = clientFor(t, cluster);
   await first.set('a', 1);

@@ -6,8 +6,11 @@ const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
 const { QUICK } = require('../chaos/test-kit');
 
-/** Runs a fault in which nothing may be lost or fail. @returns {Promise<import('../chaos/types').Outcome>} */
-async function unnoticed(id, changes) {
+/**
+ * Runs a fault that must not lose a write or fail a command.
+ * @returns {Promise<import('../chaos/types').Outcome>}
+ */
+async function runWithoutLoss(id, changes) {
   const outcome = await runFault(faultById(id), 'native', { tail: 300, ...changes });
   const { acknowledged, lost, twice, unsettled, failed } = outcome;
   assert.ok(acknowledged > 0);
@@ -15,29 +18,29 @@ async function unnoticed(id, changes) {
   return outcome;
 }
 
-describe('a failover with a master that is well', () => {
+describe('a failover of a healthy master', () => {
   const SHORT = { cluster: QUICK, limit: 2_500 };
 
-  it('planned: nothing is lost, nothing fails, and the announcement is not waited for', async () => {
-    const { firstWrite } = await unnoticed('planned', SHORT);
+  it('loses no write, fails no command, and resumes before the announcement', async () => {
+    const { firstWrite } = await runWithoutLoss('planned', SHORT);
     assert.ok(typeof firstWrite === 'number' && firstWrite < 0);
   });
 
-  it('a rolling update that pauses writes first: what the old master kept waiting goes to the new one', () =>
-    unnoticed('rolling-update', { ...SHORT, load: { writers: 10, transactions: 5, hashers: 2 } }));
+  it('sends writes that the old master had paused to the new master in a rolling update', () =>
+    runWithoutLoss('rolling-update', { ...SHORT, load: { writers: 10, transactions: 5, hashers: 2 } }));
 
-  it('of another group on the same Sentinels: no new connection', async () => {
-    assert.equal((await unnoticed('other-group', { cluster: QUICK })).extras.reconnects, 0);
+  it('causes no reconnection if it affects another master group', async () => {
+    assert.equal((await runWithoutLoss('other-group', { cluster: QUICK })).extras.reconnects, 0);
   });
 
-  it('a master that is made a replica in place: refused commands and transactions are sent again', () =>
-    unnoticed('in-place', { ...SHORT, load: { writers: 10, transactions: 10, hashers: 2 } }));
+  it('retries the commands and transactions that a demoted master rejects', () =>
+    runWithoutLoss('in-place', { ...SHORT, load: { writers: 10, transactions: 10, hashers: 2 } }));
 
-  it('the replica hangs before its promotion: writes wait for it, and none is lost', () =>
-    unnoticed('replica-stalls', { limit: 2_500 }));
+  it('holds writes and loses none if the replica hangs before its promotion', () =>
+    runWithoutLoss('replica-stalls', { limit: 2_500 }));
 
-  it('aborted, because the chosen replica hangs: the old master goes on', async () => {
-    const { firstWrite } = await unnoticed('aborted-timeout', { cluster: { downAfter: 500 } });
+  it('resumes on the old master if it is aborted because the selected replica hangs', async () => {
+    const { firstWrite } = await runWithoutLoss('aborted-timeout', { cluster: { downAfter: 500 } });
     assert.ok(typeof firstWrite === 'number', 'nothing was written after the abort');
   });
 });

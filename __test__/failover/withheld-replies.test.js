@@ -9,7 +9,10 @@ const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { behindProxies, clientFor, clusterFor } = require('../chaos/test-kit');
 
-/** Appends numbers at an even pace. @returns {() => Promise<void>} stops, and compares with the new master */
+/**
+ * Appends numbers to a list at a steady rate.
+ * @returns {() => Promise<void>} a function that stops and checks the list on the new master
+ */
 function keepWriting(t, client, cluster) {
   const writes = [];
   const timer = setInterval(() => writes.push(client.rpush('list', writes.length)), 10);
@@ -55,7 +58,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     await check();
   });
 
-  it('wait for a new master that cannot be reached, and a warning says so', async (t) => {
+  it('wait for a new master that cannot be reached, with a warning', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 10_000 });
     const { natMap, setMode } = await behindProxies(t, cluster.replicas);
     await setMode('refuse');
@@ -116,7 +119,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     assert.deepEqual(await cluster.master.cli('LRANGE', 'callers', 0, -1), ['second']);
   });
 
-  it('resolve with the reply of the new master, so that a pop takes nothing twice', async (t) => {
+  it('resolve with the reply of the new master, so that no element is popped twice', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 10_000 });
     const { client } = clientFor(t, cluster);
     const { client: other } = clientFor(t, cluster);

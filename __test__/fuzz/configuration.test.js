@@ -1,6 +1,6 @@
 'use strict';
 
-// A moment of what `npm run fuzz` does for as long as one likes.
+// A short run of the configuration targets of `npm run fuzz`.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
@@ -11,12 +11,12 @@ const EXECUTIONS = 10_000;
 
 describe('configuration', () => {
   for (const target of TARGETS) {
-    it(`${target}: whatever is written is understood, or refused by name and without its secrets`, () => {
+    it(`${target}: every input is parsed, or rejected with an error that names the setting and has no secret`, () => {
       assert.equal(fuzz(target, { executions: EXECUTIONS, seed: 1 }), EXECUTIONS);
     });
   }
 
-  it('a part of a password that is not encoded is not taken for an option, nor shown', () => {
+  it('part of an unencoded password is neither parsed as an option nor shown', () => {
     for (const url of ['redis://app:1?two@host', 'redis://app:1?tw=o&x=y@host', 'redis://app:1#two@host']) {
       assert.throws(() => new Redis(url), {
         code: 'ERR_REDIS_CONFIGURATION',
@@ -29,7 +29,7 @@ describe('configuration', () => {
     });
   });
 
-  it('an @ in the value of an option is one', () => {
+  it('an option value may contain an @', () => {
     const client = new Redis('redis://host?keyPrefix=a@b&lazyConnect=true');
     assert.equal(client.options.keyPrefix, 'a@b');
     client.disconnect();

@@ -14,7 +14,7 @@ const FOLDER = '__test__/fuzz';
  */
 const RUST = {
   decoder: { length: 256, dictionary: 'resp' },
-  // Into a folder of its own: other flags would have everything built again.
+  // This target has its own build folder, because different flags would trigger a full rebuild.
   tape: { length: 96, flags: ['--no-trace-compares', '--target-dir', `${FOLDER}/target/tape`] },
   frames: { length: 256, dictionary: 'resp' },
   sentinel_reply: { length: 256, dictionary: 'sentinel' },
@@ -22,7 +22,7 @@ const RUST = {
 };
 const TARGETS = [...Object.keys(RUST), ...configuration.TARGETS];
 const CARGO_FUZZ = '0.13.2';
-/** Not the user's own folder of tools: removing the checkout removes it. */
+/** Tools are installed inside the checkout, so that deleting the checkout removes them. */
 const TOOLS = path.join(ROOT, 'target', 'tools');
 
 const USAGE = `usage: npm run fuzz -- [options]
@@ -50,7 +50,10 @@ function readFlags() {
   return { executions, seconds, seed, targets: values.only ? [values.only] : TARGETS };
 }
 
-/** @returns {NodeJS.ProcessEnv} libFuzzer's coverage flags are not for stable compilers, unless told so */
+/**
+ * @returns {NodeJS.ProcessEnv} an environment in which a stable compiler accepts the coverage flags of
+ *   libFuzzer
+ */
 function environment() {
   const bin = path.join(TOOLS, 'bin');
   return { ...process.env, RUSTC_BOOTSTRAP: '1', PATH: `${bin}${path.delimiter}${process.env.PATH}` };
@@ -82,7 +85,7 @@ async function fuzzRust(target, { executions, seconds, seed }) {
   await ensureCargoFuzz(env);
   const grown = path.join(FOLDER, 'grown', target);
   fs.mkdirSync(path.join(ROOT, grown), { recursive: true });
-  // Without the sanitizer, which is slow: the core has no unsafe code.
+  // The sanitizer is disabled, because it is slow and the core has no unsafe code.
   const { length, dictionary, flags: own = [] } = RUST[target];
   const cargo = ['fuzz', 'run', '--fuzz-dir', FOLDER, '--sanitizer', 'none', '--release', ...own];
   const flags = [`-runs=${executions}`, `-seed=${seed}`, `-max_total_time=${seconds}`, `-max_len=${length}`];

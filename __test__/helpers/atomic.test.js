@@ -1,6 +1,7 @@
 'use strict';
 
-// Several processes work on the same keys; here several connections do.
+// The helpers must be atomic when several processes use the same keys. Each connection here stands for one
+// process.
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
@@ -31,7 +32,7 @@ after(async () => {
 
 beforeEach(() => db.command('FLUSHALL'));
 
-/** All rivals at once, again and again; the results of each round. */
+/** Runs all clients concurrently for several rounds, and returns the results of each round. */
 async function race(work) {
   const rounds = [];
   for (let round = 0; round < ROUNDS; round++) {
@@ -66,7 +67,7 @@ describe('with concurrent callers', () => {
         await db.command('HGETALL', `h${round}`),
         Object.entries(fields(winner)).flat().map(String)
       );
-      // Whoever came later has renewed it.
+      // The later writers have renewed the expiry.
       assert.ok((await db.command('TTL', `h${round}`)) > 0);
     }
   });

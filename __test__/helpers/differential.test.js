@@ -1,7 +1,7 @@
 'use strict';
 
-// The same calls through the package that is replaced and through this one, on the same server. They must give
-// the same results, the same errors, as many error lines and the same data, unless a case says what differs.
+// Runs the same calls through realtimedb-helpers and through this package, on the same server. The results,
+// errors, number of error lines and stored data must be equal, unless a case declares a difference.
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it, mock } = require('node:test');
@@ -25,7 +25,7 @@ let db;
 before(async () => {
   server = await startRedis({ users: [REFUSED_USER] });
   db = await connectResp(server.connection);
-  // Stamps and expiries of entries are taken from the clock, and must be the same on both sides.
+  // The clock is fixed, because timestamps and expiries must be equal on both sides.
   mock.method(Date, 'now', () => 1_800_000_000_000);
 });
 
@@ -51,7 +51,7 @@ function expectedFrom(theirs, differs) {
   return expected;
 }
 
-/** Errors of ioredis carry the arguments of their command; only this package's own can keep a secret. */
+/** The errors of ioredis contain command arguments, so only the log of this client is checked for secrets. */
 function assertNoValues(logger) {
   if (!onIoredis) assert.doesNotMatch(logger.text(), /SECRET/);
   shown.add('no-values-in-logs');

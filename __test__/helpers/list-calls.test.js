@@ -1,6 +1,6 @@
 'use strict';
 
-// The list of calls must be complete, although calls come, go and change while it is read, a page at a time.
+// `listCalls` must return a complete list even if calls are added, removed or changed between its pages.
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
@@ -12,12 +12,12 @@ const { RecordingLogger } = require('../support/recording-logger');
 
 const CALLS = 'active-call-sids';
 const LIFETIMES = { ringing: 1, final: 1 };
-/** More than two pages. */
+/** This many calls fill more than two pages. */
 const MANY = 2500;
 
 let server;
 let db;
-/** By protocol. */
+/** The clients by protocol version. */
 let clients;
 let client;
 
@@ -42,7 +42,7 @@ beforeEach(() => db.command('FLUSHALL'));
 const sidOf = (i) => String(i).padStart(5, '0');
 const keyOf = (i, account = 'a') => `call:${account}:${sidOf(i)}`;
 
-/** Calls 0 to `count`, which entered the set at these times. */
+/** Stores `count` calls, each with the score that `timeOf` returns. */
 async function seed(count, timeOf, account) {
   const pipeline = client.pipeline();
   for (let i = 0; i < count; i++) {
@@ -52,7 +52,7 @@ async function seed(count, timeOf, account) {
   await pipeline.exec();
 }
 
-/** What `listCalls` finds if `meanwhile` happens between its first page and its second. */
+/** Returns the result of `listCalls` when `meanwhile` runs between the first and the second page. */
 async function listed(query, meanwhile = async () => {}) {
   const logger = new RecordingLogger();
   let pages = 0;

@@ -1,7 +1,7 @@
 'use strict';
 
-// The server executes a command and its reply is lost. A helper that counts or claims must say that it does not
-// know, and must not do it again; all others are as good as ever.
+// The server executes a command, and its reply is lost. A helper that counts or claims must report an error
+// and must not retry. All other helpers succeed.
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
@@ -59,7 +59,7 @@ describe('after a lost reply', { skip: onIoredis && 'ioredis sends such commands
 
   it('retrieveByPatternSortedSet returns the items that it has removed', async () => {
     await server.cli('ZADD', 'queue', '1', '1:a', '2', '2:b', '3', '3:other');
-    // The pages of the scan first; they are one here.
+    // The scan comes first and needs only one page here.
     proxy.cutAfterRequests(1);
     const taken = await helpers.retrieveByPatternSortedSet('queue', '*:[ab]');
     const left = await server.cli('ZRANGE', 'queue', '0', '-1');

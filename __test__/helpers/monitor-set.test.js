@@ -11,7 +11,7 @@ const { RecordingLogger } = require('../support/recording-logger');
 
 const failure = new Error('connection lost');
 
-/** A client whose SMEMBERS gives what the test put into `members`. */
+/** Creates a stub client whose SMEMBERS returns `state.members`. */
 function setup(members) {
   const state = { members, reads: 0, calls: [] };
   const smembers = async () => {
@@ -44,7 +44,7 @@ describe('monitorSet', () => {
     await turn();
   }
 
-  /** Lets an interval pass for each of these answers. */
+  /** Advances the clock by one interval for each of these replies. */
   async function readInTurn(state, ...answers) {
     for (const members of answers) {
       state.members = members;

@@ -1,7 +1,7 @@
 'use strict';
 
-// Long lists: what a scan may do, and how many round trips and commands at once they take. The client is a
-// script here, so that a scan can be made to repeat itself and to fail half-way.
+// Long lists: duplicates and errors in scans, round trips and batch sizes. The client is a stub, so that a
+// scan can return duplicates or fail halfway.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
@@ -12,7 +12,10 @@ const LIFETIMES = { ringing: 1, final: 1 };
 const CALLS = 'active-call-sids';
 const failure = new Error('scan failed');
 
-/** Answers SCAN, ZSCAN and ZRANGEBYSCORE with these pages in turn; a page that is an Error is a failure. */
+/**
+ * Replies to SCAN, ZSCAN and ZRANGEBYSCORE with the given pages in order. A page that is an Error causes a
+ * rejection.
+ */
 class ScriptedClient {
   batches = [];
   removed = [];
@@ -185,7 +188,7 @@ describe('a scan that fails half-way', () => {
 });
 
 describe('a command that fails in a pipeline', () => {
-  /** A scan that finds these, of which the second one gets an error. */
+  /** Sets up a scan that returns `found`, where the command for the second element fails. */
   const secondFails = (found, value) =>
     setup([found], (element) => (element === found[1] ? [failure, undefined] : [null, value(element)]));
 

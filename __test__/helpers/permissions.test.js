@@ -11,10 +11,16 @@ const { RecordingLogger } = require('../support/recording-logger');
 
 const LOGIN = { username: 'app', password: 'app' };
 
-/** @param {string} helper @returns {string} a key for what the helper works on */
+/**
+ * @param {string} helper
+ * @returns {string} a key of the type that the helper uses
+ */
 const keyOf = (helper) => /sorted ?set|set|hash|list|push|pop/i.exec(helper)?.[0].toLowerCase() ?? 'text';
 
-/** Permissions that MIGRATION.md names, and the helpers that fail without. @returns {Map<string, string[]>} */
+/**
+ * Returns the permissions that MIGRATION.md lists, each with the helpers that need it.
+ * @returns {Map<string, string[]>}
+ */
 function documented() {
   const text = fs.readFileSync(path.join(__dirname, '../..', 'MIGRATION.md'), 'utf8');
   const rows = text.matchAll(/^\| `\+([a-z]+)` \| (.*) \|$/gm);
@@ -33,13 +39,13 @@ describe('an ACL user with the permissions that realtimedb-helpers needs', () =>
   /**
    * @param {any} createHelpers
    * @param {object} [login]
-   * @returns {Promise<string[]>} helpers that complained
+   * @returns {Promise<string[]>} the helpers that reported an error
    */
   async function complaintsOf(createHelpers, login) {
     const logger = new RecordingLogger();
     const { client, ...helpers } = createHelpers({ host: server.host, port: server.port, ...login }, logger);
     const failed = new Set();
-    // Twice, the other way round: what one of them takes the next does not find.
+    // The calls run again in reverse order, because one call may remove the data that the next one needs.
     for (const [, name, ...args] of [...CALLS, ...CALLS.toReversed()]) {
       if (!(name in helpers)) continue;
       const before = logger.lines.error.length;
@@ -68,7 +74,7 @@ describe('an ACL user with the permissions that realtimedb-helpers needs', () =>
   it('lacks exactly the commands that MIGRATION.md lists', async () => {
     await complaintsOf(require('@jambonz/realtimedb-helpers'));
     const stats = await server.cli('INFO', 'commandstats');
-    // ioredis tries CLIENT SETINFO, which some servers count, and does without.
+    // CLIENT is left out, because some servers count the optional CLIENT SETINFO of ioredis.
     const needed = [...stats.matchAll(/^cmdstat_(?!client)([a-z]+)[|:]/gm)].map(([, name]) => name);
     const more = documented();
     assert.ok(more.size > 0);

@@ -1,6 +1,6 @@
 'use strict';
 
-// What purgeCalls leaves of a set of calls.
+// The entries that purgeCalls keeps in the set of calls.
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
@@ -9,9 +9,9 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { ours } = require('../support/implementations');
 
 const CALLS = 'active-call-sids';
-const COUNT = 620; // three pages, the last one and the last group in it not full
+const COUNT = 620; // three pages; the last page and its last group are partial
 const ALL = Array.from({ length: COUNT }, (_, i) => `call:acct:${i}`);
-/** May do all that is needed, but not look at one of the calls. */
+/** This user may run every command, but may not access some of the call keys. */
 const LIMITED = `user limited on >small ~${CALLS} ~purge-calls-lock ~call:acct:1* +@all`;
 
 let server;

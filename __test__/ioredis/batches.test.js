@@ -4,7 +4,7 @@ const { describe } = require('node:test');
 const { nextEvent } = require('../support/next-event');
 const { compareAll } = require('../support/side-by-side');
 
-/** Plays what `exec` gives to a callback. */
+/** Records the arguments that `exec` passes to a callback. */
 async function called(stage, batch) {
   const done = stage.callback('exec');
   batch.exec(done);

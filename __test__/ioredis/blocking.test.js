@@ -5,7 +5,7 @@ const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { compareAll } = require('../support/side-by-side');
 
-/** Seconds. */
+/** A short timeout, in seconds. */
 const SHORT = 0.05;
 
 const blockedClients = async ({ server }) => {
@@ -13,7 +13,7 @@ const blockedClients = async ({ server }) => {
   return Number(/blocked_clients:(\d+)/.exec(info)[1]);
 };
 
-/** Starts a blocking command and lets `then` happen once the server holds it. */
+/** Starts a blocking command, and runs `then` once the command is blocked on the server. */
 async function meanwhile(stage, blocking, then) {
   const outcome = stage.outcome('blocking', blocking);
   await pollUntil(async () => (await blockedClients(stage)) > 0);

@@ -4,7 +4,7 @@ const { describe } = require('node:test');
 const families = require('../support/cases/commands');
 const { compareAll } = require('../support/side-by-side');
 
-/** Calls in their order, each by the name of its method; whatever fails is part of the answer. */
+/** Calls the methods in order, and records each result or error. */
 const calls = (list) => async (c, stage) => {
   for (const [name, ...args] of list) await stage.outcome(name, c[name](...args));
 };
@@ -12,7 +12,7 @@ const calls = (list) => async (c, stage) => {
 const asBuffers = (list) => calls(list.map(([name, ...args]) => [`${name}Buffer`, ...args]));
 const inPipeline = (list) => (c) => c.pipeline(list).exec();
 
-/** A table of scenarios, one for each family. */
+/** Creates one scenario for each command family. */
 const each = (play) => Object.fromEntries(Object.entries(families).map(([name, list]) => [name, play(list)]));
 
 describe('commands return the same replies as in ioredis', () => compareAll(each(calls)));

@@ -14,7 +14,7 @@ const { compareAll } = require('../support/side-by-side');
 const LIFE = ['wait', 'connect', 'ready', 'close', 'reconnecting', 'end', 'error'];
 const noRetry = { retryStrategy: () => null };
 
-/** What the server says about the connection of a client. */
+/** Returns the CLIENT INFO fields of a client. */
 async function described(client) {
   const line = await client.client('INFO');
   const found = Object.fromEntries(
@@ -26,7 +26,7 @@ async function described(client) {
   return { name: found.name, db: found.db, user: found.user };
 }
 
-/** The events of a client; what they carry is a matter of its own. */
+/** Records the lifecycle events of a client without their arguments. */
 function recordLife(client, stage) {
   for (const event of LIFE) client.on(event, () => stage.note(event));
   return client;
@@ -96,7 +96,7 @@ describe('the lifecycle of a client, as in ioredis', () => {
       client.on('connect', () => client.disconnect());
       await nextEvent(client, 'end');
     },
-    // Suites of other packages end a client so, and use it again.
+    // The test suites of other packages close and reuse a client in this way.
     'connect() works after a command was rejected by a closed client': async (_, stage) => {
       const client = stage.create();
       await nextEvent(client, 'ready');
@@ -142,7 +142,8 @@ describe('the lifecycle of a client, as in ioredis', () => {
       await nextEvent(client, 'ready');
       stage.note(client.status);
     },
-    // BullMQ misses the end of short jobs without that time, because it asks for it at `ready` and listens later.
+    // Without this delay BullMQ misses the completion of short jobs, because it checks at `ready` and
+    // subscribes later.
     'more than a round trip passes between connect and ready': async (_, stage) => {
       const line = await startProxy({ target: stage.server });
       await line.setMode('delay', 20);
@@ -190,7 +191,7 @@ describe('the lifecycle of a client, as in ioredis', () => {
       try {
         await own.cli('MSET', ...Array.from({ length: 200 }, () => randomBytes(600).toString('hex')));
         await own.cli('SAVE');
-        // Redis 6 answers nothing meanwhile.
+        // Redis 6 does not reply while it loads.
         const answers = await own.cli('CONFIG', 'GET', 'loading-process-events-interval-bytes');
         fs.appendFileSync(
           own.config,
@@ -345,7 +346,7 @@ describe('the connection uses its settings', () => {
 });
 
 describe('with an unreachable server', () => {
-  /** Nothing listens there. */
+  /** No server listens on this port. */
   let port;
   before(async () => {
     port = await freePort();

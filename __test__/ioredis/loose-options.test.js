@@ -7,11 +7,14 @@ const { it } = require('node:test');
 const { promisify } = require('node:util');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
-/** Where this client stops, and ioredis goes on with something else than was asked for. @type {Record<string, RegExp>} */
+/**
+ * The options for which this client throws, while ioredis continues with an unintended value.
+ * @type {Record<string, RegExp>}
+ */
 const REFUSED = {
-  // ioredis says so in an event, and writes to database 0.
+  // ioredis emits an error and writes to database 0.
   db: /an integer from 0 to/,
-  // It sends "[object Object]".
+  // ioredis sends "[object Object]".
   password: /of type (?:object|symbol), but a string/,
   preferredSlaves: /is not supported/,
   himportFieldsets: /is not supported/

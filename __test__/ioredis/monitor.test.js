@@ -3,7 +3,7 @@
 const { describe } = require('node:test');
 const { compareAll } = require('../support/side-by-side');
 
-/** What the monitor tells of a command. Others may come before it: logins, and questions for the server's role. */
+/** Resolves to the monitor event of a command. It skips earlier events, such as AUTH and ROLE. */
 const seen = (monitor, name) =>
   new Promise((resolve) => {
     monitor.on('monitor', (time, args, source, database) => {

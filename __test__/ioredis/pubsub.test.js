@@ -7,7 +7,7 @@ const { compareAll } = require('../support/side-by-side');
 
 const MESSAGES = ['message', 'messageBuffer', 'pmessage', 'pmessageBuffer', 'smessage', 'smessageBuffer'];
 
-/** A subscriber that writes everything down, and a promise of `count` messages. */
+/** Creates a subscriber that records all messages. Its method `messages` waits for `count` of them. */
 function subscriber(stage, options) {
   const client = stage.record(stage.create(options), ...MESSAGES);
   client.messages = (event, count) =>
@@ -143,13 +143,13 @@ describe('subscriber mode', () => {
   });
 });
 
-/** Ids of the connections that have subscriptions. */
+/** Returns the IDs of the connections that have subscriptions. */
 async function connections(stage) {
   const list = await stage.server.cli('CLIENT', 'LIST', 'TYPE', 'pubsub');
   return [...list.matchAll(/^id=(\d+)/gm)].map(([, id]) => id);
 }
 
-/** Has the server cut the connection of the only subscriber. */
+/** Kills the connection of the only subscriber. */
 async function cut(stage) {
   const [id] = await connections(stage);
   await stage.server.cli('CLIENT', 'KILL', 'ID', id);

@@ -3,7 +3,7 @@
 const { describe } = require('node:test');
 const { compareAll } = require('../support/side-by-side');
 
-/** What a stream brings: elements in any order, and the events in theirs. */
+/** Collects the elements of a stream in any order, and its events in order. */
 function collect(stream) {
   const pages = [];
   return new Promise((resolve, reject) => {
@@ -15,7 +15,7 @@ function collect(stream) {
 
 const sorted = (pages) => pages.flat().map(String).sort();
 
-/** Pairs belong together wherever they come. */
+/** Sorts field-value pairs without separating them. */
 function sortedPairs(pages) {
   const flat = pages.flat();
   return flat.flatMap((item, i) => (i % 2 === 0 ? [`${item}=${flat[i + 1]}`] : [])).sort();

@@ -9,7 +9,7 @@ const LIBRARY = `#!lua name=lib
 redis.register_function('mine', function(keys, args) return {keys, args} end)
 redis.register_function{function_name='looks', callback=function(keys) return keys end, flags={'no-writes'}}`;
 
-/** A client of its own: commands that are defined stay with it. */
+/** Runs a scenario on a new client, because defined commands stay on their client. */
 const withScripts = (run, options) => async (_, stage) => {
   const client = stage.create(options);
   client.defineCommand('echoes', { lua: ECHO, numberOfKeys: 1 });
@@ -21,7 +21,8 @@ const withScripts = (run, options) => async (_, stage) => {
     numberOfKeys: 1,
     readOnly: true
   });
-  // A new connection has all scripts loaded again, which would hide what SCRIPT FLUSH does.
+  // Waits for the connection, because a new one reloads all scripts and would hide the effect of SCRIPT
+  // FLUSH.
   await client.ping();
   return run(client, stage);
 };
@@ -65,7 +66,7 @@ describe('defineCommand', () => {
       await done.called;
     }),
     'rejects with the error of the script': withScripts(async (c, stage) => {
-      // The first time, ioredis sends the script, and this package its digest.
+      // On the first call, ioredis sends the script and this package sends its digest.
       await Promise.allSettled([c.fails(), c.breaks('n')]);
       await stage.outcome('own words', c.fails());
       await c.set('text', 'x');

@@ -23,7 +23,7 @@ describe('the alert rules', async () => {
   const clients = clientMaker();
   let redis;
   let client;
-  /** Some work in which nothing goes wrong. */
+  /** The metrics of a workload without faults. */
   let calm;
   beforeEach(async () => {
     redis = await startRedis();

@@ -1,6 +1,7 @@
 'use strict';
 
-// Draws docs/monitoring/failover.svg: the queries of the dashboard for Prometheus, after a master was killed under an app.
+// Draws docs/monitoring/failover.svg from the queries of the Prometheus dashboard, after killing the master
+// of a running app.
 
 const fs = require('node:fs');
 const path = require('node:path');
@@ -15,7 +16,11 @@ const HANG_MS = 50;
 const COLOURS = [OWN_COLOURS[0], OTHER_COLOURS[0], OWN_COLOURS[1], OTHER_COLOURS[1]];
 const [WIDTH, LEFT, PLOT, HEIGHT] = [960, 290, 430, 64];
 
-/** There is one instance only. @param {string} legend @param {Record<string, string>} labels */
+/**
+ * Omits the `instance` label, because there is only one instance.
+ * @param {string} legend
+ * @param {Record<string, string>} labels
+ */
 const nameOf = (legend, { instance, ...labels }) =>
   legend === '__auto' ? Object.values(labels).join(' ') : legend.replace('{{instance}}', '').trim();
 
@@ -64,7 +69,7 @@ async function main() {
   const stage = await monitoredFailover(await findPrograms(), async (cluster) => {
     await sleep(CALM_MS);
     const master = await cluster.masterNode();
-    // Commands are under way when it goes.
+    // The pause ensures that commands are in flight when the master is killed.
     master.pause();
     await sleep(HANG_MS);
     master.kill();

@@ -28,7 +28,11 @@ describe('exporter.js', () => {
   });
   after(() => redis.stop());
 
-  /** @param {Record<string, string>} env @returns {Promise<{stop: () => void, stderrLine: () => Promise<string>}>} once the app works */
+  /**
+   * @param {Record<string, string>} env
+   * @returns {Promise<{stop: () => void, stderrLine: () => Promise<string>}>} resolves when the app is
+   *   running
+   */
   async function start(env) {
     const child = spawn(process.execPath, ['--require', './exporter.js', 'app.js'], {
       cwd: home,

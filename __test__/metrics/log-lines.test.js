@@ -1,6 +1,6 @@
 'use strict';
 
-// The log of an app, as it is printed. ../doctor/faults.test.js has more faults.
+// The log output of an app. ../doctor/faults.test.js covers more faults.
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
@@ -11,7 +11,7 @@ const { environmentNotes } = require('../../lib/options/environment');
 
 const ERROR = '@jambonz/realtimedb-helpers - redis error';
 
-/** An app of one Redis of its own, once it is connected. */
+/** Starts a standalone server and an app, and waits until the app is connected. */
 async function appOfOne(t) {
   const server = await startRedis();
   t.after(() => server.stop());

@@ -10,7 +10,7 @@ const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
-/** What Prometheus reads of a text: `name{labels}` to value. */
+/** Parses the Prometheus text format into a map from `name{labels}` to value. */
 function samplesOf(text) {
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
   return new Map(
@@ -22,7 +22,7 @@ function samplesOf(text) {
   );
 }
 
-/** Whether V8 finds the properties of an object by their place, not by their names. */
+/** Returns true if V8 stores the object with fast properties instead of as a dictionary. */
 function hasFastProperties(object) {
   v8.setFlagsFromString('--allow-natives-syntax');
   const ask = new Function('object', 'return %HasFastProperties(object)');
@@ -172,7 +172,7 @@ describe('the statistics of a client', () => {
     assert.deepEqual(reader.stats().errors, {});
   });
 
-  // The methods on the path of every command are those of a client without any of this.
+  // Without observers, every command takes the same path as in a client without metrics.
   it('leave the fast path in place while latency is not measured', () => {
     const { connection } = client.core;
     assert.equal(connection.isObserved, false);

@@ -10,7 +10,7 @@ const { instrument } = require('../../lib/telemetry');
 const { openClient } = require('../chaos/test-kit');
 const { withServer } = require('../support/one-server');
 
-/** Each returns a function that switches it off. */
+/** Each function enables an observer and returns a function that disables it. */
 const OBSERVERS = {
   'latency is measured': (client) => {
     measureLatency(client);

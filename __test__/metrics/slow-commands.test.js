@@ -22,7 +22,10 @@ describe('commands slower than slowCommand', () => {
   });
   afterEach(() => client.quit());
 
-  /** Holds all commands on the server. @param {() => Promise<unknown>} send */
+  /**
+   * Delays the commands of `send` by pausing the server.
+   * @param {() => Promise<unknown>} send
+   */
   async function slowly(send) {
     redis.pause();
     const reply = send();
@@ -66,7 +69,7 @@ describe('commands slower than slowCommand', () => {
     assert.equal(slow.found.has('PING '), false);
     assert.equal(warnings.length, 1);
     assert.match(warnings[0], /^SET call took 250 ms; /);
-    // Its timer calls this every ten seconds, as long as there is something to tell.
+    // A timer calls this method every ten seconds while there are slow commands to report.
     slow.warn();
     assert.match(warnings[1], /^GET account took 250 ms; /);
     slow.warn();

@@ -17,7 +17,7 @@ const { runChild } = require('../support/child');
 const { pollUntil } = require('../support/poll-until');
 const { startStatsd } = require('../support/statsd-server');
 
-/** An app that calls the factory and does nothing else for its metrics. */
+/** An app that only calls the factory and has no metrics code of its own. */
 const app = (/** @type {string} */ work) => `
   const said = [];
   const say = (...line) => said.push(line.map((part) => JSON.stringify(part)).join(' '));
@@ -45,7 +45,11 @@ async function runApp(work, env) {
   return JSON.parse(stdout.trim().split('\n').at(-1));
 }
 
-/** @param {string[]} lines @param {string} name @returns {string[]} those of a metric */
+/**
+ * @param {string[]} lines
+ * @param {string} name
+ * @returns {string[]} the lines of that metric
+ */
 const named = (lines, name) => lines.filter((line) => line.startsWith(`${name}:`));
 
 describe('an app with the StatsD variables of jambonz', () => {
@@ -131,7 +135,7 @@ describe('an app with the StatsD variables of jambonz', () => {
     const wrong = [
       { STATS_PORT: port },
       { STATS_PORT: port, STATS_PROTOCOL: 'tcp' },
-      // Longer than a name may be: no name server is asked.
+      // The name exceeds the label limit, so it fails without a DNS query.
       { STATS_HOST: 'x'.repeat(64) },
       { STATS_HOST: 'x'.repeat(64), STATS_PROTOCOL: 'tcp' },
       { STATS_PROTOCOL: 'pigeon' },

@@ -20,7 +20,7 @@ const { pollUntil } = require('../support/poll-until');
 
 const run = promisify(execFile);
 
-/** A provider of tracers that keeps what it is told. */
+/** Creates a tracer provider that records its spans. */
 function recordingTracer() {
   const spans = [];
   const startSpan = (name, { kind, attributes }) => {
@@ -35,7 +35,7 @@ function recordingTracer() {
   return { spans, getTracer: (name, version) => ({ startSpan, name, version }) };
 }
 
-/** A provider of meters that keeps what it is told. */
+/** Creates a meter provider that records its measurements. */
 function recordingMeter() {
   const recorded = [];
   const callbacks = new Set();
@@ -235,7 +235,7 @@ describe('diagnostics_channel', () => {
       const channel = tracingChannel('ioredis:command');
       const note = (event) => (message) => {
         const { command, args, database, serverAddress, serverPort, error } = message;
-        // Those of the handshake are each client's own.
+        // Handshake commands are skipped, because they differ between the clients.
         if (!/^telemetry:/.test(args[0])) return;
         seen.push([event, command, args, database, serverAddress, serverPort, error?.message]);
       };
@@ -247,7 +247,8 @@ describe('diagnostics_channel', () => {
       await other.multi().get('telemetry:text').del('telemetry:text').exec();
       channel.unsubscribe(handlers);
       other.disconnect();
-      // Whether a trace ends before the next command begins is a matter of microtasks.
+      // The events are sorted, because the order of one trace's end and the next one's start depends on
+      // microtask timing.
       return seen.map((one) => JSON.stringify(one)).sort();
     };
     assert.deepEqual(await traced(Redis), await traced(IoRedis));

@@ -1,7 +1,7 @@
 'use strict';
 
-// Values and files as people type and save them: what is made of each, and what the original makes of it. The column of
-// the original is no memory of it: it runs here.
+// Values and files as people type and save them, with the resulting options in this package and in
+// realtimedb-helpers. The tests run realtimedb-helpers to verify its column.
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
@@ -27,7 +27,7 @@ const both = file('both.pem', KEY + CERTIFICATE);
 const utf16 = file('utf16.pem', Buffer.from(`\uFEFF${CERTIFICATE}`, 'utf16le'));
 const certificate = file('#1.pem', CERTIFICATE);
 
-/** One Sentinel at this address. */
+/** Returns the address of one Sentinel. */
 const at = (/** @type {string} */ host, port = 26379) => ({ host, port });
 const three = { sentinels: [at('a'), at('b', 1), at('c')] };
 
@@ -35,8 +35,9 @@ const passwordIs = (expected) => (options) => options.password() === expected;
 const fileIs = (name, expected) => (options) => options.tls.files[name] === expected;
 
 /**
- * By variable: the value as typed, the options that come of it (or the error), those of the original (or its error), and
- * further variables. Of the options only the named ones are compared; `undefined`: it is not there.
+ * Each case has the value as typed, the resulting options or error, the options or error of
+ * realtimedb-helpers, and further variables. Only the listed options are compared, and `undefined` means that
+ * an option is absent.
  */
 const FORMS = {
   JAMBONES_REDIS_HOST: [
@@ -57,7 +58,7 @@ const FORMS = {
       /an unexpanded placeholder/,
       { host: typed }
     ]),
-    // What pm2 writes for a value that is missing.
+    // pm2 writes these words for a missing value.
     ['null', /^JAMBONES_REDIS_HOST is .*"null"/],
     ['undefined', /^JAMBONES_REDIS_HOST is .*"undefined"/],
     ['6379', /belongs in JAMBONES_REDIS_PORT/, { host: '6379' }],
@@ -253,7 +254,10 @@ describe('values of environment variables', () => {
   });
 });
 
-/** A value that is not the default, as it may be typed, and one that is refused. @type {Record<string, [string, any, string?]>} */
+/**
+ * Each variable has a non-default value as typed, the parsed value, and an invalid value.
+ * @type {Record<string, [string, any, string?]>}
+ */
 const TUNING = {
   JAMBONES_REDIS_COMMAND_DEADLINE: ['"30000"', 30_000, '30s'],
   JAMBONES_REDIS_ANSWER_DEADLINE: ['60000', 60_000, 'a minute'],
@@ -276,7 +280,10 @@ const TUNING = {
   JAMBONES_REDIS_UPDATE_SENTINELS: ['off', false]
 };
 
-/** What people and programs put around any value. @type {Record<string, (value: string, variable: string) => string>} */
+/**
+ * Characters that people and programs add around a value.
+ * @type {Record<string, (value: string, variable: string) => string>}
+ */
 const AROUND = {
   'quotation marks': (value) => `"${value}"`,
   'single quotes': (value) => `'${value}'`,
@@ -329,7 +336,10 @@ describe('decoration around a value is ignored', () => {
     ['JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED', '60'],
     .../** @type {any} */ (Object.entries(TUNING).map(([variable, [, value]]) => [variable, String(value)]))
   ];
-  /** Functions that read a file are what they read. @param {Record<string, string>} env */
+  /**
+   * Returns the options, with each password function replaced by its result.
+   * @param {Record<string, string>} env
+   */
   const made = (env) =>
     Object.entries({ ...optionsFromEnvironment(env), ...callLifetimes(env) }).map(([name, value]) => [
       name,

@@ -1,6 +1,6 @@
 'use strict';
 
-// A key or a password in the wrong variable is in no error, however it was encoded.
+// A key or a password in the wrong variable must not appear in an error, in any encoding.
 
 const assert = require('node:assert/strict');
 const { generateKeyPairSync } = require('node:crypto');
@@ -38,14 +38,22 @@ const PASSWORD = 'hunter2-of-the-app';
 /** @param {string} text */
 const letters = (text) => text.replace(/\\n|\s|-----[A-Z ]*-----/g, '');
 
-/** No dozen letters of the secret in a row. @param {string} text @param {string} secret @param {string} where */
+/**
+ * Asserts that the text contains no 14 consecutive letters of the secret.
+ * @param {string} text
+ * @param {string} secret
+ * @param {string} where
+ */
 function isClean(text, secret, where) {
   const [said, hidden] = [letters(text), letters(secret)];
   for (let at = 0; at + 14 <= hidden.length; at++)
     assert.ok(!said.includes(hidden.slice(at, at + 14)), `${where}: ${text}`);
 }
 
-/** @param {Record<string, string>} env @returns {string} all that an error shows, if there is one */
+/**
+ * @param {Record<string, string>} env
+ * @returns {string} the full text of the error, if there is one
+ */
 function complaint(env) {
   try {
     withVariableErrors(() => new Redis(optionsFromEnvironment(env), { lazyConnect: true })).disconnect();

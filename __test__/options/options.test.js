@@ -14,7 +14,7 @@ const { nextEvent } = require('../support/next-event');
 
 const ROOT = path.join(__dirname, '../..');
 
-/** What one version of ioredis declares and what it has defaults for. */
+/** Returns the options that a version of ioredis declares or has defaults for. */
 function optionsOf(name) {
   const built = path.join(ROOT, 'node_modules', name, 'built');
   const declared = [
@@ -135,7 +135,10 @@ describe('unsupported and unknown options', () => {
   });
 });
 
-/** The next two warnings of the process. @param {() => void} run */
+/**
+ * Returns the next two process warnings.
+ * @param {() => void} run
+ */
 async function warningsOf(run) {
   const warnings = on(process, 'warning');
   run();

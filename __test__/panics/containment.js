@@ -1,6 +1,6 @@
 'use strict';
 
-// See index.js. A client is told by its name where to panic: src/faults.rs.
+// index.js runs these tests. The connection name of a client selects where it panics (src/faults.rs).
 
 const assert = require('node:assert/strict');
 const { after, afterEach, before, describe, it } = require('node:test');
@@ -10,11 +10,14 @@ const { PACKAGE } = require('.');
 const { Redis } = require(PACKAGE);
 
 const INTERNAL = 'ERR_REDIS_INTERNAL';
-/** In front of what is asked for in one batch, so that a reply given to the wrong promise shows. */
+/**
+ * The number of commands in one batch. Each reply is distinct, so that a reply for the wrong promise is
+ * detected.
+ */
 const BATCH = 50;
-/** From here on the runtime's thread reads the replies, and not the event loop. */
+/** The runtime thread reads replies of this size, instead of the event loop. */
 const LARGE = 200_000;
-/** More than the buffers of a socket take, so that the runtime's thread writes the rest. */
+/** This size exceeds the socket buffers, so the runtime thread writes the remainder. */
 const HUGE = 16_000_000;
 
 let redis;
@@ -38,29 +41,29 @@ afterEach(async () => {
 function clientThatPanics(point, passes, options = { host: redis.host, port: redis.port }) {
   const client = new Redis({ ...options, connectionName: `panic:${point}:${passes}` });
   const errors = [];
-  const told = new Promise((resolve) => {
+  const errored = new Promise((resolve) => {
     client.on('error', (error) => {
       errors.push(error);
       if (error.code === INTERNAL) resolve(error);
     });
   });
   const end = new Promise((resolve) => client.on('end', resolve));
-  injected = { client, errors, told, end };
+  injected = { client, errors, errored, end };
   return injected;
 }
 
 /**
- * Batches of commands, until something was rejected or told.
- * @param {number} [size] of what is echoed
+ * Sends batches until a command is rejected or an error is emitted.
+ * @param {number} [size] the size of each echoed value
  */
-async function askUntilPanic({ client, told }, size = 0) {
+async function askUntilPanic({ client, errored }, size = 0) {
   const length = size === HUGE ? 2 : BATCH;
-  let isTold = false;
-  told.then(() => {
-    isTold = true;
+  let hasErrored = false;
+  errored.then(() => {
+    hasErrored = true;
   });
   const outcomes = [];
-  for (let round = 0; !isTold && outcomes.every(({ reason }) => !reason); round++) {
+  for (let round = 0; !hasErrored && outcomes.every(({ reason }) => !reason); round++) {
     const texts = Array.from({ length }, (_, i) => `${round}:${i}:${'x'.repeat(size)}`);
     const calls = texts.flatMap((text) => [client.echo(text), client.incr('counter')]);
     const neighbours = Promise.all(texts.map((text) => other.echo(text)));
@@ -77,7 +80,7 @@ async function askUntilPanic({ client, told }, size = 0) {
 
 describe('a panic on a connection is an error, and the connection is replaced', () => {
   const cases = [
-    ['while it is dialled', 'dial', 0, 0],
+    ['while connecting', 'dial', 0, 0],
     ['while replies are decoded by the event loop', 'decode', 7, 0],
     ['while replies are decoded by the runtime', 'decode', 70, LARGE],
     ['while replies settle requests', 'settle', 2, 0],
@@ -88,35 +91,35 @@ describe('a panic on a connection is an error, and the connection is replaced', 
     it(when, async () => {
       const panicking = clientThatPanics(point, passes);
       const rejections = await askUntilPanic(panicking, size);
-      const { message } = await panicking.told;
+      const { message } = await panicking.errored;
       assert.match(message, /internal error, please report it: injected panic/);
-      // What is repeatable was sent again; of an INCR nobody knows.
+      // Idempotent commands were retried. An INCR may or may not have been executed.
       for (const { code } of rejections) assert.equal(code, 'ERR_REDIS_MAYBE_EXECUTED');
       assert.equal(await panicking.client.echo('again'), 'again');
     });
   }
 });
 
-describe('a panic that leaves nothing to go on with ends the client, with an error for every promise', () => {
-  it('in the loop of the session', async () => {
+describe('a panic that is unrecoverable closes the client and rejects every promise', () => {
+  it('in the session loop', async () => {
     const panicking = clientThatPanics('driver', 5);
     const rejections = await askUntilPanic(panicking);
-    await panicking.told;
+    await panicking.errored;
     await panicking.end;
     for (const { code } of rejections) assert.equal(code, 'ERR_REDIS_CLOSED');
     await assert.rejects(panicking.client.get('key'), { code: 'ERR_REDIS_CLOSED' });
   });
 
   for (const [when, point, passes] of [
-    ['while commands are handed over', 'submit', 3],
-    ['while replies are handed over', 'drain', 6],
-    ['while the application is told something', 'notices', 0]
+    ['while commands are passed to the addon', 'submit', 3],
+    ['while replies are passed to JavaScript', 'drain', 6],
+    ['while notices are passed to JavaScript', 'notices', 0]
   ]) {
     it(when, async () => {
       const panicking = clientThatPanics(point, passes);
       const rejections = await askUntilPanic(panicking);
       assert.ok(rejections.length > 0);
-      // If nothing was unanswered, the next commands find the client closed.
+      // If no command was in flight, the next commands find the client closed.
       for (const { code, message } of rejections.filter(({ code }) => code !== 'ERR_REDIS_CLOSED')) {
         assert.equal(code, INTERNAL);
         assert.match(message, /internal error, please report it/);
@@ -125,25 +128,25 @@ describe('a panic that leaves nothing to go on with ends the client, with an err
     });
   }
 
-  it('while a command that is too large for a batch is handed over', async () => {
+  it('while a command that is too large for a batch is passed to the addon', async () => {
     const panicking = clientThatPanics('submit', 4);
     await panicking.client.ping();
     const rejections = await askUntilPanic(panicking, 1_100_000);
     const codes = new Set(rejections.map(({ code }) => code));
-    // What was called later in the same turn finds the client closed.
+    // Later calls in the same tick find the client closed.
     assert.deepEqual([...codes], [INTERNAL, 'ERR_REDIS_CLOSED']);
     await panicking.end;
   });
 });
 
-describe('a panic in the conversation with a Sentinel', () => {
+describe('a panic on a Sentinel connection', () => {
   let cluster;
   before(async () => {
     cluster = await startCluster({ replicas: 1 });
   });
   after(() => cluster.stop());
 
-  it('costs that conversation, which is begun again: a failover is still followed', async () => {
+  it('restarts that connection, and the client still follows a failover', async () => {
     const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
     const { client } = clientThatPanics('sentinel', 0, { sentinels, name: 'mymaster' });
     assert.equal(await client.set('key', 'value'), 'OK');

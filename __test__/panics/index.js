@@ -1,14 +1,14 @@
 'use strict';
 
-// `npm run panics`: a build whose native half panics at chosen points, and what an application sees of that. The
-// build is one of its own, because no release may have these points (`scripts/gates.js`).
+// `npm run panics` builds an addon that panics at chosen points, and tests the effect on an application. It
+// is a separate build, because a release must not contain these points (`scripts/gates.js`).
 
 const path = require('node:path');
 const { buildLibrary } = require('../../scripts/cargo');
 const { copyPackage } = require('../../scripts/copy-package');
 const { ROOT, ensureDependencies, readArguments, run, say, since } = require('../../scripts/lib');
 
-/** A copy of the package, whose binary is the one with the points. */
+/** A copy of the package with the binary that has the panic points. */
 const PACKAGE = path.join(ROOT, 'target', 'panics');
 const PARTS = ['package.json', 'index.js', 'lib'];
 
@@ -25,7 +25,7 @@ async function main() {
   await ensureDependencies();
   await build();
   const flags = ['--test', '--test-reporter=spec', '--test-timeout=60000', '--test-force-exit'];
-  // Where it panicked is no news here.
+  // Backtraces are disabled, because the panics are intentional.
   const env = { ...process.env, RUST_BACKTRACE: '0' };
   const { code } = await run(process.execPath, [...flags, '__test__/panics/containment.js'], { env });
   process.exitCode = code;

@@ -1,6 +1,6 @@
 'use strict';
 
-// What becomes of a panic is shown by `npm run panics`, in a build of its own: this is about the binary for everybody.
+// Checks that the normal binary has no panic points. `npm run panics` tests the panics in a separate build.
 
 const assert = require('node:assert/strict');
 const path = require('node:path');
@@ -10,7 +10,7 @@ const { binaryName } = require('../../lib/connection/native/find-native');
 const { check } = require('../../scripts/gates');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
-it('has no points at which it panics when it is told to', async () => {
+it('the normal binary has no panic injection points', async () => {
   const gates = await check(path.join(__dirname, '../..', binaryName()));
   assert.deepEqual(
     gates.filter(({ gate }) => gate === 'points to panic at').map(({ found }) => found),

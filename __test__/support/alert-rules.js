@@ -1,6 +1,7 @@
 'use strict';
 
-// Which alerts fire if the numbers of a client go on as they were seen: `promtool` plays hours in a moment.
+// Extrapolates the observed metrics of a client, and uses `promtool` to check which alerts fire over
+// simulated hours.
 
 const { execFile } = require('node:child_process');
 const fs = require('node:fs');
@@ -10,13 +11,16 @@ const { metricsText } = require('../../lib/metrics');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
 const RULES = path.join(__dirname, '../../docs/monitoring/alerts.yml');
-/** Prometheus' default is a minute, and many have 15 s. */
+/** The scrape interval. The Prometheus default is a minute, but 15 s is common. */
 const SCRAPE_S = 15;
 
 /** @typedef {{type: string, value: number}} Sample */
 /** @typedef {{from: Map<string, Sample>, to: Map<string, Sample>, seconds: number}} Seen */
 
-/** @param {any[]} clients @returns {Map<string, Sample>} by series, as Prometheus gets them from an app */
+/**
+ * @param {any[]} clients
+ * @returns {Map<string, Sample>} the samples by series, as Prometheus would scrape them
+ */
 function samplesOf(clients) {
   const samples = new Map();
   let type = '';
@@ -33,7 +37,7 @@ function samplesOf(clients) {
 /**
  * @param {any[]} clients
  * @param {() => Promise<unknown>} during
- * @returns {Promise<Seen>} their numbers before and after
+ * @returns {Promise<Seen>} the metrics before and after `during`
  */
 async function watch(clients, during) {
   const from = samplesOf(clients);
@@ -43,7 +47,8 @@ async function watch(clients, during) {
 }
 
 /**
- * Counters rise as fast as they did. A gauge stays as it was, but a command that waited all the time goes on to wait.
+ * Extrapolates a series. Counters keep their rate and gauges keep their value, except that a pending command
+ * keeps aging.
  * @param {Seen} seen
  * @param {string} series
  * @param {number} later seconds
@@ -60,7 +65,7 @@ function valueAt({ from, to, seconds }, series, later) {
 /**
  * @param {string} programs the folder of `promtool`
  * @param {Array<{seen: Seen, minutes: number}>} phases one after another
- * @param {Record<number, string[]>} expected minute to the alerts that fire then, and no others
+ * @param {Record<number, string[]>} expected the exact alerts that fire at each minute
  */
 async function assertAlerts(programs, phases, expected) {
   const names = new Set(phases.flatMap(({ seen }) => [...seen.to.keys()]));

@@ -1,6 +1,6 @@
 'use strict';
 
-/** A Uint8Array whose memory has gone to somebody else. */
+/** Returns a Uint8Array whose memory was transferred. */
 function detached() {
   const bytes = Buffer.from(new ArrayBuffer(8));
   structuredClone(bytes.buffer, { transfer: [bytes.buffer] });
@@ -17,7 +17,7 @@ const refusal = () => {
   throw new Error('a trap of the application');
 };
 
-/** A Buffer that says something else about its length each time it is asked. */
+/** A Uint8Array that reports a different length on each access. */
 class Liar extends Uint8Array {
   #asked = 0;
   get length() {
@@ -28,7 +28,7 @@ class Liar extends Uint8Array {
   }
 }
 
-/** Grows for as long as somebody converts what is in it. */
+/** Returns an array that grows whenever one of its items is converted to a string. */
 function growing() {
   const list = [{ toString: () => String(list.push(list[0])) }];
   return list;
@@ -40,7 +40,7 @@ function shrinking() {
 }
 
 /**
- * What an application may hand over by mistake, or worse; made anew for each use.
+ * Factories for invalid and hostile arguments.
  * @type {Record<string, () => any>}
  */
 const BAD_VALUES = {

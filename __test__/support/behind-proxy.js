@@ -6,15 +6,15 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientMaker } = require('./client-maker');
 
 /**
- * A Redis behind a proxy for the tests of a `describe`, each of which finds it empty, the proxy open, and no client
- * of the one before. `server` and `proxy` are there when the tests run.
+ * Provides a Redis behind a proxy for the tests of a `describe`. Each test starts with an empty database, an
+ * open proxy and no clients. `server` and `proxy` are set when the tests run.
  */
 function behindProxy() {
   const { create, disconnectAll } = clientMaker();
   const place = {
     server: /** @type {any} */ (undefined),
     proxy: /** @type {any} */ (undefined),
-    /** A client of any port. */
+    /** Creates a client for any port. */
     create: (options) => create({ host: '127.0.0.1', ...options }),
     viaProxy: (options) => place.create({ port: place.proxy.port, ...options })
   };

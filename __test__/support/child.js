@@ -1,21 +1,22 @@
 'use strict';
 
-// Whether and when a process ends, and what it leaves in Redis, can only be seen from another process.
+// Runs scripts in child processes, to observe whether and when they exit and what they leave in Redis.
 
 const { execFile } = require('node:child_process');
 const path = require('node:path');
 
 const ROOT = path.join(__dirname, '..', '..');
-/** Only a child that hangs needs it. */
+/** A child that hangs is killed after this time. */
 const LIMIT_MS = 60_000;
 
 /**
- * Runs a script to its end. It finds this package as `createHelpers`, `Redis` and `options` (of the client).
+ * Runs a script until it exits. The script can use the variables `createHelpers`, `Redis` and `options`.
  * @param {string} script
  * @param {object} options of the client
- * @param {{limit?: number, onOutput?: (text: string, child: import('node:child_process').ChildProcess) => void, flags?: string[]}} [how] milliseconds until it is killed;
- *   what is told of each piece of standard output; flags of Node
- * @returns {Promise<{code: number | string, stdout: string, stderr: string}>} code 'hung' if it had to be killed
+ * @param {{limit?: number, onOutput?: (text: string, child: import('node:child_process').ChildProcess) =>
+ *   void, flags?: string[]}} [how] the timeout in milliseconds, a listener for stdout, and Node.js flags
+ * @returns {Promise<{code: number | string, stdout: string, stderr: string}>} code 'hung' if it had to be
+ *   killed
  */
 function runChild(script, options, { limit = LIMIT_MS, onOutput = () => undefined, flags = [] } = {}) {
   const head = `

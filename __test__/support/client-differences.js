@@ -4,8 +4,8 @@ const assert = require('node:assert/strict');
 const { table } = require('./differences-table');
 
 /**
- * What `client` does otherwise than ioredis 5, on purpose. Run this file to print the table of docs/compatibility.md. Each id is
- * shown by a scenario of the conformance suite that names it, or by the test file under `test`.
+ * The deliberate differences from ioredis 5. Run this file to print the table for docs/compatibility.md. Each
+ * one is tested, either by the conformance scenario with its id or by the file in `test`.
  */
 const CLIENT_DIFFERENCES = [
   {
@@ -104,10 +104,10 @@ const CLIENT_DIFFERENCES = [
 ];
 
 /**
- * What this package should write where ioredis writes `model`. Fails where a difference is none any more.
+ * Returns the transcript that is expected from this package. Fails if a declared difference no longer exists.
  * @param {any[]} model the transcript of ioredis
  * @param {string | undefined} id of the difference
- * @param {any} ours the transcript of this package, or a function that makes it of ioredis'
+ * @param {any} ours the transcript of this package, or a function that derives it from `model`
  */
 function expectedFrom(model, id, ours) {
   if (id === undefined) return model;

@@ -3,7 +3,7 @@
 const { createClient } = require('./implementations');
 
 /**
- * Makes clients with the same address, and closes them all at once.
+ * Creates clients with the same address, and closes them all at once.
  * @param {object} address
  */
 function clientFactory(address) {

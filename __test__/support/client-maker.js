@@ -2,7 +2,7 @@
 
 const { Redis } = require('../..');
 
-/** Makes clients that nobody has to close one by one, and whose errors are seen where they are asked for. */
+/** Creates clients that are closed together and that ignore `error` events unless a test listens. */
 function clientMaker() {
   const clients = [];
   const keep = (client) => {
@@ -10,7 +10,7 @@ function clientMaker() {
     return client;
   };
   return {
-    /** For clients that came from elsewhere. */
+    /** Registers a client that was created elsewhere. */
     keep,
     create(...args) {
       return keep(new Redis(...args).on('error', () => {}));

@@ -1,21 +1,21 @@
 'use strict';
 
 /**
- * What must be alike in errors of both libraries. ioredis' have no code, and their `command` carries the
- * arguments, too: that difference is on purpose.
+ * Returns the parts of an error that must be equal in both libraries. The errors of ioredis have no code and
+ * include the command arguments, which is a deliberate difference.
  * @param {any} error
  */
 function describeError({ name, message: whole, command, previousErrors }) {
-  // Arguments that the server quotes are not handed on: they may be secrets.
+  // This package removes the arguments that the server quotes, because they may be secrets.
   const message = String(whole).replace(/, with args beginning with: .*$/s, '');
-  // A script is sent as EVAL or as its digest: which of them is nobody's business.
+  // It does not matter whether a script was sent with EVAL or with EVALSHA.
   const described = { name, message, command: command?.name?.replace(/^evalsha$/, 'eval') };
   return { error: previousErrors ? { ...described, previousErrors: comparable(previousErrors) } : described };
 }
 
 /**
- * A copy that `deepEqual` can judge, made at once, because the original may change later. Errors stand among the
- * values of a pipeline, and in arrays that scripts return.
+ * Returns a snapshot for `deepEqual`, because the value may change later. It also converts errors in pipeline
+ * results and script replies.
  * @param {any} value
  * @returns {any}
  */
@@ -27,10 +27,10 @@ function comparable(value) {
 }
 
 /**
- * ioredis' errors are often plain ones that name no command. Where they say nothing, this package's may say
- * more: the transcript without that.
+ * Removes the error details that only this package provides, because the errors of ioredis often name no
+ * command.
  * @param {any} model the transcript of ioredis
- * @param {any} seen that of this package
+ * @param {any} seen the transcript of this package
  * @returns {any}
  */
 function withoutExtras(model, seen) {

@@ -1,6 +1,7 @@
 'use strict';
 
-// A client in a process that has an /etc/hosts of its own (see sentinel/dns.test.js). Says what it sees, a line each.
+// A client in a process with its own /etc/hosts (see sentinel/dns.test.js). It prints one line for each
+// observation.
 
 const { Redis } = require('../..');
 

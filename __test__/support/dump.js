@@ -3,7 +3,7 @@
 /** Expiries are compared in steps of ten seconds, so that a slow machine does not turn 100 into 99. */
 const STEP_MS = 10_000;
 
-/** A hash has no order of its own; the fields of a long one come as their hashes fall. */
+/** Sorts the fields of a hash, because their order is undefined. */
 function sortedByField(flat) {
   const pairs = flat.flatMap((field, i) => (i % 2 === 0 ? [[field, flat[i + 1]]] : []));
   return pairs.sort(([a], [b]) => (a < b ? -1 : 1)).flat();
@@ -24,7 +24,7 @@ async function describe(db, key) {
   return { type, value, expires: ttl < 0 ? 'never' : Math.ceil(ttl / STEP_MS) * (STEP_MS / 1000) };
 }
 
-/** All keys of the server with types, values and expiries. */
+/** Returns all keys of the server with their types, values and expiries. */
 async function dump(db) {
   const keys = (await db.command('KEYS', '*')).sort();
   const entries = await Promise.all(keys.map(async (key) => [key, await describe(db, key)]));

@@ -4,7 +4,7 @@ const { once } = require('node:events');
 const net = require('node:net');
 const { RespParser } = require('../../scripts/servers/resp-parser');
 
-/** What a well-meaning Redis says while a client introduces itself. */
+/** The replies of a healthy Redis to the handshake commands. */
 const GREETINGS = {
   ping: '+PONG\r\n',
   role: '*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n',
@@ -15,18 +15,17 @@ const GREETINGS = {
   quit: '+OK\r\n'
 };
 
-/**
- * Speaks RESP until it is asked something else than who it is; then it does what its test wants.
- */
+/** A server that completes the handshake, and lets the test decide how it handles all other commands. */
 class FakeServer {
   /**
    * @param {object} behaviour
-   * @param {(socket: net.Socket) => void} [behaviour.onConnect] instead of listening to anything
-   * @param {(socket: net.Socket, command: string[]) => string | Buffer | void} [behaviour.onCommand] what it answers
+   * @param {(socket: net.Socket) => void} [behaviour.onConnect] replaces all command handling
+   * @param {(socket: net.Socket, command: string[]) => string | Buffer | void} [behaviour.onCommand] returns
+   *   the reply
    */
   constructor({ onConnect, onCommand = () => undefined }) {
     this.sockets = new Set();
-    /** How many connections it has had. */
+    /** The number of accepted connections. */
     this.accepted = 0;
     this.server = net.createServer((socket) => {
       this.accepted++;
@@ -73,7 +72,7 @@ async function fakeServer(t, behaviour) {
 }
 
 /**
- * Writes a text again and again, as fast as the other side takes it.
+ * Writes the text repeatedly, as fast as the peer reads it.
  * @param {net.Socket} socket
  * @param {string | Buffer} text
  */

@@ -1,13 +1,13 @@
 'use strict';
 
-// Commands with arguments at random, made from what a server says of itself (COMMAND DOCS): each option of each command
-// that this server knows comes up, and so do those of later versions.
+// Generates commands with random arguments from COMMAND DOCS, which covers every option of every command that
+// the server supports, including those of future versions.
 
 const { toObject } = require('../../scripts/servers/resp-client');
 
 /**
- * Few of everything, so that commands meet: by the name of an argument, else by its type. Times are over for long, or
- * far away, so that none is over between two commands of a test.
+ * The values for each argument name or type. The lists are short, so that commands use the same keys. Times
+ * are far in the past or the future, so that nothing expires during a test.
  * @type {Record<string, string[]>}
  */
 const VALUES = {
@@ -20,7 +20,7 @@ const VALUES = {
   seconds: ['0', '-1', '1000', '2000'],
   milliseconds: ['0', '-1', '1000000', '2000000'],
   'unix-time-milliseconds': ['1', '4102444800000', '4202444800000'],
-  // Redis 8.8.0 answers SET with GET twice if a digest has another length.
+  // Redis 8.8.0 replies twice to SET with GET if a digest has a different length.
   'ifdeq-digest': ['0123456789abcdef'],
   'ifdne-digest': ['0123456789abcdef'],
   group: ['x'],
@@ -57,7 +57,7 @@ class CommandGenerator {
     this.random = random;
     /** @type {Map<string, {group: string, described: any[]}>} */
     this.known = new Map();
-    // Each server has them in an order of its own.
+    // The commands are sorted, because each server lists them in a different order.
     for (const [name, doc] of Object.entries(toObject(docs)).sort(([a], [b]) => (a < b ? -1 : 1))) {
       const { group, arguments: described = [] } = /** @type {any} */ (toObject(/** @type {any} */ (doc)));
       this.known.set(name.toLowerCase(), { group, described });
@@ -69,7 +69,11 @@ class CommandGenerator {
     return [name, ...this.sequence(this.known.get(name)?.described ?? [])];
   }
 
-  /** A number in front of a list says how long that is. @param {any[]} described @returns {string[]} */
+  /**
+   * Generates a sequence of arguments, in which a count before a list matches its length.
+   * @param {any[]} described
+   * @returns {string[]}
+   */
   sequence(described) {
     const parts = described.map(argumentOf);
     const values = parts.map((part) => this.argument(part));
@@ -101,7 +105,7 @@ class CommandGenerator {
 
   /** @param {Argument} argument @returns {string[]} */
   value({ name, type, token, arguments: parts = [] }) {
-    // XADD * takes the time for its id, which is another one each time.
+    // XADD * derives the ID from the time, so a fixed ID is used instead.
     if (/^auto.id$/.test(name)) return ['5-1'];
     if (type === 'pure-token') return [String(token)];
     if (type === 'oneof') return this.argument(argumentOf(parts[this.random(parts.length)]));

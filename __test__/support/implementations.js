@@ -4,13 +4,13 @@ const { callLifetimes } = require('../../lib/options/environment');
 const { bindHelpers, tolerantLogger } = require('../../lib/helpers/create-helpers');
 const { logEvents } = require('../../lib/helpers/log-events');
 
-/** The helpers alone can also be run on ioredis, which tells a fault of theirs from one of the client. */
+/** The helpers can also run on ioredis, which separates bugs in the helpers from bugs in the client. */
 const onIoredis = process.env.REDIS_NATIVE_TEST_CLIENT === 'ioredis';
 
-/** The package that is replaced. */
+/** Creates the helpers of realtimedb-helpers. */
 const rdh = (opts, logger) => require('@jambonz/realtimedb-helpers')(opts, logger);
 
-/** This package. */
+/** Creates the helpers of this package. */
 const ours = (opts, logger) => (onIoredis ? helpersOnIoredis(opts, logger) : require('../..')(opts, logger));
 
 function helpersOnIoredis(opts, logger) {

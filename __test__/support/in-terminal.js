@@ -13,11 +13,11 @@ const CTRL_D = '\u0004';
 const quoted = (word) => `'${word.replaceAll("'", "'\\''")}'`;
 
 /**
- * Runs a command of the shell in a terminal, which script(1) of Linux makes.
+ * Runs a shell command in a pseudo-terminal from the Linux version of script(1).
  * @param {string} command
- * @param {{cwd?: string, env?: Record<string, string>, type: string, after: RegExp}} dialogue `type` is typed when
- *   `after` was shown
- * @returns {Promise<{code: number, text: string}>} all that the terminal showed
+ * @param {{cwd?: string, env?: Record<string, string>, type: string, after: RegExp}} dialogue `type` is typed
+ *   when `after` was shown
+ * @returns {Promise<{code: number, text: string}>} the exit code and the terminal output
  */
 async function shellInTerminal(command, { cwd, env, type, after }) {
   const child = spawn('script', ['--quiet', '--return', '--command', command, '/dev/null'], {
@@ -45,7 +45,7 @@ async function shellInTerminal(command, { cwd, env, type, after }) {
 const runInTerminal = (args, dialogue) =>
   shellInTerminal([process.execPath, BIN, ...args].map(quoted).join(' '), dialogue);
 
-/** Why it cannot be done here, if so. */
-const noTerminal = process.platform !== 'linux' && 'script(1) is told otherwise than on Linux';
+/** The reason to skip terminal tests on this platform, or false. */
+const noTerminal = process.platform !== 'linux' && 'script(1) has different options outside Linux';
 
 module.exports = { CTRL_C, CTRL_D, noTerminal, runInTerminal, shellInTerminal };

@@ -6,7 +6,10 @@ const { pollUntilNo } = require('../../scripts/servers/poll');
 
 const ROOT = path.join(__dirname, '..', '..');
 
-/** An app that writes every 200 ms, and its log as pino prints it. Not without variables: that Redis is the developer's. */
+/**
+ * An app that writes every 200 ms and logs in the format of pino. It needs explicit variables, because the
+ * default address may be the developer's own Redis.
+ */
 const APP = `
   const print = (level) => (first, text) => {
     const fields = typeof first === 'string' ? { msg: first } : { ...first, message: first.message, msg: text };
@@ -19,7 +22,7 @@ const APP = `
 `;
 
 class LoggingApp {
-  /** @param {Record<string, string>} env its variables of jambonz */
+  /** @param {Record<string, string>} env the jambonz variables of the app */
   constructor(env) {
     const inherited = Object.entries(process.env).filter(([name]) => !name.includes('JAMBONES'));
     this.output = '';
@@ -33,7 +36,10 @@ class LoggingApp {
       });
   }
 
-  /** The lines of these levels, or all. @param {...string} levels */
+  /**
+   * Returns the lines with these levels, or all lines if no level is given.
+   * @param {...string} levels
+   */
   lines(...levels) {
     const wanted = levels.map((level) => `{"level":"${level}"`);
     return this.output
@@ -58,7 +64,7 @@ class LoggingApp {
 }
 
 /**
- * @param {import('node:test').TestContext} t ends it
+ * @param {import('node:test').TestContext} t stops the app after the test
  * @param {Record<string, string>} env
  */
 function startApp(t, env) {

@@ -1,7 +1,9 @@
 'use strict';
 
-// Run by itself, because a value that ioredis cannot use may end its process: each option of ioredis with a value of each
-// type. Prints those with which ioredis works and this client does not. Usage: node loose-options.js HOST PORT
+// Tries each ioredis option with a value of each type, and prints the cases in which ioredis works and this
+// client does not. It runs as a separate process, because some values crash ioredis.
+//
+// Usage: node loose-options.js HOST PORT
 
 const { Redis } = require('../..');
 const { OPTIONS } = require('../../scripts/option-table');
@@ -35,12 +37,15 @@ const VALUES = {
   'a symbol': Symbol('any')
 };
 
-/** For ioredis, which may be silent for ever; and for this client, which may not. */
+/** The timeouts for ioredis, which may hang, and for this client, which must not. */
 const [THEIR_TIME, OWN_TIME] = [500, 20_000];
 
 const [host, port] = process.argv.slice(2);
 
-/** With these, a client would connect to whatever runs elsewhere, such as a developer's own Redis. */
+/**
+ * These options are skipped, because other values could reach an unrelated server, such as the developer's
+ * own Redis.
+ */
 const ADDRESS = new Set(['host', 'port']);
 
 /** @param {any} Client @param {string} option @param {any} value @param {number} time @returns {Promise<string>} */

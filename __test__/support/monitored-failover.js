@@ -1,6 +1,7 @@
 'use strict';
 
-// An app of jambonz through a failover; statsd, and Debian's InfluxDB and Prometheus, with what it left there.
+// Runs a jambonz app through a failover, and collects its metrics in statsd and in Debian's InfluxDB and
+// Prometheus.
 
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
@@ -16,7 +17,7 @@ const { startStatsd } = require('./statsd-server');
 const ROOT = path.join(__dirname, '../..');
 const RULES = path.join(ROOT, 'docs/monitoring/alerts.yml');
 
-/** All that it does to be seen is to call the factory. */
+/** The app only calls the factory and has no metrics code of its own. */
 const APP = `
   const { client } = require('@jambonz/realtimedb-helpers')({}, { debug() {}, info() {}, error() {} });
   let turns = 0;
@@ -71,7 +72,10 @@ bind-address = "127.0.0.1:${rpc}"
   );
 }
 
-/** @param {string} folder @returns {string} the main file of a migrated app that was deployed there */
+/**
+ * @param {string} folder
+ * @returns {string} the main file of the app that is installed in `folder`
+ */
 function deploy(folder) {
   const home = path.join(folder, 'app');
   fs.mkdirSync(path.join(home, 'node_modules/@jambonz'), { recursive: true });
@@ -85,15 +89,15 @@ function deploy(folder) {
 /**
  * @param {string} programs see `findPrograms`
  * @param {(cluster: any) => Promise<unknown>} fail
- * @returns {Promise<{influx: string, prometheus: string, lines: string[], stop: () => Promise<void>}>} addresses of
- *   their interfaces, and the lines that statsd got
+ * @returns {Promise<{influx: string, prometheus: string, lines: string[], stop: () => Promise<void>}>} the
+ *   addresses of the APIs, and the lines that statsd received
  */
 async function monitoredFailover(programs, fail) {
   const folder = temporaryFolder('monitoring-');
   /** @type {Array<() => Promise<unknown>>} */
   const stops = [];
   const start = (/** @type {string} */ program, /** @type {string[]} */ args, env = undefined) => {
-    // The others write their log there.
+    // The stderr of the other programs is ignored, because they write their normal logs to it.
     const errors = env ? 'inherit' : 'ignore';
     const child = spawn(program, args, {
       stdio: ['ignore', 'ignore', errors],
@@ -139,7 +143,7 @@ async function monitoredFailover(programs, fail) {
   await pollUntil(isOne('redis_native_ready'));
   await fail(cluster);
   await pollUntil(isOne('count(ALERTS{alertname="RedisFailover"})'));
-  // Queries compare with an earlier time, for which there must be data.
+  // Some queries compare with an earlier time, so data must exist for that time.
   await pollUntil(isOne('count(redis_native_ready offset 4s)'));
   await stopApp();
   const lines = await statsd.received();

@@ -1,6 +1,6 @@
 'use strict';
 
-// As much of DNS as a resolver asks for: one question, addresses as the answer.
+// A minimal DNS server that handles one address question per query.
 
 const dgram = require('node:dgram');
 const { once } = require('node:events');
@@ -51,8 +51,9 @@ function answerTo(query, end, code, addresses) {
 }
 
 /**
- * On port 53 of 127.0.0.1.
- * @param {Map<string, {a?: string[], aaaa?: string[], delay?: number, silent?: boolean, fails?: boolean}>} names what it knows; may change
+ * Starts the server on 127.0.0.1:53.
+ * @param {Map<string, {a?: string[], aaaa?: string[], delay?: number, silent?: boolean, fails?: boolean}>}
+ *   names the records, which the test may change
  */
 async function startNameServer(names) {
   const socket = dgram.createSocket('udp4');

@@ -1,7 +1,7 @@
 'use strict';
 
 /**
- * As `once` of `node:events`, but an 'error' on the way is none of its business.
+ * Works like `once` from `node:events`, but does not reject on an `error` event.
  * @param {import('node:events').EventEmitter} emitter
  * @param {string} event
  * @returns {Promise<any>} the first argument of the event

@@ -5,8 +5,9 @@ const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 /**
- * One Redis for the tests of the suite that calls this.
- * @param {(own: {server: any, options: {host: string, port: number}}) => any} take is given it before the first of them
+ * Starts one Redis for the tests of the calling suite.
+ * @param {(own: {server: any, options: {host: string, port: number}}) => any} take receives the server before
+ *   the first test
  */
 function withServer(take) {
   let server;
@@ -18,7 +19,7 @@ function withServer(take) {
 }
 
 /**
- * The same, and a client of it.
+ * Works like `withServer`, and also creates a client.
  * @param {(own: {server: any, client: any}) => any} take
  */
 function withClient(take) {

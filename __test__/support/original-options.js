@@ -1,6 +1,7 @@
 'use strict';
 
-// What `@jambonz/realtimedb-helpers` makes of an environment: it runs here, with an ioredis that keeps what it is given.
+// Runs `@jambonz/realtimedb-helpers` with a stub of ioredis, to capture the options that it derives from an
+// environment.
 
 const { createRequire } = require('node:module');
 

@@ -2,7 +2,10 @@
 
 const { dump } = require('./dump');
 
-/** The code that Redis' messages begin with, else the message; V8 words a TypeError as it likes. */
+/**
+ * Reduces an error to a comparable form: the code of an error reply, or else the message. V8 may reword a
+ * TypeError.
+ */
 function kindOf(err) {
   if (!(err instanceof Error)) return `thrown ${err}`;
   if (err.name === 'ReplyError') return `ReplyError: ${/^[A-Z]{3,}\b/.exec(err.message)?.[0]}`;
@@ -24,8 +27,7 @@ async function observe(helpers, [name, ...args]) {
 }
 
 /**
- * What can be seen of some calls from outside: their results, the lines logged as errors, the data left behind.
- *
+ * Returns the observable effects of some calls: their results, the logged errors and the stored data.
  * @param {{ helpers: any, logger: any, db: any }} side
  * @param {{ seed?: any[][], calls: any[][] }} testCase
  */

@@ -1,8 +1,8 @@
 'use strict';
 
 /**
- * For what has no event: replication, or what a third party sees. Asks again until it is so; the test's own
- * time limit ends a wait that is in vain.
+ * Polls until `check` returns true, for conditions without an event, such as replication. The test's timeout
+ * limits the wait.
  * @param {() => Promise<boolean>} check
  */
 async function pollUntil(check) {

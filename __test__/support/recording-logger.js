@@ -2,7 +2,7 @@
 
 const { inspect } = require('node:util');
 
-/** A logger that keeps its lines by level. */
+/** A logger that records its lines by level. */
 class RecordingLogger {
   lines = { debug: [], info: [], error: [] };
 
@@ -10,7 +10,7 @@ class RecordingLogger {
   info = (...args) => this.lines.info.push(args);
   error = (...args) => this.lines.error.push(args);
 
-  /** Every line as a structured logger or a careless one might write it. */
+  /** Returns all lines with every nested and hidden property. */
   text() {
     return inspect(this.lines, { depth: 10, maxArrayLength: null, maxStringLength: null, showHidden: true });
   }

@@ -7,14 +7,18 @@ const { optionsFromEnvironment } = require('../../lib/options/environment');
 
 const GROUP = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
 
-/** A variable, and those without which it is not read. @param {string} variable @param {string} value */
+/**
+ * Returns an environment with the variable and with the other variables that it depends on.
+ * @param {string} variable
+ * @param {string} value
+ */
 const environment = (variable, value) => ({
   ...(variable.includes('SENTINEL') ? GROUP : {}),
   ...(variable.includes('TLS') ? { ENABLE_JAMBONES_REDIS_TLS: '1' } : {}),
   [variable]: value
 });
 
-/** What must hold for every environment that is refused; its message is compared to the letter. */
+/** Defines a test that an environment is rejected with exactly this message. */
 function refuses(name, env, variable, message, read = optionsFromEnvironment) {
   it(name, () => {
     assert.throws(

@@ -3,7 +3,7 @@
 const { pollUntil } = require('./poll-until');
 
 /**
- * Takes all connections of this name away, and waits until there are as many new ones.
+ * Kills all connections with this name, and waits until the same number of new ones exists.
  * @param {{cli(...args: string[]): Promise<any>}} server
  * @param {string} name `connectionName` of a client
  */

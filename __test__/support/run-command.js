@@ -5,17 +5,21 @@ const path = require('node:path');
 
 const BIN = path.join(__dirname, '..', '..', 'cli', 'redis-native.js');
 
-/** The environment of this process without what would configure a client. */
+/** Returns the environment of this process without the variables that configure a client. */
 function bareEnvironment() {
   const kept = Object.entries(process.env).filter(([name]) => !/JAMBONES|JAMBONZ/.test(name));
   return Object.fromEntries(kept);
 }
 
-/** Text for people is broken between words. @param {string} text @returns {string} */
+/**
+ * Undoes the line wrapping of terminal output.
+ * @param {string} text
+ * @returns {string}
+ */
 const inOneLine = (text) => text.replace(/\s+/g, ' ');
 
 /**
- * Runs `redis-native` as a user would, its input being no terminal.
+ * Runs `redis-native` as a user would, but without a terminal on stdin.
  * @param {string[]} args
  * @param {{cwd?: string, env?: Record<string, string>}} [options] `env` is added to a bare environment
  * @returns {Promise<{code: number | string, stdout: string, stderr: string}>}

@@ -1,14 +1,17 @@
 'use strict';
 
-// Runs commands on a server as they are, and as they are when the connection is lost behind some of them: what may be
-// sent again is. Both must come to the same.
+// Runs commands on a server once normally, and once with a lost connection followed by the allowed retries.
+// Both runs must have the same result.
 
 const { IDEMPOTENT, deliveryFlags } = require('../../lib/commands/delivery');
 const { unsafeToRetry } = require('../../lib/commands/pipeline-safety');
 
-/** @typedef {{name: string, args: string[]}} Command the name in front of its arguments */
+/** @typedef {{name: string, args: string[]}} Command `args` begins with the name */
 
-/** What is there before, by the group of commands that it is for. @type {Record<string, string[][]>} */
+/**
+ * The initial data for each command group.
+ * @type {Record<string, string[][]>}
+ */
 const STATES = {
   string: [[], ['SET a 5 EX 500'], ['SET a 5', 'SET b w'], ['SET b 7 EX 1500']],
   hash: [
@@ -30,7 +33,9 @@ const STATES = {
 };
 STATES.bitmap = STATES.string;
 
-/** Everything about two keys; what is asked of another type is an error, and the same one each time. */
+/**
+ * These commands read the full state of two keys. Those for another type fail with the same error each time.
+ */
 const LOOK = ['a', 'b'].flatMap((key) => [
   ['ttl', key],
   ['get', key],
@@ -46,14 +51,14 @@ const LOOK = ['a', 'b'].flatMap((key) => [
   ['xpending', key, 'x']
 ]);
 
-/** These say how much they changed: what is repeated may have less to do. */
+/** These commands return a number of changes, which may be lower on a retry. */
 const COUNTS = new Set(
   `ardel ardelrange armset arset del hdel hset pfadd sadd srem unlink xack xdel zadd zrem zremrangebylex
   zremrangebyscore geoadd`.split(/\s+/)
 );
 
 /**
- * The same whenever it was asked, and in whichever order a set has its members or a hash its fields.
+ * Normalizes a reply so that it does not depend on the time or on the order of set members and hash fields.
  * @param {any} reply
  * @returns {any}
  */
@@ -61,7 +66,7 @@ function comparable(reply) {
   if (reply instanceof Error) return reply.message;
   if (Array.isArray(reply)) return reply.map((one) => JSON.stringify(comparable(one))).sort();
   if (reply instanceof Object) return comparable(Object.entries(reply));
-  // Times that are left, and points of time.
+  // Large numbers are rounded, because they are TTLs or timestamps.
   return typeof reply === 'number' && reply > 300 ? reply.toPrecision(2) : reply;
 }
 
@@ -99,9 +104,9 @@ const isSameReply = ({ name }, reply, again) =>
   JSON.stringify(reply) === JSON.stringify(again) || (COUNTS.has(name) && typeof again === 'number');
 
 /**
- * The connection is lost when the server has executed `executed` of the commands; those that may be sent again are, the
- * others are rejected as maybe executed. It must come to what comes of running each command once, whichever of the
- * rejected ones are left out.
+ * Simulates a lost connection after the server has executed `executed` commands. Retry-safe commands are
+ * retried, and the others are rejected as maybe executed. The result must equal that of running each command
+ * once, with any subset of the rejected commands left out.
  * @param {any} client
  * @param {string[]} before
  * @param {Command[]} commands
@@ -133,14 +138,14 @@ async function compare(client, before, commands, executed) {
 }
 
 /**
- * A client loses its connection with the reply to a command that was executed. What comes of it is what comes of running
- * it once, or the client says that it does not know.
+ * Drops the reply to an executed command. The result must equal that of running the command once, unless the
+ * client reports that the outcome is unknown.
  * @param {any} client
- * @param {any} victim of the proxy
+ * @param {any} victim a client that connects through the proxy
  * @param {any} proxy
  * @param {string[]} before
  * @param {Command} command
- * @returns {Promise<string | undefined>} what is wrong
+ * @returns {Promise<string | undefined>} a description of the mismatch
  */
 async function loseReply(client, victim, proxy, before, command) {
   const once = await play(client, before, [command]);

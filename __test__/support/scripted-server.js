@@ -15,7 +15,7 @@ function encodeReply(value) {
 }
 
 /**
- * A server that says what no real one can be brought to say.
+ * Starts a server for replies that a real server cannot be made to send.
  * @param {(socket: net.Socket) => void} serve
  */
 async function startServer(serve) {
@@ -39,7 +39,7 @@ async function startServer(serve) {
 }
 
 /**
- * @param {(command: string[]) => any} answer lower case; gets nothing that belongs to the handshake
+ * @param {(command: string[]) => any} answer receives each command after the handshake, in lower case
  * @returns {(socket: net.Socket) => void}
  */
 const answering = (answer) => (socket) => {
@@ -58,10 +58,10 @@ const answering = (answer) => (socket) => {
 };
 
 /**
- * A Sentinel by the words of a test.
+ * Returns a handler that acts as a Sentinel with the given state.
  * @param {object} says
  * @param {[string, string | number] | null} says.master address
- * @param {Record<string, string | number>} [says.about] more of SENTINEL MASTER
+ * @param {Record<string, string | number>} [says.about] further fields for SENTINEL MASTER
  * @param {Record<string, string | number>[]} [says.replicas]
  * @param {Record<string, string | number>[]} [says.sentinels]
  */

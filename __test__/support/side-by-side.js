@@ -1,6 +1,6 @@
 'use strict';
 
-// The same scenario on ioredis 5 and on this package, each against an empty database of the same server.
+// Runs the same scenario on ioredis 5 and on this package, each against an empty database of the same server.
 
 const assert = require('node:assert/strict');
 const { after, before, it } = require('node:test');
@@ -12,13 +12,16 @@ const { expectedFrom } = require('./client-differences');
 const { withoutExtras } = require('./comparable');
 const { Stage } = require('./stage');
 
-/** What hangs on one side becomes a line of the transcript, so that its clients are closed and the others are played. */
+/**
+ * A scenario that hangs is recorded in the transcript after this time, so that its clients close and the
+ * other scenarios run.
+ */
 const LIMIT_MS = 30_000;
 
 /** @typedef {(client: any, stage: Stage) => any} Scenario */
 /** @typedef {{run: Scenario, differs: string, ours: any}} DifferingScenario */
 
-/** One that answers DEBUG DIGEST, which older servers do unasked. */
+/** Starts a server that allows DEBUG DIGEST. Servers before Redis 7 allow it by default. */
 async function startInspectable() {
   const { version } = await findRedis();
   return startRedis({ args: Number.parseInt(version, 10) >= 7 ? ['enable-debug-command yes'] : [] });
@@ -34,7 +37,7 @@ async function withinLimit(outcome) {
 }
 
 /**
- * Plays a scenario on one library.
+ * Runs a scenario on one library.
  * @param {Scenario} run
  * @param {any} client shared by the scenarios of a table
  * @param {Stage} stage
@@ -50,9 +53,9 @@ async function play(run, client, stage) {
 }
 
 /**
- * Makes one test of each scenario: both libraries must write the same transcript and leave the same data behind,
- * except where a scenario names the deliberate difference that it shows.
- * @param {Record<string, Scenario | DifferingScenario>} scenarios by what they show
+ * Defines one test for each scenario. Both libraries must produce the same transcript and the same data,
+ * unless the scenario names a deliberate difference.
+ * @param {Record<string, Scenario | DifferingScenario>} scenarios by title
  * @param {object} [options] of both clients
  */
 function compareAll(scenarios, options = {}) {

@@ -3,8 +3,8 @@
 const { execFileSync } = require('node:child_process');
 
 /**
- * Makes a certificate that `makeCertificates` has none like, signed by its CA.
- * @param {string} ca path of the CA's certificate, beside its key
+ * Signs a certificate request with the CA of `makeCertificates`.
+ * @param {string} ca path of the CA's certificate, next to its key
  * @param {string} request path
  * @param {string} certificate path of the result
  * @param {string} [extensions] path

@@ -3,8 +3,8 @@
 const { comparable } = require('./comparable');
 
 /**
- * What a scenario of the conformance suite plays on: it makes clients of one library, and keeps the transcript that
- * is compared with that of the other one.
+ * The context of a conformance scenario. It creates the clients of one library, and records the transcript
+ * that is compared with that of the other library.
  */
 class Stage {
   /**
@@ -22,14 +22,14 @@ class Stage {
     this.clients = [];
   }
 
-  /** A client of this server with these options; it is closed when the curtain falls. */
+  /** Creates a client for this server. It is closed when the scenario ends. */
   create(options = {}) {
     return this.keep(
       new this.Redis({ host: this.server.host, port: this.server.port, ...this.options, ...options })
     );
   }
 
-  /** A client with options of its own that cannot be reached by mistake. */
+  /** Registers a client that was created elsewhere, so that it is closed when the scenario ends. */
   keep(client) {
     client.on('error', () => undefined);
     this.clients.push(client);
@@ -41,13 +41,13 @@ class Stage {
     this.transcript.push(comparable(line));
   }
 
-  /** Adds a line for each of these events, in the order in which they come. */
+  /** Adds a line for each of these events, in the order in which they occur. */
   record(emitter, ...events) {
     for (const event of events) emitter.on(event, (...args) => this.note(event, ...args));
     return emitter;
   }
 
-  /** Adds the outcome of a promise, or of what throws. */
+  /** Adds the result or the error of a promise or a function. */
   async outcome(label, action) {
     try {
       this.note(label, await (typeof action === 'function' ? action() : action));
@@ -56,11 +56,13 @@ class Stage {
     }
   }
 
-  /** A Node.js callback that adds what it is given, and a promise of the call. */
+  /**
+   * Returns a Node.js callback that records its arguments. Its property `called` resolves when it is called.
+   */
   callback(label) {
     const { promise, resolve } = withResolvers();
     const done = (error, value) => {
-      // `done(error)` and `done(error, undefined)` are the same to whoever is called.
+      // `done(error)` and `done(error, undefined)` are recorded identically.
       this.note(label, error, value);
       resolve();
     };

@@ -6,9 +6,9 @@ const { adopt } = require('../../scripts/servers/child-registry');
 const { BIN } = require('./run-command');
 
 /**
- * `redis-native` while it runs.
+ * Starts `redis-native`, and gives access to its output while it runs.
  * @param {string[]} args
- * @param {Record<string, string>} env is added to this process' own
+ * @param {Record<string, string>} env is added to the environment of this process
  */
 function startCommand(args, env) {
   const child = spawn(process.execPath, [BIN, ...args], {
@@ -23,7 +23,7 @@ function startCommand(args, env) {
       child.emit('shown');
     });
   }
-  /** @param {RegExp} pattern resolves when it was shown; rejects if the command ends without */
+  /** @param {RegExp} pattern the output to wait for; rejects if the command exits first */
   const shows = async (pattern) => {
     while (!pattern.test(output.text)) {
       if (child.exitCode !== null) throw new Error(`it ended without ${pattern}:\n${output.text}`);

@@ -1,6 +1,6 @@
 'use strict';
 
-// The collector of the tests: statsd, as npm's registry has it.
+// Runs the statsd package from npm as the collector for the tests.
 
 const { spawn } = require('node:child_process');
 const dgram = require('node:dgram');
@@ -16,7 +16,7 @@ const { pollUntil } = require('./poll-until');
 
 const HOST = '127.0.0.1';
 
-/** It logs by `util.log`, which adds the time, and which later versions of Node.js do not have. */
+/** statsd logs with `util.log`, which adds a timestamp and is missing in newer versions of Node.js. */
 const START = `require('node:util').log = (text) => console.log(text); require(process.argv[1]);`;
 
 /** @param {number} port */
@@ -30,9 +30,10 @@ const listens = (port) => () =>
   });
 
 /**
- * @param {{influxdb?: string}} [options] address of an InfluxDB, which gets what was gathered, five times a second
- * @returns {Promise<{port: number, received: () => Promise<string[]>, stop: () => Promise<unknown>}>} one port for UDP
- *   and TCP, and the lines that came since they were last asked for
+ * @param {{influxdb?: string}} [options] address of an InfluxDB, which receives the aggregates five times a
+ *   second
+ * @returns {Promise<{port: number, received: () => Promise<string[]>, stop: () => Promise<unknown>}>} one
+ *   port for UDP and TCP, and the lines received since the previous call
  */
 async function startStatsd({ influxdb } = {}) {
   const program = await npmTool('statsd@0.9.0', 'stats.js');
@@ -43,7 +44,7 @@ async function startStatsd({ influxdb } = {}) {
     mgmt_port: management,
     dumpMessages: true,
     flushInterval: 200,
-    // As telegraf does.
+    // Idle metrics are deleted, as in Telegraf.
     deleteIdleStats: true,
     backends: influxdb ? [require.resolve('./telegraf-rows')] : [],
     influxdb
@@ -59,7 +60,7 @@ async function startStatsd({ influxdb } = {}) {
   const lines = [];
   const output = createInterface(child.stdout);
   output.on('line', (text) => {
-    // A complaint is no line of a metric, and to be seen.
+    // Error messages are recorded too, so that tests notice them.
     const [, line] = /^(?:DEBUG: )?(.+)$/.exec(text) ?? [];
     if (line) lines.push(line);
   });
@@ -73,7 +74,7 @@ async function startStatsd({ influxdb } = {}) {
     while (!lines.includes(last)) await once(output, 'line');
     return lines.splice(0, lines.indexOf(last) + 1).slice(0, -1);
   };
-  // What it says of its start.
+  // Discards the startup messages.
   await received();
   const stop = () => {
     socket.close();

@@ -1,7 +1,7 @@
 'use strict';
 
-// A backend of statsd that writes to InfluxDB what telegraf would: by the documentation of its input `statsd`, with
-// `datadog_extensions` and the defaults of everything else.
+// A statsd backend that writes the same rows to InfluxDB as Telegraf. It follows the documentation of
+// Telegraf's `statsd` input, with `datadog_extensions` and otherwise default settings.
 
 const os = require('node:os');
 
@@ -19,7 +19,7 @@ function rowOf(series, type, fields) {
   return `${key} ${values.join(',')} ${Date.now()}`;
 }
 
-/** @param {Record<string, number>} timer what statsd makes of the values of one interval */
+/** @param {Record<string, number>} timer the statistics that statsd computes for one interval */
 const timing = ({ lower, mean, median, std, sum, upper, count }) => ({
   lower,
   mean,
@@ -32,7 +32,7 @@ const timing = ({ lower, mean, median, std, sum, upper, count }) => ({
 
 /**
  * @param {any} metrics of one interval
- * @param {string} own prefix of what statsd counts of itself
+ * @param {string} own the prefix of statsd's internal metrics
  * @returns {string[]}
  */
 function rowsOf({ counters, gauges, timer_data }, own) {
@@ -51,7 +51,7 @@ function rowsOf({ counters, gauges, timer_data }, own) {
   ];
 }
 
-/** Statsd calls it when it starts. */
+/** statsd calls this function at startup. */
 exports.init = (_startedAt, { influxdb }, events) => {
   events.on('flush', (_now, metrics) => {
     const rows = rowsOf(metrics, 'statsd.');

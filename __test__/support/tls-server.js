@@ -1,12 +1,12 @@
 'use strict';
 
-// A server that speaks RESP over Node's own TLS, which can be told to do what no Redis does.
+// A RESP server on the TLS stack of Node.js, for TLS behavior that a real Redis cannot produce.
 
 const { once } = require('node:events');
 const tls = require('node:tls');
 const { RespParser } = require('../../scripts/servers/resp-parser');
 
-/** What a Redis says while a client introduces itself; everything else is up to `answer`. */
+/** Replies to the handshake commands like Redis, and passes all other commands to `answer`. */
 function reply([command, ...args], answer) {
   if (/^ping$/i.test(command)) return '+PONG\r\n';
   if (/^info$/i.test(command)) return '$0\r\n\r\n';

@@ -1,6 +1,6 @@
 'use strict';
 
-/** Exceptions that nobody caught while `work` was done. */
+/** Returns the messages of the uncaught exceptions that occur during `work`. */
 async function uncaughtDuring(work) {
   const messages = [];
   const others = process.listeners('uncaughtException');

@@ -6,7 +6,7 @@ const { cached } = require('../../scripts/servers/cache');
 
 const run = promisify(execFile);
 
-/** It has the schemas of Kubernetes in it, and a parser. */
+/** This tool includes the Kubernetes schemas and a YAML parser. */
 const TOOL = 'kubernetes-validate==1.37.0';
 const KUBERNETES = '1.34';
 

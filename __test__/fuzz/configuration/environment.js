@@ -23,13 +23,19 @@ const LIFETIMES = ['JAMBONES_MAX_CALL_LIFETIME', 'JAMBONES_MAX_CALL_LIFETIME_AFT
 const FILES = ['JAMBONES_REDIS_TLS_CA_FILE', 'JAMBONES_REDIS_TLS_KEY_FILE', 'JAMBONES_REDIS_TLS_CERT_FILE'];
 const PATHS = ['/', '/nonexistent', __filename, `${__filename}/x`, 'a\0b'];
 
-/** @param {Random} random @param {Record<string, string>} env what does not decide whether it can be read */
+/**
+ * @param {Random} random
+ * @param {Record<string, string>} env receives variables that do not affect its validity
+ */
 function addRest(random, env) {
   for (const name of SECRETS) if (random.once(2)) env[name] = secret(random);
   for (const name of USERS) if (random.once(4)) env[name] = random.pick(['app', ' app ', '', 'ü']);
 }
 
-/** @param {Random} random @returns {{ env: Record<string, string>, expected: any }} what must be understood */
+/**
+ * @param {Random} random
+ * @returns {{ env: Record<string, string>, expected: any }} a valid environment and its expected options
+ */
 function rightSentinels(random) {
   const sentinels = Array.from({ length: 1 + random.below(4) }, () => {
     return { written: host(random), port: random.once(3) ? undefined : port(random) };
@@ -63,11 +69,11 @@ function damage(random, env) {
   for (const name of Object.keys(env)) if (random.once(2)) env[name] = damaged(random, env[name]);
   for (const name of SWITCHES) if (random.once(4)) env[name] = random.pick(WORDS);
   for (const name of LIFETIMES) if (random.once(4)) env[name] = random.pick(NUMBERS);
-  // Opening a file costs as much as everything else together.
+  // Files are rare, because opening one takes as long as the rest of an execution.
   if (random.once(64)) env[random.pick(FILES)] = random.pick(PATHS);
 }
 
-/** @param {any} options that were read */
+/** @param {any} options the parsed options */
 function examine({ host, port, sentinels, name }) {
   if (sentinels === undefined) {
     assertHost(host);
@@ -86,7 +92,10 @@ function examine({ host, port, sentinels, name }) {
   assert.deepEqual(again.sentinels, sentinels, 'what was read, written and read again, is the same');
 }
 
-/** @param {Random} random One execution. */
+/**
+ * Runs one execution.
+ * @param {Random} random
+ */
 function environment(random) {
   const { env, expected } = random.once(2) ? rightSentinels(random) : rightNode(random);
   addRest(random, env);
@@ -101,7 +110,7 @@ function environment(random) {
   }
   if (options === undefined) return;
   examine(options);
-  // As much work as all of the above.
+  // This check is rare, because it takes as long as the rest of an execution.
   if (random.once(8)) assert.ok(throughTheClient([options]), 'a client refuses what the environment says');
 }
 

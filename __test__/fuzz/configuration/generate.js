@@ -1,11 +1,11 @@
 'use strict';
 
-// What operators write into variables and URLs: right, nearly right, and damaged. Every choice is drawn from one
-// seeded generator, so that a finding is repeated by its seed.
+// Generates valid, nearly valid and corrupted variables and URLs. All choices come from one seeded generator,
+// so that the seed reproduces a finding.
 
 const { seeded } = require('../../../scripts/servers/seeded');
 
-/** What no message may show. */
+/** No message may contain this marker. */
 const CANARY = 'CANARY';
 
 const HOSTS = ['localhost', 'redis', 'redis-0.redis.ns.svc.cluster.local', 'a_b', '10.0.0.1', '127.0.0.1'];
@@ -26,7 +26,7 @@ const NUMBERS = [
   '٣',
   '1.5'
 ];
-/** Characters that mean something to some parser on the way. */
+/** These characters have a special meaning for at least one parser. */
 const TELLING = [
   ...':,@/[]%?#&=. \t\n\0\\"\'{}|~-_+',
   '://',
@@ -53,16 +53,25 @@ class Random {
     return list[this.below(list.length)];
   }
 
-  /** @param {number} outOf @returns {boolean} true once in so many times */
+  /**
+   * @param {number} outOf
+   * @returns {boolean} true with a probability of 1 in `outOf`
+   */
   once(outOf) {
     return this.below(outOf) === 0;
   }
 }
 
-/** @param {Random} random @returns {string} as it is written where a port may follow */
+/**
+ * @param {Random} random
+ * @returns {string} a host, with brackets around an IPv6 address
+ */
 const host = (random) => (random.once(4) ? `[${random.pick(IPV6)}]` : random.pick(HOSTS));
 
-/** @param {string} written @returns {string} as it is dialled */
+/**
+ * @param {string} written
+ * @returns {string} the host without brackets
+ */
 const bare = (written) => written.replace(/^\[|\]$/g, '');
 
 /** @param {Random} random */
@@ -78,7 +87,7 @@ function secret(random) {
 /**
  * @param {Random} random
  * @param {string} text
- * @returns {string} with up to three pieces put in or replaced
+ * @returns {string} the text with up to three insertions or replacements
  */
 function damaged(random, text) {
   for (let i = random.below(3); i >= 0; i--) {

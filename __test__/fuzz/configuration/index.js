@@ -1,6 +1,7 @@
 'use strict';
 
-// What reads configuration is JavaScript, which libFuzzer does not see: `npm run fuzz -- --only url`.
+// Fuzzes the JavaScript configuration parsers, which libFuzzer cannot instrument: `npm run fuzz -- --only
+// url`.
 
 const assert = require('node:assert/strict');
 const { parseArgs } = require('node:util');
@@ -20,7 +21,7 @@ function fuzz(target, { executions, seed, seconds = 0 }) {
   const until = seconds > 0 ? performance.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
   const { stackTraceLimit } = Error;
   const { emitWarning } = process;
-  // Without stacks, which are slow to create. A failure reports its seed.
+  // Stack traces are disabled because they are slow to create. A failure reports its seed.
   Error.stackTraceLimit = 0;
   process.emitWarning = (/** @type {any} */ text) => assert.ok(!String(text).includes(CANARY), text);
   try {

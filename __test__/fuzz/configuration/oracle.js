@@ -8,7 +8,7 @@ const { CANARY } = require('./generate');
 /**
  * @template T
  * @param {() => T} read
- * @returns {T | undefined} what was read; undefined if it was refused as configuration is to be refused
+ * @returns {T | undefined} the result, or undefined after a well-formed configuration error
  */
 function readOrRefuse(read) {
   try {
@@ -32,9 +32,9 @@ const assertPort = (value) =>
   assert.ok(Number.isInteger(value) && +value >= 1 && +value <= 65_535, `port ${value}`);
 
 /**
- * What configuration parsers let through is what a client can be made from, or is refused as such.
- * @param {any[]} args of `new Redis()`
- * @returns {any} the native half's options
+ * Checks that options which a parser accepts either create a client or cause a configuration error.
+ * @param {any[]} args the arguments of `new Redis()`
+ * @returns {any} the options for the addon
  */
 function throughTheClient(args) {
   return readOrRefuse(() => {
@@ -45,7 +45,7 @@ function throughTheClient(args) {
       assertHost(sentinel.host);
       assertPort(sentinel.port);
     }
-    // The authorities of Node itself are a large list, and no matter of parsing.
+    // TLS is left out, because the default CA list is large and does not affect parsing.
     const native = /** @type {any} */ (nativeOptions(options.tls ? { ...options, tls: undefined } : options));
     for (const name in native) {
       const value = native[name];

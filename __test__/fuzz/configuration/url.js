@@ -24,7 +24,10 @@ const OPTIONS = [
   'path'
 ];
 
-/** @param {Random} random @returns {{ url: string, expected: Record<string, any> }} what must be understood */
+/**
+ * @param {Random} random
+ * @returns {{ url: string, expected: Record<string, any> }} a valid URL and its expected options
+ */
 function right(random) {
   const scheme = random.pick(SCHEMES);
   const written = host(random);
@@ -52,11 +55,17 @@ function withQuery(random, url) {
   return `${url}?${pairs.join('&')}`;
 }
 
-/** @param {string} text @returns {string} what no @ ends is no password: it may be shown */
+/**
+ * @param {string} text
+ * @returns {string} the text without markers that no at sign follows, because those are not passwords
+ */
 const harmless = (text) =>
   text.includes('@', text.indexOf(CANARY)) ? text : text.replaceAll(CANARY, 'word');
 
-/** @param {Random} random One execution. */
+/**
+ * Runs one execution.
+ * @param {Random} random
+ */
 function url(random) {
   const { url, expected } = right(random);
   if (random.once(4)) {

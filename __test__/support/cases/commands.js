@@ -1,6 +1,6 @@
 'use strict';
 
-/** One call at least of each command that has a reply or arguments of a shape of its own, in families. */
+/** At least one call of each command with a distinct argument or reply shape, grouped by family. */
 module.exports = {
   strings: [
     ['set', 'k', 'v', 'EX', 100, 'GET'],

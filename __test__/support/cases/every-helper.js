@@ -2,7 +2,7 @@
 
 const CALL_INFO = { callSid: 'sid', callId: 'cid', accountSid: 'acct', sipStatus: 100, callStatus: 'trying' };
 
-/** Every helper of the original but monitorSet once or more, each with the one key it works on. */
+/** At least one call of each helper of realtimedb-helpers except monitorSet, with the key that it uses. */
 const CALLS = [
   ['k', 'retrieveKey', 'k'],
   ['k', 'addKey', 'k', 'SECRET'],
@@ -59,11 +59,11 @@ const TYPES = {
   hash: (key) => ['HSET', key, 'SECRET', 'SECRET']
 };
 
-/** A call is only looked at when the set of calls names it. */
+/** `listCalls` reads a call only if it is in the set of calls. */
 const alsoSeed = (key, helper) =>
   key === 'call:acct:sid' && helper === 'listCalls' ? [['ZADD', 'active-call-sids', 1, key]] : [];
 
-/** What may differ on a key of a given type, in the order of the questions below. */
+/** The allowed differences for a key of a given type. The entries are checked in order. */
 const DIFFERENCES = [
   {
     when: ([, helper], type) => helper === 'createHash' && type === 'hash',
@@ -110,7 +110,7 @@ const wrongTypes = CALLS.flatMap((call) =>
 
 const SCANNING = new Set(['listQueues', 'listConferences', 'listSortedSets']);
 
-/** Redis refuses, or is not there: every helper answers or rejects as it always did. */
+/** When Redis rejects commands or is down, each helper must resolve or reject as in realtimedb-helpers. */
 const failing = CALLS.map(([, helper, ...args], i) => ({
   name: `${helper} #${i}`,
   calls: [[helper, ...args]],

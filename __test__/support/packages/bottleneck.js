@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const Bottleneck = require('bottleneck');
 
-/** A scheduler of several processes: large scripts in transactions, and channels. */
+/** A distributed scheduler that uses large scripts in transactions, and Pub/Sub. */
 module.exports = (connect) => {
   const connections = [];
   return {

@@ -5,7 +5,8 @@ const { RedisPubSub } = require('graphql-redis-subscriptions');
 const { pollUntil } = require('../poll-until');
 
 /**
- * An iterator subscribes when it is first asked, and again after a failover; until then messages are lost.
+ * Waits until an iterator receives messages. It subscribes on first use and after a failover, and earlier
+ * messages are lost.
  * @param {AsyncIterator<any>} iterator
  * @param {() => Promise<any>} sendProbe
  */

@@ -1,8 +1,8 @@
 'use strict';
 
 /**
- * Packages that are handed a client. Each is a function that is given `connect(options)`, which makes a client, and
- * gives `work(round)`, which asserts, and perhaps `init()` and `stop()`.
+ * Packages that accept a client. Each module is a function that receives `connect(options)`, which creates a
+ * client. It returns `work(round)`, which makes the assertions, and optionally `init()` and `stop()`.
  */
 const NAMES = [
   'mw-registrar',

@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const { BurstyRateLimiter, RateLimiterQueue, RateLimiterRedis } = require('rate-limiter-flexible');
 
-/** Remaining points, or those that were consumed too many. */
+/** Returns the remaining points, or the consumed points if the limit is exceeded. */
 const outcome = (promise) =>
   promise.then(
     ({ remainingPoints }) => remainingPoints,

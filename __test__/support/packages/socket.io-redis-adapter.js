@@ -3,7 +3,7 @@
 const { createAdapter } = require('@socket.io/redis-adapter');
 const { servers } = require('./socket.io');
 
-/** What becomes of the subscriptions that a client is told to end. */
+/** Records the promises of a client's unsubscribe calls. */
 function endings(client) {
   const asked = [];
   for (const name of ['unsubscribe', 'punsubscribe']) {
@@ -26,7 +26,8 @@ module.exports = (connect) => {
   return {
     ...pair,
     async stop() {
-      // It does not wait for the answers, which the end of the client would turn into errors that nobody handles.
+      // The adapter does not await these replies, and closing the client would turn them into unhandled
+      // errors.
       await pair.stop();
       await Promise.all(asked.flat());
     }

@@ -5,10 +5,10 @@ const { pollUntil } = require('../poll-until');
 const { servers } = require('./socket.io');
 const { unrefTimers } = require('./unref-timers');
 
-/** It ends with the XREAD that is under way. */
+/** The block time is short, because the adapter stops only after its current XREAD. */
 const OPTIONS = { heartbeatInterval: 50, blockTimeInMs: 20, channelPrefix: 'by-streams' };
 
-/** One XREAD that blocks, beside XADD on the same client. */
+/** A blocking XREAD that runs concurrently with XADD on the same client. */
 module.exports = (connect) => {
   const restore = unrefTimers();
   const clients = [connect(), connect()];
@@ -17,7 +17,7 @@ module.exports = (connect) => {
     ...pair,
     async stop() {
       await pair.stop();
-      // Its farewell is a message like others, after which it starts its timer again.
+      // The adapter publishes a final message, and restarts its timer after that message.
       await Promise.all(clients.map((client) => client.ping()));
       await pollUntil(async () => !(await clients[0].client('LIST')).includes('cmd=xread'));
       restore();

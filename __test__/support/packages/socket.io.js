@@ -5,7 +5,7 @@ const { EventEmitter } = require('node:events');
 const { nextEvent } = require('../next-event');
 const { pollUntil } = require('../poll-until');
 
-/** As much of a Socket.IO namespace as an adapter uses, with one socket that tells what it is sent. */
+/** Creates a minimal Socket.IO namespace, with one socket that emits the packets that it receives. */
 function namespace() {
   const nsp = new EventEmitter();
   const socket = {
@@ -23,7 +23,7 @@ function namespace() {
 
 const toRoom = { rooms: new Set(['room']), except: new Set(), flags: {} };
 
-/** What is broadcast under a name: there may be others on their way. */
+/** Resolves to the next broadcast with this name, and skips others. */
 const nextBroadcast = (nsp, name) =>
   new Promise((resolve) => {
     nsp.on('sent', function listener({ data }) {

@@ -8,7 +8,7 @@ const { removeFolder, temporaryFolder } = require('../../../scripts/servers/chil
 
 const ROOT = path.join(__dirname, '..', '..', '..');
 const PACKAGE = '@jambonz/speech-utils';
-/** What the tests need of its dependencies; the rest are SDKs of vendors. */
+/** The dependencies that the tests need. The others are vendor SDKs. */
 const REAL = ['@grpc/grpc-js', 'bent', 'debug', 'form-urlencoded', 'google-protobuf', 'undici'];
 const AUDIO = Buffer.from([0xff, 0xfb, 0x90, 0x00]);
 
@@ -16,14 +16,15 @@ const stats = { increment: () => undefined, histogram: () => undefined };
 const logger = { info: () => undefined, debug: () => undefined, error: () => undefined };
 
 /**
- * The folder that npm makes of an app with `"@jambonz/realtimedb-helpers": "npm:@jambonz/redis-native"`: one copy of
- * this package under that name, for the app and for what it depends on.
+ * Creates the layout that npm installs for `"@jambonz/realtimedb-helpers": "npm:@jambonz/redis-native"`: one
+ * copy of this package under that name, shared by the app and its dependencies.
  * @param {string} app
  */
 function installWithAlias(app) {
   const modules = path.join(app, 'node_modules');
   const manifest = require(`${PACKAGE}/package.json`);
-  // A link would be resolved to where the original of the alias is found.
+  // The package is copied, because a symbolic link would resolve to a folder with the real
+  // realtimedb-helpers.
   fs.cpSync(path.join(ROOT, 'node_modules', PACKAGE), path.join(modules, PACKAGE), { recursive: true });
   for (const name of Object.keys(manifest.dependencies)) {
     const to = path.join(modules, name);
@@ -42,7 +43,7 @@ function standIn(folder) {
   }
 }
 
-/** A vendor of speech that answers every text with the same audio, and counts. */
+/** Starts a fake speech vendor that returns the same audio for every text and counts the requests. */
 async function startVendor() {
   const vendor = { requests: 0 };
   const server = http.createServer((request, response) => {
@@ -61,8 +62,8 @@ async function startVendor() {
 }
 
 /**
- * Speech that is cached in Redis, with credentials of vendors. It makes its client itself, of the environment.
- * @param {() => Record<string, any>} load makes the package's functions
+ * Caches speech and vendor credentials in Redis. The package creates its own client from the environment.
+ * @param {() => Record<string, any>} load creates the package's functions
  */
 async function play(load) {
   const app = temporaryFolder('redis-native-app-');

@@ -3,8 +3,8 @@
 const { mock } = require('node:test');
 
 /**
- * For packages with timers that nobody can stop: from now on, timers do not keep the process alive.
- * @returns {() => void} ends that
+ * Keeps new timers from holding the process open, for packages whose timers cannot be stopped.
+ * @returns {() => void} a function that restores the timers
  */
 function unrefTimers() {
   const mocks = ['setInterval', 'setTimeout'].map((name) => {

@@ -1,6 +1,6 @@
 'use strict';
 
-// Whatever a package takes from an SDK when it is loaded is a class that cannot be used.
+// A stub for vendor SDKs. Every export is a class that cannot be used.
 class NotInstalled {
   constructor() {
     throw new Error('this SDK is not installed for the tests');

@@ -5,8 +5,8 @@ const { ConfigurationError } = require('../../options/configuration-error');
 
 /** @typedef {import('../../types').Options} Options */
 /**
- * @typedef {{username: 'username' | 'sentinelUsername', password: 'password' | 'sentinelPassword'}} Names of
- * the options
+ * @typedef {{username: 'username' | 'sentinelUsername', password: 'password' | 'sentinelPassword'}} Names the
+ * names of the credential options
  */
 
 /** @type {Names} */
