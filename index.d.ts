@@ -58,12 +58,17 @@ declare namespace createHelpers {
    * stored.
    */
   export interface CallInfo {
+    /** The SID of the call, which is part of its key. */
     callSid: string;
+    /** The SIP Call-ID. */
     callId: string;
+    /** The SID of the account that the call belongs to. */
     accountSid: string;
     /** The SIP status code. The number 100 (not the string) adds the call to the set of active calls. */
     sipStatus: number;
+    /** The current status of the call. */
     callStatus: CallStatus;
+    /** Any other properties are stored with the call. */
     // biome-ignore lint/suspicious/noExplicitAny: `any` accepts class instances, and `unknown` does not
     [property: string]: any;
   }

@@ -36,7 +36,7 @@ supported | enableOfflineQueue | If false, a command is rejected with 'ERR_REDIS
 supported | retryStrategy | Function that returns the reconnection delay after a lost connection or a failed attempt. Any result other than a number closes the client, and so does 'retryStrategy: null'. By default the first attempt is immediate, and each further delay is 'reconnectDelay' longer. A Sentinel update ends the delay early
 supported | maxRetriesPerRequest | Queued commands are rejected after this many failed connection attempts. By default only 'commandDeadline' applies (ioredis: 20)
 supported | reconnectOnError | Function that decides whether an error reply causes a reconnection. If it returns 2, the command is also retried, unless it is part of a transaction. It is not called for errors that the client retries itself, such as 'READONLY' and 'LOADING'
-supported | autoResendUnfulfilledCommands | false is the same as setting 'retry' to "never"
+supported | autoResendUnfulfilledCommands | 'false' is the same as setting 'retry' to "never"
 supported | autoResubscribe | If false, subscriptions are not restored after a reconnection
 supported | blockingTimeout | A blocking command resolves to null if no reply arrives in this time. By default the command waits for its own timeout plus the deadline
 supported | blockingTimeoutGrace | Extra time that is added to the timeout argument of a blocking command
@@ -64,8 +64,8 @@ ignored | enableReadyCheck | The client always waits for a server that is loadin
 ignored | maxLoadingRetryTime | The client always waits for a server that is loading its data
 ignored | enableAutoPipelining | Commands from one event loop iteration are always sent together
 ignored | autoPipeliningIgnoredCommands | Commands from one event loop iteration are always sent together
-ignored | offlineQueue | ioredis also ignores this option
-ignored | commandQueue | ioredis also ignores this option
+ignored | offlineQueue | These options have no effect in ioredis either
+ignored | commandQueue | These options have no effect in ioredis either
 supported | protocol | 3 requests RESP3 (the default of ioredis 6) and falls back to RESP2 if the server rejects it. Push messages are emitted as 'push' events
 supported | replyMapping | Applies to RESP3. "resp3" returns maps as objects, doubles as numbers and big numbers as BigInt. "legacy" returns the same values as RESP2
 rejected | Connector | sockets are opened by the addon
@@ -101,12 +101,12 @@ supported | cert | Client certificate and its chain in PEM format
 supported | key | Private key in PEM format. If this is a list, the first key is used
 supported | passphrase | Passphrase of the private key
 supported | servername | Name that the server certificate must match. The default is the host
-supported | rejectUnauthorized | false accepts any certificate (a P-521 key requires TLS 1.3). 'NODE_TLS_REJECT_UNAUTHORIZED=0' has the same effect and causes a warning
+supported | rejectUnauthorized | 'false' accepts any certificate (a P-521 key requires TLS 1.3). 'NODE_TLS_REJECT_UNAUTHORIZED=0' has the same effect and causes a warning
 supported | minVersion | "TLSv1.2" or "TLSv1.3". Older versions are never used
 supported | maxVersion | "TLSv1.2" or "TLSv1.3"
 supported | secureProtocol | "TLS_method" or "TLSv1_2_method"
-supported | host | Overrides the client option 'host'. Applies only without Sentinels
-supported | port | Overrides the client option 'port'. Applies only without Sentinels
+supported | host | Overrides the client option 'host'. Not allowed with Sentinels
+supported | port | Overrides the client option 'port'. Not allowed with Sentinels
 own | files | Paths of PEM files as '{ca, cert, key}'. The files are read again for each new connection. This option is specific to this package
 ignored | honorCipherOrder | These options apply only to servers
 ignored | dhparam | These options apply only to servers

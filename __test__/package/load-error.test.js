@@ -222,7 +222,7 @@ describe('LoadError names the cause when', () => {
 
   it('Node.js is not allowed to load addons', async () => {
     const error = await errorOf(projectWith(bytes), '', [process.execPath, '--no-addons']);
-    assertError(error, 'addons', /told to load no addons$/);
+    assertError(error, 'addons', /addons are disabled$/);
     assert.match(error.message, /without --no-addons/);
   });
 

@@ -14,7 +14,7 @@ const MAX_CURSORS = 10_000;
 /**
  * Restarts scans after a server restart or a failover. A cursor is valid only in the server process that
  * returned it: another process orders its keys differently and would skip some. The scan therefore restarts
- * at 0. Callers need not be told, because a scan is allowed to return an element twice.
+ * at 0. Callers are not notified, because a scan is allowed to return an element twice.
  */
 class Cursors {
   /** @param {import('./core').Core} core */

@@ -182,7 +182,7 @@ class Watches {
       if (!isConditional) return this.executeWith([], send, isHelper);
     }
     // The conflict is reported only when all callers that read the old value have sent their transactions.
-    // Otherwise this caller's next attempt could not be told from theirs.
+    // Otherwise this caller's next attempt could not be distinguished from theirs.
     await Promise.all(used.map((entry) => entry.invalidated));
     return [null];
   }

@@ -100,7 +100,7 @@ function noexecVolume(file) {
  */
 function refusal(cause, file) {
   if (cause.code === 'ERR_DLOPEN_DISABLED')
-    return { reason: 'addons', what: 'this Node.js was told to load no addons', cause };
+    return { reason: 'addons', what: 'addons are disabled in this Node.js process', cause };
   const volume = noexecVolume(fs.realpathSync(file));
   if (volume)
     return { reason: 'noexec', what: `its binary is on ${volume}, which is mounted with noexec`, cause };

@@ -9,7 +9,7 @@ const { quoteMasked } = require('./read');
 /** Addresses are often pasted with a scheme and with database 0, which is the default. */
 const SCHEME = /^(?:redis|valkey|sentinel|tcp):\/\/([^/]*)(?:\/0?)?$/i;
 
-/** Without brackets, the end of an IPv6 address cannot be told from a port. */
+/** Without brackets, the end of an IPv6 address cannot be distinguished from a port. */
 const BARE_IPV6 = /^[\da-f.]*:[\da-f.]*:[\da-f:.]*$/i;
 
 /**
