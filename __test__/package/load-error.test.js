@@ -222,7 +222,7 @@ describe('LoadError names the cause when', () => {
 
   it('Node.js is not allowed to load addons', async () => {
     const error = await errorOf(projectWith(bytes), '', [process.execPath, '--no-addons']);
-    assertError(error, 'addons', /addons are disabled$/);
+    assertError(error, 'addons', /addons are disabled in this Node\.js process$/);
     assert.match(error.message, /without --no-addons/);
   });
 
