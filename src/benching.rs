@@ -1,4 +1,4 @@
-//! What `bench/core/` measures, and otherwise cannot see.
+//! Exposes to `bench/core/` the private parts that it measures.
 
 pub use crate::dispatcher::Batch;
 pub use crate::resp::{Decoder, Progress, Tape, token};
@@ -13,7 +13,7 @@ use tokio::net::UnixStream;
 
 const GENERATION: u64 = 1;
 
-/// A pipeline without the session, the locks and the threads around it.
+/// A dispatcher without the session, the locks and the threads around it.
 #[derive(Debug)]
 pub struct Queue {
     dispatcher: Dispatcher,
@@ -21,15 +21,15 @@ pub struct Queue {
 }
 
 impl Queue {
-    /// A queue without a connection: what is submitted waits.
+    /// Creates a queue without a connection, in which submitted requests wait.
     pub fn offline() -> Self {
         Self { dispatcher: Dispatcher::new(QueueLimits::NONE, 0), rejected: Tape::default() }
     }
 
-    /// A queue whose requests are written to `stream`; to be made inside a runtime.
+    /// Creates a queue whose requests are written to `stream`. It must be called inside a runtime.
     pub async fn connected(stream: UnixStream) -> io::Result<Self> {
         let stream = Stream::unix(stream)?;
-        // A runtime that nobody drives any more does not say later that the socket takes something.
+        // The runtime is not driven during the benchmark, so the socket must be known to be writable now.
         stream.writable().await?;
         let connection = Connection::new(GENERATION, Address::new("bench", 0), 0, stream);
         let mut queue = Self::offline();
@@ -37,7 +37,7 @@ impl Queue {
         Ok(queue)
     }
 
-    /// Takes a batch of equal requests of `length` bytes each.
+    /// Submits a batch of equal requests of `length` bytes each.
     pub fn submit(&mut self, batch: &Batch, length: usize) {
         for (id, start) in (0..).zip((0..batch.len()).step_by(length)) {
             let request = Request {
@@ -50,23 +50,21 @@ impl Queue {
         }
     }
 
-    /// Writes what waits; true if the socket took everything.
+    /// Writes the waiting requests. Returns true if the socket accepted everything.
     pub fn flush(&mut self) -> bool {
         self.dispatcher.flush() == Flushed::Everything
     }
 
-    /// The first `count` requests were answered.
+    /// Completes the first `count` requests.
     pub fn answer(&mut self, count: usize, tape: &mut Tape) {
         let mut completed = CompletedRequests { count, ..CompletedRequests::default() };
         self.dispatcher.answered(GENERATION, &mut completed, tape);
     }
 
-    /// Requests that are not settled.
     pub fn len(&self) -> usize {
         self.dispatcher.queue().len()
     }
 
-    /// True when there are none.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -10,7 +10,7 @@ pub fn contain<T>(work: impl FnOnce() -> T) -> Result<T, Error> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| to_error(&*panic))
 }
 
-/// The same for a task.
+/// Like [`contain`], for a future.
 pub async fn contain_task<T>(work: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
     AssertUnwindSafe(work).catch_unwind().await.unwrap_or_else(|panic| Err(to_error(&*panic)))
 }

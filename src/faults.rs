@@ -8,15 +8,14 @@ use crate::config::Config;
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 
-/// Passes so far, by the name of the client, because each part of a client has its own [`Faults`].
+/// The number of passes so far, by point. It is global because the clients of a test share it.
 static PASSES: Mutex<Option<HashMap<String, u32>>> = Mutex::new(None);
 
-/// See the module documentation.
 #[derive(Debug)]
 pub struct Faults(Option<(String, String)>);
 
 impl Faults {
-    /// The faults that the client's name requests.
+    /// Returns the faults that the client's name requests.
     pub fn of(config: &Config) -> Self {
         let name = config.client_name.as_deref().unwrap_or_default();
         let name = name.strip_prefix("lane:").unwrap_or(name);

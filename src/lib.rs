@@ -1,6 +1,6 @@
-//! A Redis client for Node.js that follows Redis Sentinel. `ARCHITECTURE.md` shows the way of a command.
+//! A Redis client for Node.js that follows Redis Sentinel. `ARCHITECTURE.md` follows a command through the code.
 //!
-//! Only `binding` depends on Node.js; it is behind the feature of that name.
+//! Only `binding` depends on Node.js. It is behind the feature of that name.
 
 #![cfg_attr(
     not(feature = "binding"),

@@ -1,5 +1,5 @@
-//! Locks and atomics that the JavaScript thread and the runtime share. They come from the standard library
-//! or, in `npm run deep-checks`, from loom, which tries every order in which two threads may use them.
+//! Locks and atomics that the JavaScript thread and the runtime share. The re-exported types come from the standard
+//! library or, in `npm run deep-checks`, from loom, which tries every order in which two threads may use them.
 
 #[cfg(loom_model)]
 pub use loom::sync::atomic::{AtomicUsize, Ordering};

@@ -1,6 +1,4 @@
-//! How time is counted, and all durations that are not options.
-//!
-//! None of them includes the line: what waits for an answer adds that with [`timeout_with_rtt`].
+//! The unit of time, and functions that derive timeouts and delays. Each duration is a constant beside its use.
 
 use std::time::Duration;
 
@@ -30,23 +28,22 @@ pub const OUTAGE: Millis = 60_000;
 /// Sentinel's default `failover-timeout`: until then, a leader may complete a failover that makes no progress.
 pub const FAILOVER_TIMEOUT: Millis = 180_000;
 
-/// How long to wait for what takes a server `work`. Four round trips are a new connection with TLS and a login, or an
-/// answer that TCP has to send again.
+/// Returns the timeout for an operation that takes a server `work`. Four round trips cover a new connection with TLS
+/// and `AUTH`, or a reply that TCP has to retransmit.
 pub fn timeout_with_rtt(work: Millis, round_trip: Millis) -> Millis {
     (work + 4 * round_trip).min(LIMIT)
 }
 
-/// The pause before the next look at what is awaited for so long already. It adds a twentieth to the wait at most.
+/// Returns the delay before the next poll of something that has been awaited for `waited`. Polling adds at most 5 % to
+/// the wait.
 pub fn poll_delay(waited: Millis) -> Millis {
     (waited / 20).clamp(MOMENT, SLOW)
 }
 
-/// As a number.
 pub fn millis(duration: Duration) -> Millis {
     duration.as_millis().try_into().unwrap_or(Millis::MAX)
 }
 
-/// For a timer.
 pub const fn duration(millis: Millis) -> Duration {
     Duration::from_millis(millis)
 }

@@ -1,4 +1,4 @@
-//! The native client for JavaScript.
+//! The class through which JavaScript uses a client.
 
 use super::event_loop::LoopReader;
 use super::exchange::Exchange;
@@ -26,7 +26,6 @@ use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::task::AbortHandle;
 
-/// One client.
 #[napi]
 pub struct NativeClient {
     session: SessionHandle,
@@ -127,7 +126,7 @@ impl NativeClient {
         self.session.client.send_input(Input::Connect);
     }
 
-    /// Reconnects, when the commands in flight are answered.
+    /// Reconnects when the commands in flight have their replies.
     #[napi(catch_unwind)]
     pub fn reconnect(&self) -> Result<()> {
         runtime::handle()?.spawn(reconnect(Arc::clone(&self.session.client)));
@@ -140,7 +139,7 @@ impl NativeClient {
         self.session.client.send_input(Input::AskRetry);
     }
 
-    /// The answer to a `retry` notice: milliseconds until the next attempt.
+    /// Responds to a `retry` notice with the milliseconds until the next attempt.
     #[napi(catch_unwind)]
     pub fn retry_in(&self, delay: u32) {
         self.session.client.send_input(Input::RetryIn(u64::from(delay)));
@@ -152,7 +151,7 @@ impl NativeClient {
         self.session.client.send_input(Input::Close);
     }
 
-    /// Checks the server of an idle client; a later `health` has the result.
+    /// Checks the server of an idle client. A later `health` has the result.
     #[napi(catch_unwind)]
     pub fn check_health(&self) {
         self.session.client.check_health();
@@ -183,7 +182,7 @@ impl NativeClient {
         self.exchange.drain(env)
     }
 
-    /// The field names for this number, in order.
+    /// Returns the field names of the hash shape with this number, in order.
     #[napi(catch_unwind)]
     pub fn fields_of_shape(&self, number: u32) -> Result<Vec<String>> {
         let shape = self.session.client.shapes.get(number);
@@ -204,20 +203,19 @@ impl NativeClient {
         notices.into_iter().map(|notice| objects::notice(env, notice)).collect()
     }
 
-    /// Blocks for at most `limit` milliseconds until everything submitted was answered.
+    /// Blocks for at most `limit` milliseconds until all submitted commands have their replies.
     #[napi(catch_unwind)]
     pub fn settle_before_exit(&self, limit: u32) -> bool {
         self.session.client.settle_before_exit(Duration::from_millis(u64::from(limit)))
     }
 
-    /// The answer to a `translate` notice.
+    /// Responds to a `translate` notice.
     #[napi(catch_unwind)]
     pub fn translate(&self, announced: NativeAddress, reachable: NativeAddress) {
         self.nat.learn(announced.into(), Address::from(reachable));
     }
 
-    /// Sets the login for new connections to Sentinels or to data nodes. Also the answer to a `login`
-    /// notice.
+    /// Sets the credentials for new connections to Sentinels or to data nodes. This also responds to a `login` notice.
     #[napi(catch_unwind)]
     pub fn set_login(&self, sentinels: bool, login: NativeLogin) {
         let wanted = if sentinels { Server::Sentinel } else { Server::Node };
@@ -226,7 +224,7 @@ impl NativeClient {
         }
     }
 
-    /// The server process of the connection in use, the connection's id there, and the server's product.
+    /// Returns the server's run id, its id for the current connection, and its product name.
     #[napi(catch_unwind)]
     pub fn identity(&self) -> Option<Vec<String>> {
         let dispatcher = self.session.client.dispatcher();
@@ -234,14 +232,14 @@ impl NativeClient {
         Some(vec![identity.server.clone(), identity.client_id.to_string(), identity.product.into()])
     }
 
-    /// Whether a failover is under way, so that acknowledged writes may have to be repeated at another master.
+    /// Whether a failover is in progress, so that writes may have to be sent to another master.
     #[napi(catch_unwind)]
     pub fn is_failing_over(&self) -> bool {
         let dispatcher = self.session.client.dispatcher();
         dispatcher.is_failing_over() || dispatcher.is_replaying()
     }
 
-    /// False if the server of the current connection rejects `PING`, or closes the connection at it.
+    /// False if the server of the current connection rejects `PING`, or closes the connection when it receives one.
     #[napi(catch_unwind)]
     pub fn supports_ping(&self) -> bool {
         let dispatcher = self.session.client.dispatcher();
@@ -256,7 +254,6 @@ impl NativeClient {
         objects::certificate_expiry(env, &self.tls_contexts)
     }
 
-    /// The state of the client.
     #[napi(catch_unwind)]
     pub fn health<'env>(&self, env: &'env Env) -> Result<Object<'env>> {
         objects::health(env, &self.session)
@@ -265,8 +262,7 @@ impl NativeClient {
 
 impl Drop for NativeClient {
     fn drop(&mut self) {
-        // Garbage-collected, because it was unused or closed, or because its environment (a worker thread)
-        // has ended.
+        // The object was garbage-collected because it was unused or closed, or its worker thread has ended.
         self.session.client.send_input(Input::Close);
     }
 }

@@ -25,16 +25,16 @@ fn is_bun(env: Env) -> bool {
 }
 
 thread_local! {
-    /// The handle of this thread's environment.
+    /// The poller of this thread's environment.
     static POLLER: RefCell<Option<Rc<UvPoller>>> = const { RefCell::new(None) };
 }
 
-/// The handle, and the clients that it serves.
+/// The libuv poll handle, and the clients that it serves.
 struct UvPoller {
     uv: Uv,
     env: sys::napi_env,
     sockets: Arc<SocketSet>,
-    /// Memory of the handle, in words for its alignment.
+    /// The memory of the handle, allocated as words for its alignment.
     handle: *mut Handle,
     cleanup: Cell<sys::napi_async_cleanup_hook_handle>,
     registrations: RefCell<HashMap<SocketId, Rc<Registration>>>,
@@ -45,18 +45,18 @@ struct UvPoller {
 struct Registration {
     env: sys::napi_env,
     client: Arc<Client>,
-    /// Weak: it refers to arrays of JavaScript, which must be released before their environment ends.
+    /// This is weak, because it refers to JavaScript arrays, which must be released before their environment ends.
     exchange: Weak<Exchange>,
-    /// The function that settles promises; null after the client has ended.
+    /// The function that settles promises. It is null after the client has ended.
     drain: Cell<sys::napi_ref>,
 }
 
-/// Lets the event loop read the replies of one client until it is stopped. Only for the JavaScript thread.
+/// Lets the event loop read the replies of one client until it is stopped. Only the JavaScript thread may use it.
 pub(super) struct LoopReader(SocketId);
 
 impl LoopReader {
-    /// Makes the event loop call `drain` when replies of `client` have arrived. `None` if the event loop
-    /// cannot wait for sockets.
+    /// Makes the event loop call `drain` when replies of `client` have arrived. Returns `None` if the event loop cannot
+    /// poll sockets.
     #[allow(unsafe_code, reason = "Node-API is a C library")]
     pub(super) fn start(
         env: &Env,
@@ -85,7 +85,7 @@ impl LoopReader {
         Some(Self(id))
     }
 
-    /// Ends the waiting, and lets go of the function.
+    /// Unregisters the client, and releases the function.
     pub(super) fn stop(self) {
         let poller = POLLER.with_borrow(Option::clone);
         // When the environment ends, all clients have been removed already.
@@ -101,8 +101,8 @@ impl LoopReader {
 }
 
 impl UvPoller {
-    /// The handle of this environment, created for the first client. `None` if the event loop cannot wait
-    /// for sockets.
+    /// Returns the poller of this environment, which is created for the first client. Returns `None` if the event loop
+    /// cannot poll sockets.
     #[allow(unsafe_code, reason = "libuv and Node-API are C libraries")]
     fn of(env: &Env) -> Option<Rc<Self>> {
         if let Some(poller) = POLLER.with_borrow(Option::clone) {
@@ -157,7 +157,7 @@ impl UvPoller {
     fn readable(&self) -> Vec<Rc<Registration>> {
         let registrations = self.registrations.borrow();
         if registrations.len() == 1 {
-            // It must be this one, so the system call is not needed.
+            // The only client must be the readable one, so the system call is not needed.
             return registrations.values().cloned().collect();
         }
         let mut ready = Vec::new();
@@ -168,7 +168,7 @@ impl UvPoller {
     /// Closes the handle; the next client creates another one.
     #[allow(unsafe_code, reason = "libuv is a C library")]
     fn close(&self) {
-        // Taken out first, so that it is closed only once.
+        // The poller is removed first, so that it is closed only once.
         if POLLER.take().is_some() {
             // SAFETY: the handle is open, and this is its thread.
             unsafe { (self.uv.close)(self.handle, on_closed) }
@@ -235,7 +235,7 @@ impl Registration {
         }
     }
 
-    /// The client or its environment has ended.
+    /// Releases the function, because the client or its environment has ended.
     #[allow(unsafe_code, reason = "Node-API is a C library")]
     fn end(&self) {
         self.client.set_event_loop(None);
@@ -269,8 +269,8 @@ unsafe extern "C" fn on_closed(handle: *mut Handle) {
 
 #[allow(unsafe_code, reason = "called by libuv")]
 unsafe extern "C" fn on_readable(handle: *mut Handle, _status: c_int, _events: c_int) {
-    // SAFETY: the handle is open, so its data is alive. The reference taken here lasts until this
-    // returns, even if JavaScript turns the event loop meanwhile, in which the handle may be freed.
+    // SAFETY: the handle is open, so its data is alive. The reference taken here lasts until this returns, even if
+    // JavaScript runs a nested event loop meanwhile, in which the handle may be freed.
     let poller = unsafe {
         let poller = *handle.cast::<*const UvPoller>();
         Rc::increment_strong_count(poller);
@@ -289,7 +289,7 @@ unsafe extern "C" fn on_readable(handle: *mut Handle, _status: c_int, _events: c
 /// `env` and `function` are alive, this is their thread, no JavaScript is running, and a scope is open.
 #[allow(unsafe_code, reason = "Node-API is a C library")]
 unsafe fn call(env: sys::napi_env, function: sys::napi_ref, arguments: &[sys::napi_value]) {
-    // SAFETY: see above.
+    // SAFETY: the caller guarantees the conditions under "Safety".
     unsafe {
         let (mut callee, mut result) = (null_mut(), null_mut());
         sys::napi_get_reference_value(env, function, &raw mut callee);

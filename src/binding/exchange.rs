@@ -10,39 +10,39 @@ use napi::bindgen_prelude::{Array, BufferSlice, Env, JsValue, Uint8Array, Uint32
 use std::cell::RefCell;
 use std::sync::Arc;
 
-/// Words of one entry in the table that JavaScript fills. Mirrored in `lib/connection/batch.js`.
+/// The words of one entry in the table that JavaScript fills. `lib/connection/batch.js` has the same value.
 const ENTRY_WORDS: usize = 5;
-/// Words before the entries: how many there are, the client whose entries Rust takes after the present
-/// callback, and whose they are.
+/// The table begins with the number of entries, the client whose callback is running, and the client that owns the
+/// entries.
 const TABLE_HEADER_WORDS: usize = 3;
-/// Words before the tape: its length, and the number of notices.
+/// The tape is preceded by its length and the number of notices.
 const TAPE_HEADER_WORDS: usize = 2;
 /// Arena memory that is kept for the next batch of replies.
 const RETAINED_ARENA_BYTES: usize = 64 * 1024;
 
-/// With more ASCII text than this at once, much of it outlives the next collection, and V8 of Node.js 24 lets its
-/// heap grow by 200 MB before it looks again.
+/// With more ASCII text than this in one drain, much of it survives the next garbage collection, and the V8 of Node.js
+/// 24 lets its heap grow by 200 MB before it collects again.
 const LARGE_DRAIN_BYTES: usize = 4 * 1024 * 1024;
-/// Longer chunks are single values: of so much text, they stay outside of V8's heap. For shorter ones, this would
-/// cost more than copying.
+/// In a large drain, longer chunks stay outside of V8's heap. Such a chunk is a single value. For shorter chunks, this
+/// would cost more than copying.
 const MIN_EXTERNAL_CHUNK_BYTES: usize = 16 * 1024;
 
-/// See the module documentation. All clients of a JavaScript thread have the same arrays; they and JavaScript
-/// use them in turn, on that thread only.
+/// All clients of a JavaScript thread share the same arrays. Rust and JavaScript use them alternately, on that thread
+/// only.
 pub(super) struct Exchange {
     client: Arc<Client>,
-    /// The number by which the table names this client.
+    /// The number that identifies this client in the table.
     number: u32,
-    /// RESP of the commands of a turn, written by JavaScript.
+    /// JavaScript writes the RESP bytes of a batch here.
     arena: Uint8Array,
-    /// Their entries, written by JavaScript.
+    /// JavaScript writes one entry for each request here.
     table: RefCell<Uint32Array>,
     replies: RefCell<Replies>,
 }
 
 /// What JavaScript takes with `drain`.
 struct Replies {
-    /// Written by `drain`.
+    /// `drain` writes the tokens here.
     tape: Uint32Array,
     spare: Tape,
     notices: Vec<Notice>,
@@ -84,7 +84,7 @@ impl Exchange {
         Ok(())
     }
 
-    /// From now on, JavaScript only collects commands, until [`Exchange::submit_collected`].
+    /// Tells JavaScript to collect commands without calling `submit`, until [`Exchange::submit_collected`].
     pub(super) fn begin_callback(&self) {
         let mut table = self.table.borrow_mut();
         if let [_, in_callback, ..] = memory(&mut table) {
@@ -105,10 +105,10 @@ impl Exchange {
         if count == 0 { Ok(()) } else { self.submit(count as usize) }
     }
 
-    /// Returns everything that is ready: tokens on the tape, strings and bytes as the return value.
+    /// Writes the tokens of all ready replies to the shared tape, and returns their strings and bytes.
     ///
-    /// `None`: no texts. A string: the only chunk, in ASCII. Otherwise an array: chunks of ASCII, chunks of
-    /// UTF-16, chunks of bytes, large values, and the tape if it did not fit.
+    /// The result is `None` if there are none, and a string if there is one ASCII chunk. Otherwise it is an array of
+    /// ASCII chunks, UTF-16 chunks, byte chunks, large values, and the tape if it did not fit.
     pub(super) fn drain<'env>(&self, env: &'env Env) -> Result<Option<Unknown<'env>>> {
         let mut replies = self.replies.borrow_mut();
         let Replies { tape: shared, spare, notices, failure } = &mut *replies;
@@ -132,7 +132,7 @@ impl Exchange {
         Ok(texts)
     }
 
-    /// An error outside of a call from JavaScript: the next `drain` throws it.
+    /// Stores an error that occurred outside of a call from JavaScript. The next `drain` throws it.
     pub(super) fn fail(&self, failure: &'static str) {
         self.replies.borrow_mut().failure = Some(failure);
     }
@@ -143,11 +143,11 @@ impl Exchange {
     }
 }
 
-/// An array of JavaScript as a slice.
+/// Borrows a JavaScript array as a slice.
 fn memory(array: &mut Uint32Array) -> &mut [u32] {
     #[allow(unsafe_code, reason = "it is memory of JavaScript")]
-    // SAFETY: the array was handed over for good when the client was made; JavaScript looks at it
-    // only while no function of this file is running, on this same thread.
+    // SAFETY: JavaScript passed the array for the lifetime of the client, and accesses it only while no function of
+    // this file is running, on this same thread.
     unsafe {
         array.as_mut()
     }
@@ -179,7 +179,8 @@ fn entries(table: &[u32], count: usize) -> Result<(impl Iterator<Item = Entry>, 
     Ok((entries, total))
 }
 
-/// The strings and bytes of a tape as values of JavaScript: the result of [`Exchange::drain`]. `fits`: the tokens were copied to the memory of JavaScript.
+/// Converts the strings and bytes of a tape to the result of [`Exchange::drain`]. `fits` means that the tokens were
+/// copied to the shared tape.
 fn texts_to_js<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Option<Unknown<'env>>> {
     if fits && tape.wide.is_empty() && tape.bytes.is_empty() && tape.large.is_empty() {
         let mut chunks = tape.narrow.chunks();

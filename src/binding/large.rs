@@ -30,12 +30,12 @@ static CREATE_EXTERNAL: Lazy<Option<CreateExternal>> = Lazy::new(|| {
     }
 });
 
-/// V8 collects external strings only after 64 MB of them. Up to this many bytes it is told of twice their
-/// size, so that prompts that are played once take half of that.
+/// V8 collects external strings only after 64 MB of them. Up to this many bytes are reported at twice their size, so
+/// that large values that are used once, such as audio prompts, take half of that.
 const DOUBLE_COUNTED_BYTES: i64 = 32 << 20;
 
 thread_local! {
-    /// Bytes that V8 counts and nobody uses.
+    /// The bytes that were reported to V8 in addition to the real size.
     static EXTRA_BYTES: Cell<i64> = const { Cell::new(0) };
 }
 
@@ -45,7 +45,7 @@ struct Owner {
     extra: i64,
 }
 
-/// A value whose data stay in memory of Rust.
+/// Creates a JavaScript value whose data stays in Rust's memory.
 pub(super) fn to_js(env: &Env, large: Large) -> Result<Unknown<'_>> {
     if !large.is_text {
         return Ok(BufferSlice::from_data(env, large.data)?.to_unknown());
@@ -104,8 +104,8 @@ fn adjust_external_memory(env: sys::napi_env, size: i64, extra: i64) {
     }
     EXTRA_BYTES.set(EXTRA_BYTES.get() + extra);
     let mut total = 0;
-    // SAFETY: `env` is alive and this is its thread; the function may be called in finalizers. That
-    // it fails is not to be expected, and would change only when V8 collects.
+    // SAFETY: `env` is alive and this is its thread, and the function may be called in finalizers. A failure would only
+    // change when V8 collects.
     unsafe {
         sys::napi_adjust_external_memory(env, size + extra, &raw mut total);
     }
@@ -134,8 +134,7 @@ pub(super) fn join(env: &Env, parts: &Array<'_>, total: usize) -> Result<Vec<u8>
 fn append_text(env: &Env, text: &Unknown<'_>, joined: &mut Vec<u8>) -> Result<()> {
     let mut written = 0;
     let spare = joined.spare_capacity_mut();
-    // SAFETY: Node-API writes at most as much as there is room, and says how much it was without
-    // the zero behind it.
+    // SAFETY: Node-API writes at most the spare capacity, and reports the length without the terminating zero.
     unsafe {
         check_status!(sys::napi_get_value_string_latin1(
             env.raw(),

@@ -1,9 +1,9 @@
 //! The only module that depends on Node.js.
 //!
-//! JavaScript has one [`client::NativeClient`] per client. It writes its commands to shared memory, and
-//! calls `submit` once for all commands of a turn of the event loop. The runtime wakes it once for all
-//! replies that are ready, and `drain` returns them. If the event loop reads the replies, both happen
-//! around one call of JavaScript: see [`exchange`] and [`event_loop`].
+//! JavaScript has one [`client::NativeClient`] per connection. It writes its commands to shared memory, and calls
+//! `submit` once for all commands of an event loop iteration. The runtime wakes it once for all replies that are ready,
+//! and `drain` returns them. If the event loop reads the replies, both happen around one call to JavaScript: see
+//! [`exchange`] and [`event_loop`].
 
 #![allow(
     clippy::needless_pass_by_value,

@@ -1,5 +1,5 @@
-//! Notices, failover reports and the state of a client as plain objects. `Notice` in `lib/types.d.ts`, and
-//! `FailoverReport` and `CoreHealth` in `index.d.ts`, say what their fields mean.
+//! Converts notices, failover reports and the state of a client to plain objects. `Notice` in `lib/types.d.ts`, and
+//! `FailoverReport` and `CoreHealth` in `index.d.ts`, document the fields.
 
 use super::options::NativeAddress;
 use crate::address::Address;
@@ -24,7 +24,6 @@ macro_rules! object {
     }};
 }
 
-/// A notice.
 pub(super) fn notice(env: &Env, notice: Notice) -> Result<Object<'_>> {
     Ok(match notice {
         Notice::Connecting => object!(env, kind = "connecting"),
@@ -80,7 +79,6 @@ fn report<'env>(env: &'env Env, report: &FailoverReport) -> Result<Object<'env>>
     ))
 }
 
-/// The present state of the client of this session.
 pub(super) fn health<'env>(env: &'env Env, session: &SessionHandle) -> Result<Object<'env>> {
     let (health, load) = (session.health(), session.client.load());
     let sentinels = health.sentinels.into_iter().map(|(address, reachable, subscribed, names)| {

@@ -14,32 +14,25 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// A node or Sentinel.
 #[napi(object)]
 #[derive(Debug)]
 pub struct NativeAddress {
-    /// DNS name or IP address.
     pub host: String,
-    /// TCP port.
     pub port: u16,
 }
 
-/// An announced address, and the one that it is reached by.
+/// An announced address, and the address at which the client reaches it.
 #[napi(object)]
 #[derive(Debug)]
 pub struct NativeNat {
-    /// As Sentinels announce it.
     pub from: NativeAddress,
-    /// The address to connect to.
     pub to: NativeAddress,
 }
 
 /// A user name and a password.
 #[napi(object)]
 pub struct NativeLogin {
-    /// ACL user.
     pub username: Option<String>,
-    /// Its password.
     pub password: Option<String>,
     /// The variable or option that the password comes from.
     pub source: Option<String>,
@@ -50,11 +43,11 @@ pub struct NativeLogin {
 /// TLS settings. Certificates and keys are in PEM.
 #[napi(object)]
 pub struct NativeTls {
-    /// Trusted authorities.
+    /// The trusted CA certificates.
     pub ca: Vec<String>,
-    /// Client certificate chain.
+    /// The client certificate chain.
     pub cert: Option<String>,
-    /// Its private key.
+    /// The private key of the client certificate.
     pub key: Option<String>,
     /// Name to verify instead of the host.
     pub server_name: Option<String>,
@@ -72,52 +65,43 @@ pub struct NativeTls {
     pub key_file: Option<String>,
 }
 
-/// All options of a client, those of the application under their own names. Durations are in milliseconds.
+/// All options of a client. Durations are in milliseconds.
 #[napi(object)]
 #[allow(
     clippy::struct_excessive_bools,
     reason = "a flat object of switches is what JavaScript has"
 )]
 pub struct NativeOptions {
-    /// Host of one Redis.
     pub host: String,
-    /// Its port.
     pub port: u16,
-    /// Unix domain socket instead of host and port.
+    /// A Unix domain socket, which replaces host and port.
     pub path: Option<String>,
-    /// Sentinels; empty for one Redis.
+    /// The list is empty for a standalone Redis.
     pub sentinels: Vec<NativeAddress>,
-    /// Master name.
     pub name: Option<String>,
     /// True to read from a replica.
     pub replica: bool,
     /// True to follow promotions only once they are announced.
     pub follow_announced: bool,
-    /// Login for data nodes.
     pub login: NativeLogin,
-    /// Login for Sentinels.
     pub sentinel_login: NativeLogin,
-    /// Logical database.
     pub db: u32,
-    /// `CLIENT SETNAME`.
+    /// The name for `CLIENT SETNAME`.
     pub connection_name: Option<String>,
     /// Name for `CLIENT SETINFO`, which is not sent without it.
     pub library: Option<String>,
     /// Version for `CLIENT SETINFO`.
     pub version: String,
-    /// `READONLY` after the handshake.
+    /// True to send `READONLY` after the handshake.
     pub read_only: bool,
-    /// TLS for data nodes.
     pub tls: Option<NativeTls>,
-    /// TLS for Sentinels.
     pub sentinel_tls: Option<NativeTls>,
-    /// 0, 4 or 6.
+    /// The IP version: 4, 6, or 0 for both.
     pub family: u8,
     /// Keepalive delay.
     pub keep_alive: u32,
     /// `TCP_NODELAY`.
     pub no_delay: bool,
-    /// Address translation.
     pub nat_map: Vec<NativeNat>,
     /// True to ask for translations that `nat_map` does not have.
     pub nat_function: bool,
@@ -127,7 +111,7 @@ pub struct NativeOptions {
     pub sentinel_timeout: Option<u32>,
     /// Time between heartbeats.
     pub heartbeat_interval: Option<u32>,
-    /// Silence after which a connection is in doubt.
+    /// After this much silence, the client checks whether the connection is dead.
     pub suspect_after: u32,
     /// The longest time for which writes are held.
     pub hold_limit: u32,
@@ -135,19 +119,18 @@ pub struct NativeOptions {
     pub reconnect_delay: u32,
     /// Largest delay between attempts.
     pub reconnect_delay_max: u32,
-    /// Commands that may wait.
+    /// The most commands in the offline queue.
     pub queue_max_commands: Option<u32>,
-    /// Bytes that may wait.
+    /// The most bytes in the offline queue.
     pub queue_max_bytes: i64,
-    /// False refuses commands without a connection.
+    /// False rejects commands while there is no connection.
     pub enable_offline_queue: bool,
     /// How much longer than its deadline a command waits for a connected server.
     pub extra_reply_wait: u32,
-    /// How much longer it waits for a connection.
+    /// How much longer than its deadline a command waits for a connection.
     pub extra_connection_wait: u32,
     pub wait_replicas: u32,
     pub wait_timeout: u32,
-    /// True to use RESP3.
     pub resp3: bool,
     /// True for `MONITOR`.
     pub listens: bool,
@@ -242,7 +225,7 @@ fn ms(value: u32) -> Duration {
 }
 
 impl NativeLogin {
-    /// Uses it for new connections.
+    /// Sets these credentials for new connections.
     pub fn apply_to(self, login: &Login) {
         let password = self.password.map(Secret::new);
         login.set(Credentials { username: self.username, password, source: self.source }, self.ask);

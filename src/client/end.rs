@@ -1,4 +1,4 @@
-//! Why a connection ends.
+//! The reasons for which the client ends a connection.
 
 use super::Client;
 use crate::connection::Connection;
@@ -15,15 +15,14 @@ pub const CLOSED_BY_CLIENT: &str = "closed by this client";
 #[derive(Debug)]
 pub enum ReadError {
     Decode(DecodeError),
-    /// A reply without a request.
+    /// A reply arrived without a request.
     Unexpected,
-    /// A reply to an incomplete command.
+    /// A reply arrived for a command that was only sent in part.
     Premature,
-    /// The application's database cannot be selected; the server's error.
+    /// The application's database cannot be selected. The value is the server's error.
     Database(String),
 }
 
-/// The server has answered a command that was only sent in part.
 pub const PREMATURE_REPLY: &str =
     "protocol error: the server answered a command before all of it was sent";
 
@@ -45,9 +44,9 @@ impl fmt::Display for ReadError {
 }
 
 impl ReadError {
-    /// Tells the application what is wrong with the server, and returns the reason for the end of the connection.
+    /// Emits an error to the application, and returns the reason for the end of the connection.
     pub fn report(&self, client: &Client, connection: &Connection) -> String {
-        // Not the server's fault: the request of this reply was taken back with the connection.
+        // The server is not at fault: the request of this reply was removed when the connection was detached.
         if matches!(self, Self::Unexpected | Self::Database(_))
             && !client.dispatcher().uses(connection.generation)
         {
@@ -64,7 +63,7 @@ impl ReadError {
 }
 
 impl Client {
-    /// Tells the application why the connection ends, and returns the reason.
+    /// Emits an error to the application, and returns its message.
     pub(super) fn report_error(&self, connection: &Connection, error: Error) -> String {
         let reason = error.message().to_owned();
         self.outbox.notify(Notice::Error(error.at(&connection.node)));

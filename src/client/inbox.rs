@@ -1,6 +1,6 @@
-//! Reads from the connection in use, decodes replies, and settles the requests that they answer.
+//! Reads from the current connection, decodes replies, and matches them with their requests.
 //!
-//! Whichever thread waits for the socket does this, see `tasks.rs`.
+//! The thread that polls the socket does this. See `tasks.rs`.
 
 use super::Client;
 use super::end::{CLOSED_BY_CLIENT, CLOSED_BY_SERVER, ReadError};
@@ -16,22 +16,21 @@ use std::collections::VecDeque;
 use std::io::ErrorKind;
 use std::sync::atomic::Ordering;
 
-/// Bytes per read.
 const READ_BUFFER_BYTES: usize = 64 * 1024;
 /// With this many bytes of replies, JavaScript gets them before more is read.
 const MAX_UNDELIVERED_BYTES: usize = 256 * 1024;
-/// Memory that the tape keeps for the next replies.
+/// The tape keeps this much memory for the next replies.
 const RETAINED_TAPE_BYTES: usize = 16 * 1024;
 
 thread_local! {
-    /// Room for what is read. A thread reads one connection after the other, so they share it.
+    /// A thread reads one connection at a time, so its connections share a buffer.
     static READ_BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 
 /// The result of receiving.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Received {
-    /// Everything that had arrived.
+    /// Everything that had arrived was read.
     Everything,
     /// There is more to read.
     Part,
@@ -42,50 +41,48 @@ pub enum Received {
 /// A request whose replies are being read.
 pub(super) struct Current {
     pub(super) expected: Expected,
-    /// Replies that are not complete; none while the answer to its probe is read.
+    /// The number of incomplete replies. It is 0 while the reply to the probe is read.
     pub(super) missing: u32,
-    /// Where it begins on the tape, with its id.
+    /// Where the request's id and replies begin on the tape.
     start: Mark,
     /// Where the current reply begins.
     pub(super) reply: Mark,
     status: ExecutionStatus,
 }
 
-/// What was received on the connection in use, until complete replies can be passed on.
+/// Holds what was received on the current connection until complete replies can be delivered.
 #[derive(Default)]
 pub struct Inbox {
-    /// The connection; nothing is read from earlier ones.
+    /// Nothing is read from connections with another generation.
     pub(super) generation: u64,
-    /// Bytes of an incomplete line, in front of what is read next.
+    /// The bytes of an incomplete line, which precede the next read.
     kept: Vec<u8>,
     pub(super) decoder: Decoder,
     shapes: Shapes,
-    /// The next requests to be answered.
+    /// The requests whose replies come next.
     expected: VecDeque<Expected>,
-    /// The one that is being answered.
+    /// The request whose replies are being read.
     pub(super) current: Option<Current>,
-    /// Replies to the completely answered ones, and to this one.
+    /// The replies to the completed requests and to the current one.
     pub(super) tape: Tape,
-    /// The answer to a probe has not come together with the reply before it.
+    /// The reply to a probe did not arrive together with the reply before it.
     is_probe_apart: bool,
-    /// Room for the answer to a probe.
+    /// Holds a reply that the Rust core consumes itself.
     scratch: Tape,
-    /// Completely answered requests that are still in the pipeline.
+    /// Completed requests that are still in the dispatcher.
     completed: CompletedRequests,
     pub(super) messages: Messages,
-    /// A command of the application was answered.
+    /// The server has replied to a command of the application.
     used: bool,
-    /// For the session.
     signals: Vec<NodeSignal>,
 }
 
 impl Inbox {
-    /// An empty one.
     pub fn new(generation: u64) -> Self {
         Self { generation, ..Self::default() }
     }
 
-    /// Reads what has arrived, and settles the answered requests.
+    /// Reads what has arrived, and completes the requests that got their replies.
     ///
     /// Ends the connection after a panic, because the next reply could not be matched with its request.
     pub fn receive(&mut self, client: &Client, connection: &Connection) -> Received {
@@ -106,7 +103,7 @@ impl Inbox {
     fn receive_or_panic(&mut self, client: &Client, connection: &Connection) -> Received {
         let received =
             if client.outbox.is_full() { Received::Part } else { self.read(client, connection) };
-        // Also at the end of the connection: answered commands were executed, and must not be sent again.
+        // This also applies at the end of the connection: commands with a reply were executed, and must not be retried.
         let delivered = self.deliver(client, connection);
         client.send_signals(connection.generation, &mut self.signals);
         delivered
@@ -146,8 +143,8 @@ impl Inbox {
             if self.tape.size() + self.messages.size() > MAX_UNDELIVERED_BYTES {
                 return Received::Part;
             }
-            // New data will be announced again. But TLS may have read more than it has returned, and the
-            // runtime is told only once of data and the end of the connection behind it.
+            // The event loop is level-triggered, so it reports new data again. But TLS may have read more than it has
+            // returned, and the runtime is notified only once of data and of the end of the connection after it.
             let stream = connection.stream();
             if read < offered && !stream.is_encrypted() && stream.poller.is_on_event_loop() {
                 return Received::Everything;
@@ -207,7 +204,7 @@ impl Inbox {
         Ok(used)
     }
 
-    /// The flags of the request that the next reply answers.
+    /// Returns the flags of the request that the next reply belongs to.
     pub(super) fn next_flags(&mut self, client: &Client) -> Option<Flags> {
         if let Some(current) = &self.current {
             return Some(current.expected.flags);
@@ -219,7 +216,7 @@ impl Inbox {
         self.expected.front().map(|next| next.flags)
     }
 
-    /// Looks at the flags of the next requests again, because some were given up.
+    /// Reloads the flags of the next requests, because some have expired.
     pub(super) fn refresh_expected(&mut self, dispatcher: &Dispatcher) {
         self.expected.clear();
         dispatcher.expected(self.generation, 0, &mut self.expected);
@@ -230,7 +227,7 @@ impl Inbox {
         }
     }
 
-    /// The next reply on the tape answers the oldest request.
+    /// Starts reading the replies to the oldest request in flight.
     pub(super) fn begin_request(&mut self, client: &Client) -> Result<(), ReadError> {
         self.next_flags(client);
         let expected = self.expected.pop_front().ok_or(ReadError::Unexpected)?;
@@ -242,7 +239,7 @@ impl Inbox {
         Ok(())
     }
 
-    /// One reply of the current request is complete; if it is an error, with this line.
+    /// Handles a complete reply to the current request. `error` is its text if it is an error.
     pub(super) fn finish_reply(&mut self, error: Option<&[u8]>) -> Result<(), ReadError> {
         let Some(current) = &mut self.current else { return Ok(()) };
         let flags = current.expected.flags;
@@ -258,7 +255,7 @@ impl Inbox {
         } else {
             match error.map(<[u8]>::trim_ascii_end) {
                 Some(_) if is_wait => {}
-                // The core's only other command is the `SELECT` of a new connection.
+                // The only other internal command is the `SELECT` of a new connection.
                 Some(text) if flags.has(Flags::INTERNAL) => {
                     return Err(ReadError::Database(String::from_utf8_lossy(text).into_owned()));
                 }
@@ -286,7 +283,7 @@ impl Inbox {
         } else {
             flags.has(Flags::SELECT).then_some(Note::Selected)
         };
-        // A refused request is answered later. The id of an abandoned one may belong to another command by now.
+        // A refused request gets its reply later. The id of an abandoned one may belong to another command by now.
         if flags.has(Flags::ABANDONED | Flags::INTERNAL) || matches!(note, Some(Note::Refused(..)))
         {
             self.tape.rewind(start);
@@ -297,7 +294,7 @@ impl Inbox {
         Ok(())
     }
 
-    /// Removes the reply that begins at `start` from the tape, because it is meant for the core.
+    /// Removes the reply that begins at `start` from the tape, because it is not meant for JavaScript.
     fn take_reply(&mut self, start: Mark) -> Reply {
         self.tape.split_off(start, &mut self.scratch);
         let reply = read_reply(&self.scratch);
@@ -305,7 +302,7 @@ impl Inbox {
         reply
     }
 
-    /// The session needs to know only once if many replies say the same.
+    /// Queues a signal for the session, unless it equals the previous one.
     fn signal(&mut self, signals: NodeSignal) {
         if self.signals.last() != Some(&signals) {
             self.signals.push(signals);

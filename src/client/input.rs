@@ -1,4 +1,4 @@
-//! Inputs of the session: from the application, its connections and Sentinels.
+//! The inputs of the session, which come from the application, its connections and the Sentinels.
 
 use crate::connection::Role;
 use crate::dispatcher::Refusal;
@@ -10,14 +10,13 @@ use std::sync::Arc;
 /// Identifies a connection from its first attempt on.
 pub type Generation = u64;
 
-/// One input.
 #[derive(Debug, Clone)]
 pub enum Input {
     /// The application wants a connection.
     Connect,
     /// The application wants to reconnect (`disconnect(true)`).
     Reconnect,
-    /// The application has a strategy for delays now.
+    /// The application now provides the delays between attempts (`retryStrategy`).
     AskRetry,
     /// The application wants the next attempt after this many milliseconds.
     RetryIn(Millis),
@@ -32,25 +31,25 @@ pub enum Input {
     },
     /// A Sentinel has reported something.
     SentinelUpdate(Arc<SentinelUpdate>),
-    /// A new connection is ready; the node has reported its role.
+    /// A new connection is ready, and its node has reported this role.
     DialReady(Generation, Role),
-    /// The same, but it leads to the server of the connection in use.
+    /// Like `DialReady`, but the new connection leads to the server of the current one.
     SameServer(Generation, Role),
-    /// A connection attempt waits for a node that loads its data, and has said so.
+    /// A connection attempt waits for a node that loads its dataset.
     NodeLoading(Error),
     /// A connection attempt has failed.
     DialFailed(Generation, Error),
-    /// The ending connection has answered commands.
+    /// The connection that is ending has replied to commands.
     ConnectionUsed(Generation),
     /// The server is busy with a command of the current, silent connection.
     ConnectionBusy(Generation),
-    /// The process goes on after a standstill.
+    /// The process continues after a pause.
     ProcessResumed,
     /// It is known whether the commands of the replaced connection were executed.
     Drained,
     /// The current connection ended.
     ConnectionClosed(Generation, String),
-    /// The answer to a heartbeat.
+    /// The reply to a heartbeat.
     ConnectionRole(Generation, Role),
     /// The server refused a command without executing it.
     Refused(Generation, Refusal),

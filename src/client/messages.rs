@@ -1,5 +1,4 @@
-//! What a server sends without being asked: messages of subscriptions, lines of `MONITOR`, and the push
-//! messages of RESP3.
+//! Separates replies from push messages: messages of subscriptions, lines of `MONITOR`, and RESP3 pushes.
 
 use super::Client;
 use super::end::ReadError;
@@ -8,23 +7,23 @@ use crate::config::ProtocolMode;
 use crate::dispatcher::Flags;
 use crate::resp::{Mark, Progress, Reply, Tape, is_confirmation, is_push, read_reply};
 
-/// The id of messages that answer no request. Mirrored in `lib/connection/connection.js`.
+/// The id of push messages on the tape. `lib/connection/connection.js` has the same value.
 const PUSH_ID: u32 = u32::MAX;
 
-/// Frames that may be messages: only a complete one shows whether it is a reply.
+/// Holds frames that may be push messages. Only a complete frame shows whether it is a reply.
 #[derive(Default)]
 pub struct Messages {
     tape: Tape,
     /// Where the current frame begins.
     frame: Option<Mark>,
-    /// Subscriptions on this connection: to channels and patterns, and to channels of shards.
+    /// The numbers of subscriptions on this connection: to channels and patterns, and to sharded channels.
     subscriptions: [i64; 2],
-    /// The server marks messages: it has accepted RESP3.
+    /// The server marks push messages, because it has accepted RESP3.
     are_marked: bool,
 }
 
 impl Messages {
-    /// Bytes that were not passed on yet.
+    /// The number of bytes that were not delivered yet.
     pub fn size(&self) -> usize {
         self.tape.size()
     }
@@ -34,7 +33,7 @@ impl Messages {
         self.subscriptions != [0; 2]
     }
 
-    /// Of the confirmations that answer a request, the last one tells how many subscriptions there are.
+    /// Records the number of subscriptions that the last confirmation of a request reports.
     fn note(&mut self, confirmation: &[Reply]) {
         if let [Reply::Bytes(kind), _, Reply::Integer(count)] = confirmation {
             let of_shards = kind.starts_with(b"ss") || kind.starts_with(b"sun");
@@ -44,7 +43,7 @@ impl Messages {
 }
 
 impl Inbox {
-    /// True if what begins with `next` may answer nothing. RESP3 marks it.
+    /// True if the frame that begins with the byte `next` may be a push message.
     pub(super) fn may_be_message(&mut self, client: &Client, next: u8) -> bool {
         if self.messages.frame.is_some() || client.is_monitor() {
             return true;
@@ -60,7 +59,7 @@ impl Inbox {
             || self.awaits_confirmation(client)
     }
 
-    /// True if the next reply is that to `SUBSCRIBE` or the like.
+    /// True if the next reply belongs to `SUBSCRIBE` or a similar command.
     fn awaits_confirmation(&mut self, client: &Client) -> bool {
         self.next_flags(client).is_some_and(|flags| flags.has(Flags::SUBSCRIPTION))
     }
@@ -92,7 +91,7 @@ impl Inbox {
         if answers {
             let mut reply = Tape::default();
             self.messages.tape.split_off(start, &mut reply);
-            // The tape has the id of the request.
+            // Removes the push id, because the reply gets the id of its request.
             reply.words.remove(0);
             self.append_reply(client, reply)?;
             self.finish_reply(is_error.then_some(&input[1..used]))?;

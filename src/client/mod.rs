@@ -1,6 +1,6 @@
-//! One client, as shared by the JavaScript thread and the runtime.
+//! The state of one client that the JavaScript thread and the runtime share.
 //!
-//! This file has the way of a command: submitted by JavaScript, answered by the connection in use.
+//! This file has the normal path of a command: JavaScript submits it, and the current connection completes it.
 
 mod end;
 mod inbox;
@@ -35,24 +35,22 @@ use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::sync::mpsc::UnboundedSender;
 
-/// See the module documentation.
 pub struct Client {
     inbox: Mutex<Inbox>,
     dispatcher: Mutex<Dispatcher>,
-    /// Replies and notices for JavaScript.
+    /// Holds replies and notices for JavaScript.
     pub outbox: Outbox,
-    /// The protocol of its connection.
     pub protocol: ProtocolMode,
-    /// Lists of field names that JavaScript knows by number.
+    /// Lists of hash fields that JavaScript knows by number.
     pub shapes: ShapeTable,
-    /// Failures that a test requests.
+    /// Panics that a test requests.
     pub faults: Faults,
     /// False without Sentinels and `heartbeatInterval`: an idle client then sends nothing.
     has_heartbeat: bool,
     /// Without heartbeats: the time until which the probe before a command makes another one unnecessary.
     role_checked_until: AtomicU64,
     started: Instant,
-    /// With Sentinels: when the runtime has last shown that it runs.
+    /// With Sentinels: when the runtime last showed that the process is running.
     last_alive: AtomicU64,
     received: AtomicU64,
     pauses: ReadingPauses,
@@ -63,23 +61,21 @@ pub struct Client {
     submitted: Notify,
 }
 
-/// A request from JavaScript. Its bytes follow those of the previous one in the batch.
+/// A request as JavaScript describes it. Its bytes follow those of the previous one in the batch.
 #[derive(Debug, Clone, Copy)]
 pub struct Entry {
-    /// See [`Request::id`].
     pub id: u32,
-    /// Bytes of its RESP form.
+    /// The number of bytes in the batch.
     pub length: usize,
-    /// See [`Flags`].
     pub flags: u32,
-    /// Replies it gets.
+    /// The number of replies.
     pub replies: u32,
-    /// Milliseconds it may take from now.
+    /// The milliseconds until the deadline.
     pub timeout: u32,
 }
 
 impl Client {
-    /// A client whose session listens at the other end of `session`.
+    /// Creates a client that sends its inputs to `session`.
     pub fn new(config: &Config, session: UnboundedSender<Input>) -> Self {
         let mut dispatcher = Dispatcher::new(config.queue, config.database);
         dispatcher.follows_master = config.follows_master();
@@ -109,18 +105,16 @@ impl Client {
         self.protocol == ProtocolMode::Monitor
     }
 
-    /// Milliseconds since the client was created; monotonic.
+    /// Returns the monotonic milliseconds since the client was created.
     pub fn now(&self) -> u64 {
         millis(self.started.elapsed())
     }
 
-    /// What the connection in use has sent. Lock it before the pipeline, never while that is locked.
+    /// Locks the inbox. Lock it before the dispatcher, never while the dispatcher is locked.
     fn inbox(&self) -> MutexGuard<'_, Inbox> {
         self.inbox.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Locks the pipeline. Ignores a poisoned lock: after a panic, the remaining requests must still be
-    /// settled.
     pub fn dispatcher(&self) -> MutexGuard<'_, Dispatcher> {
         self.dispatcher.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -132,8 +126,8 @@ impl Client {
         self.detect_process_pause(now);
         let mut rejected = Tape::default();
         let mut dispatcher = self.dispatcher();
-        // The server may have closed the connection while the process was busy. What is written then gets no reply,
-        // and nobody would know that it was not executed.
+        // The server may have closed the connection while the process was busy. A command written then would get no
+        // reply, and the client could not know that it was not executed.
         if dispatcher
             .connection()
             .is_some_and(|connection| now.saturating_sub(connection.last_moved()) > 2 * MOMENT)
@@ -170,8 +164,8 @@ impl Client {
         self.outbox.push(&mut rejected);
     }
 
-    /// Receives on the JavaScript thread what has arrived for its event loop. The runtime continues if there
-    /// is more than JavaScript should take at once, and at the end of the connection.
+    /// Reads on the calling thread what has arrived. The runtime continues if there is more than JavaScript should
+    /// process at once, and at the end of the connection.
     pub fn receive(&self) {
         let connection = self.dispatcher().connection().cloned();
         if let Some(connection) = connection
@@ -182,12 +176,12 @@ impl Client {
         }
     }
 
-    /// Reads what has arrived on `link`, and settles the requests that it answers.
+    /// Reads what has arrived on `connection`, and completes the requests that got their replies.
     pub fn receive_from(&self, connection: &Connection) -> Received {
         self.inbox().receive(self, connection)
     }
 
-    /// Settles answered requests, if their connection is still the current one.
+    /// Passes completed requests to the dispatcher, and their replies to the outbox.
     fn answered(
         &self,
         generation: u64,
@@ -195,14 +189,14 @@ impl Client {
         tape: &mut Tape,
     ) -> ReplyOutcome {
         let mut dispatcher = self.dispatcher();
-        // Under the pipeline's lock, so that no reply is accepted after its connection was detached.
+        // This happens under the dispatcher's lock, so that no reply is accepted after its connection was detached.
         self.faults.at("settle");
         let answered = dispatcher.answered(generation, completed, tape);
         match answered {
             ReplyOutcome::InSync => {}
             ReplyOutcome::Released => flush_or_wait(&mut dispatcher),
             ReplyOutcome::Premature => {
-                // Here already, because a submitting thread is faster than the session.
+                // The connection is detached here, because a submitting thread would be faster than the session.
                 if let Some(connection) = dispatcher.connection() {
                     connection.give_up(PREMATURE_REPLY.to_owned());
                 }
@@ -213,7 +207,7 @@ impl Client {
         answered
     }
 
-    /// Passes on messages, if their connection is still the current one.
+    /// Passes push messages to the outbox, if their connection is still the current one.
     fn deliver_messages(&self, generation: u64, tape: &mut Tape) {
         let dispatcher = self.dispatcher();
         if dispatcher.uses(generation) {
@@ -222,9 +216,9 @@ impl Client {
         tape.clear(0);
     }
 
-    /// Blocks until everything submitted was answered, for a process that is about to exit.
+    /// Blocks until all submitted commands have their replies, for a process that is about to exit.
     ///
-    /// Without a connection there is nothing to wait for. Returns whether all was answered.
+    /// Returns false at the timeout, and at once if there is no connection.
     pub fn settle_before_exit(&self, limit: Duration) -> bool {
         let until = Instant::now() + limit;
         loop {
@@ -239,7 +233,7 @@ impl Client {
                 flush_or_wait(&mut dispatcher);
                 let queue = dispatcher.queue();
                 let first = queue.sent().front();
-                // What is behind a command that blocks may never be answered.
+                // Commands after a blocking command may never get a reply.
                 let blocked = first.is_some_and(|first| first.flags.has(Flags::BLOCKING));
                 let is_done = queue.withheld().is_empty()
                     && queue.waiting().is_empty()

@@ -1,5 +1,5 @@
-//! A client as its session sees it: which connection to use, what may be sent, what has to end, and whether
-//! all is well.
+//! The methods of a client that its session calls: to change the connection, send heartbeats, enforce deadlines, and
+//! measure silence.
 
 use super::{Client, Inbox, Input, flush_or_wait};
 use crate::connection::{Connection, Probe, Replication, Role};
@@ -9,40 +9,37 @@ use crate::time::{Millis, STANDSTILL};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// After this long without a reply, what a client without heartbeats knows about its server is checked again.
+/// After this long without a reply, a client without heartbeats checks the role of its server again.
 const IDLE_MS: Millis = 500;
 
-/// Information from a connection for the session.
+/// Something that a reply shows about the node, and that the session needs to know.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NodeSignal {
-    /// The answer to a heartbeat.
+    /// The reply to a heartbeat.
     Role(Role),
-    /// The server refused something.
+    /// The server refused a request.
     Refused(Refusal),
 }
 
-/// The load of a client.
+/// A snapshot of the queue and the counters of a client.
 #[derive(Debug, Clone, Copy)]
 pub struct Load {
-    /// Commands handed to the connection and not answered.
+    /// Commands that were sent and are not settled.
     pub in_flight: usize,
-    /// Commands that no connection has taken.
+    /// Commands that wait to be sent.
     pub waiting: usize,
-    /// Their bytes.
     pub waiting_bytes: usize,
-    /// Age of the oldest unsettled command in milliseconds.
+    /// The age of the oldest unsettled command.
     pub oldest_ms: u64,
-    /// Totals.
     pub counters: Counters,
-    /// Received bytes, without handshakes.
+    /// The received bytes, without handshakes.
     pub received_bytes: u64,
     /// How often reading paused because JavaScript did not collect replies.
     pub read_pauses: u64,
-    /// For how many milliseconds in total.
     pub read_paused_ms: u64,
 }
 
-/// Times in which nothing was read.
+/// The number and total length of pauses in reading.
 #[derive(Debug, Default)]
 pub struct ReadingPauses {
     count: AtomicU64,
@@ -50,7 +47,6 @@ pub struct ReadingPauses {
 }
 
 impl ReadingPauses {
-    /// Adds one.
     pub fn add(&self, millis: u64) {
         self.count.fetch_add(1, Ordering::Relaxed);
         self.millis.fetch_add(millis, Ordering::Relaxed);
@@ -64,14 +60,14 @@ impl Client {
         let _ = self.session.send(input);
     }
 
-    /// The runtime shows that it runs, twice within [`STANDSTILL`].
+    /// Records that the process is running. The runtime calls this twice within [`PROCESS_PAUSE_MS`].
     pub fn mark_alive(&self) {
         let now = self.now();
         self.detect_process_pause(now);
         self.last_alive.store(now, Ordering::Relaxed);
     }
 
-    /// After a standstill, whichever thread runs first keeps writes from going out before the Sentinels are heard.
+    /// After a process pause, the first thread that runs holds writes until the Sentinels have replied.
     pub fn detect_process_pause(&self, now: Millis) {
         if now.saturating_sub(self.last_alive.load(Ordering::Relaxed)) > STANDSTILL {
             self.dispatcher().was_paused = true;
@@ -80,7 +76,7 @@ impl Client {
         }
     }
 
-    /// Passes information about a node to the session.
+    /// Passes signals about a node to the session.
     pub(super) fn send_signals(&self, generation: u64, signals: &mut Vec<NodeSignal>) {
         for what in signals.drain(..) {
             self.send_input(match what {
@@ -106,7 +102,7 @@ impl Client {
         self.outbox.push(&mut tape);
     }
 
-    /// Gives up the connection, if it is still `generation`.
+    /// Closes the connection if it is still the one with this `generation`.
     pub fn detach(&self, generation: u64, cause: &str) {
         let mut tape = Tape::default();
         let mut dispatcher = self.dispatcher();
@@ -118,7 +114,7 @@ impl Client {
         self.outbox.push(&mut tape);
     }
 
-    /// Changes what may be sent, and sends what now may.
+    /// Applies `change` to the dispatcher, then delivers the replies and sends the requests that it has released.
     pub fn update_and_flush(&self, change: impl FnOnce(&mut Dispatcher)) {
         let mut dispatcher = self.dispatcher();
         change(&mut dispatcher);
@@ -128,7 +124,7 @@ impl Client {
         self.outbox.push(&mut released);
     }
 
-    /// Sends a heartbeat on the current connection, unless the previous one is still unanswered.
+    /// Sends a heartbeat on the current connection, unless the previous one has no reply yet.
     pub fn send_heartbeat(&self) {
         let now = self.now();
         if now < self.role_checked_until.load(Ordering::Relaxed) {
@@ -148,7 +144,7 @@ impl Client {
         });
     }
 
-    /// True if the client has no heartbeats, and has not heard from its server for [`IDLE_MS`].
+    /// True if the client has no heartbeats, and has received nothing from its server for [`IDLE_MS`].
     fn is_idle(&self, dispatcher: &Dispatcher, now: Millis) -> bool {
         !self.has_heartbeat
             && dispatcher.queue().is_empty()
@@ -170,7 +166,7 @@ impl Client {
         }
     }
 
-    /// Has an idle client send a heartbeat, so that a later `health()` shows a server that hangs.
+    /// Makes an idle client send a heartbeat, so that a later `health()` shows a server that hangs.
     pub fn check_health(&self) {
         if self.is_idle(&self.dispatcher(), self.now()) {
             self.send_input(Input::HealthCheck);
@@ -182,7 +178,7 @@ impl Client {
         let now = self.now();
         self.catch_up();
         let mut tape = Tape::default();
-        // With both locks, no reply is on its way from one to the other.
+        // With both locks held, no reply is between the inbox and the dispatcher.
         let mut inbox = self.inbox();
         let mut dispatcher = self.dispatcher();
         dispatcher.expire(now, &mut tape);
@@ -195,7 +191,7 @@ impl Client {
         self.outbox.push(&mut tape);
     }
 
-    /// Rejects everything that waits.
+    /// Rejects the requests that are not in flight.
     pub fn fail_waiting(&self, codes: (u32, u32), message: &str) {
         let mut tape = Tape::default();
         self.dispatcher().fail_waiting(codes, message, &mut tape);
@@ -213,16 +209,16 @@ impl Client {
         self.outbox.push(&mut tape);
     }
 
-    /// Whether the session may sleep. From then on the next submission ends [`Client::submitted`].
+    /// Returns whether the session may sleep. If so, the next submission completes [`Client::submitted`].
     pub fn idle(&self) -> Idle {
         let dispatcher = self.dispatcher();
         let idle = dispatcher.idle();
-        // Under the pipeline's lock, so that no submission is missed.
+        // This happens under the dispatcher's lock, so that no submission is missed.
         self.is_session_idle.store(idle != Idle::No, Ordering::Relaxed);
         idle
     }
 
-    /// A command was submitted. Called without the lock, after it was sent.
+    /// Wakes a sleeping session. It is called without the lock, after the commands were sent.
     pub(super) fn wake_session(&self) {
         if self.is_session_idle.load(Ordering::Relaxed)
             && self.is_session_idle.swap(false, Ordering::Relaxed)
@@ -231,17 +227,16 @@ impl Client {
         }
     }
 
-    /// Waits for that.
+    /// Waits until a command is submitted while the session sleeps.
     pub async fn submitted(&self) {
         self.submitted.notified().await;
     }
 
-    /// The load of the client.
     pub fn load(&self) -> Load {
         let now = self.now();
         let dispatcher = self.dispatcher();
         let queue = dispatcher.queue();
-        // A blocking command waits because that is what it is for.
+        // A blocking command is expected to wait, so its age does not count.
         let waits =
             |request: &&Request| !request.flags.is_settled() && !request.flags.has(Flags::BLOCKING);
         let oldest = queue.iter().find(waits);
@@ -257,8 +252,8 @@ impl Client {
         }
     }
 
-    /// Gives up the connection if sent data is not acknowledged. A busy server does acknowledge it, even if
-    /// it accepts no more.
+    /// Closes the connection if sent data is not acknowledged. A busy server does acknowledge it, even if it accepts no
+    /// more.
     pub fn check_acknowledgements(&self) {
         let connection = self.dispatcher().connection().cloned();
         if let Some(connection) = connection
@@ -270,13 +265,14 @@ impl Client {
         }
     }
 
-    /// The current connection, if a command is in flight that is not safe to repeat.
+    /// Returns the current connection if a non-idempotent command is in flight.
     pub fn connection_to_drain(&self) -> Option<Arc<Connection>> {
         let dispatcher = self.dispatcher();
         dispatcher.connection().filter(|_| dispatcher.has_non_idempotent()).cloned()
     }
 
-    /// True if a loss of the connection would affect commands.
+    /// True if replacing the connection would lose a subscription, a `WATCH`, or the result of a non-idempotent
+    /// command.
     pub fn has_connection_state(&self) -> bool {
         let dispatcher = self.dispatcher();
         self.is_subscribed(&dispatcher)
@@ -284,7 +280,7 @@ impl Client {
             || dispatcher.is_watching()
     }
 
-    /// True if the server may send messages.
+    /// True if the server may send push messages.
     fn is_subscribed(&self, dispatcher: &Dispatcher) -> bool {
         self.is_monitor()
             || dispatcher.connection().is_some_and(|connection| connection.is_subscribed())
@@ -302,8 +298,7 @@ impl Client {
         })
     }
 
-    /// For how many milliseconds no data was sent or received with commands in flight, beyond the usual
-    /// time of an answer.
+    /// For how many milliseconds no data was sent or received with commands in flight, beyond one round trip.
     pub fn silent_for(&self) -> u64 {
         let now = self.now();
         let dispatcher = self.dispatcher();

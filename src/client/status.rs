@@ -1,4 +1,4 @@
-//! Decides from its replies whether the server has executed a request: some errors mean that it has not.
+//! Determines from its replies whether the server has executed a request. Some errors mean that it has not.
 
 use crate::dispatcher::{Expected, Flags, Refusal, is_exec_abort, refusal};
 
@@ -34,7 +34,7 @@ impl ExecutionStatus {
         }
     }
 
-    /// Why the server has refused the whole request, if the request is to be sent again.
+    /// Returns the refusal if the server has refused the whole request, and the request may be retried.
     pub fn refusal(self, flags: Flags) -> Option<(Refusal, Box<str>)> {
         let is_whole = self.is_error || self.aborted || !flags.has(Flags::TRANSACTION);
         self.refused.filter(|_| is_whole && !flags.has(Flags::NO_RETRY))

@@ -1,9 +1,8 @@
-//! The tasks of the runtime that serve a connection: one reads, the other continues interrupted writes.
+//! The runtime tasks that serve a connection. One reads, and the other continues interrupted writes.
 //!
-//! The event loop of JavaScript waits for replies itself if it can, because a thread switch would cost more
-//! than the rest of a single command. Then the reading task only has what JavaScript should not take at
-//! once, and the end of the connection. The session also reads at each of its ticks, in case the event loop
-//! is busy.
+//! The JavaScript event loop polls for replies itself if it can, because a thread switch would cost more than the rest
+//! of a single command. The reading task then only handles large amounts of data and the end of the connection. The
+//! session also reads at each of its ticks, in case the event loop is busy.
 
 use super::Client;
 use super::end::{CLOSED_BY_CLIENT, CLOSED_BY_SERVER};
@@ -16,7 +15,7 @@ use crate::outbox::Notice;
 use crate::time::SLOW;
 use std::sync::{Arc, PoisonError};
 
-/// [`CLOSED_BY_SERVER`] so soon after a pause in reading that the pause is the likely reason.
+/// Replaces [`CLOSED_BY_SERVER`] shortly after a pause in reading, which is then the likely cause.
 const TOO_SLOW: &str = "closed by the server, because this process read too slowly \
     (client-output-buffer-limit)";
 
@@ -27,7 +26,7 @@ pub async fn read_replies(client: Arc<Client>, connection: Arc<Connection>) -> S
     client.move_to_event_loop(&connection);
     let reason = tokio::select! {
         reason = read_until_end(&client, &connection) => reason,
-        // Received data may be the reason.
+        // The reason may have been recorded while data was decoded.
         () = connection.closed() => connection.why_ended().unwrap_or(CLOSED_BY_CLIENT).to_owned(),
         Ok(Err(panic)) = &mut writer => client.report_error(&connection, panic),
     };
@@ -89,7 +88,7 @@ async fn read_until_end(client: &Client, connection: &Connection) -> String {
     }
 }
 
-/// Stops reading until JavaScript has collected earlier replies. False if that was not necessary.
+/// Stops reading until JavaScript has collected earlier replies. Returns false if that was not necessary.
 async fn wait_for_capacity(client: &Client, connection: &Connection) -> bool {
     if !client.outbox.is_full() {
         return false;
@@ -98,7 +97,7 @@ async fn wait_for_capacity(client: &Client, connection: &Connection) -> bool {
     connection.pause_reading(true);
     client.outbox.capacity().await;
     let now = client.now();
-    // The server was not silent; this side did not read.
+    // The pause does not count as silence of the server.
     connection.received_at(now);
     connection.pause_reading(false);
     let paused = now.saturating_sub(since);
@@ -115,22 +114,22 @@ async fn wait_for_capacity(client: &Client, connection: &Connection) -> bool {
     true
 }
 
-/// Has the runtime read and wait from now on.
+/// Makes the runtime poll and read the connection from now on.
 pub fn read_on_runtime(connection: &Connection) {
     connection.move_to_runtime();
     connection.want_read();
 }
 
 impl Client {
-    /// From now on the event loop may wait for connections and call [`Client::receive`].
+    /// Lets the event loop poll connections and call [`Client::receive`].
     ///
-    /// `None` ends that, and closes a descriptor that would otherwise stay open until the client is
+    /// `None` removes the registration, and closes a descriptor that would otherwise stay open until the client is
     /// garbage-collected.
     pub fn set_event_loop(&self, event_loop: Option<LoopRegistration>) {
         *self.event_loop.lock().unwrap_or_else(PoisonError::into_inner) = event_loop;
     }
 
-    /// Makes the event loop wait for data on `link`, if it can.
+    /// Makes the event loop poll `connection`, if it can.
     fn move_to_event_loop(&self, connection: &Connection) {
         // Any amount of messages may arrive, so they are decoded in parallel to JavaScript.
         if self.is_monitor() || connection.is_subscribed() {
@@ -139,20 +138,20 @@ impl Client {
         if let Some(registration) = &*self.event_loop.lock().unwrap_or_else(PoisonError::into_inner)
             && connection.stream().poller.move_to_loop(registration).is_err()
         {
-            // No descriptors or memory: the runtime continues.
+            // The process is out of descriptors or memory, so the runtime continues.
             connection.move_to_runtime();
         }
     }
 
-    /// The event loop does not receive any more; the runtime does.
+    /// Makes the runtime read instead of the event loop.
     pub fn move_to_runtime(&self) {
         if let Some(connection) = self.dispatcher().connection() {
             read_on_runtime(connection);
         }
     }
 
-    /// Receives what nobody has read yet, because JavaScript is busy or the process has stood still: these replies
-    /// arrived in time. If there were any, the runtime reads until JavaScript has collected them.
+    /// Reads what nobody has read yet because JavaScript is busy or the process was paused, so that replies that
+    /// arrived in time do not expire. If there were any, the runtime reads until JavaScript has collected them.
     pub fn catch_up(&self) {
         self.receive();
         if !self.outbox.is_collected() {

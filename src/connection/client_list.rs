@@ -1,4 +1,4 @@
-//! Asks a server, on a second connection, about a connection that is silent.
+//! Inspects a connection from a second connection to the same server, with `CLIENT LIST`.
 
 use super::{Connection, SetupConnection};
 use crate::error::Error;
@@ -7,9 +7,9 @@ use crate::resp::Reply;
 /// How a server identifies a connection.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Identity {
-    /// The process, because several may serve one address.
+    /// The run id of the server process. Several processes may serve one address.
     pub server: String,
-    /// The number of the connection, as in `CLIENT ID`.
+    /// The reply to `CLIENT ID`.
     pub client_id: i64,
     /// `redis` or `valkey`.
     pub product: &'static str,
@@ -18,15 +18,15 @@ pub struct Identity {
 /// What a server reports about a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Activity {
-    /// It executes a command, keeps it waiting, or has a part of a command or of a reply.
+    /// The server executes a command, keeps it waiting, or has buffered a part of a command or of a reply.
     Busy,
-    /// It has answered everything that it received, or has closed the connection.
+    /// The server has replied to everything that it received, or has closed the connection.
     Idle,
-    /// Unknown: another server has answered, or the ACL denies `CLIENT`.
+    /// Another server has replied, or the ACL denies `CLIENT`.
     Unknown,
 }
 
-/// Asks the server of `witness` about the connection `other`.
+/// Asks the server of `checker` about the connection `other`.
 pub async fn query_activity(checker: &Connection, other: &Connection) -> Result<Activity, Error> {
     let Some((id, own)) = same_server(checker, other).zip(checker.identity()) else {
         return Ok(Activity::Unknown);
@@ -42,15 +42,15 @@ pub async fn query_activity(checker: &Connection, other: &Connection) -> Result<
         replies = setup.ask(&[all]).await?;
     }
     Ok(match replies.first() {
-        // Without our own connection in the list, there is a proxy, whose connections have other numbers.
+        // If the checker itself is not in the list, a proxy is in between, whose connections have other ids.
         Some(Reply::Text(list)) if line_of(list, own.client_id).is_some() => activity(list, id),
         _ => Activity::Unknown,
     })
 }
 
-/// Reads the state of `other` and closes it, in one transaction. `Some(true)` if the server kept the oldest
-/// unanswered command waiting, so it has executed none of the unanswered ones; `None` if it did not close
-/// the connection.
+/// Reads the state of `other` and closes it, in one transaction. Returns `Some(true)` if the server kept the oldest
+/// command in flight waiting, so that it has executed none of them. Returns `None` if the server did not close the
+/// connection.
 pub async fn close_postponed(
     checker: &Connection,
     other: &Connection,
@@ -71,7 +71,7 @@ pub async fn close_postponed(
     })
 }
 
-/// The number of `other` at the server, if both connections lead to the same one.
+/// Returns the client id of `other` if both connections lead to the same server.
 pub fn same_server(checker: &Connection, other: &Connection) -> Option<i64> {
     let (asked, known) = (checker.identity()?, other.identity()?);
     (asked.server == known.server).then_some(known.client_id)
@@ -88,7 +88,7 @@ fn fields(line: &str) -> impl Iterator<Item = (&str, &str)> {
     line.split(' ').filter_map(|field| field.split_once('='))
 }
 
-/// Commands that may be executing while their client is blocked. Those of modules may be, too.
+/// These commands may be executing while their client is blocked, as may the commands of modules.
 const RUNS_WHILE_BLOCKED: [&str; 7] =
     ["flushall", "flushdb", "wait", "waitaof", "debug", "failover", "shutdown"];
 
@@ -118,7 +118,7 @@ fn activity(list: &str, id: i64) -> Activity {
     if busy { Activity::Busy } else { Activity::Idle }
 }
 
-/// The process that `INFO server` reports.
+/// Returns the run id in the reply to `INFO server`.
 pub fn run_id(info: &str) -> Option<&str> {
     info.lines().find_map(|line| line.strip_prefix("run_id:"))
 }

@@ -1,4 +1,4 @@
-//! What a node says about replication: its role, which data it has, and how much of that its replicas have.
+//! Parses the replication state that a node reports: its role, its replication ids and its offsets.
 
 use crate::address::Address;
 use crate::error::is_unavailable_command;
@@ -7,13 +7,13 @@ use crate::resp::Reply;
 /// The role that a node reports.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Role {
-    /// Accepts writes.
+    /// The node accepts writes.
     Master,
-    /// Replicates another node.
+    /// The node replicates another node.
     Replica,
-    /// A replica without a connection to its master, so its data may be old.
+    /// The node is a replica without a connection to its master, so its data may be stale.
     Disconnected,
-    /// A replica whose data is being replaced by that of its master.
+    /// The node is a replica whose data is being replaced by that of its master.
     Syncing,
     /// The ACL denies `ROLE` and `INFO`.
     #[default]
@@ -27,19 +27,19 @@ impl Role {
     }
 }
 
-/// What the client asks a node for itself.
+/// A command that the client sends on its own behalf to learn the state of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Probe {
-    /// All of [`Replication`].
+    /// `INFO replication` reports all of [`Replication`].
     Info,
-    /// The same without the history, and cheaper.
+    /// `ROLE` is cheaper, but reports no replication ids.
     Role,
-    /// Only whether it answers.
+    /// `PING` only shows that the node replies.
     Ping,
 }
 
 impl Probe {
-    /// Its RESP form.
+    /// Returns the command in RESP.
     pub fn bytes(self) -> &'static [u8] {
         match self {
             Self::Info => b"*2\r\n$4\r\ninfo\r\n$11\r\nreplication\r\n",
@@ -53,31 +53,29 @@ impl Probe {
 /// so common ids show common data.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct History {
-    /// Of its own writes since it became a master.
+    /// The id of the node's own writes since it became a master.
     pub current: Box<str>,
-    /// Of its master before the promotion, and the offset up to which it has that one's data.
+    /// The id of its master before the promotion, and the offset up to which the node has that master's data.
     pub before: Option<(Box<str>, u64)>,
 }
 
-/// The answer to a [`Probe`].
+/// The reply to a [`Probe`].
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Replication {
-    /// The ACL denies the question, or the server does not know it.
+    /// The ACL denies the command, or the server does not know it.
     pub is_denied: bool,
-    /// The role of the node.
     pub role: Role,
-    /// Of a replica: its master.
+    /// The master, if the node is a replica.
     pub master: Option<Address>,
-    /// Of a master: the end of what it has written.
+    /// The replication offset, if the node is a master.
     pub offset: Option<u64>,
-    /// Of a master: the offset that each replica has acknowledged.
+    /// The offset that each replica has acknowledged, if the node is a master.
     pub replicas: Vec<u64>,
-    /// Which data it has.
     pub history: Option<History>,
 }
 
 impl Replication {
-    /// Reads the reply to any probe.
+    /// Parses the reply to any probe.
     pub fn parse(reply: &Reply) -> Self {
         match reply {
             Reply::Array(items) => Self::from_role(items),
@@ -129,7 +127,7 @@ impl Replication {
         };
         let acknowledged =
             |line: &str| line.split_once("state=online,offset=")?.1.split(',').next()?.parse().ok();
-        // `second_repl_offset` is the first one that it does not have, or -1.
+        // `second_repl_offset` is the first offset that the node does not have, or -1.
         let branched_at = number("second_repl_offset").and_then(|next| next.checked_sub(1));
         let before = field("master_replid2").map(Box::from).zip(branched_at);
         let port = field("master_port").and_then(|port| port.parse().ok());

@@ -1,4 +1,4 @@
-//! A connection to a server, and what is known about it.
+//! The state of one connection to a server.
 
 use super::client_list::Identity;
 use super::{Probe, Stream};
@@ -10,10 +10,10 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 use tokio::sync::Notify;
 
-/// Unacknowledged transmissions that end a connection. The kernel doubles the delay each time.
+/// This many unacknowledged transmissions end a connection. The kernel doubles the delay each time.
 const MAX_UNACKNOWLEDGED_TRANSMISSIONS: u8 = 6;
 
-/// What is known about sent bytes.
+/// The progress of sent bytes, as far as the kernel has reported it.
 #[derive(Debug, Default)]
 struct Outgoing {
     /// The number of acknowledged bytes at the last query to the kernel, and the time of that query.
@@ -45,21 +45,21 @@ impl ServerId {
 pub struct Connection {
     /// Increases with each connection of a client; replies of older connections are ignored.
     pub generation: u64,
-    /// The node it is connected to, by its announced address.
+    /// The announced address of the node.
     pub node: Address,
     /// The database that the handshake selected.
     pub database: u32,
     stream: Stream,
-    /// Given once the connection is used.
+    /// Warnings that are emitted when the connection is attached.
     warnings: Mutex<Vec<Notice>>,
-    /// Why nothing more is read from it.
+    /// Why the connection has ended.
     end: OnceLock<String>,
-    /// The server has answered a command of the application.
+    /// The server has replied to a command of the application.
     used: AtomicBool,
-    /// The server may send messages.
+    /// The server may send push messages.
     subscribed: AtomicBool,
     identity: OnceLock<Identity>,
-    /// A bit for each probe that the server has refused.
+    /// Has one bit for each [`Probe`] that the server has denied.
     denied: AtomicU8,
     round_trip: AtomicU64,
     last_received: AtomicU64,
@@ -94,24 +94,22 @@ impl Connection {
         }
     }
 
-    /// Notes something that operators should know about the server, for when the connection is used.
+    /// Stores a warning about the server, to be emitted when the connection is attached.
     pub fn warn(&self, warning: Notice) {
         self.warnings.lock().unwrap_or_else(PoisonError::into_inner).push(warning);
     }
 
-    /// Takes what was noted.
     pub fn take_warnings(&self) -> Vec<Notice> {
         std::mem::take(&mut *self.warnings.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Notes the process of the server, and its number for this connection.
     pub fn set_identity(&self, identity: Option<Identity>) {
         if let Some(identity) = identity {
             let _ = self.identity.set(identity);
         }
     }
 
-    /// The process of the server, and its number for this connection, if known.
+    /// The server's run id and its id for this connection, if the server has reported them.
     pub fn identity(&self) -> Option<&Identity> {
         self.identity.get()
     }
@@ -121,28 +119,27 @@ impl Connection {
         ServerId { node: self.node.clone(), process }
     }
 
-    /// Notes the round trip time of the first request. More than [`SLOW`] is due to the server.
+    /// Records the round trip time of the first request.
     pub fn set_round_trip(&self, time: Duration) {
         self.round_trip.store(millis(time).min(SLOW), Ordering::Relaxed);
     }
 
-    /// The round trip time in milliseconds.
     pub fn round_trip(&self) -> u64 {
         self.round_trip.load(Ordering::Relaxed)
     }
 
-    /// Notes that the server refuses this probe. Each refusal is an entry in its `ACL LOG`, so it is not asked again.
+    /// Records that the server denies this probe. Each denial is an entry in its `ACL LOG`, so the probe is not sent
+    /// again.
     pub fn deny(&self, probe: Probe) {
         self.denied.fetch_or(1 << probe as u8, Ordering::Relaxed);
     }
 
-    /// The first of these probes that the server has not refused.
+    /// Returns the first of these probes that the server has not denied.
     pub fn allowed(&self, probes: &[Probe]) -> Option<Probe> {
         let denied = self.denied.load(Ordering::Relaxed);
         probes.iter().copied().find(|&probe| denied >> probe as u8 & 1 == 0)
     }
 
-    /// The stream below.
     pub fn stream(&self) -> &Stream {
         &self.stream
     }
@@ -163,8 +160,8 @@ impl Connection {
         self.stream.written() == self.outgoing.acknowledged.load(Ordering::Relaxed)
     }
 
-    /// Asks the kernel now and then whether sent bytes are acknowledged. Returns the reason if the
-    /// connection must be given up. `after_oldest` returns the bytes sent after the oldest unanswered request.
+    /// Periodically asks the kernel whether sent bytes are acknowledged. Returns a reason if the connection must be
+    /// closed. `after_oldest` returns the number of bytes sent after the oldest request in flight.
     pub fn check_acknowledgements(
         &self,
         now: u64,
@@ -194,17 +191,15 @@ impl Connection {
         })
     }
 
-    /// Notes that bytes arrived.
     pub fn received_at(&self, now: u64) {
         self.last_received.store(now, Ordering::Relaxed);
     }
 
-    /// True while the client does not read from it on purpose, so that its silence means nothing.
+    /// True while the client does not read on purpose, so that silence says nothing about the server.
     pub fn is_reading_paused(&self) -> bool {
         self.reading_paused.load(Ordering::Acquire)
     }
 
-    /// Notes whether the client reads from it.
     pub fn pause_reading(&self, paused: bool) {
         self.reading_paused.store(paused, Ordering::Release);
     }
@@ -219,32 +214,30 @@ impl Connection {
         self.wants_write.notified().await;
     }
 
-    /// Notes that the server has answered a command of the application.
     pub fn mark_used(&self) {
         self.used.store(true, Ordering::Relaxed);
     }
 
-    /// True once the server has answered a command of the application.
+    /// True once the server has replied to a command of the application.
     pub fn was_used(&self) -> bool {
         self.used.load(Ordering::Relaxed)
     }
 
-    /// Notes whether the server may send messages.
     pub fn subscribe(&self, subscribed: bool) {
         self.subscribed.store(subscribed, Ordering::Relaxed);
     }
 
-    /// True while the server may send messages.
+    /// True while the server may send push messages.
     pub fn is_subscribed(&self) -> bool {
         self.subscribed.load(Ordering::Relaxed)
     }
 
-    /// Nothing more is read from it, for this reason; the first one counts.
+    /// Marks the connection as ended, so that nothing more is read. Only the first reason is kept.
     pub fn end(&self, reason: String) {
         let _ = self.end.set(reason);
     }
 
-    /// Why nothing more is read from it.
+    /// Returns the reason if the connection has ended.
     pub fn why_ended(&self) -> Option<&str> {
         self.end.get().map(String::as_str)
     }
@@ -259,7 +252,7 @@ impl Connection {
         self.wants_read.notified().await;
     }
 
-    /// Lets the runtime wait for this connection instead of the event loop of JavaScript.
+    /// Lets the runtime poll this connection instead of the JavaScript event loop.
     pub fn move_to_runtime(&self) {
         // This fails only without memory. The session still reads at each tick.
         let _ = self.stream.poller.move_to_runtime();

@@ -1,26 +1,22 @@
-//! Asks the kernel whether the peer acknowledges sent bytes. A busy server that reads nothing still
-//! acknowledges; one that is gone does not. Only Linux has this query (`sock_diag`); where it is missing,
-//! nothing is known.
+//! Asks the kernel whether the peer acknowledges sent bytes. A busy server that reads nothing still acknowledges them,
+//! but a server that is gone does not. Only Linux has this query (`sock_diag`).
 
 use std::net::TcpStream;
 
-/// See the module documentation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TcpAcks {
-    /// Bytes that are not acknowledged.
+    /// The number of bytes that are not acknowledged.
     pub queued: u32,
-    /// Consecutive transmissions without an acknowledgement.
+    /// The number of consecutive transmissions without an acknowledgement.
     pub retransmits: u8,
 }
 
 impl TcpAcks {
-    /// Asks the kernel about a connection.
     #[cfg(not(target_os = "linux"))]
     pub fn of(_stream: &TcpStream) -> Option<Self> {
         None
     }
 
-    /// Asks the kernel about a connection.
     #[cfg(target_os = "linux")]
     pub fn of(stream: &TcpStream) -> Option<Self> {
         linux::query(stream.local_addr().ok()?, stream.peer_addr().ok()?)
@@ -72,7 +68,7 @@ mod linux {
         bytes.extend([0; 8]);
         let family = if local.is_ipv4() { Domain::IPV4 } else { Domain::IPV6 };
         bytes.extend([u8::try_from(i32::from(family)).unwrap_or_default(), TCP, 0, 0]);
-        // In any state.
+        // Match a socket in any state.
         bytes.extend(u32::MAX.to_ne_bytes());
         bytes.extend(local.port().to_be_bytes());
         bytes.extend(peer.port().to_be_bytes());
@@ -85,7 +81,7 @@ mod linux {
                 IpAddr::V6(address) => bytes.extend(address.octets()),
             }
         }
-        // On any interface, and whatever its cookie.
+        // Match any interface and any cookie.
         bytes.extend([0; 4]);
         bytes.extend([u8::MAX; 8]);
         bytes

@@ -1,4 +1,4 @@
-//! What the session asks of the pipeline, and what it has it do: hold, test and reject commands, and end.
+//! The methods by which the session inspects the dispatcher, stops a connection, and rejects waiting requests.
 
 use super::{Dispatcher, FailoverStatus, Flags, Queue, Request, Retired};
 use crate::connection::Connection;
@@ -7,44 +7,43 @@ use crate::resp::Tape;
 use crate::time::{Millis, TICK};
 use std::sync::Arc;
 
-/// `NOREPLICAS` and `READONLY`: a node refuses writes. They wait, while other commands are sent.
+/// The node rejects writes with `NOREPLICAS` or `READONLY`. Writes wait, while other commands are sent.
 #[derive(Debug)]
 pub struct WritesRefused {
-    /// The server's error, for writes that reach their deadline before they are sent.
+    /// The server's error, which a write gets if it reaches its deadline before it is sent.
     pub refusal: Box<str>,
     next_try: u64,
 }
 
 impl WritesRefused {
-    /// The node has refused a write with these words.
     pub fn new(refusal: &str) -> Self {
         Self { refusal: refusal.into(), next_try: 0 }
     }
 }
 
-/// Whether the session may sleep.
+/// Whether the session may sleep instead of checking deadlines at each tick.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Idle {
-    /// No: a command may reach its deadline at any time.
+    /// A command may reach its deadline at any time.
     No,
-    /// Only blocking commands are in flight, until this time on the client's clock.
+    /// Only blocking commands are in flight. The value is the earliest deadline.
     Blocked(Millis),
-    /// No command is unanswered.
+    /// The queue is empty.
     Full,
 }
 
 impl Dispatcher {
-    /// Sends nothing more on this connection because the application reconnects, but still delivers replies.
+    /// Stops sending on this connection because the application reconnects. Replies are still delivered.
     pub fn retire(&mut self) {
         self.retired = Some(Retired::Reconnecting);
     }
 
-    /// Sends nothing more on this connection because another node replaces it.
+    /// Stops sending on this connection because another node replaces its node.
     pub fn retire_replaced(&mut self) {
         self.retired = Some(Retired::Replaced);
     }
 
-    /// The server has confirmed that it has executed none of the unanswered commands.
+    /// Records that the server has executed none of the commands in flight.
     pub fn nothing_ran(&mut self) {
         if self.is_retired() {
             self.retired = Some(Retired::NothingRan);
@@ -56,33 +55,31 @@ impl Dispatcher {
         self.retired.is_some()
     }
 
-    /// The current connection.
     pub fn connection(&self) -> Option<&Arc<Connection>> {
         self.active.as_ref().map(|active| &active.connection)
     }
 
-    /// Whether this connection is the current one.
+    /// Whether the connection with this generation is the current one.
     pub fn uses(&self, generation: u64) -> bool {
         self.connection().is_some_and(|connection| connection.generation == generation)
     }
 
-    /// The database for new connections.
+    /// The database that new connections select.
     pub fn database(&self) -> u32 {
         self.database
     }
 
-    /// The unanswered requests.
     pub fn queue(&self) -> &Queue {
         &self.queue
     }
 
-    /// True if a command is in flight that is not safe to repeat.
+    /// True if a non-idempotent command is in flight.
     pub fn has_non_idempotent(&self) -> bool {
         let settled = Flags::IDEMPOTENT | Flags::ABANDONED;
         self.queue.sent().iter().any(|request| !request.flags.has(settled))
     }
 
-    /// True if the application waits for a reply that no blocking command holds up.
+    /// True if the application waits for a reply that is not queued behind a blocking command.
     pub fn awaits_replies(&self) -> bool {
         let flags = self.queue.sent().iter().map(|request| request.flags);
         flags.take_while(|flags| !flags.has(Flags::BLOCKING)).any(|flags| !flags.is_settled())
@@ -98,13 +95,13 @@ impl Dispatcher {
         self.failover != FailoverStatus::None
     }
 
-    /// When the oldest request in flight was submitted. `None` also for a blocking command.
+    /// When the oldest request in flight was submitted. Returns `None` if there is none, or if it is a blocking
+    /// command.
     pub fn in_flight_since(&self) -> Option<u64> {
         let oldest = self.queue.sent().front()?;
         (!oldest.flags.has(Flags::BLOCKING)).then_some(oldest.submitted)
     }
 
-    /// Whether the session may sleep.
     pub fn idle(&self) -> Idle {
         if self.queue.is_empty() {
             Idle::Full
@@ -118,8 +115,8 @@ impl Dispatcher {
         }
     }
 
-    /// Sends the oldest write as a test, if the node refuses writes; if it accepts this one, the others
-    /// follow. True if there is something to send.
+    /// If the node rejects writes, marks the oldest write to be sent as a probe. When the node accepts it, the other
+    /// writes follow. Returns true if there is something to send.
     pub fn send_write_probe(&mut self, now: u64) -> bool {
         let Some(active) = &mut self.active else { return false };
         let Some(writes_refused) = &mut active.writes_refused else { return false };
@@ -135,8 +132,7 @@ impl Dispatcher {
         true
     }
 
-    /// Rejects all waiting requests, because no connection can be made. The second code is for those that
-    /// were sent on an earlier connection.
+    /// Rejects all requests that are not in flight, because the client cannot connect.
     pub fn fail_waiting(&mut self, codes: (u32, u32), message: &str, tape: &mut Tape) {
         let withheld = self.queue.remove_withheld(|_| true);
         for request in withheld.into_iter().chain(self.queue.take_waiting()) {
@@ -148,7 +144,7 @@ impl Dispatcher {
         }
     }
 
-    /// Accepts no more requests, and rejects the remaining ones.
+    /// Rejects the remaining requests and all later ones.
     pub fn close(&mut self, tape: &mut Tape) {
         self.closed = true;
         self.active = None;

@@ -1,19 +1,18 @@
 //! Rejects requests at their deadline.
 //!
-//! The deadline itself is for a server that refuses the command for now. Unless the application has named it, a
-//! command waits longer for a connection, and longer still for a connected server, which may be paused or busy. The
-//! time starts again when the connection is lost or found.
+//! A request's own deadline applies while the server rejects the command temporarily. Unless the application has set
+//! that deadline, a command waits longer for a connection, and longer still for a connected server, which may be paused
+//! or busy. The time starts again when the connection is lost or restored.
 
 use super::{Dispatcher, Flags, Gate, Request, push_refusal};
 use crate::outbox::failure;
 use crate::resp::Tape;
 
-/// See the module documentation.
 #[derive(Debug)]
 pub struct Deadlines {
-    /// No request is overdue before.
+    /// No request expires before this time.
     pub next: u64,
-    /// Whether commands had a connected server to wait for at the last look, and since when.
+    /// Whether the client was connected at the last check, and when that last changed.
     was_connected: bool,
     changed_at: u64,
 }
@@ -48,12 +47,12 @@ impl Dispatcher {
         self.deadlines.next = open.map(|request| request.deadline).min().unwrap_or(u64::MAX);
     }
 
-    /// True while commands wait for a server, and not for a connection or for another master.
+    /// True while commands wait for a connected server, and not for a connection or for another master.
     fn is_connected(&self) -> bool {
         self.active.is_some() && self.gate < Gate::Replaced
     }
 
-    /// When a request has waited long enough, as things stand.
+    /// When a request expires if the state of the connection stays as it is.
     fn expires_at(&self, request: &Request) -> u64 {
         if request.flags.has(Flags::ABANDONED) {
             return u64::MAX;
@@ -71,7 +70,7 @@ impl Dispatcher {
         last.min(request.deadline.saturating_add(later + more))
     }
 
-    /// How the server has refused it, or refuses all writes.
+    /// The error with which the server has refused this request, or refuses all writes.
     fn refusal_of<'a>(&'a self, request: &'a Request) -> Option<&'a str> {
         let of_all = || {
             let writes_refused = self.active.as_ref()?.writes_refused.as_ref()?;
@@ -80,7 +79,7 @@ impl Dispatcher {
         request.refusal.as_deref().or_else(of_all)
     }
 
-    /// Rejects the requests that are `overdue`, by their place.
+    /// Rejects requests. `overdue` has one entry for each request in the queue.
     fn reject(&mut self, overdue: &[bool], now: u64, tape: &mut Tape) {
         for (request, _) in self.queue.iter().zip(overdue).filter(|(_, overdue)| **overdue) {
             if request.flags.has(Flags::REPLAY) {
@@ -96,7 +95,7 @@ impl Dispatcher {
         }
         let (sent, waiting) = unanswered.split_at(self.queue.sent().len());
         for (request, _) in self.queue.sent_mut().zip(sent).filter(|(_, overdue)| **overdue) {
-            // A refusal was for an earlier attempt: this one may have been executed.
+            // An earlier refusal does not apply, because this attempt may have been executed.
             fail_at_deadline(request, true, now, &self.cause, tape);
             request.flags.set(Flags::ABANDONED);
             request.flags.clear(Flags::REPLAY);
@@ -134,7 +133,7 @@ mod tests {
 
     const DEADLINE: u64 = 15_000;
 
-    /// When a command is rejected that finds no connection, by looks every 100 ms.
+    /// Returns when a command without a connection is rejected, if deadlines are checked every 100 ms.
     fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
         let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
         let mut dispatcher = Dispatcher::new(limits, 0);

@@ -13,7 +13,7 @@ pub struct Execution {
     /// The reply, with the id of the request, until it is delivered.
     pub reply: Option<Tape>,
     pub is_error: bool,
-    /// The server, if the connection to it was lost before the reply.
+    /// The server that was sent the request, if the connection was lost before the reply.
     pub server: Option<ServerId>,
     /// `WAIT` has confirmed that enough replicas have the write.
     pub is_replicated: bool,

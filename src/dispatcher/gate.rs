@@ -1,4 +1,4 @@
-//! Which requests may be sent in which state. The session chooses the state (`Machine::gate_at`).
+//! The gate limits which requests may be sent. The session chooses it (`Machine::gate_at`).
 
 /// Ordered from the least to the most restrictive. A request that is held also holds all later ones.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,8 +1,8 @@
-//! The requests of one client: decides which may be sent, and which are retried after a refusal or a lost
-//! connection.
+//! The dispatcher holds the requests of one client. It decides which may be sent, and which are retried after a refusal
+//! or a lost connection. It does no I/O except for writing requests to the socket.
 //!
-//! This file has the normal path of a request: submitted, sent, answered. [`withhold`] delays replies during a failover,
-//! [`resend`] handles refusals and changes of connection, and [`control`] has the orders of the session.
+//! A request passes [`submit`] and then [`complete`]. [`withhold`] delays replies during a failover, [`resend`] handles
+//! refusals and changes of connection, and [`control`] has the methods that the session calls.
 
 mod control;
 mod deadline;
@@ -42,14 +42,12 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use watched_keys::WatchedKeys;
 
-/// Counters that only grow.
+/// Totals since the client was created.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Counters {
-    /// Requests submitted.
     pub submitted: u64,
-    /// Their bytes.
     pub submitted_bytes: u64,
-    /// Requests that the server answered.
+    /// Requests that got a reply.
     pub answered: u64,
     /// Requests sent again after a connection was lost.
     pub retried: u64,
@@ -65,17 +63,16 @@ pub struct Counters {
     pub replays: ReplayCounts,
 }
 
-/// The connection in use, and what keeps requests from it.
+/// The current connection, and the conditions that keep requests from being sent on it.
 #[derive(Debug)]
 struct ActiveConnection {
     connection: Arc<Connection>,
-    /// Its socket takes no more at the moment.
+    /// The socket's send buffer is full.
     is_full: bool,
-    /// It uses another database than the application; nothing may be sent until that has changed.
+    /// The connection uses another database than the application. Nothing is sent until `SELECT` has succeeded.
     needs_select: bool,
-    /// Its node refuses writes.
     writes_refused: Option<WritesRefused>,
-    /// The role that its node has reported last.
+    /// The role that the node has reported last.
     role: Role,
 }
 
@@ -84,41 +81,40 @@ struct ActiveConnection {
 enum Retired {
     /// The application has asked for a new connection.
     Reconnecting,
-    /// Another node replaces it, and nothing is known about them yet.
+    /// Another node replaces this one. It is not known whether the commands were executed.
     Replaced,
-    /// The server has executed none of the unanswered ones, and never will.
+    /// The server has executed none of the commands, and never will.
     NothingRan,
 }
 
-/// Whether a connection can be used after a reply.
+/// The state of a connection after replies were matched with their requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplyOutcome {
-    /// It can, or it is no longer the current one.
+    /// The connection can still be used, or is no longer the current one.
     InSync,
-    /// The same, and requests that waited for this reply may be sent.
+    /// The connection can still be used, and requests that waited for these replies may be sent.
     Released,
-    /// The server has answered a command that was only sent in part. It would take the next bytes for the
-    /// rest of that command, or ignore them.
+    /// The server has replied to a command that was only sent in part, so the connection must be closed. The server
+    /// would take the next bytes for the rest of that command, or ignore them.
     Premature,
 }
 
-/// See the module documentation.
+/// The requests of one client. Both threads use it under the client's mutex.
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent of each other")]
 pub struct Dispatcher {
     queue: Queue,
     active: Option<ActiveConnection>,
-    /// Another connection is about to replace the one in use: nothing more is sent.
+    /// Set when another connection is about to replace the current one. Nothing more is sent then.
     retired: Option<Retired>,
-    /// What the session allows.
     pub gate: Gate,
-    /// The process has stood still, and the session does not know it yet.
+    /// The process was paused, and the session has not handled that yet.
     pub was_paused: bool,
-    /// The node has become a replica, and the session does not know it yet.
+    /// The node has become a replica, and the session has not handled that yet.
     pub was_demoted: bool,
     limits: QueueLimits,
     watched: WatchedKeys,
-    /// The server closed a connection, perhaps over one of the commands in flight.
+    /// Set after the server closed a connection, possibly because of the reply to a command in flight.
     reply_search: Option<OversizedReplySearch>,
     /// The client writes to a master that Sentinels may replace.
     pub follows_master: bool,
@@ -134,14 +130,13 @@ pub struct Dispatcher {
     sequence: u64,
     deadlines: Deadlines,
     closed: bool,
-    /// Why there is no connection, for the errors of commands that ran out of time.
+    /// Why there is no connection. The errors of expired commands include it.
     pub cause: String,
-    /// Totals since the client was made.
     pub counters: Counters,
 }
 
 impl Dispatcher {
-    /// An empty pipeline without a connection.
+    /// Creates an empty dispatcher without a connection.
     pub fn new(limits: QueueLimits, database: u32) -> Self {
         Self {
             queue: Queue::default(),
@@ -202,8 +197,8 @@ impl Dispatcher {
         self.queue.push(request);
     }
 
-    /// True while such a request cannot be sent, so that new ones pile up. A full socket is none of these
-    /// cases: the server takes what it is sent, only not as fast as the application calls.
+    /// True while this request could not be sent, so that the limits of the offline queue apply. A full socket does not
+    /// count: the server accepts commands then, only more slowly than the application submits them.
     fn is_held(&self, request: &Request) -> bool {
         let Some(active) = &self.active else { return true };
         let refused = active.writes_refused.is_some() && request.flags.has(Flags::WRITE);
@@ -230,12 +225,12 @@ impl Dispatcher {
         Some((failure::QUEUE_FULL, format!("the queue is full: {what}{}", self.cause_text())))
     }
 
-    /// The cause in brackets, if there is one.
+    /// The cause in parentheses, or an empty string.
     fn cause_text(&self) -> String {
         if self.cause.is_empty() { String::new() } else { format!(" ({})", self.cause) }
     }
 
-    /// Adds a request of the core itself before all waiting ones.
+    /// Adds an internal request before all waiting ones.
     pub fn submit_internal(&mut self, request: Request) {
         self.queue.push_first(request);
     }
@@ -251,7 +246,7 @@ impl Dispatcher {
         // The replies to further requests would only be withheld, too.
         let is_withholding = !self.queue.withheld().is_empty() && self.withholds_replies();
         let is_retired = self.retired.is_some();
-        // What is not written to a connection that has ended can be sent on the next one.
+        // A request that is not written to a closed connection can safely be sent on the next one.
         let is_open =
             |active: &&mut ActiveConnection| !is_retired && active.connection.why_ended().is_none();
         let Some(active) = self.active.as_mut().filter(is_open) else {
@@ -276,14 +271,14 @@ impl Dispatcher {
         flushed
     }
 
-    /// As [`Dispatcher::flush`], but does nothing while the socket is full: a task waits for it and continues
-    /// then.
+    /// Like [`Dispatcher::flush`], but does nothing while the socket is full. A task continues when it is writable
+    /// again.
     pub fn flush_if_open(&mut self) -> Flushed {
         let is_full = self.active.as_ref().is_some_and(|active| active.is_full);
         if is_full { Flushed::Everything } else { self.flush() }
     }
 
-    /// Copies what the reader must know about requests in flight, from index `from` on.
+    /// Copies what the inbox needs to know about the requests in flight, from index `from` on.
     pub fn expected(&self, generation: u64, from: usize, into: &mut VecDeque<Expected>) {
         if !self.uses(generation) || from >= self.queue.sent().len() {
             return;
@@ -296,8 +291,8 @@ impl Dispatcher {
         }));
     }
 
-    /// Removes answered requests; refused ones wait again, in their order. `tape` has the replies, and is
-    /// emptied if the connection is no longer the current one.
+    /// Removes completed requests, and requeues refused ones in their order. `tape` has the replies. It is emptied if
+    /// the connection is no longer the current one.
     pub fn answered(
         &mut self,
         generation: u64,
@@ -367,7 +362,7 @@ impl Dispatcher {
         self.reply_outcome(released)
     }
 
-    /// Applies what an executed request means for the connection. Returns true if held requests may now be sent.
+    /// Applies the effect of an executed request on the connection. Returns true if held requests may now be sent.
     fn apply_to_connection(
         &mut self,
         request: &mut Request,

@@ -1,35 +1,35 @@
-//! A server closes the connection if replies exceed its `client-output-buffer-limit` or `maxmemory-clients`.
+//! Finds the command whose reply makes the server close the connection.
 //!
-//! It sends neither that reply nor those just before it, so any command in flight may be the cause. They
-//! are sent again to the same server one by one, and the command that is alone when the connection is closed
-//! again is the cause. If there are many, they are sent in groups first, because one by one would take too
-//! long over a slow network.
+//! A server closes the connection if replies exceed its `client-output-buffer-limit` or `maxmemory-clients`. It sends
+//! neither that reply nor those just before it, so any command in flight may be the cause. These commands are sent
+//! again to the same server one by one, and the command that is alone when the connection is closed again is the cause.
+//! If there are many, they are sent in groups first, because one by one would take too long on a slow network.
 
 use super::{Dispatcher, Flags, Queue, Request};
 use crate::connection::{Connection, SetupConnection};
 use crate::error::Error;
 use crate::resp::Reply;
 
-/// Up to this many are sent one by one from the beginning.
+/// Up to this many requests are sent one by one from the start.
 const MIN_GROUP_SIZE: usize = 16;
 
-/// See the module documentation.
 #[derive(Debug)]
 pub struct OversizedReplySearch {
-    /// The process that closed the connection.
+    /// The run id of the server that closed the connection.
     server: String,
-    /// It has such a limit.
+    /// The server has confirmed that it limits replies.
     is_limited: bool,
-    /// Requests up to this one were in flight. None of the later ones is sent before they are answered.
+    /// The sequence of the last request that was in flight. No later request is sent until these have completed.
     last: u64,
     /// Requests up to this sequence are sent one at a time.
     last_alone: u64,
-    /// How many of the later ones are sent at a time.
+    /// How many requests after `last_alone` are sent at a time.
     group: usize,
 }
 
 impl OversizedReplySearch {
-    /// `server` has closed a connection with so many requests in flight, of which `last` is the last one.
+    /// Starts or narrows the search after `server` has closed a connection with `in_flight` requests, up to sequence
+    /// `last`.
     pub fn new(before: Option<Self>, server: String, in_flight: usize, last: u64) -> Self {
         let (latest, group) = before.map_or_else(
             || (last, MIN_GROUP_SIZE.max(in_flight.isqrt())),
@@ -39,7 +39,7 @@ impl OversizedReplySearch {
         Self { server, is_limited: false, last: latest, last_alone, group }
     }
 
-    /// How many requests may be in flight at once, and the last one that may.
+    /// Returns how many requests may be in flight at once, and the last sequence that may be sent.
     pub fn window(&self, queue: &Queue) -> (usize, u64) {
         match queue.sent().front().or_else(|| queue.waiting().front()) {
             Some(first) if first.sequence <= self.last_alone => (1, self.last),
@@ -47,7 +47,7 @@ impl OversizedReplySearch {
         }
     }
 
-    /// True once all of them are answered.
+    /// True once all candidates have completed.
     pub fn is_over(&self, queue: &Queue) -> bool {
         let first = queue.sent().front().or_else(|| queue.waiting().front());
         first.is_none_or(|first| first.sequence > self.last)
@@ -66,13 +66,13 @@ impl OversizedReplySearch {
 }
 
 impl Dispatcher {
-    /// True if this connection leads to the server that closed the one before, perhaps over a reply.
+    /// True if a search is in progress, and `next` leads to the server that closed the previous connection.
     pub fn is_searching_at(&self, next: &Connection) -> bool {
         let server = next.identity().map(|identity| &identity.server);
         self.reply_search.as_ref().is_some_and(|reply_search| server == Some(&reply_search.server))
     }
 
-    /// That server has answered [`ask_reply_limit`].
+    /// Records whether that server limits replies. If it does not, the search ends.
     pub fn set_reply_limit(&mut self, is_limited: bool) {
         self.reply_search.take_if(|_| !is_limited);
         if let Some(reply_search) = &mut self.reply_search {
@@ -81,10 +81,10 @@ impl Dispatcher {
     }
 }
 
-/// Asks whether a server closes connections over large replies, which by default it does not. `None` if the ACL denies
-/// the question.
+/// Asks whether a server closes connections because of large replies, which by default it does not. Returns `None` if
+/// the ACL denies `CONFIG GET`.
 pub async fn ask_reply_limit(connection: &Connection) -> Result<Option<bool>, Error> {
-    // A proxy without `INFO` has no `CONFIG` either, and may close the connection at it.
+    // A proxy without `INFO` has no `CONFIG` either, and may close the connection when it receives one.
     if connection.allowed(&[crate::connection::Probe::Info]).is_none() {
         return Ok(None);
     }
@@ -100,7 +100,8 @@ pub async fn ask_reply_limit(connection: &Connection) -> Result<Option<bool>, Er
     Ok(value(0).and_then(parse_limit).map(|is_limited| is_limited || evicts))
 }
 
-/// `normal 0 0 0 slave 268435456 67108864 60 ...`: hard limit, soft limit, seconds.
+/// Returns whether normal clients have a limit. In `normal 0 0 0 slave 268435456 67108864 60`, the numbers are the hard
+/// limit, the soft limit, and seconds.
 fn parse_limit(value: &str) -> Option<bool> {
     let mut arguments = value.split_whitespace().skip_while(|word| *word != "normal").skip(1);
     let (at_once, in_time) = (arguments.next()?, arguments.next()?);

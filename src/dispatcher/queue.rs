@@ -8,9 +8,9 @@ use std::collections::vec_deque::IterMut;
 use std::io::{ErrorKind, IoSlice};
 use std::sync::Arc;
 
-/// Slices handed to one `writev`; Linux takes 1024, but one batch is usually one slice.
+/// The most slices in one `writev`. Linux accepts 1024, but a batch is usually one slice.
 const MAX_WRITE_SLICES: usize = 64;
-/// Bytes offered to one `writev`. Socket buffers hold less; looking further would only cost time.
+/// The most bytes in one `writev`. Socket buffers hold less, so collecting more would only cost time.
 const MAX_WRITE_BYTES: usize = 1024 * 1024;
 
 /// Whether everything that may be sent was sent.
@@ -18,9 +18,9 @@ const MAX_WRITE_BYTES: usize = 1024 * 1024;
 pub enum Flushed {
     /// Nothing is left that may be sent now.
     Everything,
-    /// The socket takes no more at the moment.
+    /// The socket's send buffer is full.
     Blocked,
-    /// The socket is broken; its reader is about to say so.
+    /// The write has failed. The reading side reports the error.
     Broken,
 }
 
@@ -28,27 +28,25 @@ pub enum Flushed {
 pub struct Queue {
     withheld: VecDeque<Request>,
     sent: VecDeque<Request>,
-    /// Bytes of the last one sent and of its probe that the socket has not taken yet.
+    /// The bytes of the last sent request and of its probe that the socket has not accepted yet.
     unsent_tail: usize,
     waiting: VecDeque<Request>,
-    /// Their bytes.
     waiting_bytes: usize,
 }
 
 impl Queue {
-    /// Adds a request behind all others.
     pub fn push(&mut self, request: Request) {
         self.waiting_bytes += request.len();
         self.waiting.push_back(request);
     }
 
-    /// Adds a request before all that wait.
+    /// Adds a request before all waiting ones.
     pub fn push_first(&mut self, request: Request) {
         self.waiting_bytes += request.len();
         self.waiting.push_front(request);
     }
 
-    /// Has these wait (again), among the others in the order of submission.
+    /// Requeues these requests among the waiting ones, in the order of submission.
     pub fn put_back(&mut self, requests: impl IntoIterator<Item = Request>) {
         requests.into_iter().for_each(|request| self.push(request));
         self.waiting.make_contiguous().sort_by_key(|request| request.sequence);
@@ -70,8 +68,7 @@ impl Queue {
         self.waiting.extend(held);
     }
 
-    /// Writes what waits, as long as `may_send` accepts the next request and the socket takes it, with `most`
-    /// requests in flight.
+    /// Writes waiting requests until `may_send` rejects one, the socket is full, or `max_in_flight` is reached.
     pub fn send(
         &mut self,
         stream: &Stream,
@@ -92,7 +89,7 @@ impl Queue {
                 match stream.write(&slices[..count]) {
                     Ok(written) => written,
                     Err(error) if error.kind() == ErrorKind::Interrupted => continue,
-                    // Reported by the reader, which also sees what arrived before the end.
+                    // The reading side reports the error, after it has read the replies that arrived before.
                     Err(_) => return Flushed::Broken,
                 }
             };
@@ -103,7 +100,7 @@ impl Queue {
         }
     }
 
-    /// Collects what may be sent next; neighbours of one batch become one slice.
+    /// Collects the bytes to send next, and returns the number of slices. Adjacent requests of a batch share a slice.
     fn gather<'a>(
         &'a self,
         max_in_flight: usize,
@@ -118,7 +115,7 @@ impl Queue {
         let waiting = self.waiting.iter().take(max_in_flight.saturating_sub(self.sent.len()));
         let waiting = waiting.take_while(|request| may_send(request)).map(|request| (request, 0));
         for (request, written) in tail.into_iter().chain(waiting) {
-            // A write and its probe go together.
+            // A write and its probe are sent in the same system call.
             if total >= MAX_WRITE_BYTES || count + 2 > MAX_WRITE_SLICES {
                 break;
             }
@@ -155,7 +152,7 @@ impl Queue {
         }
     }
 
-    /// Removes the oldest request in flight, which is answered.
+    /// Removes the oldest request in flight, whose reply has arrived.
     pub fn pop_answered(&mut self) -> Option<Request> {
         self.sent.pop_front()
     }
@@ -200,12 +197,12 @@ impl Queue {
         self.withheld.iter_mut()
     }
 
-    /// True if the server has answered a request that was only sent in part.
+    /// True if the server has replied to a request that was only sent in part.
     pub fn take_premature_reply(&mut self) -> bool {
         self.sent.is_empty() && std::mem::take(&mut self.unsent_tail) > 0
     }
 
-    /// Takes off all requests of a lost connection, and tells how many of them it was given completely.
+    /// Removes all requests in flight. Also returns how many of them were written completely.
     pub fn take_sent(&mut self) -> (VecDeque<Request>, usize) {
         let probe = self.sent.back().map_or(0, |last| last.probe_bytes().len());
         let partial = usize::from(std::mem::take(&mut self.unsent_tail) > probe);
@@ -214,7 +211,7 @@ impl Queue {
         (sent, whole)
     }
 
-    /// Removes those that wait and for which `stays` is false.
+    /// Removes the waiting requests for which `keep` returns false.
     pub fn retain_waiting(&mut self, mut keep: impl FnMut(&mut Request) -> bool) {
         let bytes = &mut self.waiting_bytes;
         self.waiting.retain_mut(|request| {
@@ -224,54 +221,45 @@ impl Queue {
         });
     }
 
-    /// Removes all that wait.
     pub fn take_waiting(&mut self) -> VecDeque<Request> {
         self.waiting_bytes = 0;
         std::mem::take(&mut self.waiting)
     }
 
-    /// Those that the connection in use was given.
     pub fn sent(&self) -> &VecDeque<Request> {
         &self.sent
     }
 
-    /// The same, to be changed.
     pub fn sent_mut(&mut self) -> impl Iterator<Item = &mut Request> {
         self.sent.iter_mut()
     }
 
-    /// Those that wait.
     pub fn waiting(&self) -> &VecDeque<Request> {
         &self.waiting
     }
 
-    /// The same from this index on, to be changed.
     pub fn waiting_mut(&mut self, from: usize) -> impl Iterator<Item = &mut Request> {
         self.waiting.range_mut(from..)
     }
 
-    /// The bytes that the socket has taken after the oldest request in flight.
+    /// The number of bytes that the socket has accepted after the oldest request in flight.
     pub fn bytes_after_oldest(&self) -> u64 {
         let later = self.sent.iter().skip(1).map(|it| it.len() + it.probe_bytes().len());
         later.sum::<usize>().saturating_sub(self.unsent_tail) as u64
     }
 
-    /// Bytes of those that wait.
     pub fn waiting_bytes(&self) -> usize {
         self.waiting_bytes
     }
 
-    /// All of them.
     pub fn iter(&self) -> impl Iterator<Item = &Request> {
         self.withheld.iter().chain(&self.sent).chain(&self.waiting)
     }
 
-    /// How many there are.
     pub fn len(&self) -> usize {
         self.withheld.len() + self.sent.len() + self.waiting.len()
     }
 
-    /// True if there are none.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -1,11 +1,11 @@
-//! Error replies by which a server says that it did not execute a command.
+//! Recognises refusals: error replies that mean that the server did not execute the command.
 
 /// Why a server refused a command without executing it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Refusal {
-    /// The node is a replica, and takes no writes (`READONLY`).
+    /// The node is a replica and accepts no writes (`READONLY`).
     ReadOnly,
-    /// It has just become one, or lost its master, and does not read either (`MASTERDOWN`).
+    /// The node has just become a replica or has lost its master, and does not serve reads either (`MASTERDOWN`).
     NotMaster,
     /// The node is not ready yet (`LOADING`, `TRYAGAIN`).
     NotReady,
@@ -27,7 +27,7 @@ const REFUSAL_PREFIXES: [(&[u8], Refusal); 7] = [
 ];
 
 /// Recognises a refusal by the first word of the error. A script or a module may return any word, even after it has
-/// written: if the command `runs_code`, only the server's own sentences count.
+/// written. So with `is_script`, only the server's exact texts count.
 pub fn refusal(error: &[u8], is_script: bool) -> Option<Refusal> {
     let own = if is_script { unwrap_script_error(error) } else { error };
     let prefix = REFUSAL_PREFIXES.iter().find(|(prefix, _)| own.starts_with(prefix));
@@ -47,7 +47,7 @@ pub fn refusal(error: &[u8], is_script: bool) -> Option<Refusal> {
     }
 }
 
-/// The error of a command in a script. Redis 6 and older wrap it: `ERR Error running script (call
+/// Returns the error of the command that failed in a script. Redis 6 and older wrap it: `ERR Error running script (call
 /// to f_..): @user_script:1: @user_script: 1: -READONLY You can't ...`.
 fn unwrap_script_error(error: &[u8]) -> &[u8] {
     const BEFORE: &[u8] = b"@user_script: ";

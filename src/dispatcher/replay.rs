@@ -55,7 +55,7 @@ impl Dispatcher {
         }
     }
 
-    /// The Sentinels have not kept the master in use. Another connection follows.
+    /// Records that the Sentinels have abandoned the promotion of the current master. Another connection follows.
     pub fn abandon_promotion(&mut self) {
         self.replay.is_abandoned = true;
     }

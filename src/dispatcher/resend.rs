@@ -10,13 +10,13 @@ use crate::replication::Replicated;
 use crate::resp::{Tape, token};
 use std::sync::Arc;
 
-/// A request that was in flight on this many lost connections in a row probably causes their loss, which
-/// affects all others. A failover loses two or three.
+/// A request that was in flight on this many lost connections in a row probably causes the losses, which affect all
+/// other requests. A failover loses two or three connections.
 const MAX_ATTEMPTS: u32 = 10;
 
 const LOST_BEFORE_REPLY: &str = "the connection was lost before the reply";
 
-/// What becomes of a request that an earlier connection has executed, or may have.
+/// What happens to a request that an earlier connection has executed, or may have.
 enum Outcome {
     Deliver,
     Resend,
@@ -98,7 +98,7 @@ impl Dispatcher {
         self.submit_internal(request);
     }
 
-    /// Gives up the current connection. Requests in flight are requeued if they are idempotent, or if the next
+    /// Detaches the current connection. Requests in flight are requeued if they are idempotent, or if the next
     /// connection may show that they can be retried. The others are rejected.
     pub fn detach(&mut self, cause: &str, tape: &mut Tape) {
         let Some(ActiveConnection { connection, .. }) = self.active.take() else { return };
@@ -163,7 +163,7 @@ impl Dispatcher {
         cause.clone_into(&mut self.cause);
     }
 
-    /// Handles a request that the lost connection `link` may have executed. Returns it if it may still be retried.
+    /// Handles a request that the lost `connection` may have executed. Returns the request if it may still be retried.
     fn requeue_in_doubt(
         &mut self,
         mut request: Request,
@@ -241,8 +241,8 @@ impl Dispatcher {
         self.queue.put_back(retries);
     }
 
-    /// `replicated` is whether the node of `link` has the last execution of `request`. `is_before_kept_write` means
-    /// that a later write is not sent again, so that a retry of this request would change their order.
+    /// `replicated` is whether the node of `connection` has the last execution of `request`. `is_before_kept_write`
+    /// means that a later write is not sent again, so that a retry of this request would change their order.
     fn outcome(
         &self,
         request: &Request,
@@ -257,7 +257,7 @@ impl Dispatcher {
         let is_same_database = execution.database == self.database;
         if execution.reply.is_none() {
             // The helpers cannot pass an error to their callers, and a master that did not reply has almost never
-            // replicated the write. So they retry, as the original helpers do, unless the server is the same.
+            // replicated the write. So they retry, as in realtimedb-helpers, unless the server is the same.
             let is_other_server =
                 execution.server.as_ref().is_some_and(|it| !it.serves(connection));
             let is_retried =

@@ -1,8 +1,8 @@
-//! `WATCH` belongs to a connection: when that is lost, what was watched may have changed unseen.
+//! `WATCH` belongs to a connection. After the connection is lost, a watched key may have changed unnoticed.
 
 use super::Flags;
 
-/// Whether the next transaction is under a `WATCH`, and whether that still holds.
+/// Whether the next transaction is under a `WATCH`, and whether that `WATCH` was lost.
 #[derive(Debug, Default)]
 pub struct WatchedKeys {
     active: bool,
@@ -10,7 +10,7 @@ pub struct WatchedKeys {
 }
 
 impl WatchedKeys {
-    /// Sees each request on its way in; false for a transaction whose `WATCH` was lost.
+    /// Tracks a submitted request. Returns false for a transaction whose `WATCH` was lost.
     pub fn admit(&mut self, flags: &mut Flags) -> bool {
         if flags.has(Flags::WATCH) {
             self.active = true;
@@ -26,12 +26,10 @@ impl WatchedKeys {
         true
     }
 
-    /// True while the next transaction is under a `WATCH`.
     pub fn is_active(&self) -> bool {
         self.active
     }
 
-    /// The connection is gone, and with it everything that was watched.
     pub fn connection_lost(&mut self) {
         self.lost |= self.active;
     }

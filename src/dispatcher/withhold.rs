@@ -26,7 +26,7 @@ impl Dispatcher {
             || (self.follows_master && (holds_writes || is_replaced))
     }
 
-    /// True while even the replies to reads must wait, because a demoted node has given them.
+    /// True while even the replies to reads must wait, because they come from a demoted node.
     fn may_be_stale(&self) -> bool {
         self.was_demoted || self.gate == Gate::CheckingAddress
     }
@@ -61,7 +61,7 @@ impl Dispatcher {
         }
     }
 
-    /// Keeps an answered request, with its reply, until [`Dispatcher::release`].
+    /// Keeps a completed request and its reply until [`Dispatcher::release`].
     pub(super) fn withhold(&mut self, mut request: Request, reply: Tape, is_error: bool) {
         let execution = Execution::new(self.tracker.position(), self.database);
         request.add_execution(Execution { reply: Some(reply), is_error, ..execution });
@@ -114,8 +114,8 @@ impl Dispatcher {
         let Some(offset) = self.tracker.on_probe(reply) else { return };
         let newest_first = self.queue.withheld_mut().rev().chain(self.replay.writes_mut().rev());
         for request in newest_first {
-            // A command and a probe that were answered together were executed together, so the write ends exactly at
-            // the offset. The server reads a large write by itself, and at most one read later the probe.
+            // A command and a probe whose replies arrived together were executed together, so the write ends exactly at
+            // the offset. The server reads a large write by itself, and the probe at most one read later.
             let is_large = request.len() > SERVER_READ_BYTES && !request.flags.has(Flags::SCRIPT);
             let is_own_probe = request.sequence == sequence && request.is_executed_whole();
             let Some(Execution { position, .. }) = request.last_execution_mut() else { continue };

@@ -1,4 +1,4 @@
-//! Replies and notices for JavaScript, and the call that wakes it.
+//! Holds replies and notices until JavaScript collects them, and wakes JavaScript.
 
 mod notice;
 mod report;
@@ -12,27 +12,27 @@ use std::pin::pin;
 use std::sync::PoisonError;
 use tokio::sync::Notify;
 
-/// Codes of [`crate::resp::token::FAILURE`] tokens. See `scripts/generate-shared.js`.
+/// The codes of [`crate::resp::token::FAILURE`] tokens. `scripts/generate-shared.js` copies them to JavaScript.
 pub mod failure {
     /// The client was closed; the command was not executed.
     pub const CLOSED: u32 = 0;
     /// The client was closed with the command in flight.
     pub const CLOSED_IN_FLIGHT: u32 = 1;
-    /// The deadline passed before the command was ever handed to a connection.
+    /// The deadline passed before the command was sent.
     pub const DEADLINE: u32 = 2;
-    /// The deadline passed after it was handed to one.
+    /// The deadline passed after the command was sent.
     pub const DEADLINE_SENT: u32 = 3;
-    /// The connection was lost with a command in flight that is not safe to repeat.
+    /// The connection was lost with a non-idempotent command in flight.
     pub const MAYBE_EXECUTED: u32 = 4;
     /// The queue is full.
     pub const QUEUE_FULL: u32 = 5;
-    /// No connection and no offline queue.
+    /// There is no connection, and the offline queue is disabled.
     pub const OFFLINE: u32 = 6;
     /// The server refuses the credentials.
     pub const AUTH: u32 = 7;
     /// `maxRetriesPerRequest` attempts to connect failed, and the command was never sent.
     pub const RETRIES: u32 = 8;
-    /// The same, and it was sent on an earlier connection.
+    /// `maxRetriesPerRequest` attempts to connect failed, and the command was sent on an earlier connection.
     pub const RETRIES_SENT: u32 = 9;
     /// The server closed the connection because of the command, twice in a row.
     pub const NO_REPLY: u32 = 10;
@@ -44,7 +44,7 @@ pub mod failure {
 /// continues.
 const MAX_UNCOLLECTED_BYTES: usize = 16 * 1024 * 1024;
 
-/// Called from any thread when there is something to collect.
+/// Wakes JavaScript. Any thread calls it when there is something to collect.
 pub type Wake = Box<dyn Fn() + Send + Sync>;
 
 #[derive(Default)]
@@ -52,22 +52,21 @@ struct Contents {
     tape: Tape,
     notices: Vec<Notice>,
     woken: bool,
-    /// JavaScript's thread will look without being woken.
+    /// The JavaScript thread is about to check the outbox, so it need not be woken.
     is_wake_suspended: bool,
 }
 
-/// See the module documentation.
 #[derive(Default)]
 pub struct Outbox {
     contents: Mutex<Contents>,
-    /// Size of the tape, readable without the lock.
+    /// The size of the tape, readable without the lock.
     uncollected: AtomicUsize,
     wake: Mutex<Option<Wake>>,
     drained: Notify,
 }
 
 impl Outbox {
-    /// Sets the wake, and calls it if there is something already.
+    /// Sets the wake function, and calls it if there is something to collect already.
     pub fn set_wake(&self, wake: Wake) {
         *self.wake.lock().unwrap_or_else(PoisonError::into_inner) = Some(wake);
         if self.lock().woken {
@@ -75,8 +74,8 @@ impl Outbox {
         }
     }
 
-    /// Releases the wake. It refers to a function of JavaScript, and so to the client and to this outbox: a
-    /// closed client could not be garbage-collected.
+    /// Releases the wake function. It refers to a JavaScript function, and through it to this outbox, so a closed
+    /// client could otherwise not be garbage-collected.
     pub fn drop_wake(&self) {
         *self.wake.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
@@ -92,7 +91,6 @@ impl Outbox {
         self.wake_once(contents);
     }
 
-    /// Adds a notice.
     pub fn notify(&self, notice: Notice) {
         let mut contents = self.lock();
         contents.notices.push(notice);
@@ -119,18 +117,18 @@ impl Outbox {
         self.uncollected.load(Ordering::Relaxed) == 0
     }
 
-    /// Drops everything if it is full and nobody will collect it.
+    /// Drops everything if the outbox is full. This is for a process that will not collect any more.
     pub fn discard_if_full(&self) {
         if self.is_full() {
             self.drain(Tape::default());
         }
     }
 
-    /// Waits until it is not full.
+    /// Waits until the outbox is not full.
     pub async fn capacity(&self) {
         loop {
             let mut drained = pin!(self.drained.notified());
-            // Registered before the check, so that a drain in between is noticed.
+            // The waiter is registered before the check, so that a drain in between is noticed.
             drained.as_mut().enable();
             if !self.is_full() {
                 return;
@@ -139,12 +137,12 @@ impl Outbox {
         }
     }
 
-    /// Does not wake JavaScript until [`Outbox::resume_wake`] was called, from its thread.
+    /// Does not wake JavaScript until its thread calls [`Outbox::resume_wake`].
     pub fn suspend_wake(&self) {
         self.lock().is_wake_suspended = true;
     }
 
-    /// Ends [`Outbox::suspend_wake`]. If true, the caller must drain.
+    /// Ends [`Outbox::suspend_wake`]. If it returns true, the caller must drain.
     pub fn resume_wake(&self) -> bool {
         let mut contents = self.lock();
         contents.is_wake_suspended = false;
@@ -152,7 +150,7 @@ impl Outbox {
         contents.woken
     }
 
-    /// Wakes only if it was empty before: once per batch, not per reply.
+    /// Wakes JavaScript only if the outbox was empty before, so once per batch and not per reply.
     fn wake_once(&self, mut contents: MutexGuard<'_, Contents>) {
         if !std::mem::replace(&mut contents.woken, true) && !contents.is_wake_suspended {
             drop(contents);

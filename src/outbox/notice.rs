@@ -1,4 +1,4 @@
-//! Notices for the application: everything except replies.
+//! Notices are everything that JavaScript collects except replies. Most become an event of the client.
 
 use super::FailoverReport;
 use crate::address::Address;
@@ -6,7 +6,6 @@ use crate::error::Error;
 use crate::time::Millis;
 use std::fmt::Display;
 
-/// A notice. Most become an event of the client.
 #[derive(Debug, Clone)]
 pub enum Notice {
     /// A connection attempt has begun.
@@ -17,8 +16,7 @@ pub enum Notice {
     Disconnected(String),
     /// The next attempt begins after this delay.
     Reconnecting(Millis),
-    /// Asks the application for the delay before the next attempt. Contains the number of consecutive
-    /// failures, and whether the Sentinels knew no node.
+    /// Asks the application for the delay before the next attempt. `failures` counts consecutive failures.
     Retry(u64, bool),
     /// An error after which the client continues.
     Error(Error),
@@ -34,17 +32,15 @@ pub enum Notice {
     Ended,
 }
 
-/// What a login is for.
+/// The kind of server that credentials are for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Server {
-    /// A data node.
     Node,
-    /// A Sentinel.
     Sentinel,
 }
 
 impl Notice {
-    /// The warning for a server that has no password, but gets one.
+    /// The warning for a server that is sent a password but requires none.
     pub fn needless_password(server: impl Display) -> Self {
         Self::Warning(
             "REDIS_PASSWORD_NOT_NEEDED",
@@ -54,7 +50,7 @@ impl Notice {
         )
     }
 
-    /// The warning for a replica at the configured address. Not an error, because some clients only read.
+    /// The warning for a replica at the configured address. It is not an error, because some clients only read.
     pub fn replica_as_node(server: &Address, master: &Address) -> Self {
         Self::Warning(
             "REDIS_NODE_IS_REPLICA",
@@ -64,8 +60,8 @@ impl Notice {
         )
     }
 
-    /// The warning for a Sentinel that is used as a data node. Not an error, because some clients have questions
-    /// for a Sentinel.
+    /// The warning for a Sentinel that is used as a data node. It is not an error, because some clients query a
+    /// Sentinel on purpose.
     pub fn sentinel_as_node(server: impl Display) -> Self {
         Self::Warning(
             "REDIS_IS_SENTINEL",

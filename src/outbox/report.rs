@@ -23,11 +23,10 @@ pub enum Step {
 /// A step, and when it was noticed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Moment {
-    /// Which one.
     pub step: Step,
-    /// On the client's clock.
+    /// The time on the client's clock.
     pub at: Millis,
-    /// Who has noticed it: `connection`, `heartbeat`, `refusal`, a node, or a Sentinel's address.
+    /// The source: `connection`, `heartbeat`, `refusal`, or the address of a node or Sentinel.
     pub by: String,
 }
 
@@ -38,31 +37,30 @@ pub struct CommandCounts {
     pub held: usize,
     /// How long the oldest of them had waited, in milliseconds.
     pub longest_wait: Millis,
-    /// Sent again after the connection was lost.
+    /// Commands that were sent again after the connection was lost.
     pub retried: u64,
-    /// Rejected because they may have been executed.
+    /// Commands that were rejected because they may have been executed.
     pub maybe_executed: u64,
-    /// Rejected at their deadline.
+    /// Commands that were rejected at their deadline.
     pub expired: u64,
-    /// Refused by a node without being executed, and sent again.
+    /// Commands that a node refused without executing them, and that were sent again.
     pub refused: u64,
-    /// Acknowledged writes that the next master did not have.
     pub replays: ReplayCounts,
 }
 
 /// Acknowledged writes that the next node did not have.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ReplayCounts {
-    /// Repeated there.
+    /// Writes that were replayed on that node.
     pub writes: u64,
-    /// Those of them with another reply than the first time.
+    /// Replayed writes whose reply differs from the original one.
     pub differing: u64,
-    /// Possibly lost: refused there, forgotten, or not repeated because the node may have them.
+    /// Writes that are possibly lost, because they were not replayed or their replay failed.
     pub lost: u64,
 }
 
 impl ReplayCounts {
-    /// What was added to earlier totals.
+    /// Returns the increase since the totals `before`.
     pub fn since(self, before: Self) -> Self {
         Self {
             writes: self.writes - before.writes,
@@ -75,11 +73,11 @@ impl ReplayCounts {
 /// The report of a failover, complete when Sentinels have confirmed or aborted it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FailoverReport {
-    /// The master before.
+    /// The previous master.
     pub from: Option<Address>,
-    /// The master after; the same if the failover was aborted.
+    /// The new master, which equals `from` if the failover was aborted.
     pub to: Option<Address>,
-    /// Configuration epoch that the Sentinels confirmed.
+    /// The configuration epoch that the Sentinels confirmed.
     pub epoch: Option<u64>,
     /// True when the promotion was followed before a Sentinel announced it.
     pub early: bool,
@@ -87,9 +85,8 @@ pub struct FailoverReport {
     pub aborted: bool,
     /// Steps in the order in which they were noticed, each once.
     pub moments: Vec<Moment>,
-    /// Wall clock of the first moment, in milliseconds since 1970.
+    /// The time of the first step, in milliseconds since 1970.
     pub started_at: u64,
-    /// How it has affected commands.
     pub commands: CommandCounts,
 }
 

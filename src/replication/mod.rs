@@ -115,8 +115,8 @@ impl Tracker {
         }
     }
 
-    /// Changes to the node of `link`, whose handshake reported `replication`. Returns the number of acknowledged writes
-    /// that this node may lack. `last_reply` is when the previous connection last received data.
+    /// Changes to the node of `connection`, whose handshake reported `replication`. Returns the number of acknowledged
+    /// writes that this node may lack. `last_reply` is when the previous connection last received data.
     pub fn change_node(
         &mut self,
         connection: &Connection,

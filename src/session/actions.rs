@@ -1,4 +1,4 @@
-//! What the machine decides, and the driver carries out.
+//! The outputs of the state machine, which the driver executes.
 
 use crate::address::Address;
 use crate::client::Generation;
@@ -6,53 +6,51 @@ use crate::dispatcher::{FailoverStatus, Gate};
 use crate::outbox::Notice;
 use crate::time::Millis;
 
-/// Purpose of a new connection.
+/// The purpose of a new connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
-    /// To use the node.
+    /// The connection will carry the application's commands.
     Serve,
-    /// The node is being promoted: wait until it reports itself as master.
+    /// The node is being promoted. The attempt succeeds when the node reports the master role.
     Promote,
-    /// To check a silent connection to the same server, and to replace it if it is dead.
+    /// The connection checks a silent connection to the same server, and replaces it if it is dead.
     CheckLiveness,
 }
 
-/// One decision.
 #[derive(Debug, Clone)]
 pub enum Action {
-    /// Ask every Sentinel now.
+    /// Query every Sentinel now.
     AskSentinels,
     /// Connect to a node.
     Dial {
-        /// Identifies the attempt.
         generation: Generation,
-        /// The node; for a Unix socket, the host is its path.
+        /// For a Unix socket, the host is its path.
         node: Address,
-        /// Its purpose.
         purpose: Purpose,
     },
     /// Cancel a connection attempt.
     CancelDial(Generation),
-    /// Use a new connection, and detach the previous one for this reason. A busy node has so long for its last replies.
+    /// Use a new connection, and detach the previous one for `reason`. The previous node has `drain_timeout` to send
+    /// its last replies.
     Attach(Generation, String, Millis),
-    /// This node was not confirmed as master, but has acknowledged writes. Another connection follows.
+    /// The promotion of this node was abandoned after the node had acknowledged writes. Another connection follows.
     Abandon(Address),
-    /// Pass a new failover status to the pipeline.
+    /// Pass a new failover status to the dispatcher.
     FailoverStatus(FailoverStatus),
-    /// Count for a report from now on.
+    /// Start counting for a failover report.
     BeginReport,
-    /// Give up the connection.
+    /// Close the connection.
     Detach(Generation, String),
-    /// What may be sent from now on.
+    /// Change which requests may be sent.
     Gate(Gate),
     /// Ask the current connection for its role.
     Heartbeat,
-    /// Reject waiting commands with this reason; the second code is for those that were sent before.
+    /// Reject the commands that are not in flight.
     FailWaiting((u32, u32), String),
-    /// The reason for a missing connection, for errors at a deadline.
+    /// Set the reason for the missing connection, which the errors of expired commands include.
     Cause(String),
     /// Send a notice to the application.
     Notify(Notice),
-    /// Settle everything and end.
+    /// Reject all commands and end the session.
     End,
 }

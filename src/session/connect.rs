@@ -1,4 +1,4 @@
-//! Connects to a node for the machine.
+//! Executes a connection attempt of the state machine.
 
 use super::liveness::wait_until_dead;
 use crate::address::Address;
@@ -12,8 +12,8 @@ use crate::time::{TICK, duration, millis, poll_delay};
 use std::time::Instant;
 use tokio::time::sleep;
 
-/// Connects to a node. If it loads its data, waits for that; if its promotion is expected, until it reports itself as
-/// master; if there is a silent connection to it, until that one is proven to be dead.
+/// Connects to a node, and waits while it loads its dataset. For a promotion, also waits until the node reports the
+/// master role. For a liveness check, also waits until the silent connection is proven to be dead.
 pub(super) async fn connect(
     config: &Config,
     client: &Client,
@@ -25,7 +25,8 @@ pub(super) async fn connect(
     let (connection, mut replication) = loop {
         let database = client.dispatcher().database();
         match dial(config, node.clone(), database, generation).await {
-            // No failed attempt: `retryStrategy` and `maxRetriesPerRequest` would give up on a server that is well.
+            // Loading does not count as a failed attempt, because `retryStrategy` and `maxRetriesPerRequest` would give
+            // up on a healthy server.
             Err(error) if error.is_loading() && purpose == Purpose::Serve => {
                 let since = loading_since.get_or_insert_with(|| {
                     client.send_input(Input::NodeLoading(error));

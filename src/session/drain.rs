@@ -1,8 +1,8 @@
-//! When another node replaces a responsive one: finds out whether the unanswered commands were executed.
+//! Drains a connection before another node replaces it: finds out whether the commands in flight were executed.
 //!
-//! Most of them are answered at once. But before a planned switch, the server may hold writes (`CLIENT
-//! PAUSE ... WRITE`). These were not executed, and never will be after their connection is closed. A second
-//! connection checks this and closes the first one in a single transaction.
+//! Most of them get their reply at once. But before a planned failover, the server may hold writes (`CLIENT PAUSE ...
+//! WRITE`). These were not executed, and never will be after their connection is closed. A second connection checks
+//! this and closes the first one, in a single transaction.
 
 use crate::client::{Client, Input};
 use crate::config::Config;
@@ -14,7 +14,7 @@ use std::time::Instant;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
-/// Settles the unanswered commands of a connection before another one replaces it.
+/// The drain of the connection `from`.
 pub(super) struct Drain {
     from: Arc<Connection>,
     since: Instant,
@@ -32,13 +32,12 @@ impl Drain {
         Self { from, since: Instant::now(), second }
     }
 
-    /// True if it is about this connection.
     pub fn is_from(&self, connection: &Connection) -> bool {
         self.from.generation == connection.generation
     }
 
-    /// Waits for the last replies, of a node that may be silent for `busy`. True if it has confirmed that the remaining
-    /// commands were not executed.
+    /// Waits for the last replies. The node may be silent for `drain_timeout`. Returns true if it has confirmed that
+    /// the remaining commands were not executed.
     pub async fn settle(mut self, client: &Client, busy: Millis) -> bool {
         let round_trip = self.from.round_trip();
         let connect_wait =
@@ -58,7 +57,7 @@ impl Drain {
     /// Makes the server close the connection, and reads what it has sent before.
     async fn close(&mut self, client: &Client, wait: Millis) -> bool {
         let Some(postponed) = self.ask_to_close(wait).await else {
-            // Replies may be on their way.
+            // Replies may still be in transit.
             sleep(duration(TICK / 2 + self.from.round_trip())).await;
             return false;
         };
@@ -72,7 +71,7 @@ impl Drain {
         }
     }
 
-    /// True if the server holds the unanswered commands. `None` if it does not answer, or may not.
+    /// Returns whether the server held the commands in flight, or `None` if it does not reply or denies the request.
     async fn ask_to_close(&mut self, wait: Millis) -> Option<bool> {
         let second = timeout(duration(wait), &mut self.second).await.ok()?.ok()??;
         close_postponed(&second, &self.from).await.ok()?
@@ -85,8 +84,8 @@ impl Drop for Drain {
     }
 }
 
-/// For `disconnect(true)`: from now on nothing is sent on the connection. The future has it replaced when its replies
-/// are there, or after as long as ioredis waits for them.
+/// Implements `disconnect(true)`. Nothing more is sent on the connection. The future replaces it when its replies have
+/// arrived, or after [`RECONNECT_REPLY_TIMEOUT_MS`].
 pub fn reconnect(client: Arc<Client>) -> impl Future<Output = ()> {
     let current =
         |client: &Client| client.dispatcher().connection().map(|connection| connection.generation);

@@ -1,4 +1,4 @@
-//! Executes the machine's decisions, with tasks, sockets and clocks.
+//! Runs the state machine: passes inputs to it and executes its actions, with tasks, sockets and timers.
 
 use super::connect::connect;
 use super::drain::Drain;
@@ -23,10 +23,9 @@ use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio::task::{AbortHandle, JoinHandle, JoinSet};
 use tokio::time::{Instant, sleep_until};
 
-/// A running session, as the binding uses it.
+/// The binding's handle to a running session.
 #[derive(Clone)]
 pub struct SessionHandle {
-    /// The client it serves.
     pub client: Arc<Client>,
     health: Arc<Mutex<Health>>,
 }
@@ -66,31 +65,31 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
     (driver, receiver)
 }
 
-/// A connection that is not in use yet.
+/// A connection that is not attached yet.
 enum DialState {
     Pending(AbortHandle),
     Ready(Arc<Connection>, Replication, Purpose),
 }
 
-/// What becomes of an attempt to connect.
+/// The result of a connection attempt.
 type Attempt = (Generation, Purpose, Result<(Connection, Replication), Error>);
 
 struct Driver {
     config: Arc<Config>,
     client: Arc<Client>,
     machine: Machine,
-    /// Of the machine, after the last input.
+    /// The state of the machine after the last input.
     health: Arc<Mutex<Health>>,
     sentinels: Option<Subscription>,
-    /// What Sentinels repeat is of no use at the moment.
+    /// While this is set, Sentinel replies that equal the previous one do not wake the session.
     ignores_repeats: Arc<AtomicBool>,
     attempts: JoinSet<Attempt>,
     dials: HashMap<Generation, DialState>,
     reports: Reports,
-    /// For the connection in use, as soon as its successor is being connected.
+    /// The drain of the current connection, which is prepared as soon as its successor is being connected.
     drain: Option<Drain>,
     replacing: Option<Replacing>,
-    /// Among the clients of the node in use, if it has heartbeats while it is idle.
+    /// Set if the client sends heartbeats while it is idle.
     membership: Option<Membership>,
     ended: bool,
 }
@@ -111,7 +110,7 @@ impl Driver {
             let input = tokio::select! {
                 biased;
                 Some(attempt) = self.attempts.join_next() => {
-                    // Otherwise it was cancelled.
+                    // An error means that the attempt was cancelled.
                     let Ok(attempt) = attempt else { continue };
                     let Some(input) = self.end_attempt(attempt) else { continue };
                     input
@@ -142,7 +141,7 @@ impl Driver {
         Input::Tick { silent }
     }
 
-    /// When to check the client next, and whether another one sends heartbeats until then.
+    /// Returns the time of the next tick, and whether another client sends the heartbeats until then.
     fn next_tick(&mut self, last: Instant, idle: Idle) -> (Instant, bool) {
         let now = self.client.now();
         let after = |millis: Millis| Instant::now() + duration(millis.min(u32::MAX.into()));
@@ -154,7 +153,7 @@ impl Driver {
             membership.resign();
         }
         let overdue = match idle {
-            // Frequent inputs must not delay it for ever.
+            // Frequent inputs must not postpone the tick forever.
             Idle::No => return (wanted.min(last + duration(TICK)), false),
             Idle::Blocked(deadline) => {
                 after(deadline.saturating_sub(now)).max(last + duration(TICK))
@@ -170,7 +169,7 @@ impl Driver {
                 return (overdue.min(last + duration(OUTAGE / 3)), true);
             }
             if idle != Idle::Full {
-                // Its heartbeats are answered when it is.
+                // A blocking command would delay this client's heartbeats.
                 membership.resign();
             }
         }
@@ -191,7 +190,7 @@ impl Driver {
             _ => {}
         }
         let actions = self.machine.handle(self.client.now(), input);
-        // First, so that a listener sees the new state.
+        // The health is updated before the actions, so that an event listener sees the new state.
         *self.health.lock().unwrap_or_else(PoisonError::into_inner) = self.machine.health();
         for action in actions {
             self.execute(action);
@@ -239,14 +238,14 @@ impl Driver {
         }
     }
 
-    /// Not before the next connection is in use, which may have to repeat writes.
+    /// Emits pending reports, but not before the next connection is attached, because it may have to replay writes.
     fn report(&mut self) {
         if self.replacing.is_none() {
             self.reports.emit(&self.client);
         }
     }
 
-    /// Listens to the Sentinels, together with all clients that have the same settings.
+    /// Subscribes to the Sentinels. Clients with the same settings share the connections.
     fn subscribe(&mut self) {
         let (client, ignores_repeats) =
             (Arc::clone(&self.client), Arc::clone(&self.ignores_repeats));
@@ -261,7 +260,8 @@ impl Driver {
         self.sentinels = Some(sentinels);
     }
 
-    /// A Sentinel refuses a login that may be that of another client: the application may have changed its own.
+    /// A Sentinel has rejected credentials that may belong to another client. Subscribes again if the application has
+    /// changed the credentials of this one.
     fn resubscribe(&mut self) {
         if self.sentinels.as_ref().is_some_and(|old| !old.suits(&self.config)) {
             self.subscribe();
@@ -280,7 +280,7 @@ impl Driver {
         self.dials.insert(generation, DialState::Pending(attempt));
     }
 
-    /// `None` if it was cancelled meanwhile: then its connection is dropped here.
+    /// Converts the result to an input. Returns `None` and drops the connection if the attempt was cancelled meanwhile.
     fn end_attempt(&mut self, (generation, purpose, outcome): Attempt) -> Option<Input> {
         self.dials.remove(&generation)?;
         self.sentinels.iter().for_each(|sentinels| sentinels.reached(outcome.is_ok()));
@@ -305,11 +305,11 @@ impl Driver {
         }
     }
 
-    /// Asks a responsive node first whether it has executed the unanswered commands, if there are unsafe
-    /// ones.
+    /// Attaches the next connection. If non-idempotent commands are in flight, first asks the previous node whether it
+    /// has executed them.
     fn drain_and_attach(&mut self, next: Generation, reason: String, busy: Millis) {
         self.stop_replacing();
-        // A connection to the same server has asked already.
+        // A liveness check on the same server has already asked about them.
         let has_asked = |old: &Connection| match self.dials.get(&next) {
             Some(DialState::Ready(connection, _, purpose)) => {
                 *purpose == Purpose::CheckLiveness && same_server(connection, old).is_some()
@@ -346,7 +346,7 @@ impl Driver {
         }
     }
 
-    /// Another connection is wanted, or none.
+    /// Cancels a pending replacement, and returns the generation of the connection that was waiting.
     fn stop_replacing(&mut self) -> Option<Generation> {
         let Replacing { next, task, .. } = self.replacing.take()?;
         task.abort();
@@ -355,7 +355,7 @@ impl Driver {
     }
 
     fn detach(&mut self, generation: Generation, reason: &str) {
-        // The connection that it should have replaced is closed, too.
+        // If the connection was still waiting to be attached, the one that it should have replaced is closed, too.
         let replaced =
             self.replacing.as_ref().is_some_and(|replacing| replacing.next == generation);
         let current = self.client.dispatcher().connection().map(|connection| connection.generation);
@@ -395,17 +395,17 @@ impl Driver {
         });
     }
 
-    /// Makes the other clients of the node check it.
+    /// Leaves the group, and makes its other clients check the node.
     fn leave_heartbeat_group(&mut self) {
         if let Some(membership) = self.membership.take() {
             membership.wake_all();
         }
     }
 
-    /// The kind of heartbeat that this client needs.
+    /// Only clients with the same kind of heartbeat can share one.
     fn heartbeat_kind(&self) -> &'static str {
         match &self.config.endpoint {
-            // It cannot use ROLE.
+            // A connection in `MONITOR` cannot send `ROLE`.
             _ if self.client.is_monitor() => "listener",
             Endpoint::Sentinel(group) if group.role == WantedRole::Replica => "reader",
             Endpoint::Sentinel(_) => "writer",
@@ -421,7 +421,7 @@ impl Driver {
     }
 }
 
-/// Waits until then, or until a client that is `asleep` is called.
+/// Waits until `at`, or until the heartbeat group wakes a client that is `asleep`.
 async fn time_to_tick(membership: Option<&Membership>, at: Instant, asleep: Option<Idle>) {
     match (membership, asleep) {
         (Some(membership), Some(idle)) => tokio::select! {

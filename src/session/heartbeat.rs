@@ -1,8 +1,7 @@
-//! One heartbeat for all idle clients of a node.
+//! Shares one heartbeat among all idle clients of a node.
 //!
-//! Whether the node answers, and its role, is the same for all of them. One client leads and sends
-//! heartbeats. It wakes the others if the answer is late or different, or if its connection is lost; then
-//! each checks the node itself.
+//! Whether the node replies, and its role, is the same for all of them. One client leads and sends heartbeats. It wakes
+//! the others if the reply is late or different, or if its connection is lost. Then each checks the node itself.
 
 use crate::connection::Connection;
 use std::cell::RefCell;
@@ -12,11 +11,11 @@ use std::sync::{Arc, Weak};
 use tokio::sync::Notify;
 
 thread_local! {
-    /// Of the clients of this runtime, which has one thread.
+    /// The groups of this thread's runtime.
     static GROUPS: RefCell<HashMap<GroupKey, Weak<HeartbeatGroup>>> = RefCell::default();
 }
 
-/// The node of a connection, and the kind of heartbeat.
+/// Clients share a heartbeat if they have the same peer address and the same kind of heartbeat.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 struct GroupKey {
     peer: String,
@@ -28,11 +27,11 @@ struct HeartbeatGroup {
     is_led: AtomicBool,
     /// Wakes all sleeping clients.
     wake_all: Notify,
-    /// Wakes one of them, to lead.
+    /// Wakes one sleeping client, which becomes the leader.
     leader_gone: Notify,
 }
 
-/// A client among those that use the same node.
+/// A client's membership in the heartbeat group of its node.
 #[derive(Debug)]
 pub struct Membership {
     group: Arc<HeartbeatGroup>,
@@ -40,7 +39,7 @@ pub struct Membership {
 }
 
 impl Membership {
-    /// For the client of `link`, and others of this `kind`.
+    /// Joins the group for the node of `connection` and this `kind` of heartbeat.
     pub fn new(connection: &Connection, kind: &'static str) -> Self {
         let node = GroupKey { peer: connection.stream().peer(), kind };
         let group = GROUPS.with_borrow_mut(|groups| {
@@ -55,8 +54,8 @@ impl Membership {
         Self { group, leads: false }
     }
 
-    /// True if this client may sleep, because another one leads. A client that `can_lead` does so if nobody
-    /// does.
+    /// True if this client may sleep because another one leads. A client that `can_lead` becomes the leader if there is
+    /// none.
     pub fn may_sleep(&mut self, can_lead: bool) -> bool {
         if !self.leads && can_lead {
             self.leads = !self.group.is_led.swap(true, Ordering::Relaxed);
@@ -64,7 +63,7 @@ impl Membership {
         !self.leads && self.group.is_led.load(Ordering::Relaxed)
     }
 
-    /// Wakes the others, if this one leads.
+    /// Wakes the other clients if this one is the leader.
     pub fn wake_all(&self) {
         if self.leads {
             self.group.wake_all.notify_waiters();

@@ -1,7 +1,7 @@
-//! Checks a silent connection from a second one to the same address.
+//! Checks a silent connection from a second connection to the same address.
 //!
-//! Silence alone proves nothing: a server may keep one client waiting for minutes while it serves others,
-//! and the network may be slow. So the server is asked about this connection.
+//! Silence alone proves nothing: a server may keep one client waiting for minutes while it serves others, and the
+//! network may be slow. So the client asks the server about the connection.
 
 use crate::client::{Client, Generation};
 use crate::connection::{Activity, Connection, query_activity};
@@ -9,12 +9,11 @@ use crate::error::Error;
 use crate::time::{LIMIT, Millis, SLOW, duration, timeout_with_rtt};
 use tokio::time::{sleep, timeout};
 
-/// Returns once it is proven that the connection in use is dead. Fails if this cannot be found out. `vouch`
-/// is called whenever the server is working for the connection.
+/// Returns once the current connection is proven to be dead, and fails if that cannot be determined. Calls `on_busy`
+/// whenever the server is working for the connection.
 ///
-/// TCP retransmits lost data, at the latest after as long as the interruption lasted. If the server still
-/// has no work then, a command or its reply is lost. If no command can be lost, the connection is replaced
-/// without this delay.
+/// TCP retransmits lost data, at the latest after as long as the interruption lasted. If the server still has no work
+/// then, a command or its reply is lost. If no command can be lost, the connection is replaced without this delay.
 pub(super) async fn wait_until_dead(
     client: &Client,
     checker: &Connection,

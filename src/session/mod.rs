@@ -1,7 +1,7 @@
-//! Finds the master and decides which connection to use.
+//! The session finds the master and decides which connection a client uses.
 //!
-//! `machine` is a pure state machine from [`Input`] to [`actions`], without clock, sockets or tasks, so that tests
-//! can run thousands of schedules. The driver ([`run`]) passes inputs to it and carries out the actions.
+//! [`machine`] is a pure state machine from inputs to [`actions`], without clock, sockets or tasks, so that tests can
+//! run thousands of schedules. The [`driver`] passes inputs to it and executes the actions.
 
 mod actions;
 mod connect;

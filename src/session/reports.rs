@@ -1,4 +1,4 @@
-//! Counts what a failover does to commands, and tells the application once all writes were repeated.
+//! Counts the effects of a failover on commands, and reports them to the application once all replays have completed.
 
 use crate::address::Address;
 use crate::client::Client;
@@ -7,17 +7,15 @@ use crate::outbox::{CommandCounts, FailoverReport, Notice, ReplayCounts};
 use crate::time::{Millis, duration, millis};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// See the module documentation.
 #[derive(Debug, Default)]
 pub struct Reports {
     /// The totals at the first sign of the failover.
     before: Counters,
-    /// See [`CommandCounts::held`].
     held: usize,
     longest_wait: Millis,
-    /// The machine's report, which lacks the counts.
+    /// The state machine's report, which lacks the counts.
     pub failover: Option<Box<FailoverReport>>,
-    /// The node whose promotion was abandoned, and the totals then.
+    /// The node whose promotion was abandoned, and the totals at that time.
     abandoned: Option<(Address, ReplayCounts)>,
     /// The node of the latest connection.
     node: Option<Address>,
@@ -26,14 +24,14 @@ pub struct Reports {
 }
 
 impl Reports {
-    /// Counts from now on, unless the failover before is still being counted.
+    /// Starts counting, unless the previous failover is still being counted.
     pub fn begin(&mut self, client: &Client) {
         if self.failover.is_none() {
             (self.before, self.held, self.longest_wait) = (client.load().counters, 0, 0);
         }
     }
 
-    /// A connection is about to take what waits.
+    /// Records the waiting commands just before a connection is attached.
     pub fn resume(&mut self, client: &Client) {
         let load = client.load();
         self.lost_before = load.counters.replays.lost;
@@ -54,19 +52,20 @@ impl Reports {
         }
     }
 
-    /// The Sentinels have not kept this master. Its writes count together with those of an earlier one.
+    /// Records an abandoned promotion. Its writes are counted together with those of an earlier one that is not
+    /// reported yet.
     pub fn abandon(&mut self, node: Address, client: &Client) {
         let before =
             self.abandoned.take().map_or_else(|| client.load().counters.replays, |it| it.1);
         self.abandoned = Some((node, before));
     }
 
-    /// True if the application knows everything.
+    /// True if nothing is left to report.
     pub fn is_empty(&self) -> bool {
         self.failover.is_none() && self.abandoned.is_none()
     }
 
-    /// Tells the application, unless writes are still being repeated.
+    /// Emits the reports, unless writes are still being replayed.
     pub fn emit(&mut self, client: &Client) {
         if self.is_empty() || client.dispatcher().is_replaying() {
             return;

@@ -1,4 +1,4 @@
-//! What seeded tests are made of: a random number generator, and nodes and Sentinels with what these say.
+//! Support for the seeded tests: a random number generator, and builders for nodes and Sentinel reports.
 
 use crate::address::Address;
 use crate::client::Input;
@@ -9,7 +9,7 @@ use crate::sentinel::{
 use crate::time::Millis;
 use std::sync::Arc;
 
-/// xorshift64*: good enough to shuffle, and replayable anywhere.
+/// The xorshift64* generator, which gives the same sequence on every platform.
 pub struct Rng(u64);
 
 impl Rng {
@@ -33,12 +33,12 @@ pub fn node(index: usize) -> Address {
     Address::new("10.0.0.1", 7000 + u16::try_from(index).unwrap())
 }
 
-/// Where Sentinel number `id` is.
+/// The address of a Sentinel.
 pub fn sentinel(id: SentinelId) -> Address {
     Address::new(format!("sentinel-{id}"), 26379)
 }
 
-/// What three configured Sentinels say, and those that they know.
+/// A view of three configured Sentinels that know each other.
 pub fn three_sentinels() -> View {
     let mut view = View::new(&[0, 1, 2].map(sentinel), true);
     view.apply(0, 0, &knows(&[1, 2]));
@@ -51,7 +51,7 @@ pub fn knows(others: &[SentinelId]) -> PeerReport {
     PeerReport::Directory(others.iter().map(listed).collect())
 }
 
-/// What a Sentinel says of a master.
+/// The reply of a Sentinel that reports this master.
 pub fn reporting(master: Address, epoch: u64) -> Answer {
     let nodes = vec![master.clone()];
     Answer { node: Some(master), epoch: Some(epoch), nodes, ..Answer::default() }
@@ -60,28 +60,28 @@ pub fn reporting(master: Address, epoch: u64) -> Answer {
 /// A Sentinel is connected, and allows subscriptions.
 pub const UP: Access = Access { subscribed: true, needless_password: false, run_id: None };
 
-/// The same, and its run id is known.
+/// Like [`UP`], with a run id.
 pub fn known_as(run_id: impl Into<String>) -> Access {
     Access { run_id: Some(run_id.into()), ..UP }
 }
 
-/// A Sentinel reports something. The view in it is that of [`apply`].
+/// An update from a Sentinel. [`apply`] fills in its view.
 pub fn reports(by: SentinelId, report: impl Into<PeerReport>) -> Input {
     let update = SentinelUpdate { view: Arc::default(), by, report: report.into(), repeats: false };
     Input::SentinelUpdate(Arc::new(update))
 }
 
-/// What an address says once its process is gone.
+/// The error for an address whose process has ended.
 pub fn refused() -> Error {
     Error::io("connect", &std::io::ErrorKind::ConnectionRefused.into())
 }
 
-/// Time has passed, and the node has answered nothing for so long.
+/// A tick after the node has been silent for `silent`.
 pub fn tick(silent: Millis) -> Input {
     Input::Tick { silent }
 }
 
-/// As the group does for its clients: `None` if a report is no news.
+/// Applies an update to the view, as the Sentinel group does. Returns `None` if the update changes nothing.
 pub fn apply(view: &mut View, now: Millis, mut input: Input) -> Option<Input> {
     if let Input::SentinelUpdate(update) = &mut input {
         if !view.apply(now, update.by, &update.report) {
@@ -116,7 +116,7 @@ impl From<Access> for PeerReport {
     }
 }
 
-/// As many seeds, or those that `SEED` names: `7`, or `1000..2000`.
+/// Returns `count` seeds, or those in the variable `SEED`: `7`, or `1000..2000`.
 pub fn seeds(count: u64) -> std::ops::Range<u64> {
     let Ok(named) = std::env::var("SEED") else { return 0..count };
     let number =

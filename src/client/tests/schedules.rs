@@ -1,17 +1,16 @@
-//! Seeded schedules of one client and its server, over real sockets that take little at once.
+//! Seeded schedules of one client and its server, over real sockets with small buffers.
 //!
-//! Requests of all kinds are submitted, held, given up and sent in pieces. The server answers some of them,
-//! refuses some (or only writes, because it has no replicas), ignores some, and answers some before it has
-//! read them completely. Connections are lost, and the next one may use another database.
+//! Requests of all kinds are submitted, held, expired and sent in pieces. The server replies to some of them, refuses
+//! some (or only writes, because it has no replicas), ignores some, and replies to some before it has read them
+//! completely. Connections are lost, and the next one may use another database. These invariants must always hold:
 //!
-//! These must hold at any time:
-//! - No unsafe command is executed twice.
-//! - Each command is executed in its own database, and in the order of submission. Only reads may overtake
-//!   refused writes.
+//! - No non-idempotent command is executed twice.
+//! - Each command is executed in its own database, and in the order of submission. Only reads may overtake refused
+//!   writes.
 //! - Each promise is settled once, by its own reply.
 //!
-//! In the end the server works, and everything must be settled. A failing seed is printed; run it alone with
-//! `SEED=n cargo test --no-default-features client::schedules`.
+//! In the end the server works, and everything must be settled. A failing seed is printed. Run it alone with `SEED=n
+//! cargo test --no-default-features schedules`.
 
 mod server;
 
@@ -32,11 +31,11 @@ use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 const SEEDS: u64 = 200;
 const WILD_STEPS: usize = 120;
-/// A few kilobytes leave in each.
+/// Each step sends a few kilobytes.
 const SETTLING_STEPS: usize = 5_000;
-/// One more and a request is given up because connections are lost over it.
+/// With more, a request would be rejected for causing lost connections.
 const MAX_DISCONNECTS: u32 = 8;
-/// Contracts: reads, writes that may run twice and that may not, and transactions.
+/// Reads, idempotent and non-idempotent writes, and transactions.
 const FLAG_SETS: [u32; 5] = [
     Flags::IDEMPOTENT,
     Flags::IDEMPOTENT | Flags::WRITE,
@@ -45,15 +44,15 @@ const FLAG_SETS: [u32; 5] = [
     Flags::IDEMPOTENT | Flags::TRANSACTION,
 ];
 const SELECT: u32 = Flags::IDEMPOTENT | Flags::SELECT;
-/// What a socket takes at once lies between the second and the third.
+/// The socket buffer is between the second and the third size.
 const SIZES: [usize; 4] = [0, 500, 20_000, 60_000];
 
-/// A request, as its promise sees it.
+/// The caller's view of a request.
 #[derive(Default)]
 struct Promise {
     flags: u32,
     replies: u32,
-    /// The one that the last `SELECT` before it chose.
+    /// The database that the last `SELECT` before the request chose.
     database: u32,
     executed: u32,
     settled: bool,
@@ -142,12 +141,12 @@ impl<'a> World<'a> {
     }
 
     fn flush(&mut self) {
-        // The runtime has to notice that the socket takes something again.
+        // The runtime has to notice that the socket is writable again.
         self.runtime.block_on(tokio::task::yield_now());
         self.client.flush_for(self.generation);
     }
 
-    /// The server takes up to `most` bytes, and executes or refuses what it has whole.
+    /// The server reads up to `most` bytes, and executes or refuses the complete requests.
     fn serve(&mut self, most: usize, may_refuse: bool) {
         let Some((_, server)) = &mut self.current else { return };
         server.read(most);
@@ -194,7 +193,7 @@ impl<'a> World<'a> {
         self.end(before);
     }
 
-    /// The greeting was on this database, or on the one in use.
+    /// Attaches a connection whose handshake selected this database, or the current one.
     fn connect(&mut self, handshake_database: Option<u32>) {
         let chosen = self.client.dispatcher().database();
         let database = handshake_database.unwrap_or(chosen);
@@ -211,7 +210,7 @@ impl<'a> World<'a> {
         self.end(before);
     }
 
-    /// What the old server was sent it executes and answers, and nobody hears of it.
+    /// The old server executes what it was sent and replies, which the client must ignore.
     fn end(&mut self, before: Option<(Arc<Connection>, Server)>) {
         let Some((connection, mut server)) = before else { return };
         server.read(usize::MAX);
@@ -224,7 +223,7 @@ impl<'a> World<'a> {
         assert!(notices.is_empty(), "a late reply is reported");
     }
 
-    /// JavaScript collects.
+    /// Collects the replies as JavaScript does, and checks them.
     fn settle(&mut self) {
         let (tape, _) = self.client.outbox.drain(Tape::default());
         let mut walk = Walk::of(&tape);
@@ -258,7 +257,7 @@ impl<'a> World<'a> {
         }
     }
 
-    /// As the session does, which asks for nothing else: that something is in flight.
+    /// Detaches a silent connection with requests in flight, as the session does.
     fn notice_silence(&mut self) {
         let suspected = self.client.dispatcher().in_flight_since().is_some();
         if suspected && self.current.as_ref().is_some_and(|(_, server)| server.is_silent()) {
@@ -305,7 +304,7 @@ fn run_schedule(seed: u64, runtime: &Runtime) {
 
 #[test]
 fn whatever_a_server_does_each_promise_is_settled_once_and_nothing_runs_twice_or_elsewhere() {
-    // The driver of sockets has its turn each time.
+    // The I/O driver runs at each yield.
     let runtime = Builder::new_current_thread().enable_io().event_interval(1).build().unwrap();
     let _context = runtime.enter();
     for seed in seeds(SEEDS) {

@@ -84,8 +84,7 @@ fn a_client_that_ends_may_drop_its_wake_while_it_rings() {
     });
 }
 
-/// Runs `look` while another thread adds something. Asserts that JavaScript is woken if `look` has not
-/// taken it.
+/// Runs `look` while another thread adds a reply. Asserts that JavaScript is woken if `look` has not taken it.
 fn assert_woken_for_what_is_left(look: fn(&Outbox)) {
     loom::model(move || {
         let (outbox, rung) = (Arc::new(Outbox::default()), Arc::new(AtomicBool::new(false)));
@@ -123,7 +122,7 @@ fn a_wake_that_is_asked_for_after_the_look_is_found_to_be_lost() {
     });
 }
 
-/// [`Outbox::resume_wake`] in the wrong order: it checks before it ends the attendance.
+/// [`Outbox::resume_wake`] in the wrong order: it checks for replies before it ends the suspension.
 #[test]
 #[should_panic(expected = "a wake was lost")]
 fn a_look_before_the_end_of_the_attendance_is_found_to_lose_a_wake() {

@@ -17,7 +17,7 @@ impl Machine {
         }
     }
 
-    /// What the Sentinels have said before a standstill may be out of date.
+    /// After a process pause, the view of the Sentinels may be outdated, so writes wait for new replies.
     pub(super) fn on_process_resumed(&mut self, now: Millis) {
         let until = now + self.timeout_with_rtt(2 * TICK);
         if let Some(connection) = &mut self.connection {
@@ -71,7 +71,7 @@ impl Machine {
             connection.resume_at = None;
         }
         if now >= connection.next_heartbeat {
-            // Also while replies arrive, because a demoted master still answers reads.
+            // Heartbeats are also sent while replies arrive, because a demoted master still serves reads.
             connection.next_heartbeat = now + self.policy.heartbeat;
             self.actions.push(Action::Heartbeat);
         }

@@ -1,4 +1,4 @@
-//! The connection in use: its end, its role, its refusals.
+//! Handles events of the current connection: its end, its role and its refusals.
 
 use super::{ConnectionState, Machine, Phase};
 use crate::client::Generation;
@@ -12,7 +12,7 @@ use crate::time::{Millis, OUTAGE, SLOW, TICK};
 /// How long the replies of a demoted node wait for a connection to the same address.
 const ADDRESS_CHECK_TIMEOUT_MS: Millis = 2_000;
 
-/// Without Sentinels, the node is a replica: its address may soon lead to a master.
+/// Without Sentinels, the schedule for connecting again to the address of a replica, which may soon lead to a master.
 #[derive(Debug)]
 pub(super) struct AddressPoll {
     at: Millis,
@@ -20,15 +20,15 @@ pub(super) struct AddressPoll {
 }
 
 impl AddressPoll {
-    /// Time of the next check, if any.
+    /// Returns the time of the next poll, if there is one.
     pub(super) fn next_poll(&self) -> Option<Millis> {
         (self.at != Millis::MAX).then_some(self.at)
     }
 }
 
 impl Machine {
-    /// Checks the address again, because this node may have old data. Without another one, the connection
-    /// stays.
+    /// Connects to the address again when that is due, because this node may have stale data. If the address leads to
+    /// no other master, the connection stays.
     pub(super) fn check_address(&mut self, now: Millis) {
         let Some(node) = self.policy.fixed.clone() else { return };
         let poll = self.connection.as_mut().and_then(|connection| connection.address_poll.as_mut());
@@ -39,13 +39,12 @@ impl Machine {
         self.dial(node, Purpose::Serve, None);
     }
 
-    /// True while the address may lead to a better node than the one in use.
+    /// True while the address may lead to a master instead of the current node.
     pub(super) fn is_polling_address(&self) -> bool {
         self.connection.as_ref().is_some_and(|connection| connection.address_poll.is_some())
     }
 
-    /// The address still leads to the server in use: the connection stays. The server may have been
-    /// promoted.
+    /// Keeps the connection, because the address still leads to the same server. That server may have been promoted.
     pub(super) fn on_same_server(&mut self, now: Millis, generation: Generation, role: Role) {
         let Some(connection) = self.connection.as_ref().filter(|_| self.policy.fixed.is_some())
         else {
@@ -108,7 +107,7 @@ impl Machine {
         }
         match (self.policy.wanted, role) {
             (WantedRole::Master, role) if role.is_replica() => self.on_demoted(now, "heartbeat"),
-            // Its data is about to be replaced, or differs from that of the others.
+            // The replica's data is about to be replaced, or differs from that of the other replicas.
             (WantedRole::Replica, Role::Syncing) => self.on_demoted(now, "heartbeat"),
             (WantedRole::Replica, Role::Disconnected) if before == Role::Master => {
                 self.on_demoted(now, "heartbeat");
@@ -124,7 +123,7 @@ impl Machine {
         }
     }
 
-    /// The node is still the master, and there is no failover any more.
+    /// Completes the report of an aborted failover, after the node has confirmed that it is still the master.
     fn on_still_master(&mut self, now: Millis) {
         if let Some(report) = &mut self.report
             && report.aborted
@@ -135,7 +134,7 @@ impl Machine {
         }
     }
 
-    /// Sends nothing more to a node with the wrong role, but accepts its replies: these commands were
+    /// Stops sending to a node with the wrong role. Its replies are still accepted, because those commands were
     /// executed or refused.
     pub(super) fn on_demoted(&mut self, now: Millis, by: &str) {
         let Some(connection) = &mut self.connection else { return };
@@ -150,7 +149,7 @@ impl Machine {
         } else {
             self.actions.push(Action::Cause("the replica is not in sync with its master".into()));
         }
-        // A replica with a hidden role would be taken for the master repeatedly.
+        // The delay prevents a loop with a replica that hides its role, and would be taken for the master each time.
         match self.reconnect_delay(age) {
             0 => self.seek(now),
             delay => self.phase = Phase::Waiting { until: now + delay },
@@ -163,7 +162,7 @@ impl Machine {
         }
         let is_replica = matches!(refusal, Refusal::ReadOnly | Refusal::NotMaster);
         if is_replica && self.policy.fixed.is_none() {
-            // It also refuses reads, if it may not return old data (`MASTERDOWN`).
+            // The node also refuses reads if it may not return stale data (`MASTERDOWN`).
             return self.on_demoted(now, "refusal");
         }
         let Some(connection) = &mut self.connection else { return };
@@ -171,7 +170,7 @@ impl Machine {
             connection.start_address_poll(now);
         }
         if matches!(refusal, Refusal::ReadOnly | Refusal::NoReplicas) {
-            // The pipeline holds writes. A master without replicas may have been replaced.
+            // The dispatcher holds writes. A master without replicas may have been replaced.
             return self.actions.push(Action::AskSentinels);
         }
         if connection.resume_at.is_none() {

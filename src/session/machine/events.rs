@@ -28,7 +28,7 @@ impl Machine {
         }
     }
 
-    /// News from a Sentinel ends the delay before the next attempt.
+    /// Ends the delay before the next attempt, because a Sentinel reports that the master is up again.
     pub(super) fn on_master_up(&mut self, now: Millis) {
         if matches!(self.phase, Phase::Waiting { .. }) {
             self.seek(now);

@@ -1,4 +1,4 @@
-//! A change of the master is under way.
+//! The state of a failover in progress, and its time limits.
 
 use super::{Machine, Phase};
 use crate::address::Address;
@@ -9,27 +9,26 @@ use crate::sentinel::SentinelId;
 use crate::session::actions::{Action, Purpose};
 use crate::time::{FAILOVER_TIMEOUT, Millis, SLOW, STEP};
 
-/// A failover in progress.
 #[derive(Debug, Default)]
 pub struct Failover {
     pub leader: SentinelId,
     /// The selected replica, or the announced node. Any other master is the old one.
     pub candidate: Option<Address>,
-    /// When it has last made progress.
+    /// When the failover has last made progress.
     pub step_at: Millis,
-    /// The candidate is selected, and its promotion will close its connections by then.
+    /// The time by which the promotion of the selected candidate will have closed its connections.
     pub promoted_by: Millis,
-    /// It is still a master from the failover before, so its role does not show the promotion.
+    /// The candidate is still a master from the previous failover, so its role does not show the promotion.
     pub was_master: bool,
     pub redial_at: Option<Millis>,
-    /// A Sentinel names another master.
+    /// A Sentinel reports another master.
     pub is_announced: bool,
-    /// Operators know what writes wait for.
+    /// The warning about the unreachable master was emitted.
     has_warned: bool,
 }
 
 impl Machine {
-    /// A failover has made progress.
+    /// Records that a failover has made progress.
     pub(super) fn step(&mut self, now: Millis, leader: SentinelId) -> &mut Failover {
         self.actions.push(Action::Cause("a failover is under way".into()));
         if self.failover.is_none() && self.connection.is_some() {
@@ -41,7 +40,7 @@ impl Machine {
         failover
     }
 
-    /// A Sentinel names `node` instead of the one in use.
+    /// Records that a Sentinel reports `node` as the master instead of the current one.
     pub(super) fn announce(&mut self, now: Millis, by: SentinelId, node: &Address) {
         let is_known = |it: &Failover| it.is_announced && it.candidate.as_ref() == Some(node);
         if !self.failover.as_ref().is_some_and(is_known) {
@@ -50,7 +49,8 @@ impl Machine {
         }
     }
 
-    /// Whether Sentinels have replaced this master. Against most of them, an announcement holds for `holdLimit`.
+    /// Whether the Sentinels have replaced this master. If most of them still report it, an announcement counts only
+    /// for `holdLimit`.
     pub(super) fn is_replaced(&self, now: Millis, node: &Address) -> bool {
         let announced = self.failover.as_ref().filter(|failover| failover.is_announced);
         if self.view.majority_reports(node) {
@@ -61,7 +61,7 @@ impl Machine {
                 && self.view.epoch_of_others(node) > self.epoch
     }
 
-    /// Ends the wait for this node.
+    /// Ends the failover if `node` is its candidate.
     pub(super) fn end_wait_for(&mut self, node: &Address) {
         if self.failover.take_if(|failover| failover.candidate.as_ref() == Some(node)).is_some() {
             self.cancel_dials(|dial| dial.purpose == Purpose::Promote);
@@ -98,7 +98,7 @@ impl Machine {
         }
     }
 
-    /// No new master has appeared: continues with the old one.
+    /// Continues with the old master, because no new one has appeared.
     pub(super) fn end_failover(&mut self, now: Millis) {
         self.failover = None;
         if self.connection.is_none() {

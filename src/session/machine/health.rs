@@ -3,21 +3,17 @@
 use super::{Gate, Machine, Phase};
 use crate::address::Address;
 
-/// The state of a client.
 #[derive(Debug, Clone)]
 pub struct Health {
     /// `idle`, `seeking`, `waiting`, `ready`, `failover` or `suspect`.
     pub state: &'static str,
-    /// The node in use.
     pub node: Option<Address>,
     /// The last epoch that Sentinels confirmed.
     pub epoch: u64,
-    /// Each Sentinel: reachable, subscribed, and the node it names.
     pub sentinels: Vec<(Address, bool, bool, Option<Address>)>,
 }
 
 impl Machine {
-    /// The present state.
     pub fn health(&self) -> Health {
         let state = match (&self.phase, &self.connection) {
             _ if self.failover.is_some() => "failover",

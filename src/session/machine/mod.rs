@@ -1,7 +1,7 @@
-//! The state machine. ARCHITECTURE.md has its table.
+//! The state machine of a session. It has no clock and does no I/O. ARCHITECTURE.md has its tables.
 //!
-//! The [`Phase`] is that of the connection. A [`Failover`] is under way while Sentinels replace the master;
-//! `early` follows it before it is announced.
+//! [`Phase`] is the state of the connection. A [`Failover`] exists while the Sentinels replace the master, and
+//! [`early`] follows a promotion before it is announced.
 
 mod calls;
 mod connection;
@@ -44,9 +44,9 @@ enum Phase {
     /// No connection is wanted yet, or the client is closed.
     #[default]
     Idle,
-    /// Looking for a node; at `until`, see whether that has failed.
+    /// The client looks for a node. At `until`, it checks whether the search has failed.
     Seeking { until: Millis },
-    /// All attempts failed; try again at `until`, or earlier after news from a Sentinel.
+    /// All attempts have failed. The next one starts at `until`, or earlier after an update from a Sentinel.
     Waiting { until: Millis },
     /// A connection is in use.
     Serving,
@@ -57,18 +57,18 @@ struct ConnectionState {
     generation: Generation,
     since: Millis,
     node: Address,
-    /// The last role that it reported.
+    /// The role that the node has reported last.
     role: Role,
-    /// It is no master (any more): nothing is sent, but replies are accepted.
+    /// The node has the wrong role. Nothing is sent, but replies are accepted.
     is_demoted: bool,
-    /// After a temporary refusal, commands wait until then.
+    /// After a temporary refusal, commands wait until this time.
     resume_at: Option<Millis>,
-    /// Until then, writes wait for Sentinels that are not heard yet: one may be leading a failover.
+    /// Until this time, writes wait for Sentinels that have not replied yet, because one may be leading a failover.
     await_sentinels_until: Millis,
     next_heartbeat: Millis,
     silence: Silence,
     address_poll: Option<AddressPoll>,
-    /// The dial that first checks the address after a demotion, and the time until which replies wait for it.
+    /// The first poll of the address after a demotion. Replies are withheld until it ends.
     address_check: Option<(Generation, Millis)>,
 }
 
@@ -77,48 +77,48 @@ struct Dial {
     generation: Generation,
     node: Address,
     purpose: Purpose,
-    /// The epoch under which the node was named.
+    /// The epoch under which a Sentinel reported the node.
     epoch: Option<u64>,
-    /// Only a majority of Sentinels names this node instead of the one in use, without an epoch.
+    /// The node was chosen by a majority of Sentinels, without an epoch.
     voted: bool,
 }
 
-/// See the module documentation.
+/// The driver calls [`Machine::handle`] for each input and executes the returned actions in order. It sends an
+/// [`Input::Tick`] no later than [`Machine::next_tick`] asks for.
 #[derive(Debug, Default)]
 pub struct Machine {
     policy: Policy,
     phase: Phase,
     connection: Option<ConnectionState>,
     dials: Vec<Dial>,
-    /// That of the latest dial.
+    /// The generation of the latest dial.
     generation: Generation,
-    /// What the Sentinels say, as of the last news.
+    /// What the Sentinels report, as of the last update.
     pub view: Arc<View>,
-    /// Sentinels that have neither answered nor failed since the search began, or since a standstill.
+    /// Sentinels that have neither replied nor failed since the search began, or since a process pause.
     pending_sentinels: BTreeSet<SentinelId>,
-    /// Sentinels that do not answer, once operators were told.
+    /// Sentinels about which a warning was emitted, until they reply again.
     unreachable_sentinels: BTreeSet<SentinelId>,
     failover: Option<Failover>,
     provisional: Option<Provisional>,
     report: Option<FailoverReport>,
-    /// Highest epoch of a confirmed master.
+    /// The highest epoch of a confirmed master.
     epoch: u64,
     retries: Retries,
     /// Why the last dial of this search has failed.
     last_error: Option<Error>,
-    /// What the pipeline was told last.
+    /// The values that were last passed to the dispatcher.
     gate: Gate,
     status: FailoverStatus,
     actions: Vec<Action>,
 }
 
 impl Machine {
-    /// A machine without a connection.
     pub fn new(policy: Policy) -> Self {
         Self { policy, ..Self::default() }
     }
 
-    /// Handles one input at `now` and returns what to do.
+    /// Handles one input at `now`, and returns the actions to execute.
     pub fn handle(&mut self, now: Millis, input: Input) -> Vec<Action> {
         match input {
             Input::Connect => self.on_connect(now),
@@ -137,7 +137,7 @@ impl Machine {
             Input::DialFailed(generation, error) => self.on_dial_failed(now, generation, error),
             Input::ConnectionUsed(generation) => self.on_connection_used(generation),
             Input::ConnectionBusy(generation) => self.on_connection_busy(generation),
-            // Handled by the driver.
+            // The driver handles this input.
             Input::Drained => {}
             Input::HealthCheck => self.actions.push(Action::Heartbeat),
             Input::ProcessResumed => self.on_process_resumed(now),
@@ -157,8 +157,8 @@ impl Machine {
         std::mem::take(&mut self.actions)
     }
 
-    /// What may be sent: the first row that applies. It is derived after each input, so that no path can forget to
-    /// hold or release writes.
+    /// Returns the gate of the first row that applies. It is derived after each input, so that no code path can forget
+    /// to hold or release writes.
     fn gate_at(&self, now: Millis) -> Gate {
         let Some(connection) = &self.connection else { return self.gate };
         let holds_for_failover = self.failover.as_ref().is_some_and(|failover| {
@@ -210,12 +210,12 @@ impl Machine {
         }
     }
 
-    /// How long `work` takes as seen from here.
+    /// Adds the round trips to the Sentinels to a timeout.
     fn timeout_with_rtt(&self, work: Millis) -> Millis {
         timeout_with_rtt(work, self.view.round_trip())
     }
 
-    /// The node in use, unless it is no master any more.
+    /// The current node, unless it has the wrong role.
     fn serving(&self) -> Option<&Address> {
         self.connection
             .as_ref()
@@ -223,12 +223,12 @@ impl Machine {
             .map(|connection| &connection.node)
     }
 
-    /// Whether all Sentinels name the node in use, so that it is no news if they do so again.
+    /// Whether all Sentinels report the current node, so that a repeated reply changes nothing.
     pub fn is_agreed(&self) -> bool {
         self.connection.as_ref().is_some_and(|connection| self.view.all_report(&connection.node))
     }
 
-    /// True if only heartbeats are needed.
+    /// True if the machine needs no timer except for heartbeats.
     pub fn is_steady(&self, now: Millis) -> bool {
         self.phase == Phase::Serving
             && self.gate == Gate::Open
@@ -236,7 +236,7 @@ impl Machine {
             && self.next_step(now) == Millis::MAX
     }
 
-    /// Milliseconds until the next tick; earlier ones are harmless.
+    /// Returns the milliseconds until the next tick is needed. Earlier ticks are harmless.
     pub fn next_tick(&self, now: Millis) -> Millis {
         let heartbeat = self
             .connection
@@ -245,7 +245,7 @@ impl Machine {
         self.next_step(now).min(heartbeat.unwrap_or(Millis::MAX))
     }
 
-    /// As [`Machine::next_tick`], without heartbeats.
+    /// Like [`Machine::next_tick`], without heartbeats.
     fn next_step(&self, now: Millis) -> Millis {
         let phase = match self.phase {
             Phase::Seeking { until } | Phase::Waiting { until } => Some(until),

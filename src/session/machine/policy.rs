@@ -1,34 +1,29 @@
-//! The settings that decisions depend on.
+//! The settings of the state machine.
 
 use crate::address::Address;
 use crate::config::{Config, Endpoint, RetryRules, WantedRole};
 use crate::time::{LIMIT, Millis, millis};
 
-/// See the module documentation; durations are in milliseconds.
 #[derive(Debug, Clone, Default)]
 pub struct Policy {
-    /// The one node, unless Sentinels name it.
+    /// The configured node, if there are no Sentinels.
     pub fixed: Option<Address>,
-    /// Master name, for messages.
     pub name: String,
-    /// The role the node must have.
     pub wanted: WantedRole,
     /// Whether promotions are followed early.
     pub follows_early: bool,
-    /// Between heartbeats.
+    /// The interval between heartbeats.
     pub heartbeat: Millis,
-    /// Silence after which a node is suspected.
+    /// The option `suspectAfter`.
     pub suspect: Millis,
-    /// `holdLimit`.
+    /// The option `holdLimit`.
     pub hold: Millis,
-    /// First and largest delay between attempts.
+    /// The delay between attempts grows from `first` to `max`.
     pub backoff: (Millis, Millis),
-    /// What the application has a say in.
     pub retry: RetryRules,
 }
 
 impl Policy {
-    /// Takes from the configuration what decisions depend on.
     pub fn new(config: &Config) -> Self {
         let timings = &config.timings;
         let (fixed, group) = match &config.endpoint {

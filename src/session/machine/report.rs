@@ -1,4 +1,4 @@
-//! What the application is told of a failover.
+//! Collects the steps of a failover for the application's `failover` event.
 
 use super::Machine;
 use crate::address::Address;
@@ -9,8 +9,8 @@ use crate::session::actions::Action;
 use crate::time::{Millis, OUTAGE};
 
 impl Machine {
-    /// The current report. An old entry without a lost connection belongs to a failover that never
-    /// happened.
+    /// Returns the current report, or starts one. An old report without a lost connection belongs to a failover that
+    /// never happened, and is dropped.
     pub(super) fn report(&mut self, now: Millis) -> &mut FailoverReport {
         let is_stable =
             self.failover.is_none() && self.provisional.is_none() && self.serving().is_some();

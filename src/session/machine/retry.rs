@@ -1,4 +1,4 @@
-//! The time without a connection: when to try again, and for how many attempts commands may wait.
+//! Decides when to try connecting again, and for how many attempts commands may wait.
 
 use super::{Machine, Phase};
 use crate::client::Generation;
@@ -10,14 +10,14 @@ use crate::time::{Millis, SLOW};
 /// After up to this many short connections, the client reconnects at once, because a failover may close several.
 const MAX_SHORT_CONNECTIONS: u64 = 3;
 
-/// What has gone wrong in a row.
+/// Counts of consecutive failures.
 #[derive(Debug, Default)]
 pub(super) struct Retries {
-    /// Failed attempts.
+    /// The number of failed attempts.
     attempts: u64,
-    /// The same, and the connection that was lost before them.
+    /// The number of failed attempts, plus the connection that was lost before them.
     failures: u64,
-    /// Connections that ended soon, and had answered no command.
+    /// The number of connections that ended quickly without replying to a command.
     short_connections: u64,
 }
 
@@ -28,15 +28,15 @@ impl Retries {
 }
 
 impl Machine {
-    /// However short the connection was, it has answered commands.
+    /// A connection that has replied to commands does not count as short.
     pub(super) fn on_connection_used(&mut self, generation: Generation) {
         if self.is_current(generation) {
             self.retries.short_connections = 0;
         }
     }
 
-    /// The delay after a connection that lasted for `age`. If a server accepts connections and closes them
-    /// at once, reconnecting without a delay would mean a thousand attempts a second.
+    /// Returns the delay after a connection that lasted for `age`. If a server accepts connections and closes them at
+    /// once, reconnecting without a delay would mean a thousand attempts a second.
     pub(super) fn reconnect_delay(&mut self, age: Millis) -> Millis {
         self.retries.short_connections =
             if age < SLOW { self.retries.short_connections + 1 } else { 0 };
@@ -56,8 +56,8 @@ impl Machine {
         }
     }
 
-    /// Waits before the next attempt: for the time that the application's strategy returns, or a little
-    /// longer each time plus `patience`.
+    /// Waits before the next attempt: for the time that the application's `retryStrategy` returns, or for a growing
+    /// delay plus `extra_delay`.
     pub(super) fn wait_to_retry(
         &mut self,
         now: Millis,
@@ -77,7 +77,7 @@ impl Machine {
         self.actions.push(Action::Notify(Notice::Reconnecting(delay)));
     }
 
-    /// The connection is gone and nothing was tried yet; `rest` is how long nothing should be.
+    /// Starts a search `delay` after a lost connection, or asks the application for the delay.
     pub(super) fn seek_after(&mut self, now: Millis, delay: Millis) {
         if self.policy.retry.is_custom {
             self.wait_to_retry(now, 0, None);
@@ -88,7 +88,7 @@ impl Machine {
         }
     }
 
-    /// The delay from the application, which may also shorten it later. News from a Sentinel may already
+    /// Applies the delay from the application, which may also shorten it later. An update from a Sentinel may already
     /// have ended the wait.
     pub(super) fn on_retry_in(&mut self, now: Millis, delay: Millis) {
         if matches!(self.phase, Phase::Waiting { .. }) {

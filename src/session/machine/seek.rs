@@ -12,7 +12,7 @@ use crate::session::actions::{Action, Purpose};
 use crate::time::{Millis, SENTINEL_ANSWER, TICK};
 
 impl Machine {
-    /// Starts a search: every reconnection asks Sentinels.
+    /// Starts a search. Every reconnection asks the Sentinels.
     pub(super) fn seek(&mut self, now: Millis) {
         self.extend_search(now);
         if self.dials.is_empty() {
@@ -38,7 +38,7 @@ impl Machine {
         self.phase = Phase::Seeking { until: now + self.timeout_with_rtt(SENTINEL_ANSWER) };
     }
 
-    /// A search does not fail because it takes long: each connection has its own limit.
+    /// Checks the progress of a search. It does not fail because it takes long, as each connection has its own timeout.
     pub(super) fn check_search(&mut self, now: Millis) {
         if self.dials.is_empty() && (self.pending_sentinels.is_empty() || self.last_error.is_some())
         {
@@ -50,7 +50,7 @@ impl Machine {
 
     pub(super) fn fail_attempt(&mut self, now: Millis) {
         let error = self.search_error();
-        // Sentinels that name a node with the wrong role are outdated, and need time.
+        // Sentinels that report a node with the wrong role are outdated, and need time.
         let extra_delay = if error.is_wrong_role() { 2 * TICK } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
         if error.is_auth() {
@@ -62,7 +62,7 @@ impl Machine {
         self.wait_to_retry(now, extra_delay, Some(&error));
     }
 
-    /// "No Sentinel answers" and "unknown master name" are different errors.
+    /// Returns why no node was found. Unreachable Sentinels and an unknown master name are different errors.
     pub(super) fn search_error(&self) -> Error {
         if let Some(error) = &self.last_error {
             return error.clone();
@@ -90,7 +90,7 @@ impl Machine {
         self.view.why_unreachable()
     }
 
-    /// Connects to a node, unless that is under way.
+    /// Starts a connection attempt, unless the same one is in progress.
     pub(super) fn dial(
         &mut self,
         node: Address,
@@ -155,7 +155,8 @@ impl Machine {
         }
         if let Some(epoch) = dial.epoch {
             if epoch < self.epoch || self.dials.iter().any(|other| other.epoch > dial.epoch) {
-                // Named by an outdated Sentinel: an old master also reports itself as master.
+                // An outdated Sentinel reported this node. The role proves nothing, because an old master also reports
+                // itself as master.
                 self.actions.push(Action::CancelDial(generation));
                 return self.retry_if_exhausted(now);
             }
@@ -241,13 +242,14 @@ impl Machine {
         self.retries.connected();
         self.last_error = None;
         self.failover.take_if(|_| !awaits_other);
-        // The narrower one: neither connection may get what only the other should.
+        // The more restrictive gate applies during the change, so that neither connection gets a request that only the
+        // other may get.
         self.set_gate(self.gate.max(self.gate_at(now)));
         self.actions.push(Action::Attach(generation, reason.to_owned(), busy));
         self.actions.push(Action::Notify(Notice::Ready(node.clone())));
         if let Some(report) = &mut self.report {
             report.note(Step::Resumed, now, node.to_string());
-            // Once more, if the connection was lost before the announcement.
+            // The report stays early if the connection was lost and restored before the announcement.
             let is_same = report.early && report.to.as_ref() == Some(&node);
             report.early = is_same || self.provisional.is_some();
             report.from = report.from.take().or(before);
@@ -274,7 +276,7 @@ impl Machine {
         self.retry_if_exhausted(now);
     }
 
-    /// A connection attempt has failed: waits and starts again, unless another one is in progress.
+    /// Fails the search and waits before the next one, unless a dial or a Sentinel's reply is still pending.
     pub(super) fn retry_if_exhausted(&mut self, now: Millis) {
         let seeking = matches!(self.phase, Phase::Seeking { .. });
         if !seeking || !self.dials.is_empty() {

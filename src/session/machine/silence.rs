@@ -1,37 +1,36 @@
-//! The connection in use is silent, with commands in flight. This alone does not end it, because a slow
-//! script, a paused server or a slow network have the same effect. First writes are held; then the client
-//! asks the Sentinels, and the server itself on a second connection (`src/session/doubt.rs`).
+//! Handles a connection that is silent with commands in flight. Silence alone does not end it, because a slow script, a
+//! paused server or a slow network have the same effect. First writes are held. Then the client asks the Sentinels, and
+//! the server itself on a second connection (`src/session/liveness.rs`).
 
 use super::{ConnectionState, Machine};
 use crate::client::Generation;
 use crate::session::actions::{Action, Purpose};
 use crate::time::{LIMIT, Millis, SLOW};
 
-/// Operators are warned after this much silence, even if `suspectAfter` is longer.
+/// The client warns after this much silence, even if `suspectAfter` is longer.
 const SILENCE_WARNING_MS: Millis = 5_000;
 
 /// The reaction to the silence so far.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 enum Stage {
-    /// Nothing.
+    /// The connection is used normally.
     #[default]
     Trusted,
     /// Writes are held, so that they are not lost in a hung node.
     Cautious,
-    /// The same; the Sentinels and the server are asked.
+    /// Writes are held, and the Sentinels and the server are asked.
     Suspected,
     /// The server is working for this connection.
     Busy,
 }
 
-/// See the module documentation.
 #[derive(Debug, Default)]
 pub(super) struct Silence {
     stage: Stage,
-    /// Time of the next query to the server, and the delay after it.
+    /// The time of the next liveness check, and the delay after it.
     next_check: Millis,
     pause: Millis,
-    /// For how long the node has answered nothing, once operators were told.
+    /// The length of the silence so far, once the warning was emitted.
     warned_at: Option<Millis>,
 }
 
@@ -46,9 +45,9 @@ impl Silence {
 }
 
 impl Machine {
-    /// Warns once of a node that answers nothing, and says when that is over.
+    /// Warns once about a node that does not reply, and again when it replies.
     pub(super) fn warn_of_silence(&mut self, silent: Millis) {
-        // A healthy server would have said by then that it works for the connection.
+        // By this time, a healthy server would have reported that it is working for the connection.
         let busy_known_by = self.policy.suspect + self.timeout_with_rtt(self.policy.suspect / 2);
         let Some(ConnectionState { node, silence, .. }) = &mut self.connection else { return };
         let is_due = (silence.is_suspect() && silent >= busy_known_by)
@@ -99,12 +98,11 @@ impl Machine {
         self.cancel_liveness_check();
     }
 
-    /// The second connection to a silent node is not needed (any more).
     pub(super) fn cancel_liveness_check(&mut self) {
         self.cancel_dials(|dial| dial.purpose == Purpose::CheckLiveness);
     }
 
-    /// The server is working: releases writes to the same connection.
+    /// Releases writes to the same connection, because the server is working for it.
     pub(super) fn on_connection_busy(&mut self, generation: Generation) {
         let Some(connection) =
             self.connection.as_mut().filter(|connection| connection.generation == generation)
@@ -119,7 +117,7 @@ impl Machine {
         }
     }
 
-    /// The server could not be asked about the connection.
+    /// Schedules another check, because the server could not be asked about the connection.
     pub(super) fn on_liveness_check_failed(&mut self, now: Millis) {
         let Some(connection) = &mut self.connection else { return };
         let silence = &mut connection.silence;

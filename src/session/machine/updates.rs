@@ -1,4 +1,4 @@
-//! Handles reports of Sentinels, and decides which master they name.
+//! Handles updates from Sentinels, and decides whether the master that they report replaces the current node.
 
 use super::{Machine, Phase};
 use crate::address::Address;
@@ -20,7 +20,7 @@ impl Machine {
             let Some(answer) = update.view.answer_of(id) else { continue };
             let is_first = before.answer_of(id).is_none();
             if is_first && let Some(step) = &answer.step {
-                // Its event came before the connection.
+                // The Sentinel published this step before the client connected to it.
                 self.on_event(now, id, step.clone());
             }
             if is_first || id == update.by && matches!(update.report, PeerReport::Answer(_)) {
@@ -40,7 +40,7 @@ impl Machine {
                 "REDIS_SENTINEL_TILT",
                 "a Sentinel is in TILT mode: its clock jumped, and it takes no part in failovers",
             ),
-            // The view has it.
+            // The other reports only change the view.
             _ => {}
         }
     }
@@ -70,7 +70,7 @@ impl Machine {
         if error.is_refused() {
             self.on_leader_gone(now, id);
         }
-        // Without a connection, the errors of the client say it.
+        // Without a connection, the connection errors already mention the Sentinel.
         if self.connection.is_some()
             && let Some(absence) = self.view.unreachable_warning(id)
             && self.unreachable_sentinels.insert(id)
@@ -83,7 +83,8 @@ impl Machine {
         }
     }
 
-    /// The highest configuration epoch wins; if equal, the node in use stays.
+    /// Handles a Sentinel's reply. The highest configuration epoch wins. If the epochs are equal, the current node
+    /// stays.
     fn on_sentinel_reply(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
         self.pending_sentinels.remove(&id);
         self.learn_epoch_before();
@@ -127,7 +128,7 @@ impl Machine {
         }
     }
 
-    /// A replica is wanted, but this node was promoted, has lost its master, or was the only one available.
+    /// True if a replica is wanted, but the node was promoted, has lost its master, or was the only one available.
     pub(super) fn is_fallback(&self, role: Role) -> bool {
         self.policy.wanted == WantedRole::Replica
             && matches!(role, Role::Master | Role::Disconnected)
@@ -137,7 +138,7 @@ impl Machine {
         if self.expected().is_some_and(|it| it.node != node)
             && epoch.is_none_or(|epoch| epoch <= self.epoch)
         {
-            // Until the announcement, they name the old master; see `on_link_closed`.
+            // Until the announcement, the Sentinels report the old master. See `on_connection_closed`.
             return;
         }
         let wanted = match self.phase {
@@ -151,13 +152,13 @@ impl Machine {
         }
     }
 
-    /// Whether the answer of a Sentinel may replace the node in use.
+    /// Whether a Sentinel that reports `node` may replace the current node.
     pub(super) fn outvotes_current(&self, node: &Address, epoch: Option<u64>) -> bool {
         if epoch.is_some_and(|epoch| epoch > self.epoch) {
             return true;
         }
         if self.provisional.is_some() {
-            // Until the announcement, all Sentinels name the old master: ignored for a limited time.
+            // Until the announcement, all Sentinels report the old master. That is ignored for a limited time.
             return self.expected().is_none() && self.view.majority_reports(node);
         }
         // Without epochs (least-privilege ACL) a majority must agree. All of them do after `SENTINEL REMOVE` and

@@ -1,4 +1,4 @@
-//! The other end of the socket: executes what it has read whole, in its order.
+//! The server's end of the socket, which executes complete requests in order.
 
 use super::Promise;
 use crate::dispatcher::Flags;
@@ -7,10 +7,10 @@ use std::collections::{HashSet, VecDeque};
 use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
 
-/// `Q`, the number of the request and the length of what follows.
+/// The header consists of `Q`, the number of the request and the length of the body.
 const HEADER: usize = 17;
 const ROLE: &[u8] = b"*1\r\n$4\r\nrole\r\n";
-/// And the number of a database, and the end of the line.
+/// The database number and a line ending follow this prefix.
 const SELECT: &[u8] = b"*2\r\n$6\r\nselect\r\n$1\r\n";
 
 pub struct Server {
@@ -19,18 +19,18 @@ pub struct Server {
     /// The last request, in the order of submission, and the last write.
     last: usize,
     last_write: usize,
-    /// It refused a write for want of replicas: others pass it.
+    /// The server has refused a write for lack of replicas, so other requests may overtake it.
     short: bool,
-    /// Those come later than others.
+    /// These requests may arrive out of order.
     refused: HashSet<usize>,
     unread: Vec<u8>,
     owed: VecDeque<String>,
-    /// It has answered what it had not read, and is not heard of again.
+    /// The server has replied prematurely, and sends nothing more.
     gone: bool,
 }
 
 impl Server {
-    /// The client's end comes along; it takes a few kilobytes at once.
+    /// Also returns the client's end of the socket, which buffers a few kilobytes.
     pub fn new(database: u32) -> (Self, UnixStream) {
         let (socket, other) = UnixStream::pair().unwrap();
         SockRef::from(&other).set_send_buffer_size(1).unwrap();
@@ -73,7 +73,7 @@ impl Server {
         }
     }
 
-    /// Executes the next request, or refuses it; false if it has not all of it.
+    /// Executes or refuses the next request. Returns false if it is incomplete.
     pub fn execute(&mut self, promises: &mut [Promise], refusal: Option<&str>) -> bool {
         if self.unread.first() == Some(&b'*') {
             return self.execute_internal(refusal.is_some());
@@ -131,7 +131,7 @@ impl Server {
         true
     }
 
-    /// The number and the length, header included, of the request under way.
+    /// Returns the number of the next request, and its length including the header.
     fn header(&self) -> Option<(usize, usize)> {
         let header = std::str::from_utf8(self.unread.get(..HEADER)?).unwrap();
         assert!(header.starts_with('Q'), "a request begins in the middle of another: {header}");
@@ -146,7 +146,7 @@ impl Server {
         }
     }
 
-    /// Answers the request of which it has only a part, if there is one, and does nothing more.
+    /// Replies to an incomplete request, if there is one, and then stays silent.
     pub fn reply_prematurely(&mut self, promises: &[Promise]) {
         let Some((id, _)) = self.header().filter(|_| !self.gone) else { return };
         self.answer(usize::MAX);
@@ -156,7 +156,7 @@ impl Server {
     }
 }
 
-/// Of a transaction, each command is refused and `EXEC` says so.
+/// In a transaction, each command is refused and `EXEC` aborts.
 fn refusal_of(promise: &Promise, text: &str) -> String {
     let (commands, end) = if promise.replies == 1 { (1, "") } else { (2, "-EXECABORT\r\n") };
     text.repeat(commands) + end

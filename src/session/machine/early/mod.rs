@@ -1,5 +1,4 @@
-//! A promoted node that is used before Sentinels announce it. They either confirm it in time, or their
-//! majority decides.
+//! Uses a promoted replica before the Sentinels announce it. Either they confirm it in time, or their majority decides.
 
 mod steps;
 
@@ -10,17 +9,16 @@ use crate::sentinel::{Answer, SentinelId};
 use crate::session::actions::{Action, Purpose};
 use crate::time::{Millis, PERIOD, TICK, poll_delay};
 
-/// See the module documentation.
 #[derive(Debug)]
 pub struct Provisional {
     leader: SentinelId,
     pub node: Address,
-    /// The master before.
+    /// The previous master.
     pub instead_of: Option<Address>,
-    /// Its announcement is expected. Until then Sentinels name the old master, which is ignored.
+    /// The announcement is still expected. Until then the Sentinels report the old master, which is ignored.
     is_expected: bool,
     pub since: Millis,
-    /// When to ask Sentinels again.
+    /// When to ask the Sentinels again.
     pub ask_at: Millis,
 }
 
@@ -30,7 +28,7 @@ impl Machine {
         self.provisional.as_ref().filter(|provisional| provisional.is_expected)
     }
 
-    /// The selected replica reports itself as master.
+    /// Starts using the selected replica, which has reported the master role.
     pub fn follow_early(&mut self, now: Millis, node: &Address) {
         self.abandon_unless(node);
         let lost = self.report.as_ref().and_then(|report| report.from.clone());
@@ -47,8 +45,8 @@ impl Machine {
         self.actions.push(Action::AskSentinels);
     }
 
-    /// A client that connects during a failover has to learn under which epoch Sentinels name the master before:
-    /// only a higher one is news.
+    /// A client that connects during a failover has to learn the epoch of the previous master, because only a higher
+    /// epoch confirms the promotion.
     pub fn learn_epoch_before(&mut self) {
         if self.epoch == 0
             && let Some(provisional) = &self.provisional
@@ -57,7 +55,7 @@ impl Machine {
         }
     }
 
-    /// Another node replaces one that was followed early.
+    /// Abandons a provisional master if `node` replaces it.
     pub fn abandon_unless(&mut self, node: &Address) {
         if let Some(other) = self.provisional.take_if(|provisional| provisional.node != *node) {
             self.actions.push(Action::Abandon(other.node));
@@ -67,8 +65,7 @@ impl Machine {
         }
     }
 
-    /// The connection to an unconfirmed master is lost. Reconnects without asking Sentinels, which still
-    /// name the old master.
+    /// Reconnects to a provisional master without asking the Sentinels, which still report the old master.
     pub fn follow_again(&mut self, now: Millis) {
         let Some(provisional) = self.expected() else {
             return;
@@ -80,8 +77,7 @@ impl Machine {
         }
     }
 
-    /// The node that was followed early will not be confirmed: from now on the majority of Sentinels
-    /// decides.
+    /// Stops expecting the confirmation of the provisional master. From now on the majority of Sentinels decides.
     pub fn let_majority_decide(&mut self) {
         let Some(provisional) = &mut self.provisional else { return };
         if std::mem::take(&mut provisional.is_expected) {
@@ -91,9 +87,9 @@ impl Machine {
         }
     }
 
-    /// A Sentinel names the node in use. For an early promotion, the leader's own answer is not enough: if
-    /// it dies before it has told the others, they keep the old master. Another Sentinel with the higher
-    /// epoch confirms it.
+    /// Handles a Sentinel that reports the current node. For a provisional master, the leader's own reply is not
+    /// enough: if the leader dies before it has informed the others, they keep the old master. Another Sentinel with
+    /// the higher epoch confirms the promotion.
     pub fn on_agreement(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
         if let Some(provisional) = &self.provisional {
             let has_newer_epoch = !self.view.is_same_sentinel(id, provisional.leader)
@@ -107,12 +103,12 @@ impl Machine {
         self.confirm(now, id, answer.epoch);
     }
 
-    /// A master that was followed early is confirmed.
+    /// Confirms a provisional master, and completes the report.
     pub fn confirm(&mut self, now: Millis, id: SentinelId, epoch: Option<u64>) {
         let resumed = |report: &super::FailoverReport| report.has(Step::Resumed);
         let early = self.provisional.take().is_some();
         if early {
-            // Cancels connections to a node that other Sentinels named before.
+            // Cancels connections to a node that other Sentinels reported before.
             self.cancel_dials(|dial| dial.voted);
         }
         if early || self.report.as_ref().is_some_and(resumed) {
@@ -125,7 +121,6 @@ impl Machine {
     }
 
     pub fn check_provisional(&mut self, now: Millis) {
-        // The leader sees a promotion within one period, and tells the others.
         let within = self.timeout_with_rtt(2 * PERIOD);
         let silent =
             self.connection.as_ref().is_some_and(|connection| connection.silence.is_suspect());

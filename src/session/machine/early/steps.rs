@@ -1,4 +1,4 @@
-//! The steps of a failover, which only its leader publishes.
+//! Handles the steps of a failover, which only its leader publishes.
 
 use crate::address::Address;
 use crate::error::Error;
@@ -9,7 +9,8 @@ use crate::session::machine::Machine;
 use crate::time::{Millis, STEP, TICK, poll_delay};
 
 impl Machine {
-    /// A leader is about to select a replica. Over a short line, writes still come in time if it has only `started`.
+    /// A leader is about to select a replica. With low latency, writes still arrive in time if the failover has only
+    /// started.
     pub fn on_selecting(&mut self, now: Millis, id: SentinelId, step: Step) {
         self.note(now, step, id);
         let is_close =
@@ -37,7 +38,7 @@ impl Machine {
         };
         self.cancel_dials(|dial| dial.purpose == Purpose::Promote && dial.node != node);
         self.dial(node, Purpose::Promote, None);
-        // The leader's answer shows when it will close connections.
+        // The leader's reply shows when it will close connections.
         self.actions.push(Action::AskSentinels);
     }
 
@@ -50,7 +51,7 @@ impl Machine {
                 && leading == Some(&Leading::Coordinated)
                 && let Some(connection) = &mut self.connection
             {
-                // It closes the connections as soon as it has seen the promotion.
+                // The leader closes the connections as soon as it has seen the promotion.
                 connection.resume_at = Some(now + TICK);
             }
             return self.end_wait_for(node);
@@ -62,7 +63,8 @@ impl Machine {
         }
     }
 
-    /// Whoever has lost an election says so after the winner has finished: that begins no report.
+    /// Adds an abort to the report, but starts none: a Sentinel that lost the election reports that after the winner
+    /// has finished.
     pub fn note_aborted(&mut self, now: Millis, id: SentinelId) {
         if let Some(report) = &mut self.report {
             report.note(Step::Aborted, now, self.view.name(id));
@@ -94,7 +96,7 @@ impl Machine {
             .is_some_and(|it| !it.is_announced && self.view.is_same_sentinel(it.leader, id))
     }
 
-    /// The process of a Sentinel has ended.
+    /// Handles the end of a Sentinel's process.
     pub fn on_leader_gone(&mut self, now: Millis, id: SentinelId) {
         if self.view.is_reachable_elsewhere(id) {
             return;
@@ -107,9 +109,9 @@ impl Machine {
         }
     }
 
-    /// A leader's answer about its failover. If it leads none, it will not complete a promotion any more.
+    /// Ends the failover if its leader reports that it leads none, because it will not complete a promotion any more.
     pub fn on_leader_reply(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
-        // An answer may be older than the last event.
+        // A reply may be older than the last event.
         let is_newer = self
             .failover
             .as_ref()
@@ -119,7 +121,7 @@ impl Machine {
         }
     }
 
-    /// The selected replica cannot be reached (yet).
+    /// Handles a failed connection attempt to the selected replica.
     pub fn on_candidate_failed(&mut self, now: Millis, node: &Address, error: &Error) {
         if let Some(failover) = &mut self.failover {
             failover.redial_at = Some(now + poll_delay(now - failover.step_at));

@@ -1,19 +1,19 @@
-//! Seeded schedules of failovers, with everything of a client except its runtime: this state machine, the
-//! pipeline, and sockets to nodes that record what they execute.
+//! Seeded schedules of failovers, with all parts of a client except its runtime: the state machine, the dispatcher, and
+//! sockets to nodes that record what they execute.
 //!
-//! A replica is promoted, at once or after a delay in which the old master is used, and the client follows
-//! early. The promotion is confirmed, in time or late, or abandoned, because the leader or the promoted node
-//! dies or the leader cannot reach the nodes; another promotion may follow. Events arrive late, twice and out
-//! of order, connections are lost, and Sentinels continue to name the old master. Some clients start in the
-//! middle: in a process of their own, or beside others that have heard every event. Lines are up to 300 ms
-//! long, and some schedules have a [`Disturbance`].
+//! A replica is promoted, at once or after a delay in which the old master is used, and the client follows early. The
+//! promotion is confirmed, in time or late, or abandoned, because the leader or the promoted node dies or the leader
+//! cannot reach the nodes. Another promotion may follow. Events arrive late, twice and out of order, connections are
+//! lost, and Sentinels continue to report the old master. Some clients start in the middle, alone or alongside others
+//! that have received every event. Round trips take up to 300 ms, and some schedules have a [`Disturbance`].
 //!
 //! Whenever a write is acknowledged, a second application overwrites the same key on the master that the Sentinels
 //! report. In the end no write may have run twice or after the write that overwrote it, except for the replay of an
 //! abandoned promotion. The client must have counted every lost write, and a single confirmed failover must lose
-//! nothing that was executed after it began. Run one seed alone with `SEED=n cargo test
-//! --no-default-features handover`, or many with `SEED=1000..2000`. With `TRACE=1` and `-- --nocapture`, it prints
-//! what the state machine is told and does.
+//! nothing that was executed after it began.
+//!
+//! Run one seed with `SEED=n cargo test --no-default-features tests::failover`, or many with `SEED=1000..2000`. With
+//! `TRACE=1` and `-- --nocapture`, the test prints the state machine's inputs and actions.
 
 use super::{Machine, Policy};
 use crate::client::{Client, Entry, Generation, Input, Received};
@@ -40,21 +40,22 @@ const SEEDS: u64 = 100;
 /// A rare schedule: the handshake of the next connection is older than the last replies of the one before.
 const BACK_AT_A_BUSY_MASTER: u64 = 421;
 const START: Millis = 500;
-/// `REPLICAOF NO ONE` reaches the selected replica, unless that or the leader hangs for up to the latter.
+/// `REPLICAOF NO ONE` reaches the selected replica at this time, or up to `DELAY` later if the replica or the leader
+/// hangs.
 const PROMOTION: Millis = START + 300;
 const DELAY: Millis = 2_500;
-/// The leader learns of the promotion within that time, if nothing is wrong.
+/// Normally the leader learns of the promotion within this time.
 const SEEN: Millis = 900;
-/// What is wrongly a master is made a replica by the other Sentinels.
+/// At this time, the other Sentinels demote a node that is wrongly a master.
 const CORRECTED: Millis = PROMOTION + 8_000;
 const END: Millis = START + 16_000;
 const OLD: usize = 0;
 const NEW: usize = 1;
 const OTHER: usize = 2;
 const LEADER: usize = 0;
-/// Leads the next failover.
+/// The leader of the next failover.
 const SECOND: usize = 1;
-/// Bytes of a write: its number, and the end of the line.
+/// A write consists of its number and a line ending.
 const WRITE_BYTES: usize = 8;
 
 /// Added to the number of a write, this is the number of the second application's write to the same key.
@@ -65,20 +66,20 @@ const SELECTION_KNOWN: Millis = START + 100 + 150;
 /// How long the client waits for the confirmation of a promotion.
 const CONFIRMATION: Millis = 2_000;
 
-/// What becomes of the promotion.
+/// The outcome of the promotion.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Outcome {
-    /// The leader sees it then, and tells the others.
+    /// The leader sees the promotion at this time, and informs the other Sentinels.
     Confirmed(Millis),
-    /// The leader dies then.
+    /// The leader dies at this time.
     LeaderDies(Millis),
-    /// The leader never sees it, and says for ten seconds that it is busy.
+    /// The leader never sees the promotion, and reports a failover in progress for ten seconds.
     Unseen,
-    /// The promoted node dies then.
+    /// The promoted node dies at this time.
     NodeDies(Millis),
 }
 
-/// What else happens for a while around the promotion.
+/// An additional fault that lasts for a while around the promotion.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Disturbance {
     BusyMaster,
@@ -86,17 +87,17 @@ enum Disturbance {
     DialsHang,
 }
 
-/// A Redis, as far as it matters here.
+/// A simulated Redis server.
 #[derive(Default)]
 struct Node {
     executed: Vec<(u32, Millis)>,
-    /// Its replication id, that of its master before, and the first offset of that one which it lacks.
+    /// The replication id, the id of the previous master, and the first offset of that master which the node lacks.
     history: (usize, usize, usize),
-    /// Whose replica it is.
+    /// The master, if the node is a replica.
     follows: Option<usize>,
-    /// Whose it was before, while it loads the data of its present master, and since when.
+    /// During a full sync, the previous master and the start of the sync.
     loads: Option<(usize, Millis)>,
-    /// From then on it receives what its master writes; until then it has what was copied.
+    /// From this time on, the node receives its master's writes. Before, it only has the data as of `copied`.
     streams_from: Millis,
     copied: Millis,
     dead: bool,
@@ -111,7 +112,7 @@ struct ServerSide {
     pending_replies: Vec<(Millis, String)>,
 }
 
-/// A connection that is ready, while the one before is waited for.
+/// A connection that is ready while the previous one is drained.
 struct Next {
     generation: Generation,
     index: usize,
@@ -135,10 +136,10 @@ struct World<'a> {
     disturbance: Option<(Disturbance, std::ops::Range<Millis>)>,
     /// When the client connects.
     begins: Millis,
-    /// From then on the Sentinels are heard, by other clients until it connects.
+    /// From this time on, the process receives Sentinel events, through other clients until this one connects.
     listens: Millis,
     promotion: Millis,
-    /// For how long the replica has received nothing by then.
+    /// The replication lag at the time of the promotion.
     lag: Millis,
     /// The replica that another leader promotes after the first failover was given up, and when.
     second: Option<(usize, Millis)>,
@@ -146,22 +147,22 @@ struct World<'a> {
     /// `min-replicas-to-write` is 1.
     needs_replica: bool,
     histories: usize,
-    /// What Sentinels say: the master, and under which epoch.
+    /// The master and the epoch that each Sentinel reports.
     reported: [(usize, u64); 3],
-    /// When the last answer of each of them arrives.
+    /// When the last reply of each Sentinel arrives.
     answered: [Millis; 3],
     silenced: bool,
     dials: BTreeMap<Generation, (usize, Purpose, Millis)>,
     peer: Option<ServerSide>,
     next: Option<Next>,
     scheduled: Vec<(Millis, Input)>,
-    /// Of each write, whether its promise is settled, and well.
+    /// For each write, `None` until its promise is settled, and then whether it was fulfilled.
     promises: Vec<Option<bool>>,
     /// Writes that were acknowledged while the Sentinels did not report the node in use as the master.
     provisional: BTreeSet<u32>,
 }
 
-/// Of the first promotion, and of a second one.
+/// Chooses the outcome of the first promotion, and whether a second one follows.
 fn outcomes(rng: &mut Rng, promotion: Millis) -> (Outcome, Option<(usize, Millis)>) {
     let schedule = promotion + rng.below(SEEN);
     let outcome = match rng.below(6) {
@@ -172,7 +173,8 @@ fn outcomes(rng: &mut Rng, promotion: Millis) -> (Outcome, Option<(usize, Millis
         _ => Outcome::NodeDies(schedule),
     };
     let second = match outcome {
-        // An operator is in a hurry. The old master is no replica yet, and the other replica may lack data.
+        // An operator starts another failover at once. The old master is not a replica yet, and the other replica may
+        // lack data.
         Outcome::Confirmed(at) if rng.below(2) == 0 => {
             Some(([OLD, OTHER][rng.index(2)], at + 60 + rng.below(2_000)))
         }
@@ -257,7 +259,7 @@ impl<'a> World<'a> {
         self.close(index);
     }
 
-    /// It copies the data of its new master, and only then receives new writes.
+    /// A node copies the data of its new master, and only then receives new writes.
     fn demote(&mut self, index: usize, master: usize) {
         let before = self.nodes[index].follows;
         if index == master || before == Some(master) {
@@ -288,7 +290,7 @@ impl<'a> World<'a> {
         self.scheduled.push((at, input));
     }
 
-    /// An event within `most` ms, now and then twice.
+    /// Publishes an event within `most` ms, sometimes twice.
     fn publish(&mut self, id: usize, most: Millis, event: SentinelEvent) {
         if self.is_dead(id) || self.now < self.listens {
             return;
@@ -316,7 +318,7 @@ impl<'a> World<'a> {
             step: if leads { self.step(id) } else { None },
             ..reporting(node(master), epoch)
         };
-        // On one connection, in their order.
+        // The replies of one Sentinel arrive in order.
         let at = self.answered[id].max(self.now + self.latency + 1 + self.rng.below(20));
         self.answered[id] = at;
         self.scheduled.push((at, reports(id, answer)));
@@ -472,7 +474,7 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Another Sentinel leads, and everything goes well.
+    /// Runs a second failover under another leader, which succeeds.
     fn fail_over_again(&mut self) {
         let Some((chosen, at)) = self.second else { return };
         match self.now.checked_sub(at) {
@@ -500,7 +502,7 @@ impl<'a> World<'a> {
     fn close(&mut self, index: usize) {
         if let Some(mut peer) = self.peer.take_if(|peer| peer.index == index) {
             if self.rng.below(2) == 0 {
-                // Otherwise it does not read any more what was sent.
+                // Otherwise the node closes the connection without reading what was sent.
                 self.serve(&mut peer);
             }
             self.receive(&peer);
@@ -516,7 +518,7 @@ impl<'a> World<'a> {
         }
     }
 
-    /// What the node answers to any probe.
+    /// The node's reply to any probe.
     fn info(&self, index: usize) -> String {
         let Node { executed, history: (id, before, next), follows: None, .. } = &self.nodes[index]
         else {
@@ -543,7 +545,7 @@ impl<'a> World<'a> {
         }
     }
 
-    /// The node reads, executes, and answers a little later.
+    /// The node reads and executes commands, and replies a little later.
     fn serve(&mut self, peer: &mut ServerSide) {
         let mut chunk = [0; 4096];
         while let Ok(read @ 1..) = peer.socket.read(&mut chunk) {
@@ -592,7 +594,7 @@ impl<'a> World<'a> {
             walk.value(&mut reply);
             let kind = reply.words[0] & token::KIND;
             if kind == token::FAILURE {
-                // The message.
+                // Skips the message.
                 walk.value(&mut reply);
             }
             let is_success = kind == token::INTEGER;
@@ -701,7 +703,7 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Compares what the one master has with what was promised.
+    /// Compares the data of the final master with the acknowledged writes.
     fn check(&self) -> Result<(), String> {
         let master = self.reported[1].0;
         let used = self.peer.as_ref().map(|peer| peer.index);

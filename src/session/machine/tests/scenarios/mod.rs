@@ -1,4 +1,4 @@
-//! The named situations of the failover design, step by step, and the kit to play them with.
+//! One step-by-step test for each rule of the failover design, and their harness.
 
 mod connection;
 mod coordinated;
@@ -55,7 +55,7 @@ fn reporting(port: u16, epoch: u64) -> Answer {
     crate::tests::support::reporting(node(port), epoch)
 }
 
-/// The leader of a failover, before its promotion is known to itself.
+/// The reply of a failover's leader before it has seen the promotion.
 fn leads(port: u16, epoch: u64, leading: Leading) -> Answer {
     Answer { leading: Some(leading), ..reporting(port, epoch) }
 }
@@ -77,7 +77,7 @@ impl Harness {
         harness
     }
 
-    /// A client that serves node 1, named by three Sentinels under epoch 5.
+    /// A client that uses node 1, which three Sentinels report under epoch 5.
     fn serving() -> Self {
         let mut harness = Self::started();
         harness.answer(0, reporting(1, 5));
@@ -117,7 +117,7 @@ impl Harness {
         (0..3).for_each(|id| self.answer(id, answer.clone()));
     }
 
-    /// This node must have been dialled, and says that it has this role.
+    /// Completes the dial to this node, which reports `role`.
     #[track_caller]
     fn finds(&mut self, port: u16, role: Role) -> Generation {
         let generation = self.dialled(port).expect("it is dialled");

@@ -114,7 +114,7 @@ fn announced_mode_neither_holds_nor_follows_early() {
     assert!(harness.dialled(2).is_some());
 }
 
-/// What a Sentinel says whose ACL denies `SENTINEL MASTER`.
+/// The reply of a Sentinel whose ACL denies `SENTINEL MASTER`.
 fn only_names(port: u16) -> Answer {
     Answer { epoch: None, ..reporting(port, 0) }
 }

@@ -20,13 +20,13 @@ impl Harness {
         harness
     }
 
-    /// The attempt fails. Returns what the application is told last: a delay, or the failures that it is asked about.
+    /// Fails the attempt. Returns the value of the last notice: a delay, or the number of failures.
     fn fail(&mut self) -> u64 {
         let generation = self.dialled(1).expect("an attempt is under way");
         self.tells(Input::DialFailed(generation, Error::timed_out("dial")))
     }
 
-    /// The same for an attempt that succeeds, and whose connection is closed after so long.
+    /// Completes the attempt and closes its connection after the given time. Returns the value of the last notice.
     fn lose(&mut self, after: u64, was_used: bool) -> u64 {
         let generation = self.dialled(1).expect("an attempt is under way");
         self.input(Input::DialReady(generation, Role::Master));

@@ -1,4 +1,4 @@
-//! Which Sentinels there are, and which of them is believed.
+//! Which Sentinels the client knows, and which of them it trusts.
 
 use super::{Harness, node, refused, reporting};
 use crate::client::Input;

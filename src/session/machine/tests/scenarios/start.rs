@@ -1,4 +1,4 @@
-//! A client connects in the middle of a failover, of which it has heard no event.
+//! A client connects in the middle of a failover, of which it has received no event.
 
 use super::{Harness, node, refused, reporting};
 use crate::client::Input;
@@ -48,7 +48,7 @@ fn a_promotion_that_the_leader_tells_of_is_followed_as_by_those_who_heard_it() {
     }
 }
 
-/// A client that is made now, beside the one of `play`.
+/// Creates another client in the same process.
 fn made_beside(harness: &Harness) -> Harness {
     let mut other = Harness::with(|_| {});
     other.view = harness.view.clone();

@@ -1,5 +1,4 @@
-//! A promotion was followed, and is not confirmed: the leader vanishes, or says nothing of use, or the node
-//! itself is of none.
+//! A promotion was followed and is not confirmed, because the leader dies or stalls, or the promoted node fails.
 
 use super::{Harness, leads, node, refused, reporting};
 use crate::client::Input;
@@ -49,7 +48,7 @@ fn a_leader_that_dies_after_the_promotion_takes_its_word_with_it() {
         if report.aborted && report.to == Some(node(1)))));
 }
 
-/// All but the leader name the old master.
+/// All Sentinels except the leader report the old master.
 fn the_others_name_the_old_master(harness: &mut Harness) {
     for id in [0, 2] {
         harness.answer(id, reporting(1, 5));

@@ -1,4 +1,4 @@
-//! What goes wrong in the wild.
+//! The faults that the simulation injects.
 
 use super::{DISCOVERED, World};
 use crate::client::Input;
@@ -7,7 +7,7 @@ use crate::sentinel::{Leading, SentinelEvent};
 use crate::tests::support::{UP, known_as, knows, node, refused, reports, tick};
 
 impl World {
-    /// One mishap.
+    /// Injects one random fault.
     pub(super) fn inject_fault(&mut self) {
         let id = self.rng.index(3);
         let some_node = self.rng.index(3);
@@ -81,14 +81,14 @@ impl World {
         }
     }
 
-    /// The step of a failover that it says to carry out.
+    /// Returns the step of a failover that a Sentinel reports.
     pub(super) fn step(&mut self) -> Option<SentinelEvent> {
         let any = node(self.rng.index(3));
         let steps = [SentinelEvent::Selecting, SentinelEvent::Selected(any)];
         (self.wild && self.rng.below(3) == 0).then(|| steps[self.rng.index(2)].clone())
     }
 
-    /// What a Sentinel says of its own failover: in the wild, anything.
+    /// Returns what a Sentinel reports about its own failover, which may be false.
     pub(super) fn leading(&mut self) -> Option<Leading> {
         if !self.wild {
             return Some(Leading::Nothing);

@@ -1,12 +1,12 @@
-//! A thousand schedules against the state machine, with a clock that costs nothing.
+//! Runs a thousand seeded schedules against the state machine, with a simulated clock.
 //!
-//! A small world (three nodes, three Sentinels) behaves badly for a while: events come late, doubled, out
-//! of order, false and from stale Sentinels; Sentinels deny their failovers or claim those of others, hide
-//! their epochs, pass for one another, are found and forgotten; connections die; nodes lie dormant. All the
-//! while nothing may be sent to a node that said it is a replica, no node may be attached that did not say
-//! it is the master, and what is held must have a date to be looked at. Then the world settles, and the
-//! client must have found the one master, and hold nothing back. A failing seed is printed; run it alone
-//! with `SEED=n cargo test --no-default-features simulation`.
+//! Three nodes and three Sentinels have faults for a while. Events come late, twice, out of order, false and from stale
+//! Sentinels. Sentinels deny their failovers or claim those of others, hide their epochs, share run ids, and are
+//! discovered and forgotten. Connections die, and nodes hang. Meanwhile nothing may be sent to a node that reported the
+//! replica role, no node may be attached that did not report the master role, and held commands must have a timer.
+//!
+//! Then the faults end, and the client must have found the master and hold nothing. A failing seed is printed. Run it
+//! alone with `SEED=n cargo test --no-default-features simulation`.
 
 mod faults;
 
@@ -37,18 +37,18 @@ struct World {
     view: View,
     master: usize,
     epoch: u64,
-    /// What each Sentinel believes: node and epoch.
+    /// The master and the epoch that each Sentinel reports.
     beliefs: [(usize, u64); 3],
     reachable: [bool; 3],
     dials: BTreeMap<Generation, (usize, Purpose)>,
-    /// What a dial said of its node.
+    /// The role that each dial has reported.
     replication: BTreeMap<Generation, Role>,
     connection: Option<(Generation, usize)>,
     /// The node in use said that it is a replica.
     denied: bool,
     gate: Gate,
     pending: VecDeque<Input>,
-    /// Nobody can be trusted yet.
+    /// Faults are still being injected.
     wild: bool,
 }
 
@@ -97,7 +97,7 @@ impl World {
         }
     }
 
-    /// What holds at every moment.
+    /// Checks the invariants.
     fn check(&self) -> Result<(), String> {
         if self.denied && self.connection.is_some() && self.gate != Gate::Closed {
             return Err(format!("{} ms: sends to a node that said it is a replica", self.now));
@@ -160,7 +160,7 @@ impl World {
         self.pending.push_back(input);
     }
 
-    /// Lets time pass and dials come to their end.
+    /// Advances the clock and completes dials.
     fn pass(&mut self, ms: Millis, honest: bool) {
         self.now += ms;
         for (generation, (index, purpose)) in self.dials.clone() {
@@ -199,7 +199,7 @@ impl World {
         }
         let until = self.now + SETTLE_MS;
         while self.now < until {
-            // As the peers do by themselves, once a second.
+            // The Sentinels are also polled once a second.
             if self.now.is_multiple_of(1000) {
                 (0..3).for_each(|id| self.answer(id));
             }
