@@ -42,8 +42,8 @@ impl Queue {
         for (id, start) in (0..).zip((0..batch.len()).step_by(length)) {
             let request = Request {
                 id,
-                flags: Flags::from_bits(Flags::IDEMPOTENT),
-                range: (start, start + length),
+                flags: Flags::IDEMPOTENT,
+                range: start..start + length,
                 ..Request::internal(Arc::clone(batch), 0)
             };
             self.dispatcher.submit([request], &mut self.rejected);
@@ -58,7 +58,7 @@ impl Queue {
     /// Completes the first `count` requests.
     pub fn answer(&mut self, count: usize, tape: &mut Tape) {
         let mut completed = CompletedRequests { count, ..CompletedRequests::default() };
-        self.dispatcher.answered(GENERATION, &mut completed, tape);
+        self.dispatcher.complete(GENERATION, &mut completed, tape);
     }
 
     pub fn len(&self) -> usize {

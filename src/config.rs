@@ -103,7 +103,7 @@ impl ReplicaWait {
 /// How the application controls attempts to connect.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct RetryRules {
-    /// Whether the application is asked for the delay before each attempt. Otherwise [`Timings::backoff`] applies.
+    /// Whether the application is asked for the delay before each attempt. Otherwise [`Timings::first_delay`] applies.
     pub is_custom: bool,
     /// After more failed attempts than this, queued commands are rejected. With `None`, they wait until their deadline.
     pub max_attempts: Option<u32>,
@@ -122,8 +122,9 @@ pub struct Timings {
     pub suspect: Duration,
     /// How long writes wait for a failover that makes no progress.
     pub hold: Duration,
-    /// First and largest delay between attempts to connect.
-    pub backoff: (Duration, Duration),
+    /// The delay between attempts to connect grows from `first_delay` to `max_delay`.
+    pub first_delay: Duration,
+    pub max_delay: Duration,
 }
 
 /// The configuration of one client.
@@ -157,6 +158,8 @@ pub struct Config {
     /// How the application controls attempts to connect.
     pub retry: RetryRules,
     pub timings: Timings,
+    /// Whether the session prints its debug trace.
+    pub trace: bool,
 }
 
 impl Config {
@@ -201,6 +204,7 @@ impl Config {
             family: 0,
             keep_alive: Duration::from_secs(5),
             no_delay: true,
+            trace: false,
             nat: Arc::default(),
             queue: QueueLimits::NONE,
             replica_wait: None,
@@ -212,7 +216,8 @@ impl Config {
                 heartbeat: Some(Duration::from_millis(500)),
                 suspect: Duration::from_secs(1),
                 hold: Duration::from_secs(3),
-                backoff: (Duration::from_millis(50), Duration::from_secs(2)),
+                first_delay: Duration::from_millis(50),
+                max_delay: Duration::from_secs(2),
             },
         }
     }

@@ -127,7 +127,7 @@ impl Error {
 
     /// A timeout after connecting. The kernel of a hung or paused server still accepts connections.
     pub fn unanswered(limit: Duration) -> Self {
-        Self::timed_out_after("the login", limit, "connected, but does the server hang?")
+        Self::timed_out_after("the login", limit, "connected, but the server does not reply")
     }
 
     /// A failed TLS handshake or a broken TLS stream.
@@ -244,9 +244,9 @@ impl Error {
         let what = match self.0.kind {
             Kind::Refused => "the connection was refused",
             Kind::Reset => "the connection was closed",
-            Kind::TimedOut => "the server does not answer",
+            Kind::TimedOut => "the server does not reply",
             Kind::NotFound => "the host name of the server is not found",
-            Kind::NoNameService => "no name server answers",
+            Kind::NoNameService => "no name server replies",
             Kind::NoSuchFile => "the socket of the server does not exist",
             Kind::Unreachable => "there is no route to the server",
             Kind::Io => "the system reports an error",

@@ -5,8 +5,9 @@
 //! passes; with `panic:POINT:always` each time.
 
 use crate::config::Config;
+use crate::sync::Lock;
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 /// The number of passes so far, by point. It is global because the clients of a test share it.
 static PASSES: Mutex<Option<HashMap<String, u32>>> = Mutex::new(None);
@@ -36,7 +37,7 @@ impl Faults {
 }
 
 fn is_due(point: &str, when: &str) -> bool {
-    let mut passes = PASSES.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut passes = PASSES.locked();
     let count = passes.get_or_insert_default().entry(format!("{point}:{when}")).or_default();
     *count += 1;
     when == "always" || when.parse() == Ok(*count - 1)

@@ -2,8 +2,9 @@
 //! their own network.
 
 use crate::address::Address;
+use crate::sync::Lock;
 use std::collections::HashMap;
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::timeout;
@@ -76,7 +77,7 @@ impl Nat {
     }
 
     fn known(&self) -> MutexGuard<'_, HashMap<Address, Address>> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+        self.known.locked()
     }
 }
 

@@ -9,3 +9,36 @@ pub use loom::sync::{Mutex, MutexGuard};
 pub use std::sync::atomic::{AtomicUsize, Ordering};
 #[cfg(not(loom_model))]
 pub use std::sync::{Mutex, MutexGuard};
+
+/// Locks a mutex even if it is poisoned, because after a panic the remaining requests must still be settled.
+pub trait Lock {
+    type Guard<'a>
+    where
+        Self: 'a;
+
+    fn locked(&self) -> Self::Guard<'_>;
+}
+
+#[allow(unused_qualifications, reason = "with loom, the unqualified names are loom's types")]
+impl<T> Lock for std::sync::Mutex<T> {
+    type Guard<'a>
+        = std::sync::MutexGuard<'a, T>
+    where
+        T: 'a;
+
+    fn locked(&self) -> Self::Guard<'_> {
+        self.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+    }
+}
+
+#[cfg(loom_model)]
+impl<T> Lock for Mutex<T> {
+    type Guard<'a>
+        = MutexGuard<'a, T>
+    where
+        T: 'a;
+
+    fn locked(&self) -> Self::Guard<'_> {
+        self.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+    }
+}

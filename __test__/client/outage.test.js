@@ -106,7 +106,10 @@ describe('while the server is unreachable', () => {
       [error.name, error.code, error.executed],
       ['CommandError', 'ERR_REDIS_QUEUE_FULL', 'no']
     );
-    assert.match(error.message, /^GET rejected: .*2 commands wait already.*refused/);
+    assert.match(
+      error.message,
+      /^GET rejected: the offline queue is full \(`queueMaxCommands` is 2\).*refused/
+    );
     client.disconnect();
     const ends = await Promise.allSettled(waiting);
     assert.deepEqual(

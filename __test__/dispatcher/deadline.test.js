@@ -8,7 +8,7 @@ const { clientMaker } = require('../support/client-maker');
 
 const LATE = { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' };
 
-describe('a server that is connected and does not answer', () => {
+describe('a connected server that does not reply', () => {
   let server;
   const { create, disconnectAll } = clientMaker();
   withServer((own) => {
@@ -22,7 +22,7 @@ describe('a server that is connected and does not answer', () => {
   afterEach(() => server.resume());
   after(disconnectAll);
 
-  it('is waited for longer than a connection', async () => {
+  it('is waited for longer than a missing connection', async () => {
     const client = await connected({ commandDeadline: 200, answerDeadline: 60_000 });
     server.pause();
     const answers = Promise.all([client.incr('n'), client.multi().incr('n').exec(), client.get('n')]);
@@ -31,14 +31,14 @@ describe('a server that is connected and does not answer', () => {
     assert.deepEqual(await answers, [1, [[null, 2]], '2']);
   });
 
-  it('has no more time than the application names', async () => {
+  it('is not waited for beyond a deadline that the application sets', async () => {
     const limits = [{ commandDeadline: 100, answerDeadline: 300 }, { commandTimeout: 200 }];
     const clients = await Promise.all(limits.map(connected));
     server.pause();
     for (const client of clients) await assert.rejects(client.incr('n'), LATE);
   });
 
-  it('gives its late replies to nobody else, and leaves hashes of the same fields whole', async () => {
+  it('has its late replies dropped, without affecting later commands or hashes with the same fields', async () => {
     const client = await connected();
     const hasty = client.withOptions({ deadline: 300 });
     const hash = (sid) => ({ sid, from: `from ${sid}`, note: 'grün' });
@@ -62,7 +62,7 @@ describe('a server that is connected and does not answer', () => {
     ]);
   });
 
-  it('is judged by a clock that fake timers do not move', async (t) => {
+  it('causes a timeout even under fake timers', async (t) => {
     const client = await connected();
     server.pause();
     const answer = client.ping();

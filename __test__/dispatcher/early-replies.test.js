@@ -1,6 +1,6 @@
 'use strict';
 
-// A server may refuse a command by its first lines, while the rest of it is still on this side.
+// A server may reject a command after its first lines, before the client has sent the rest.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
@@ -22,8 +22,8 @@ function watched(t, options) {
   return { client, ...told };
 }
 
-describe('a Redis that takes no values as large as this one', () => {
-  it('is heard, and answers the next command', async (t) => {
+describe('a value beyond the size limit of the server', () => {
+  it('is rejected with the error of the server, and the next command succeeds', async (t) => {
     const redis = await startRedis({ args: ['proto-max-bulk-len 1mb'] });
     t.after(() => redis.stop());
     const { client, codes, reasons } = watched(t, { host: redis.host, port: redis.port });
@@ -62,12 +62,12 @@ function hasty(answer) {
   };
 }
 
-describe('a server that answers by the first bytes of a command, and reads no further,', () => {
+describe('a server that replies before it has read the whole command', () => {
   for (const [kind, answer] of Object.entries({
     'with an error': '-ERR too large\r\n',
     'with success': '+OK\r\n'
   })) {
-    it(`${kind}, loses its client, and what comes next is answered elsewhere`, async (t) => {
+    it(`${kind}: the client reconnects, and later commands succeed`, async (t) => {
       const server = await fakeServer(t, { onConnect: hasty(answer) });
       const { client, codes, reasons } = watched(t, { host: server.host, port: server.port });
       const [set] = await Promise.allSettled([client.set('huge', HUGE)]);
@@ -75,7 +75,7 @@ describe('a server that answers by the first bytes of a command, and reads no fu
       else assert.equal(set.value, 'OK');
       assert.equal(await client.get('k'), 'later');
       assert.equal(reasons.length, 1);
-      assert.match(reasons[0], /answered a command before all of it was sent/);
+      assert.match(reasons[0], /replied to a command before all of it was sent/);
       assert.deepEqual([...codes], ['ERR_REDIS_PROTOCOL']);
       assert.equal(server.accepted, 2);
     });

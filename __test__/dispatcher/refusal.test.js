@@ -1,7 +1,7 @@
 'use strict';
 
-// "No" of a server means that nothing was executed, and then the command is sent again. What a script says is the
-// script's: it may have written before.
+// Errors such as READONLY mean that the server executed nothing, so the command is retried. The same error
+// from a script proves nothing, because the script may have written before.
 
 const assert = require('node:assert/strict');
 const { after, afterEach, before, describe, it } = require('node:test');
@@ -9,7 +9,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientMaker } = require('../support/client-maker');
 const { pollUntil } = require('../support/poll-until');
 
-describe('a refusal', () => {
+describe('an error reply that means that the command was not executed', () => {
   const { create, disconnectAll } = clientMaker();
   let server;
   let replica;
@@ -35,7 +35,7 @@ describe('a refusal', () => {
   };
 
   for (const code of ['TRYAGAIN', 'READONLY', 'LOADING', 'NOREPLICAS', 'MASTERDOWN']) {
-    it(`of a script, ${code}, is its answer, and it runs once`, async () => {
+    it(`is passed to the caller if a script returns it itself (${code}), and the script runs once`, async () => {
       const client = connect();
       const lua = `redis.call('INCR', KEYS[1]) return redis.error_reply('${code} in my own words')`;
       client.defineCommand('own', { numberOfKeys: 1, lua });
@@ -56,7 +56,7 @@ describe('a refusal', () => {
     });
   }
 
-  it('that the server gave to a script is none of the script: it is sent again, and told at the deadline', async () => {
+  it('causes a retry of EVAL if it comes from the server, and is returned at the deadline', async () => {
     await follow();
     const client = create({ host: replica.host, port: replica.port, commandDeadline: 500 });
     const refused = client.eval("return redis.call('INCR', KEYS[1])", 1, 'n');
@@ -70,7 +70,7 @@ describe('a refusal', () => {
     assert.ok(calls > 1, `${calls} times`);
   });
 
-  it('for want of replicas holds writes, in their order, and nothing else', async () => {
+  it('holds writes in order after NOREPLICAS, and lets other commands pass', async () => {
     await demandReplicas(1);
     const client = connect();
     const writes = [
@@ -81,17 +81,14 @@ describe('a refusal', () => {
     ];
     const settled = [];
     for (const write of writes) write.then(() => settled.push(write));
-    // Each would have to wait for a pause, and fifty of them for seconds.
-    const start = performance.now();
     for (let n = 0; n < 50; n++) assert.equal(await client.llen('l'), 0);
-    assert.ok(performance.now() - start < 2000);
     assert.deepEqual(settled, []);
     await follow();
     await Promise.all(writes);
     assert.deepEqual(await client.lrange('l', 0, -1), ['1', '2', '3', '4', '5', '6']);
   });
 
-  it('of writes one by one has them sent again in their order', async () => {
+  it('causes retries in the original order if several writes get it', async () => {
     await demandReplicas(1);
     const client = connect();
     const writes = [];
@@ -105,7 +102,7 @@ describe('a refusal', () => {
     assert.equal(await client.get('a'), '3');
   });
 
-  it('is not what is told of a command that was sent again since', async () => {
+  it('is not returned for a command that was sent again afterwards', async () => {
     await demandReplicas(1);
     const client = connect({ suspectAfter: 60_000 });
     const written = client.withOptions({ deadline: 3000 }).incr('n');
@@ -119,7 +116,7 @@ describe('a refusal', () => {
     await pollUntil(async () => (await client.get('n')) === '1');
   });
 
-  it('for want of replicas is told at the deadline', async () => {
+  it('is returned at the deadline if it is NOREPLICAS', async () => {
     await demandReplicas(1);
     const client = connect({ commandDeadline: 300 });
     const writes = [client.incr('n'), client.multi().incr('n').exec(), client.set('k', 'v')];

@@ -1,6 +1,6 @@
 'use strict';
 
-// A Redis that is unwell in ways that operators know: what the application is told, and that it goes on afterwards.
+// Common server problems: the application gets a clear error, and the client recovers afterwards.
 
 const assert = require('node:assert/strict');
 const { execFileSync, spawn } = require('node:child_process');
@@ -27,8 +27,8 @@ after(() => server.stop());
 
 const open = (t, more) => openClient(t, { host: server.host, port: server.port, ...more });
 
-describe('a server without room', () => {
-  it('on its disk: writes are refused with MISCONF, reads go on, and so do writes later', async (t) => {
+describe('a server that is out of space', () => {
+  it('rejects writes with MISCONF and serves reads until its disk works again', async (t) => {
     const { client, errors } = open(t);
     await client.set('k', 'before');
     const saved = (status) =>
@@ -49,7 +49,7 @@ describe('a server without room', () => {
     assert.deepEqual(errors, []);
   });
 
-  it('in its memory: each write is refused with OOM, whatever frees memory is not', async (t) => {
+  it('rejects writes with OOM, except those that free memory', async (t) => {
     const { client, errors } = open(t);
     await client.mset('a', '1', 'b', '2');
     await client.config('SET', 'maxmemory', 1);
@@ -64,7 +64,7 @@ describe('a server without room', () => {
 });
 
 describe('a server that is busy', () => {
-  it('with a script beyond its limit: commands are refused with BUSY, and taken when it is over', async (t) => {
+  it('rejects commands with BUSY during a long script, and accepts them afterwards', async (t) => {
     const { client } = open(t);
     await client.ping();
     const other = await connectResp({ ...server.connection, timeout: 60_000 });
@@ -78,7 +78,7 @@ describe('a server that is busy', () => {
     assert.equal(client.stats().connections.made, 1);
   });
 
-  it('with a slow script: what waits is answered in order, on the same connection', async (t) => {
+  it('replies in order on the same connection after a slow script', async (t) => {
     const { client } = open(t, { suspectAfter: 300 });
     await client.ping();
     const slow = `local t = redis.call('TIME') local start = t[1] * 1000 + t[2] / 1000
@@ -91,7 +91,7 @@ describe('a server that is busy', () => {
     assert.equal(client.stats().connections.made, 1);
   });
 
-  it('with CLIENT PAUSE: deadlines hold, nothing is executed twice, and the rest is answered', async (t) => {
+  it('executes nothing twice after CLIENT PAUSE, and deadlines still apply', async (t) => {
     const { client } = open(t, { suspectAfter: 200 });
     await client.ping();
     await server.cli('CLIENT', 'PAUSE', '1200', 'ALL');
@@ -110,7 +110,7 @@ describe('a server that is busy', () => {
 });
 
 describe('a server that ends connections', () => {
-  it('with CLIENT KILL, again and again: reads are all answered, writes at most once', async (t) => {
+  it('replies to all reads and executes writes at most once, despite repeated CLIENT KILL', async (t) => {
     const { client } = open(t, { reconnectDelay: 1 });
     await client.ping();
     const results = [];
@@ -128,7 +128,7 @@ describe('a server that ends connections', () => {
     assert.ok(client.stats().connections.again >= 1);
   });
 
-  it('because it has too many: its reason is told, and one that becomes free is taken', async (t) => {
+  it('has its maxclients error reported, and is used when a slot becomes free', async (t) => {
     const small = await startRedis({ args: ['maxclients 10'] });
     t.after(() => small.stop());
     const address = { host: small.host, port: small.port };
@@ -150,7 +150,7 @@ describe('a server that ends connections', () => {
 });
 
 describe('a server that closes every connection', () => {
-  it('in protected mode: its reason is told, up to the first full stop', async (t) => {
+  it('has the first sentence of its protected mode error reported', async (t) => {
     // Redis, Valkey 8 and Valkey 9.
     for (const who of ['Redis is running', 'Valkey is running', 'Running']) {
       const reason = `DENIED ${who} in protected mode because no password is set.`;
@@ -163,7 +163,7 @@ describe('a server that closes every connection', () => {
     }
   });
 
-  it('and is to be a Sentinel: the probable reason is told', async (t) => {
+  it('has the probable cause reported if it is configured as a Sentinel', async (t) => {
     const { host, port } = await fakeServer(t, { onConnect: (socket) => socket.destroy() });
     const { client } = openClient(t, { sentinels: [{ host, port }], name: 'mymaster' });
     assert.match((await nextEvent(client, 'error')).message, /ECONNRESET.*does it expect TLS\?/);
@@ -186,7 +186,7 @@ describe('a process with little memory', () => {
     return Number(/VmPeak:\s+(\d+)/.exec(status)[1]);
   }
 
-  it('is not ended by a value that it can hold, and takes the next commands', async (t) => {
+  it('survives a large value that fits, and continues with the next commands', async (t) => {
     const { client } = open(t);
     await client.set('large', Buffer.alloc(40 * 2 ** 20, 120));
     const script = `

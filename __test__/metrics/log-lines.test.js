@@ -52,9 +52,9 @@ it('logs the first error of an outage, a summary every ten seconds, and the reco
 it('logs that a paused Redis does not reply, and that it has recovered', async (t) => {
   const { server, app } = await appOfOne(t);
   server.pause();
-  await app.line(new RegExp(`${server.port} has answered nothing for \\d+ m?s: is it paused`), 'info');
+  await app.line(new RegExp(`${server.port} has not replied for \\d+ m?s: it may be paused`), 'info');
   server.resume();
-  await app.line(new RegExp(`${server.port} answers again, after \\d+ m?s`), 'info');
+  await app.line(new RegExp(`${server.port} replies again after \\d+ m?s`), 'info');
   assert.deepEqual(app.lines('error'), []);
 });
 

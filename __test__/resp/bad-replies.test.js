@@ -63,7 +63,7 @@ const LIES = {
   'an HTTP response': ['HTTP/1.1 400 Bad Request\r\n\r\n', /cannot begin with byte 0x48/],
   'a TLS alert': [Buffer.from([21, 3, 1, 0, 2, 2, 70]), /cannot begin with byte 0x15/],
   noise: [random(1000), /cannot begin with byte 0x80/],
-  'a push that nobody asked for': ['>2\r\n+invalidate\r\n+key\r\n', /reply to nothing/]
+  'a push that nobody asked for': ['>2\r\n+invalidate\r\n+key\r\n', /reply without a request/]
 };
 
 describe('a server that answers a command with', () => {
@@ -145,7 +145,7 @@ describe('a server that answers a command with', () => {
     const { client } = victimOf(t, server);
     const told = nextEvent(client, 'error');
     assert.equal(await client.incr('n'), 1);
-    assert.match((await told).message, /reply to nothing/);
+    assert.match((await told).message, /reply without a request/);
   });
 
   it('data before any command is disconnected', async (t) => {
@@ -154,7 +154,7 @@ describe('a server that answers a command with', () => {
     await nextEvent(client, 'ready');
     const lost = nextEvent(client, 'lost');
     for (const socket of server.sockets) socket.write('+surprise\r\n');
-    assert.match(await lost, /reply to nothing/);
+    assert.match(await lost, /reply without a request/);
     assert.equal(errors[0].code, 'ERR_REDIS_PROTOCOL');
     assert.equal(await client.incr('n'), 1);
   });

@@ -1,6 +1,6 @@
 'use strict';
 
-// What becomes of a command when this process did nothing for a while: frozen (Lambda, `docker pause`), or just busy.
+// Commands after the process was frozen (Lambda, `docker pause`) or busy.
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
@@ -46,9 +46,9 @@ describe('a command on an idle connection that the server has closed meanwhile',
     await server.stop();
   };
 
-  it('is sent on the next one', () => incrementAfterwards({}));
+  it('is sent on the next connection', () => incrementAfterwards({}));
 
-  it('with TLS, too', { skip }, async () => {
+  it('is sent on the next connection with TLS', { skip }, async () => {
     const { ca, server } = await makeCertificates(temporaryFolder('busy-tls-'));
     const tls = { ca, cert: server.cert, key: server.key };
     await incrementAfterwards({ tls }, { tls: { ca: fs.readFileSync(ca, 'utf8') } });

@@ -1,13 +1,12 @@
 'use strict';
 
-// A laptop that sleeps, and clocks that are set: what a client does about time goes by a clock that nobody sets.
+// Deadlines and health checks must survive a paused process and changes of the system clock.
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
-const { setTimeout: sleep } = require('node:timers/promises');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
 
@@ -20,16 +19,16 @@ before(async () => {
 });
 after(() => server.stop());
 
-/** Works without a pause, and says at its end what it was told. */
+/** Sends commands continuously, and prints its events and counts at the end. */
 const WORKING = `
   const client = new Redis({ ...options, commandDeadline: 2000, suspectAfter: 1500 });
-  const told = [];
-  for (const event of ['error', 'warning', 'close', 'failover']) client.on(event, (what) => told.push(String(what?.code ?? event)));
+  const events = [];
+  for (const event of ['error', 'warning', 'close', 'failover']) client.on(event, (what) => events.push(String(what?.code ?? event)));
   let stop = false;
   let answered = 0;
   const work = async () => {
     while (!stop) {
-      await client.incr('n').then(() => answered++, ({ code }) => told.push(code));
+      await client.incr('n').then(() => answered++, ({ code }) => events.push(code));
       await new Promise((resolve) => setTimeout(resolve, 2));
     }
   };
@@ -37,48 +36,47 @@ const WORKING = `
   const finish = async () => {
     stop = true;
     await Promise.all(all);
-    console.log(JSON.stringify({ told, answered, count: Number(await client.get('n')), made: client.stats().connections.made }));
+    console.log(JSON.stringify({ events, answered, count: Number(await client.get('n')), made: client.stats().connections.made }));
     client.disconnect();
   };
 `;
 
-function judge({ code, stdout, stderr }) {
+function assertUndisturbed({ code, stdout, stderr }) {
   assert.equal(code, 0, stderr);
-  const { told, answered, count, made } = JSON.parse(stdout.trim().split('\n').at(-1));
-  assert.deepEqual([told, count, made], [[], answered, 1]);
+  const { events, answered, count, made } = JSON.parse(stdout.trim().split('\n').at(-1));
+  assert.deepEqual([events, count, made], [[], answered, 1]);
 }
 
-describe('a process that does not run for a while', () => {
-  it('finds its connection as it left it: no command is late, nobody is suspected', async () => {
+/** Resumes a child that has stopped itself. The signal is repeated, because the first may precede the stop. */
+const resumeAfter = (ms) => (text, child) => {
+  if (!text.includes('stopped')) return;
+  const timer = setInterval(() => child.kill('SIGCONT'), ms);
+  child.once('exit', () => clearInterval(timer));
+};
+
+describe('a paused process', () => {
+  it('keeps its connection, without a timeout or a warning', async () => {
     await server.cli('DEL', 'n');
     const script = `${WORKING}
-      client.once('ready', () => setTimeout(() => console.log('stop me'), 100));
-      process.stdin.once('data', () => { process.stdin.destroy(); setTimeout(finish, 300); });
+      client.ping().then(async () => {
+        // The process stops itself between two submissions. A signal from outside could arrive after a
+        // deadline has started and before its command is written.
+        const inFlight = client.get('n');
+        await new Promise(setImmediate);
+        require('node:fs').writeSync(1, 'stopped\\n');
+        process.kill(process.pid, 'SIGSTOP');
+        await inFlight;
+        setTimeout(finish, 300);
+      });
     `;
-    let stopped;
-    const stopFor = async (child) => {
-      child.kill('SIGSTOP');
-      await sleep(STOP_MS);
-      child.kill('SIGCONT');
-      child.stdin.write('over\n');
-    };
-    const result = await runChild(
-      script,
-      { host: server.host, port: server.port },
-      {
-        limit: 30_000,
-        onOutput(text, child) {
-          if (text.includes('stop me')) stopped ??= stopFor(child);
-        }
-      }
-    );
-    await stopped;
-    judge(result);
+    const options = { host: server.host, port: server.port };
+    const result = await runChild(script, options, { limit: 30_000, onOutput: resumeAfter(STOP_MS) });
+    assertUndisturbed(result);
   });
 
-  it('takes the reply that came meanwhile, also if it was busy before', async () => {
+  it('accepts a reply that arrived during the pause, even if it was busy before', async () => {
     const script = `
-      const client = new Redis({ ...options, commandDeadline: 700 });
+      const client = new Redis({ ...options, commandDeadline: 2000 });
       client.ping().then(async () => {
         const paused = client.client('PAUSE', 400, 'WRITE');
         await new Promise(setImmediate);
@@ -91,15 +89,14 @@ describe('a process that does not run for a while', () => {
         console.log(await reply.catch(({ code }) => code));
         client.disconnect();
       });`;
-    const onOutput = (text, child) =>
-      text.includes('stopped') && setTimeout(() => child.kill('SIGCONT'), 1000);
+    const onOutput = resumeAfter(2_500);
     const { stdout } = await runChild(script, { port: server.port }, { limit: 30_000, onOutput });
     assert.equal(stdout, 'stopped OK\n');
   });
 });
 
-describe('a clock on the wall that is set', () => {
-  it('by a day in either direction changes nothing', async () => {
+describe('the system clock', () => {
+  it('can be set forward or back by a day without any effect', async () => {
     await server.cli('DEL', 'n');
     const script = `
       const real = Date.now;
@@ -112,10 +109,10 @@ describe('a clock on the wall that is set', () => {
         setTimeout(finish, 1_000);
       });
     `;
-    judge(await runChild(script, { host: server.host, port: server.port }, { limit: 30_000 }));
+    assertUndisturbed(await runChild(script, { host: server.host, port: server.port }, { limit: 30_000 }));
   });
 
-  it('is read for what is stored, sent as a time of day, and reported, and for nothing else', () => {
+  it('is only read for stored values, absolute times in commands, and reports', () => {
     const sources = execFileSync('git', ['ls-files', 'lib', 'src'], { cwd: ROOT, encoding: 'utf8' });
     const readers = sources
       .split('\n')

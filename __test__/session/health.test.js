@@ -5,7 +5,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { openClient } = require('../chaos/test-kit');
 const { pollUntil } = require('../support/poll-until');
 
-it('health() of an idle client shows that its only Redis hangs, and that it has recovered', async (t) => {
+it('health() of an idle client shows that a standalone Redis hangs, and that it has recovered', async (t) => {
   const redis = await startRedis();
   t.after(() => redis.stop());
   const { client } = openClient(t, { host: redis.host, port: redis.port, suspectAfter: 200 });

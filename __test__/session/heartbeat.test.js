@@ -1,6 +1,6 @@
 'use strict';
 
-// What clients cost that do nothing, and that they notice all the same what happens to their node.
+// Idle clients use few resources, and still detect changes of their node.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -43,7 +43,7 @@ describe(`${MANY} clients of one server`, () => {
     await server.stop();
   });
 
-  it('hold a descriptor each, as with ioredis', { skip: process.platform !== 'linux' }, async () => {
+  it('use one descriptor each, as with ioredis', { skip: process.platform !== 'linux' }, async () => {
     const target = { host: server.host, port: server.port, heartbeatInterval: 500 };
     // What the first client of a process opens is there once.
     const first = new Redis(target);
@@ -57,7 +57,7 @@ describe(`${MANY} clients of one server`, () => {
     assert.equal(descriptors() - before, theirs);
   });
 
-  it('ask it no more often than a few would', async () => {
+  it('share their heartbeats', async () => {
     await sleep(500);
     const before = await callsOf(server, 'role');
     await sleep(2000);
@@ -65,7 +65,7 @@ describe(`${MANY} clients of one server`, () => {
     assert.ok(asked > 0 && asked < MANY / 4, `asked ${asked} times`);
   });
 
-  it('each answer as before once they are used again', async () => {
+  it('all work after an idle period', async () => {
     const values = await Promise.all(
       clients.map((client, i) => client.set(`k${i}`, i).then(() => client.get(`k${i}`)))
     );
@@ -75,7 +75,7 @@ describe(`${MANY} clients of one server`, () => {
     );
   });
 
-  it('all notice a server that hangs, and one that goes on', async () => {
+  it('all detect that the server hangs, and that it recovers', async () => {
     const noticed = clients.map((client) => once(client, 'warning'));
     server.pause();
     try {
@@ -87,14 +87,14 @@ describe(`${MANY} clients of one server`, () => {
     await Promise.all(clients.map((client) => client.ping()));
   });
 
-  it('leave asking to another when the one that did it ends', async () => {
+  it('elect another heartbeat leader when the current one closes', async () => {
     clients.shift().disconnect();
     const before = await callsOf(server, 'role');
     await pollUntil(async () => (await callsOf(server, 'role')) > before + 2);
   });
 });
 
-it('without Sentinels an idle client asks nothing, until a command comes after a long rest', async (t) => {
+it('without Sentinels, an idle client sends nothing, and checks the role with its next command', async (t) => {
   const server = await startRedis();
   const client = new Redis(server.port, server.host);
   t.after(() => client.disconnect());
@@ -107,7 +107,7 @@ it('without Sentinels an idle client asks nothing, until a command comes after a
   await pollUntil(async () => (await callsOf(server, 'role')) === before + 1);
 });
 
-it('clients of the same Sentinels share what is heard from them, as lanes do, and all follow a failover', async (t) => {
+it('clients of the same Sentinels share the Sentinel connections, and all follow a failover', async (t) => {
   const cluster = await clusterFor(t);
   const clients = await connected(() => clientFor(t, cluster).client);
   const waiting = Array.from({ length: 50 }, (_, i) => clients[0].blpop(`list${i}`, 0));

@@ -1,7 +1,7 @@
 'use strict';
 
-// One address without Sentinels, as a Service, a load balancer or a name gives it: it leads to another master after a
-// while, and nobody closes the connections to the old one, which is a replica by then.
+// Without Sentinels, the address of a Service, a load balancer or a DNS name may lead to another master
+// after a while. The connections to the old master, which is a replica by then, stay open.
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
@@ -43,7 +43,7 @@ const demote = () => old.cli('REPLICAOF', '127.0.0.1', '1');
 
 describe('when the master behind one address became a replica', () => {
   // Subscribers stay: a replica hears what is published on its master.
-  it('readers and blocked clients go on at the next master, as soon as the address leads there', async () => {
+  it('readers and blocked clients continue on the next master as soon as the address leads there', async () => {
     const [reader, worker] = [connect(), connect()];
     await reader.set('k', 'old');
     const item = worker.blpop('queue', 0);
@@ -60,7 +60,7 @@ describe('when the master behind one address became a replica', () => {
     assert.deepEqual(await item, ['queue', 'item']);
   });
 
-  it('the first read after an idle period is answered by the new master', async () => {
+  it('the first read after an idle period goes to the new master', async () => {
     const client = connect();
     await client.set('k', 'old');
     await next.cli('SET', 'k', 'new');
@@ -70,7 +70,7 @@ describe('when the master behind one address became a replica', () => {
     assert.equal(await client.get('k'), 'new');
   });
 
-  it('reads are answered beside a write that is refused', async (t) => {
+  it('reads succeed while a write is refused', async (t) => {
     const client = connect();
     t.after(() => client.disconnect());
     await client.set('k', 'v');

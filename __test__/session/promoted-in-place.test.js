@@ -1,7 +1,7 @@
 'use strict';
 
-// One address without Sentinels, whose server is a replica at first and is promoted where it is: the connection in use
-// is as good as any other one to it.
+// Without Sentinels, the server at the configured address is a replica at first and is then promoted.
+// The client keeps its connection.
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
@@ -25,7 +25,7 @@ after(async () => {
   await server.stop();
 });
 
-/** Calls it again and again until `isOver`, and says how often it succeeded. */
+/** Increments until `isOver`, and returns the number of successes. */
 async function increments(client, isOver) {
   let made = 0;
   while (!isOver()) {
@@ -39,7 +39,7 @@ async function increments(client, isOver) {
   return made;
 }
 
-/** Replica and master by turns, while ten commands are in flight at any time. */
+/** Alternates between replica and master, while ten commands are in flight at any time. */
 async function promoteAgainAndAgain(client) {
   for (let round = 0; round < 8; round++) {
     await server.cli('SET', 'n', 0);
@@ -58,7 +58,7 @@ async function promoteAgainAndAgain(client) {
 }
 
 describe('when the replica behind one address is promoted in place', () => {
-  it('nothing that is in flight is lost, and the connection stays', async (t) => {
+  it('no command in flight is lost, and the connection stays', async (t) => {
     const client = create({ host: address.host, port: address.port });
     t.after(() => client.disconnect());
     const warnings = [];
@@ -69,7 +69,7 @@ describe('when the replica behind one address is promoted in place', () => {
     assert.deepEqual(warnings, []);
   });
 
-  it('nothing is lost either where the client may not ask which server it is', async () => {
+  it('no command is lost if the ACL hides the identity of the server', async () => {
     const user = { username: 'modest', password: 'secret' };
     await promoteAgainAndAgain(create({ host: address.host, port: address.port, ...user }));
   });

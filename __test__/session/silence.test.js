@@ -1,7 +1,7 @@
 'use strict';
 
-// A healthy server may keep one client waiting while it serves others, and a line may be slow: what takes long ends
-// well, on the connection on which it began, as it does with ioredis.
+// A healthy server may keep one client waiting while it serves others, and the network may be slow.
+// As in ioredis, a slow command completes on its original connection.
 
 const assert = require('node:assert/strict');
 const net = require('node:net');
@@ -43,8 +43,8 @@ function open(t, options) {
   return { client, said };
 }
 
-describe('on one connection', () => {
-  it('a write that the server postpones is executed once, and answered', async (t) => {
+describe('a silent connection', () => {
+  it('executes a postponed write once, and delivers its reply', async (t) => {
     const { client, said } = open(t);
     const id = await client.client('ID');
     await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
@@ -54,7 +54,7 @@ describe('on one connection', () => {
     assert.deepEqual(said, []);
   });
 
-  it('the same for a user who may not say CLIENT', async (t) => {
+  it('executes a postponed write once if the ACL denies CLIENT', async (t) => {
     const { client, said } = open(t, { username: 'modest', password: 'secret' });
     await client.ping();
     await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
@@ -65,7 +65,7 @@ describe('on one connection', () => {
     );
   });
 
-  it('a large value arrives over a slow line', async (t) => {
+  it('is kept while a large value is transferred over a slow network', async (t) => {
     const way = await wayTo(t, (chunk, _nth, client, upstream) => {
       client.pause();
       upstream.write(chunk);
@@ -79,7 +79,7 @@ describe('on one connection', () => {
   });
 });
 
-it('a connection that leads nowhere any more is replaced, although nobody says so', async (t) => {
+it('is replaced if it is dead without a TCP reset', async (t) => {
   let forgotten = 0;
   const way = await wayTo(t, (chunk, nth, _client, upstream) => {
     if (nth > forgotten) upstream.write(chunk);

@@ -21,7 +21,7 @@ const { rejectOrReport } = require('./unhandled');
  * reads all its replies at once. A batch that does not fit arrives in a separate array.
  */
 const tape = new Uint32Array(16 * 1024);
-/** The request ID that marks push messages on the tape. `src/client/messages.rs` writes it. */
+/** The request ID that marks push messages on the tape. `src/client/inbox/push.rs` writes it. */
 const PUSH_MESSAGE_ID = 2 ** 32 - 1;
 
 /** @typedef {import('./pending').Pending} Pending */

@@ -186,7 +186,7 @@ impl Registration {
         }
         let submitted = catch_unwind(AssertUnwindSafe(|| exchange.submit_collected()));
         if !matches!(submitted, Ok(Ok(()))) {
-            exchange.fail("the commands of a turn were not taken");
+            exchange.fail("a batch of commands could not be submitted");
             self.settle(&exchange);
         }
     }
@@ -226,7 +226,7 @@ impl Registration {
                 }
                 _ => {
                     // Without an argument, JavaScript calls `drain` itself and gets the error.
-                    exchange.fail("the replies were not handed over");
+                    exchange.fail("the replies could not be passed to JavaScript");
                     None
                 }
             };

@@ -3,6 +3,7 @@
 use super::invalid;
 use super::large;
 use crate::client::{Client, Entry};
+use crate::dispatcher::Flags;
 use crate::outbox::Notice;
 use crate::resp::{Arena, Large, Tape};
 use napi::Result;
@@ -165,14 +166,16 @@ fn entries(table: &[u32], count: usize) -> Result<(impl Iterator<Item = Entry>, 
         // An empty request could never be completed. It means that JavaScript and binary are from different
         // builds.
         if words[1] == 0 {
-            return Err(invalid("an entry has no bytes: lib/ and the binary are not of one build"));
+            return Err(invalid(
+                "an entry has no bytes: lib/ and the addon are from different builds",
+            ));
         }
         total += words[1] as usize;
     }
     let entries = words.map(|words| Entry {
         id: words[0],
         length: words[1] as usize,
-        flags: words[2],
+        flags: Flags::from_js(words[2]),
         replies: words[3],
         timeout: words[4],
     });

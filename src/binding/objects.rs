@@ -30,7 +30,7 @@ pub(super) fn notice(env: &Env, notice: Notice) -> Result<Object<'_>> {
         Notice::Ready(node) => object!(env, kind = "ready", message = node.to_string()),
         Notice::Disconnected(reason) => object!(env, kind = "disconnected", message = reason),
         Notice::Reconnecting(delay) => object!(env, kind = "reconnecting", delay = number(delay)),
-        Notice::Retry(failures, sentinels) => {
+        Notice::Retry { failures, is_about_sentinels: sentinels } => {
             object!(env, kind = "retry", failures = number(failures), sentinels = sentinels)
         }
         Notice::Error(error) => object!(
@@ -81,13 +81,13 @@ fn report<'env>(env: &'env Env, report: &FailoverReport) -> Result<Object<'env>>
 
 pub(super) fn health<'env>(env: &'env Env, session: &SessionHandle) -> Result<Object<'env>> {
     let (health, load) = (session.health(), session.client.load());
-    let sentinels = health.sentinels.into_iter().map(|(address, reachable, subscribed, names)| {
+    let sentinels = health.sentinels.into_iter().map(|sentinel| {
         Ok(object!(
             env,
-            address = address.to_string(),
-            reachable = reachable,
-            subscribed = subscribed,
-            names => names.as_ref().map(Address::to_string),
+            address = sentinel.address.to_string(),
+            reachable = sentinel.is_reachable,
+            subscribed = sentinel.is_subscribed,
+            names => sentinel.node.as_ref().map(Address::to_string),
         ))
     });
     Ok(object!(

@@ -105,6 +105,8 @@ pub struct NativeOptions {
     pub nat_map: Vec<NativeNat>,
     /// True to ask for translations that `nat_map` does not have.
     pub nat_function: bool,
+    /// True if `NODE_DEBUG` enables the trace.
+    pub trace: bool,
     /// Time limit for TCP, TLS and the handshake together.
     pub connect_timeout: u32,
     /// Time limit for each step with a Sentinel.
@@ -195,6 +197,7 @@ impl TryFrom<NativeOptions> for Config {
                 (false, true) => ProtocolMode::Resp3,
                 (false, false) => ProtocolMode::Resp2,
             },
+            trace: options.trace,
             retry: RetryRules { is_custom: options.asks_retry, max_attempts: options.max_retries },
             timings: Timings {
                 connect: ms(options.connect_timeout),
@@ -202,7 +205,8 @@ impl TryFrom<NativeOptions> for Config {
                 heartbeat: options.heartbeat_interval.map(ms),
                 suspect: ms(options.suspect_after),
                 hold: ms(options.hold_limit),
-                backoff: (ms(options.reconnect_delay), ms(options.reconnect_delay_max)),
+                first_delay: ms(options.reconnect_delay),
+                max_delay: ms(options.reconnect_delay_max),
             },
         })
     }

@@ -24,7 +24,7 @@ pub enum ReadError {
 }
 
 pub const PREMATURE_REPLY: &str =
-    "protocol error: the server answered a command before all of it was sent";
+    "protocol error: the server replied to a command before all of it was sent";
 
 impl From<DecodeError> for ReadError {
     fn from(error: DecodeError) -> Self {
@@ -38,7 +38,9 @@ impl fmt::Display for ReadError {
             Self::Decode(error) => error.fmt(f),
             Self::Premature => f.write_str(PREMATURE_REPLY),
             Self::Database(text) => f.write_str(text),
-            Self::Unexpected => f.write_str("protocol error: the server sent a reply to nothing"),
+            Self::Unexpected => {
+                f.write_str("protocol error: the server sent a reply without a request")
+            }
         }
     }
 }

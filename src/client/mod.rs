@@ -5,7 +5,6 @@
 mod end;
 mod inbox;
 mod input;
-mod messages;
 mod session_api;
 mod status;
 mod tasks;
@@ -25,15 +24,19 @@ use crate::dispatcher::{
 use crate::faults::Faults;
 use crate::outbox::Outbox;
 use crate::resp::{ShapeTable, Tape};
-use crate::time::{MOMENT, millis};
+use crate::sync::Lock;
+use crate::time::{Millis, millis};
 use end::PREMATURE_REPLY;
 use inbox::Inbox;
 use session_api::ReadingPauses;
 use std::sync::atomic::{AtomicBool, AtomicU64};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::sync::mpsc::UnboundedSender;
+
+/// After this long without traffic, a submission first checks whether the server has closed the connection.
+const READ_BEFORE_WRITE_MS: Millis = 10;
 
 pub struct Client {
     inbox: Mutex<Inbox>,
@@ -67,7 +70,7 @@ pub struct Entry {
     pub id: u32,
     /// The number of bytes in the batch.
     pub length: usize,
-    pub flags: u32,
+    pub flags: Flags,
     /// The number of replies.
     pub replies: u32,
     /// The milliseconds until the deadline.
@@ -112,11 +115,11 @@ impl Client {
 
     /// Locks the inbox. Lock it before the dispatcher, never while the dispatcher is locked.
     fn inbox(&self) -> MutexGuard<'_, Inbox> {
-        self.inbox.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inbox.locked()
     }
 
     pub fn dispatcher(&self) -> MutexGuard<'_, Dispatcher> {
-        self.dispatcher.lock().unwrap_or_else(PoisonError::into_inner)
+        self.dispatcher.locked()
     }
 
     /// Submits a batch and, if possible, writes it from the calling thread. This saves a thread switch,
@@ -128,10 +131,9 @@ impl Client {
         let mut dispatcher = self.dispatcher();
         // The server may have closed the connection while the process was busy. A command written then would get no
         // reply, and the client could not know that it was not executed.
-        if dispatcher
-            .connection()
-            .is_some_and(|connection| now.saturating_sub(connection.last_moved()) > 2 * MOMENT)
-        {
+        if dispatcher.connection().is_some_and(|connection| {
+            now.saturating_sub(connection.last_moved()) > READ_BEFORE_WRITE_MS
+        }) {
             drop(dispatcher);
             self.receive();
             dispatcher = self.dispatcher();
@@ -143,11 +145,11 @@ impl Client {
             end += entry.length;
             Request {
                 id: entry.id,
-                flags: Flags::from_bits(entry.flags),
+                flags: entry.flags,
                 replies: entry.replies,
                 sequence: 0,
                 batch: Arc::clone(batch),
-                range: (start, end),
+                range: start..end,
                 deadline: now.saturating_add(u64::from(entry.timeout)),
                 submitted: now,
                 attempts: 0,
@@ -182,7 +184,7 @@ impl Client {
     }
 
     /// Passes completed requests to the dispatcher, and their replies to the outbox.
-    fn answered(
+    fn complete(
         &self,
         generation: u64,
         completed: &mut CompletedRequests,
@@ -191,8 +193,8 @@ impl Client {
         let mut dispatcher = self.dispatcher();
         // This happens under the dispatcher's lock, so that no reply is accepted after its connection was detached.
         self.faults.at("settle");
-        let answered = dispatcher.answered(generation, completed, tape);
-        match answered {
+        let outcome = dispatcher.complete(generation, completed, tape);
+        match outcome {
             ReplyOutcome::InSync => {}
             ReplyOutcome::Released => flush_or_wait(&mut dispatcher),
             ReplyOutcome::Premature => {
@@ -204,7 +206,7 @@ impl Client {
             }
         }
         self.outbox.push(tape);
-        answered
+        outcome
     }
 
     /// Passes push messages to the outbox, if their connection is still the current one.
@@ -234,7 +236,7 @@ impl Client {
                 let queue = dispatcher.queue();
                 let first = queue.sent().front();
                 // Commands after a blocking command may never get a reply.
-                let blocked = first.is_some_and(|first| first.flags.has(Flags::BLOCKING));
+                let blocked = first.is_some_and(|first| first.flags.contains(Flags::BLOCKING));
                 let is_done = queue.withheld().is_empty()
                     && queue.waiting().is_empty()
                     && (first.is_none() || blocked);

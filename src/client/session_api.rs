@@ -3,11 +3,15 @@
 
 use super::{Client, Inbox, Input, flush_or_wait};
 use crate::connection::{Connection, Probe, Replication, Role};
-use crate::dispatcher::{Counters, Dispatcher, Flags, Idle, Refusal, Request};
+use crate::dispatcher::{Counters, Dispatcher, FailureCodes, Flags, Idle, Refusal, Request};
 use crate::resp::Tape;
-use crate::time::{Millis, STANDSTILL};
+use crate::time::Millis;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+
+/// A process that has not run for this long counts as paused. A whole promotion fits into this time, and a loaded host
+/// does not keep a thread waiting as long.
+const PROCESS_PAUSE_MS: Millis = 500;
 
 /// After this long without a reply, a client without heartbeats checks the role of its server again.
 const IDLE_MS: Millis = 500;
@@ -69,7 +73,7 @@ impl Client {
 
     /// After a process pause, the first thread that runs holds writes until the Sentinels have replied.
     pub fn detect_process_pause(&self, now: Millis) {
-        if now.saturating_sub(self.last_alive.load(Ordering::Relaxed)) > STANDSTILL {
+        if now.saturating_sub(self.last_alive.load(Ordering::Relaxed)) > PROCESS_PAUSE_MS {
             self.dispatcher().was_paused = true;
             self.last_alive.store(now, Ordering::Relaxed);
             self.send_input(Input::ProcessResumed);
@@ -192,7 +196,7 @@ impl Client {
     }
 
     /// Rejects the requests that are not in flight.
-    pub fn fail_waiting(&self, codes: (u32, u32), message: &str) {
+    pub fn fail_waiting(&self, codes: FailureCodes, message: &str) {
         let mut tape = Tape::default();
         self.dispatcher().fail_waiting(codes, message, &mut tape);
         self.outbox.push(&mut tape);
@@ -237,8 +241,9 @@ impl Client {
         let dispatcher = self.dispatcher();
         let queue = dispatcher.queue();
         // A blocking command is expected to wait, so its age does not count.
-        let waits =
-            |request: &&Request| !request.flags.is_settled() && !request.flags.has(Flags::BLOCKING);
+        let waits = |request: &&Request| {
+            !request.flags.is_settled() && !request.flags.contains(Flags::BLOCKING)
+        };
         let oldest = queue.iter().find(waits);
         Load {
             in_flight: queue.withheld().len() + queue.sent().len(),

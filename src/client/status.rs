@@ -18,12 +18,12 @@ impl ExecutionStatus {
     /// Checks whether an error reply means that nothing was executed.
     pub fn note_error(&mut self, request: &Expected, missing: u32, text: &[u8]) {
         let flags = request.flags;
-        let transaction = flags.has(Flags::TRANSACTION);
-        if !transaction && missing != request.replies && flags.has(Flags::WRITE) {
+        let transaction = flags.contains(Flags::TRANSACTION);
+        if !transaction && missing != request.replies && flags.contains(Flags::WRITE) {
             // The first command of the group was executed.
             return;
         }
-        if let Some(kind) = refusal(text, flags.has(Flags::SCRIPT) && !transaction) {
+        if let Some(kind) = refusal(text, flags.contains(Flags::SCRIPT) && !transaction) {
             let text = String::from_utf8_lossy(text).into_owned().into_boxed_str();
             self.refused = Some((kind, text));
         } else if transaction && missing == 1 && is_exec_abort(text) {
@@ -36,7 +36,7 @@ impl ExecutionStatus {
 
     /// Returns the refusal if the server has refused the whole request, and the request may be retried.
     pub fn refusal(self, flags: Flags) -> Option<(Refusal, Box<str>)> {
-        let is_whole = self.is_error || self.aborted || !flags.has(Flags::TRANSACTION);
-        self.refused.filter(|_| is_whole && !flags.has(Flags::NO_RETRY))
+        let is_whole = self.is_error || self.aborted || !flags.contains(Flags::TRANSACTION);
+        self.refused.filter(|_| is_whole && !flags.contains(Flags::NO_RETRY))
     }
 }

@@ -12,8 +12,14 @@ use crate::contain::contain_task;
 use crate::dispatcher::Flushed;
 use crate::error::Error;
 use crate::outbox::Notice;
-use crate::time::SLOW;
-use std::sync::{Arc, PoisonError};
+use crate::sync::Lock;
+use crate::time::Millis;
+use std::sync::Arc;
+
+/// If the server closes the connection this soon after a pause in reading, the pause is reported as the cause.
+const SLOW_READER_WINDOW_MS: Millis = 1_000;
+/// A pause in reading of this length is audible on a call, and causes a warning.
+const READ_PAUSE_WARNING_MS: Millis = 1_000;
 
 /// Replaces [`CLOSED_BY_SERVER`] shortly after a pause in reading, which is then the likely cause.
 const TOO_SLOW: &str = "closed by the server, because this process read too slowly \
@@ -71,7 +77,8 @@ async fn read_until_end(client: &Client, connection: &Connection) -> String {
             let is_awake = client.outbox.is_collected();
             match client.receive_from(connection) {
                 Received::End(reason) if reason == CLOSED_BY_SERVER => {
-                    let behind = last_pause.is_some_and(|at| client.now() < at + SLOW);
+                    let behind =
+                        last_pause.is_some_and(|at| client.now() < at + SLOW_READER_WINDOW_MS);
                     return if behind { TOO_SLOW.to_owned() } else { reason };
                 }
                 Received::End(reason) => return reason,
@@ -102,11 +109,11 @@ async fn wait_for_capacity(client: &Client, connection: &Connection) -> bool {
     connection.pause_reading(false);
     let paused = now.saturating_sub(since);
     client.pauses.add(paused);
-    if paused >= SLOW {
+    if paused >= READ_PAUSE_WARNING_MS {
         client.outbox.notify(Notice::Warning(
             "REDIS_READING_PAUSED",
             format!(
-                "this process was too busy to take its replies and messages: for {paused} ms nothing more was read from {}",
+                "this process was too busy to process its replies and messages, so reading from {} paused for {paused} ms",
                 connection.node
             ),
         ));
@@ -126,7 +133,7 @@ impl Client {
     /// `None` removes the registration, and closes a descriptor that would otherwise stay open until the client is
     /// garbage-collected.
     pub fn set_event_loop(&self, event_loop: Option<LoopRegistration>) {
-        *self.event_loop.lock().unwrap_or_else(PoisonError::into_inner) = event_loop;
+        *self.event_loop.locked() = event_loop;
     }
 
     /// Makes the event loop poll `connection`, if it can.
@@ -135,7 +142,7 @@ impl Client {
         if self.is_monitor() || connection.is_subscribed() {
             return;
         }
-        if let Some(registration) = &*self.event_loop.lock().unwrap_or_else(PoisonError::into_inner)
+        if let Some(registration) = &*self.event_loop.locked()
             && connection.stream().poller.move_to_loop(registration).is_err()
         {
             // The process is out of descriptors or memory, so the runtime continues.

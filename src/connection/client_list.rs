@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_that_is_kept_waiting_has_not_run_but_one_that_blocks_by_itself_may_have() {
+    fn a_postponed_command_has_not_run_but_a_self_blocking_one_may_have() {
         let waits = IDLE.replace("flags=N", "flags=b").replace("cmd=role", "cmd=incr");
         assert!(is_postponed(&waits, 7) && !is_postponed(&waits, 8) && !is_postponed(IDLE, 7));
         for changed in
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_says_which_process_it_is() {
+    fn parses_the_run_id() {
         let info = "# Server\r\nredis_version:7.0.15\r\nrun_id:0f3a\r\ntcp_port:6379\r\n";
         assert_eq!(run_id(info), Some("0f3a"));
         assert_eq!(run_id("# Server\r\n"), None);

@@ -2,13 +2,14 @@
 //!
 //! Each of the two has one [`SocketSet`] for the sockets of all clients. A socket can move between them.
 
+use crate::sync::Lock;
 use mio::unix::SourceFd;
 use mio::{Events, Interest, Poll, Token};
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::io;
 use std::os::fd::{AsRawFd, RawFd};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 use tokio::io::Interest as RuntimeInterest;
 use tokio::io::unix::AsyncFd;
@@ -78,7 +79,7 @@ impl SocketSet {
     }
 
     fn lock(&self) -> MutexGuard<'_, (Poll, Events)> {
-        self.poll.lock().unwrap_or_else(PoisonError::into_inner)
+        self.poll.locked()
     }
 }
 
@@ -149,7 +150,7 @@ impl Poller {
     }
 
     fn by_loop(&self) -> MutexGuard<'_, Option<Arc<SocketSet>>> {
-        self.by_loop.lock().unwrap_or_else(PoisonError::into_inner)
+        self.by_loop.locked()
     }
 }
 
@@ -204,7 +205,7 @@ impl Dispatcher {
     }
 
     fn members(&self) -> MutexGuard<'_, Members> {
-        self.members.lock().unwrap_or_else(PoisonError::into_inner)
+        self.members.locked()
     }
 }
 
@@ -220,7 +221,7 @@ async fn dispatch(readiness: AsyncFd<Arc<SocketSet>>, members: Arc<Mutex<Members
         // This comes first, so that events which arrive during the poll are reported again.
         readable.clear_ready();
         while readiness.get_ref().take_readable(&mut ready) {}
-        let members = members.lock().unwrap_or_else(PoisonError::into_inner);
+        let members = members.locked();
         for readable in ready.drain(..).filter_map(|id| members.wakers.get(&id)) {
             readable.notify_one();
         }

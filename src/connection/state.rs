@@ -4,11 +4,18 @@ use super::client_list::Identity;
 use super::{Probe, Stream};
 use crate::address::Address;
 use crate::outbox::Notice;
-use crate::time::{SLOW, TICK, millis};
+use crate::sync::Lock;
+use crate::time::{Millis, millis};
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::Notify;
+
+/// A longer time for the first request is due to the server, and not to the network.
+const MAX_ROUND_TRIP_MS: Millis = 1_000;
+/// While the connection is silent, the interval between queries to the kernel grows within these limits.
+const MIN_ACK_QUERY_INTERVAL_MS: Millis = 100;
+const MAX_ACK_QUERY_INTERVAL_MS: Millis = 1_000;
 
 /// This many unacknowledged transmissions end a connection. The kernel doubles the delay each time.
 const MAX_UNACKNOWLEDGED_TRANSMISSIONS: u8 = 6;
@@ -96,11 +103,11 @@ impl Connection {
 
     /// Stores a warning about the server, to be emitted when the connection is attached.
     pub fn warn(&self, warning: Notice) {
-        self.warnings.lock().unwrap_or_else(PoisonError::into_inner).push(warning);
+        self.warnings.locked().push(warning);
     }
 
     pub fn take_warnings(&self) -> Vec<Notice> {
-        std::mem::take(&mut *self.warnings.lock().unwrap_or_else(PoisonError::into_inner))
+        std::mem::take(&mut *self.warnings.locked())
     }
 
     pub fn set_identity(&self, identity: Option<Identity>) {
@@ -121,7 +128,7 @@ impl Connection {
 
     /// Records the round trip time of the first request.
     pub fn set_round_trip(&self, time: Duration) {
-        self.round_trip.store(millis(time).min(SLOW), Ordering::Relaxed);
+        self.round_trip.store(millis(time).min(MAX_ROUND_TRIP_MS), Ordering::Relaxed);
     }
 
     pub fn round_trip(&self) -> u64 {
@@ -172,8 +179,8 @@ impl Connection {
             (self.stream.written(), outgoing.acknowledged.load(Ordering::Relaxed));
         let last_query = outgoing.last_query.load(Ordering::Relaxed);
         let silence = now.saturating_sub(self.last_moved());
-        if written == before || silence < TICK || now < last_query + (silence / 4).clamp(TICK, SLOW)
-        {
+        let interval = (silence / 4).clamp(MIN_ACK_QUERY_INTERVAL_MS, MAX_ACK_QUERY_INTERVAL_MS);
+        if written == before || silence < MIN_ACK_QUERY_INTERVAL_MS || now < last_query + interval {
             return None;
         }
         outgoing.last_query.store(now, Ordering::Relaxed);
@@ -187,7 +194,10 @@ impl Connection {
             outgoing.last_moved.store(now, Ordering::Relaxed);
         }
         (tcp_acks.retransmits >= MAX_UNACKNOWLEDGED_TRANSMISSIONS).then(|| {
-            format!("what was sent was not acknowledged, {} times in a row", tcp_acks.retransmits)
+            format!(
+                "TCP got no acknowledgement for {} consecutive transmissions",
+                tcp_acks.retransmits
+            )
         })
     }
 

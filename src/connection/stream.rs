@@ -2,13 +2,14 @@
 
 use super::TcpAcks;
 use super::poller::{HAS_NESTED_EPOLL, Poller, on_runtime};
+use crate::sync::Lock;
 use rustls::ClientConnection;
 use std::io::{self, IoSlice, Read, Write};
 use std::net::TcpStream;
 use std::os::fd::{AsRawFd, RawFd};
 use std::os::unix::net::UnixStream;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 
@@ -125,7 +126,7 @@ impl Stream {
     }
 
     fn lock(tls: &Mutex<ClientConnection>) -> MutexGuard<'_, ClientConnection> {
-        tls.lock().unwrap_or_else(PoisonError::into_inner)
+        tls.locked()
     }
 
     fn push_records(&self, tls: &mut ClientConnection) -> io::Result<()> {

@@ -108,7 +108,7 @@ mod tests {
     use std::time::{Duration, Instant};
 
     #[test]
-    fn what_a_busy_peer_does_not_take_is_queued_and_not_unanswered() {
+    fn bytes_for_a_busy_peer_are_queued_without_retransmissions() {
         for address in ["127.0.0.1:0", "[::1]:0"] {
             let listener = TcpListener::bind(address).expect("a port");
             let address = listener.local_addr().expect("an address");

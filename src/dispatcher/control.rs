@@ -4,8 +4,11 @@ use super::{Dispatcher, FailoverStatus, Flags, Queue, Request, Retired};
 use crate::connection::Connection;
 use crate::outbox::failure;
 use crate::resp::Tape;
-use crate::time::{Millis, TICK};
+use crate::time::Millis;
 use std::sync::Arc;
+
+/// Redis counts its good replicas this often (`hz 10`), so an earlier probe would get the same reply.
+const WRITE_PROBE_INTERVAL_MS: Millis = 100;
 
 /// The node rejects writes with `NOREPLICAS` or `READONLY`. Writes wait, while other commands are sent.
 #[derive(Debug)]
@@ -19,6 +22,15 @@ impl WritesRefused {
     pub fn new(refusal: &str) -> Self {
         Self { refusal: refusal.into(), next_try: 0 }
     }
+}
+
+/// The [`failure`] codes with which waiting requests are rejected.
+#[derive(Debug, Clone, Copy)]
+pub struct FailureCodes {
+    /// For a request that was never sent.
+    pub unsent: u32,
+    /// For a request that was sent on an earlier connection.
+    pub sent: u32,
 }
 
 /// Whether the session may sleep instead of checking deadlines at each tick.
@@ -76,13 +88,13 @@ impl Dispatcher {
     /// True if a non-idempotent command is in flight.
     pub fn has_non_idempotent(&self) -> bool {
         let settled = Flags::IDEMPOTENT | Flags::ABANDONED;
-        self.queue.sent().iter().any(|request| !request.flags.has(settled))
+        self.queue.sent().iter().any(|request| !request.flags.intersects(settled))
     }
 
     /// True if the application waits for a reply that is not queued behind a blocking command.
     pub fn awaits_replies(&self) -> bool {
         let flags = self.queue.sent().iter().map(|request| request.flags);
-        flags.take_while(|flags| !flags.has(Flags::BLOCKING)).any(|flags| !flags.is_settled())
+        flags.take_while(|flags| !flags.contains(Flags::BLOCKING)).any(|flags| !flags.is_settled())
     }
 
     /// True while the next transaction is under a `WATCH`.
@@ -99,7 +111,7 @@ impl Dispatcher {
     /// command.
     pub fn in_flight_since(&self) -> Option<u64> {
         let oldest = self.queue.sent().front()?;
-        (!oldest.flags.has(Flags::BLOCKING)).then_some(oldest.submitted)
+        (!oldest.flags.contains(Flags::BLOCKING)).then_some(oldest.submitted)
     }
 
     pub fn idle(&self) -> Idle {
@@ -120,27 +132,31 @@ impl Dispatcher {
     pub fn send_write_probe(&mut self, now: u64) -> bool {
         let Some(active) = &mut self.active else { return false };
         let Some(writes_refused) = &mut active.writes_refused else { return false };
-        let is_write_probe = |request: &Request| request.flags.has(Flags::WRITE_PROBE);
+        let is_write_probe = |request: &Request| request.flags.contains(Flags::WRITE_PROBE);
         if now < writes_refused.next_try || self.queue.sent().iter().any(is_write_probe) {
             return false;
         }
-        writes_refused.next_try = now + TICK;
-        match self.queue.waiting_mut(0).find(|request| request.flags.has(Flags::WRITE)) {
-            Some(oldest) => oldest.flags.set(Flags::WRITE_PROBE),
+        writes_refused.next_try = now + WRITE_PROBE_INTERVAL_MS;
+        match self.queue.waiting_mut(0).find(|request| request.flags.contains(Flags::WRITE)) {
+            Some(oldest) => oldest.flags.insert(Flags::WRITE_PROBE),
             None => active.writes_refused = None,
         }
         true
     }
 
     /// Rejects all requests that are not in flight, because the client cannot connect.
-    pub fn fail_waiting(&mut self, codes: (u32, u32), message: &str, tape: &mut Tape) {
+    pub fn fail_waiting(&mut self, codes: FailureCodes, message: &str, tape: &mut Tape) {
         let withheld = self.queue.remove_withheld(|_| true);
         for request in withheld.into_iter().chain(self.queue.take_waiting()) {
             let was_sent = request.attempts > 0 || request.history.is_some();
             if !request.flags.is_settled() {
-                tape.push_failure(request.id, if was_sent { codes.1 } else { codes.0 }, message);
+                tape.push_failure(
+                    request.id,
+                    if was_sent { codes.sent } else { codes.unsent },
+                    message,
+                );
             }
-            self.counters.replays.lost += u64::from(request.flags.has(Flags::REPLAY));
+            self.counters.replays.lost += u64::from(request.flags.contains(Flags::REPLAY));
         }
     }
 
@@ -154,6 +170,7 @@ impl Dispatcher {
                 tape.push_failure(request.id, failure::CLOSED_IN_FLIGHT, message);
             }
         }
-        self.fail_waiting((failure::CLOSED, failure::CLOSED_IN_FLIGHT), message, tape);
+        let codes = FailureCodes { unsent: failure::CLOSED, sent: failure::CLOSED_IN_FLIGHT };
+        self.fail_waiting(codes, message, tape);
     }
 }

@@ -4,7 +4,8 @@
 //! that deadline, a command waits longer for a connection, and longer still for a connected server, which may be paused
 //! or busy. The time starts again when the connection is lost or restored.
 
-use super::{Dispatcher, Flags, Gate, Request, push_refusal};
+use super::resend::push_refusal;
+use super::{Dispatcher, Flags, Gate, Request};
 use crate::outbox::failure;
 use crate::resp::Tape;
 
@@ -43,7 +44,7 @@ impl Dispatcher {
         if overdue.contains(&true) {
             self.reject(&overdue, now, tape);
         }
-        let open = self.queue.iter().filter(|request| !request.flags.has(Flags::ABANDONED));
+        let open = self.queue.iter().filter(|request| !request.flags.contains(Flags::ABANDONED));
         self.deadlines.next = open.map(|request| request.deadline).min().unwrap_or(u64::MAX);
     }
 
@@ -54,10 +55,10 @@ impl Dispatcher {
 
     /// When a request expires if the state of the connection stays as it is.
     fn expires_at(&self, request: &Request) -> u64 {
-        if request.flags.has(Flags::ABANDONED) {
+        if request.flags.contains(Flags::ABANDONED) {
             return u64::MAX;
         }
-        if request.flags.has(Flags::USER_TIMEOUT | Flags::INTERNAL) {
+        if request.flags.intersects(Flags::USER_TIMEOUT | Flags::INTERNAL) {
             return request.deadline;
         }
         let last = request.deadline.saturating_add(self.limits.extra_reply_wait);
@@ -74,7 +75,7 @@ impl Dispatcher {
     fn refusal_of<'a>(&'a self, request: &'a Request) -> Option<&'a str> {
         let of_all = || {
             let writes_refused = self.active.as_ref()?.writes_refused.as_ref()?;
-            request.flags.has(Flags::WRITE).then_some(&*writes_refused.refusal)
+            request.flags.contains(Flags::WRITE).then_some(&*writes_refused.refusal)
         };
         request.refusal.as_deref().or_else(of_all)
     }
@@ -82,7 +83,7 @@ impl Dispatcher {
     /// Rejects requests. `overdue` has one entry for each request in the queue.
     fn reject(&mut self, overdue: &[bool], now: u64, tape: &mut Tape) {
         for (request, _) in self.queue.iter().zip(overdue).filter(|(_, overdue)| **overdue) {
-            if request.flags.has(Flags::REPLAY) {
+            if request.flags.contains(Flags::REPLAY) {
                 self.counters.replays.lost += 1;
             } else {
                 self.counters.expired += 1;
@@ -97,8 +98,8 @@ impl Dispatcher {
         for (request, _) in self.queue.sent_mut().zip(sent).filter(|(_, overdue)| **overdue) {
             // An earlier refusal does not apply, because this attempt may have been executed.
             fail_at_deadline(request, true, now, &self.cause, tape);
-            request.flags.set(Flags::ABANDONED);
-            request.flags.clear(Flags::REPLAY);
+            request.flags.insert(Flags::ABANDONED);
+            request.flags.remove(Flags::REPLAY);
         }
         for (request, _) in
             self.queue.waiting().iter().zip(waiting).filter(|(_, overdue)| **overdue)
@@ -120,44 +121,8 @@ fn fail_at_deadline(request: &Request, sent: bool, now: u64, cause: &str, tape: 
         return;
     }
     let waited = now.saturating_sub(request.submitted);
-    let cause_text = if cause.is_empty() { "the server did not answer" } else { cause };
+    let cause_text = if cause.is_empty() { "the server did not reply" } else { cause };
     let (code, what) =
         if sent { (failure::DEADLINE_SENT, "reply") } else { (failure::DEADLINE, "connection") };
     tape.push_failure(request.id, code, &format!("no {what} within {waited} ms ({cause_text})"));
-}
-
-#[cfg(test)]
-mod tests {
-    use super::super::{Batch, QueueLimits};
-    use super::*;
-
-    const DEADLINE: u64 = 15_000;
-
-    /// Returns when a command without a connection is rejected, if deadlines are checked every 100 ms.
-    fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
-        let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
-        let mut dispatcher = Dispatcher::new(limits, 0);
-        let mut tape = Tape::default();
-        let batch = Batch::new(b"*1\r\n$4\r\nping\r\n".to_vec());
-        let request = Request {
-            flags: Flags::from_bits(0),
-            deadline: DEADLINE,
-            ..Request::internal(batch, 0)
-        };
-        dispatcher.submit([request], &mut tape);
-        let mut looks = (0..=1_000_000).step_by(100);
-        looks
-            .find(|now| {
-                dispatcher.expire(*now, &mut tape);
-                !tape.is_empty()
-            })
-            .expect("an end")
-    }
-
-    #[test]
-    fn an_outage_is_waited_for_unless_the_application_has_named_a_deadline() {
-        assert_eq!(waits(585_000, 45_000), 60_000);
-        assert_eq!(waits(0, 0), DEADLINE, "a deadline for everything");
-        assert_eq!(waits(585_000, 0), DEADLINE, "another one for answers");
-    }
 }

@@ -6,9 +6,7 @@
 //! If there are many, they are sent in groups first, because one by one would take too long on a slow network.
 
 use super::{Dispatcher, Flags, Queue, Request};
-use crate::connection::{Connection, SetupConnection};
-use crate::error::Error;
-use crate::resp::Reply;
+use crate::connection::Connection;
 
 /// Up to this many requests are sent one by one from the start.
 const MIN_GROUP_SIZE: usize = 16;
@@ -55,7 +53,8 @@ impl OversizedReplySearch {
 
     /// True if the reply of this request may be why the server has closed the connection.
     pub fn is_candidate(request: &Request) -> bool {
-        !request.flags.is_settled() && !request.flags.has(Flags::BLOCKING | Flags::BLOCKING_POP)
+        !request.flags.is_settled()
+            && !request.flags.intersects(Flags::BLOCKING | Flags::BLOCKING_POP)
     }
 
     /// True if this request, the only one in flight when the connection was closed again, is the cause.
@@ -78,45 +77,5 @@ impl Dispatcher {
         if let Some(reply_search) = &mut self.reply_search {
             reply_search.is_limited = true;
         }
-    }
-}
-
-/// Asks whether a server closes connections because of large replies, which by default it does not. Returns `None` if
-/// the ACL denies `CONFIG GET`.
-pub async fn ask_reply_limit(connection: &Connection) -> Result<Option<bool>, Error> {
-    // A proxy without `INFO` has no `CONFIG` either, and may close the connection when it receives one.
-    if connection.allowed(&[crate::connection::Probe::Info]).is_none() {
-        return Ok(None);
-    }
-    let names = ["client-output-buffer-limit", "maxmemory-clients"];
-    let questions = names.map(|name| redis::cmd("config").arg("GET").arg(name).clone());
-    let replies = SetupConnection::new(connection).ask(&questions).await?;
-    let value = |index: usize| match replies.get(index)? {
-        Reply::Array(pair) => pair.get(1)?.as_text(),
-        Reply::Map(fields) => fields.first()?.1.as_text(),
-        _ => None,
-    };
-    let evicts = value(1).is_some_and(|limit| limit != "0");
-    Ok(value(0).and_then(parse_limit).map(|is_limited| is_limited || evicts))
-}
-
-/// Returns whether normal clients have a limit. In `normal 0 0 0 slave 268435456 67108864 60`, the numbers are the hard
-/// limit, the soft limit, and seconds.
-fn parse_limit(value: &str) -> Option<bool> {
-    let mut arguments = value.split_whitespace().skip_while(|word| *word != "normal").skip(1);
-    let (at_once, in_time) = (arguments.next()?, arguments.next()?);
-    Some(at_once != "0" || in_time != "0")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn reads_the_limit_of_normal_clients_wherever_it_stands() {
-        assert_eq!(parse_limit("normal 0 0 0 slave 268435456 67108864 60"), Some(false));
-        assert_eq!(parse_limit("slave 1 1 60 normal 1048576 0 0"), Some(true));
-        assert_eq!(parse_limit("normal 0 1048576 10 pubsub 0 0 0"), Some(true));
-        assert_eq!(parse_limit(""), None);
     }
 }

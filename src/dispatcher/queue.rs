@@ -57,9 +57,10 @@ impl Queue {
         let mut held = Vec::new();
         let mut after_select = false;
         for request in std::mem::take(&mut self.waiting) {
-            let first = request.flags.has(Flags::INTERNAL | Flags::WRITE_PROBE);
-            after_select |= !first && request.flags.has(Flags::SELECT);
-            if first || !after_select && !request.flags.has(Flags::WRITE) {
+            let first = request.flags.intersects(Flags::INTERNAL | Flags::WRITE_PROBE);
+            after_select |= !first && request.flags.contains(Flags::SELECT);
+            let may_overtake = !after_select && !request.flags.contains(Flags::WRITE);
+            if first || may_overtake {
                 self.waiting.push_back(request);
             } else {
                 held.push(request);
@@ -119,8 +120,8 @@ impl Queue {
             if total >= MAX_WRITE_BYTES || count + 2 > MAX_WRITE_SLICES {
                 break;
             }
-            let (batch, end) = (&request.batch, request.range.1);
-            let mut start = end.min(request.range.0 + written);
+            let (batch, end) = (&request.batch, request.range.end);
+            let mut start = end.min(request.range.start + written);
             total += end - start;
             match open {
                 Some((last, from, to)) if to == start && Arc::ptr_eq(last, batch) => start = from,
@@ -153,7 +154,7 @@ impl Queue {
     }
 
     /// Removes the oldest request in flight, whose reply has arrived.
-    pub fn pop_answered(&mut self) -> Option<Request> {
+    pub fn pop_completed(&mut self) -> Option<Request> {
         self.sent.pop_front()
     }
 

@@ -5,7 +5,7 @@
 //! Writes whose reply depends on the data, such as pops, locks and the application's scripts, are never replayed. They
 //! are held until the promotion is confirmed.
 
-use super::{Dispatcher, FailoverStatus, Flags, Gate, Request};
+use super::{Dispatcher, Execution, FailoverStatus, Flags, Gate, Request};
 use crate::replication::Replicated;
 use crate::resp::Tape;
 use crate::time::Millis;
@@ -62,7 +62,7 @@ impl Dispatcher {
 
     /// True while a replayed write has no reply.
     pub fn is_replaying(&self) -> bool {
-        self.queue.iter().any(|request| request.flags.has(Flags::REPLAY))
+        self.queue.iter().any(|request| request.flags.contains(Flags::REPLAY))
     }
 
     /// True if writes may have to be replayed before this client ends.
@@ -82,8 +82,8 @@ impl Dispatcher {
         {
             return false;
         }
-        if !write.flags.has(Flags::REPLAY) {
-            write.flags.set(Flags::REPLAY | Flags::USER_TIMEOUT);
+        if !write.flags.contains(Flags::REPLAY) {
+            write.flags.insert(Flags::REPLAY | Flags::USER_TIMEOUT);
             write.deadline = now + MAX_REPLAY_AGE_MS;
             write.history_mut().acknowledged_digest = reply.digest();
         }
@@ -113,10 +113,9 @@ impl Dispatcher {
         }
         let mut replays = Vec::new();
         for mut write in std::mem::take(&mut self.replay).writes {
-            let Some(last) = write.last_execution().map(|it| (it.position, it.database)) else {
+            let Some(&Execution { position, database, .. }) = write.last_execution() else {
                 continue;
             };
-            let (position, database) = last;
             let Some(replicated) = write.select_execution(&self.tracker) else { continue };
             if replicated == Replicated::Yes {
                 write.last_execution().inspect(|it| self.tracker.acknowledge(it.position, now));
@@ -124,7 +123,7 @@ impl Dispatcher {
             }
             // If the node was a replica of the abandoned master, the promotion did succeed, and this is a later failover.
             let was_abandoned = !self.tracker.descends_from(&position);
-            let is_safe = replicated == Replicated::No || write.flags.has(Flags::IDEMPOTENT);
+            let is_safe = replicated == Replicated::No || write.flags.contains(Flags::IDEMPOTENT);
             if was_abandoned && is_safe && database == self.database && now < write.deadline {
                 self.deadlines.next = self.deadlines.next.min(write.deadline);
                 replays.push(write);

@@ -38,7 +38,8 @@ impl Dispatcher {
         }
         let mut has_write = false;
         for request in self.queue.iter() {
-            if has_write && request.flags.has(Flags::BLOCKING | Flags::SUBSCRIPTION | Flags::ADMIN)
+            if has_write
+                && request.flags.intersects(Flags::BLOCKING | Flags::SUBSCRIPTION | Flags::ADMIN)
             {
                 return request.sequence.saturating_sub(1);
             }
@@ -66,7 +67,7 @@ impl Dispatcher {
         // The connection counts as silent only after the timeout.
         let silent_from = last.submitted.max(connection.last_received()) + timeout;
         let mut wait = Request::internal(commands.get_packed_pipeline().into(), silent_from);
-        wait.flags.set(Flags::DURABLE);
+        wait.flags.insert(Flags::DURABLE);
         wait.replies = 2;
         self.submit_internal(wait);
         self.group_commit.is_waiting = true;

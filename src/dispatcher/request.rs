@@ -1,102 +1,13 @@
 //! A request is a command or a transaction, together with its delivery state.
 
-use super::{ExecutionLog, Refusal};
+use super::{ExecutionLog, Flags, Refusal};
 use crate::connection::{Probe, Replication};
 use crate::resp::{Mark, Reply};
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The RESP bytes of several requests. It is a `Vec`, so that a large batch can be moved in without a copy.
 pub type Batch = Arc<Vec<u8>>;
-
-/// Properties of a request that decide how it is sent and retried. `scripts/generate-shared.js` copies them to
-/// JavaScript.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Flags(u32);
-
-impl Flags {
-    /// The request can be retried without changing the result.
-    pub const IDEMPOTENT: u32 = 1;
-    /// The request may change data, so it is held during a failover.
-    pub const WRITE: u32 = 2;
-    /// The reply is returned as a `Buffer`.
-    pub const BYTES: u32 = 4;
-    /// The request is a whole transaction, from `MULTI` to `EXEC`.
-    pub const TRANSACTION: u32 = 8;
-    /// Error replies such as READONLY go to the caller, without a retry.
-    pub const NO_RETRY: u32 = 16;
-    /// The request is `WATCH`, so the next transaction depends on this connection.
-    pub const WATCH: u32 = 32;
-    /// The request is `UNWATCH`.
-    pub const UNWATCH: u32 = 64;
-    /// The request may block, so a missing reply does not indicate a hung node.
-    pub const BLOCKING: u32 = 256;
-    /// The request is `SELECT`. New connections select the same database.
-    pub const SELECT: u32 = 512;
-    /// Each reply is a hash that is returned as an object.
-    pub const OBJECT: u32 = 1024;
-    /// The request is a write under `waitReplicas`, or the internal `WAIT` that follows such writes.
-    pub const DURABLE: u32 = 2048;
-    /// The application has set this deadline, so it also limits the wait for a connected server.
-    pub const USER_TIMEOUT: u32 = 4096;
-    /// The request runs a script, which may return any error. Only the server's exact texts count as refusals.
-    pub const SCRIPT: u32 = 8192;
-    /// The request is a blocking pop. If the server closes the connection without a reply, nothing was popped.
-    pub const BLOCKING_POP: u32 = 16384;
-    /// The request concerns the server or its clients, and changes no data.
-    pub const ADMIN: u32 = 1 << 15;
-    /// The request is `SUBSCRIBE` or similar. The server confirms each channel, and the last confirmation is the reply.
-    pub const SUBSCRIPTION: u32 = 1 << 16;
-    /// The write may be replayed if the promotion of its master is abandoned (`replay.rs`).
-    pub const REPLAYABLE: u32 = 1 << 17;
-    /// A helper function sends the request. It is retried if the server has changed, and its scripts may be replayed.
-    pub const HELPER: u32 = 1 << 18;
-    /// The request is held like a write, but changes no data (`PUBLISH` and `WAIT`).
-    pub const NO_DATA: u32 = 1 << 19;
-    /// The write is sent to test whether the master accepts writes again. JavaScript cannot set this flag or the
-    /// following ones.
-    pub const WRITE_PROBE: u32 = 1 << 26;
-    /// The write is being replayed, so no caller waits for its reply.
-    pub const REPLAY: u32 = 1 << 28;
-    /// The request is a transaction under a `WATCH`.
-    pub const WATCHED: u32 = 1 << 29;
-    /// The Rust core itself sends the request, so the reply does not go to JavaScript.
-    pub const INTERNAL: u32 = 1 << 30;
-    /// The promise was rejected at its deadline, but the reply will still arrive.
-    pub const ABANDONED: u32 = 1 << 31;
-
-    /// The flags of requests that begin or end a `WATCH`.
-    pub const AFFECTS_WATCH: u32 = Self::WATCH | Self::UNWATCH | Self::TRANSACTION;
-
-    /// Converts flags from JavaScript, and ignores the internal ones.
-    pub fn from_bits(bits: u32) -> Self {
-        Self(bits & (Self::WRITE_PROBE - 1))
-    }
-
-    /// The flags of an internal request.
-    pub fn internal() -> Self {
-        Self(Self::INTERNAL | Self::IDEMPOTENT)
-    }
-
-    /// True when any bit of `mask` is set.
-    pub fn has(self, mask: u32) -> bool {
-        self.0 & mask != 0
-    }
-
-    /// Sets the bits of `mask`.
-    pub fn set(&mut self, mask: u32) {
-        self.0 |= mask;
-    }
-
-    /// Clears the bits of `mask`.
-    pub fn clear(&mut self, mask: u32) {
-        self.0 &= !mask;
-    }
-
-    /// True if no caller waits for the reply.
-    pub fn is_settled(self) -> bool {
-        self.has(Self::ABANDONED | Self::INTERNAL | Self::REPLAY)
-    }
-}
 
 /// A request is sent as a whole on one connection, and gets `replies` replies.
 #[derive(Debug)]
@@ -111,7 +22,7 @@ pub struct Request {
     /// The batch that contains the request's bytes.
     pub batch: Batch,
     /// The position of those bytes in the batch.
-    pub range: (usize, usize),
+    pub range: Range<usize>,
     /// Milliseconds on the client's clock by which it must be settled.
     pub deadline: u64,
     /// Milliseconds on the client's clock when it was submitted.
@@ -136,7 +47,7 @@ impl Request {
             replies: 1,
             sequence: 0,
             batch,
-            range: (0, length),
+            range: 0..length,
             deadline: u64::MAX,
             submitted: now,
             attempts: 0,
@@ -152,7 +63,7 @@ impl Request {
     }
 
     pub fn bytes(&self) -> &[u8] {
-        &self.batch[self.range.0..self.range.1]
+        &self.batch[self.range.clone()]
     }
 
     pub fn probe_bytes(&self) -> &'static [u8] {
@@ -181,19 +92,20 @@ impl Request {
 
     /// True if the server executes either all of the request or none of it.
     pub fn is_executed_whole(&self) -> bool {
-        self.replies == 1 || self.flags.has(Flags::TRANSACTION)
+        self.replies == 1 || self.flags.contains(Flags::TRANSACTION)
     }
 
     /// True for a write that a failover could lose.
     pub fn changes_data(&self) -> bool {
-        self.flags.has(Flags::WRITE) && !self.flags.has(Flags::ADMIN | Flags::NO_DATA)
+        self.flags.contains(Flags::WRITE) && !self.flags.intersects(Flags::ADMIN | Flags::NO_DATA)
     }
 
     /// True if a replay on another master has the effect that the original reply reported.
     pub fn is_replayable(&self) -> bool {
-        let is_helper_script = self.flags.has(Flags::HELPER) && self.flags.has(Flags::SCRIPT);
-        (self.flags.has(Flags::REPLAYABLE) || is_helper_script)
-            && !self.flags.has(Flags::WATCHED | Flags::DURABLE | Flags::NO_RETRY)
+        let is_helper_script =
+            self.flags.contains(Flags::HELPER) && self.flags.contains(Flags::SCRIPT);
+        (self.flags.contains(Flags::REPLAYABLE) || is_helper_script)
+            && !self.flags.intersects(Flags::WATCHED | Flags::DURABLE | Flags::NO_RETRY)
     }
 
     /// The database of a `SELECT`.
@@ -202,7 +114,7 @@ impl Request {
     }
 
     pub fn len(&self) -> usize {
-        self.range.1 - self.range.0
+        self.range.end - self.range.start
     }
 }
 
@@ -215,7 +127,7 @@ pub struct CompletedRequests {
     pub starts: Vec<Mark>,
     /// Notes about some of the replies, each with the index of its request.
     pub notes: Vec<(usize, Note)>,
-    pub probes: Vec<(usize, Replication, bool)>,
+    pub probes: Vec<ProbeReply>,
 }
 
 impl CompletedRequests {
@@ -228,6 +140,16 @@ impl CompletedRequests {
         self.notes = Vec::new();
         self.probes = Vec::new();
     }
+}
+
+/// The reply to the probe of a completed request.
+#[derive(Debug)]
+pub struct ProbeReply {
+    /// The index of the request among the completed ones.
+    pub index: usize,
+    pub replication: Replication,
+    /// The reply did not arrive together with the reply before it.
+    pub is_apart: bool,
 }
 
 /// What the dispatcher needs to know about the reply to a request.

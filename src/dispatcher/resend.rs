@@ -34,20 +34,20 @@ impl Dispatcher {
     ) {
         self.counters.refused += refused.len() as u64;
         let mut sent = self.queue.sent().iter().rev();
-        let select = sent.find(|request| request.flags.has(Flags::SELECT));
+        let select = sent.find(|request| request.flags.contains(Flags::SELECT));
         let last_select = select.map_or(last_select, |request| request.sequence);
         let mut retries = Vec::new();
         for request in refused {
-            if request.flags.has(Flags::ABANDONED) {
+            if request.flags.contains(Flags::ABANDONED) {
                 continue;
             }
-            if request.flags.has(Flags::WATCHED) {
+            if request.flags.contains(Flags::WATCHED) {
                 // The server has dropped the WATCH together with the transaction that it refused.
                 push_conflict(&request, tape);
             } else if request.sequence >= last_select {
                 retries.push(request);
             } else if request.flags.is_settled() {
-                self.counters.replays.lost += u64::from(request.flags.has(Flags::REPLAY));
+                self.counters.replays.lost += u64::from(request.flags.contains(Flags::REPLAY));
             } else {
                 // A retry would run in the database of a later SELECT.
                 push_refusal(&request, request.refusal.as_deref().unwrap_or_default(), tape);
@@ -94,7 +94,7 @@ impl Dispatcher {
     fn queue_select(&mut self) {
         let batch = redis::cmd("select").arg(self.database).get_packed_command();
         let mut request = Request::internal(batch.into(), 0);
-        request.flags.set(Flags::SELECT);
+        request.flags.insert(Flags::SELECT);
         self.submit_internal(request);
     }
 
@@ -119,27 +119,27 @@ impl Dispatcher {
             && connection.stream().is_acknowledged();
         let (mut retries, mut last_candidate) = (Vec::new(), None);
         for (index, mut request) in sent.into_iter().enumerate() {
-            if request.flags.has(Flags::ABANDONED | Flags::INTERNAL) {
+            if request.flags.intersects(Flags::ABANDONED | Flags::INTERNAL) {
                 continue;
             }
             let popped_nothing =
-                request.flags.has(Flags::BLOCKING_POP) && connection.stream().has_ended();
+                request.flags.contains(Flags::BLOCKING_POP) && connection.stream().has_ended();
             let was_sent_in_part = index >= complete && request.is_executed_whole();
             let may_have_run = !popped_nothing && !was_sent_in_part;
             if by_server.is_some() && may_have_run && OversizedReplySearch::is_candidate(&request) {
                 let reply_search = self.reply_search.as_ref().filter(|_| is_alone);
                 if reply_search.is_some_and(|it| it.is_cause(&request, MAX_ATTEMPTS)) {
-                    let message = "the server closed the connection instead";
+                    let message = "the server closed the connection instead of replying";
                     tape.push_failure(request.id, failure::NO_REPLY, message);
                     continue;
                 }
                 last_candidate = Some(request.sequence);
             }
-            request.flags.clear(Flags::WRITE_PROBE);
+            request.flags.remove(Flags::WRITE_PROBE);
             request.attempts += 1;
             if may_have_run {
                 retries.extend(self.requeue_in_doubt(request, &connection, &message, tape));
-            } else if request.flags.has(Flags::WATCHED) {
+            } else if request.flags.contains(Flags::WATCHED) {
                 push_conflict(&request, tape);
             } else {
                 self.counters.retried += 1;
@@ -147,14 +147,14 @@ impl Dispatcher {
             }
         }
         self.queue.retain_waiting(|request| {
-            if request.flags.has(Flags::WATCHED) {
+            if request.flags.contains(Flags::WATCHED) {
                 push_conflict(request, tape);
             }
-            request.flags.clear(Flags::WRITE_PROBE);
-            !request.flags.has(Flags::WATCHED | Flags::INTERNAL)
+            request.flags.remove(Flags::WRITE_PROBE);
+            !request.flags.intersects(Flags::WATCHED | Flags::INTERNAL)
         });
         if let Some((last, identity)) = last_candidate.zip(by_server)
-            && retries.iter().any(|request| request.flags.has(Flags::IDEMPOTENT))
+            && retries.iter().any(|request| request.flags.contains(Flags::IDEMPOTENT))
         {
             let (before, server) = (self.reply_search.take(), identity.server.clone());
             self.reply_search = Some(OversizedReplySearch::new(before, server, in_flight, last));
@@ -172,10 +172,10 @@ impl Dispatcher {
         tape: &mut Tape,
     ) -> Option<Request> {
         let flags = request.flags;
-        let is_idempotent = flags.has(Flags::IDEMPOTENT) && !flags.has(Flags::WATCHED);
+        let is_idempotent = flags.contains(Flags::IDEMPOTENT) && !flags.contains(Flags::WATCHED);
         let is_failover = self.follows_master && (self.is_failing_over() || self.is_retired());
-        let next_node_decides = (is_failover || flags.has(Flags::HELPER | Flags::REPLAY))
-            && !flags.has(Flags::WATCHED | Flags::ADMIN | Flags::NO_RETRY);
+        let next_node_decides = (is_failover || flags.intersects(Flags::HELPER | Flags::REPLAY))
+            && !flags.intersects(Flags::WATCHED | Flags::ADMIN | Flags::NO_RETRY);
         if !is_idempotent && !next_node_decides {
             self.reject_maybe_executed(&request, message, tape);
             return None;
@@ -195,7 +195,7 @@ impl Dispatcher {
     }
 
     fn reject_maybe_executed(&mut self, request: &Request, message: &str, tape: &mut Tape) {
-        if request.flags.has(Flags::REPLAY) {
+        if request.flags.contains(Flags::REPLAY) {
             self.counters.replays.lost += 1;
         } else {
             self.counters.maybe_executed += 1;
@@ -222,7 +222,7 @@ impl Dispatcher {
                     }
                     withheld.push(request);
                 }
-                Outcome::Resend if request.flags.has(Flags::WATCHED) => {
+                Outcome::Resend if request.flags.contains(Flags::WATCHED) => {
                     push_conflict(&request, tape);
                 }
                 Outcome::Resend => {
@@ -253,7 +253,7 @@ impl Dispatcher {
         let flags = request.flags;
         let Some(execution) = request.last_execution() else { return Outcome::Resend };
         let is_missing = replicated == Replicated::No;
-        let is_idempotent = flags.has(Flags::IDEMPOTENT) && !flags.has(Flags::WATCHED);
+        let is_idempotent = flags.contains(Flags::IDEMPOTENT) && !flags.contains(Flags::WATCHED);
         let is_same_database = execution.database == self.database;
         if execution.reply.is_none() {
             // The helpers cannot pass an error to their callers, and a master that did not reply has almost never
@@ -261,18 +261,19 @@ impl Dispatcher {
             let is_other_server =
                 execution.server.as_ref().is_some_and(|it| !it.serves(connection));
             let is_retried =
-                is_missing || is_idempotent || (flags.has(Flags::HELPER) && is_other_server);
+                is_missing || is_idempotent || (flags.contains(Flags::HELPER) && is_other_server);
             return if is_retried { Outcome::Resend } else { Outcome::MaybeExecuted };
         }
-        let is_about_connection = flags.has(Flags::SELECT | Flags::SUBSCRIPTION | Flags::UNWATCH);
-        let is_read = is_idempotent && !flags.has(Flags::WRITE) && !is_about_connection;
+        let is_about_connection =
+            flags.intersects(Flags::SELECT | Flags::SUBSCRIPTION | Flags::UNWATCH);
+        let is_read = is_idempotent && !flags.contains(Flags::WRITE) && !is_about_connection;
         if replicated == Replicated::Yes || !(is_read || request.changes_data()) {
             return Outcome::Deliver;
         }
         let keeps_order = is_missing || !is_before_kept_write;
         if (is_missing || is_idempotent) && keeps_order && is_same_database {
             Outcome::Resend
-        } else if flags.has(Flags::DURABLE) {
+        } else if flags.contains(Flags::DURABLE) {
             Outcome::MaybeExecuted
         } else {
             Outcome::Deliver

@@ -5,7 +5,7 @@
 //! stays, they are delivered then. Otherwise `resend.rs` delivers them if the next master has the write, and sends the
 //! write there if it does not. Later replies wait too, so that all are delivered in order.
 
-use super::{CompletedRequests, Dispatcher, Execution, Flags, Gate, Request, Retired};
+use super::{CompletedRequests, Dispatcher, Execution, Flags, Gate, ProbeReply, Request, Retired};
 use crate::connection::{Replication, Role};
 use crate::replication::{ProbeNeed, UNKNOWN_OFFSET};
 use crate::resp::Tape;
@@ -44,7 +44,7 @@ impl Dispatcher {
             let Some(execution) = request.last_execution_mut() else { continue };
             let Some(mut reply) = execution.reply.take() else { continue };
             let (position, is_counted) = (execution.position, execution.is_counted_as_lost);
-            let is_replay = request.flags.has(Flags::REPLAY);
+            let is_replay = request.flags.contains(Flags::REPLAY);
             if is_replay {
                 self.count_replay(&request, &reply);
             }
@@ -71,7 +71,7 @@ impl Dispatcher {
     /// Without Sentinels, notes whether a probe shows that the master has become a replica.
     pub(super) fn detect_demotion(&mut self, completed: &CompletedRequests) {
         let Some(active) = self.active.as_mut().filter(|_| !self.follows_master) else { return };
-        for (_, reply, _) in &completed.probes {
+        for ProbeReply { replication: reply, .. } in &completed.probes {
             self.was_demoted |= active.role == Role::Master && reply.role.is_replica();
             active.role = reply.role;
         }
@@ -82,17 +82,19 @@ impl Dispatcher {
         let Some(active) = self.active.as_ref().filter(|_| self.follows_master) else { return };
         let needs_all =
             active.connection.round_trip() > DISTANT_ROUND_TRIP_MS || self.is_failing_over();
-        let is_probed =
-            |request: &&mut Request| request.changes_data() && !request.flags.has(Flags::BLOCKING);
+        let is_probed = |request: &&mut Request| {
+            request.changes_data() && !request.flags.contains(Flags::BLOCKING)
+        };
         let mut writes = self.queue.waiting_mut(from).filter(is_probed).peekable();
         let mut has_non_idempotent = false;
         while let Some(write) = writes.next() {
-            let is_idempotent = write.flags.has(Flags::IDEMPOTENT);
+            let is_idempotent = write.flags.contains(Flags::IDEMPOTENT);
             let is_last = writes.peek().is_none();
             // At high rates, the first non-idempotent write and the last write mark the range of the batch.
             let starts_range = !is_idempotent && !has_non_idempotent;
             has_non_idempotent |= !is_idempotent;
-            let ends_range = is_last && (has_non_idempotent || write.flags.has(Flags::DURABLE));
+            let ends_range =
+                is_last && (has_non_idempotent || write.flags.contains(Flags::DURABLE));
             let need = if needs_all || starts_range || ends_range {
                 ProbeNeed::Required
             } else if !is_idempotent {
@@ -116,7 +118,8 @@ impl Dispatcher {
         for request in newest_first {
             // A command and a probe whose replies arrived together were executed together, so the write ends exactly at
             // the offset. The server reads a large write by itself, and the probe at most one read later.
-            let is_large = request.len() > SERVER_READ_BYTES && !request.flags.has(Flags::SCRIPT);
+            let is_large =
+                request.len() > SERVER_READ_BYTES && !request.flags.contains(Flags::SCRIPT);
             let is_own_probe = request.sequence == sequence && request.is_executed_whole();
             let Some(Execution { position, .. }) = request.last_execution_mut() else { continue };
             if position.end != UNKNOWN_OFFSET || position.branch != branch {

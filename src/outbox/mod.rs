@@ -7,9 +7,8 @@ pub use notice::{Notice, Server};
 pub use report::{CommandCounts, FailoverReport, ReplayCounts, Step};
 
 use crate::resp::Tape;
-use crate::sync::{AtomicUsize, Mutex, MutexGuard, Ordering};
+use crate::sync::{AtomicUsize, Lock, Mutex, MutexGuard, Ordering};
 use std::pin::pin;
-use std::sync::PoisonError;
 use tokio::sync::Notify;
 
 /// The codes of [`crate::resp::token::FAILURE`] tokens. `scripts/generate-shared.js` copies them to JavaScript.
@@ -68,7 +67,7 @@ pub struct Outbox {
 impl Outbox {
     /// Sets the wake function, and calls it if there is something to collect already.
     pub fn set_wake(&self, wake: Wake) {
-        *self.wake.lock().unwrap_or_else(PoisonError::into_inner) = Some(wake);
+        *self.wake.locked() = Some(wake);
         if self.lock().woken {
             self.call_wake();
         }
@@ -77,7 +76,7 @@ impl Outbox {
     /// Releases the wake function. It refers to a JavaScript function, and through it to this outbox, so a closed
     /// client could otherwise not be garbage-collected.
     pub fn drop_wake(&self) {
-        *self.wake.lock().unwrap_or_else(PoisonError::into_inner) = None;
+        *self.wake.locked() = None;
     }
 
     /// Adds settled replies.
@@ -159,13 +158,13 @@ impl Outbox {
     }
 
     fn call_wake(&self) {
-        if let Some(wake) = &*self.wake.lock().unwrap_or_else(PoisonError::into_inner) {
+        if let Some(wake) = &*self.wake.locked() {
             wake();
         }
     }
 
     fn lock(&self) -> MutexGuard<'_, Contents> {
-        self.contents.lock().unwrap_or_else(PoisonError::into_inner)
+        self.contents.locked()
     }
 }
 

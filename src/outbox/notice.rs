@@ -17,7 +17,7 @@ pub enum Notice {
     /// The next attempt begins after this delay.
     Reconnecting(Millis),
     /// Asks the application for the delay before the next attempt. `failures` counts consecutive failures.
-    Retry(u64, bool),
+    Retry { failures: u64, is_about_sentinels: bool },
     /// An error after which the client continues.
     Error(Error),
     /// A warning for operators: a stable code and a message.
@@ -45,7 +45,7 @@ impl Notice {
         Self::Warning(
             "REDIS_PASSWORD_NOT_NEEDED",
             format!(
-                "{server} is given a password, but has none: anybody who reaches it can use it"
+                "{server} requires no password, although one is configured: anybody who can reach it can use it"
             ),
         )
     }
@@ -55,7 +55,7 @@ impl Notice {
         Self::Warning(
             "REDIS_NODE_IS_REPLICA",
             format!(
-                "{server} is a replica of {master} and takes no writes: name the master in JAMBONES_REDIS_HOST, or its Sentinels in JAMBONES_REDIS_SENTINELS"
+                "{server} is a replica of {master} and accepts no writes: set the master in JAMBONES_REDIS_HOST, or its Sentinels in JAMBONES_REDIS_SENTINELS"
             ),
         )
     }
@@ -66,7 +66,7 @@ impl Notice {
         Self::Warning(
             "REDIS_IS_SENTINEL",
             format!(
-                "{server} is a Sentinel and stores no data: name it in JAMBONES_REDIS_SENTINELS"
+                "{server} is a Sentinel and stores no data: list it in JAMBONES_REDIS_SENTINELS"
             ),
         )
     }

@@ -2,7 +2,8 @@
 //! only the number of the shape, which makes `HGETALL` much cheaper.
 
 use super::tape::{Mark, PlainHash, Shape, Tape};
-use std::sync::{Mutex, PoisonError};
+use crate::sync::Lock;
+use std::sync::Mutex;
 
 /// Hashes with more fields always include their names.
 const MAX_SHAPE_FIELDS: usize = 64;
@@ -20,7 +21,7 @@ pub struct ShapeTable(Mutex<Vec<Shape>>);
 impl ShapeTable {
     /// The number of a shape; `None` if the table is full.
     fn number_of(&self, shape: &Shape) -> Option<u32> {
-        let mut shapes = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut shapes = self.0.locked();
         let number = shapes.iter().position(|known| known == shape).or_else(|| {
             let is_open = shapes.len() < MAX_SHAPES;
             is_open.then(|| {
@@ -33,7 +34,7 @@ impl ShapeTable {
 
     /// The shape that has this number.
     pub fn get(&self, number: u32) -> Option<Shape> {
-        let shapes = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let shapes = self.0.locked();
         shapes.get(number as usize).cloned()
     }
 }

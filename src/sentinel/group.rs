@@ -4,10 +4,11 @@ use super::peer::{Peer, PeerReport};
 use super::{SentinelId, View};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
+use crate::sync::Lock;
 use crate::time::millis;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::task::AbortHandle;
@@ -157,7 +158,7 @@ impl Group {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.locked()
     }
 
     /// Starts a task for each known Sentinel, and ends those of forgotten ones.

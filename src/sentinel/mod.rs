@@ -12,7 +12,7 @@ pub use event::SentinelEvent;
 pub use group::{SentinelUpdate, Subscription};
 pub use peer::{Access, PeerReport};
 pub use query::{Answer, Leading, Listed};
-pub use view::View;
+pub use view::{SentinelStatus, View};
 
 /// The parsers of this module, for fuzzing.
 #[cfg(any(test, fuzzing))]

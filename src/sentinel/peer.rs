@@ -11,11 +11,12 @@ use crate::error::Error;
 use crate::faults::Faults;
 use crate::login::Credentials;
 use crate::outbox::Notice;
+use crate::sync::Lock;
 use crate::time::{Millis, duration, millis, timeout_with_rtt};
 use crate::tls::{handshake_error, handshake_timed_out};
 use futures_util::{FutureExt, StreamExt};
 use std::pin::pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
@@ -147,7 +148,7 @@ impl Peer {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.locked()
     }
 
     fn round_trip(&self) -> Millis {

@@ -410,17 +410,30 @@ impl View {
         self.sentinels.get(&id).map(|sentinel| sentinel.address.to_string()).unwrap_or_default()
     }
 
-    /// For each Sentinel: its address, whether it is reachable, whether it is subscribed to, and the node that it
-    /// reports.
-    pub fn list(&self) -> Vec<(Address, bool, bool, Option<Address>)> {
+    /// The status of each Sentinel, for health checks.
+    pub fn list(&self) -> Vec<SentinelStatus> {
         // A configured Sentinel may have been discovered at its IP address before it replied at its name.
         let counts = |id, sentinel: &Sentinel| sentinel.is_seed || !self.is_counted_before(id);
         let each = self.sentinels.iter().filter(|&(&id, sentinel)| counts(id, sentinel));
         each.map(|(_, sentinel)| {
             let node = sentinel.answer.as_ref().and_then(|answer| answer.node.clone());
             let subscribed = sentinel.access.as_ref().is_some_and(|access| access.subscribed);
-            (sentinel.address.clone(), sentinel.is_up(), subscribed, node)
+            SentinelStatus {
+                address: sentinel.address.clone(),
+                is_reachable: sentinel.is_up(),
+                is_subscribed: subscribed,
+                node,
+            }
         })
         .collect()
     }
+}
+
+#[derive(Debug, Clone)]
+pub struct SentinelStatus {
+    pub address: Address,
+    pub is_reachable: bool,
+    pub is_subscribed: bool,
+    /// The node that the Sentinel reports.
+    pub node: Option<Address>,
 }

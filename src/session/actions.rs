@@ -2,7 +2,7 @@
 
 use crate::address::Address;
 use crate::client::Generation;
-use crate::dispatcher::{FailoverStatus, Gate};
+use crate::dispatcher::{FailoverStatus, FailureCodes, Gate};
 use crate::outbox::Notice;
 use crate::time::Millis;
 
@@ -32,7 +32,7 @@ pub enum Action {
     CancelDial(Generation),
     /// Use a new connection, and detach the previous one for `reason`. The previous node has `drain_timeout` to send
     /// its last replies.
-    Attach(Generation, String, Millis),
+    Attach { generation: Generation, reason: String, drain_timeout: Millis },
     /// The promotion of this node was abandoned after the node had acknowledged writes. Another connection follows.
     Abandon(Address),
     /// Pass a new failover status to the dispatcher.
@@ -40,13 +40,13 @@ pub enum Action {
     /// Start counting for a failover report.
     BeginReport,
     /// Close the connection.
-    Detach(Generation, String),
+    Detach { generation: Generation, reason: String },
     /// Change which requests may be sent.
     Gate(Gate),
     /// Ask the current connection for its role.
     Heartbeat,
     /// Reject the commands that are not in flight.
-    FailWaiting((u32, u32), String),
+    FailWaiting { codes: FailureCodes, message: String },
     /// Set the reason for the missing connection, which the errors of expired commands include.
     Cause(String),
     /// Send a notice to the application.

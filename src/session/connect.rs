@@ -4,13 +4,17 @@ use super::liveness::wait_until_dead;
 use crate::address::Address;
 use crate::client::{Client, Generation, Input};
 use crate::config::Config;
-use crate::connection::{Connection, Probe, Replication, Role, SetupConnection, dial};
-use crate::dispatcher::ask_reply_limit;
+use crate::connection::{
+    Connection, Probe, Replication, Role, SetupConnection, ask_reply_limit, dial,
+};
 use crate::error::Error;
 use crate::session::actions::Purpose;
-use crate::time::{TICK, duration, millis, poll_delay};
+use crate::time::{Millis, duration, millis, poll_delay};
 use std::time::Instant;
 use tokio::time::sleep;
+
+/// The shortest delay between attempts to connect to a node that loads its dataset.
+const MIN_LOADING_RETRY_MS: Millis = 100;
 
 /// Connects to a node, and waits while it loads its dataset. For a promotion, also waits until the node reports the
 /// master role. For a liveness check, also waits until the silent connection is proven to be dead.
@@ -32,7 +36,8 @@ pub(super) async fn connect(
                     client.send_input(Input::NodeLoading(error));
                     Instant::now()
                 });
-                sleep(duration(poll_delay(millis(since.elapsed())).max(TICK))).await;
+                sleep(duration(poll_delay(millis(since.elapsed())).max(MIN_LOADING_RETRY_MS)))
+                    .await;
             }
             dialled => break dialled?,
         }
@@ -47,12 +52,12 @@ pub(super) async fn connect(
     }
     if purpose == Purpose::CheckLiveness {
         wait_until_dead(client, &connection, |silent| {
-            client.send_input(Input::ConnectionBusy(silent))
+            client.send_input(Input::ConnectionBusy(silent));
         })
         .await?;
     }
-    let oversized_reply = client.dispatcher().is_searching_at(&connection);
-    if oversized_reply && let Some(limits) = ask_reply_limit(&connection).await? {
+    let is_searching = client.dispatcher().is_searching_at(&connection);
+    if is_searching && let Some(limits) = ask_reply_limit(&connection).await? {
         client.dispatcher().set_reply_limit(limits);
     }
     Ok((connection, replication))

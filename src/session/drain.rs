@@ -8,11 +8,22 @@ use crate::client::{Client, Input};
 use crate::config::Config;
 use crate::connection::{Connection, close_postponed, dial};
 use crate::dispatcher::Dispatcher;
-use crate::time::{MOMENT, Millis, SLOW, TICK, duration, millis, timeout_with_rtt};
+use crate::time::{Millis, duration, millis, timeout_with_rtt};
 use std::sync::Arc;
 use std::time::Instant;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
+
+/// A node that does not accept the second connection within this time counts as unresponsive.
+const CONNECT_TIMEOUT_MS: Millis = 100;
+/// The time that a responsive node gets to close the first connection.
+const CLOSE_TIMEOUT_MS: Millis = 1_000;
+/// How long to wait for replies in transit if the node cannot be asked.
+const LATE_REPLY_WAIT_MS: Millis = 50;
+/// The interval between checks for the last replies.
+const POLL_INTERVAL_MS: Millis = 5;
+/// `disconnect(true)` waits this long for replies, as in ioredis.
+const RECONNECT_REPLY_TIMEOUT_MS: Millis = 2_000;
 
 /// The drain of the connection `from`.
 pub(super) struct Drain {
@@ -38,18 +49,18 @@ impl Drain {
 
     /// Waits for the last replies. The node may be silent for `drain_timeout`. Returns true if it has confirmed that
     /// the remaining commands were not executed.
-    pub async fn settle(mut self, client: &Client, busy: Millis) -> bool {
+    pub async fn settle(mut self, client: &Client, drain_timeout: Millis) -> bool {
         let round_trip = self.from.round_trip();
-        let connect_wait =
-            timeout_with_rtt(TICK, round_trip).saturating_sub(millis(self.since.elapsed()));
-        let wait = connect_wait.max(busy.saturating_sub(client.unanswered_for()));
+        let connect_wait = timeout_with_rtt(CONNECT_TIMEOUT_MS, round_trip)
+            .saturating_sub(millis(self.since.elapsed()));
+        let wait = connect_wait.max(drain_timeout.saturating_sub(client.unanswered_for()));
         let work = async {
             tokio::select! {
                 () = wait_while(client, Dispatcher::has_non_idempotent) => false,
                 nothing_ran = self.close(client, wait) => nothing_ran,
             }
         };
-        timeout(duration(wait + timeout_with_rtt(SLOW, round_trip)), Box::pin(work))
+        timeout(duration(wait + timeout_with_rtt(CLOSE_TIMEOUT_MS, round_trip)), Box::pin(work))
             .await
             .unwrap_or(false)
     }
@@ -58,7 +69,7 @@ impl Drain {
     async fn close(&mut self, client: &Client, wait: Millis) -> bool {
         let Some(postponed) = self.ask_to_close(wait).await else {
             // Replies may still be in transit.
-            sleep(duration(TICK / 2 + self.from.round_trip())).await;
+            sleep(duration(LATE_REPLY_WAIT_MS + self.from.round_trip())).await;
             return false;
         };
         loop {
@@ -67,7 +78,7 @@ impl Drain {
                 // After a reset some replies may be missing.
                 return postponed && self.from.stream().has_ended();
             }
-            sleep(duration(MOMENT)).await;
+            sleep(duration(POLL_INTERVAL_MS)).await;
         }
     }
 
@@ -92,7 +103,11 @@ pub fn reconnect(client: Arc<Client>) -> impl Future<Output = ()> {
     client.dispatcher().retire();
     let before = current(&client);
     async move {
-        let _ = timeout(duration(2 * SLOW), wait_while(&client, Dispatcher::awaits_replies)).await;
+        let _ = timeout(
+            duration(RECONNECT_REPLY_TIMEOUT_MS),
+            wait_while(&client, Dispatcher::awaits_replies),
+        )
+        .await;
         if current(&client) == before {
             client.send_input(Input::Reconnect);
         }
@@ -101,7 +116,7 @@ pub fn reconnect(client: Arc<Client>) -> impl Future<Output = ()> {
 
 async fn wait_while(client: &Client, is_unanswered: fn(&Dispatcher) -> bool) {
     while is_unanswered(&client.dispatcher()) {
-        sleep(duration(MOMENT)).await;
+        sleep(duration(POLL_INTERVAL_MS)).await;
         client.catch_up();
     }
 }

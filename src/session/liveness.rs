@@ -6,8 +6,16 @@
 use crate::client::{Client, Generation};
 use crate::connection::{Activity, Connection, query_activity};
 use crate::error::Error;
-use crate::time::{LIMIT, Millis, SLOW, duration, timeout_with_rtt};
+use crate::time::{Millis, duration, timeout_with_rtt};
 use tokio::time::{sleep, timeout};
+
+/// The interval between checks. It doubles while the server is busy, up to the maximum.
+const CHECK_INTERVAL_MS: Millis = 250;
+const MAX_CHECK_INTERVAL_MS: Millis = 5_000;
+/// The timeout for `CLIENT LIST`.
+const QUERY_TIMEOUT_MS: Millis = 1_000;
+/// The extra time that TCP gets to retransmit after an interruption.
+const RETRANSMISSION_MARGIN_MS: Millis = 500;
 
 /// Returns once the current connection is proven to be dead, and fails if that cannot be determined. Calls `on_busy`
 /// whenever the server is working for the connection.
@@ -19,12 +27,12 @@ pub(super) async fn wait_until_dead(
     checker: &Connection,
     on_busy: impl Fn(Generation) + Send,
 ) -> Result<(), Error> {
-    let mut pause = SLOW / 4;
+    let mut pause = CHECK_INTERVAL_MS;
     let mut reached: Option<Millis> = None;
     loop {
         let Some(connection) = client.dispatcher().connection().cloned() else { return Ok(()) };
-        let late = |_| Error::timed_out("the answer about a silent connection");
-        let limit = duration(timeout_with_rtt(SLOW, checker.round_trip()));
+        let late = |_| Error::timed_out("the check of a silent connection");
+        let limit = duration(timeout_with_rtt(QUERY_TIMEOUT_MS, checker.round_trip()));
         let activity =
             timeout(limit, query_activity(checker, &connection)).await.map_err(late)??;
         let silence = client.silent_for();
@@ -33,18 +41,27 @@ pub(super) async fn wait_until_dead(
             Activity::Busy => {
                 on_busy(connection.generation);
                 reached = None;
-                pause = (pause * 2).min(LIMIT / 2);
+                pause = (pause * 2).min(MAX_CHECK_INTERVAL_MS);
             }
-            Activity::Unknown if !lost => return Err(Error::protocol("the server cannot tell")),
+            Activity::Unknown if !lost => {
+                return Err(Error::protocol(
+                    "the server does not report the state of the connection",
+                ));
+            }
             Activity::Idle | Activity::Unknown if lost && !client.has_connection_state() => {
                 return Ok(());
             }
             Activity::Idle | Activity::Unknown => {
-                let first = *reached.insert(reached.map_or(silence, |first| first.min(silence)));
-                if silence > 2 * first + timeout_with_rtt(SLOW / 2, connection.round_trip()) {
+                // This approximates how long the interruption lasted.
+                let first = reached.map_or(silence, |first| first.min(silence));
+                reached = Some(first);
+                if silence
+                    > 2 * first
+                        + timeout_with_rtt(RETRANSMISSION_MARGIN_MS, connection.round_trip())
+                {
                     return Ok(());
                 }
-                pause = SLOW / 4;
+                pause = CHECK_INTERVAL_MS;
             }
         }
         sleep(duration(pause)).await;

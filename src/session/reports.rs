@@ -75,7 +75,7 @@ impl Reports {
             let ReplayCounts { writes, differing, lost } = now.replays.since(before);
             client.outbox.notify(Notice::Warning(
                 "REDIS_PROMOTION_ABANDONED",
-                format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were repeated on the new master ({differing} of them with another reply), and {lost} are possibly lost"),
+                format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were replayed on the new master ({differing} of them with a different reply), and {lost} are possibly lost"),
             ));
         }
         let Some(mut report) = self.failover.take() else { return };

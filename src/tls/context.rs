@@ -10,11 +10,12 @@ use super::fallback::Fallback;
 use super::options::{TlsFiles, TlsOptions};
 use crate::address::Address;
 use crate::error::Error;
+use crate::sync::Lock;
 use rustls::pki_types::{ServerName, UnixTime};
 use rustls::{ClientConfig, CommonState, HandshakeKind};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use tokio::task::spawn_blocking;
 
 /// Receives the code and the message of a warning.
@@ -120,7 +121,7 @@ impl TlsContext {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.locked()
     }
 
     /// The name that the certificate of `host` must contain.

@@ -1,5 +1,6 @@
 'use strict';
 
+const { debuglog } = require('node:util');
 const { arena, entries } = require('../batch');
 const { TCP_KEEP_ALIVE_MS } = require('../durations');
 const { DEFAULT_DEADLINES_MS } = require('../../options');
@@ -75,6 +76,7 @@ function nativeOptions(options) {
     sentinelTls: options.sentinels === null ? undefined : nativeTls('sentinelTLS', options.sentinelTLS),
     keepAlive: wholeSeconds(options.keepAlive || TCP_KEEP_ALIVE_MS),
     natMap: nativeNat(options.natMap),
+    trace: debuglog('redis-native').enabled,
     natFunction: typeof options.natMap === 'function',
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,

@@ -36,21 +36,21 @@ const SETTLING_STEPS: usize = 5_000;
 /// With more, a request would be rejected for causing lost connections.
 const MAX_DISCONNECTS: u32 = 8;
 /// Reads, idempotent and non-idempotent writes, and transactions.
-const FLAG_SETS: [u32; 5] = [
+const FLAG_SETS: [Flags; 5] = [
     Flags::IDEMPOTENT,
-    Flags::IDEMPOTENT | Flags::WRITE,
+    Flags::IDEMPOTENT.union(Flags::WRITE),
     Flags::WRITE,
-    Flags::WRITE | Flags::TRANSACTION,
-    Flags::IDEMPOTENT | Flags::TRANSACTION,
+    Flags::WRITE.union(Flags::TRANSACTION),
+    Flags::IDEMPOTENT.union(Flags::TRANSACTION),
 ];
-const SELECT: u32 = Flags::IDEMPOTENT | Flags::SELECT;
+const SELECT: Flags = Flags::IDEMPOTENT.union(Flags::SELECT);
 /// The socket buffer is between the second and the third size.
 const SIZES: [usize; 4] = [0, 500, 20_000, 60_000];
 
 /// The caller's view of a request.
 #[derive(Default)]
 struct Promise {
-    flags: u32,
+    flags: Flags,
     replies: u32,
     /// The database that the last `SELECT` before the request chose.
     database: u32,
@@ -119,7 +119,7 @@ impl<'a> World<'a> {
             let start = batch.len();
             let is_select = self.rng.below(12) == 0;
             let flags = if is_select { SELECT } else { FLAG_SETS[self.rng.index(FLAG_SETS.len())] };
-            let replies = if flags & Flags::TRANSACTION == 0 { 1 } else { 3 };
+            let replies = if flags.contains(Flags::TRANSACTION) { 3 } else { 1 };
             let mut body = vec![b'x'; SIZES[self.rng.index(4)]];
             if is_select {
                 self.database = u32::try_from(self.rng.below(4)).unwrap();
@@ -241,7 +241,7 @@ impl<'a> World<'a> {
                 }
                 let is_own_reply =
                     kind == token::INTEGER && copy.words[0] >> token::KIND_BITS == id;
-                let agreed = kind == token::OK && promise.flags & Flags::SELECT != 0;
+                let agreed = kind == token::OK && promise.flags.contains(Flags::SELECT);
                 assert!(
                     is_own_reply || agreed || kind == token::ERROR,
                     "{id} has the reply of another"
@@ -251,7 +251,7 @@ impl<'a> World<'a> {
         assert!(walk.is_done());
         for (id, promise) in self.promises.iter().enumerate() {
             assert!(
-                promise.flags & Flags::IDEMPOTENT != 0 || promise.executed <= 1,
+                promise.flags.contains(Flags::IDEMPOTENT) || promise.executed <= 1,
                 "{id} ran twice"
             );
         }
@@ -303,7 +303,7 @@ fn run_schedule(seed: u64, runtime: &Runtime) {
 }
 
 #[test]
-fn whatever_a_server_does_each_promise_is_settled_once_and_nothing_runs_twice_or_elsewhere() {
+fn each_promise_settles_once_and_no_command_runs_twice_or_in_another_database() {
     // The I/O driver runs at each yield.
     let runtime = Builder::new_current_thread().enable_io().event_interval(1).build().unwrap();
     let _context = runtime.enter();

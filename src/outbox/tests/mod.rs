@@ -38,7 +38,7 @@ fn collect_when_woken(outbox: &Outbox, event_loop: &Notify, mut missing: usize) 
 }
 
 #[test]
-fn what_two_threads_bring_is_collected_by_wakes_alone() {
+fn replies_from_two_threads_are_all_collected_after_wakes() {
     loom::model(|| {
         let (outbox, event_loop) = outbox();
         let threads = [bring(&outbox, 1), bring(&outbox, 2)];
@@ -50,7 +50,7 @@ fn what_two_threads_bring_is_collected_by_wakes_alone() {
 }
 
 #[test]
-fn what_comes_while_javascript_attends_is_seen_by_it_or_wakes_it() {
+fn a_reply_during_a_suspended_wake_is_seen_or_wakes_javascript() {
     loom::model(|| {
         let (outbox, event_loop) = outbox();
         let thread = bring(&outbox, 2);
@@ -62,7 +62,7 @@ fn what_comes_while_javascript_attends_is_seen_by_it_or_wakes_it() {
 }
 
 #[test]
-fn what_comes_before_there_is_a_wake_is_announced_by_it() {
+fn a_reply_before_set_wake_triggers_the_wake() {
     loom::model(|| {
         let (outbox, event_loop) = (Arc::new(Outbox::default()), Arc::new(Notify::new()));
         let thread = bring(&outbox, 1);
@@ -74,7 +74,7 @@ fn what_comes_before_there_is_a_wake_is_announced_by_it() {
 }
 
 #[test]
-fn a_client_that_ends_may_drop_its_wake_while_it_rings() {
+fn the_wake_can_be_dropped_while_it_is_called() {
     loom::model(|| {
         let (outbox, _event_loop) = outbox();
         let thread = bring(&outbox, 1);
@@ -100,7 +100,7 @@ fn assert_woken_for_what_is_left(look: fn(&Outbox)) {
 }
 
 #[test]
-fn what_one_look_leaves_rings_the_wake() {
+fn a_reply_that_one_drain_misses_wakes_javascript() {
     assert_woken_for_what_is_left(|outbox| {
         collect(outbox);
     });

@@ -1,10 +1,10 @@
 //! Handles calls of the application, and timers.
 
-use super::{Machine, Phase};
+use super::{Machine, Phase, SENTINEL_WAIT_MS};
 use crate::outbox::Notice;
 use crate::sentinel::View;
 use crate::session::actions::Action;
-use crate::time::{Millis, TICK};
+use crate::time::Millis;
 
 impl Machine {
     pub(super) fn on_connect(&mut self, now: Millis) {
@@ -19,7 +19,7 @@ impl Machine {
 
     /// After a process pause, the view of the Sentinels may be outdated, so writes wait for new replies.
     pub(super) fn on_process_resumed(&mut self, now: Millis) {
-        let until = now + self.timeout_with_rtt(2 * TICK);
+        let until = now + self.timeout_with_rtt(SENTINEL_WAIT_MS);
         if let Some(connection) = &mut self.connection {
             connection.await_sentinels_until = until;
             self.ask_sentinels();
@@ -34,7 +34,8 @@ impl Machine {
         self.cancel_liveness_check();
         if let Some(connection) = self.connection.take() {
             let reason = "disconnect() was called";
-            self.actions.push(Action::Detach(connection.generation, reason.into()));
+            self.actions
+                .push(Action::Detach { generation: connection.generation, reason: reason.into() });
             self.actions.push(Action::Notify(Notice::Disconnected(reason.into())));
             if self.policy.retry.is_custom {
                 self.count_failure();

@@ -7,7 +7,15 @@ use crate::connection::Role;
 use crate::dispatcher::Refusal;
 use crate::outbox::{Notice, Step};
 use crate::session::actions::{Action, Purpose};
-use crate::time::{Millis, OUTAGE, SLOW, TICK};
+use crate::time::Millis;
+
+/// The delay between polls of the address doubles from this value. Polling ends beyond the maximum.
+const FIRST_ADDRESS_POLL_DELAY_MS: Millis = 100;
+const MAX_ADDRESS_POLL_DELAY_MS: Millis = 30_000;
+/// While the node refuses writes, its address is polled at least this often.
+const REFUSED_ADDRESS_POLL_MS: Millis = 2_000;
+/// Commands wait this long after a temporary refusal such as `LOADING`.
+const REFUSAL_RETRY_MS: Millis = 100;
 
 /// How long the replies of a demoted node wait for a connection to the same address.
 const ADDRESS_CHECK_TIMEOUT_MS: Millis = 2_000;
@@ -17,6 +25,13 @@ const ADDRESS_CHECK_TIMEOUT_MS: Millis = 2_000;
 pub(super) struct AddressPoll {
     at: Millis,
     pause: Millis,
+}
+
+/// The dial for which replies are withheld, and the time limit for that.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct AddressCheck {
+    pub generation: Generation,
+    pub until: Millis,
 }
 
 impl AddressPoll {
@@ -33,7 +48,7 @@ impl Machine {
         let Some(node) = self.policy.fixed.clone() else { return };
         let poll = self.connection.as_mut().and_then(|connection| connection.address_poll.as_mut());
         let Some(poll) = poll.filter(|poll| now >= poll.at) else { return };
-        let is_last = poll.pause > OUTAGE / 2;
+        let is_last = poll.pause > MAX_ADDRESS_POLL_DELAY_MS;
         poll.at = if is_last { Millis::MAX } else { now + poll.pause };
         poll.pause *= 2;
         self.dial(node, Purpose::Serve, None);
@@ -71,7 +86,7 @@ impl Machine {
         let Some(connection) = self.connection.take() else { return };
         self.note_lost(now, &connection.node, "connection");
         let delay = self.reconnect_delay(now.saturating_sub(connection.since));
-        self.actions.push(Action::Detach(generation, reason.to_owned()));
+        self.actions.push(Action::Detach { generation, reason: reason.to_owned() });
         let lost = format!("{}: {reason}", connection.node);
         self.actions.push(Action::Notify(Notice::Disconnected(lost)));
         if !self.policy.retry.is_custom {
@@ -99,8 +114,10 @@ impl Machine {
             } else if before == Role::Master && role.is_replica() {
                 connection.start_address_poll(now);
                 // The dial that follows gets the next generation.
-                connection.address_check =
-                    Some((self.generation + 1, now + ADDRESS_CHECK_TIMEOUT_MS));
+                connection.address_check = Some(AddressCheck {
+                    generation: self.generation + 1,
+                    until: now + ADDRESS_CHECK_TIMEOUT_MS,
+                });
                 self.check_address(now);
             }
             return;
@@ -174,7 +191,7 @@ impl Machine {
             return self.actions.push(Action::AskSentinels);
         }
         if connection.resume_at.is_none() {
-            connection.resume_at = Some(now + TICK);
+            connection.resume_at = Some(now + REFUSAL_RETRY_MS);
             self.actions.push(Action::AskSentinels);
         }
     }
@@ -182,8 +199,8 @@ impl Machine {
 
 impl ConnectionState {
     fn start_address_poll(&mut self, now: Millis) {
-        let first = AddressPoll { at: now, pause: TICK };
+        let first = AddressPoll { at: now, pause: FIRST_ADDRESS_POLL_DELAY_MS };
         let poll = self.address_poll.get_or_insert(first);
-        poll.at = poll.at.min(now + 2 * SLOW);
+        poll.at = poll.at.min(now + REFUSED_ADDRESS_POLL_MS);
     }
 }

@@ -1,13 +1,18 @@
 //! The state of a failover in progress, and its time limits.
 
-use super::{Machine, Phase};
+use super::{LEADER_STEP_MS, Machine, Phase};
 use crate::address::Address;
 use crate::config::WantedRole;
 use crate::dispatcher::Gate;
 use crate::error::Error;
 use crate::sentinel::SentinelId;
 use crate::session::actions::{Action, Purpose};
-use crate::time::{FAILOVER_TIMEOUT, Millis, SLOW, STEP};
+use crate::time::Millis;
+
+/// Sentinel's default `failover-timeout`. Until then, a leader may complete a failover that makes no progress.
+const FAILOVER_TIMEOUT_MS: Millis = 180_000;
+/// The client warns after writes have waited this long for an announced master.
+const UNREACHABLE_WARNING_MS: Millis = 1_000;
 
 #[derive(Debug, Default)]
 pub struct Failover {
@@ -56,9 +61,9 @@ impl Machine {
         if self.view.majority_reports(node) {
             return announced.is_some_and(|failover| now < failover.step_at + self.policy.hold);
         }
-        announced.is_some()
-            || self.policy.wanted == WantedRole::Master
-                && self.view.epoch_of_others(node) > self.epoch
+        let has_newer_master = self.policy.wanted == WantedRole::Master
+            && self.view.epoch_of_others(node) > self.epoch;
+        announced.is_some() || has_newer_master
     }
 
     /// Ends the failover if `node` is its candidate.
@@ -78,20 +83,21 @@ impl Machine {
         let is_over = match self.serving() {
             None => age >= self.policy.hold,
             Some(node) if is_announced => {
-                age >= self.timeout_with_rtt(STEP) && self.view.all_report(node)
+                age >= self.timeout_with_rtt(LEADER_STEP_MS) && self.view.all_report(node)
             }
-            Some(_) => age >= FAILOVER_TIMEOUT,
+            Some(_) => age >= FAILOVER_TIMEOUT_MS,
         };
         if is_over {
             self.end_failover(now);
         } else if self.gate == Gate::Replaced
-            && age >= self.timeout_with_rtt(SLOW)
-            && let Some(Failover { candidate: Some(next), has_warned: has_warned @ false, .. }) =
-                &mut self.failover
+            && age >= self.timeout_with_rtt(UNREACHABLE_WARNING_MS)
+            && let Some(failover) = &mut self.failover
+            && !failover.has_warned
+            && let Some(next) = &failover.candidate
         {
-            *has_warned = true;
+            failover.has_warned = true;
             let why =
-                self.last_error.as_ref().map_or_else(|| "it does not answer".into(), Error::brief);
+                self.last_error.as_ref().map_or_else(|| "it does not reply".into(), Error::brief);
             let what =
                 format!("writes wait for {next}, which the Sentinels have made the master: {why}");
             self.warn("REDIS_MASTER_UNREACHABLE", &what);

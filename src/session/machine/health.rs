@@ -2,6 +2,7 @@
 
 use super::{Gate, Machine, Phase};
 use crate::address::Address;
+use crate::sentinel::SentinelStatus;
 
 #[derive(Debug, Clone)]
 pub struct Health {
@@ -10,7 +11,7 @@ pub struct Health {
     pub node: Option<Address>,
     /// The last epoch that Sentinels confirmed.
     pub epoch: u64,
-    pub sentinels: Vec<(Address, bool, bool, Option<Address>)>,
+    pub sentinels: Vec<SentinelStatus>,
 }
 
 impl Machine {

@@ -27,14 +27,23 @@ use crate::error::Error;
 use crate::outbox::FailoverReport;
 use crate::sentinel::{SentinelId, View};
 use crate::session::actions::{Action, Purpose};
-use crate::time::{MOMENT, Millis, STEP, TICK, timeout_with_rtt};
-use connection::AddressPoll;
+use crate::time::{Millis, timeout_with_rtt};
+use connection::{AddressCheck, AddressPoll};
 use early::Provisional;
 use failover::Failover;
 use retry::Retries;
 use silence::Silence;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+
+/// The leader of a failover takes a step every 100 ms, so it is late after this time.
+const LEADER_STEP_MS: Millis = 150;
+/// After the start or a process pause, writes wait this long for Sentinels that have not replied.
+const SENTINEL_WAIT_MS: Millis = 200;
+/// How often the gate is recomputed while it holds writes briefly.
+const HOLD_CHECK_INTERVAL_MS: Millis = 5;
+/// How often the time limits of a failover are checked.
+const FAILOVER_CHECK_INTERVAL_MS: Millis = 100;
 
 pub use health::Health;
 pub use policy::Policy;
@@ -69,7 +78,7 @@ struct ConnectionState {
     silence: Silence,
     address_poll: Option<AddressPoll>,
     /// The first poll of the address after a demotion. Replies are withheld until it ends.
-    address_check: Option<(Generation, Millis)>,
+    address_check: Option<AddressCheck>,
 }
 
 #[derive(Debug)]
@@ -142,10 +151,10 @@ impl Machine {
             Input::HealthCheck => self.actions.push(Action::Heartbeat),
             Input::ProcessResumed => self.on_process_resumed(now),
             Input::ConnectionClosed(generation, reason) => {
-                self.on_connection_closed(now, generation, &reason)
+                self.on_connection_closed(now, generation, &reason);
             }
             Input::ConnectionRole(generation, role) => {
-                self.on_connection_role(now, generation, role)
+                self.on_connection_role(now, generation, role);
             }
             Input::Refused(generation, refusal) => self.on_refused(now, generation, refusal),
         }
@@ -166,7 +175,7 @@ impl Machine {
             let limit = if failover.candidate.is_some() {
                 Millis::MAX
             } else {
-                self.timeout_with_rtt(STEP)
+                self.timeout_with_rtt(LEADER_STEP_MS)
             };
             now < failover.step_at + limit.min(self.policy.hold)
         });
@@ -174,9 +183,10 @@ impl Machine {
             !self.pending_sentinels.is_empty() || self.view.awaits_first_answer();
         let is_early =
             self.provisional.as_ref().is_some_and(|it| now < it.since + self.policy.hold);
-        let checks_address = connection.address_check.is_some_and(|(generation, until)| {
-            now < until && self.dials.iter().any(|dial| dial.generation == generation)
-        });
+        let checks_address =
+            connection.address_check.is_some_and(|AddressCheck { generation, until }| {
+                now < until && self.dials.iter().any(|dial| dial.generation == generation)
+            });
         let table = [
             (checks_address, Gate::CheckingAddress),
             (connection.is_demoted || connection.resume_at.is_some(), Gate::Closed),
@@ -256,8 +266,10 @@ impl Machine {
             phase,
             connection.and_then(|connection| connection.resume_at),
             connection.and_then(|connection| connection.address_poll.as_ref()?.next_poll()),
-            connection.filter(|_| self.gate == Gate::Reads).map(|_| now + MOMENT),
-            self.failover.as_ref().map(|failover| failover.redial_at.unwrap_or(now + TICK)),
+            connection.filter(|_| self.gate == Gate::Reads).map(|_| now + HOLD_CHECK_INTERVAL_MS),
+            self.failover
+                .as_ref()
+                .map(|failover| failover.redial_at.unwrap_or(now + FAILOVER_CHECK_INTERVAL_MS)),
             self.provisional.as_ref().map(|provisional| provisional.ask_at),
         ]
         .into_iter()

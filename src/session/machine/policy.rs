@@ -2,7 +2,10 @@
 
 use crate::address::Address;
 use crate::config::{Config, Endpoint, RetryRules, WantedRole};
-use crate::time::{LIMIT, Millis, millis};
+use crate::time::{Millis, millis};
+
+/// Without heartbeats, a client that has commands in flight checks the role of its node this often.
+const ROLE_CHECK_INTERVAL_MS: Millis = 5_000;
 
 #[derive(Debug, Clone, Default)]
 pub struct Policy {
@@ -18,8 +21,9 @@ pub struct Policy {
     pub suspect: Millis,
     /// The option `holdLimit`.
     pub hold: Millis,
-    /// The delay between attempts grows from `first` to `max`.
-    pub backoff: (Millis, Millis),
+    /// The delay between attempts grows from `first_delay` to `max_delay`.
+    pub first_delay: Millis,
+    pub max_delay: Millis,
     pub retry: RetryRules,
 }
 
@@ -37,10 +41,11 @@ impl Policy {
             wanted: group.map(|group| group.role).unwrap_or_default(),
             follows_early: config.follows_master()
                 && group.is_some_and(|group| group.follows_early),
-            heartbeat: timings.heartbeat.map_or(LIMIT / 2, millis),
+            heartbeat: timings.heartbeat.map_or(ROLE_CHECK_INTERVAL_MS, millis),
             suspect: millis(timings.suspect),
             hold: millis(timings.hold),
-            backoff: (millis(timings.backoff.0), millis(timings.backoff.1)),
+            first_delay: millis(timings.first_delay),
+            max_delay: millis(timings.max_delay),
             retry: config.retry,
         }
     }

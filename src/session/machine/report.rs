@@ -6,7 +6,10 @@ use crate::config::WantedRole;
 use crate::outbox::{FailoverReport, Notice, Step};
 use crate::sentinel::SentinelId;
 use crate::session::actions::Action;
-use crate::time::{Millis, OUTAGE};
+use crate::time::Millis;
+
+/// An ordinary failover is over by then, even with Sentinel's default `down-after-milliseconds` of 30 s.
+const MAX_REPORT_AGE_MS: Millis = 60_000;
 
 impl Machine {
     /// Returns the current report, or starts one. An old report without a lost connection belongs to a failover that
@@ -14,8 +17,9 @@ impl Machine {
     pub(super) fn report(&mut self, now: Millis) -> &mut FailoverReport {
         let is_stable =
             self.failover.is_none() && self.provisional.is_none() && self.serving().is_some();
-        self.report
-            .take_if(|report| is_stable && report.latest().is_some_and(|at| now > at + OUTAGE));
+        self.report.take_if(|report| {
+            is_stable && report.latest().is_some_and(|at| now > at + MAX_REPORT_AGE_MS)
+        });
         self.actions.extend(self.report.is_none().then_some(Action::BeginReport));
         self.report.get_or_insert_default()
     }

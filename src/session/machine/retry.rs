@@ -2,10 +2,14 @@
 
 use super::{Machine, Phase};
 use crate::client::Generation;
+use crate::dispatcher::FailureCodes;
 use crate::error::Error;
 use crate::outbox::{Notice, failure};
 use crate::session::actions::Action;
-use crate::time::{Millis, SLOW};
+use crate::time::Millis;
+
+/// A connection that ends sooner counts as short.
+const SHORT_CONNECTION_MS: Millis = 1_000;
 
 /// After up to this many short connections, the client reconnects at once, because a failover may close several.
 const MAX_SHORT_CONNECTIONS: u64 = 3;
@@ -39,8 +43,8 @@ impl Machine {
     /// once, reconnecting without a delay would mean a thousand attempts a second.
     pub(super) fn reconnect_delay(&mut self, age: Millis) -> Millis {
         self.retries.short_connections =
-            if age < SLOW { self.retries.short_connections + 1 } else { 0 };
-        let (first, max) = self.policy.backoff;
+            if age < SHORT_CONNECTION_MS { self.retries.short_connections + 1 } else { 0 };
+        let (first, max) = (self.policy.first_delay, self.policy.max_delay);
         (first * self.retries.short_connections.saturating_sub(MAX_SHORT_CONNECTIONS)).min(max)
     }
 
@@ -50,9 +54,9 @@ impl Machine {
         self.retries.failures += 1;
         let Some(max) = self.policy.retry.max_attempts else { return };
         if self.retries.failures.is_multiple_of(u64::from(max) + 1) {
-            let codes = (failure::RETRIES, failure::RETRIES_SENT);
+            let codes = FailureCodes { unsent: failure::RETRIES, sent: failure::RETRIES_SENT };
             let message = format!("{} attempts failed", self.retries.failures);
-            self.actions.push(Action::FailWaiting(codes, message));
+            self.actions.push(Action::FailWaiting { codes, message });
         }
     }
 
@@ -66,11 +70,14 @@ impl Machine {
     ) {
         if self.policy.retry.is_custom {
             self.phase = Phase::Waiting { until: Millis::MAX };
-            let unknown = error.is_some_and(Error::is_about_sentinels);
-            self.actions.push(Action::Notify(Notice::Retry(self.retries.failures, unknown)));
+            let is_about_sentinels = error.is_some_and(Error::is_about_sentinels);
+            self.actions.push(Action::Notify(Notice::Retry {
+                failures: self.retries.failures,
+                is_about_sentinels,
+            }));
             return;
         }
-        let (first, max) = self.policy.backoff;
+        let (first, max) = (self.policy.first_delay, self.policy.max_delay);
         self.retries.attempts += 1;
         let delay = extra_delay + (first * self.retries.attempts).min(max);
         self.phase = Phase::Waiting { until: now + delay };

@@ -1,15 +1,21 @@
 //! Looks for a node: asks Sentinels, connects, checks the role, and waits before the next attempt.
 
 use super::silence::Silence;
-use super::{ConnectionState, Dial, Machine, Phase};
+use super::{ConnectionState, Dial, Machine, Phase, SENTINEL_WAIT_MS};
 use crate::address::Address;
 use crate::client::Generation;
 use crate::config::WantedRole;
 use crate::connection::Role;
+use crate::dispatcher::FailureCodes;
 use crate::error::Error;
 use crate::outbox::{Notice, Step, failure};
 use crate::session::actions::{Action, Purpose};
-use crate::time::{Millis, SENTINEL_ANSWER, TICK};
+use crate::time::Millis;
+
+/// The Sentinel client specification skips a Sentinel after "a few hundreds of milliseconds".
+const SEARCH_CHECK_INTERVAL_MS: Millis = 400;
+/// The extra delay before the next attempt if the reported node had the wrong role.
+const WRONG_ROLE_DELAY_MS: Millis = 200;
 
 impl Machine {
     /// Starts a search. Every reconnection asks the Sentinels.
@@ -35,7 +41,8 @@ impl Machine {
     }
 
     pub(super) fn extend_search(&mut self, now: Millis) {
-        self.phase = Phase::Seeking { until: now + self.timeout_with_rtt(SENTINEL_ANSWER) };
+        self.phase =
+            Phase::Seeking { until: now + self.timeout_with_rtt(SEARCH_CHECK_INTERVAL_MS) };
     }
 
     /// Checks the progress of a search. It does not fail because it takes long, as each connection has its own timeout.
@@ -51,11 +58,11 @@ impl Machine {
     pub(super) fn fail_attempt(&mut self, now: Millis) {
         let error = self.search_error();
         // Sentinels that report a node with the wrong role are outdated, and need time.
-        let extra_delay = if error.is_wrong_role() { 2 * TICK } else { 0 };
+        let extra_delay = if error.is_wrong_role() { WRONG_ROLE_DELAY_MS } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
         if error.is_auth() {
-            let codes = (failure::AUTH, failure::AUTH);
-            self.actions.push(Action::FailWaiting(codes, error.brief()));
+            let codes = FailureCodes { unsent: failure::AUTH, sent: failure::AUTH };
+            self.actions.push(Action::FailWaiting { codes, message: error.brief() });
         }
         self.count_failure();
         self.actions.push(Action::Notify(Notice::Error(error.clone())));
@@ -74,7 +81,7 @@ impl Machine {
         if let Some(others) = self.view.unknown_group() {
             let others: Vec<_> = others.iter().map(|other| format!("'{other}'")).collect();
             let instead = if others.is_empty() {
-                "the right name is behind `sentinel monitor` in sentinel.conf".to_owned()
+                "the right name follows `sentinel monitor` in sentinel.conf".to_owned()
             } else {
                 format!("they know {}", others.join(", "))
             };
@@ -131,7 +138,9 @@ impl Machine {
         if !self.is_wanted(role) {
             self.actions.push(Action::CancelDial(generation));
             let problem = match self.policy.wanted {
-                WantedRole::Master => "was named as the master but says that it is a replica",
+                WantedRole::Master => {
+                    "is a replica, although the Sentinels report it as the master"
+                }
                 WantedRole::Replica => "is a replica that is not in sync with its master",
             };
             self.last_error = Some(Error::wrong_role(format!("{} {problem}", dial.node)));
@@ -216,7 +225,7 @@ impl Machine {
         // In a planned failover, a silent master is only busy.
         let is_planned =
             self.failover.is_some() && self.report.as_ref().is_some_and(|it| !it.has(Step::Down));
-        let busy = if is_planned { self.policy.hold } else { 0 };
+        let drain_timeout = if is_planned { self.policy.hold } else { 0 };
         let awaits_sentinels = self.policy.follows_early && self.view.awaits_first_answer();
         self.pending_sentinels.clear();
         self.abandon_unless(&node);
@@ -229,7 +238,7 @@ impl Machine {
             is_demoted: false,
             resume_at: None,
             await_sentinels_until: if awaits_sentinels {
-                now + self.timeout_with_rtt(2 * TICK)
+                now + self.timeout_with_rtt(SENTINEL_WAIT_MS)
             } else {
                 0
             },
@@ -245,7 +254,7 @@ impl Machine {
         // The more restrictive gate applies during the change, so that neither connection gets a request that only the
         // other may get.
         self.set_gate(self.gate.max(self.gate_at(now)));
-        self.actions.push(Action::Attach(generation, reason.to_owned(), busy));
+        self.actions.push(Action::Attach { generation, reason: reason.to_owned(), drain_timeout });
         self.actions.push(Action::Notify(Notice::Ready(node.clone())));
         if let Some(report) = &mut self.report {
             report.note(Step::Resumed, now, node.to_string());

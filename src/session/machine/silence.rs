@@ -5,7 +5,11 @@
 use super::{ConnectionState, Machine};
 use crate::client::Generation;
 use crate::session::actions::{Action, Purpose};
-use crate::time::{LIMIT, Millis, SLOW};
+use crate::time::Millis;
+
+/// The delay after a failed liveness check doubles within these limits.
+const MIN_CHECK_DELAY_MS: Millis = 500;
+const MAX_CHECK_DELAY_MS: Millis = 10_000;
 
 /// The client warns after this much silence, even if `suspectAfter` is longer.
 const SILENCE_WARNING_MS: Millis = 5_000;
@@ -58,12 +62,12 @@ impl Machine {
                 silence.warned_at = Some(silent);
                 return;
             }
-            Some(warned_at) => format!("{node} answers again, after {}", span(warned_at)),
+            Some(warned_at) => format!("{node} replies again after {}", span(warned_at)),
             None if is_due => {
                 silence.warned_at = Some(silent);
                 let time = span(silent);
                 format!(
-                    "{node} has answered nothing for {time}: is it paused, or busy with a long command?"
+                    "{node} has not replied for {time}: it may be paused, or busy with a long command"
                 )
             }
             None => return,
@@ -82,7 +86,7 @@ impl Machine {
         let silence = &mut connection.silence;
         if matches!(silence.stage, Stage::Trusted | Stage::Cautious) {
             silence.stage = Stage::Suspected;
-            self.actions.push(Action::Cause("the server does not answer".into()));
+            self.actions.push(Action::Cause("the server does not reply".into()));
             self.actions.push(Action::AskSentinels);
         }
         if now >= silence.next_check && !self.dials.iter().any(|dial| dial.node == node) {
@@ -124,7 +128,7 @@ impl Machine {
         if silence.stage == Stage::Busy {
             silence.stage = Stage::Cautious;
         }
-        silence.pause = (silence.pause * 2).clamp(SLOW / 2, LIMIT);
+        silence.pause = (silence.pause * 2).clamp(MIN_CHECK_DELAY_MS, MAX_CHECK_DELAY_MS);
         silence.next_check = now + silence.pause;
     }
 }

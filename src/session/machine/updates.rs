@@ -23,7 +23,8 @@ impl Machine {
                 // The Sentinel published this step before the client connected to it.
                 self.on_event(now, id, step.clone());
             }
-            if is_first || id == update.by && matches!(update.report, PeerReport::Answer(_)) {
+            let is_new = id == update.by && matches!(update.report, PeerReport::Answer(_));
+            if is_first || is_new {
                 self.on_sentinel_reply(now, id, answer);
             }
         }

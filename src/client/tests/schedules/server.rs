@@ -84,9 +84,9 @@ impl Server {
         }
         let request: Vec<u8> = self.unread.drain(..length).collect();
         let promise = &mut promises[id];
-        let is_select = promise.flags & Flags::SELECT != 0;
+        let is_select = promise.flags.contains(Flags::SELECT);
         let refused = self.refused.contains(&id);
-        let is_write = promise.flags & Flags::WRITE != 0;
+        let is_write = promise.flags.contains(Flags::WRITE);
         let last = if self.short && is_write { self.last_write } else { self.last };
         assert!(last <= id || refused, "{id} comes after {last}");
         self.last = self.last.max(id);

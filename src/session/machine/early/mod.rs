@@ -7,7 +7,12 @@ use crate::address::Address;
 use crate::outbox::Step;
 use crate::sentinel::{Answer, SentinelId};
 use crate::session::actions::{Action, Purpose};
-use crate::time::{Millis, PERIOD, TICK, poll_delay};
+use crate::time::{Millis, poll_delay};
+
+/// The leader sees a promotion within a second, and then informs the other Sentinels.
+const CONFIRMATION_TIMEOUT_MS: Millis = 2_000;
+/// Sentinels update their state this often (`hz 10`), so an earlier query would get the same reply.
+const MIN_QUERY_INTERVAL_MS: Millis = 100;
 
 #[derive(Debug)]
 pub struct Provisional {
@@ -39,7 +44,7 @@ impl Machine {
             instead_of: before,
             is_expected: true,
             since: now,
-            ask_at: now + TICK,
+            ask_at: now + MIN_QUERY_INTERVAL_MS,
         });
         self.learn_epoch_before();
         self.actions.push(Action::AskSentinels);
@@ -121,12 +126,13 @@ impl Machine {
     }
 
     pub fn check_provisional(&mut self, now: Millis) {
-        let within = self.timeout_with_rtt(2 * PERIOD);
+        let within = self.timeout_with_rtt(CONFIRMATION_TIMEOUT_MS);
         let silent =
             self.connection.as_ref().is_some_and(|connection| connection.silence.is_suspect());
         let Some(provisional) = &mut self.provisional else { return };
         if now >= provisional.ask_at {
-            provisional.ask_at = now + poll_delay(now - provisional.since).max(TICK);
+            provisional.ask_at =
+                now + poll_delay(now - provisional.since).max(MIN_QUERY_INTERVAL_MS);
             self.actions.push(Action::AskSentinels);
         }
         if silent || now >= provisional.since + within {

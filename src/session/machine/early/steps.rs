@@ -5,16 +5,23 @@ use crate::error::Error;
 use crate::outbox::Step;
 use crate::sentinel::{Answer, Leading, SentinelId};
 use crate::session::actions::{Action, Purpose};
-use crate::session::machine::Machine;
-use crate::time::{Millis, STEP, TICK, poll_delay};
+use crate::session::machine::{LEADER_STEP_MS, Machine};
+use crate::time::{Millis, poll_delay};
+
+/// With a longer round trip, writes are held from the start of a failover.
+const DISTANT_ROUND_TRIP_MS: Millis = 50;
+/// A promotion closes the connections of the replica within this time after the leader has sent it.
+const PROMOTION_MS: Millis = 50;
+/// In a coordinated failover, the leader closes the connections within this time after `+promoted-slave`.
+const COORDINATED_CLOSE_MS: Millis = 100;
 
 impl Machine {
     /// A leader is about to select a replica. With low latency, writes still arrive in time if the failover has only
     /// started.
     pub fn on_selecting(&mut self, now: Millis, id: SentinelId, step: Step) {
         self.note(now, step, id);
-        let is_close =
-            step != Step::Started || self.failover.is_none() && self.view.round_trip() > TICK / 2;
+        let is_distant = self.view.round_trip() > DISTANT_ROUND_TRIP_MS;
+        let is_close = step != Step::Started || (self.failover.is_none() && is_distant);
         let is_new = self.expected().is_none_or(|it| !self.view.is_same_sentinel(it.leader, id));
         if self.policy.follows_early && is_close && is_new {
             self.step(now, id);
@@ -32,8 +39,8 @@ impl Machine {
         let failover = self.step(now, id);
         failover.candidate = Some(node.clone());
         failover.promoted_by = match step {
-            Step::Selected => now + STEP,
-            Step::Promoting if failover.was_master => now + TICK / 2,
+            Step::Selected => now + LEADER_STEP_MS,
+            Step::Promoting if failover.was_master => now + PROMOTION_MS,
             _ => 0,
         };
         self.cancel_dials(|dial| dial.purpose == Purpose::Promote && dial.node != node);
@@ -52,7 +59,7 @@ impl Machine {
                 && let Some(connection) = &mut self.connection
             {
                 // The leader closes the connections as soon as it has seen the promotion.
-                connection.resume_at = Some(now + TICK);
+                connection.resume_at = Some(now + COORDINATED_CLOSE_MS);
             }
             return self.end_wait_for(node);
         }
@@ -115,7 +122,7 @@ impl Machine {
         let is_newer = self
             .failover
             .as_ref()
-            .is_some_and(|it| now >= it.step_at + self.timeout_with_rtt(STEP));
+            .is_some_and(|it| now >= it.step_at + self.timeout_with_rtt(LEADER_STEP_MS));
         if answer.leading == Some(Leading::Nothing) && is_newer && self.is_led_by(id) {
             self.end_failover(now);
         }

@@ -10,7 +10,7 @@ use crate::sentinel::SentinelEvent;
 use crate::session::actions::Action;
 
 #[test]
-fn a_lost_connection_is_sought_anew_from_the_sentinels() {
+fn the_sentinels_are_asked_after_a_lost_connection() {
     let mut harness = Harness::serving();
     harness.input(Input::ConnectionClosed(1, "reset".into()));
     assert!(
@@ -29,7 +29,7 @@ fn a_lost_connection_is_sought_anew_from_the_sentinels() {
 }
 
 #[test]
-fn nobody_is_dialled_before_a_connection_was_asked_for() {
+fn nothing_is_dialled_before_connect() {
     let mut harness = Harness::with(|_| {});
     harness.input(Input::Reconnect);
     harness.all_answer(&reporting(1, 5));
@@ -40,7 +40,7 @@ fn nobody_is_dialled_before_a_connection_was_asked_for() {
 }
 
 #[test]
-fn a_wrong_role_is_given_a_few_hundred_milliseconds_unless_there_is_better_news() {
+fn a_wrong_role_delays_the_next_attempt_unless_a_sentinel_reports_a_new_master() {
     let mut harness = Harness::started();
     harness.all_answer(&reporting(1, 5));
     harness.finds(1, Role::Replica);
@@ -56,18 +56,18 @@ fn a_wrong_role_is_given_a_few_hundred_milliseconds_unless_there_is_better_news(
 }
 
 #[test]
-fn nothing_is_sent_to_a_demoted_node_but_its_answers_are_taken() {
+fn nothing_is_sent_to_a_demoted_node_but_its_replies_are_accepted() {
     let mut harness = Harness::serving();
     harness.input(Input::Refused(1, Refusal::NotMaster));
     assert!(harness.paused());
-    assert!(!harness.did(|action| matches!(action, Action::Detach(..))));
+    assert!(!harness.did(|action| matches!(action, Action::Detach { .. })));
     harness.answer(0, reporting(2, 6));
     let generation = harness.finds(2, Role::Master);
     assert!(harness.attached(generation));
 }
 
 #[test]
-fn inputs_of_connections_that_are_gone_do_nothing() {
+fn inputs_of_closed_connections_are_ignored() {
     let mut harness = Harness::serving();
     harness.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
     harness.finds(2, Role::Master);
@@ -96,7 +96,7 @@ fn looks_within_a_minute(harness: &mut Harness, each: impl Fn(&mut Harness)) -> 
 }
 
 #[test]
-fn one_redis_that_became_a_replica_is_dialled_now_and_then() {
+fn the_address_of_a_demoted_standalone_node_is_polled() {
     let mut harness = Harness::serving_one();
     harness.input(Input::ConnectionRole(1, Role::Replica));
     assert_eq!(harness.machine.gate, Gate::CheckingAddress);
@@ -108,7 +108,7 @@ fn one_redis_that_became_a_replica_is_dialled_now_and_then() {
 }
 
 #[test]
-fn one_redis_that_refuses_writes_is_dialled_until_it_takes_them() {
+fn the_address_of_a_standalone_node_is_polled_while_it_refuses_writes() {
     let mut harness = Harness::serving_one();
     let refused = |harness: &mut Harness| harness.input(Input::Refused(1, Refusal::ReadOnly));
     let looks = looks_within_a_minute(&mut harness, refused);
@@ -120,7 +120,7 @@ fn one_redis_that_refuses_writes_is_dialled_until_it_takes_them() {
 }
 
 #[test]
-fn one_redis_that_is_promoted_in_place_keeps_its_connection() {
+fn a_standalone_node_that_is_promoted_in_place_keeps_its_connection() {
     let mut harness = Harness::serving_one();
     harness.input(Input::Refused(1, Refusal::ReadOnly));
     harness.wait(1);

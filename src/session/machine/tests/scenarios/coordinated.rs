@@ -7,7 +7,7 @@ use crate::connection::Role;
 use crate::sentinel::{Leading, SentinelEvent};
 
 #[test]
-fn nothing_is_on_its_way_when_the_leader_closes_the_clients_of_the_new_master() {
+fn nothing_is_in_flight_when_the_leader_closes_the_clients_of_the_new_master() {
     let (mut harness, candidate) = Harness::following();
     harness.answer(1, leads(1, 5, Leading::Coordinated));
     assert!(!harness.paused());
@@ -19,7 +19,7 @@ fn nothing_is_on_its_way_when_the_leader_closes_the_clients_of_the_new_master() 
 }
 
 #[test]
-fn if_it_does_not_close_them_all_goes_on() {
+fn commands_resume_if_the_leader_does_not_close_the_clients() {
     let (mut harness, _) = Harness::following();
     harness.answer(1, leads(1, 5, Leading::Coordinated));
     harness.event(1, SentinelEvent::Promoted(node(2)));
@@ -28,7 +28,7 @@ fn if_it_does_not_close_them_all_goes_on() {
 }
 
 #[test]
-fn an_ordinary_failover_that_has_closed_the_clients_stalls_nobody_again() {
+fn an_ordinary_failover_does_not_pause_commands_again() {
     let (mut harness, _) = Harness::following();
     harness.answer(1, leads(1, 5, Leading::Failover));
     harness.event(1, SentinelEvent::Promoted(node(2)));

@@ -43,7 +43,7 @@ fn a_connection_lost_during_a_hold_does_not_end_the_hold() {
     let last_word = |harness: &Harness| {
         harness.done.iter().rposition(|action| matches!(action, Action::Gate(_)))
     };
-    let attached = harness.done.iter().position(|action| matches!(action, Action::Attach(..)));
+    let attached = harness.done.iter().position(|action| matches!(action, Action::Attach { .. }));
     assert!(last_word(&harness) < attached, "and is never let loose in between");
     harness.event(1, SentinelEvent::Promoting(node(2)));
     harness.finds(2, Role::Master);
@@ -51,7 +51,7 @@ fn a_connection_lost_during_a_hold_does_not_end_the_hold() {
 }
 
 #[test]
-fn a_failover_that_is_given_up_releases_the_writes_to_the_old_master() {
+fn an_aborted_failover_releases_writes_to_the_old_master() {
     for end in [reports(1, SentinelEvent::Aborted), reports(1, leads(1, 5, Leading::Nothing))] {
         let mut harness = Harness::serving();
         harness.event(1, SentinelEvent::Selected(node(2)));
@@ -64,7 +64,7 @@ fn a_failover_that_is_given_up_releases_the_writes_to_the_old_master() {
 }
 
 #[test]
-fn after_a_standstill_writes_wait_for_what_the_sentinels_say() {
+fn writes_wait_for_the_sentinels_after_a_process_pause() {
     let mut harness = Harness::serving();
     harness.input(Input::ProcessResumed);
     for id in 0..3 {
@@ -75,7 +75,7 @@ fn after_a_standstill_writes_wait_for_what_the_sentinels_say() {
 }
 
 #[test]
-fn far_away_writes_wait_earlier_and_longer() {
+fn with_high_latency_writes_are_held_earlier_and_longer() {
     let mut harness = Harness::serving();
     harness.input(reports(1, PeerReport::RoundTrip(200)));
     harness.event(1, SentinelEvent::Started);

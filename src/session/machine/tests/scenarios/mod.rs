@@ -34,7 +34,8 @@ impl Policy {
             heartbeat: 500,
             suspect: 1000,
             hold: 3000,
-            backoff: (50, 2000),
+            first_delay: 50,
+            max_delay: 2000,
             retry: RetryRules::default(),
         }
     }
@@ -148,7 +149,7 @@ impl Harness {
     }
 
     fn attached(&self, generation: Generation) -> bool {
-        self.did(|action| matches!(action, Action::Attach(attached, ..) if *attached == generation))
+        self.did(|action| matches!(action, Action::Attach { generation: attached, .. } if *attached == generation))
     }
 
     /// Sentinel 1 promotes node 2, and it is followed.

@@ -21,7 +21,7 @@ fn a_promotion_is_followed_before_it_is_announced() {
 }
 
 #[test]
-fn followed_early_the_old_master_of_the_other_sentinels_is_no_news() {
+fn reports_of_the_old_master_are_ignored_after_following_early() {
     let (mut harness, _) = Harness::following();
     for id in [0, 2] {
         harness.answer(id, reporting(1, 5));
@@ -38,7 +38,7 @@ fn followed_early_the_old_master_of_the_other_sentinels_is_no_news() {
 }
 
 #[test]
-fn a_provisional_master_is_dialled_again_and_not_traded_for_the_old_one() {
+fn the_client_reconnects_to_a_provisional_master_instead_of_the_old_one() {
     let (mut harness, candidate) = Harness::following();
     harness.input(Input::ConnectionClosed(candidate, "reset".into()));
     for id in [0, 2] {
@@ -65,7 +65,7 @@ fn the_announcement_outranks_the_candidate() {
 }
 
 #[test]
-fn followed_early_it_stays_reported_as_early_when_the_connection_is_lost_before_the_announcement() {
+fn the_report_stays_early_after_a_reconnect_before_the_announcement() {
     let (mut harness, candidate) = Harness::following();
     harness.input(Input::ConnectionClosed(candidate, "reset".into()));
     harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
@@ -74,7 +74,7 @@ fn followed_early_it_stays_reported_as_early_when_the_connection_is_lost_before_
 }
 
 #[test]
-fn early_is_what_was_followed_early_and_not_what_was_announced_instead() {
+fn the_report_is_not_early_if_another_node_is_announced() {
     let (mut harness, candidate) = Harness::following();
     harness.input(Input::ConnectionClosed(candidate, "reset".into()));
     harness.event(0, SentinelEvent::Switched { from: node(1), to: node(3) });
@@ -83,7 +83,7 @@ fn early_is_what_was_followed_early_and_not_what_was_announced_instead() {
 }
 
 #[test]
-fn what_the_others_say_afterwards_does_not_begin_the_report_of_the_next_failover() {
+fn late_events_do_not_start_another_report() {
     let (mut harness, _) = Harness::following();
     for id in [0, 2] {
         harness.event(id, SentinelEvent::Switched { from: node(1), to: node(2) });
@@ -120,7 +120,7 @@ fn only_names(port: u16) -> Answer {
 }
 
 #[test]
-fn answers_from_before_the_announcement_do_not_lead_back() {
+fn replies_from_before_the_announcement_do_not_cause_a_switch_back() {
     let mut harness = Harness::started();
     harness.all_answer(&only_names(1));
     harness.finds(1, Role::Master);

@@ -40,7 +40,7 @@ fn a_replica_that_was_promoted_serves_until_there_is_another() {
 }
 
 #[test]
-fn a_replica_that_lost_its_master_is_left_for_one_that_has_it() {
+fn a_disconnected_replica_is_replaced_by_a_connected_one() {
     let (mut harness, generation) = reading();
     harness.input(Input::ConnectionRole(generation, Role::Disconnected));
     assert!(harness.did(|action| matches!(action, Action::AskSentinels)));
@@ -54,7 +54,7 @@ fn a_replica_that_lost_its_master_is_left_for_one_that_has_it() {
 }
 
 #[test]
-fn nothing_is_read_from_a_node_that_is_given_other_data() {
+fn nothing_is_read_from_a_syncing_replica() {
     for states in [vec![Role::Syncing], vec![Role::Master, Role::Disconnected]] {
         let (mut harness, generation) = reading();
         for state in states {

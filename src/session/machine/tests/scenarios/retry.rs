@@ -41,7 +41,9 @@ impl Harness {
         self.done.clear();
         self.input(input);
         let told = self.done.iter().rev().find_map(|action| match action {
-            Action::Notify(Notice::Reconnecting(told) | Notice::Retry(told, _)) => Some(*told),
+            Action::Notify(Notice::Reconnecting(told) | Notice::Retry { failures: told, .. }) => {
+                Some(*told)
+            }
             _ => None,
         });
         told.expect("the application is told")
@@ -49,11 +51,11 @@ impl Harness {
 }
 
 #[test]
-fn delays_grow_and_every_so_many_failures_what_waits_is_rejected() {
+fn delays_grow_and_waiting_commands_are_rejected_after_max_retries() {
     let mut harness = Harness::connecting(RetryRules { max_attempts: Some(1), ..OWN });
     for (delay, rejects) in [(50, false), (100, true), (150, false), (200, true)] {
         assert_eq!(harness.fail(), delay);
-        assert_eq!(harness.did(|action| matches!(action, Action::FailWaiting(..))), rejects);
+        assert_eq!(harness.did(|action| matches!(action, Action::FailWaiting { .. })), rejects);
         harness.wait(delay);
     }
 }
@@ -70,7 +72,7 @@ fn a_server_that_closes_every_connection_at_once_is_tried_less_and_less_often() 
 }
 
 #[test]
-fn the_next_attempt_begins_when_the_application_says() {
+fn the_next_attempt_begins_after_the_delay_from_the_application() {
     let mut harness = Harness::connecting(ASKED);
     assert_eq!(harness.fail(), 1);
     harness.wait(60_000);

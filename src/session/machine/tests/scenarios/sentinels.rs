@@ -10,7 +10,7 @@ use crate::session::actions::Action;
 use crate::tests::support::{UP, known_as, reports, sentinel};
 
 #[test]
-fn a_sentinel_that_is_known_under_two_addresses_has_one_voice() {
+fn a_sentinel_with_two_addresses_has_one_vote() {
     let mut harness = Harness::serving();
     for id in [0, 1] {
         harness.input(reports(id, known_as("a")));
@@ -39,7 +39,7 @@ fn a_leader_that_is_lost_under_one_of_two_addresses_still_leads() {
 }
 
 #[test]
-fn another_master_that_all_were_told_to_monitor_is_followed_under_whatever_epoch() {
+fn a_master_that_all_sentinels_report_is_followed_with_any_epoch() {
     for epoch in [0, 5] {
         let mut harness = Harness::serving();
         for id in [0, 1] {
@@ -53,7 +53,7 @@ fn another_master_that_all_were_told_to_monitor_is_followed_under_whatever_epoch
 }
 
 #[test]
-fn a_node_that_does_not_answer_is_named_and_not_the_sentinels() {
+fn the_error_names_an_unreachable_node_instead_of_the_sentinels() {
     let mut harness = Harness::started();
     harness.all_answer(&reporting(1, 5));
     harness.wait(9_000);
@@ -68,7 +68,7 @@ fn a_node_that_does_not_answer_is_named_and_not_the_sentinels() {
 }
 
 #[test]
-fn a_sentinel_that_stays_away_is_told_once_and_whether_enough_are_left() {
+fn an_unreachable_sentinel_causes_one_warning_with_the_remaining_count() {
     let mut harness = Harness::serving();
     let told = |harness: &mut Harness, inputs: [Input; 2]| {
         for input in inputs {
@@ -97,7 +97,7 @@ fn a_sentinel_that_stays_away_is_told_once_and_whether_enough_are_left() {
 }
 
 #[test]
-fn a_name_that_no_sentinel_knows_is_told_beside_those_that_they_know() {
+fn the_error_for_an_unknown_master_name_lists_the_known_names() {
     let mut harness = Harness::started();
     for id in 0..3 {
         let others = vec!["the-right-one".to_owned()];
@@ -110,7 +110,7 @@ fn a_name_that_no_sentinel_knows_is_told_beside_those_that_they_know() {
 }
 
 #[test]
-fn what_others_list_is_met_once_and_forgotten_when_it_is_gone() {
+fn a_discovered_sentinel_is_added_once_and_removed_when_it_is_gone() {
     let listed = |number: usize, run_id: &str| {
         let other =
             Listed { address: sentinel(number), run_id: Some(run_id.into()), is_down: false };
@@ -144,7 +144,7 @@ fn what_others_list_is_met_once_and_forgotten_when_it_is_gone() {
 }
 
 #[test]
-fn of_two_nodes_named_at_once_the_higher_epoch_is_waited_for() {
+fn of_two_reported_nodes_the_one_with_the_higher_epoch_is_used() {
     let mut harness = Harness::started();
     harness.answer(0, reporting(1, 5));
     harness.answer(1, reporting(2, 6));
@@ -156,7 +156,7 @@ fn of_two_nodes_named_at_once_the_higher_epoch_is_waited_for() {
 }
 
 #[test]
-fn a_zombie_named_by_the_fastest_sentinel_is_left_as_soon_as_another_knows_better() {
+fn a_stale_master_is_left_when_another_sentinel_reports_a_higher_epoch() {
     let mut harness = Harness::started();
     harness.answer(0, reporting(1, 4));
     harness.finds(1, Role::Master);
@@ -166,7 +166,7 @@ fn a_zombie_named_by_the_fastest_sentinel_is_left_as_soon_as_another_knows_bette
 }
 
 #[test]
-fn a_stale_sentinel_costs_nothing() {
+fn a_stale_sentinel_is_ignored() {
     let mut harness = Harness::serving();
     harness.answer(2, reporting(3, 4));
     assert!(harness.dialled(3).is_none(), "an older epoch is not believed");
@@ -176,7 +176,7 @@ fn a_stale_sentinel_costs_nothing() {
 }
 
 #[test]
-fn sentinels_that_were_set_up_anew_are_believed_although_they_count_from_zero() {
+fn recreated_sentinels_are_trusted_despite_a_lower_epoch() {
     let mut harness = Harness::serving();
     harness.input(Input::ConnectionClosed(1, "reset".into()));
     harness.answer(0, reporting(1, 0));
@@ -209,7 +209,7 @@ fn unreachable_sentinels_and_an_unknown_name_are_different_errors() {
 }
 
 #[test]
-fn what_a_node_said_in_an_earlier_round_is_not_why_this_one_fails() {
+fn an_error_of_an_earlier_attempt_is_not_reported_again() {
     let mut harness = Harness::serving();
     harness.input(Input::ConnectionClosed(1, "reset".into()));
     harness.answer(0, reporting(1, 5));
@@ -227,11 +227,11 @@ fn what_a_node_said_in_an_earlier_round_is_not_why_this_one_fails() {
         action,
         Action::Notify(Notice::Error(error)) if error.is_about_sentinels()
     )));
-    assert!(!harness.did(|action| matches!(action, Action::FailWaiting(..))));
+    assert!(!harness.did(|action| matches!(action, Action::FailWaiting { .. })));
 }
 
 #[test]
-fn a_failover_that_never_began_is_no_part_of_the_next_one() {
+fn a_report_omits_the_steps_of_a_failover_that_never_began() {
     let mut harness = Harness::serving();
     harness.event(0, SentinelEvent::Down);
     harness.event(0, SentinelEvent::NotElected);

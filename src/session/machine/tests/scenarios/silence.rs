@@ -23,8 +23,8 @@ fn a_silent_node_causes_one_warning_and_another_when_it_replies() {
     for silent in [1000, 1500, 5000, 7000, 0] {
         harness.input(tick(silent));
     }
-    let replication = ["1 has answered nothing for 1500 ms", "1 answers again, after 7 s"];
-    assert_eq!(warnings(&harness), replication);
+    let expected = ["1 has not replied for 1500 ms", "1 replies again after 7 s"];
+    assert_eq!(warnings(&harness), expected);
 }
 
 #[test]
@@ -34,11 +34,11 @@ fn a_silent_node_causes_a_warning_after_five_seconds_whatever_suspect_after_is()
     harness.input(tick(4900));
     assert!(warnings(&harness).is_empty());
     harness.input(tick(5000));
-    assert_eq!(warnings(&harness), ["1 has answered nothing for 5 s"]);
+    assert_eq!(warnings(&harness), ["1 has not replied for 5 s"]);
 }
 
 #[test]
-fn silence_holds_writes_then_asks_and_ends_with_the_first_answer() {
+fn silence_holds_writes_and_starts_checks_until_the_first_reply() {
     let mut harness = Harness::serving();
     harness.input(tick(300));
     assert!(harness.holds());
@@ -51,7 +51,7 @@ fn silence_holds_writes_then_asks_and_ends_with_the_first_answer() {
 }
 
 #[test]
-fn a_server_that_is_at_work_for_a_connection_is_not_suspected_however_long_it_takes() {
+fn a_busy_server_is_never_suspected() {
     let mut harness = Harness::serving();
     harness.input(tick(1001));
     harness.input(Input::ConnectionBusy(1));
@@ -70,7 +70,7 @@ fn a_server_that_is_at_work_for_a_connection_is_not_suspected_however_long_it_ta
 }
 
 #[test]
-fn a_connection_that_is_proven_to_be_of_no_use_is_replaced() {
+fn a_dead_connection_is_replaced() {
     let mut harness = Harness::serving();
     harness.input(tick(1001));
     let witness = harness.finds(1, Role::Master);
@@ -78,7 +78,7 @@ fn a_connection_that_is_proven_to_be_of_no_use_is_replaced() {
 }
 
 #[test]
-fn a_server_that_cannot_tell_is_asked_less_and_less_often() {
+fn failed_liveness_checks_back_off() {
     let mut harness = Harness::serving();
     let mut asked = 0;
     for silent in (1_000..61_000).step_by(10) {
@@ -94,7 +94,7 @@ fn a_server_that_cannot_tell_is_asked_less_and_less_often() {
 }
 
 #[test]
-fn one_redis_that_was_demoted_and_then_silent_is_left_for_the_next_master_at_its_address() {
+fn a_demoted_and_silent_standalone_node_is_replaced_by_the_master_at_its_address() {
     let mut harness = Harness::serving_one();
     harness.input(Input::Refused(1, Refusal::ReadOnly));
     harness.input(tick(1001));

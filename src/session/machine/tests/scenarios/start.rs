@@ -17,7 +17,7 @@ fn just_connected() -> Harness {
 }
 
 #[test]
-fn the_first_write_waits_until_each_sentinel_has_answered() {
+fn the_first_write_waits_until_each_sentinel_has_replied() {
     let mut harness = just_connected();
     assert!(harness.holds());
     harness.answer(1, reporting(1, 5));
@@ -27,14 +27,14 @@ fn the_first_write_waits_until_each_sentinel_has_answered() {
 }
 
 #[test]
-fn it_does_not_wait_for_a_sentinel_that_hangs() {
+fn the_first_write_does_not_wait_for_a_hung_sentinel() {
     let mut harness = just_connected();
     harness.wait(200);
     assert!(!harness.holds());
 }
 
 #[test]
-fn a_promotion_that_the_leader_tells_of_is_followed_as_by_those_who_heard_it() {
+fn a_promotion_in_the_reply_of_the_leader_is_followed() {
     for step in [SentinelEvent::Selecting, SentinelEvent::Selected(node(2))] {
         let mut harness = just_connected();
         let leading = Some(Leading::Failover);
@@ -59,7 +59,7 @@ fn made_beside(harness: &Harness) -> Harness {
 }
 
 #[test]
-fn a_client_that_is_made_later_knows_of_the_promotion_that_others_have_heard_of() {
+fn a_new_client_knows_the_promotion_that_other_clients_have_seen() {
     for step in [
         SentinelEvent::Selecting,
         SentinelEvent::Selected(node(2)),
@@ -77,7 +77,7 @@ fn a_client_that_is_made_later_knows_of_the_promotion_that_others_have_heard_of(
 }
 
 #[test]
-fn of_one_that_is_over_it_hears_nothing() {
+fn a_new_client_ignores_a_finished_failover() {
     for end in [SentinelEvent::Aborted, SentinelEvent::Ended, SentinelEvent::Promoted(node(2))] {
         let mut harness = Harness::serving();
         harness.event(1, SentinelEvent::Selected(node(2)));
@@ -88,7 +88,7 @@ fn of_one_that_is_over_it_hears_nothing() {
 }
 
 #[test]
-fn a_sentinel_that_comes_back_tells_of_the_failover_that_it_leads() {
+fn a_reconnected_sentinel_reports_the_failover_that_it_leads() {
     let mut harness = Harness::serving();
     harness.input(reports(1, Error::timed_out("the answer")));
     harness.input(reports(1, UP));
@@ -100,7 +100,7 @@ fn a_sentinel_that_comes_back_tells_of_the_failover_that_it_leads() {
 }
 
 #[test]
-fn a_failover_that_was_given_up_is_not_begun_again_by_what_its_leader_repeats() {
+fn a_repeated_reply_does_not_restart_an_abandoned_failover() {
     let mut harness = just_connected();
     harness.answer(1, reporting(1, 5));
     let step = Some(SentinelEvent::Selected(node(2)));

@@ -32,7 +32,7 @@ fn a_leader_that_dies_before_the_promotion_releases_the_writes() {
 }
 
 #[test]
-fn a_leader_that_dies_after_the_promotion_takes_its_word_with_it() {
+fn a_promotion_is_no_longer_expected_after_its_leader_dies() {
     let (mut harness, _) = Harness::following();
     harness.answer(1, reporting(2, 6));
     harness.input(reports(1, refused()));
@@ -56,7 +56,7 @@ fn the_others_name_the_old_master(harness: &mut Harness) {
 }
 
 #[test]
-fn a_blip_of_the_leaders_connection_changes_nothing() {
+fn a_brief_disconnect_from_the_leader_changes_nothing() {
     let (mut harness, _) = Harness::following();
     harness.input(reports(1, Error::timed_out("the answer")));
     the_others_name_the_old_master(&mut harness);
@@ -64,7 +64,7 @@ fn a_blip_of_the_leaders_connection_changes_nothing() {
 }
 
 #[test]
-fn a_leader_that_is_busy_for_long_confirms_nothing() {
+fn a_stalled_leader_does_not_confirm_the_promotion() {
     let (mut harness, _) = Harness::following();
     for _ in 0..19 {
         harness.wait(100);
@@ -80,7 +80,7 @@ fn a_leader_that_is_busy_for_long_confirms_nothing() {
 }
 
 #[test]
-fn an_announcement_stops_the_way_back() {
+fn an_announcement_cancels_the_return_to_the_old_master() {
     let (mut harness, _) = Harness::following();
     harness.input(reports(1, refused()));
     the_others_name_the_old_master(&mut harness);
@@ -91,7 +91,7 @@ fn an_announcement_stops_the_way_back() {
 }
 
 #[test]
-fn answers_from_before_an_announcement_are_no_news() {
+fn replies_from_before_an_announcement_are_ignored() {
     let (mut harness, _) = Harness::following();
     harness.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
     harness.answer(1, reporting(1, 5));
@@ -100,7 +100,7 @@ fn answers_from_before_an_announcement_are_no_news() {
 }
 
 #[test]
-fn one_that_was_given_up_may_be_announced_after_all() {
+fn an_abandoned_promotion_may_still_be_announced() {
     let (mut harness, _) = Harness::following();
     harness.input(reports(1, refused()));
     the_others_name_the_old_master(&mut harness);
@@ -113,7 +113,7 @@ fn one_that_was_given_up_may_be_announced_after_all() {
 }
 
 #[test]
-fn where_nobody_reaches_the_old_master_the_promoted_node_goes_on() {
+fn the_promoted_node_stays_in_use_if_the_old_master_is_unreachable() {
     let (mut harness, _) = Harness::following();
     harness.input(reports(1, refused()));
     the_others_name_the_old_master(&mut harness);
@@ -135,7 +135,7 @@ fn where_nobody_reaches_the_old_master_the_promoted_node_goes_on() {
 }
 
 #[test]
-fn one_that_is_promoted_again_is_dialled_again() {
+fn a_node_that_is_promoted_again_is_dialled_again() {
     let (mut harness, orphan) = Harness::following();
     harness.input(reports(1, refused()));
     harness.event(0, SentinelEvent::Selected(node(2)));
@@ -148,7 +148,7 @@ fn one_that_is_promoted_again_is_dialled_again() {
 }
 
 #[test]
-fn one_that_another_sentinel_was_told_of_is_the_master() {
+fn a_second_sentinel_confirms_the_promotion() {
     let (mut harness, _) = Harness::following();
     harness.input(reports(1, refused()));
     harness.answer(2, reporting(2, 6));
@@ -157,7 +157,7 @@ fn one_that_another_sentinel_was_told_of_is_the_master() {
 }
 
 #[test]
-fn one_whose_process_is_gone_is_left_at_once() {
+fn a_promoted_node_whose_process_has_ended_is_left_at_once() {
     let (mut harness, lost) = Harness::following();
     harness.input(Input::ConnectionClosed(lost, "reset".into()));
     let again = harness.dialled(2).expect("a promotion closes the clients, too");
@@ -168,7 +168,7 @@ fn one_whose_process_is_gone_is_left_at_once() {
 }
 
 #[test]
-fn one_that_takes_no_writes_for_want_of_replicas_waits_for_its_announcement() {
+fn a_promoted_node_without_replicas_is_kept_until_its_announcement() {
     let (mut harness, candidate) = Harness::following();
     harness.input(Input::Refused(candidate, Refusal::NoReplicas));
     the_others_name_the_old_master(&mut harness);
@@ -186,7 +186,7 @@ fn the_abort_of_an_earlier_failover_ends_no_later_one() {
 }
 
 #[test]
-fn the_announcement_of_an_earlier_failover_is_no_news() {
+fn the_announcement_of_an_earlier_failover_is_ignored() {
     let mut harness = Harness::serving();
     harness.event(0, SentinelEvent::Switched { from: node(3), to: node(2) });
     assert!(harness.dialled(2).is_none() && harness.uses(1));

@@ -118,7 +118,7 @@ impl World {
             Action::CancelDial(generation) => {
                 self.dials.remove(&generation);
             }
-            Action::Attach(generation, ..) => {
+            Action::Attach { generation, .. } => {
                 let (index, _) =
                     self.dials.remove(&generation).expect("only a ready dial is attached");
                 assert_eq!(
@@ -129,7 +129,7 @@ impl World {
                 self.connection = Some((generation, index));
                 self.denied = false;
             }
-            Action::Detach(generation, _) => {
+            Action::Detach { generation, .. } => {
                 assert_eq!(self.connection.take().map(|connection| connection.0), Some(generation));
             }
             Action::Gate(gate) => self.gate = gate,

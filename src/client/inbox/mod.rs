@@ -2,15 +2,20 @@
 //!
 //! The thread that polls the socket does this. See `tasks.rs`.
 
+mod messages;
+mod push;
+
 use super::Client;
 use super::end::{CLOSED_BY_CLIENT, CLOSED_BY_SERVER, ReadError};
-use super::messages::Messages;
 use super::session_api::NodeSignal;
 use super::status::ExecutionStatus;
 use crate::connection::{Connection, Replication};
 use crate::contain::contain;
-use crate::dispatcher::{CompletedRequests, Dispatcher, Expected, Flags, Note, ReplyOutcome};
+use crate::dispatcher::{
+    CompletedRequests, Dispatcher, Expected, Flags, Note, ProbeReply, ReplyOutcome,
+};
 use crate::resp::{Decoder, Mark, Progress, Reply, Shapes, Tape, read_reply};
+use messages::Messages;
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::io::ErrorKind;
@@ -39,14 +44,14 @@ pub enum Received {
 }
 
 /// A request whose replies are being read.
-pub(super) struct Current {
-    pub(super) expected: Expected,
+struct Current {
+    expected: Expected,
     /// The number of incomplete replies. It is 0 while the reply to the probe is read.
-    pub(super) missing: u32,
+    missing: u32,
     /// Where the request's id and replies begin on the tape.
     start: Mark,
     /// Where the current reply begins.
-    pub(super) reply: Mark,
+    reply: Mark,
     status: ExecutionStatus,
 }
 
@@ -54,24 +59,24 @@ pub(super) struct Current {
 #[derive(Default)]
 pub struct Inbox {
     /// Nothing is read from connections with another generation.
-    pub(super) generation: u64,
+    generation: u64,
     /// The bytes of an incomplete line, which precede the next read.
     kept: Vec<u8>,
-    pub(super) decoder: Decoder,
+    decoder: Decoder,
     shapes: Shapes,
     /// The requests whose replies come next.
     expected: VecDeque<Expected>,
     /// The request whose replies are being read.
-    pub(super) current: Option<Current>,
+    current: Option<Current>,
     /// The replies to the completed requests and to the current one.
-    pub(super) tape: Tape,
+    tape: Tape,
     /// The reply to a probe did not arrive together with the reply before it.
     is_probe_apart: bool,
     /// Holds a reply that the Rust core consumes itself.
     scratch: Tape,
     /// Completed requests that are still in the dispatcher.
     completed: CompletedRequests,
-    pub(super) messages: Messages,
+    messages: Messages,
     /// The server has replied to a command of the application.
     used: bool,
     signals: Vec<NodeSignal>,
@@ -188,14 +193,14 @@ impl Inbox {
         let flags = if *missing > 0 { expected.flags } else { Flags::internal() };
         if first.is_some() {
             current.reply = self.tape.mark();
-            if *missing == 1 && flags.has(Flags::TRANSACTION) {
+            if *missing == 1 && flags.contains(Flags::TRANSACTION) {
                 status.is_conflict = input.starts_with(b"*-1") || input[0] == b'_';
             }
         }
-        let progress = self.decoder.decode(input, flags.has(Flags::BYTES), &mut self.tape)?;
+        let progress = self.decoder.decode(input, flags.contains(Flags::BYTES), &mut self.tape)?;
         let (Progress::Partial(used) | Progress::Complete(used)) = progress;
         if let Progress::Complete(_) = progress {
-            if flags.has(Flags::OBJECT) {
+            if flags.contains(Flags::OBJECT) {
                 self.shapes.make_object(&mut self.tape, current.reply, &client.shapes);
             }
             let error = (first == Some(b'-')).then_some(&input[1..used]);
@@ -205,7 +210,7 @@ impl Inbox {
     }
 
     /// Returns the flags of the request that the next reply belongs to.
-    pub(super) fn next_flags(&mut self, client: &Client) -> Option<Flags> {
+    fn next_flags(&mut self, client: &Client) -> Option<Flags> {
         if let Some(current) = &self.current {
             return Some(current.expected.flags);
         }
@@ -228,7 +233,7 @@ impl Inbox {
     }
 
     /// Starts reading the replies to the oldest request in flight.
-    pub(super) fn begin_request(&mut self, client: &Client) -> Result<(), ReadError> {
+    fn begin_request(&mut self, client: &Client) -> Result<(), ReadError> {
         self.next_flags(client);
         let expected = self.expected.pop_front().ok_or(ReadError::Unexpected)?;
         let start = self.tape.mark();
@@ -240,23 +245,24 @@ impl Inbox {
     }
 
     /// Handles a complete reply to the current request. `error` is its text if it is an error.
-    pub(super) fn finish_reply(&mut self, error: Option<&[u8]>) -> Result<(), ReadError> {
+    fn finish_reply(&mut self, error: Option<&[u8]>) -> Result<(), ReadError> {
         let Some(current) = &mut self.current else { return Ok(()) };
         let flags = current.expected.flags;
-        let is_wait = flags.has(Flags::INTERNAL) && flags.has(Flags::DURABLE);
+        let is_wait = flags.contains(Flags::INTERNAL) && flags.contains(Flags::DURABLE);
         if current.missing == 0 {
             let start = current.reply;
             let replication = Replication::parse(&self.take_reply(start));
-            if flags.has(Flags::INTERNAL) {
+            if flags.contains(Flags::INTERNAL) {
                 self.signal(NodeSignal::Role(replication.role));
             }
             let is_apart = std::mem::take(&mut self.is_probe_apart);
-            self.completed.probes.push((self.completed.count, replication, is_apart));
+            let index = self.completed.count;
+            self.completed.probes.push(ProbeReply { index, replication, is_apart });
         } else {
             match error.map(<[u8]>::trim_ascii_end) {
                 Some(_) if is_wait => {}
                 // The only other internal command is the `SELECT` of a new connection.
-                Some(text) if flags.has(Flags::INTERNAL) => {
+                Some(text) if flags.contains(Flags::INTERNAL) => {
                     return Err(ReadError::Database(String::from_utf8_lossy(text).into_owned()));
                 }
                 Some(text) => current.status.note_error(&current.expected, current.missing, text),
@@ -271,7 +277,7 @@ impl Inbox {
         let Some(Current { start, reply, status, .. }) = self.current.take() else {
             return Ok(());
         };
-        self.used |= !flags.has(Flags::INTERNAL);
+        self.used |= !flags.contains(Flags::INTERNAL);
         let has_failed = status.is_error || status.is_conflict;
         let note = if is_wait {
             Some(Note::Wait(self.take_reply(reply)))
@@ -281,10 +287,11 @@ impl Inbox {
         } else if has_failed {
             Some(Note::Failed)
         } else {
-            flags.has(Flags::SELECT).then_some(Note::Selected)
+            flags.contains(Flags::SELECT).then_some(Note::Selected)
         };
         // A refused request gets its reply later. The id of an abandoned one may belong to another command by now.
-        if flags.has(Flags::ABANDONED | Flags::INTERNAL) || matches!(note, Some(Note::Refused(..)))
+        if flags.intersects(Flags::ABANDONED | Flags::INTERNAL)
+            || matches!(note, Some(Note::Refused(..)))
         {
             self.tape.rewind(start);
         }
@@ -328,12 +335,12 @@ impl Inbox {
         }
         // After a process pause, replies are withheld until the Sentinels have been read.
         client.detect_process_pause(connection.last_received());
-        let answered = client.answered(connection.generation, &mut self.completed, &mut self.tape);
+        let outcome = client.complete(connection.generation, &mut self.completed, &mut self.tape);
         self.completed.clear();
         self.tape.clear(RETAINED_TAPE_BYTES);
         if self.current.is_some() {
             std::mem::swap(&mut self.tape, &mut rest);
         }
-        if answered == ReplyOutcome::Premature { Err(ReadError::Premature) } else { Ok(()) }
+        if outcome == ReplyOutcome::Premature { Err(ReadError::Premature) } else { Ok(()) }
     }
 }

@@ -1,46 +1,15 @@
 //! Separates replies from push messages: messages of subscriptions, lines of `MONITOR`, and RESP3 pushes.
 
-use super::Client;
-use super::end::ReadError;
-use super::inbox::Inbox;
+use super::Inbox;
+use super::messages::Messages;
+use crate::client::Client;
+use crate::client::end::ReadError;
 use crate::config::ProtocolMode;
 use crate::dispatcher::Flags;
 use crate::resp::{Mark, Progress, Reply, Tape, is_confirmation, is_push, read_reply};
 
 /// The id of push messages on the tape. `lib/connection/connection.js` has the same value.
 const PUSH_ID: u32 = u32::MAX;
-
-/// Holds frames that may be push messages. Only a complete frame shows whether it is a reply.
-#[derive(Default)]
-pub struct Messages {
-    tape: Tape,
-    /// Where the current frame begins.
-    frame: Option<Mark>,
-    /// The numbers of subscriptions on this connection: to channels and patterns, and to sharded channels.
-    subscriptions: [i64; 2],
-    /// The server marks push messages, because it has accepted RESP3.
-    are_marked: bool,
-}
-
-impl Messages {
-    /// The number of bytes that were not delivered yet.
-    pub fn size(&self) -> usize {
-        self.tape.size()
-    }
-
-    /// True while the connection has subscriptions.
-    pub fn are_subscribed(&self) -> bool {
-        self.subscriptions != [0; 2]
-    }
-
-    /// Records the number of subscriptions that the last confirmation of a request reports.
-    fn note(&mut self, confirmation: &[Reply]) {
-        if let [Reply::Bytes(kind), _, Reply::Integer(count)] = confirmation {
-            let of_shards = kind.starts_with(b"ss") || kind.starts_with(b"sun");
-            self.subscriptions[usize::from(of_shards)] = *count;
-        }
-    }
-}
 
 impl Inbox {
     /// True if the frame that begins with the byte `next` may be a push message.
@@ -55,13 +24,13 @@ impl Inbox {
             self.messages.are_marked = true;
             return true;
         }
-        self.messages.are_subscribed() && !self.messages.are_marked
-            || self.awaits_confirmation(client)
+        let has_unmarked_messages = self.messages.are_subscribed() && !self.messages.are_marked;
+        has_unmarked_messages || self.awaits_confirmation(client)
     }
 
     /// True if the next reply belongs to `SUBSCRIBE` or a similar command.
     fn awaits_confirmation(&mut self, client: &Client) -> bool {
-        self.next_flags(client).is_some_and(|flags| flags.has(Flags::SUBSCRIPTION))
+        self.next_flags(client).is_some_and(|flags| flags.contains(Flags::SUBSCRIPTION))
     }
 
     /// Decodes more of a frame. Returns the number of decoded bytes.
@@ -83,12 +52,12 @@ impl Inbox {
         };
         self.messages.frame = None;
         let tape = &self.messages.tape;
-        let answers = if self.messages.are_marked {
+        let is_reply = if self.messages.are_marked {
             (is_error || is_confirmation(tape, start)) && self.awaits_confirmation(client)
         } else {
             !is_push(tape, start)
         };
-        if answers {
+        if is_reply {
             let mut reply = Tape::default();
             self.messages.tape.split_off(start, &mut reply);
             // Removes the push id, because the reply gets the id of its request.
@@ -104,7 +73,7 @@ impl Inbox {
             self.begin_request(client)?;
         }
         if let Some(current) = &mut self.current
-            && current.expected.flags.has(Flags::SUBSCRIPTION)
+            && current.expected.flags.contains(Flags::SUBSCRIPTION)
         {
             match read_reply(&reply) {
                 Reply::Array(parts) if current.missing == 1 => self.messages.note(&parts),

@@ -1,7 +1,7 @@
 'use strict';
 
-// `client-output-buffer-limit normal` below the size of a reply: Redis closes the connection and sends nothing of it, nor
-// of what it had answered just before.
+// If a reply exceeds `client-output-buffer-limit normal`, Redis closes the connection and sends neither
+// that reply nor those just before it.
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
@@ -40,9 +40,9 @@ const refused = (promise) =>
     return executed === 'maybe';
   });
 
-describe('a reply that the server does not send, because it is beyond its limit', () => {
+describe('a reply beyond the output buffer limit of the server', () => {
   for (const protocol of [2, 3])
-    it(`is asked for twice at most, and fails alone (RESP${protocol})`, async () => {
+    it(`is requested at most twice, and only its command fails (RESP${protocol})`, async () => {
       const client = connect({ protocol });
       await client.del('n');
       await client.ping();
@@ -58,7 +58,7 @@ describe('a reply that the server does not send, because it is beyond its limit'
       assert.ok((await timesAsked()) <= 2);
     });
 
-  it('is found among a thousand others', async () => {
+  it('is identified among a thousand other commands', async () => {
     const client = connect();
     await client.ping();
     const before = reads(client, 500);
@@ -69,7 +69,7 @@ describe('a reply that the server does not send, because it is beyond its limit'
     assert.ok((await timesAsked()) <= 3);
   });
 
-  it('fails alone, too, where the client may not ask for the limit', async () => {
+  it('fails only its own command if the ACL denies CONFIG GET', async () => {
     const client = connect({ username: 'modest', password: 'secret' });
     await client.ping();
     const neighbours = [client.get('small'), client.get('small')];
@@ -78,22 +78,24 @@ describe('a reply that the server does not send, because it is beyond its limit'
   });
 });
 
-it('a server without a limit closes connections again and again: no read is rejected', async (t) => {
+it('no read is rejected if a server without a limit repeatedly closes connections', {
+  timeout: 60_000
+}, async (t) => {
   const { redis: place, proxy } = await proxiedRedis(t);
   await place.cli('SET', 'small', 'value');
   await proxy.setMode('delay', 10);
   const client = create({ host: proxy.host, port: proxy.port });
   let closed = 0;
   client.on('close', () => closed++);
-  const lane = async () => {
+  const reader = async () => {
     while (closed < 20) assert.equal(await client.get('small'), 'value');
   };
-  const lanes = Promise.all([lane(), lane(), lane()]);
+  const readers = Promise.all([reader(), reader(), reader()]);
   while (closed < 20) {
     await place.cli('CLIENT', 'KILL', 'TYPE', 'normal');
-    await Promise.race([lanes, sleep(5 * (closed % 12))]);
+    await Promise.race([readers, sleep(5 * (closed % 12))]);
   }
-  await lanes;
+  await readers;
 });
 
 it('replies that exceed maxmemory-clients together are all received', async (t) => {

@@ -1,0 +1,151 @@
+//! Completes the requests whose replies have arrived.
+
+use super::{
+    CompletedRequests, Dispatcher, Expected, FailoverStatus, Flags, Note, ProbeReply, Refusal,
+    Request, WritesRefused,
+};
+use crate::resp::Tape;
+use std::collections::VecDeque;
+
+/// The state of a connection after replies were matched with their requests.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ReplyOutcome {
+    /// The connection can still be used, or is no longer the current one.
+    InSync,
+    /// The connection can still be used, and requests that waited for these replies may be sent.
+    Released,
+    /// The server has replied to a command that was only sent in part, so the connection must be closed. The server
+    /// would take the next bytes for the rest of that command, or ignore them.
+    Premature,
+}
+
+impl Dispatcher {
+    /// Copies what the inbox needs to know about the requests in flight, from index `from` on.
+    pub fn expected(&self, generation: u64, from: usize, into: &mut VecDeque<Expected>) {
+        if !self.uses(generation) || from >= self.queue.sent().len() {
+            return;
+        }
+        into.extend(self.queue.sent().range(from..).map(|request| Expected {
+            id: request.id,
+            flags: request.flags,
+            replies: request.replies,
+            is_probed: request.probe.is_some(),
+        }));
+    }
+
+    /// Removes completed requests, and requeues refused ones in their order. `tape` has the replies. It is emptied if
+    /// the connection is no longer the current one.
+    pub fn complete(
+        &mut self,
+        generation: u64,
+        completed: &mut CompletedRequests,
+        tape: &mut Tape,
+    ) -> ReplyOutcome {
+        let Some(connection) = self.connection().filter(|it| it.generation == generation) else {
+            tape.clear(0);
+            return ReplyOutcome::InSync;
+        };
+        let now = connection.last_received();
+        self.detect_demotion(completed);
+        let is_direct = self.delivers_directly(completed.count);
+        let mut replies =
+            if is_direct { Vec::new() } else { tape.split_at(&completed.starts) }.into_iter();
+        let mut released = self.reply_search.is_some() || !is_direct;
+        let (mut refused, mut last_select) = (Vec::new(), 0);
+        let mut notes = completed.notes.drain(..).peekable();
+        let mut probes = completed.probes.drain(..).peekable();
+        for index in 0..completed.count {
+            let (Some(mut request), Some(active)) = (self.queue.pop_completed(), &mut self.active)
+            else {
+                break;
+            };
+            let reply = replies.next();
+            let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
+            let probe_reply = probes.next_if(|probe| probe.index == index);
+            if let Some(probe) = request.probe
+                && probe_reply.as_ref().is_some_and(|reply| reply.replication.is_denied)
+            {
+                active.connection.deny(probe);
+            }
+            self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
+            let sequence = request.sequence;
+            if request.flags.contains(Flags::SELECT) {
+                last_select = sequence;
+            }
+            if let Some(Note::Refused(kind, text)) = note {
+                if matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly) {
+                    active.writes_refused.get_or_insert_with(|| WritesRefused::new(&text));
+                }
+                request.flags.remove(Flags::WRITE_PROBE);
+                request.refusal = Some(text);
+                refused.push(request);
+                continue;
+            }
+            released |= self.apply_to_connection(&mut request, note.as_ref(), tape);
+            if !request.flags.intersects(Flags::ABANDONED | Flags::INTERNAL) {
+                if let Some(reply) = reply {
+                    self.withhold(request, reply, matches!(note, Some(Note::Failed)));
+                } else if self.follows_master && request.changes_data() {
+                    self.tracker.acknowledge(self.tracker.position(), now);
+                }
+            }
+            if let Some(ProbeReply { replication, is_apart, .. }) = probe_reply {
+                self.on_probe(sequence, &replication, is_apart);
+            }
+        }
+        if !refused.is_empty() {
+            self.resend_refused(refused, last_select, tape);
+        }
+        if !is_direct {
+            self.release(now, tape);
+        }
+        self.reply_outcome(released)
+    }
+
+    /// Applies the effect of an executed request on the connection. Returns true if held requests may now be sent.
+    fn apply_to_connection(
+        &mut self,
+        request: &mut Request,
+        note: Option<&Note>,
+        tape: &mut Tape,
+    ) -> bool {
+        let Some(active) = &mut self.active else { return false };
+        let is_write_probe = request.flags.contains(Flags::WRITE_PROBE);
+        if is_write_probe {
+            request.flags.remove(Flags::WRITE_PROBE);
+            active.writes_refused = None;
+        }
+        match note {
+            Some(Note::Selected) => {
+                self.database = request.database().unwrap_or(self.database);
+                std::mem::take(&mut active.needs_select)
+            }
+            Some(Note::Wait(reply)) => {
+                self.on_wait_reply(reply, tape);
+                true
+            }
+            _ => is_write_probe,
+        }
+    }
+
+    /// True in normal operation, when the next `count` replies go to JavaScript as they are.
+    fn delivers_directly(&self, count: usize) -> bool {
+        let is_replay = |request: &Request| request.flags.contains(Flags::REPLAY);
+        !self.withholds_replies()
+            && self.queue.withheld().is_empty()
+            && self.failover != FailoverStatus::Provisional
+            && self.replica_wait.is_none()
+            && !self.queue.sent().iter().take(count).any(is_replay)
+    }
+
+    fn reply_outcome(&mut self, released: bool) -> ReplyOutcome {
+        self.reply_search.take_if(|reply_search| reply_search.is_over(&self.queue));
+        if self.queue.take_premature_reply() {
+            ReplyOutcome::Premature
+        } else if released {
+            ReplyOutcome::Released
+        } else {
+            ReplyOutcome::InSync
+        }
+    }
+}

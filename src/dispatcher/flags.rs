@@ -1,0 +1,78 @@
+//! The flags of a request.
+
+bitflags::bitflags! {
+    /// Properties of a request that decide how it is sent and retried. `scripts/generate-shared.js` copies them to
+    /// JavaScript.
+    #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+    pub struct Flags: u32 {
+        /// The request can be retried without changing the result.
+        const IDEMPOTENT = 1 << 0;
+        /// The request may change data, so it is held during a failover.
+        const WRITE = 1 << 1;
+        /// The reply is returned as a `Buffer`.
+        const BYTES = 1 << 2;
+        /// The request is a whole transaction, from `MULTI` to `EXEC`.
+        const TRANSACTION = 1 << 3;
+        /// Error replies such as READONLY go to the caller, without a retry.
+        const NO_RETRY = 1 << 4;
+        /// The request is `WATCH`, so the next transaction depends on this connection.
+        const WATCH = 1 << 5;
+        /// The request is `UNWATCH`.
+        const UNWATCH = 1 << 6;
+        /// The request may block, so a missing reply does not indicate a hung node.
+        const BLOCKING = 1 << 8;
+        /// The request is `SELECT`. New connections select the same database.
+        const SELECT = 1 << 9;
+        /// Each reply is a hash that is returned as an object.
+        const OBJECT = 1 << 10;
+        /// The request is a write under `waitReplicas`, or the internal `WAIT` that follows such writes.
+        const DURABLE = 1 << 11;
+        /// The application has set this deadline, so it also limits the wait for a connected server.
+        const USER_TIMEOUT = 1 << 12;
+        /// The request runs a script, which may return any error. Only the server's exact texts count as refusals.
+        const SCRIPT = 1 << 13;
+        /// The request is a blocking pop. If the server closes the connection without a reply, nothing was popped.
+        const BLOCKING_POP = 1 << 14;
+        /// The request concerns the server or its clients, and changes no data.
+        const ADMIN = 1 << 15;
+        /// The request is `SUBSCRIBE` or similar. The server confirms each channel, and the last confirmation is the reply.
+        const SUBSCRIPTION = 1 << 16;
+        /// The write may be replayed if the promotion of its master is abandoned (`replay.rs`).
+        const REPLAYABLE = 1 << 17;
+        /// A helper function sends the request. It is retried if the server has changed, and its scripts may be replayed.
+        const HELPER = 1 << 18;
+        /// The request is held like a write, but changes no data (`PUBLISH` and `WAIT`).
+        const NO_DATA = 1 << 19;
+        /// The write is sent to test whether the master accepts writes again. JavaScript cannot set this flag or the
+        /// following ones.
+        const WRITE_PROBE = 1 << 26;
+        /// The write is being replayed, so no caller waits for its reply.
+        const REPLAY = 1 << 28;
+        /// The request is a transaction under a `WATCH`.
+        const WATCHED = 1 << 29;
+        /// The Rust core itself sends the request, so the reply does not go to JavaScript.
+        const INTERNAL = 1 << 30;
+        /// The promise was rejected at its deadline, but the reply will still arrive.
+        const ABANDONED = 1 << 31;
+    }
+}
+
+impl Flags {
+    /// The flags of requests that begin or end a `WATCH`.
+    pub const AFFECTS_WATCH: Self = Self::WATCH.union(Self::UNWATCH).union(Self::TRANSACTION);
+
+    /// Converts flags from JavaScript, and ignores the internal ones.
+    pub fn from_js(bits: u32) -> Self {
+        Self::from_bits_truncate(bits & (Self::WRITE_PROBE.bits() - 1))
+    }
+
+    /// The flags of an internal request.
+    pub fn internal() -> Self {
+        Self::INTERNAL | Self::IDEMPOTENT
+    }
+
+    /// True if no caller waits for the reply.
+    pub fn is_settled(self) -> bool {
+        self.intersects(Self::ABANDONED | Self::INTERNAL | Self::REPLAY)
+    }
+}

@@ -1,0 +1,32 @@
+//! Tests of deadlines.
+
+use crate::config::QueueLimits;
+use crate::dispatcher::{Batch, Dispatcher, Flags, Request};
+use crate::resp::Tape;
+
+const DEADLINE: u64 = 15_000;
+
+/// Returns when a command without a connection is rejected, if deadlines are checked every 100 ms.
+fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
+    let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
+    let mut dispatcher = Dispatcher::new(limits, 0);
+    let mut tape = Tape::default();
+    let batch = Batch::new(b"*1\r\n$4\r\nping\r\n".to_vec());
+    let request =
+        Request { flags: Flags::empty(), deadline: DEADLINE, ..Request::internal(batch, 0) };
+    dispatcher.submit([request], &mut tape);
+    let mut looks = (0..=1_000_000).step_by(100);
+    looks
+        .find(|now| {
+            dispatcher.expire(*now, &mut tape);
+            !tape.is_empty()
+        })
+        .expect("an end")
+}
+
+#[test]
+fn commands_wait_longer_for_a_connection_unless_the_application_sets_a_deadline() {
+    assert_eq!(waits(585_000, 45_000), 60_000);
+    assert_eq!(waits(0, 0), DEADLINE, "a deadline for everything");
+    assert_eq!(waits(585_000, 0), DEADLINE, "another one for answers");
+}

@@ -1,0 +1,185 @@
+//! Executes the actions that open, replace and close connections.
+
+use super::Driver;
+use crate::address::Address;
+use crate::client::{Generation, Input, read_replies};
+use crate::config::{Endpoint, WantedRole};
+use crate::connection::{Connection, Replication, same_server};
+use crate::contain::contain_task;
+use crate::dispatcher::Dispatcher;
+use crate::error::Error;
+use crate::session::actions::Purpose;
+use crate::session::connect::connect;
+use crate::session::drain::Drain;
+use crate::session::heartbeat::Membership;
+use crate::time::Millis;
+use std::sync::Arc;
+use tokio::task::{AbortHandle, JoinHandle};
+
+/// The result of a connection attempt.
+pub(super) type Attempt = (Generation, Purpose, Result<(Connection, Replication), Error>);
+
+/// A connection that is not attached yet.
+pub(super) enum DialState {
+    Pending(AbortHandle),
+    Ready(Arc<Connection>, Replication, Purpose),
+}
+
+/// The next connection waits until it is known which commands of the previous one were executed.
+pub(super) struct Replacing {
+    next: Generation,
+    reason: String,
+    task: JoinHandle<()>,
+}
+
+impl Driver {
+    pub(super) fn dial(&mut self, generation: Generation, node: Address, purpose: Purpose) {
+        let (config, client) = (Arc::clone(&self.config), Arc::clone(&self.client));
+        if self.client.connection_to_drain().is_some_and(|connection| connection.node != node) {
+            self.prepare_drain();
+        }
+        let attempt = self.attempts.spawn(async move {
+            let connecting = connect(&config, &client, node, generation, purpose);
+            (generation, purpose, contain_task(Box::pin(connecting)).await)
+        });
+        self.dials.insert(generation, DialState::Pending(attempt));
+    }
+
+    /// Converts the result to an input. Returns `None` and drops the connection if the attempt was cancelled meanwhile.
+    pub(super) fn end_attempt(&mut self, (generation, purpose, outcome): Attempt) -> Option<Input> {
+        self.dials.remove(&generation)?;
+        self.sentinels.iter().for_each(|sentinels| sentinels.reached(outcome.is_ok()));
+        let (connection, replication) = match outcome {
+            Ok(reached) => reached,
+            Err(error) => return Some(Input::DialFailed(generation, error)),
+        };
+        let current = self.client.dispatcher().connection().cloned();
+        let is_same_server =
+            current.is_some_and(|current| same_server(&connection, &current).is_some());
+        let role = replication.role;
+        self.dials.insert(generation, DialState::Ready(Arc::new(connection), replication, purpose));
+        Some(match purpose {
+            Purpose::Serve if is_same_server => Input::SameServer(generation, role),
+            _ => Input::DialReady(generation, role),
+        })
+    }
+
+    pub(super) fn cancel(&mut self, generation: Generation) {
+        if let Some(DialState::Pending(task)) = self.dials.remove(&generation) {
+            task.abort();
+        }
+    }
+
+    /// Attaches the next connection. If non-idempotent commands are in flight, first asks the previous node whether it
+    /// has executed them.
+    pub(super) fn drain_and_attach(
+        &mut self,
+        next: Generation,
+        reason: String,
+        drain_timeout: Millis,
+    ) {
+        self.stop_replacing();
+        // A liveness check on the same server has already asked about them.
+        let has_asked = |old: &Connection| match self.dials.get(&next) {
+            Some(DialState::Ready(connection, _, purpose)) => {
+                *purpose == Purpose::CheckLiveness && same_server(connection, old).is_some()
+            }
+            _ => true,
+        };
+        if self.client.connection_to_drain().is_none_or(|old| has_asked(&old)) {
+            return self.attach(next, &reason);
+        }
+        self.client.update_and_flush(Dispatcher::retire_replaced);
+        self.prepare_drain();
+        let (client, drain) = (Arc::clone(&self.client), self.drain.take());
+        let task = tokio::spawn(async move {
+            if let Some(drain) = drain
+                && drain.settle(&client, drain_timeout).await
+            {
+                client.update_and_flush(Dispatcher::nothing_ran);
+            }
+            client.send_input(Input::Drained);
+        });
+        self.replacing = Some(Replacing { next, reason, task });
+    }
+
+    fn prepare_drain(&mut self) {
+        let Some(connection) = self.client.connection_to_drain() else { return };
+        if self.drain.as_ref().is_none_or(|drain| !drain.is_from(&connection)) {
+            self.drain = Some(Drain::prepare(&self.config, connection));
+        }
+    }
+
+    pub(super) fn attach_after_drain(&mut self) {
+        if let Some(Replacing { next, reason, .. }) = self.replacing.take() {
+            self.attach(next, &reason);
+        }
+    }
+
+    /// Cancels a pending replacement, and returns the generation of the connection that was waiting.
+    pub(super) fn stop_replacing(&mut self) -> Option<Generation> {
+        let Replacing { next, task, .. } = self.replacing.take()?;
+        task.abort();
+        self.dials.remove(&next);
+        Some(next)
+    }
+
+    pub(super) fn detach(&mut self, generation: Generation, reason: &str) {
+        // If the connection was still waiting to be attached, the one that it should have replaced is closed, too.
+        let replaced =
+            self.replacing.as_ref().is_some_and(|replacing| replacing.next == generation);
+        let current = self.client.dispatcher().connection().map(|connection| connection.generation);
+        let generation = if replaced { current.unwrap_or(generation) } else { generation };
+        self.stop_replacing();
+        self.leave_heartbeat_group();
+        self.client.detach(generation, reason);
+    }
+
+    fn attach(&mut self, generation: Generation, reason: &str) {
+        let Some(DialState::Ready(connection, replication, _)) = self.dials.remove(&generation)
+        else {
+            return;
+        };
+        self.reports.resume(&self.client);
+        self.drain = None;
+        self.leave_heartbeat_group();
+        self.membership = self
+            .config
+            .timings
+            .heartbeat
+            .map(|_| Membership::new(&connection, self.heartbeat_kind()));
+        self.client.attach(&connection, &replication, reason);
+        self.reports.attached(&connection.node, &self.client);
+        for warning in connection.take_warnings() {
+            self.client.outbox.notify(warning);
+        }
+        let client = Arc::clone(&self.client);
+        let reader = tokio::spawn(read_replies(Arc::clone(&client), Arc::clone(&connection)));
+        tokio::spawn(async move {
+            // After a panic, nobody would read from the connection.
+            let reason = reader.await.unwrap_or_else(|error| format!("internal error: {error}"));
+            if connection.was_used() {
+                client.send_input(Input::ConnectionUsed(generation));
+            }
+            client.send_input(Input::ConnectionClosed(generation, reason));
+        });
+    }
+
+    /// Leaves the group, and makes its other clients check the node.
+    fn leave_heartbeat_group(&mut self) {
+        if let Some(membership) = self.membership.take() {
+            membership.wake_all();
+        }
+    }
+
+    /// Only clients with the same kind of heartbeat can share one.
+    fn heartbeat_kind(&self) -> &'static str {
+        match &self.config.endpoint {
+            // A connection in `MONITOR` cannot send `ROLE`.
+            _ if self.client.is_monitor() => "listener",
+            Endpoint::Sentinel(group) if group.role == WantedRole::Replica => "reader",
+            Endpoint::Sentinel(_) => "writer",
+            Endpoint::Standalone(_) | Endpoint::Unix(_) => "any",
+        }
+    }
+}

@@ -1,0 +1,248 @@
+//! Runs the state machine: passes inputs to it and executes its actions, with tasks, sockets and timers.
+
+mod connections;
+mod ticks;
+mod trace;
+
+use super::actions::Action;
+use super::drain::Drain;
+use super::heartbeat::Membership;
+use super::machine::{Health, Machine, Policy};
+use super::reports::Reports;
+use crate::client::{Client, Generation, Input};
+use crate::config::Config;
+use crate::dispatcher::{Gate, Idle};
+use crate::outbox::Notice;
+use crate::sentinel::{PeerReport, SentinelUpdate, Subscription};
+use crate::sync::Lock;
+use connections::{Attempt, DialState, Replacing};
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use ticks::time_to_tick;
+use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+use trace::Trace;
+
+/// The binding's handle to a running session.
+#[derive(Clone)]
+pub struct SessionHandle {
+    pub client: Arc<Client>,
+    health: Arc<Mutex<Health>>,
+}
+
+impl SessionHandle {
+    /// The state after the last input.
+    pub fn health(&self) -> Health {
+        self.health.locked().clone()
+    }
+}
+
+/// Creates a client and its session. The future runs the session until the client is closed.
+pub fn run(config: Config) -> (SessionHandle, impl Future<Output = ()> + Send) {
+    let (mut driver, inputs) = prepare(config);
+    let (client, health) = (Arc::clone(&driver.client), Arc::clone(&driver.health));
+    (SessionHandle { client, health }, async move { driver.drive(inputs).await })
+}
+
+fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
+    let (sender, receiver) = unbounded_channel();
+    let machine = Machine::new(Policy::new(&config));
+    let driver = Driver {
+        client: Arc::new(Client::new(&config, sender)),
+        trace: config.trace.then(Trace::new),
+        config: Arc::new(config),
+        health: Arc::new(Mutex::new(machine.health())),
+        machine,
+        sentinels: None,
+        ignores_repeats: Arc::default(),
+        attempts: JoinSet::new(),
+        dials: HashMap::new(),
+        reports: Reports::default(),
+        drain: None,
+        replacing: None,
+        membership: None,
+        ended: false,
+    };
+    (driver, receiver)
+}
+
+struct Driver {
+    config: Arc<Config>,
+    client: Arc<Client>,
+    machine: Machine,
+    /// The state of the machine after the last input.
+    health: Arc<Mutex<Health>>,
+    sentinels: Option<Subscription>,
+    /// While this is set, Sentinel replies that equal the previous one do not wake the session.
+    ignores_repeats: Arc<AtomicBool>,
+    attempts: JoinSet<Attempt>,
+    dials: HashMap<Generation, DialState>,
+    reports: Reports,
+    /// The drain of the current connection, which is prepared as soon as its successor is being connected.
+    drain: Option<Drain>,
+    replacing: Option<Replacing>,
+    /// Set if the client sends heartbeats while it is idle.
+    membership: Option<Membership>,
+    trace: Option<Trace>,
+    ended: bool,
+}
+
+impl Driver {
+    async fn drive(&mut self, mut inputs: UnboundedReceiver<Input>) {
+        let mut last = Instant::now();
+        while !self.ended {
+            let idle = self.client.idle();
+            let (at, asleep) = self.next_tick(last, idle);
+            let input = tokio::select! {
+                biased;
+                Some(attempt) = self.attempts.join_next() => {
+                    // An error means that the attempt was cancelled.
+                    let Ok(attempt) = attempt else { continue };
+                    let Some(input) = self.end_attempt(attempt) else { continue };
+                    input
+                }
+                () = time_to_tick(self.membership.as_ref(), at, asleep.then_some(idle)) => {
+                    last = Instant::now();
+                    self.tick()
+                }
+                () = self.client.submitted(), if idle != Idle::No => {
+                    last = Instant::now();
+                    continue;
+                }
+                Some(input) = inputs.recv() => input,
+            };
+            self.client.faults.at("driver");
+            self.handle(input);
+        }
+    }
+
+    fn handle(&mut self, input: Input) {
+        self.client.detect_process_pause(self.client.now());
+        let is_resume = matches!(input, Input::ProcessResumed);
+        let is_role = matches!(input, Input::ConnectionRole(..));
+        match &input {
+            Input::Connect if self.sentinels.is_none() => self.subscribe(),
+            Input::Drained => self.attach_after_drain(),
+            Input::SentinelUpdate(update) if is_auth_failure(&update.report) => {
+                self.resubscribe();
+            }
+            _ => {}
+        }
+        let traced = self.trace.as_ref().map(|trace| (trace, input.clone()));
+        let actions = self.machine.handle(self.client.now(), input);
+        if let Some((trace, input)) = traced {
+            trace.print(&input, &actions);
+        }
+        // The health is updated before the actions, so that an event listener sees the new state.
+        *self.health.locked() = self.machine.health();
+        for action in actions {
+            self.execute(action);
+        }
+        if is_resume {
+            self.client.update_and_flush(|dispatcher| dispatcher.was_paused = false);
+        }
+        if is_role {
+            self.client.update_and_flush(|dispatcher| dispatcher.was_demoted = false);
+        }
+    }
+
+    fn execute(&mut self, action: Action) {
+        match action {
+            Action::AskSentinels => self.sentinels.iter().for_each(Subscription::ask),
+            Action::Dial { generation, node, purpose } => self.dial(generation, node, purpose),
+            Action::CancelDial(generation) => self.cancel(generation),
+            Action::Attach { generation, reason, drain_timeout } => {
+                self.drain_and_attach(generation, reason, drain_timeout);
+            }
+            Action::Abandon(node) => {
+                self.client.dispatcher().abandon_promotion();
+                self.reports.abandon(node, &self.client);
+            }
+            Action::FailoverStatus(status) => {
+                self.client.dispatcher().set_failover_status(status, self.client.now());
+            }
+            Action::BeginReport => self.reports.begin(&self.client),
+            Action::Detach { generation, reason } => self.detach(generation, &reason),
+            Action::Gate(gate) => {
+                self.drain.take_if(|_| gate == Gate::Open);
+                self.client.update_and_flush(|dispatcher| dispatcher.gate = gate);
+            }
+            Action::Heartbeat => self.client.send_heartbeat(),
+            Action::FailWaiting { codes, message } => self.client.fail_waiting(codes, &message),
+            Action::Cause(cause) => {
+                self.client.update_and_flush(|dispatcher| dispatcher.cause = cause);
+            }
+            Action::Notify(Notice::Failover(report)) => {
+                self.reports.failover = Some(report);
+                self.report();
+            }
+            Action::Notify(notice) => self.client.outbox.notify(notice),
+            Action::End => self.end(),
+        }
+    }
+
+    /// Emits pending reports, but not before the next connection is attached, because it may have to replay writes.
+    fn report(&mut self) {
+        if self.replacing.is_none() {
+            self.reports.emit(&self.client);
+        }
+    }
+
+    /// Subscribes to the Sentinels. Clients with the same settings share the connections.
+    fn subscribe(&mut self) {
+        let (client, ignores_repeats) =
+            (Arc::clone(&self.client), Arc::clone(&self.ignores_repeats));
+        let listener = Box::new(move |update: Option<&Arc<SentinelUpdate>>| match update {
+            Some(update) if update.repeats && ignores_repeats.load(Ordering::Relaxed) => {}
+            Some(update) => client.send_input(Input::SentinelUpdate(Arc::clone(update))),
+            None => client.mark_alive(),
+        });
+        let Some(sentinels) = Subscription::new(&self.config, listener) else { return };
+        self.client.mark_alive();
+        self.machine.view = sentinels.view();
+        self.sentinels = Some(sentinels);
+    }
+
+    /// A Sentinel has rejected credentials that may belong to another client. Subscribes again if the application has
+    /// changed the credentials of this one.
+    fn resubscribe(&mut self) {
+        if self.sentinels.as_ref().is_some_and(|old| !old.suits(&self.config)) {
+            self.subscribe();
+        }
+    }
+
+    fn end(&mut self) {
+        self.ended = true;
+        self.stop_replacing();
+        self.client.close();
+        self.client.outbox.notify(Notice::Ended);
+    }
+}
+
+fn is_auth_failure(report: &PeerReport) -> bool {
+    matches!(report, PeerReport::Down(error) if error.is_auth())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::Endpoint;
+
+    #[tokio::test]
+    async fn a_failed_attempt_leaves_no_state() {
+        let nobody = Endpoint::Unix("/nonexistent/redis.sock".into());
+        let (mut driver, _inputs) = prepare(Config::for_tests(nobody));
+        driver.handle(Input::Connect);
+        for _ in 0..5 {
+            let attempt = driver.attempts.join_next().await.expect("there is one");
+            let failed =
+                driver.end_attempt(attempt.expect("it ends")).expect("it was not cancelled");
+            assert!(matches!(failed, Input::DialFailed(..)));
+            driver.handle(failed);
+            assert_eq!(driver.dials.len(), 0);
+            driver.handle(Input::Reconnect);
+        }
+    }
+}
