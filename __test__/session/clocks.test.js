@@ -112,19 +112,23 @@ describe('the system clock', () => {
     assertUndisturbed(await runChild(script, { host: server.host, port: server.port }, { limit: 30_000 }));
   });
 
-  it('is only read for stored values, absolute times in commands, and reports', () => {
+  it('is only read for stored values, absolute times in commands, certificate expiry and reports', () => {
     const sources = execFileSync('git', ['ls-files', 'lib', 'src'], { cwd: ROOT, encoding: 'utf8' });
     const readers = sources
       .split('\n')
       .filter((file) => /\.(?:js|rs)$/.test(file))
       .filter((file) =>
-        /Date\.now|new Date\(|SystemTime::now/.test(fs.readFileSync(path.join(ROOT, file), 'utf8'))
+        /Date\.now|new Date\(|SystemTime::now|UNIX_EPOCH\.elapsed/.test(
+          fs.readFileSync(path.join(ROOT, file), 'utf8')
+        )
       );
     assert.deepEqual(readers, [
       'lib/commands/unsafe-arguments.js',
       'lib/helpers/calls.js',
       'lib/helpers/ephemeral-gateways.js',
       'lib/helpers/sorted-sets.js',
+      'lib/metrics/stats.js',
+      'src/session/driver/trace.rs',
       'src/session/reports.rs'
     ]);
   });

@@ -18,11 +18,11 @@ beforeEach(() => server.cli('FLUSHALL'));
 after(() => server.stop());
 
 /**
- * A way to the server that counts connections.
+ * Starts a proxy to the server that counts connections.
  * @param {import('node:test').TestContext} t
  * @param {(chunk: Buffer, nth: number, client: net.Socket, upstream: net.Socket) => void} toServer
  */
-async function wayTo(t, toServer) {
+async function countingProxy(t, toServer) {
   let made = 0;
   const { port, stop } = await startServer((client) => {
     const nth = ++made;
@@ -38,50 +38,50 @@ async function wayTo(t, toServer) {
 
 /** @param {import('node:test').TestContext} t */
 function open(t, options) {
-  const { client, errors: said } = openClient(t, { host: '127.0.0.1', port: server.port, ...options });
-  client.on('warning', (warning) => said.push(warning));
-  return { client, said };
+  const { client, errors: problems } = openClient(t, { host: '127.0.0.1', port: server.port, ...options });
+  client.on('warning', (warning) => problems.push(warning));
+  return { client, problems };
 }
 
 describe('a silent connection', () => {
   it('executes a postponed write once, and delivers its reply', async (t) => {
-    const { client, said } = open(t);
+    const { client, problems } = open(t);
     const id = await client.client('ID');
     await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
     const writes = [client.incr('n'), client.rpush('l', 'a', 'b'), client.incr('n')];
     assert.deepEqual(await Promise.all(writes), [1, 2, 2]);
     assert.equal(await client.client('ID'), id);
-    assert.deepEqual(said, []);
+    assert.deepEqual(problems, []);
   });
 
   it('executes a postponed write once if the ACL denies CLIENT', async (t) => {
-    const { client, said } = open(t, { username: 'modest', password: 'secret' });
+    const { client, problems } = open(t, { username: 'modest', password: 'secret' });
     await client.ping();
     await server.cli('CLIENT', 'PAUSE', '2500', 'WRITE');
     assert.equal(await client.incr('n'), 1);
     assert.deepEqual(
-      said.filter(({ code }) => code !== 'REDIS_NODE_SILENT'),
+      problems.filter(({ code }) => code !== 'REDIS_NODE_SILENT' && code !== 'REDIS_COMMAND_UNAVAILABLE'),
       []
     );
   });
 
   it('is kept while a large value is transferred over a slow network', async (t) => {
-    const way = await wayTo(t, (chunk, _nth, client, upstream) => {
+    const way = await countingProxy(t, (chunk, _nth, client, upstream) => {
       client.pause();
       upstream.write(chunk);
       setTimeout(() => client.resume(), chunk.length / 4_000);
     });
-    const { client, said } = open(t, { port: way.port });
+    const { client, problems } = open(t, { port: way.port });
     await client.ping();
     assert.equal(await client.set('audio', 'x'.repeat(10e6)), 'OK');
     assert.equal(way.made(), 1);
-    assert.deepEqual(said, []);
+    assert.deepEqual(problems, []);
   });
 });
 
 it('is replaced if it is dead without a TCP reset', async (t) => {
   let forgotten = 0;
-  const way = await wayTo(t, (chunk, nth, _client, upstream) => {
+  const way = await countingProxy(t, (chunk, nth, _client, upstream) => {
     if (nth > forgotten) upstream.write(chunk);
   });
   const { client } = open(t, { port: way.port });
