@@ -64,7 +64,11 @@ describe('redis-native failover', () => {
   const change = (/** @type {string[]} */ ...args) =>
     runCommand(['failover', '--yes', ...args], { env: cluster.env });
 
-  /** @param {RegExp} reason @param {string[]} [flags] @param {Record<string, string>} [more] variables */
+  /**
+   * @param {RegExp} reason
+   * @param {string[]} [flags]
+   * @param {Record<string, string>} [more] variables
+   */
   async function isRefused(reason, flags = ['--yes'], more = {}) {
     const master = await cluster.masterPort();
     const { code, stderr } = await runCommand(['failover', ...flags], { env: { ...cluster.env, ...more } });

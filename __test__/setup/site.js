@@ -40,7 +40,10 @@ class Site {
   prelude = `cd ${this.folder}`;
   apps = [];
 
-  /** @param {string} older the server that is installed @param {string} [newer] the server that an upgrade installs */
+  /**
+   * @param {string} older the server that is installed
+   * @param {string} [newer] the server that an upgrade installs
+   */
   static async start(t, older, newer = older) {
     const site = new Site();
     const { folder } = site;
@@ -97,7 +100,10 @@ class Site {
     return /instead of (\S+):/.exec(plan)[1];
   }
 
-  /** @param {string} variables shell commands that set the variables @returns {Promise<{end: Function}>} */
+  /**
+   * @param {string} variables shell commands that set the variables
+   * @returns {Promise<{end: Function}>}
+   */
   async app(library, variables) {
     const key = `app${this.apps.length}`;
     const app = this.spawn(`set -a; ${variables}; node ${this.folder}/app.js ${library} ${key}`);

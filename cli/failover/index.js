@@ -65,7 +65,11 @@ async function change(prepared, { to, json }) {
   }
 }
 
-/** @param {string[]} problems @param {Flags} flags @returns {number} the exit code */
+/**
+ * @param {string[]} problems
+ * @param {Flags} flags
+ * @returns {number} the exit code
+ */
 function refuse(problems, { json }) {
   if (!json) throw new CommandLineError(describeRefusal(problems));
   sayJson({ exitCode: 2, problems });

@@ -31,7 +31,10 @@ function describePlan({ plan, mode }, to) {
   return sentences.join(' ');
 }
 
-/** @param {string[]} problems @returns {string[]} lines */
+/**
+ * @param {string[]} problems
+ * @returns {string[]} lines
+ */
 function describeRefusal(problems) {
   const lines = ['No failover was started:', ...problems];
   if (problems.some((problem) => problem.includes('NOPERM'))) {

@@ -39,7 +39,10 @@ const BLOCKING_TOPICS = ['configuration', 'sentinels', 'failover', 'tls', 'nodes
  * @property {string[]} tooOld a message for each node that cannot pause writes
  */
 
-/** @param {Facts} facts the facts about a deployment without failures @returns {Plan} */
+/**
+ * @param {Facts} facts the facts about a deployment without failures
+ * @returns {Plan}
+ */
 function planOf({ configuration, sentinels, nodes }) {
   const informed = sentinels.filter(({ names }) => names);
   const [best] = informed;
@@ -131,7 +134,10 @@ async function unavailableCommands({ master, replicas }) {
   return problems.flat();
 }
 
-/** @param {Instance} sentinel @returns {Promise<string[]>} */
+/**
+ * @param {Instance} sentinel
+ * @returns {Promise<string[]>}
+ */
 async function deniedBySentinel({ address, client }) {
   // No master has this name, so the reply is NOPERM or "No such master".
   const { message } = await client
@@ -171,7 +177,10 @@ async function laggingReplicas(topology, { distantRttMs }, to) {
   return (await Promise.all(lags)).flat();
 }
 
-/** @param {Plan} plan @returns {string[]} */
+/**
+ * @param {Plan} plan
+ * @returns {string[]}
+ */
 function tooFewReplicas({ minReplicas, replicas }) {
   // The old master becomes a replica last, when the clients already use the new master.
   if (minReplicas < replicas.length) return [];

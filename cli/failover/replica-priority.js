@@ -21,7 +21,10 @@ const POLL_INTERVAL_MS = 100;
 /** A node cannot be reached while its role changes. */
 const RESTORE_TIMEOUT_MS = 60_000;
 
-/** @param {Instance} node @param {number} priority */
+/**
+ * @param {Instance} node
+ * @param {number} priority
+ */
 const setPriority = (node, priority) =>
   node.client.call('config', 'set', 'replica-priority', String(priority));
 
@@ -47,7 +50,11 @@ function changesFor(current, to, isPreferred) {
   return new Map([[to, 1], ...raised.map(([address]) => /** @type {const} */ ([address, 2]))]);
 }
 
-/** @param {Topology} topology @param {string} to @returns {Promise<Instance | undefined>} a Sentinel that would select that replica */
+/**
+ * @param {Topology} topology
+ * @param {string} to
+ * @returns {Promise<Instance | undefined>} a Sentinel that would select that replica
+ */
 async function sentinelPreferring({ sentinels, name }, to) {
   for (const sentinel of sentinels) {
     const [first, second] = await replicasAt(sentinel, name);
@@ -76,7 +83,12 @@ function spawnRestorer(priorities) {
   };
 }
 
-/** @param {string} address @param {number} priority @param {any} options @returns {Promise<boolean>} whether it was set */
+/**
+ * @param {string} address
+ * @param {number} priority
+ * @param {any} options
+ * @returns {Promise<boolean>} whether it was set
+ */
 async function restorePriority(address, priority, options) {
   const node = await connect(address, nodeAccess(options));
   try {
@@ -89,7 +101,10 @@ async function restorePriority(address, priority, options) {
   }
 }
 
-/** The main function of that process. @returns {Promise<number>} the exit code */
+/**
+ * The main function of that process.
+ * @returns {Promise<number>} the exit code
+ */
 async function restorePriorities() {
   const priorities = /** @type {Array<[string, number]>} */ (await json(process.stdin));
   const { options } = readConfiguration(process.env);

@@ -71,7 +71,12 @@ async function prepare({ facts, findings, options }, { to, allowPlain } = {}) {
   return { problems };
 }
 
-/** @param {import('./preflight').Plan} plan @param {string[]} denied @param {string} [to] @returns {Mode} */
+/**
+ * @param {import('./preflight').Plan} plan
+ * @param {string[]} denied
+ * @param {string} [to]
+ * @returns {Mode}
+ */
 function modeFor({ coordinated }, denied, to) {
   if (denied.length === 0) return 'held';
   return coordinated && to === undefined ? 'coordinated' : 'plain';

@@ -54,12 +54,18 @@ class Topology {
     await Promise.all(subscribers.map(({ client }) => client.psubscribe('*')));
   }
 
-  /** @param {string} address @returns {Promise<Instance>} */
+  /**
+   * @param {string} address
+   * @returns {Promise<Instance>}
+   */
   connectNode(address) {
     return this.#connect(address, this.#nodeAccess);
   }
 
-  /** @param {string} [to] the requested replica @returns {Instance[]} the replicas that may be promoted */
+  /**
+   * @param {string} [to] the requested replica
+   * @returns {Instance[]} the replicas that may be promoted
+   */
   candidates(to) {
     return this.replicas.filter(({ address }) => to === undefined || address === to);
   }
@@ -95,14 +101,22 @@ class Topology {
     for (const { client } of this.#instances) client.disconnect();
   }
 
-  /** @param {string} address @param {object} access @returns {Promise<Instance>} */
+  /**
+   * @param {string} address
+   * @param {object} access
+   * @returns {Promise<Instance>}
+   */
   async #connect(address, access) {
     const instance = await connect(address, access);
     this.#instances.push(instance);
     return instance;
   }
 
-  /** @param {string[]} addresses @param {object} access @returns {Promise<Instance[]>} */
+  /**
+   * @param {string[]} addresses
+   * @param {object} access
+   * @returns {Promise<Instance[]>}
+   */
   async #connectAll(addresses, access) {
     const instances = addresses.map((address) => this.#connect(address, access));
     // If one attempt fails, the others must have finished so that `close()` finds their connections.
@@ -125,7 +139,10 @@ class Topology {
     if (channel.startsWith('-failover-abort')) this.events.aborted = channel;
   };
 
-  /** @param {string} subcommand @returns {Promise<string[][]>} */
+  /**
+   * @param {string} subcommand
+   * @returns {Promise<string[][]>}
+   */
   async #querySentinels(subcommand) {
     const replies = await Promise.all(
       this.sentinels.map((sentinel) => tryCall(sentinel, 'sentinel', subcommand, this.name))

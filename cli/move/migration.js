@@ -87,7 +87,10 @@ async function removeUsers(deployment) {
   return `${old.address} is a standalone Redis again.`;
 }
 
-/** @param {Instance[]} nodes @param {number} priority */
+/**
+ * @param {Instance[]} nodes
+ * @param {number} priority
+ */
 async function setPriority(nodes, priority) {
   for (const node of nodes) {
     await configure(node, { 'replica-priority': priority });

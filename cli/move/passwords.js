@@ -29,7 +29,10 @@ const { configure, masterOf, refuseIf } = require('./servers');
 /** Holds the rotation between the two steps, so that a repeated step uses the same passwords. */
 const ROTATION_FILE = 'passwords.json';
 
-/** @param {DeploymentFolder} folder @returns {Rotation} */
+/**
+ * @param {DeploymentFolder} folder
+ * @returns {Rotation}
+ */
 function startOrResume(folder) {
   if (!fs.existsSync(ROTATION_FILE)) {
     const current = [folder.passwords('redis'), folder.passwords('sentinel')].flatMap(Object.values);
@@ -39,7 +42,10 @@ function startOrResume(folder) {
   return JSON.parse(readFile(ROTATION_FILE));
 }
 
-/** @param {DeploymentFolder} folder @param {Rotation} rotation */
+/**
+ * @param {DeploymentFolder} folder
+ * @param {Rotation} rotation
+ */
 function replaceInFolder({ servers }, { replacements }) {
   const replace = (/** @type {string} */ text) =>
     text.replace(/(?<=(?:>|=|masterauth |-pass (?:\S+ )?|_PASSWORD ))\S+/g, (word) =>
@@ -72,7 +78,10 @@ async function setPasswords(instances, passwords, rulesBefore = []) {
   }
 }
 
-/** @param {Instance[]} nodes @param {Instance[]} sentinels */
+/**
+ * @param {Instance[]} nodes
+ * @param {Instance[]} sentinels
+ */
 async function saveConfiguration(nodes, sentinels) {
   for (const { client } of nodes) await client.call('config', 'rewrite');
   for (const { client } of sentinels) await client.call('sentinel', 'flushconfig');
@@ -114,13 +123,19 @@ async function applyNewPasswords(folder, { nodes, sentinels }) {
   replaceInFolder(folder, rotation);
 }
 
-/** @param {Deployment} deployment @returns {Promise<string>} */
+/**
+ * @param {Deployment} deployment
+ * @returns {Promise<string>}
+ */
 async function addPasswords(deployment) {
   await applyNewPasswords(deployment.folder, await connectToAll(deployment));
   return 'The servers accept the old and the new passwords, and this folder has the new ones. Next: ./servers.sh install, restart each app with app.env, then redis-native move passwords --finish';
 }
 
-/** @param {Deployment} deployment @returns {Promise<string>} */
+/**
+ * @param {Deployment} deployment
+ * @returns {Promise<string>}
+ */
 async function removeOldPasswords(deployment) {
   if (!fs.existsSync(ROTATION_FILE))
     return 'No password change is in progress, so there is no old password to remove.';

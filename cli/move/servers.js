@@ -22,7 +22,10 @@ const DROP_TIMEOUT_MS = 70_000;
 const MAX_LIVE_LAG_SECONDS = 2;
 const POLL_INTERVAL_MS = 100;
 
-/** @param {string} reason @param {string[]} cases the step continues if there are none */
+/**
+ * @param {string} reason
+ * @param {string[]} cases the step continues if there are none
+ */
 function refuseIf(reason, cases) {
   if (cases.length > 0) throw new Refusal(reason, cases);
 }
@@ -36,7 +39,10 @@ async function configure({ client }, settings) {
   for (const [name, value] of Object.entries(settings)) await client.call('config', 'set', name, value);
 }
 
-/** @param {Instance[]} nodes @returns {Promise<Instance>} */
+/**
+ * @param {Instance[]} nodes
+ * @returns {Promise<Instance>}
+ */
 async function masterOf(nodes) {
   const roles = await Promise.all(nodes.map(roleOf));
   const master = nodes[roles.findIndex(({ role }) => role === 'master')];
@@ -61,7 +67,10 @@ async function waitForReplicas(nodes) {
   return unlinked();
 }
 
-/** @param {Instance[]} nodes @returns {Promise<Instance>} the master; refuses unless all replicas have its data */
+/**
+ * @param {Instance[]} nodes
+ * @returns {Promise<Instance>} the master; refuses unless all replicas have its data
+ */
 async function syncedMasterOf(nodes) {
   const master = await masterOf(nodes);
   refuseIf(`These have not copied the data of ${master.address} yet:`, await waitForReplicas(nodes));

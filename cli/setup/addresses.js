@@ -14,7 +14,10 @@ const SENTINEL_PORT_OFFSET = 20_000;
 /** Strict, because a host name becomes part of file names, scripts and certificates. */
 const HOST_NAME = /^(?![\d.]+$)[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?$/;
 
-/** @param {string} typed @returns {{host: string, port?: number}} */
+/**
+ * @param {string} typed
+ * @returns {{host: string, port?: number}}
+ */
 function addressOf(typed) {
   const { host = '', port } = splitAddress(typed.toLowerCase()) ?? {};
   const isHost = isIP(host) ? !/^[0.:]+$|%/.test(host) : HOST_NAME.test(host);
@@ -24,17 +27,27 @@ function addressOf(typed) {
   return { host, port: port === undefined ? undefined : Number(port) };
 }
 
-/** @param {string} typed @returns {Address} */
+/**
+ * @param {string} typed
+ * @returns {Address}
+ */
 function oldAddressOf(typed) {
   const { host, port = DEFAULT_PORT } = addressOf(typed);
   return { host, port };
 }
 
-/** @param {Server} server @param {Address} [old] @returns {number[]} all ports that it listens on */
+/**
+ * @param {Server} server
+ * @param {Address} [old]
+ * @returns {number[]} all ports that it listens on
+ */
 const portsOf = ({ port, sentinelPort }, old) =>
   old ? [port, sentinelPort, port + TLS_ABOVE, sentinelPort + TLS_ABOVE] : [port, sentinelPort];
 
-/** @param {Server[]} servers @param {Address} [old] */
+/**
+ * @param {Server[]} servers
+ * @param {Address} [old]
+ */
 function check(servers, old) {
   const all = servers.flatMap((server) => portsOf(server, old).map((port) => ({ host: server.host, port })));
   if (old) all.push(old);
@@ -50,7 +63,11 @@ function check(servers, old) {
   }
 }
 
-/** @param {string[]} typed @param {Address} [old] the Redis to migrate from @returns {Server[]} */
+/**
+ * @param {string[]} typed
+ * @param {Address} [old] the Redis to migrate from
+ * @returns {Server[]}
+ */
 function serversOf(typed, old) {
   const addresses = typed.map(addressOf);
   // The old Redis may run on one of the servers, possibly under another name.

@@ -44,7 +44,10 @@ function issue(name, extensions, ca) {
   }
 }
 
-/** Each CA has a name of its own, because an old and a new one are trusted side by side. @returns {KeyPair} */
+/**
+ * Each CA has a name of its own, because an old and a new one are trusted side by side.
+ * @returns {KeyPair}
+ */
 const createCa = () =>
   issue(
     `jambonz redis ca ${randomBytes(4).toString('hex')}`,

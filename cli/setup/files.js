@@ -16,13 +16,19 @@ const { template, withPasswords } = require('./template');
 
 const CA_FILE = `${INSTALL_FOLDER}/ca.crt`;
 
-/** @param {Request} request @param {number} port */
+/**
+ * @param {Request} request
+ * @param {number} port
+ */
 const networkSettings = ({ servers, old }, port) => ({
   bind: servers.some(({ host }) => isIPv6(host)) ? ':: 0.0.0.0' : undefined,
   ...(old ? { port, 'tls-port': port + TLS_ABOVE, 'tls-replication': 'no' } : { 'tls-port': port })
 });
 
-/** @param {Request} request @param {Server} server */
+/**
+ * @param {Request} request
+ * @param {Server} server
+ */
 function redisConf(request, server) {
   const { servers, old, memory } = request;
   const master = old ?? servers[0];
@@ -40,7 +46,10 @@ function redisConf(request, server) {
   return text.replace(/^# replicaof .*\n/m, '') + modules.join('');
 }
 
-/** @param {Request} request @param {Server} server */
+/**
+ * @param {Request} request
+ * @param {Server} server
+ */
 function sentinelConf(request, server) {
   const { servers, old } = request;
   const master = old ?? servers[0];
@@ -58,7 +67,12 @@ function sentinelConf(request, server) {
   });
 }
 
-/** @param {Request} request @param {Server} server @param {string} flavour @returns {Files} */
+/**
+ * @param {Request} request
+ * @param {Server} server
+ * @param {string} flavour
+ * @returns {Files}
+ */
 function configurationFiles(request, server, flavour) {
   const { old, compose } = request;
   const { folder } = server;
@@ -87,7 +101,10 @@ function configurationFiles(request, server, flavour) {
 /** @param {import('../shared/types').Address} address a plain-text address */
 const tlsAddressOf = ({ host, port }) => toText({ host, port: port + TLS_ABOVE });
 
-/** @param {Request} request @returns {Files} */
+/**
+ * @param {Request} request
+ * @returns {Files}
+ */
 function environmentFiles({ servers, old }) {
   const sentinels = servers.map(({ host, sentinelPort: port }) => ({ host, port }));
   const values = {
@@ -113,7 +130,10 @@ function environmentFiles({ servers, old }) {
   };
 }
 
-/** @param {Request} request @returns {Files} */
+/**
+ * @param {Request} request
+ * @returns {Files}
+ */
 function filesOf(request) {
   const { servers, old, compose } = request;
   const flavour = old?.flavour ?? 'redis';

@@ -31,13 +31,23 @@ const withInstalledPaths = (text, kind) =>
     .replaceAll('/etc/redis', `${INSTALL_FOLDER}/${kind}`)
     .replace(/^(?:dir \/var\/lib\/|StateDirectory=)redis$/m, '$&-node');
 
-/** @param {Layout} layout @param {number} port */
+/**
+ * @param {Layout} layout
+ * @param {number} port
+ */
 const tlsPortOf = ({ old }, port) => (old ? port + TLS_ABOVE : port);
 
-/** redis-cli and HAProxy take IPv6 addresses without brackets. @param {Layout} layout @param {Server} server */
+/**
+ * redis-cli and HAProxy take IPv6 addresses without brackets.
+ * @param {Layout} layout
+ * @param {Server} server
+ */
 const sentinelTlsAddress = (layout, { host, sentinelPort }) => `${host}:${tlsPortOf(layout, sentinelPort)}`;
 
-/** @param {Layout} layout @returns {string} */
+/**
+ * @param {Layout} layout
+ * @returns {string}
+ */
 function haproxyConf(layout) {
   const { servers, old } = layout;
   const text = template('haproxy.cfg');
@@ -62,7 +72,12 @@ function haproxyConf(layout) {
   return text.slice(0, firstBackend) + backends.join('\n');
 }
 
-/** @param {Layout} layout @param {Server} server @param {string} ca @returns {Files} */
+/**
+ * @param {Layout} layout
+ * @param {Server} server
+ * @param {string} ca
+ * @returns {Files}
+ */
 function serverFiles(layout, server, ca) {
   const { servers, compose, flavour, version } = layout;
   const settings = {

@@ -44,10 +44,16 @@ const MIGRATION = [
   ['Stop and disable the old Redis. Then:', 'redis-native move forget']
 ];
 
-/** @param {string} word @returns {string} the word, quoted for a shell */
+/**
+ * @param {string} word
+ * @returns {string} the word, quoted for a shell
+ */
 const quoted = (word) => (/^[\w./@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-/** @param {import('./files').Request} request @param {string} folder */
+/**
+ * @param {import('./files').Request} request
+ * @param {string} folder
+ */
 function printNextSteps({ servers, old, memory }, folder) {
   say(`Wrote ${folder}. It contains passwords and keys. Back it up, and keep it secret.`);
   if (old) {

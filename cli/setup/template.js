@@ -9,7 +9,10 @@ const path = require('node:path');
 // The published CLI is a single file in another folder, so the path starts at the package's root.
 const TEMPLATES = path.join(require.resolve('../../package.json'), '../docs/operations');
 
-/** @param {string} name @returns {string} a file of docs/operations, without the notes for manual editing */
+/**
+ * @param {string} name
+ * @returns {string} a file of docs/operations, without the notes for manual editing
+ */
 const template = (name) => fs.readFileSync(path.join(TEMPLATES, name), 'utf8').replace(/^# EACH: .*\n/gm, '');
 
 /**

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Manages the data node and the Sentinel of this server, with systemd or Docker Compose. Run it as root. Each action
 # can be repeated. A master hands over to a replica before it stops.
-#   check            checks that this server can be installed; changes nothing
+#   check            checks that this server can be installed; installs nothing
 #   install          copies this folder to /etc/jambonz-redis and starts both. On an installed server it updates scripts,
 #                    units and certificates, and keeps redis.conf, sentinel.conf and compose.yaml
 #   stop             stops both and keeps them from starting at boot; deletes nothing
@@ -295,7 +295,7 @@ restore_configuration() {
   start_both
 }
 
-is_saving() { query_node INFO persistence | grep -qx rdb_bgsave_in_progress:1; }
+is_saving() { query_node INFO persistence | grep -qx 'rdb_bgsave_in_progress:1\|aof_rewrite_in_progress:1'; }
 
 # This does not use `redis-cli --rdb`, because the Sentinels would record that connection as a replica.
 send_data() {
