@@ -139,7 +139,7 @@ pub struct Config {
     pub client_name: Option<String>,
     /// Name and version for `CLIENT SETINFO`, which is not sent without them.
     pub library: Option<(String, String)>,
-    /// `READONLY`, so that a replica in a Cluster answers reads.
+    /// `READONLY`, so that a replica in a Cluster serves reads.
     pub read_only: bool,
     /// TLS for the data nodes.
     pub tls: Option<Arc<TlsContext>>,

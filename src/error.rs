@@ -95,7 +95,7 @@ impl Error {
         Self::unresolved(Kind::NotFound, host, why)
     }
 
-    /// The resolver's error: the name does not exist, or no name server has answered.
+    /// The resolver's error: the name does not exist, or no name server has replied.
     pub fn lookup(host: &str, error: &io::Error) -> Self {
         let why = error.to_string();
         // The standard library keeps only the text of `EAI_AGAIN`: the first is that of glibc and macOS, the second
@@ -140,12 +140,12 @@ impl Error {
         Self::new(Kind::Protocol, message)
     }
 
-    /// Every Sentinel was asked and none answered.
+    /// Every Sentinel was asked and none replied.
     pub fn sentinels_unreachable(message: impl Into<String>) -> Self {
         Self::new(Kind::SentinelsUnreachable, message)
     }
 
-    /// Sentinels answered, but none knows the master name.
+    /// Sentinels replied, but none knows the master name.
     pub fn master_unknown(message: impl Into<String>) -> Self {
         Self::new(Kind::MasterUnknown, message)
     }
@@ -276,7 +276,7 @@ impl Error {
         self.0.node.as_ref()
     }
 
-    /// True if no Sentinel has answered, or none knows the master.
+    /// True if no Sentinel has replied, or none knows the master.
     pub fn is_about_sentinels(&self) -> bool {
         matches!(self.0.kind, Kind::SentinelsUnreachable | Kind::MasterUnknown)
     }

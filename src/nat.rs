@@ -12,7 +12,7 @@ use tokio::time::timeout;
 /// If the `natMap` function has not returned by then, the announced address is used.
 const TRANSLATION_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Asks the application for a translation; [`Nat::learn`] gets the answer.
+/// Asks the application for a translation; [`Nat::learn`] receives the result.
 type Callback = Box<dyn Fn(Address) + Send + Sync>;
 
 /// The `natMap` option: a table, and optionally a function whose results are cached.

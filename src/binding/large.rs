@@ -39,7 +39,7 @@ thread_local! {
     static EXTRA_BYTES: Cell<i64> = const { Cell::new(0) };
 }
 
-/// What an external string keeps in memory.
+/// The memory of an external string.
 struct Owner {
     text: Vec<u8>,
     extra: i64,

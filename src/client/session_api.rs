@@ -90,7 +90,7 @@ impl Client {
         }
     }
 
-    /// Makes `link` the current connection and detaches the previous one.
+    /// Makes `connection` the current connection and detaches the previous one.
     pub fn attach(&self, connection: &Arc<Connection>, replication: &Replication, cause: &str) {
         let mut tape = Tape::default();
         let mut inbox = self.inbox();
@@ -292,7 +292,7 @@ impl Client {
     }
 
     /// For how many milliseconds nothing was received with commands in flight, also on a retired connection.
-    pub fn unanswered_for(&self) -> u64 {
+    pub fn without_reply_for(&self) -> u64 {
         let dispatcher = self.dispatcher();
         let connection = dispatcher
             .connection()

@@ -38,7 +38,7 @@ pub struct ServerId {
 }
 
 impl ServerId {
-    /// False if `link` is known to lead to another server, or to this one after a restart.
+    /// False if `connection` is known to lead to another server, or to this one after a restart.
     pub fn serves(&self, connection: &Connection) -> bool {
         match (&self.process, connection.identity()) {
             (Some(process), Some(identity)) => *process == identity.server,

@@ -112,7 +112,7 @@ mod tests {
         for address in ["127.0.0.1:0", "[::1]:0"] {
             let listener = TcpListener::bind(address).expect("a port");
             let address = listener.local_addr().expect("an address");
-            let mut near = TcpStream::connect(address).expect("a way there");
+            let mut near = TcpStream::connect(address).expect("a connection to the listener");
             let (mut far, _) = listener.accept().expect("a connection");
             near.set_nonblocking(true).expect("a mode");
             let mut written = 0;

@@ -59,7 +59,7 @@ impl Request {
         self.history.as_mut()?.executions.last_mut()
     }
 
-    /// Moves the execution that the node in use most likely has to the end, and returns whether the node has it.
+    /// Moves the execution that the current node most likely has to the end, and returns whether the node has it.
     pub(super) fn select_execution(&mut self, tracker: &Tracker) -> Option<Replicated> {
         let executions = &mut self.history.as_mut()?.executions;
         let replicated = |execution: &Execution| match tracker.has(&execution.position) {

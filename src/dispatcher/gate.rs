@@ -24,8 +24,8 @@ pub enum Gate {
 pub enum FailoverStatus {
     #[default]
     None,
-    /// Another node than the one in use may be a master already.
+    /// Another node than the current one may be a master already.
     Promoting,
-    /// The node in use was promoted, but the Sentinels have not confirmed it yet.
+    /// The current node was promoted, but the Sentinels have not confirmed it yet.
     Provisional,
 }

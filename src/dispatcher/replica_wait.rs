@@ -14,7 +14,7 @@ use crate::time::Millis;
 /// channels. Older servers do not need it, and their error reply is ignored.
 const OFFSET_MARKER: [&str; 2] = ["redis-native:offset", ""];
 
-/// The state of `waitReplicas` on the connection in use.
+/// The state of `waitReplicas` on the current connection.
 #[derive(Debug, Default)]
 pub struct GroupCommit {
     /// A `WAIT` is queued or in flight.

@@ -25,7 +25,7 @@ enum Outcome {
 
 impl Dispatcher {
     /// Requeues requests that the server rejected without executing them. `last_select` is the last `SELECT` that was
-    /// answered together with them.
+    /// completed together with them.
     pub(super) fn resend_refused(
         &mut self,
         refused: Vec<Request>,
@@ -56,7 +56,7 @@ impl Dispatcher {
         self.queue.put_back(retries);
     }
 
-    /// Makes `link` the current connection; the previous one must be detached. The gate stays as it is, because this
+    /// Makes `connection` the current connection; the previous one must be detached. The gate stays as it is, because this
     /// may be the wrong node for the requests that it holds.
     pub fn attach(
         &mut self,

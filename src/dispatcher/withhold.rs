@@ -17,7 +17,7 @@ const SERVER_READ_BYTES: usize = 16 * 1024;
 const DISTANT_ROUND_TRIP_MS: Millis = 50;
 
 impl Dispatcher {
-    /// True while the node in use may be about to lose its recent writes.
+    /// True while the current node may be about to lose its recent writes.
     pub(super) fn withholds_replies(&self) -> bool {
         let is_replaced = matches!(self.retired, Some(Retired::Replaced | Retired::NothingRan));
         let holds_writes = self.gate >= Gate::Reads || self.was_paused;

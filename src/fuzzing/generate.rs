@@ -1,8 +1,8 @@
-//! Inputs: RESP that a stream of bytes describes, and seeded bytes.
+//! Generates inputs: RESP that is derived from a stream of bytes, and seeded bytes.
 
 use crate::resp::{LARGE, OWN_CHUNK};
 
-/// Reads decisions from bytes; zeros when they are used up, so that what is described ends.
+/// Reads decisions from bytes. It returns zeros after the end, so that generation terminates.
 pub struct Choices<'a>(pub &'a [u8]);
 
 impl Choices<'_> {
@@ -19,7 +19,7 @@ impl Choices<'_> {
     }
 
     fn text(&mut self) -> Vec<u8> {
-        // Around the sizes at which texts get chunks of their own, and memory of their own.
+        // These lengths are around the limits at which a text gets its own chunk or its own memory.
         let sizes =
             [0, 1, 3, 17, OWN_CHUNK / 3, OWN_CHUNK - 1, OWN_CHUNK, 2 * OWN_CHUNK + 1, LARGE];
         let size = sizes[usize::from(self.below(9))];
@@ -29,11 +29,11 @@ impl Choices<'_> {
             2 => "😀".as_bytes(),
             _ => b"\xff",
         };
-        // Whole characters, so that most texts are valid.
+        // Whole characters keep most texts valid.
         unit.repeat(size.div_ceil(unit.len()))
     }
 
-    /// One reply, well formed, RESP3 included.
+    /// Generates one well-formed reply in RESP2 or RESP3.
     pub fn reply(&mut self, depth: u8, into: &mut Vec<u8>) {
         let kinds = if depth == 0 { 9 } else { 16 };
         let put = |into: &mut Vec<u8>, text: String| into.extend(text.into_bytes());
@@ -57,7 +57,7 @@ impl Choices<'_> {
         }
     }
 
-    /// One of a few kinds of hashes: what is known of one that came before depends on its kind.
+    /// Generates one of a few kinds of hashes, so that lists of fields repeat.
     fn hash(&mut self, into: &mut Vec<u8>) {
         let kinds: [&[&str]; 4] = [&["sid"], &["sid", ""], &["sid", "to"], &["to", "sid", "from"]];
         let names = kinds[usize::from(self.below(4))];
@@ -89,7 +89,7 @@ impl crate::tests::support::Rng {
         (0..self.index(most)).map(|_| self.below(256).to_le_bytes()[0]).collect()
     }
 
-    /// One of `seeds`, with up to four bytes changed, put in or left out, or the end cut off.
+    /// Returns one of `seeds`, truncated or with up to four bytes changed, inserted or removed.
     pub fn damaged(&mut self, seeds: &[Vec<u8>]) -> Vec<u8> {
         const TELLING: &[u8] = b"\r\n$*+-:0123456789%|>\xff";
         let mut bytes = seeds[self.index(seeds.len())].clone();

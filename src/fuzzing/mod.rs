@@ -44,17 +44,17 @@ mod tests {
     }
 
     #[test]
-    fn any_replies_come_off_the_tape_as_they_went_on() {
+    fn replies_are_read_from_the_tape_unchanged() {
         run("tape", super::tape);
     }
 
     #[test]
-    fn any_frame_of_a_subscription_is_told_from_a_reply() {
+    fn push_messages_are_distinguished_from_replies() {
         run("frames", super::frames);
     }
 
     #[test]
-    fn any_reply_of_a_sentinel_is_an_answer_or_none() {
+    fn no_sentinel_reply_causes_a_panic() {
         run("sentinel_reply", super::sentinel_reply);
     }
 

@@ -1,4 +1,4 @@
-//! The decoder and the tape.
+//! Properties of the decoder and the tape.
 
 use super::generate::Choices;
 use super::walk::Walk;
@@ -6,7 +6,7 @@ use crate::resp::{
     DecodeError, Decoder, Progress, Reply, ShapeTable, Shapes, Tape, is_push, read_reply,
 };
 
-/// Replies in order on one tape, at which word each ends, and what ended them.
+/// The decoded replies on one tape, the word at which each ends, and the error that ended decoding.
 #[derive(Default)]
 struct Decoded {
     tape: Tape,
@@ -17,8 +17,8 @@ struct Decoded {
 /// Inputs up to this length are cut after every byte.
 const EVERY_BYTE: usize = 96;
 
-/// Any bytes: cut into small pieces they decode to what they decode to in one piece, and all of it can
-/// be read back.
+/// Checks that any bytes decode to the same result in small pieces as in one piece, and that the result can be read
+/// back.
 pub fn decoder(data: &[u8]) {
     let Some((first, data)) = data.split_first() else { return };
     let as_bytes = first & 1 == 1;
@@ -28,7 +28,7 @@ pub fn decoder(data: &[u8]) {
         assert_eq!(walk.value(&mut ()), end, "a reply ends where the decoder says");
     }
     assert!(walk.is_done(), "texts or tokens belong to no reply");
-    // Of what is long, a cut after every byte costs more than it finds: its length says where else.
+    // Cutting a long input after every byte is too slow, so its length determines the step.
     let step = if data.len() <= EVERY_BYTE { 1 } else { 1 + data.len() % 16 };
     assert_same(&whole, &decode(data, step, as_bytes));
     assert_same(&whole, &decode(data, data.len().div_ceil(2).max(1), as_bytes));
@@ -50,7 +50,7 @@ fn assert_same(one: &Decoded, other: &Decoded) {
 fn decode(data: &[u8], step: usize, as_bytes: bool) -> Decoded {
     let (mut decoder, mut all) = (Decoder::default(), Decoded::default());
     let mut complete = all.tape.mark();
-    // What is read and not decoded lies between the two.
+    // The bytes between these two positions are read but not decoded yet.
     let (mut at, mut there) = (0, 0);
     'reads: while there < data.len() {
         there = (there + step).min(data.len());
@@ -74,8 +74,7 @@ fn decode(data: &[u8], step: usize, as_bytes: bool) -> Decoded {
     all
 }
 
-/// Any bytes, as a subscriber's connection reads them: what answers nothing is told from replies by the
-/// tokens as it is by a tree of the same frame.
+/// Checks for any bytes that the tokens and a tree of the same frame agree on whether it is a push message.
 pub fn frames(data: &[u8]) {
     let (mut decoder, mut tape, mut at) = (Decoder::default(), Tape::default(), 0);
     while at < data.len() {
@@ -86,10 +85,10 @@ pub fn frames(data: &[u8]) {
             Ok(Progress::Complete(used)) => at += used,
             Ok(Progress::Partial(_)) | Err(_) => return,
         }
-        let told = is_push(&tape, start);
+        let is_push_by_tokens = is_push(&tape, start);
         let mut frame = Tape::default();
         tape.split_off(first, &mut frame);
-        assert_eq!(told, answers_nothing(&read_reply(&frame)));
+        assert_eq!(is_push_by_tokens, answers_nothing(&read_reply(&frame)));
         tape.append(&mut frame);
     }
 }
@@ -103,9 +102,8 @@ fn answers_nothing(frame: &Reply) -> bool {
     }
 }
 
-/// Well-formed replies, described by `data`: on a tape that is cut and joined on its way, as those of a busy
-/// client are, each is what it was on a tape of its own. Some are made objects, which leave out names that came
-/// before.
+/// Checks that well-formed replies, generated from `data`, are unchanged on a tape that is split and joined as in a
+/// busy client. Some become objects, which omit known field names.
 pub fn tape(data: &[u8]) {
     let mut choices = Choices(data);
     let (mut decoder, mut reading, mut joined) =
@@ -125,7 +123,7 @@ pub fn tape(data: &[u8]) {
         let cut = bytes.len() * usize::from(choices.below(5)) / 4;
         let used = feed(&mut decoder, &bytes[..cut], &mut reading);
         if cut < bytes.len() && choices.below(2) == 1 {
-            // The complete replies are handed on in the middle of this one.
+            // The complete replies are delivered in the middle of this one.
             let mut rest = Tape::default();
             reading.split_off(start, &mut rest);
             decoder.moved(start);
@@ -144,7 +142,7 @@ pub fn tape(data: &[u8]) {
     check(&joined, &table, &expected);
 }
 
-/// Decodes all that can be; says how many bytes that were.
+/// Decodes as much as possible, and returns the number of bytes.
 fn feed(decoder: &mut Decoder, bytes: &[u8], tape: &mut Tape) -> usize {
     let mut at = 0;
     while at < bytes.len() {

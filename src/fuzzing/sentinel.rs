@@ -1,4 +1,4 @@
-//! What Sentinels answer and what they publish.
+//! Properties of the parsers for Sentinel replies and events.
 
 use crate::sentinel::{
     PeerReport,
@@ -7,14 +7,14 @@ use crate::sentinel::{
 
 const NAME: &str = "mymaster";
 
-/// Any bytes, read as the redis crate reads them: the answers may be none, and that is all.
+/// Checks that no reply that the redis crate accepts causes a panic.
 pub fn sentinel_reply(data: &[u8]) {
     if let Ok(value) = redis::parse_redis_value(data) {
         read_answers(&value);
     }
 }
 
-/// Any channel and message: an event only if the message is about the group, or about none.
+/// Checks that a message becomes an event only if it is about this master or about no master.
 pub fn sentinel_event(data: &[u8]) {
     let text = String::from_utf8_lossy(data);
     let (channel, message) = text.split_once('\n').unwrap_or((&text, ""));

@@ -2,7 +2,7 @@
 
 use crate::resp::{Arena, Large, ShapeTable, Tape, token};
 
-/// A place on a tape.
+/// A cursor on a tape.
 pub struct Walk<'a> {
     tape: &'a Tape,
     at: usize,
@@ -13,7 +13,7 @@ pub struct Walk<'a> {
     shapes: Option<&'a ShapeTable>,
 }
 
-/// Gets what is walked over.
+/// Receives a copy of the values that the cursor passes.
 pub trait Copy {
     fn words(&mut self, words: &[u32]);
     fn narrow(&mut self, text: &[u8]);
@@ -59,20 +59,20 @@ impl<'a> Walk<'a> {
         Self { tape, at: 0, narrow, wide, bytes, large: 0, shapes: None }
     }
 
-    /// The same, for a tape on which hashes are without the names that JavaScript knows from `shapes`.
+    /// Creates a cursor for a tape whose hashes omit the field names that are in `shapes`.
     #[must_use]
     pub fn with(self, shapes: &'a ShapeTable) -> Self {
         Self { shapes: Some(shapes), ..self }
     }
 
-    /// Passes the id in front of a reply.
+    /// Reads the id before a reply.
     pub fn next_id(&mut self) -> Option<u32> {
         let id = self.tape.words.get(self.at).copied();
         self.at += usize::from(id.is_some());
         id
     }
 
-    /// Passes one value; says at which word it ends.
+    /// Reads one value, and returns the word at which it ends.
     pub fn value(&mut self, copy: &mut impl Copy) -> usize {
         let mut missing = 1_u64;
         while missing > 0 {
@@ -81,7 +81,7 @@ impl<'a> Walk<'a> {
         self.at
     }
 
-    /// Passes one token; says how many values belong to it.
+    /// Reads one token, and returns how many values belong to it.
     fn token(&mut self, copy: &mut impl Copy) -> u64 {
         let word = self.tape.words[self.at];
         let (kind, payload) = (word & token::KIND, word >> token::KIND_BITS);
@@ -108,7 +108,7 @@ impl<'a> Walk<'a> {
         0
     }
 
-    /// Passes an object without names, which are put back.
+    /// Reads an object without field names, and restores the names.
     fn shaped(&mut self, fields: u32, copy: &mut impl Copy) {
         let number = self.tape.words[self.at + 1];
         self.at += 2;

@@ -129,7 +129,7 @@ impl Credentials {
     }
 }
 
-/// Asks the application for the password; [`Login::set`] gets the answer.
+/// Asks the application for the password; [`Login::set`] receives the result.
 type Callback = Box<dyn Fn() + Send + Sync>;
 
 #[derive(Default)]

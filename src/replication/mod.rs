@@ -34,7 +34,7 @@ pub enum ProbeNeed {
 #[derive(Debug, Default)]
 pub struct Tracker {
     lineage: Lineage,
-    /// The branch of the node in use.
+    /// The branch of the current node.
     branch: usize,
     /// The last offset that the node has reported. `None` without Sentinels, and if the ACL denies `INFO`.
     offset: Option<u64>,
@@ -45,17 +45,17 @@ pub struct Tracker {
 }
 
 impl Tracker {
-    /// The position of a write that the node in use has executed since its last probe.
+    /// The position of a write that the current node has executed since its last probe.
     pub fn position(&self) -> Position {
         Position { branch: self.branch, after: self.offset.unwrap_or(0), end: UNKNOWN_OFFSET }
     }
 
-    /// Whether the node in use has the write at `position`.
+    /// Whether the current node has the write at `position`.
     pub fn has(&self, position: &Position) -> Replicated {
         self.lineage.has(self.branch, position)
     }
 
-    /// Whether the node in use was a replica of the master that executed the write at `position`.
+    /// Whether the current node was a replica of the master that executed the write at `position`.
     pub fn descends_from(&self, position: &Position) -> bool {
         self.lineage.descends_from(self.branch, position.branch)
     }
@@ -108,7 +108,7 @@ impl Tracker {
         Some(offset)
     }
 
-    /// Records the replication ids of another node, which may connect the next master with the one in use.
+    /// Records the replication ids of another node, which may connect the next master with the current one.
     pub fn learn(&mut self, replication: &Replication) {
         if let Some(history) = &replication.history {
             self.lineage.learn(history, replication.role);

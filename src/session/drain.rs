@@ -53,7 +53,7 @@ impl Drain {
         let round_trip = self.from.round_trip();
         let connect_wait = timeout_with_rtt(CONNECT_TIMEOUT_MS, round_trip)
             .saturating_sub(millis(self.since.elapsed()));
-        let wait = connect_wait.max(drain_timeout.saturating_sub(client.unanswered_for()));
+        let wait = connect_wait.max(drain_timeout.saturating_sub(client.without_reply_for()));
         let work = async {
             tokio::select! {
                 () = wait_while(client, Dispatcher::has_non_idempotent) => false,
@@ -114,8 +114,8 @@ pub fn reconnect(client: Arc<Client>) -> impl Future<Output = ()> {
     }
 }
 
-async fn wait_while(client: &Client, is_unanswered: fn(&Dispatcher) -> bool) {
-    while is_unanswered(&client.dispatcher()) {
+async fn wait_while(client: &Client, is_pending: fn(&Dispatcher) -> bool) {
+    while is_pending(&client.dispatcher()) {
         sleep(duration(POLL_INTERVAL_MS)).await;
         client.catch_up();
     }

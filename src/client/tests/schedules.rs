@@ -30,7 +30,7 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 const SEEDS: u64 = 200;
-const WILD_STEPS: usize = 120;
+const FAULT_STEPS: usize = 120;
 /// Each step sends a few kilobytes.
 const SETTLING_STEPS: usize = 5_000;
 /// With more, a request would be rejected for causing lost connections.
@@ -91,8 +91,8 @@ impl<'a> World<'a> {
             0..=3 => self.submit(),
             4 | 5 => self.flush(),
             6 | 7 => {
-                let most = [1, 30, 5_000, 200_000][self.rng.index(4)];
-                self.serve(most, true);
+                let max = [1, 30, 5_000, 200_000][self.rng.index(4)];
+                self.serve(max, true);
             }
             8 | 9 => self.answer(),
             10 | 11 => self.receive(),
@@ -147,9 +147,9 @@ impl<'a> World<'a> {
     }
 
     /// The server reads up to `most` bytes, and executes or refuses the complete requests.
-    fn serve(&mut self, most: usize, may_refuse: bool) {
+    fn serve(&mut self, max: usize, may_refuse: bool) {
         let Some((_, server)) = &mut self.current else { return };
-        server.read(most);
+        server.read(max);
         loop {
             let choice = if may_refuse { self.rng.index(12) } else { 2 };
             let refusal = ["-LOADING not now\r\n", "-NOREPLICAS for now\r\n"].get(choice).copied();
@@ -160,9 +160,9 @@ impl<'a> World<'a> {
     }
 
     fn answer(&mut self) {
-        let most = self.rng.index(4) + 1;
+        let max = self.rng.index(4) + 1;
         if let Some((_, server)) = &mut self.current {
-            server.answer(most);
+            server.answer(max);
         }
     }
 
@@ -296,7 +296,7 @@ impl<'a> World<'a> {
 fn run_schedule(seed: u64, runtime: &Runtime) {
     let mut world = World::new(seed, runtime);
     world.connect(None);
-    for _ in 0..WILD_STEPS {
+    for _ in 0..FAULT_STEPS {
         world.random_step();
     }
     world.finish();

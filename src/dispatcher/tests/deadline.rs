@@ -15,8 +15,8 @@ fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
     let request =
         Request { flags: Flags::empty(), deadline: DEADLINE, ..Request::internal(batch, 0) };
     dispatcher.submit([request], &mut tape);
-    let mut looks = (0..=1_000_000).step_by(100);
-    looks
+    let mut checks = (0..=1_000_000).step_by(100);
+    checks
         .find(|now| {
             dispatcher.expire(*now, &mut tape);
             !tape.is_empty()

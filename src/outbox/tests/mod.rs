@@ -84,15 +84,15 @@ fn the_wake_can_be_dropped_while_it_is_called() {
     });
 }
 
-/// Runs `look` while another thread adds a reply. Asserts that JavaScript is woken if `look` has not taken it.
-fn assert_woken_for_what_is_left(look: fn(&Outbox)) {
+/// Runs `check` while another thread adds a reply. Asserts that JavaScript is woken if `check` has not taken it.
+fn assert_woken_for_what_is_left(check: fn(&Outbox)) {
     loom::model(move || {
         let (outbox, rung) = (Arc::new(Outbox::default()), Arc::new(AtomicBool::new(false)));
         let wake = Arc::clone(&rung);
         outbox.set_wake(Box::new(move || wake.store(true, Ordering::SeqCst)));
         let thread = bring(&outbox, 2);
         rung.store(false, Ordering::SeqCst);
-        look(&outbox);
+        check(&outbox);
         thread.join().unwrap();
         let is_woken = rung.load(Ordering::SeqCst);
         assert!(is_woken || collect(&outbox) == 0, "a wake was lost");
@@ -115,7 +115,7 @@ fn a_reply_that_one_drain_misses_wakes_javascript() {
 /// [`Outbox::drain`] with separate locks for its steps, to show that the model can fail.
 #[test]
 #[should_panic(expected = "a wake was lost")]
-fn a_wake_that_is_asked_for_after_the_look_is_found_to_be_lost() {
+fn the_model_detects_a_wake_that_is_lost_between_two_locks() {
     assert_woken_for_what_is_left(|outbox| {
         outbox.lock().notices.clear();
         outbox.lock().woken = false;
@@ -125,7 +125,7 @@ fn a_wake_that_is_asked_for_after_the_look_is_found_to_be_lost() {
 /// [`Outbox::resume_wake`] in the wrong order: it checks for replies before it ends the suspension.
 #[test]
 #[should_panic(expected = "a wake was lost")]
-fn a_look_before_the_end_of_the_attendance_is_found_to_lose_a_wake() {
+fn the_model_detects_a_check_before_the_end_of_the_suspension() {
     assert_woken_for_what_is_left(|outbox| {
         outbox.suspend_wake();
         let resume_wake = !outbox.lock().notices.is_empty();

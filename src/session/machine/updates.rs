@@ -104,7 +104,7 @@ impl Machine {
         match self.serving() {
             Some(current) if *current == node => self.on_agreement(now, id, answer),
             Some(_) if self.policy.wanted == WantedRole::Replica => {
-                // The node in use was promoted, has lost its master, or was the only one available.
+                // The current node was promoted, has lost its master, or was the only one available.
                 let is_fallback = self
                     .connection
                     .as_ref()

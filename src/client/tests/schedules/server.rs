@@ -58,9 +58,9 @@ impl Server {
         self.gone
     }
 
-    pub fn read(&mut self, most: usize) {
+    pub fn read(&mut self, max: usize) {
         let mut chunk = [0; 4096];
-        let mut left = if self.gone { 0 } else { most };
+        let mut left = if self.gone { 0 } else { max };
         while left > 0 {
             let room = left.min(chunk.len());
             match self.socket.read(&mut chunk[..room]) {
@@ -139,8 +139,8 @@ impl Server {
         Some((number(&header[1..9]), HEADER + number(&header[9..])))
     }
 
-    pub fn answer(&mut self, most: usize) {
-        for answer in self.owed.drain(..most.min(self.owed.len())) {
+    pub fn answer(&mut self, max: usize) {
+        for answer in self.owed.drain(..max.min(self.owed.len())) {
             // The client may have gone.
             let _ = self.socket.write_all(answer.as_bytes());
         }

@@ -49,7 +49,7 @@ impl Machine {
         self.actions.push(Action::AskSentinels);
     }
 
-    /// Another leader has selected the node in use. It will promote it again and then close the connections
+    /// Another leader has selected the current node. It will promote it again and then close the connections
     /// of its clients, so writes wait.
     pub fn on_selected_again(&mut self, now: Millis, id: SentinelId, node: &Address, step: Step) {
         if step == Step::Promoted {

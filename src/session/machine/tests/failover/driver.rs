@@ -19,12 +19,12 @@ impl World<'_> {
             return;
         }
         for action in self.machine.handle(self.now, input) {
-            self.obey(action);
+            self.execute(action);
         }
     }
 
-    /// As the driver does.
-    pub(super) fn obey(&mut self, action: Action) {
+    /// Executes an action.
+    pub(super) fn execute(&mut self, action: Action) {
         self.trace(format_args!("  > {action:?}"));
         match action {
             Action::AskSentinels => (0..3).for_each(|id| self.answer(id)),
@@ -35,7 +35,7 @@ impl World<'_> {
             Action::CancelDial(generation) => drop(self.dials.remove(&generation)),
             Action::Attach { generation, reason, .. } => self.replace(generation, reason),
             Action::Detach { generation, reason } => {
-                // What was to be replaced goes with what was to replace it.
+                // Detaching the next connection also closes the one that it should have replaced.
                 let replaced = self.next.take_if(|next| next.generation == generation).is_some();
                 let used =
                     self.client.dispatcher().connection().map(|connection| connection.generation);
@@ -52,7 +52,7 @@ impl World<'_> {
         }
     }
 
-    /// The answers that are still to come are waited for; a node that is alive gives them in a moment.
+    /// Waits for the outstanding replies, which a running node sends soon.
     pub(super) fn replace(&mut self, generation: Generation, reason: String) {
         let (index, ..) =
             self.dials.remove(&generation).expect("only what was dialled is attached");
@@ -61,10 +61,10 @@ impl World<'_> {
         if self.client.connection_to_drain().is_some() {
             self.client.update_and_flush(Dispatcher::retire_replaced);
         }
-        self.attach_if_answered();
+        self.attach_if_drained();
     }
 
-    pub(super) fn attach_if_answered(&mut self) {
+    pub(super) fn attach_if_drained(&mut self) {
         let waits = self.peer.is_some() && self.client.connection_to_drain().is_some();
         let Some(next) = self.next.take_if(|_| !waits) else { return };
         let (socket, other) = UnixStream::pair().unwrap();
@@ -88,7 +88,7 @@ impl World<'_> {
             return self.send_input(Input::ConnectionClosed(next.generation, "reset".into()));
         }
         if let Some(mut before) = self.peer.replace(peer) {
-            // Nothing is left there that may not be made twice.
+            // No non-idempotent command is in flight any more.
             self.serve(&mut before);
         }
     }

@@ -163,7 +163,7 @@ struct World<'a> {
     scheduled: Vec<(Millis, Input)>,
     /// For each write, `None` until its promise is settled, and then whether it was fulfilled.
     promises: Vec<Option<bool>>,
-    /// Writes that were acknowledged while the Sentinels did not report the node in use as the master.
+    /// Writes that were acknowledged while the Sentinels did not report the current node as the master.
     provisional: BTreeSet<u32>,
 }
 
@@ -251,8 +251,8 @@ impl<'a> World<'a> {
         self.disturbance.as_ref().is_some_and(|(it, time)| *it == kind && time.contains(&self.now))
     }
 
-    fn schedule(&mut self, most: Millis, input: Input) {
-        let at = self.now + self.latency + 1 + self.rng.below(most);
+    fn schedule(&mut self, max: Millis, input: Input) {
+        let at = self.now + self.latency + 1 + self.rng.below(max);
         self.scheduled.push((at, input));
     }
 
@@ -295,7 +295,7 @@ impl<'a> World<'a> {
             self.receive(&peer);
             self.peer = Some(peer);
         }
-        self.attach_if_answered();
+        self.attach_if_drained();
         let (tape, _) = self.client.outbox.drain(Tape::default());
         self.settle(&tape);
         while let Ok(input) = self.session.try_recv() {

@@ -8,14 +8,14 @@ impl World<'_> {
     }
 
     /// Publishes an event within `most` ms, sometimes twice.
-    pub(super) fn publish(&mut self, id: usize, most: Millis, event: SentinelEvent) {
+    pub(super) fn publish(&mut self, id: usize, max: Millis, event: SentinelEvent) {
         if self.is_dead(id) || self.now < self.listens {
             return;
         }
         if self.rng.below(4) == 0 {
-            self.schedule(most + 300, reports(id, event.clone()));
+            self.schedule(max + 300, reports(id, event.clone()));
         }
-        self.schedule(most, reports(id, event));
+        self.schedule(max, reports(id, event));
     }
 
     pub(super) fn answer(&mut self, id: usize) {
@@ -41,7 +41,7 @@ impl World<'_> {
         self.scheduled.push((at, reports(id, answer)));
     }
 
-    /// What a leader has published last, until it sees the promotion.
+    /// Returns the last step that a leader has published, until it sees the promotion.
     pub(super) fn step(&self, id: usize) -> Option<SentinelEvent> {
         let (chosen, since) = if id == LEADER { (NEW, START) } else { self.second? };
         let seen = self.reported[id].0 == chosen;
@@ -50,14 +50,14 @@ impl World<'_> {
         (!seen).then(|| if choosing { SentinelEvent::Selecting } else { selected() })
     }
 
-    /// What the world does at this millisecond.
+    /// Runs the events of this millisecond.
     pub(super) fn advance_deployment(&mut self) {
         for node in &mut self.nodes {
             node.loads.take_if(|_| self.now >= node.copied);
         }
         let chosen = || node(NEW);
         match self.now {
-            // Heard in time: later than the promotion is too late for anybody.
+            // The events arrive before the promotion, because no client could react to later ones.
             START => self.publish(LEADER, 150, SentinelEvent::Selecting),
             at if at == START + 100 => self.publish(LEADER, 150, SentinelEvent::Selected(chosen())),
             at if at == self.promotion => {

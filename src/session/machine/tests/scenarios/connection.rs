@@ -1,4 +1,4 @@
-//! The connection in use ends, is refused or turns out to be the wrong one.
+//! The current connection ends, is refused or turns out to be the wrong one.
 
 use super::{Harness, node, reporting};
 use crate::client::Input;
@@ -25,7 +25,7 @@ fn the_sentinels_are_asked_after_a_lost_connection() {
     }
     harness.done.clear();
     harness.event(2, SentinelEvent::Switched { from: node(1), to: node(2) });
-    assert!(harness.dialled(2).is_some(), "good news ends a back-off at once");
+    assert!(harness.dialled(2).is_some(), "a Sentinel update ends the backoff at once");
 }
 
 #[test]
@@ -80,19 +80,19 @@ fn inputs_of_closed_connections_are_ignored() {
 }
 
 /// How often one Redis is dialled within a minute, when each attempt leads to a replica.
-fn looks_within_a_minute(harness: &mut Harness, each: impl Fn(&mut Harness)) -> usize {
-    let mut looks = 0;
+fn polls_within_a_minute(harness: &mut Harness, each: impl Fn(&mut Harness)) -> usize {
+    let mut polls = 0;
     for _ in 0..600 {
         harness.done.clear();
         each(harness);
         harness.wait(99);
         if let Some(again) = harness.dialled(1) {
-            looks += 1;
+            polls += 1;
             harness.input(Input::DialReady(again, Role::Replica));
             assert!(!harness.attached(again), "it is no better");
         }
     }
-    looks
+    polls
 }
 
 #[test]
@@ -102,8 +102,8 @@ fn the_address_of_a_demoted_standalone_node_is_polled() {
     assert_eq!(harness.machine.gate, Gate::CheckingAddress);
     harness.finds(1, Role::Replica);
     assert!(harness.machine.gate < Gate::Closed);
-    let looks = looks_within_a_minute(&mut harness, |_| {});
-    assert!((5..12).contains(&looks), "{looks} times");
+    let polls = polls_within_a_minute(&mut harness, |_| {});
+    assert!((5..12).contains(&polls), "{polls} times");
     assert!(!harness.paused(), "it is read from");
 }
 
@@ -111,8 +111,8 @@ fn the_address_of_a_demoted_standalone_node_is_polled() {
 fn the_address_of_a_standalone_node_is_polled_while_it_refuses_writes() {
     let mut harness = Harness::serving_one();
     let refused = |harness: &mut Harness| harness.input(Input::Refused(1, Refusal::ReadOnly));
-    let looks = looks_within_a_minute(&mut harness, refused);
-    assert!((25..45).contains(&looks), "{looks} times");
+    let polls = polls_within_a_minute(&mut harness, refused);
+    assert!((25..45).contains(&polls), "{polls} times");
     assert!(!harness.paused(), "it is read from");
     harness.wait(2000);
     let moved = harness.finds(1, Role::Master); // As long as writes are refused.

@@ -44,7 +44,7 @@ fn a_connection_lost_during_a_hold_does_not_end_the_hold() {
         harness.done.iter().rposition(|action| matches!(action, Action::Gate(_)))
     };
     let attached = harness.done.iter().position(|action| matches!(action, Action::Attach { .. }));
-    assert!(last_word(&harness) < attached, "and is never let loose in between");
+    assert!(last_word(&harness) < attached, "writes are not released in between");
     harness.event(1, SentinelEvent::Promoting(node(2)));
     harness.finds(2, Role::Master);
     assert!(harness.uses(2) && !harness.holds());

@@ -134,7 +134,7 @@ fn replies_from_before_the_announcement_do_not_cause_a_switch_back() {
         harness.answer(1, only_names(2));
         harness.input(Input::DialReady(old, Role::Master));
     }
-    assert!(harness.uses(2), "a majority was counted of what it had said before");
+    assert!(harness.uses(2), "the majority was based on earlier replies");
     assert!(!harness.holds());
 }
 

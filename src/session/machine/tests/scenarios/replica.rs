@@ -67,5 +67,5 @@ fn nothing_is_read_from_a_syncing_replica() {
     }
     let (mut harness, generation) = reading();
     harness.input(Input::Refused(generation, Refusal::NotMaster));
-    assert!(harness.paused(), "it says itself that its data are stale");
+    assert!(harness.paused(), "the replica reports that its data is stale");
 }

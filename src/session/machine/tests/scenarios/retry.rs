@@ -40,13 +40,13 @@ impl Harness {
     fn tells(&mut self, input: Input) -> u64 {
         self.done.clear();
         self.input(input);
-        let told = self.done.iter().rev().find_map(|action| match action {
-            Action::Notify(Notice::Reconnecting(told) | Notice::Retry { failures: told, .. }) => {
-                Some(*told)
-            }
+        let notified = self.done.iter().rev().find_map(|action| match action {
+            Action::Notify(
+                Notice::Reconnecting(notified) | Notice::Retry { failures: notified, .. },
+            ) => Some(*notified),
             _ => None,
         });
-        told.expect("the application is told")
+        notified.expect("the application is notified")
     }
 }
 
@@ -68,7 +68,10 @@ fn a_server_that_closes_every_connection_at_once_is_tried_less_and_less_often() 
         harness.wait(delay);
     }
     assert_eq!(harness.lose(1_000, false), 0, "one that has lasted is replaced at once");
-    assert!((0..8).all(|_| harness.lose(0, true) == 0), "and so are those that were of use");
+    assert!(
+        (0..8).all(|_| harness.lose(0, true) == 0),
+        "connections that served commands are replaced at once, too"
+    );
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn a_master_that_all_sentinels_report_is_followed_with_any_epoch() {
         for id in [0, 1] {
             harness.answer(id, reporting(2, epoch));
         }
-        assert!(harness.dialled(2).is_none(), "one of them was not told yet");
+        assert!(harness.dialled(2).is_none(), "one Sentinel is not up to date yet");
         harness.answer(2, reporting(2, epoch));
         harness.finds(2, Role::Master); // All of them name it.
         assert!(harness.uses(2) && !harness.holds());
@@ -70,7 +70,7 @@ fn the_error_names_an_unreachable_node_instead_of_the_sentinels() {
 #[test]
 fn an_unreachable_sentinel_causes_one_warning_with_the_remaining_count() {
     let mut harness = Harness::serving();
-    let told = |harness: &mut Harness, inputs: [Input; 2]| {
+    let notified = |harness: &mut Harness, inputs: [Input; 2]| {
         for input in inputs {
             harness.input(input);
             harness.wait(3_000);
@@ -82,18 +82,18 @@ fn an_unreachable_sentinel_causes_one_warning_with_the_remaining_count() {
         warnings.collect::<Vec<_>>().join("\n")
     };
     let down = |id| [reports(id, refused()), reports(id, refused())];
-    let first = told(&mut harness, down(2));
+    let first = notified(&mut harness, down(2));
     assert!(
         first.starts_with("REDIS_SENTINEL_AWAY ") && first.ends_with("2 of 3 Sentinels answer")
     );
-    assert_eq!(told(&mut harness, down(2)), "");
-    let second = told(&mut harness, down(1));
+    assert_eq!(notified(&mut harness, down(2)), "");
+    let second = notified(&mut harness, down(1));
     assert!(
         second.starts_with("REDIS_SENTINELS_TOO_FEW ") && second.contains("1 of 3"),
         "{second}"
     );
     let up = [reports(1, UP), reports(2, UP)];
-    assert!(told(&mut harness, up).ends_with("answers again; 3 of 3 Sentinels answer"));
+    assert!(notified(&mut harness, up).ends_with("answers again; 3 of 3 Sentinels answer"));
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn of_two_reported_nodes_the_one_with_the_higher_epoch_is_used() {
     harness.answer(1, reporting(2, 6));
     let (stale, current) = (harness.dialled(1).unwrap(), harness.dialled(2).unwrap());
     harness.input(Input::DialReady(stale, Role::Master));
-    assert!(!harness.attached(stale), "a zombie says master, too");
+    assert!(!harness.attached(stale), "a stale master also reports the master role");
     harness.input(Input::DialReady(current, Role::Master));
     assert!(harness.attached(current));
 }
@@ -169,7 +169,7 @@ fn a_stale_master_is_left_when_another_sentinel_reports_a_higher_epoch() {
 fn a_stale_sentinel_is_ignored() {
     let mut harness = Harness::serving();
     harness.answer(2, reporting(3, 4));
-    assert!(harness.dialled(3).is_none(), "an older epoch is not believed");
+    assert!(harness.dialled(3).is_none(), "an older epoch is ignored");
     harness.answer(2, reporting(3, 6));
     harness.finds(3, Role::Replica); // A newer one is, and still verified.
     assert!(harness.uses(1));

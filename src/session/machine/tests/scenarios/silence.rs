@@ -66,7 +66,10 @@ fn a_busy_server_is_never_suspected() {
     for silent in [600_010, 600_020] {
         harness.input(tick(silent));
     }
-    assert!(harness.holds() && warnings(&harness).len() == 1, "nobody vouches for it any more");
+    assert!(
+        harness.holds() && warnings(&harness).len() == 1,
+        "the server no longer reports work for the connection"
+    );
 }
 
 #[test]

@@ -8,7 +8,7 @@ use crate::sentinel::{Answer, Leading, SentinelEvent};
 use crate::tests::support::{UP, reports};
 use std::sync::Arc;
 
-/// A client whose connection to the old master is ready, before the other two Sentinels have answered.
+/// A client whose connection to the old master is ready, before the other two Sentinels have replied.
 fn just_connected() -> Harness {
     let mut harness = Harness::started();
     harness.answer(0, reporting(1, 5));

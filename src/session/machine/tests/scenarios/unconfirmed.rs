@@ -42,7 +42,7 @@ fn a_promotion_is_no_longer_expected_after_its_leader_dies() {
     assert!(harness.uses(1));
     assert!(
         harness.did(|action| matches!(action, Action::Abandon(_))),
-        "what that cost is counted"
+        "the lost writes are counted"
     );
     assert!(harness.did(|action| matches!(action, Action::Notify(Notice::Failover(report))
         if report.aborted && report.to == Some(node(1)))));
@@ -109,7 +109,7 @@ fn an_abandoned_promotion_may_still_be_announced() {
     harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
     harness.finds(2, Role::Master); // It is announced.
     assert!(harness.uses(2));
-    assert!(harness.reports(|report| report.from == Some(node(1))), "what that cost is counted");
+    assert!(harness.reports(|report| report.from == Some(node(1))), "the lost writes are counted");
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn the_promoted_node_stays_in_use_if_the_old_master_is_unreachable() {
     let (mut harness, _) = Harness::following();
     harness.input(reports(1, refused()));
     the_others_name_the_old_master(&mut harness);
-    let dead = harness.dialled(1).expect("they name the old master");
+    let dead = harness.dialled(1).expect("the Sentinels report the old master");
     harness.input(Input::DialFailed(dead, Error::timed_out("dial")));
     harness.wait(20_000);
     assert!(
@@ -130,7 +130,7 @@ fn the_promoted_node_stays_in_use_if_the_old_master_is_unreachable() {
     assert!(harness.uses(3) && !harness.holds());
     assert!(
         harness.did(|action| matches!(action, Action::Abandon(_))),
-        "what that cost is counted"
+        "the lost writes are counted"
     );
 }
 

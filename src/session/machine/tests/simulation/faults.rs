@@ -85,12 +85,12 @@ impl World {
     pub(super) fn step(&mut self) -> Option<SentinelEvent> {
         let any = node(self.rng.index(3));
         let steps = [SentinelEvent::Selecting, SentinelEvent::Selected(any)];
-        (self.wild && self.rng.below(3) == 0).then(|| steps[self.rng.index(2)].clone())
+        (self.has_faults && self.rng.below(3) == 0).then(|| steps[self.rng.index(2)].clone())
     }
 
     /// Returns what a Sentinel reports about its own failover, which may be false.
     pub(super) fn leading(&mut self) -> Option<Leading> {
-        if !self.wild {
+        if !self.has_faults {
             return Some(Leading::Nothing);
         }
         Some(match self.rng.below(4) {

@@ -25,7 +25,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 const SEEDS: u64 = 1000;
-const WILD_STEPS: usize = 120;
+const FAULT_STEPS: usize = 120;
 const SETTLE_MS: Millis = 8_000;
 /// A Sentinel that was not configured.
 const DISCOVERED: SentinelId = 3;
@@ -44,12 +44,12 @@ struct World {
     /// The role that each dial has reported.
     replication: BTreeMap<Generation, Role>,
     connection: Option<(Generation, usize)>,
-    /// The node in use said that it is a replica.
+    /// The current node has reported the replica role.
     denied: bool,
     gate: Gate,
     pending: VecDeque<Input>,
     /// Faults are still being injected.
-    wild: bool,
+    has_faults: bool,
 }
 
 impl World {
@@ -72,7 +72,7 @@ impl World {
             denied: false,
             gate: Gate::default(),
             pending: VecDeque::new(),
-            wild: true,
+            has_faults: true,
         }
     }
 
@@ -80,7 +80,7 @@ impl World {
         let Some(input) = apply(&mut self.view, self.now, input) else { return };
         self.take_note(&input);
         for action in self.machine.handle(self.now, input) {
-            self.obey(action);
+            self.execute(action);
         }
     }
 
@@ -108,7 +108,7 @@ impl World {
         Ok(())
     }
 
-    fn obey(&mut self, action: Action) {
+    fn execute(&mut self, action: Action) {
         match action {
             Action::AskSentinels => (0..3).for_each(|id| self.answer(id)),
             Action::Dial { generation, node: address, purpose } => {
@@ -150,7 +150,7 @@ impl World {
     fn answer(&mut self, id: usize) {
         let input = if self.reachable[id] {
             let (index, epoch) = self.beliefs[id];
-            let epoch = (!self.wild || self.rng.below(8) > 0).then_some(epoch);
+            let epoch = (!self.has_faults || self.rng.below(8) > 0).then_some(epoch);
             let leading = self.leading();
             let step = self.step();
             reports(id, Answer { epoch, leading, step, ..reporting(node(index), 0) })
@@ -186,7 +186,7 @@ impl World {
     }
 
     fn settle(&mut self) {
-        self.wild = false;
+        self.has_faults = false;
         self.reachable = [true; 3];
         self.beliefs = [(self.master, self.epoch); 3];
         self.send_input(reports(DISCOVERED, refused()));
@@ -211,7 +211,7 @@ impl World {
 fn play(seed: u64) -> Result<(), String> {
     let mut world = World::new(seed);
     world.send_input(Input::Connect);
-    for _ in 0..WILD_STEPS {
+    for _ in 0..FAULT_STEPS {
         world.inject_fault();
         let ms = world.rng.below(120);
         world.pass(ms, false);
