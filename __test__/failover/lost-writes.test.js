@@ -79,4 +79,16 @@ describe('acknowledged writes that the new master lacks', { concurrency: true },
     const [[{ commands }]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
     assert.equal(commands.abandoned, 0);
   });
+
+  it('do not occur for a worker that is blocked during a planned failover', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    await cluster.settled();
+    const { client } = clientFor(t, cluster);
+    await client.rpush('jobs', 'first');
+    await client.blpop('jobs', 0);
+    const next = client.blpop('jobs', 0);
+    const [[{ commands }]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
+    await client.rpush('jobs', 'second');
+    assert.deepEqual([commands.abandoned, await next], [0, ['jobs', 'second']]);
+  });
 });

@@ -37,6 +37,9 @@ impl Dispatcher {
         self.deadlines.next = self.deadlines.next.min(request.deadline);
         self.sequence += 1;
         request.sequence = self.sequence;
+        if request.flags.contains(Flags::BLOCKING) && !self.is_held(&request) {
+            self.probe_before_blocking(request.submitted);
+        }
         self.queue.push(request);
     }
 

@@ -109,6 +109,20 @@ impl Dispatcher {
         }
     }
 
+    /// Queues a probe for the offset of earlier writes, because no heartbeat is answered during a blocking command.
+    /// Without it, a failover would count these writes as possibly lost.
+    pub(super) fn probe_before_blocking(&mut self, now: Millis) {
+        let Some(active) = self.active.as_ref().filter(|_| self.follows_master) else { return };
+        let may_lack_offset = self.tracker.awaits_offset() || !self.queue.is_empty();
+        if may_lack_offset
+            && !active.connection.is_subscribed()
+            && let Some(probe) =
+                self.tracker.probe_for(&active.connection, ProbeNeed::Required, now)
+        {
+            self.queue.push(Request::probe(probe, now));
+        }
+    }
+
     /// Applies the reply to the probe that followed request `sequence`, or to a heartbeat. `is_apart` means that it
     /// did not arrive together with the reply before it.
     pub(super) fn on_probe(&mut self, sequence: u64, reply: &Replication, is_apart: bool) {
