@@ -57,10 +57,7 @@ describe('a process that consumes replies too slowly', () => {
     assert.ok(values.every(({ length }) => length === SIZE));
     assert.equal(await client.echo('in order'), 'in order');
     assert.deepEqual([...new Set(warnings.map(({ code }) => code))], ['REDIS_READING_PAUSED']);
-    assert.match(
-      warnings[0].message,
-      new RegExp(`for \\d{4,} ms nothing more was read from .*:${server.port}`)
-    );
+    assert.match(warnings[0].message, new RegExp(`reading from .*:${server.port} paused for \\d{4,} ms`));
     const { pauses, connections } = client.stats();
     assert.ok(pauses.count >= 1 && pauses.seconds >= 1, JSON.stringify(pauses));
     assert.deepEqual([connections.made, errors], [1, []]);

@@ -130,7 +130,7 @@ fn the_model_detects_a_check_before_the_end_of_the_suspension() {
         outbox.suspend_wake();
         let resume_wake = !outbox.lock().notices.is_empty();
         let mut contents = outbox.lock();
-        contents.attended = false;
+        contents.is_wake_suspended = false;
         contents.woken = resume_wake;
         drop(contents);
         if resume_wake {
