@@ -69,8 +69,6 @@ pub struct Replication {
     pub master: Option<Address>,
     /// The replication offset, if the node is a master.
     pub offset: Option<u64>,
-    /// The offset that each replica has acknowledged, if the node is a master.
-    pub replicas: Vec<u64>,
     pub history: Option<History>,
 }
 
@@ -93,13 +91,8 @@ impl Replication {
         let mut replication = Self::default();
         if text(0) == Some("master") {
             replication.role = Role::Master;
-            if let [_, Reply::Integer(offset), Reply::Array(replicas)] = items {
-                let acknowledged = |replica: &Reply| match replica {
-                    Reply::Array(fields) => fields.get(2)?.as_text()?.parse().ok(),
-                    _ => None,
-                };
+            if let [_, Reply::Integer(offset), Reply::Array(_)] = items {
                 replication.offset = u64::try_from(*offset).ok();
-                replication.replicas = replicas.iter().filter_map(acknowledged).collect();
             }
         } else if text(0) == Some("slave") {
             replication.role = match text(3) {
@@ -125,8 +118,6 @@ impl Replication {
             Some("slave") => Role::Replica,
             _ => Role::Unknown,
         };
-        let acknowledged =
-            |line: &str| line.split_once("state=online,offset=")?.1.split(',').next()?.parse().ok();
         // `second_repl_offset` is the first offset that the node does not have, or -1.
         let branched_at = number("second_repl_offset").and_then(|next| next.checked_sub(1));
         let before = field("master_replid2").map(Box::from).zip(branched_at);
@@ -136,7 +127,6 @@ impl Replication {
             role,
             master: field("master_host").zip(port).map(|(host, port)| Address::new(host, port)),
             offset: number("master_repl_offset").filter(|_| role == Role::Master),
-            replicas: info.lines().filter_map(acknowledged).collect(),
             history: field("master_replid").map(|id| History { current: id.into(), before }),
         }
     }
@@ -147,17 +137,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_both_ids_and_the_replicas_that_are_online() {
+    fn parses_both_replication_ids_and_the_offset() {
         let replication = Replication::from_info(
             "role:master\r\nslave0:ip=a,port=1,state=online,offset=9,lag=0\r\n\
              slave1:ip=b,port=1,state=wait_bgsave,offset=0,lag=0\r\nmaster_replid:ab1\r\n\
              master_replid2:cd2\r\nmaster_repl_offset:12\r\nsecond_repl_offset:8\r\n",
         );
         let history = History { current: "ab1".into(), before: Some(("cd2".into(), 7)) };
-        assert_eq!(
-            (replication.history, replication.offset, replication.replicas),
-            (Some(history), Some(12), vec![9])
-        );
+        assert_eq!((replication.history, replication.offset), (Some(history), Some(12)));
         let first = "master_replid:ab1\r\nmaster_replid2:0000\r\nsecond_repl_offset:-1\r\n";
         assert_eq!(Replication::from_info(first).history.expect("it has an id").before, None);
     }
