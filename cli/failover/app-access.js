@@ -19,7 +19,7 @@ const APP_USER = 'app';
  * @property {boolean} isEnabled false also if the user does not exist
  * @property {boolean} acceptsAnyPassword
  * @property {string[]} passwordHashes
- * @property {string[]} denied what jambonz needs and the user may not use; always empty before Redis 7.0
+ * @property {string[]} [denied] what jambonz needs and the user may not use; unknown before Redis 7.0
  */
 
 /**
@@ -38,7 +38,7 @@ async function readUser({ client }, name) {
     isEnabled: field('flags').includes('on'),
     acceptsAnyPassword: field('flags').includes('nopass'),
     passwordHashes: field('passwords'),
-    denied
+    denied: rights && denied
   };
 }
 
@@ -53,7 +53,10 @@ function differenceOf(atMaster, atReplica) {
     !atMaster.acceptsAnyPassword &&
     atMaster.passwordHashes.every((hash) => atReplica.passwordHashes.includes(hash));
   if (!hasAllPasswords && !atReplica.acceptsAnyPassword) return 'has a different password';
-  const denied = atReplica.denied.filter((name) => !atMaster.denied.includes(name));
+  // During an upgrade, only one of the two nodes may be able to report permissions.
+  const deniedAtMaster = atMaster.denied;
+  if (!deniedAtMaster || !atReplica.denied) return undefined;
+  const denied = atReplica.denied.filter((name) => !deniedAtMaster.includes(name));
   return denied.length > 0 ? `may not use ${denied.join(', ')}` : undefined;
 }
 
