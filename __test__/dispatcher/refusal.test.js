@@ -88,6 +88,27 @@ describe('an error reply that means that the command was not executed', () => {
     assert.deepEqual(await client.lrange('l', 0, -1), ['1', '2', '3', '4', '5', '6']);
   });
 
+  it('is returned if a later write was executed, which a retry would undo', async () => {
+    const client = connect();
+    await client.ping();
+    await demandReplicas(5);
+    const refused = assert.rejects(client.set('k', 'older'), { code: 'NOREPLICAS' });
+    await Promise.all([refused, client.config('SET', 'min-replicas-to-write', 0), client.set('k', 'newer')]);
+    assert.equal(await client.get('k'), 'newer');
+  });
+
+  it('causes a conflict if the EXEC of a held transaction has ended a later WATCH', async () => {
+    const client = connect();
+    await demandReplicas(5);
+    const held = client.multi().set('other', 'value').exec();
+    await pollUntil(() => client.health().refused > 0);
+    await client.watch('watched');
+    await demandReplicas(0);
+    await held;
+    await server.cli('SET', 'watched', 'theirs');
+    assert.equal(await client.multi().set('watched', 'ours').exec(), null);
+  });
+
   it('causes retries in the original order if several writes get it', async () => {
     await demandReplicas(1);
     const client = connect();

@@ -88,6 +88,17 @@ describe('waitReplicas', { concurrency: true }, () => {
     assert.deepEqual([await write, await replica.cli('GET', 'n')], [1, '1']);
   });
 
+  it('does not report an executed write as unsent if the next login fails', async (t) => {
+    const { master, replica, client } = await replicatedRedis(t);
+    const id = await client.client('ID');
+    replica.pause();
+    const rejected = assert.rejects(client.incr('n'), { code: 'ERR_REDIS_AUTH', executed: 'maybe' });
+    await pollUntil(async () => /flags=b/.test(await master.cli('CLIENT', 'LIST', 'ID', id)));
+    await master.cli('CONFIG', 'SET', 'requirepass', 'changed');
+    await master.cli('CLIENT', 'KILL', 'ID', id);
+    await rejected;
+  });
+
   it('never sends a rejected write to the next master', async (t) => {
     const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000 });
     const { client } = clientFor(t, cluster, { waitReplicas: 1, waitTimeout: 100 });

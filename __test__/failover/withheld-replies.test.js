@@ -101,6 +101,19 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     await check();
   });
 
+  it('do not cause the loss of a subscription that follows them', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const { client } = clientFor(t, cluster);
+    const { client: other } = clientFor(t, cluster);
+    await Promise.all([client.ping(), other.ping()]);
+    cluster.master.pause();
+    const replies = Promise.all([client.incr('n'), client.subscribe('news')]);
+    await Promise.all([once(other, 'node'), cluster.failover()]);
+    cluster.master.resume();
+    await replies;
+    assert.equal(await other.publish('news', 'hello'), 1);
+  });
+
   it('are replayed after an abandoned promotion, except for pops and scripts, which wait', async (t) => {
     const cluster = await clusterFor(t, { downAfter: 10_000 });
     const { client } = clientFor(t, cluster);

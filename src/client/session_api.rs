@@ -185,11 +185,11 @@ impl Client {
         // With both locks held, no reply is between the inbox and the dispatcher.
         let mut inbox = self.inbox();
         let mut dispatcher = self.dispatcher();
-        dispatcher.expire(now, &mut tape);
-        if !tape.is_empty() {
+        let has_expired = dispatcher.expire(now, &mut tape);
+        if has_expired {
             inbox.refresh_expected(&dispatcher);
         }
-        if dispatcher.send_write_probe(now) || !tape.is_empty() {
+        if dispatcher.send_write_probe(now) || has_expired || !tape.is_empty() {
             flush_or_wait(&mut dispatcher);
         }
         self.outbox.push(&mut tape);

@@ -1,5 +1,6 @@
 //! Completes the requests whose replies have arrived.
 
+use super::refused::Overtaking;
 use super::{
     CompletedRequests, Dispatcher, Expected, FailoverStatus, Flags, Note, ProbeReply, Refusal,
     Request, WritesRefused,
@@ -51,7 +52,9 @@ impl Dispatcher {
         let mut replies =
             if is_direct { Vec::new() } else { tape.split_at(&completed.starts) }.into_iter();
         let mut released = self.reply_search.is_some() || !is_direct;
-        let (mut refused, mut last_select) = (Vec::new(), 0);
+        let mut refused = Vec::new();
+        let mut overtaking = Overtaking::default();
+        let mut is_refusing = self.active.as_ref().is_some_and(|it| it.writes_refused.is_some());
         let mut notes = completed.notes.drain(..).peekable();
         let mut probes = completed.probes.drain(..).peekable();
         for index in 0..completed.count {
@@ -62,16 +65,12 @@ impl Dispatcher {
             let reply = replies.next();
             let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
             let probe_reply = probes.next_if(|probe| probe.index == index);
-            if let Some(probe) = request.probe
-                && probe_reply.as_ref().is_some_and(|reply| reply.replication.is_denied)
-            {
+            let is_denied = probe_reply.as_ref().is_some_and(|reply| reply.replication.is_denied);
+            if let Some(probe) = request.probe.filter(|_| is_denied) {
                 active.connection.deny(probe);
             }
             self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
             let sequence = request.sequence;
-            if request.flags.contains(Flags::SELECT) {
-                last_select = sequence;
-            }
             if let Some(Note::Refused(kind, text)) = note {
                 if matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly) {
                     active.writes_refused.get_or_insert_with(|| WritesRefused::new(&text));
@@ -79,12 +78,17 @@ impl Dispatcher {
                 request.flags.remove(Flags::WRITE_PROBE);
                 request.refusal = Some(text);
                 refused.push(request);
+                is_refusing = true;
                 continue;
+            }
+            let has_failed = matches!(note, Some(Note::Failed));
+            if is_refusing {
+                overtaking.record(&request, has_failed);
             }
             released |= self.apply_to_connection(&mut request, note.as_ref(), tape);
             if !request.flags.intersects(Flags::ABANDONED | Flags::INTERNAL) {
                 if let Some(reply) = reply {
-                    self.withhold(request, reply, matches!(note, Some(Note::Failed)));
+                    self.withhold(request, reply, has_failed);
                 } else if self.follows_master && request.changes_data() {
                     self.tracker.acknowledge(self.tracker.position(), now);
                 }
@@ -93,9 +97,7 @@ impl Dispatcher {
                 self.on_probe(sequence, &replication, is_apart);
             }
         }
-        if !refused.is_empty() {
-            self.resend_refused(refused, last_select, tape);
-        }
+        self.handle_refused(refused, &overtaking, tape);
         if !is_direct {
             self.release(now, tape);
         }

@@ -47,7 +47,7 @@ pub enum Idle {
 impl Dispatcher {
     /// Stops sending on this connection because the application reconnects. Replies are still delivered.
     pub fn retire(&mut self) {
-        self.retired = Some(Retired::Reconnecting);
+        self.retired.get_or_insert(Retired::Reconnecting);
     }
 
     /// Stops sending on this connection because another node replaces its node.

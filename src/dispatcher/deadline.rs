@@ -25,27 +25,28 @@ impl Default for Deadlines {
 }
 
 impl Dispatcher {
-    /// Rejects everything that is past its deadline.
-    pub fn expire(&mut self, now: u64, tape: &mut Tape) {
+    /// Rejects everything that is past its deadline. Returns true if the flags of a request in flight may have changed.
+    pub fn expire(&mut self, now: u64, tape: &mut Tape) -> bool {
         if self.is_connected() != self.deadlines.was_connected {
             self.deadlines.was_connected = !self.deadlines.was_connected;
             self.deadlines.changed_at = now;
         }
         self.reject_unreplicated(now, tape);
-        if now >= self.deadlines.next {
-            self.reject_overdue(now, tape);
-        }
+        let has_expired = now >= self.deadlines.next && self.reject_overdue(now, tape);
         self.release(now, tape);
+        has_expired
     }
 
-    fn reject_overdue(&mut self, now: u64, tape: &mut Tape) {
+    fn reject_overdue(&mut self, now: u64, tape: &mut Tape) -> bool {
         let overdue: Vec<bool> =
             self.queue.iter().map(|request| self.expires_at(request) <= now).collect();
-        if overdue.contains(&true) {
+        let has_expired = overdue.contains(&true);
+        if has_expired {
             self.reject(&overdue, now, tape);
         }
         let open = self.queue.iter().filter(|request| !request.flags.contains(Flags::ABANDONED));
         self.deadlines.next = open.map(|request| request.deadline).min().unwrap_or(u64::MAX);
+        has_expired
     }
 
     /// True while commands wait for a connected server, and not for a connection or for another master.

@@ -13,6 +13,7 @@ mod gate;
 mod oversized_reply;
 mod queue;
 mod refusal;
+mod refused;
 mod replay;
 mod replica_wait;
 mod request;

@@ -55,12 +55,13 @@ impl Queue {
     /// Moves other commands before the waiting writes, up to the next `SELECT`, which changes the database.
     pub fn move_reads_first(&mut self) {
         let mut held = Vec::new();
-        let mut after_select = false;
+        let mut is_after_select = false;
         for request in std::mem::take(&mut self.waiting) {
-            let first = request.flags.intersects(Flags::INTERNAL | Flags::WRITE_PROBE);
-            after_select |= !first && request.flags.contains(Flags::SELECT);
-            let may_overtake = !after_select && !request.flags.contains(Flags::WRITE);
-            if first || may_overtake {
+            let flags = request.flags;
+            let is_internal = flags.contains(Flags::INTERNAL);
+            is_after_select |= !is_internal && flags.contains(Flags::SELECT);
+            let is_held_write = flags.contains(Flags::WRITE) && !flags.contains(Flags::WRITE_PROBE);
+            if is_internal || (!is_after_select && !is_held_write) {
                 self.waiting.push_back(request);
             } else {
                 held.push(request);

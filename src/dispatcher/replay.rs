@@ -38,7 +38,8 @@ impl ReplayLog {
         if request.changes_data() {
             request.is_replayable() && self.bytes < MAX_REPLAY_BYTES
         } else {
-            self.is_empty() || !request.is("quit")
+            // The client must stay open until it is known whether its writes need a replay.
+            !request.is("quit")
         }
     }
 }
@@ -109,6 +110,13 @@ impl Dispatcher {
     /// After a change of connection, queues the writes of an abandoned promotion that the new node lacks.
     pub(super) fn queue_replays(&mut self, now: Millis) {
         if !self.replay.is_abandoned {
+            // The unconfirmed master may have restarted without its data.
+            let before = self.replay.writes.len();
+            let tracker = &self.tracker;
+            self.replay
+                .writes
+                .retain_mut(|write| write.select_execution(tracker) == Some(Replicated::Yes));
+            self.counters.replays.lost += (before - self.replay.writes.len()) as u64;
             return;
         }
         let mut replays = Vec::new();

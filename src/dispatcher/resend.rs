@@ -1,4 +1,4 @@
-//! Decides which requests are sent again: after a refusal, after a lost connection, and on the next master.
+//! Decides which requests are sent again: after a lost connection, and on the next master.
 
 use super::replica_wait::GroupCommit;
 use super::{
@@ -24,38 +24,6 @@ enum Outcome {
 }
 
 impl Dispatcher {
-    /// Requeues requests that the server rejected without executing them. `last_select` is the last `SELECT` that was
-    /// completed together with them.
-    pub(super) fn resend_refused(
-        &mut self,
-        refused: Vec<Request>,
-        last_select: u64,
-        tape: &mut Tape,
-    ) {
-        self.counters.refused += refused.len() as u64;
-        let mut sent = self.queue.sent().iter().rev();
-        let select = sent.find(|request| request.flags.contains(Flags::SELECT));
-        let last_select = select.map_or(last_select, |request| request.sequence);
-        let mut retries = Vec::new();
-        for request in refused {
-            if request.flags.contains(Flags::ABANDONED) {
-                continue;
-            }
-            if request.flags.contains(Flags::WATCHED) {
-                // The server has dropped the WATCH together with the transaction that it refused.
-                push_conflict(&request, tape);
-            } else if request.sequence >= last_select {
-                retries.push(request);
-            } else if request.flags.is_settled() {
-                self.counters.replays.lost += u64::from(request.flags.contains(Flags::REPLAY));
-            } else {
-                // A retry would run in the database of a later SELECT.
-                push_refusal(&request, request.refusal.as_deref().unwrap_or_default(), tape);
-            }
-        }
-        self.queue.put_back(retries);
-    }
-
     /// Makes `connection` the current connection; the previous one must be detached. The gate stays as it is, because this
     /// may be the wrong node for the requests that it holds.
     pub fn attach(
@@ -109,7 +77,6 @@ impl Dispatcher {
             complete = 0;
         }
         let message = format!("{LOST_BEFORE_REPLY} ({cause})");
-        self.watched.connection_lost();
         // Without an identity, the next connection may lead to another server.
         let by_server =
             connection.identity().filter(|_| connection.stream().was_closed_by_server());
@@ -146,12 +113,10 @@ impl Dispatcher {
                 retries.push(request);
             }
         }
+        self.invalidate_watches(tape);
         self.queue.retain_waiting(|request| {
-            if request.flags.contains(Flags::WATCHED) {
-                push_conflict(request, tape);
-            }
             request.flags.remove(Flags::WRITE_PROBE);
-            !request.flags.intersects(Flags::WATCHED | Flags::INTERNAL)
+            !request.flags.contains(Flags::INTERNAL)
         });
         if let Some((last, identity)) = last_candidate.zip(by_server)
             && retries.iter().any(|request| request.flags.contains(Flags::IDEMPOTENT))
@@ -161,6 +126,18 @@ impl Dispatcher {
         }
         self.queue.put_back(retries);
         cause.clone_into(&mut self.cause);
+    }
+
+    /// The server no longer watches the keys, so each transaction that depends on them ends as a conflict.
+    pub(super) fn invalidate_watches(&mut self, tape: &mut Tape) {
+        self.watched.invalidate();
+        self.queue.retain_waiting(|request| {
+            let is_watched = request.flags.contains(Flags::WATCHED);
+            if is_watched {
+                push_conflict(request, tape);
+            }
+            !is_watched
+        });
     }
 
     /// Handles a request that the lost `connection` may have executed. Returns the request if it may still be retried.
@@ -264,8 +241,11 @@ impl Dispatcher {
                 is_missing || is_idempotent || (flags.contains(Flags::HELPER) && is_other_server);
             return if is_retried { Outcome::Resend } else { Outcome::MaybeExecuted };
         }
-        let is_about_connection =
-            flags.intersects(Flags::SELECT | Flags::SUBSCRIPTION | Flags::UNWATCH);
+        if flags.contains(Flags::SUBSCRIPTION) {
+            // JavaScript restores only the subscriptions whose reply it has received.
+            return Outcome::Resend;
+        }
+        let is_about_connection = flags.intersects(Flags::SELECT | Flags::UNWATCH);
         let is_read = is_idempotent && !flags.contains(Flags::WRITE) && !is_about_connection;
         if replicated == Replicated::Yes || !(is_read || request.changes_data()) {
             return Outcome::Deliver;

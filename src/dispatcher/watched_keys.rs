@@ -30,7 +30,7 @@ impl WatchedKeys {
         self.active
     }
 
-    pub fn connection_lost(&mut self) {
+    pub fn invalidate(&mut self) {
         self.lost |= self.active;
     }
 }

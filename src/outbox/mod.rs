@@ -37,6 +37,8 @@ pub mod failure {
     pub const NO_REPLY: u32 = 10;
     /// The write was executed, but too few replicas have confirmed it within `waitTimeout`.
     pub const NOT_REPLICATED: u32 = 11;
+    /// The server refuses the credentials, and the command was sent on an earlier connection.
+    pub const AUTH_SENT: u32 = 12;
 }
 
 /// With more bytes of uncollected replies, reading stops. JavaScript collects all at once; then reading

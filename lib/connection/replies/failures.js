@@ -22,6 +22,7 @@ const ERRORS = {
   QUEUE_FULL: ['ERR_REDIS_QUEUE_FULL', 'no', 'rejected'],
   OFFLINE: ['ERR_REDIS_OFFLINE', 'no', 'rejected'],
   AUTH: ['ERR_REDIS_AUTH', 'no', 'was not sent'],
+  AUTH_SENT: ['ERR_REDIS_AUTH', 'maybe', 'may have been executed'],
   RETRIES: ['ERR_REDIS_MAX_RETRIES', 'no', 'was not sent', ' (maxRetriesPerRequest)'],
   RETRIES_SENT: ['ERR_REDIS_MAX_RETRIES', 'maybe', 'may have been executed', ' since (maxRetriesPerRequest)'],
   NOT_REPLICATED: ['ERR_REDIS_NOT_REPLICATED', 'yes', 'was executed, but is not replicated'],

@@ -61,7 +61,7 @@ impl Machine {
         let extra_delay = if error.is_wrong_role() { WRONG_ROLE_DELAY_MS } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
         if error.is_auth() {
-            let codes = FailureCodes { unsent: failure::AUTH, sent: failure::AUTH };
+            let codes = FailureCodes { unsent: failure::AUTH, sent: failure::AUTH_SENT };
             self.actions.push(Action::FailWaiting { codes, message: error.brief() });
         }
         self.count_failure();
