@@ -3,7 +3,7 @@
 // Wraps a sink for the options that affect every command: `waitReplicas`, `role` and `reconnectOnError`.
 
 const { performance } = require('../clock');
-const { DURABLE, ADMIN, NO_DATA, NO_RETRY, WRITE } = require('../commands/delivery');
+const { AWAITS_REPLICAS, ADMIN, NO_DATA, NO_RETRY, WRITE } = require('../commands/delivery');
 const { ReplyError } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
@@ -21,7 +21,7 @@ function withMiddleware(core, sink) {
   const { role, waitReplicas, reconnectOnError } = core.options;
   let wrapped = sink;
   // The addon withholds the reply to a durable write until WAIT has confirmed it.
-  if (waitReplicas > 0) wrapped = withWriteFlag(wrapped, DURABLE, ADMIN | NO_DATA);
+  if (waitReplicas > 0) wrapped = withWriteFlag(wrapped, AWAITS_REPLICAS, ADMIN | NO_DATA);
   // A client that reads from replicas does not retry a rejected write, because any other replica would reject
   // it, too.
   if (role !== 'master') wrapped = withWriteFlag(wrapped, NO_RETRY);

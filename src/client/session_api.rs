@@ -189,7 +189,7 @@ impl Client {
         if has_expired {
             inbox.refresh_expected(&dispatcher);
         }
-        if dispatcher.send_write_probe(now) || has_expired || !tape.is_empty() {
+        if dispatcher.send_trial_write(now) || has_expired || !tape.is_empty() {
             flush_or_wait(&mut dispatcher);
         }
         self.outbox.push(&mut tape);
@@ -242,7 +242,7 @@ impl Client {
         let queue = dispatcher.queue();
         // A blocking command is expected to wait, so its age does not count.
         let waits = |request: &&Request| {
-            !request.flags.is_settled() && !request.flags.contains(Flags::BLOCKING)
+            !request.flags.has_no_caller() && !request.flags.contains(Flags::BLOCKING)
         };
         let oldest = queue.iter().find(waits);
         Load {

@@ -75,7 +75,7 @@ impl Dispatcher {
                 if matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly) {
                     active.writes_refused.get_or_insert_with(|| WritesRefused::new(&text));
                 }
-                request.flags.remove(Flags::WRITE_PROBE);
+                request.flags.remove(Flags::TRIAL_WRITE);
                 request.refusal = Some(text);
                 refused.push(request);
                 is_refusing = true;
@@ -86,15 +86,15 @@ impl Dispatcher {
                 overtaking.record(&request, has_failed);
             }
             released |= self.apply_to_connection(&mut request, note.as_ref(), tape);
-            if !request.flags.intersects(Flags::ABANDONED | Flags::INTERNAL) {
+            if !request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
                 if let Some(reply) = reply {
                     self.withhold(request, reply, has_failed);
                 } else if self.follows_master && request.changes_data() {
                     self.tracker.acknowledge(self.tracker.position(), now);
                 }
             }
-            if let Some(ProbeReply { replication, is_apart, .. }) = probe_reply {
-                self.on_probe(sequence, &replication, is_apart);
+            if let Some(ProbeReply { replication, arrived_separately, .. }) = probe_reply {
+                self.on_probe(sequence, &replication, arrived_separately);
             }
         }
         self.handle_refused(refused, &overtaking, tape);
@@ -112,9 +112,9 @@ impl Dispatcher {
         tape: &mut Tape,
     ) -> bool {
         let Some(active) = &mut self.active else { return false };
-        let is_write_probe = request.flags.contains(Flags::WRITE_PROBE);
-        if is_write_probe {
-            request.flags.remove(Flags::WRITE_PROBE);
+        let is_trial_write = request.flags.contains(Flags::TRIAL_WRITE);
+        if is_trial_write {
+            request.flags.remove(Flags::TRIAL_WRITE);
             active.writes_refused = None;
         }
         match note {
@@ -126,7 +126,7 @@ impl Dispatcher {
                 self.on_wait_reply(reply, tape);
                 true
             }
-            _ => is_write_probe,
+            _ => is_trial_write,
         }
     }
 

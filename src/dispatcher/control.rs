@@ -8,7 +8,7 @@ use crate::time::Millis;
 use std::sync::Arc;
 
 /// Redis counts its good replicas this often (`hz 10`), so an earlier probe would get the same reply.
-const WRITE_PROBE_INTERVAL_MS: Millis = 100;
+const TRIAL_WRITE_INTERVAL_MS: Millis = 100;
 
 /// The node rejects writes with `NOREPLICAS` or `READONLY`. Writes wait, while other commands are sent.
 #[derive(Debug)]
@@ -87,14 +87,16 @@ impl Dispatcher {
 
     /// True if a non-idempotent command is in flight.
     pub fn has_non_idempotent(&self) -> bool {
-        let settled = Flags::IDEMPOTENT | Flags::ABANDONED;
+        let settled = Flags::IDEMPOTENT | Flags::EXPIRED;
         self.queue.sent().iter().any(|request| !request.flags.intersects(settled))
     }
 
     /// True if the application waits for a reply that is not queued behind a blocking command.
     pub fn awaits_replies(&self) -> bool {
         let flags = self.queue.sent().iter().map(|request| request.flags);
-        flags.take_while(|flags| !flags.contains(Flags::BLOCKING)).any(|flags| !flags.is_settled())
+        flags
+            .take_while(|flags| !flags.contains(Flags::BLOCKING))
+            .any(|flags| !flags.has_no_caller())
     }
 
     /// True while the next transaction is under a `WATCH`.
@@ -127,18 +129,18 @@ impl Dispatcher {
         }
     }
 
-    /// If the node rejects writes, marks the oldest write to be sent as a probe. When the node accepts it, the other
+    /// If the node rejects writes, marks the oldest write to be sent as a trial. When the node accepts it, the other
     /// writes follow. Returns true if there is something to send.
-    pub fn send_write_probe(&mut self, now: u64) -> bool {
+    pub fn send_trial_write(&mut self, now: u64) -> bool {
         let Some(active) = &mut self.active else { return false };
         let Some(writes_refused) = &mut active.writes_refused else { return false };
-        let is_write_probe = |request: &Request| request.flags.contains(Flags::WRITE_PROBE);
-        if now < writes_refused.next_try || self.queue.sent().iter().any(is_write_probe) {
+        let is_trial_write = |request: &Request| request.flags.contains(Flags::TRIAL_WRITE);
+        if now < writes_refused.next_try || self.queue.sent().iter().any(is_trial_write) {
             return false;
         }
-        writes_refused.next_try = now + WRITE_PROBE_INTERVAL_MS;
+        writes_refused.next_try = now + TRIAL_WRITE_INTERVAL_MS;
         match self.queue.waiting_mut(0).find(|request| request.flags.contains(Flags::WRITE)) {
-            Some(oldest) => oldest.flags.insert(Flags::WRITE_PROBE),
+            Some(oldest) => oldest.flags.insert(Flags::TRIAL_WRITE),
             None => active.writes_refused = None,
         }
         true
@@ -149,7 +151,7 @@ impl Dispatcher {
         let withheld = self.queue.remove_withheld(|_| true);
         for request in withheld.into_iter().chain(self.queue.take_waiting()) {
             let was_sent = request.attempts > 0 || request.history.is_some();
-            if !request.flags.is_settled() {
+            if !request.flags.has_no_caller() {
                 tape.push_failure(
                     request.id,
                     if was_sent { codes.sent } else { codes.unsent },
@@ -166,7 +168,7 @@ impl Dispatcher {
         self.active = None;
         let message = "Connection is closed.";
         for request in self.queue.take_sent().0 {
-            if !request.flags.is_settled() {
+            if !request.flags.has_no_caller() {
                 tape.push_failure(request.id, failure::CLOSED_IN_FLIGHT, message);
             }
         }

@@ -44,7 +44,7 @@ impl Dispatcher {
         if has_expired {
             self.reject(&overdue, now, tape);
         }
-        let open = self.queue.iter().filter(|request| !request.flags.contains(Flags::ABANDONED));
+        let open = self.queue.iter().filter(|request| !request.flags.contains(Flags::EXPIRED));
         self.deadlines.next = open.map(|request| request.deadline).min().unwrap_or(u64::MAX);
         has_expired
     }
@@ -56,7 +56,7 @@ impl Dispatcher {
 
     /// When a request expires if the state of the connection stays as it is.
     fn expires_at(&self, request: &Request) -> u64 {
-        if request.flags.contains(Flags::ABANDONED) {
+        if request.flags.contains(Flags::EXPIRED) {
             return u64::MAX;
         }
         if request.flags.intersects(Flags::USER_TIMEOUT | Flags::INTERNAL) {
@@ -99,14 +99,14 @@ impl Dispatcher {
         for (request, _) in self.queue.sent_mut().zip(sent).filter(|(_, overdue)| **overdue) {
             // An earlier refusal does not apply, because this attempt may have been executed.
             fail_at_deadline(request, true, now, &self.cause, tape);
-            request.flags.insert(Flags::ABANDONED);
+            request.flags.insert(Flags::EXPIRED);
             request.flags.remove(Flags::REPLAY);
         }
         for (request, _) in
             self.queue.waiting().iter().zip(waiting).filter(|(_, overdue)| **overdue)
         {
             match self.refusal_of(request) {
-                Some(refusal) if request.attempts == 0 && !request.flags.is_settled() => {
+                Some(refusal) if request.attempts == 0 && !request.flags.has_no_caller() => {
                     push_refusal(request, refusal, tape);
                 }
                 _ => fail_at_deadline(request, request.attempts > 0, now, &self.cause, tape),
@@ -118,7 +118,7 @@ impl Dispatcher {
 }
 
 fn fail_at_deadline(request: &Request, sent: bool, now: u64, cause: &str, tape: &mut Tape) {
-    if request.flags.is_settled() {
+    if request.flags.has_no_caller() {
         return;
     }
     let waited = now.saturating_sub(request.submitted);

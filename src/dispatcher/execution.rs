@@ -72,8 +72,8 @@ impl Request {
 
     /// True for a write under `waitReplicas` that no `WAIT` has confirmed, unless it has failed.
     pub(super) fn awaits_replicas(&self) -> bool {
-        self.flags.contains(Flags::DURABLE)
-            && !self.flags.is_settled()
+        self.flags.contains(Flags::AWAITS_REPLICAS)
+            && !self.flags.has_no_caller()
             && !self.last_execution().is_some_and(|it| it.is_replicated || it.is_error)
     }
 }

@@ -26,7 +26,7 @@ bitflags::bitflags! {
         /// Each reply is a hash that is returned as an object.
         const OBJECT = 1 << 10;
         /// The request is a write under `waitReplicas`, or the internal `WAIT` that follows such writes.
-        const DURABLE = 1 << 11;
+        const AWAITS_REPLICAS = 1 << 11;
         /// The application has set this deadline, so it also limits the wait for a connected server.
         const USER_TIMEOUT = 1 << 12;
         /// The request runs a script, which may return any error. Only the server's exact texts count as refusals.
@@ -45,7 +45,7 @@ bitflags::bitflags! {
         const NO_DATA = 1 << 19;
         /// The write is sent to test whether the master accepts writes again. JavaScript cannot set this flag or the
         /// following ones.
-        const WRITE_PROBE = 1 << 26;
+        const TRIAL_WRITE = 1 << 26;
         /// The write is being replayed, so no caller waits for its reply.
         const REPLAY = 1 << 28;
         /// The request is a transaction under a `WATCH`.
@@ -53,7 +53,7 @@ bitflags::bitflags! {
         /// The Rust core itself sends the request, so the reply does not go to JavaScript.
         const INTERNAL = 1 << 30;
         /// The promise was rejected at its deadline, but the reply will still arrive.
-        const ABANDONED = 1 << 31;
+        const EXPIRED = 1 << 31;
     }
 }
 
@@ -63,7 +63,7 @@ impl Flags {
 
     /// Converts flags from JavaScript, and ignores the internal ones.
     pub fn from_js(bits: u32) -> Self {
-        Self::from_bits_truncate(bits & (Self::WRITE_PROBE.bits() - 1))
+        Self::from_bits_truncate(bits & (Self::TRIAL_WRITE.bits() - 1))
     }
 
     /// The flags of an internal request.
@@ -72,7 +72,7 @@ impl Flags {
     }
 
     /// True if no caller waits for the reply.
-    pub fn is_settled(self) -> bool {
-        self.intersects(Self::ABANDONED | Self::INTERNAL | Self::REPLAY)
+    pub fn has_no_caller(self) -> bool {
+        self.intersects(Self::EXPIRED | Self::INTERNAL | Self::REPLAY)
     }
 }

@@ -53,7 +53,7 @@ impl OversizedReplySearch {
 
     /// True if the reply of this request may be why the server has closed the connection.
     pub fn is_candidate(request: &Request) -> bool {
-        !request.flags.is_settled()
+        !request.flags.has_no_caller()
             && !request.flags.intersects(Flags::BLOCKING | Flags::BLOCKING_POP)
     }
 

@@ -60,7 +60,7 @@ impl Queue {
             let flags = request.flags;
             let is_internal = flags.contains(Flags::INTERNAL);
             is_after_select |= !is_internal && flags.contains(Flags::SELECT);
-            let is_held_write = flags.contains(Flags::WRITE) && !flags.contains(Flags::WRITE_PROBE);
+            let is_held_write = flags.contains(Flags::WRITE) && !flags.contains(Flags::TRIAL_WRITE);
             if is_internal || (!is_after_select && !is_held_write) {
                 self.waiting.push_back(request);
             } else {

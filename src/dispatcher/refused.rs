@@ -63,7 +63,7 @@ impl Dispatcher {
         let last_select = select.map_or(last_select, |request| request.sequence);
         let mut retries = Vec::new();
         for request in refused {
-            if request.flags.contains(Flags::ABANDONED) {
+            if request.flags.contains(Flags::EXPIRED) {
                 continue;
             }
             if request.flags.contains(Flags::WATCHED) {
@@ -71,7 +71,7 @@ impl Dispatcher {
                 push_conflict(&request, tape);
             } else if request.sequence >= last_select {
                 retries.push(request);
-            } else if request.flags.is_settled() {
+            } else if request.flags.has_no_caller() {
                 self.counters.replays.lost += u64::from(request.flags.contains(Flags::REPLAY));
             } else {
                 // A retry would run in the database of a later SELECT.

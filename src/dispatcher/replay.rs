@@ -2,7 +2,7 @@
 //! announcement, and the Sentinels then abandoned that promotion. Without the replay, following early would lose writes
 //! that other clients keep.
 //!
-//! Writes whose reply depends on the data, such as pops, locks and the application's scripts, are never replayed. They
+//! Pops, conditional writes such as locks, and the application's scripts are never replayed. They
 //! are held until the promotion is confirmed.
 
 use super::{Dispatcher, Execution, FailoverStatus, Flags, Gate, Request};

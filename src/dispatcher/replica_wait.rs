@@ -67,7 +67,7 @@ impl Dispatcher {
         // The connection counts as silent only after the timeout.
         let silent_from = last.submitted.max(connection.last_received()) + timeout;
         let mut wait = Request::internal(commands.get_packed_pipeline().into(), silent_from);
-        wait.flags.insert(Flags::DURABLE);
+        wait.flags.insert(Flags::AWAITS_REPLICAS);
         wait.replies = 2;
         self.submit_internal(wait);
         self.group_commit.is_waiting = true;

@@ -105,7 +105,7 @@ impl Request {
         let is_helper_script =
             self.flags.contains(Flags::HELPER) && self.flags.contains(Flags::SCRIPT);
         (self.flags.contains(Flags::REPLAYABLE) || is_helper_script)
-            && !self.flags.intersects(Flags::WATCHED | Flags::DURABLE | Flags::NO_RETRY)
+            && !self.flags.intersects(Flags::WATCHED | Flags::AWAITS_REPLICAS | Flags::NO_RETRY)
     }
 
     /// The database of a `SELECT`.
@@ -149,7 +149,7 @@ pub struct ProbeReply {
     pub index: usize,
     pub replication: Replication,
     /// The reply did not arrive together with the reply before it.
-    pub is_apart: bool,
+    pub arrived_separately: bool,
 }
 
 /// What the dispatcher needs to know about the reply to a request.

@@ -72,9 +72,9 @@ impl Dispatcher {
         let Some(ActiveConnection { connection, .. }) = self.active.take() else { return };
         self.last_reply = connection.last_received();
         self.group_commit = GroupCommit::default();
-        let (sent, mut complete) = self.queue.take_sent();
+        let (sent, mut fully_written) = self.queue.take_sent();
         if self.retired == Some(Retired::NothingRan) {
-            complete = 0;
+            fully_written = 0;
         }
         let message = format!("{LOST_BEFORE_REPLY} ({cause})");
         // Without an identity, the next connection may lead to another server.
@@ -86,12 +86,12 @@ impl Dispatcher {
             && connection.stream().is_acknowledged();
         let (mut retries, mut last_candidate) = (Vec::new(), None);
         for (index, mut request) in sent.into_iter().enumerate() {
-            if request.flags.intersects(Flags::ABANDONED | Flags::INTERNAL) {
+            if request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
                 continue;
             }
             let popped_nothing =
                 request.flags.contains(Flags::BLOCKING_POP) && connection.stream().has_ended();
-            let was_sent_in_part = index >= complete && request.is_executed_whole();
+            let was_sent_in_part = index >= fully_written && request.is_executed_whole();
             let may_have_run = !popped_nothing && !was_sent_in_part;
             if by_server.is_some() && may_have_run && OversizedReplySearch::is_candidate(&request) {
                 let reply_search = self.reply_search.as_ref().filter(|_| is_alone);
@@ -102,7 +102,7 @@ impl Dispatcher {
                 }
                 last_candidate = Some(request.sequence);
             }
-            request.flags.remove(Flags::WRITE_PROBE);
+            request.flags.remove(Flags::TRIAL_WRITE);
             request.attempts += 1;
             if may_have_run {
                 retries.extend(self.requeue_in_doubt(request, &connection, &message, tape));
@@ -115,7 +115,7 @@ impl Dispatcher {
         }
         self.invalidate_watches(tape);
         self.queue.retain_waiting(|request| {
-            request.flags.remove(Flags::WRITE_PROBE);
+            request.flags.remove(Flags::TRIAL_WRITE);
             !request.flags.contains(Flags::INTERNAL)
         });
         if let Some((last, identity)) = last_candidate.zip(by_server)
@@ -253,7 +253,7 @@ impl Dispatcher {
         let keeps_order = is_missing || !is_before_kept_write;
         if (is_missing || is_idempotent) && keeps_order && is_same_database {
             Outcome::Resend
-        } else if flags.contains(Flags::DURABLE) {
+        } else if flags.contains(Flags::AWAITS_REPLICAS) {
             Outcome::MaybeExecuted
         } else {
             Outcome::Deliver

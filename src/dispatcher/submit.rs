@@ -111,7 +111,7 @@ impl Dispatcher {
             let flags = request.flags;
             let is_refused = refuses_writes
                 && flags.contains(Flags::WRITE)
-                && !flags.contains(Flags::WRITE_PROBE);
+                && !flags.contains(Flags::TRIAL_WRITE);
             let is_later = request.sequence > last.min(end_of_group);
             let is_held = active.needs_select || is_refused || is_later || is_withholding;
             flags.contains(Flags::INTERNAL) || (!is_held && admits(gate, &self.replay, request))

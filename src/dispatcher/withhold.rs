@@ -94,7 +94,7 @@ impl Dispatcher {
             let starts_range = !is_idempotent && !has_non_idempotent;
             has_non_idempotent |= !is_idempotent;
             let ends_range =
-                is_last && (has_non_idempotent || write.flags.contains(Flags::DURABLE));
+                is_last && (has_non_idempotent || write.flags.contains(Flags::AWAITS_REPLICAS));
             let need = if needs_all || starts_range || ends_range {
                 ProbeNeed::Required
             } else if !is_idempotent {
@@ -123,9 +123,14 @@ impl Dispatcher {
         }
     }
 
-    /// Applies the reply to the probe that followed request `sequence`, or to a heartbeat. `is_apart` means that it
+    /// Applies the reply to the probe that followed request `sequence`, or to a heartbeat. `arrived_separately` means that it
     /// did not arrive together with the reply before it.
-    pub(super) fn on_probe(&mut self, sequence: u64, reply: &Replication, is_apart: bool) {
+    pub(super) fn on_probe(
+        &mut self,
+        sequence: u64,
+        reply: &Replication,
+        arrived_separately: bool,
+    ) {
         let branch = self.tracker.position().branch;
         let Some(offset) = self.tracker.on_probe(reply) else { return };
         let newest_first = self.queue.withheld_mut().rev().chain(self.replay.writes_mut().rev());
@@ -140,7 +145,7 @@ impl Dispatcher {
                 break;
             }
             position.end = offset;
-            if is_own_probe && (is_large || !is_apart) {
+            if is_own_probe && (is_large || !arrived_separately) {
                 let margin = if is_large { SERVER_READ_BYTES as u64 } else { 1 };
                 position.after = position.after.max(offset.saturating_sub(margin));
             }

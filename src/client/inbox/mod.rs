@@ -248,16 +248,16 @@ impl Inbox {
     fn finish_reply(&mut self, error: Option<&[u8]>) -> Result<(), ReadError> {
         let Some(current) = &mut self.current else { return Ok(()) };
         let flags = current.expected.flags;
-        let is_wait = flags.contains(Flags::INTERNAL) && flags.contains(Flags::DURABLE);
+        let is_wait = flags.contains(Flags::INTERNAL) && flags.contains(Flags::AWAITS_REPLICAS);
         if current.missing == 0 {
             let start = current.reply;
             let replication = Replication::parse(&self.take_reply(start));
             if flags.contains(Flags::INTERNAL) {
                 self.signal(NodeSignal::Role(replication.role));
             }
-            let is_apart = std::mem::take(&mut self.is_probe_apart);
+            let arrived_separately = std::mem::take(&mut self.is_probe_apart);
             let index = self.completed.count;
-            self.completed.probes.push(ProbeReply { index, replication, is_apart });
+            self.completed.probes.push(ProbeReply { index, replication, arrived_separately });
         } else {
             match error.map(<[u8]>::trim_ascii_end) {
                 Some(_) if is_wait => {}
@@ -290,7 +290,7 @@ impl Inbox {
             flags.contains(Flags::SELECT).then_some(Note::Selected)
         };
         // A refused request gets its reply later. The id of an abandoned one may belong to another command by now.
-        if flags.intersects(Flags::ABANDONED | Flags::INTERNAL)
+        if flags.intersects(Flags::EXPIRED | Flags::INTERNAL)
             || matches!(note, Some(Note::Refused(..)))
         {
             self.tape.rewind(start);
