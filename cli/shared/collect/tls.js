@@ -81,7 +81,9 @@ function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, na
       settle({ failure: /** @type {Error} */ (error).message });
       return;
     }
-    socket.setTimeout(TIMEOUT_MS, () => settle({ failure: `no handshake within ${TIMEOUT_MS} ms` }));
+    socket.setTimeout(TIMEOUT_MS, () =>
+      settle({ failure: socket?.connecting ? 'ETIMEDOUT' : `no handshake within ${TIMEOUT_MS} ms` })
+    );
     socket.once('error', (/** @type {any} */ error) => settle({ failure: error.code ?? error.message }));
     socket.once('secureConnect', () => {
       try {
