@@ -128,7 +128,7 @@ test('unneeded passwords for data nodes and Sentinels only cause a warning', asy
   assert.deepEqual(errors, []);
   assert.ok(warnings.every(({ code }) => code === 'REDIS_PASSWORD_NOT_NEEDED'));
   assert.deepEqual(
-    warnings.map(({ message }) => message.split(' is given ')[0]),
+    warnings.map(({ message }) => message.split(' requires no password')[0]),
     [`Sentinel ${nodeOf(cluster.sentinels[0])}`, nodeOf(cluster.master)]
   );
   assert.doesNotMatch(JSON.stringify(warnings), /for nothing/);
