@@ -6,6 +6,7 @@ use super::{
     Request, WritesRefused,
 };
 use crate::resp::Tape;
+use crate::time::Millis;
 use std::collections::VecDeque;
 
 /// The state of a connection after replies were matched with their requests.
@@ -49,9 +50,22 @@ impl Dispatcher {
         let now = connection.last_received();
         self.detect_demotion(completed);
         let is_direct = self.delivers_directly(completed.count);
+        let is_plain = is_direct && self.complete_plain(completed, now);
+        let released = !is_plain && self.complete_each(completed, is_direct, now, tape);
+        self.reply_outcome(released || self.reply_search.is_some())
+    }
+
+    /// Completes requests one by one. Returns true if held requests may now be sent.
+    fn complete_each(
+        &mut self,
+        completed: &mut CompletedRequests,
+        is_direct: bool,
+        now: Millis,
+        tape: &mut Tape,
+    ) -> bool {
         let mut replies =
             if is_direct { Vec::new() } else { tape.split_at(&completed.starts) }.into_iter();
-        let mut released = self.reply_search.is_some() || !is_direct;
+        let mut released = !is_direct;
         let mut refused = Vec::new();
         let mut overtaking = Overtaking::default();
         let mut is_refusing = self.active.as_ref().is_some_and(|it| it.writes_refused.is_some());
@@ -101,7 +115,22 @@ impl Dispatcher {
         if !is_direct {
             self.release(now, tape);
         }
-        self.reply_outcome(released)
+        released
+    }
+
+    /// The fast path: completes requests whose replies need no handling. Returns false if these are not such requests.
+    fn complete_plain(&mut self, completed: &CompletedRequests, now: Millis) -> bool {
+        let accepts_writes = self.active.as_ref().is_some_and(|it| it.writes_refused.is_none());
+        if !accepts_writes || !completed.notes.is_empty() || !completed.probes.is_empty() {
+            return false;
+        }
+        for request in self.queue.drain_completed(completed.count) {
+            self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
+            if self.follows_master && request.changes_data() && !request.flags.has_no_caller() {
+                self.tracker.acknowledge(self.tracker.position(), now);
+            }
+        }
+        true
     }
 
     /// Applies the effect of an executed request on the connection. Returns true if held requests may now be sent.

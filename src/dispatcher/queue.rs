@@ -159,6 +159,11 @@ impl Queue {
         self.sent.pop_front()
     }
 
+    /// Removes the `count` oldest requests in flight.
+    pub fn drain_completed(&mut self, count: usize) -> impl Iterator<Item = Request> {
+        self.sent.drain(..count.min(self.sent.len()))
+    }
+
     pub fn push_withheld(&mut self, request: Request) {
         self.withheld.push_back(request);
     }
