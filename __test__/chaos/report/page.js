@@ -44,6 +44,7 @@ const COMMON = {
 const FAULT_COLUMNS = {
   ...COMMON,
   'reported as lost': ({ abandoned }, { client }) => (client === 'native' ? count(abandoned) : '-'),
+  replayed: ({ madeAgain }, { client }) => (client === 'native' ? count(madeAgain) : '-'),
   'out of order': ({ outOfOrder }) => count(outOfOrder),
   'counter error': ({ counterError }) => count(counterError)
 };
