@@ -6,7 +6,7 @@ const INTERRUPTED = 'Interrupted before the failover started.';
 
 /** What SENTINEL FAILOVER without a write pause means for clients other than this package. */
 const UNPAUSED_FAILOVER_COST =
-  'ioredis, node-redis and others lose what they write to the old master until the Sentinels make it a replica, eight seconds later or more';
+  'ioredis, node-redis and others lose what they write to the old master until they learn of the failover, which takes ioredis eight seconds or more';
 
 /** @type {Record<import('./run').Mode, string>} */
 const CONSEQUENCES = {
