@@ -7,6 +7,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const table = require('../lib/commands/command-table');
 const { SENTENCES } = require('./command-sentences');
+const { mustMatch } = require('./lib');
 
 const FILE = path.join(__dirname, '..', 'index.d.ts');
 const GENERATED = /( *\/\/ <generated>\n)[\s\S]*?( *\/\/ <\/generated>\n)/;
@@ -16,7 +17,7 @@ const REFUSED = ['hello', 'psync', 'replconf', 'reset', 'sync'];
 
 /** @param {string} types @returns {string[]} those that `Redis` does not describe by hand, such as `multi` */
 function typedCommands(types) {
-  const [, body = ''] = /export class Redis .*\{\n([\s\S]*?)\n {2}\}/.exec(types) ?? [];
+  const [, body] = mustMatch(types, /export class Redis .*\{\n([\s\S]*?)\n {2}\}/, FILE);
   const own = new Set([...body.matchAll(/^ {4}(\w+)[(<]/gm)].map(([, name]) => name));
   return Object.keys(table).filter((name) => !own.has(name) && !REFUSED.includes(name));
 }
@@ -43,7 +44,7 @@ const inside = (text) => text.trim().slice(1, -1).trim();
 
 /** @param {string} types @returns {Map<string, string>} the members of `Signatures` */
 function signaturesIn(types) {
-  const [, body = ''] = /interface Signatures \{\n([\s\S]*?)\n {2}\}/.exec(types) ?? [];
+  const [, body] = mustMatch(types, /interface Signatures \{\n([\s\S]*?)\n {2}\}/, FILE);
   const members = split(body.replace(/^ *\/\/.*$/gm, '').replace(/\s+/g, ' '), ';');
   return new Map(
     members.map((member) => [member.slice(0, member.indexOf(':')), member.replace(/^\w+: /, '')])
@@ -82,7 +83,8 @@ function withCommands(types) {
   const head =
     '  // biome-ignore format: one command per line\n  interface RedisCommands<C extends Context> {\n';
   const body = typedCommands(types).flatMap((name) => members(name, signatures.get(name)));
-  return types.replace(GENERATED, (_, begin, end) => `${begin}${head}${body.join('')}  }\n${end}`);
+  const [block, begin, end] = mustMatch(types, GENERATED, FILE);
+  return types.replace(block, () => `${begin}${head}${body.join('')}  }\n${end}`);
 }
 
 if (require.main === module) fs.writeFileSync(FILE, withCommands(fs.readFileSync(FILE, 'utf8')));

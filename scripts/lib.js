@@ -46,6 +46,20 @@ function fail(error) {
   process.exitCode = 1;
 }
 
+/**
+ * Finds the place that a generator reads or replaces. Throws if it is missing, so that the generator cannot do
+ * nothing unnoticed.
+ * @param {string} text
+ * @param {RegExp} pattern
+ * @param {string} file where the text comes from
+ * @returns {RegExpExecArray}
+ */
+function mustMatch(text, pattern, file) {
+  const match = pattern.exec(text);
+  if (!match) throw new Error(`${file} has nothing that matches ${pattern}`);
+  return match;
+}
+
 /** @param {number} start from performance.now() */
 const since = (start) => `${((performance.now() - start) / 1000).toFixed(1)} s`;
 
@@ -172,6 +186,7 @@ module.exports = {
   ROOT,
   ensureDependencies,
   fail,
+  mustMatch,
   npm,
   readArguments,
   readPattern,

@@ -77,6 +77,21 @@ describe('the types', () => {
     assert.equal(fs.readFileSync(path.join(ROOT, 'docs/api.md'), 'utf8'), apiPage());
   });
 
+  it('are not generated into a file that has lost its marker', () => {
+    assert.throws(
+      () => withCommands(TYPES.replace('// <generated>', '')),
+      /index\.d\.ts has nothing that matches/
+    );
+  });
+
+  it('have every helper in docs/api.md', () => {
+    const { client, ...helpers } = createHelpers({ lazyConnect: true });
+    client.disconnect();
+    const page = source('docs/api.md');
+    const missing = Object.keys(helpers).filter((name) => !page.includes(`\n- \`${name}(`));
+    assert.deepEqual(missing, []);
+  });
+
   it('declare no unknown command', () => {
     const [, body] = /interface RedisCommands<[^\n]*\n([\s\S]*?)\n {2}\}/.exec(TYPES);
     const names = new Set([...body.matchAll(/\*\/ '?([\w-]+)/g)].map(([, name]) => name));
