@@ -16,6 +16,7 @@ const { TOOLS_USER, dataNodeLines } = require('./server-config');
 /**
  * @typedef {object} RedisOptions
  * @property {string} [binary] default: what findRedis finds
+ * @property {import('./server-config').Settings} [settings] default 'quick'
  * @property {string} [host] default '127.0.0.1'
  * @property {number} [port] default: a free one
  * @property {string} [username] only for `url`: the user that clients are meant to be
@@ -181,7 +182,7 @@ async function startOnFreePort(fixedPort, host, create) {
 }
 
 /**
- * Starts a Redis without persistence in a temporary folder and resolves when it answers.
+ * Starts a Redis in a temporary folder and resolves when it answers.
  * @param {RedisOptions} [options]
  * @returns {Promise<RedisServer>}
  */

@@ -1,7 +1,9 @@
 'use strict';
 
+const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startDelayProxy } = require('./delay-proxy');
+const { documentedLogin } = require('./documented-config');
 const { pollUntilNo } = require('./poll');
 const { findRedis } = require('./redis-binary');
 const { RedisServer, startOnFreePort, startRedis } = require('./redis-server');
@@ -11,12 +13,13 @@ const { currentMaster, whyGroupIsNotReady, whyReplicasAreNotLinked } = require('
 /**
  * @typedef {object} ClusterOptions
  * @property {string} [binary] default: what findRedis finds
+ * @property {import('./server-config').Settings} [settings] default 'quick'
  * @property {string} [name] of the master, default 'mymaster'
  * @property {number} [replicas] default 2
  * @property {number} [sentinels] default 3
  * @property {number} [quorum] default 2, or the number of Sentinels if that is less
  * @property {number} [downAfter] ms, default 1000
- * @property {number} [failoverTimeout] ms, default 10000
+ * @property {number} [failoverTimeout] ms; default 10000 with the `quick` settings
  * @property {string} [password] of the data nodes
  * @property {string[]} [users] ACL lines of the data nodes
  * @property {string[]} [args] further redis.conf lines of the data nodes
@@ -26,6 +29,8 @@ const { currentMaster, whyGroupIsNotReady, whyReplicasAreNotLinked } = require('
  * @property {string[]} [groups] names of further masters, each with its own nodes, watched by the same Sentinels
  * @property {boolean} [announceHostnames] Sentinels answer 'localhost' instead of 127.0.0.1; default false
  */
+
+/** @typedef {{username?: string, password?: string, sentinelUsername?: string, sentinelPassword?: string}} Login */
 
 const HOST = '127.0.0.1';
 const READY_LIMIT_MS = 30_000;
@@ -108,8 +113,12 @@ class SentinelCluster extends SentinelGroup {
     this.startedAt = performance.now();
     /** @type {Array<{stop: () => void}>} */
     this.proxies = [];
-    this.password = options.password;
-    this.sentinelPassword = options.sentinelPassword;
+    const { settings, password, sentinelPassword, tls } = options;
+    /** @type {Login} the credentials of an app */
+    this.login = settings === 'documented' ? documentedLogin('app.env') : { password, sentinelPassword };
+    this.password = this.login.password;
+    this.sentinelPassword = this.login.sentinelPassword;
+    this.tls = tls;
     /** @type {Record<string, SentinelGroup>} all groups by name, the cluster's own included */
     this.groups = { [this.name]: this };
     for (const group of groups.slice(1)) {
@@ -118,18 +127,28 @@ class SentinelCluster extends SentinelGroup {
     }
   }
 
-  /** The environment that makes a jambonz app use this cluster. */
+  /** The options with which this package or ioredis uses this cluster as an app. */
+  get clientOptions() {
+    const sentinels = this.sentinels.map(({ host, port }) => ({ host, port }));
+    const tls = this.tls && { ca: fs.readFileSync(this.tls.ca) };
+    const secure = tls && { tls, sentinelTLS: tls, enableTLSForSentinelMode: true };
+    return { sentinels, name: this.name, ...this.login, ...secure };
+  }
+
+  /** The environment that makes a jambonz app use this cluster, apart from the variables for TLS. */
   get env() {
-    /** @type {Record<string, string>} */
-    const env = {
+    const { username, password, sentinelUsername, sentinelPassword } = this.login;
+    const variables = Object.entries({
       JAMBONES_REDIS_SENTINELS: this.sentinels.map(({ host, port }) => `${host}:${port}`).join(','),
-      JAMBONES_REDIS_SENTINEL_MASTER_NAME: this.name
-    };
-    if (this.password !== undefined) env.JAMBONES_REDIS_SENTINEL_PASSWORD = this.password;
-    if (this.sentinelPassword !== undefined) {
-      env.JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD = this.sentinelPassword;
-    }
-    return env;
+      JAMBONES_REDIS_SENTINEL_MASTER_NAME: this.name,
+      JAMBONES_REDIS_SENTINEL_USERNAME: username,
+      JAMBONES_REDIS_SENTINEL_PASSWORD: password,
+      JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: sentinelUsername,
+      JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: sentinelPassword
+    });
+    return /** @type {Record<string, string>} */ (
+      Object.fromEntries(variables.filter(([, value]) => value !== undefined))
+    );
   }
 
   /**
@@ -183,29 +202,41 @@ async function allStarted(starting) {
 }
 
 /**
+ * Lets the first synchronization start at once. By default, it waits 5 s for more replicas.
+ * @param {RedisServer} master
+ * @returns {Promise<() => Promise<unknown>>} restores the setting
+ */
+async function skipSyncDelay(master) {
+  const [setting, seconds] = await master.cli('CONFIG', 'GET', 'repl-diskless-sync-delay');
+  await master.cli('CONFIG', 'SET', setting, 0);
+  return () => master.cli('CONFIG', 'SET', setting, seconds);
+}
+
+/**
  * @param {string} name
  * @param {ClusterOptions & {binary: string}} options
  */
 async function startGroup(name, options) {
-  const { binary, password, users, tls, announceHostnames } = options;
+  const { binary, settings, password, users, tls, announceHostnames } = options;
   const args = [...(options.args ?? []), ...(announceHostnames ? ['replica-announce-ip localhost'] : [])];
-  const common = { binary, host: HOST, password, users, tls, args };
+  const common = { binary, settings, host: HOST, password, users, tls, args };
   const master = await startRedis(common);
+  const nodes = [master];
   try {
+    const restoreDelay = settings === 'defaults' ? await skipSyncDelay(master) : undefined;
     const replicas = Array.from({ length: options.replicas ?? 2 }, () =>
       startRedis({ ...common, replicaOf: { host: HOST, port: master.port } })
     );
-    return new SentinelGroup(name, master, await allStarted(replicas));
+    nodes.push(...(await allStarted(replicas)));
+    // A Sentinel looks again only after a second if its first look shows it a replica that is still syncing.
+    const complaint = () => whyReplicasAreNotLinked(master, nodes.slice(1));
+    await pollUntilNo(complaint, { timeout: READY_LIMIT_MS, what: `${name} is not replicated` });
+    await restoreDelay?.();
+    return new SentinelGroup(name, master, nodes.slice(1));
   } catch (error) {
-    await master.stop();
+    await stopAll(nodes);
     throw error;
   }
-}
-
-/** @param {SentinelGroup} group just started */
-async function replicasLinked({ name, master, replicas }) {
-  const complaint = () => whyReplicasAreNotLinked(master, replicas);
-  await pollUntilNo(complaint, { timeout: READY_LIMIT_MS, what: `${name} is not replicated` });
 }
 
 /**
@@ -214,12 +245,13 @@ async function replicasLinked({ name, master, replicas }) {
  * @returns {import('./sentinel-config').SentinelSettings}
  */
 function sentinelSettings(groups, options) {
-  const { sentinels = 3, sentinelPassword, announceHostnames = false } = options;
+  const { settings = 'quick', sentinels = 3, sentinelPassword, announceHostnames = false } = options;
   return {
+    settings,
     address: announceHostnames ? 'localhost' : HOST,
     quorum: options.quorum ?? Math.min(2, sentinels),
     downAfter: options.downAfter ?? 1000,
-    failoverTimeout: options.failoverTimeout ?? 10_000,
+    failoverTimeout: options.failoverTimeout ?? (settings === 'quick' ? 10_000 : undefined),
     sentinelPassword,
     announceHostnames,
     groups: groups.map(({ name, master, replicas }) => {
@@ -281,8 +313,6 @@ async function startCluster(clusterOptions = {}) {
   let cluster;
   try {
     for (const name of names) groups.push(await startGroup(name, options));
-    // A Sentinel looks again only after a second if its first look shows it a replica that is still syncing.
-    await Promise.all(groups.map(replicasLinked));
     cluster = new SentinelCluster(groups, await startSentinels(groups, options), options);
     await Promise.all(Object.values(cluster.groups).map((group) => group.waitUntilReady()));
     return cluster;

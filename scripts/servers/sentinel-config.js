@@ -1,6 +1,7 @@
 'use strict';
 
 const { randomBytes } = require('node:crypto');
+const { documentedLines } = require('./documented-config');
 const { TOOLS_USER, commonLines, quoted } = require('./server-config');
 
 /**
@@ -18,10 +19,11 @@ const { TOOLS_USER, commonLines, quoted } = require('./server-config');
 
 /**
  * @typedef {object} SentinelSettings
+ * @property {import('./server-config').Settings} settings
  * @property {string} address what Sentinels call the machine: an IP address or a host name
  * @property {number} quorum
  * @property {number} downAfter ms
- * @property {number} failoverTimeout ms
+ * @property {number} [failoverTimeout] ms
  * @property {string} [sentinelPassword]
  * @property {boolean} announceHostnames
  * @property {Group[]} groups
@@ -30,19 +32,38 @@ const { TOOLS_USER, commonLines, quoted } = require('./server-config');
 const newSentinelId = () => randomBytes(20).toString('hex');
 
 /**
+ * The directives that do not depend on the test: credentials, and all else that the documented file sets.
+ * @param {SentinelSettings & {tls?: import('./server-config').TlsFiles}} options
+ * @returns {string[]} about the master `mymaster`
+ */
+function baseLines({ settings, tls }) {
+  if (settings === 'documented') return documentedLines('sentinel.conf', tls);
+  const { username, password } = TOOLS_USER;
+  return [
+    `sentinel sentinel-user ${username}`,
+    `sentinel sentinel-pass ${password}`,
+    `sentinel auth-user mymaster ${username}`,
+    `sentinel auth-pass mymaster ${password}`
+  ];
+}
+
+/** @param {string} line */
+const isAboutMaster = (line) => line.includes(' mymaster ');
+
+/**
  * Replicas are written down as if they had been discovered already.
  * @param {Group} group
- * @param {SentinelSettings} settings
+ * @param {SentinelSettings} options
  */
-function groupLines({ name, masterPort, replicaPorts }, settings) {
-  const { address, quorum, downAfter, failoverTimeout } = settings;
+function groupLines({ name, masterPort, replicaPorts }, options) {
+  const { address, quorum, downAfter, failoverTimeout } = options;
   return [
     `sentinel monitor ${name} ${address} ${masterPort} ${quorum}`,
+    ...baseLines(options)
+      .filter(isAboutMaster)
+      .map((line) => line.replace('mymaster', name)),
     `sentinel down-after-milliseconds ${name} ${downAfter}`,
-    `sentinel failover-timeout ${name} ${failoverTimeout}`,
-    `sentinel parallel-syncs ${name} 1`,
-    `sentinel auth-user ${name} ${TOOLS_USER.username}`,
-    `sentinel auth-pass ${name} ${TOOLS_USER.password}`,
+    ...(failoverTimeout ? [`sentinel failover-timeout ${name} ${failoverTimeout}`] : []),
     ...replicaPorts.map((port) => `sentinel known-replica ${name} ${address} ${port}`)
   ];
 }
@@ -56,13 +77,12 @@ function groupLines({ name, masterPort, replicaPorts }, settings) {
 function sentinelLines(options, id) {
   const { sentinelPassword, announceHostnames, address, groups } = options;
   const lines = [...commonLines(options), `sentinel myid ${id}`];
+  lines.push(...baseLines(options).filter((line) => !isAboutMaster(line)));
   if (announceHostnames) {
     // Must stand before the first host name; without it `sentinel monitor` refuses one.
     lines.push('sentinel resolve-hostnames yes', 'sentinel announce-hostnames yes');
     lines.push(`sentinel announce-ip ${address}`);
   }
-  const { username, password } = TOOLS_USER;
-  lines.push(`sentinel sentinel-user ${username}`, `sentinel sentinel-pass ${password}`);
   if (sentinelPassword !== undefined) lines.push(`requirepass ${quoted(sentinelPassword)}`);
   return [...lines, ...groups.flatMap((group) => groupLines(group, options))];
 }

@@ -1,5 +1,13 @@
 'use strict';
 
+const { documentedLines } = require('./documented-config');
+
+/**
+ * Where the configuration comes from. `documented`: the files in docs/operations/, with their ACL users. `defaults`:
+ * the server's defaults. `quick`: no snapshots and short delays, for tests that depend on neither.
+ * @typedef {'documented' | 'defaults' | 'quick'} Settings
+ */
+
 /**
  * @typedef {object} TlsFiles paths of PEM files
  * @property {string} ca
@@ -52,6 +60,7 @@ function commonLines({ host, port, dir, tls, users = [] }) {
  * @param {string} options.host
  * @param {number} options.port
  * @param {string} options.dir
+ * @param {Settings} [options.settings]
  * @param {TlsFiles} [options.tls]
  * @param {string[]} [options.users]
  * @param {string} [options.password]
@@ -61,11 +70,11 @@ function commonLines({ host, port, dir, tls, users = [] }) {
  * @returns {string[]}
  */
 function dataNodeLines(options) {
-  const { password, replicaOf, unixSocket, args = [] } = options;
-  const lines = [...commonLines(options), "save ''", 'appendonly no'];
-  // By default, a full resynchronization waits 5 s for more replicas.
-  lines.push('repl-diskless-sync-delay 0');
-  lines.push(`masteruser ${TOOLS_USER.username}`, `masterauth ${TOOLS_USER.password}`);
+  const { settings = 'quick', tls, password, replicaOf, unixSocket, args = [] } = options;
+  const lines = commonLines(options);
+  if (settings === 'documented') lines.push(...documentedLines('redis.conf', tls));
+  else lines.push(`masteruser ${TOOLS_USER.username}`, `masterauth ${TOOLS_USER.password}`);
+  if (settings === 'quick') lines.push("save ''", 'appendonly no', 'repl-diskless-sync-delay 0');
   if (password !== undefined) lines.push(`requirepass ${quoted(password)}`);
   if (replicaOf) lines.push(`replicaof ${replicaOf.host} ${replicaOf.port}`);
   if (unixSocket) lines.push(`unixsocket ${quoted(unixSocket)}`);
