@@ -165,8 +165,7 @@ jobs:
           docker build --tag app .
           docker run --rm --network host --read-only --user 1000 app
       - name: compose.yaml
-        run: |
-          sudo REAL_IMAGES=1 "$(command -v node)" --test --test-name-pattern 'real image' __test__/setup/command.test.js
+        run: sudo "$(command -v node)" --test __test__/setup/real-images.js
 
   macos:
     needs: pack
