@@ -5,7 +5,7 @@
 
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { wallNow } = require('../scripts/workload/clock');
+const { sharedNow } = require('../scripts/workload/clock');
 const { Ledger } = require('../scripts/workload/ledger');
 const { openLoop } = require('../scripts/workload/open-loop');
 const { serve, tell } = require('../scripts/worker');
@@ -126,7 +126,7 @@ APPS[app.name](app, Number(process.argv[6]));
 setInterval(() => tell('report', app.report()), REPORT_MS);
 serve({
   async stop() {
-    const stoppedAt = wallNow();
+    const stoppedAt = sharedNow();
     await app.stop(SETTLE_MS);
     return { entries: app.entries, events: [], stoppedAt, counters: app.counters };
   }

@@ -3,7 +3,7 @@
 const { once } = require('node:events');
 const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { toWall, until } = require('../scripts/workload/clock');
+const { toShared, until } = require('../scripts/workload/clock');
 const { PromotionWatch } = require('../scripts/workload/promotion-watch');
 const { watchSentinels } = require('../scripts/servers/sentinel-events');
 const { Worker } = require('../scripts/worker');
@@ -213,7 +213,7 @@ class Run {
    */
   #account(before, after, ledgers, list) {
     const { options, deployment } = this;
-    const faultAt = toWall(this.faultAt ?? 0);
+    const faultAt = toShared(this.faultAt ?? 0);
     // No other node replies before the master is marked as down.
     const oldUntil = faultAt + (options.fault === 'failover' ? 0 : DOWN_AFTER_MS);
     const named = ledgers.flatMap((ledger, i) => (ledger ? [{ ...ledger, name: APPS[i] }] : []));

@@ -2,7 +2,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
-const { toWall, until } = require('../../scripts/workload/clock');
+const { toShared, until } = require('../../scripts/workload/clock');
 const { finalState } = require('../../scripts/workload/final-state');
 const { judge, reported } = require('../../scripts/workload/oracle');
 const { clearStage, setStage } = require('./stage');
@@ -40,7 +40,7 @@ async function join(client, { connection }) {
 /**
  * @param {import('./types').Waited} waited
  * @param {string[]} left in the queue
- * @param {number} over when the fault was, wall clock
+ * @param {number} over when the fault was, shared clock
  * @returns {import('./types').Extras}
  */
 function judgeWaiting({ pushed, popped, lastItem, lastMessage }, left, over) {
@@ -64,7 +64,7 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
   const items = await master.cli('LRANGE', list, 0, -1);
   const left = await master.cli('LRANGE', `${list}:queue`, 0, -1);
   const waited = /** @type {import('./types').Waited} */ (ledger.waited);
-  const outcome = judge(ledger, { list: items, state: {} }, toWall(faultAt));
+  const outcome = judge(ledger, { list: items, state: {} }, toShared(faultAt));
   const abandoned = reported(ledger.events, 'abandoned');
   return {
     ...outcome,
@@ -78,7 +78,7 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
     counterLost: 0,
     stale: 0,
     staleFor: 0,
-    extras: judgeWaiting(waited, left, toWall(over)),
+    extras: judgeWaiting(waited, left, toShared(over)),
     events: ledger.events
   };
 }

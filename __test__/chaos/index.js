@@ -39,7 +39,7 @@ const progress = (line) => process.stderr.write(`${line}\n`);
 function tell({ events, lost, lostAt }) {
   if (lostAt) progress(`    ${lost} lost, acknowledged ${lostAt.from} to ${lostAt.to} ms after the fault`);
   for (const { at, name, detail } of events) {
-    progress(`    ${new Date(at).toISOString().slice(11, 23)} ${name} ${JSON.stringify(detail) ?? ''}`);
+    progress(`    ${((at - events[0].at) / 1000).toFixed(3)} s ${name} ${JSON.stringify(detail) ?? ''}`);
   }
 }
 

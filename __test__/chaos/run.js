@@ -2,7 +2,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { finalState } = require('../../scripts/workload/final-state');
-const { toWall, until, within } = require('../../scripts/workload/clock');
+const { toShared, until, within } = require('../../scripts/workload/clock');
 const {
   reported,
   firstWriteAfter,
@@ -57,7 +57,7 @@ async function startLoad({ workload, peers, peerRoutes, client, connection, clus
 function firstWrite({ promotions, faultAt }, { entries }, final, { reference, firstWriteOn }) {
   if (reference === undefined) return undefined;
   if (reference === null) return null;
-  const at = toWall(reference.at);
+  const at = toShared(reference.at);
   // A second failover may have replaced the announced node.
   const promoted = reference.message ? Number(reference.message.split(' ')[4]) : final.node.port;
   const first =
@@ -83,7 +83,7 @@ async function evaluate(stage, injected) {
   };
   const final = await finalState(stage.cluster);
   const demotion = stage.promotions.demotionOf(stage.cluster.master.port);
-  const own = judge(ledger, final, toWall(stage.faultAt));
+  const own = judge(ledger, final, toShared(stage.faultAt));
   const shared = checkSharedKeys(ledger.entries, await readSharedKeys(final));
   const lost = own.lost + shared.lost;
   const abandoned = reported(ledger.events, 'abandoned');
@@ -94,7 +94,7 @@ async function evaluate(stage, injected) {
     abandoned,
     unreported: Math.max(0, lost - abandoned),
     madeAgain: reported(ledger.events, 'madeAgain'),
-    ...staleReads(ledger.entries, demotion && toWall(demotion.at)),
+    ...staleReads(ledger.entries, demotion && toShared(demotion.at)),
     firstWrite: firstWrite(stage, ledger, final, injected),
     extras: { ...injected.extras, ...injected.extrasOf?.(ledger) },
     events: ledger.events

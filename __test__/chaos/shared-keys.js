@@ -6,15 +6,11 @@ const { toObject } = require('../../scripts/servers/resp-client');
 
 /** @typedef {import('./types').Entry} Entry */
 
-/** The clocks of two processes on one machine differ by less than this. */
-const CLOCK_TOLERANCE_MS = 5;
-
 /** @param {Entry} entry */
 const isAcknowledged = (entry) => entry.code === '';
 
 /** @param {Entry} write @param {number} time */
-const acknowledgedBefore = (write, time) =>
-  isAcknowledged(write) && Number(write.settled) + CLOCK_TOLERANCE_MS < time;
+const acknowledgedBefore = (write, time) => isAcknowledged(write) && Number(write.settled) < time;
 
 /**
  * Counts list items that were executed after an item whose RPUSH began only after they had been acknowledged.

@@ -5,7 +5,7 @@ const path = require('node:path');
 const { promisify } = require('node:util');
 const { cached } = require('../../scripts/servers/cache');
 const { Worker } = require('../../scripts/worker');
-const { toWall, until } = require('../../scripts/workload/clock');
+const { toShared, until } = require('../../scripts/workload/clock');
 
 /** The version that is tried. */
 const REDIS_PY = '8.2.1';
@@ -69,7 +69,7 @@ class Workload extends Worker {
    * @returns {Promise<boolean>} whether a write was acknowledged after `at`, within `ms` from now
    */
   writesAfter(at, ms) {
-    return until(() => this.progress.lastAt > toWall(at), ms);
+    return until(() => this.progress.lastAt > toShared(at), ms);
   }
 }
 

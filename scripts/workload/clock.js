@@ -2,11 +2,14 @@
 
 const { performance } = require('node:perf_hooks');
 
-/** Fractional ms since 1970, comparable between the parent and its workers. */
-const wallNow = () => performance.timeOrigin + performance.now();
+/**
+ * Fractional ms on the machine's monotonic clock, which all processes share. `performance.timeOrigin` would not do: it
+ * can be off by tens of milliseconds in each process.
+ */
+const sharedNow = () => Number(process.hrtime.bigint()) / 1e6;
 
 /** @param {number} at on the clock of this process' `performance.now()` */
-const toWall = (at) => performance.timeOrigin + at;
+const toShared = (at) => at + sharedNow() - performance.now();
 
 /**
  * @template T
@@ -35,4 +38,4 @@ async function until(condition, ms) {
   return false;
 }
 
-module.exports = { wallNow, toWall, within, until };
+module.exports = { sharedNow, toShared, within, until };

@@ -1,7 +1,7 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { wallNow } = require('./clock');
+const { sharedNow } = require('./clock');
 
 /** @typedef {import('./types').Entry} Entry */
 
@@ -24,8 +24,9 @@ class Ledger {
   /** Stops issuing commands, and waits at most `limit` ms for the pending ones. */
   async stop(/** @type {number} */ limit) {
     this.running = false;
-    const deadline = wallNow() + limit;
-    while (wallNow() < deadline && this.entries.some(({ settled }) => settled === undefined)) await sleep(20);
+    const deadline = sharedNow() + limit;
+    while (sharedNow() < deadline && this.entries.some(({ settled }) => settled === undefined))
+      await sleep(20);
   }
 
   /**
@@ -35,7 +36,7 @@ class Ledger {
    */
   async run(kind, id, issue) {
     /** @type {Entry} */
-    const entry = { kind, id, issued: wallNow() };
+    const entry = { kind, id, issued: sharedNow() };
     this.entries.push(entry);
     let value;
     try {
@@ -44,7 +45,7 @@ class Ledger {
     } catch (error) {
       entry.code = codeOf(error);
     }
-    entry.settled = wallNow();
+    entry.settled = sharedNow();
     const ok = entry.code === '';
     if (ok && kind !== 'read') {
       this.progress.acknowledged++;

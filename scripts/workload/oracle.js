@@ -1,6 +1,6 @@
 'use strict';
 
-const { toWall } = require('./clock');
+const { toShared } = require('./clock');
 
 /** @typedef {import('./types').Entry} Entry */
 /** @typedef {import('./types').Ledger} Ledger */
@@ -59,19 +59,19 @@ function longestStall({ entries, stoppedAt }) {
  * @param {Entry[]} entries
  * @param {string[]} list of that node
  * @param {{at: number, length: number} | undefined} promotion
- * @returns {number | null} wall clock; null for never
+ * @returns {number | null} shared clock; null for never
  */
 function firstWriteAfter(entries, list, promotion) {
   if (!promotion) return null;
   // Items that were replicated between two polls were acknowledged by the old master, before the promotion was seen.
-  return earliest(entries, new Set(list.slice(promotion.length)), toWall(promotion.at));
+  return earliest(entries, new Set(list.slice(promotion.length)), toShared(promotion.at));
 }
 
 /**
  * @param {Entry[]} entries
  * @param {string[]} list of the node that is the master in the end
- * @param {number} since wall clock
- * @returns {number | null} wall clock of the first write acknowledged since, and still there in the end
+ * @param {number} since shared clock
+ * @returns {number | null} shared clock of the first write acknowledged since, and still there in the end
  */
 function firstWriteSince(entries, list, since) {
   return earliest(entries, new Set(list), since);
@@ -94,7 +94,7 @@ function earliest(entries, ids, since) {
 
 /**
  * @param {Entry[]} entries
- * @param {number | undefined} demotedAt wall clock
+ * @param {number | undefined} demotedAt shared clock
  */
 function staleReads(entries, demotedAt) {
   const stale = entries.filter((entry) => entry.stale);
@@ -106,7 +106,7 @@ function staleReads(entries, demotedAt) {
 /**
  * When the lost writes were acknowledged, relative to the fault.
  * @param {Entry[]} lost
- * @param {number} faultAt wall clock
+ * @param {number} faultAt shared clock
  */
 function lostAt(lost, faultAt) {
   if (lost.length === 0) return undefined;
@@ -117,7 +117,7 @@ function lostAt(lost, faultAt) {
 /**
  * @param {Ledger} ledger
  * @param {{list: string[], state: Record<string, string>}} final of the node that is the master in the end
- * @param {number} faultAt wall clock
+ * @param {number} faultAt shared clock
  */
 function judge(ledger, { list, state }, faultAt) {
   const { entries } = ledger;

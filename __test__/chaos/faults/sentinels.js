@@ -4,7 +4,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { watchSentinels } = require('../../../scripts/servers/sentinel-events');
-const { toWall, until, within } = require('../../../scripts/workload/clock');
+const { toShared, until, within } = require('../../../scripts/workload/clock');
 const { longestStall } = require('../../../scripts/workload/oracle');
 const {
   SAFE,
@@ -91,7 +91,7 @@ const allDown = {
  * @param {number} to
  */
 function stallBetween({ entries, events, stoppedAt }, from, to) {
-  const [first, last] = [toWall(from), toWall(to)];
+  const [first, last] = [toShared(from), toShared(to)];
   const during = entries.filter(({ issued }) => issued >= first && issued < last);
   return { 'stall while down (ms)': longestStall({ entries: during, events, stoppedAt }) };
 }

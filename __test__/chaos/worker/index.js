@@ -3,7 +3,7 @@
 // The process of one client under test. It connects, runs the load, and serves the requests of `../workload.js`.
 
 const { serve, tell } = require('../../../scripts/worker');
-const { wallNow } = require('../../../scripts/workload/clock');
+const { sharedNow } = require('../../../scripts/workload/clock');
 const { CLIENTS } = require('./clients');
 const { codeOf } = require('../../../scripts/workload/ledger');
 const { LoadGenerator } = require('./load');
@@ -23,7 +23,7 @@ const events = [];
 serve({
   connect({ client: name, connection }) {
     const note = (/** @type {string} */ event, /** @type {unknown} */ detail) =>
-      events.push({ at: wallNow(), name: event, detail });
+      events.push({ at: sharedNow(), name: event, detail });
     client = CLIENTS[name](connection, note);
     load = new LoadGenerator(client);
   },
@@ -36,18 +36,18 @@ serve({
     setInterval(() => tell('progress', load.progress), PROGRESS_MS);
   },
   async call({ name, args }) {
-    const issued = wallNow();
+    const issued = sharedNow();
     try {
       const value = await client.call(name, ...args);
-      return { value, code: '', message: '', issued, settled: wallNow() };
+      return { value, code: '', message: '', issued, settled: sharedNow() };
     } catch (error) {
       const message = String(/** @type {any} */ (error)?.message);
-      return { code: codeOf(error), message, issued, settled: wallNow() };
+      return { code: codeOf(error), message, issued, settled: sharedNow() };
     }
   },
   events: () => events,
   async stop({ limit }) {
-    const stoppedAt = wallNow();
+    const stoppedAt = sharedNow();
     const [waited] = await Promise.all([waiting?.stop(), load.stop(limit)]);
     return { entries: load.entries, events, stoppedAt, waited };
   }
@@ -55,5 +55,5 @@ serve({
 
 // An unhandled rejection inside another library must not end the run. The ledger records what its callers received.
 process.on('unhandledRejection', (reason) => {
-  events.push({ at: wallNow(), name: 'unhandledRejection', detail: String(reason) });
+  events.push({ at: sharedNow(), name: 'unhandledRejection', detail: String(reason) });
 });

@@ -1,6 +1,6 @@
 'use strict';
 
-const { wallNow } = require('../../../scripts/workload/clock');
+const { sharedNow } = require('../../../scripts/workload/clock');
 const { Ledger } = require('../../../scripts/workload/ledger');
 const { openLoop } = require('../../../scripts/workload/open-loop');
 
@@ -94,7 +94,7 @@ class LoadGenerator extends Ledger {
    * @param {number} app
    */
   async #overwrite(app) {
-    const field = Math.floor((wallNow() - app * APP_DELAY_MS) / KEY_PERIOD_MS);
+    const field = Math.floor((sharedNow() - app * APP_DELAY_MS) / KEY_PERIOD_MS);
     const id = `${field}:${this.prefix}o${this.serial++}`;
     await this.run('overwrite', id, () => this.client.call('hset', 'shared', field, id, id, 1));
   }

@@ -3,6 +3,7 @@
 import json
 import os
 import socket
+import sys
 import threading
 import time
 
@@ -12,6 +13,8 @@ from redis.sentinel import Sentinel
 FEED_S = 0.1
 # Below the socket's time-out, by default five seconds.
 POP_LIMIT_S = 2
+# The clock of process.hrtime() in Node.js.
+CLOCK = time.CLOCK_MONOTONIC_RAW if sys.platform == "darwin" else time.CLOCK_MONOTONIC
 
 entries = []
 waited = {"pushed": [], "popped": [], "failed": {}, "lastItem": 0, "lastMessage": 0}
@@ -23,7 +26,7 @@ channel = socket.socket(fileno=int(os.environ["NODE_CHANNEL_FD"])).makefile("rw"
 
 
 def now():
-    return time.time() * 1000
+    return time.clock_gettime(CLOCK) * 1000
 
 
 def send(message):

@@ -1,7 +1,7 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { wallNow } = require('../../../scripts/workload/clock');
+const { sharedNow } = require('../../../scripts/workload/clock');
 const { codeOf } = require('../../../scripts/workload/ledger');
 
 const FEED_MS = 100;
@@ -20,7 +20,7 @@ class Waiting {
 
   async start() {
     await this.client.subscribe(this.channel, () => {
-      this.waited.lastMessage = wallNow();
+      this.waited.lastMessage = sharedNow();
     });
     void this.#pop();
     this.fed = this.#feed();
@@ -37,7 +37,7 @@ class Waiting {
       const reply = await this.#counted(this.client.pop(this.queue));
       if (!reply) continue;
       this.waited.popped.push(String(reply[1]));
-      this.waited.lastItem = wallNow();
+      this.waited.lastItem = sharedNow();
     }
   }
 
