@@ -197,7 +197,7 @@ async fn step(stream: &Stream, tls: &mut ClientConnection) -> io::Result<()> {
             other => other.map(drop),
         };
     }
-    stream.readable().await?;
+    // rustls reads 4,096 bytes at a time, and the rest causes no further event. So this reads before it waits.
     match tls.read_tls(&mut RawIo(stream)) {
         Ok(0) => Err(io::ErrorKind::UnexpectedEof.into()),
         Ok(_) => {
@@ -208,7 +208,7 @@ async fn step(stream: &Stream, tls: &mut ClientConnection) -> io::Result<()> {
             }
             outcome.map(drop).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
         }
-        Err(error) if error.kind() == io::ErrorKind::WouldBlock => Ok(()),
+        Err(error) if error.kind() == io::ErrorKind::WouldBlock => stream.readable().await,
         Err(error) => Err(error),
     }
 }

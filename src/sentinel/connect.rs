@@ -64,6 +64,8 @@ impl Authenticated {
     /// Errors are left to the next read: the Sentinel may have sent its reason before it closed the connection.
     async fn write(&mut self, bytes: &[u8]) {
         let _ = self.stream.write_all(bytes).await;
+        // TLS keeps the records that the socket did not accept, and reading does not send them.
+        let _ = self.stream.flush().await;
     }
 
     async fn read_line(&mut self) -> Result<String, Error> {
