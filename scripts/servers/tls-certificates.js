@@ -11,17 +11,23 @@ const run = promisify(execFile);
 
 /**
  * @typedef {object} Certificates all values are paths of PEM files
- * @property {string} ca
- * @property {KeyPair} server for localhost, 127.0.0.1 and ::1; also valid as a client, as replicas need it
+ * @property {string} ca a root; the files of the certificates below it also contain their intermediate CA
+ * @property {KeyPair} server for localhost, 127.0.0.1, ::1 and 80 other names; also valid as a client, as replicas need it
  * @property {KeyPair} client
- * @property {KeyPair} expired for the same names as `server`, ended in 2020
- * @property {KeyPair} notYetValid for the same names as `server`, begins in 2090
+ * @property {KeyPair} expired for the local names of `server`, ended in 2020
+ * @property {KeyPair} notYetValid for the local names of `server`, begins in 2090
  * @property {KeyPair} wrongHost signed by the CA, for another name
  * @property {KeyPair} strangeClient as `client`, but signed by `wrongCa`
  * @property {string} wrongCa a CA that signed none of them
  */
 
 const LOCAL_NAMES = 'DNS:localhost,IP:127.0.0.1,IP:::1';
+/** With these names, the server's chain has more than 5 KB, as chains of company CAs and managed services do. */
+const CLUSTER_NAMES = Array.from(
+  { length: 80 },
+  (_, n) => `DNS:redis-${n}.redis-headless.jambonz.svc.cluster.test`
+);
+const CA_USAGE = 'keyUsage=critical,keyCertSign,cRLSign';
 const VALID_DAYS = 3650;
 
 /** @param {string[]} args */
@@ -36,55 +42,52 @@ async function openssl(args) {
 }
 
 /**
- * Elliptic keys: making an RSA key takes long enough to be noticed in a test run.
- * @param {string} file
+ * @param {string} dir
+ * @param {string} name
+ * @param {'RSA' | 'EC'} type RSA is the most common one, but its keys take longer to make
+ * @returns {Promise<KeyPair>} whose certificate does not exist yet
  */
-async function makeKey(file) {
-  await openssl(['genpkey', '-algorithm', 'EC', '-pkeyopt', 'ec_paramgen_curve:P-256', '-out', file]);
+async function makeKey(dir, name, type) {
+  const pair = { key: path.join(dir, `${name}.key`), cert: path.join(dir, `${name}.crt`) };
+  const size = type === 'RSA' ? 'rsa_keygen_bits:2048' : 'ec_paramgen_curve:P-256';
+  await openssl(['genpkey', '-algorithm', type, '-pkeyopt', size, '-out', pair.key]);
+  return pair;
 }
 
 /**
  * @param {string} dir
  * @param {string} name
+ * @param {'RSA' | 'EC'} type
  * @returns {Promise<KeyPair>}
  */
-async function makeAuthority(dir, name) {
-  const pair = { key: path.join(dir, `${name}.key`), cert: path.join(dir, `${name}.crt`) };
-  await makeKey(pair.key);
-  const subject = ['-subj', `/CN=test ${name}`];
-  const usage = ['-addext', 'keyUsage=critical,keyCertSign,cRLSign'];
-  await openssl([
-    'req',
-    '-x509',
-    '-new',
-    '-key',
-    pair.key,
-    '-out',
-    pair.cert,
-    '-days',
-    `${VALID_DAYS}`,
-    ...subject,
-    ...usage
-  ]);
+async function makeRoot(dir, name, type) {
+  const pair = await makeKey(dir, name, type);
+  const files = ['-key', pair.key, '-out', pair.cert];
+  const fields = ['-days', `${VALID_DAYS}`, '-subj', `/CN=test ${name}`, '-addext', CA_USAGE];
+  await openssl(['req', '-x509', '-new', ...files, ...fields]);
   return pair;
 }
+
+/** @param {string} names */
+const leafExtensions = (names) =>
+  `basicConstraints=critical,CA:false\nsubjectAltName=${names}\n` +
+  'keyUsage=critical,digitalSignature\nextendedKeyUsage=serverAuth,clientAuth';
 
 /**
  * `openssl x509 -req` of the versions still in use cannot date a certificate back; `openssl ca` can, and
  * wants a small folder of its own.
  * @param {string} folder
- * @param {string} names
+ * @param {string} extensions
  */
-async function prepareSigning(folder, names) {
+async function prepareSigning(folder, extensions) {
   await fs.mkdir(folder);
   await fs.writeFile(path.join(folder, 'index'), '');
   const config = [
     '[ca]\ndefault_ca = this',
     `[this]\ndatabase = ${folder}/index\nnew_certs_dir = ${folder}\nrand_serial = yes\ndefault_md = sha256`,
-    'policy = any\nx509_extensions = leaf\nunique_subject = no',
+    'policy = any\nx509_extensions = own\nunique_subject = no',
     '[any]\ncommonName = supplied',
-    `[leaf]\nbasicConstraints = critical,CA:false\nsubjectAltName = ${names}`,
-    'keyUsage = critical,digitalSignature\nextendedKeyUsage = serverAuth,clientAuth',
+    `[own]\n${extensions}`,
     'subjectKeyIdentifier = hash\nauthorityKeyIdentifier = keyid'
   ];
   const file = path.join(folder, 'config');
@@ -93,39 +96,21 @@ async function prepareSigning(folder, names) {
 }
 
 /**
- * @param {string} dir
+ * Writes the certificate of `pair`, named after its file.
+ * @param {KeyPair} pair
  * @param {KeyPair} authority
- * @param {{name: string, names?: string, validity?: string[]}} leaf
- * @returns {Promise<KeyPair>}
+ * @param {string} extensions
+ * @param {string[]} [validity]
  */
-async function makeLeaf(
-  dir,
-  authority,
-  { name, names = LOCAL_NAMES, validity = ['-days', `${VALID_DAYS}`] }
-) {
-  const pair = { key: path.join(dir, `${name}.key`), cert: path.join(dir, `${name}.crt`) };
-  const folder = path.join(dir, `${name}-signing`);
-  const request = path.join(dir, `${name}.csr`);
-  const config = await prepareSigning(folder, names);
-  await makeKey(pair.key);
-  await openssl(['req', '-new', '-key', pair.key, '-subj', `/CN=${name}`, '-out', request]);
-  const signer = ['-cert', authority.cert, '-keyfile', authority.key];
-  await openssl([
-    'ca',
-    '-batch',
-    '-notext',
-    '-config',
-    config,
-    ...signer,
-    ...validity,
-    '-in',
-    request,
-    '-out',
-    pair.cert
-  ]);
+async function sign(pair, authority, extensions, validity = ['-days', `${VALID_DAYS}`]) {
+  const folder = `${pair.cert}-signing`;
+  const config = await prepareSigning(folder, extensions);
+  const request = path.join(folder, 'request');
+  const subject = `/CN=${path.basename(pair.cert, '.crt')}`;
+  await openssl(['req', '-new', '-key', pair.key, '-subj', subject, '-out', request]);
+  const signer = ['-config', config, '-cert', authority.cert, '-keyfile', authority.key];
+  await openssl(['ca', '-batch', '-notext', ...signer, ...validity, '-in', request, '-out', pair.cert]);
   await fs.rm(folder, { recursive: true });
-  await fs.rm(request);
-  return pair;
 }
 
 /**
@@ -134,19 +119,33 @@ async function makeLeaf(
  * @returns {Promise<Certificates>}
  */
 async function makeCertificates(dir) {
-  const [authority, stranger] = await Promise.all([makeAuthority(dir, 'ca'), makeAuthority(dir, 'wrong-ca')]);
+  const [root, intermediate, serverKey, stranger] = await Promise.all([
+    makeRoot(dir, 'ca', 'RSA'),
+    makeKey(dir, 'intermediate', 'RSA'),
+    makeKey(dir, 'server', 'RSA'),
+    makeRoot(dir, 'wrong-ca', 'EC')
+  ]);
+  await sign(intermediate, root, `basicConstraints=critical,CA:true,pathlen:0\n${CA_USAGE}`);
+  /** @param {KeyPair | string} own a key, or the name for a new one @param {string} names @param {string[]} [validity] */
+  const makeLeaf = async (own, names, validity) => {
+    const pair = typeof own === 'string' ? await makeKey(dir, own, 'EC') : own;
+    await sign(pair, intermediate, leafExtensions(names), validity);
+    await fs.appendFile(pair.cert, await fs.readFile(intermediate.cert));
+    return pair;
+  };
+  const strangeClient = await makeKey(dir, 'strange-client', 'EC');
   const past = ['-startdate', '20190101000000Z', '-enddate', '20200101000000Z'];
   const future = ['-startdate', '20900101000000Z', '-enddate', '20950101000000Z'];
-  const [server, client, expired, notYetValid, wrongHost, strangeClient] = await Promise.all([
-    makeLeaf(dir, authority, { name: 'server' }),
-    makeLeaf(dir, authority, { name: 'client', names: 'DNS:client.test' }),
-    makeLeaf(dir, authority, { name: 'expired', validity: past }),
-    makeLeaf(dir, authority, { name: 'not-yet-valid', validity: future }),
-    makeLeaf(dir, authority, { name: 'wrong-host', names: 'DNS:elsewhere.test' }),
-    makeLeaf(dir, stranger, { name: 'strange-client', names: 'DNS:client.test' })
+  const [server, client, expired, notYetValid, wrongHost] = await Promise.all([
+    makeLeaf(serverKey, [LOCAL_NAMES, ...CLUSTER_NAMES].join()),
+    makeLeaf('client', 'DNS:client.test'),
+    makeLeaf('expired', LOCAL_NAMES, past),
+    makeLeaf('not-yet-valid', LOCAL_NAMES, future),
+    makeLeaf('wrong-host', 'DNS:elsewhere.test'),
+    sign(strangeClient, stranger, leafExtensions('DNS:client.test'))
   ]);
   const leaves = { server, client, expired, notYetValid, wrongHost, strangeClient };
-  return { ca: authority.cert, wrongCa: stranger.cert, ...leaves };
+  return { ca: root.cert, wrongCa: stranger.cert, ...leaves };
 }
 
 module.exports = { makeCertificates };
