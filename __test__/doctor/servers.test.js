@@ -283,7 +283,12 @@ describe('doctor with TLS', async () => {
     const server = await serverWith(t, certificates.server);
     const good = await examine(secure(server));
     assert.deepEqual(complaints(good), []);
-    assertFinding(good, 'tls', 'ok', /TLSv1\.3, "server" issued by "test ca" for DNS:localhost/);
+    assertFinding(
+      good,
+      'tls',
+      'ok',
+      /TLSv1\.3, "server" issued by "intermediate" by "test ca" for DNS:localhost/
+    );
     const stranger = await examine(secure(server, certificates.wrongCa));
     assert.equal(stranger.exitCode, 2);
     assertFinding(stranger, 'tls-chain', 'failure', /to the file in JAMBONES_REDIS_TLS_CA_FILE/);
