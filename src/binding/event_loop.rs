@@ -18,10 +18,12 @@ use std::ptr::null_mut;
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
-/// Bun exports functions with the names of libuv's, and ends the process when one is called
-/// (oven-sh/bun#18546).
-fn is_bun(env: Env) -> bool {
-    env.get_global().and_then(|global| global.has_named_property("Bun")).unwrap_or(false)
+/// Other runtimes export functions with the names of libuv's, but cannot run the poller. Bun ends the process when one
+/// is called (oven-sh/bun#18546). Deno frees the handle of an async cleanup hook when the hook returns, so removing the
+/// hook, as Node-API requires, would free it twice.
+fn is_other_runtime(env: Env) -> bool {
+    let has = |name| env.get_global().and_then(|global| global.has_named_property(name));
+    ["Bun", "Deno"].into_iter().any(|name| has(name).unwrap_or(false))
 }
 
 thread_local! {
@@ -108,7 +110,7 @@ impl UvPoller {
         if let Some(poller) = POLLER.with_borrow(Option::clone) {
             return (poller.env == env.raw()).then_some(poller);
         }
-        if is_bun(*env) {
+        if is_other_runtime(*env) {
             return None;
         }
         let uv = Uv::find()?;
