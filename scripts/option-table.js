@@ -33,6 +33,7 @@ supported | commandTimeout | Alias of 'commandDeadline'. The timeout starts when
 supported | keyPrefix | Prefix for every key. As in ioredis, it does not apply to patterns
 supported | lazyConnect | If true, the client does not connect until the first command or 'connect()'
 supported | enableOfflineQueue | If false, a command is rejected with 'ERR_REDIS_OFFLINE' while there is no connection
+supported | enableReadyCheck | If false, the client also connects to a server that replies 'BUSY', so that it can send 'SCRIPT KILL'. This needs 'db: 0', because such a server rejects 'SELECT'. The client always waits for a server that is loading its data
 supported | retryStrategy | Function that returns the reconnection delay after a lost connection or a failed attempt. Any result other than a number closes the client, and so does 'retryStrategy: null'. By default the first attempt is immediate, and each further delay is 'reconnectDelay' longer. A Sentinel update ends the delay early
 supported | maxRetriesPerRequest | Queued commands are rejected after this many failed connection attempts. By default only 'commandDeadline' applies (ioredis: 20)
 supported | reconnectOnError | Function that decides whether an error reply causes a reconnection. If it returns 2, the command is also retried, unless it is part of a transaction. It is not called for errors that the client retries itself, such as 'READONLY' and 'LOADING'
@@ -60,7 +61,6 @@ ignored | failoverDetector | The client always subscribes to all Sentinels
 ignored | sentinelReconnectStrategy | Sentinel connections use a built-in reconnection schedule
 ignored | sentinelMaxConnections | The client connects to all Sentinels
 ignored | disconnectTimeout | A closing client waits at most two seconds for replies
-ignored | enableReadyCheck | The client always waits for a server that is loading its data
 ignored | maxLoadingRetryTime | The client always waits for a server that is loading its data
 ignored | enableAutoPipelining | Commands from one event loop iteration are always sent together
 ignored | autoPipeliningIgnoredCommands | Commands from one event loop iteration are always sent together

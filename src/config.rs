@@ -141,6 +141,8 @@ pub struct Config {
     pub library: Option<(String, String)>,
     /// `READONLY`, so that a replica in a Cluster serves reads.
     pub read_only: bool,
+    /// If false, a server that is busy with a script is accepted, so that `SCRIPT KILL` can be sent.
+    pub ready_check: bool,
     /// TLS for the data nodes.
     pub tls: Option<Arc<TlsContext>>,
     /// 4 or 6 to use only addresses of that family, or 0.
@@ -200,6 +202,7 @@ impl Config {
             client_name: None,
             library: None,
             read_only: false,
+            ready_check: true,
             tls: None,
             family: 0,
             keep_alive: Duration::from_secs(5),

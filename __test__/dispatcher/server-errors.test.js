@@ -78,6 +78,25 @@ describe('a server that is busy', () => {
     assert.equal(client.stats().connections.made, 1);
   });
 
+  it('can have its script killed by a new client without the ready check, while other new clients wait', async (t) => {
+    const { client } = open(t);
+    await client.ping();
+    const endless = assert.rejects(client.eval('while true do end', 0), /killed/i);
+    await assert.rejects(
+      pollUntil(async () => (await server.cli('PING')) !== 'PONG'),
+      /BUSY/
+    );
+    const { client: waiting } = open(t);
+    const written = waiting.set('k', 'v');
+    assert.match((await nextEvent(waiting, 'error')).message, /BUSY/);
+    const { client: rescuer } = open(t, { enableReadyCheck: false });
+    await assert.rejects(rescuer.get('k'), { name: 'ReplyError', code: 'BUSY' });
+    assert.equal(await rescuer.script('KILL'), 'OK');
+    await endless;
+    assert.equal(await written, 'OK');
+    assert.equal(await rescuer.incr('n'), 1);
+  });
+
   it('replies in order on the same connection after a slow script', async (t) => {
     const { client } = open(t, { suspectAfter: 300 });
     await client.ping();

@@ -31,9 +31,9 @@ const DEFAULTS = {
   enableOfflineQueue: true,
   autoResubscribe: true,
   autoResendUnfulfilledCommands: true,
-  /** These have no effect, but some packages read them. */
-  enableAutoPipelining: false,
   enableReadyCheck: true,
+  /** This has no effect, but some packages read it. */
+  enableAutoPipelining: false,
   stringNumbers: false,
   readOnly: false,
   updateSentinels: true,
@@ -111,8 +111,8 @@ const ALIASES = {
 };
 
 const BOOLEAN_OPTIONS =
-  `autoResendUnfulfilledCommands autoResubscribe disableClientInfo enableOfflineQueue lazyConnect
-  noDelay readOnly showFriendlyErrorStack stringNumbers updateSentinels`.split(/\s+/);
+  `autoResendUnfulfilledCommands autoResubscribe disableClientInfo enableOfflineQueue enableReadyCheck
+  lazyConnect noDelay readOnly showFriendlyErrorStack stringNumbers updateSentinels`.split(/\s+/);
 
 /** These limits may be absent. */
 const OPTIONAL_LIMITS = ['maxRetriesPerRequest', 'blockingTimeout', 'blockingTimeoutGrace'];
@@ -152,6 +152,8 @@ function readOptions(args) {
   if (options.path === undefined) options.host = readHost('host', options.host);
   options.sentinels = readSentinels(options);
   if (options.sentinels) options.heartbeatInterval ??= SENTINEL_HEARTBEAT_MS;
+  // ioredis needs this to use TLS with a copy of the options.
+  if (options.sentinels && options.tls) options.enableTLSForSentinelMode = true;
   readNumbers(options);
   const hasDeadline = Boolean(given.commandDeadline || given.commandTimeout);
   if (hasDeadline && given.answerDeadline === undefined) options.answerDeadline = options.commandDeadline;

@@ -94,6 +94,7 @@ pub struct NativeOptions {
     pub version: String,
     /// True to send `READONLY` after the handshake.
     pub read_only: bool,
+    pub enable_ready_check: bool,
     pub tls: Option<NativeTls>,
     pub sentinel_tls: Option<NativeTls>,
     /// The IP version: 4, 6, or 0 for both.
@@ -179,6 +180,7 @@ impl TryFrom<NativeOptions> for Config {
             client_name: options.connection_name,
             library: options.library.map(|name| (name, options.version)),
             read_only: options.read_only,
+            ready_check: options.enable_ready_check,
             tls,
             family: options.family,
             keep_alive: ms(options.keep_alive),

@@ -213,6 +213,8 @@ impl<'a> Handshake<'a> {
                 }
                 Step::Auth => return Err(self.credentials.rejected(text).at("AUTH")),
                 Step::Select => return Err(Error::no_database(connection.database, text)),
+                Step::Probe(Probe::Ping)
+                    if !self.config.ready_check && text.starts_with("BUSY ") => {}
                 Step::Probe(Probe::Ping) if !can_serve_despite(text) => {
                     return Err(self.credentials.add_hint(Error::from_reply(text).at("PING")));
                 }
