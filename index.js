@@ -1,4 +1,3 @@
-// @ts-nocheck TypeScript 7 rejects a function that carries exports; callers get their types from index.d.ts.
 'use strict';
 
 const { Redis } = require('./lib/client/redis');
@@ -6,14 +5,18 @@ const { ConfigurationError } = require('./lib/options/configuration-error');
 const { createHelpers } = require('./lib/helpers/create-helpers');
 const errors = require('./lib/errors');
 
+// lib/client/ioredis-members.js adds these to the class.
+const { Cluster, Command, print } = /** @type {typeof Redis & Record<string, Function>} */ (Redis);
+
 // One assignment per name: Node finds the names that ESM may import by reading this text, not by running it.
-module.exports = createHelpers;
+// @ts-expect-error TypeScript 7 rejects an exported function that has named exports.
+module.exports = /** @type {any} */ (createHelpers);
 module.exports.default = createHelpers;
 module.exports.createHelpers = createHelpers;
 module.exports.Redis = Redis;
-module.exports.Cluster = Redis.Cluster;
-module.exports.Command = Redis.Command;
-module.exports.print = Redis.print;
+module.exports.Cluster = Cluster;
+module.exports.Command = Command;
+module.exports.print = print;
 module.exports.RedisError = errors.RedisError;
 module.exports.ReplyError = errors.ReplyError;
 module.exports.CommandError = errors.CommandError;

@@ -3,7 +3,7 @@
 // Uses the client without the helpers. It has the methods of ioredis.
 //   REDIS_URL=redis://localhost:6379 node examples/client.js
 
-const { Redis } = require('@jambonz/redis-native');
+const { Redis, ReplyError } = require('@jambonz/redis-native');
 
 const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379');
 // The client keeps trying to connect. Without a listener, the error is printed.
@@ -19,7 +19,8 @@ async function main() {
   } catch (error) {
     // The `code` of an error reply is its first word. Errors from the client also have `executed`, which is
     // 'no' (safe to retry), 'maybe' or 'yes'.
-    console.log(error.name, error.code, error.command.name);
+    if (!(error instanceof ReplyError)) throw error;
+    console.log(error.name, error.code, error.command?.name);
   }
   await client.del('text', 'hash');
   await client.quit();

@@ -12,7 +12,10 @@ client.on('error', ({ code, message }) => console.error(code, message));
 const server = http.createServer(async (_request, response) => {
   response.end(`visit ${await client.incr('visits')}`);
 });
-server.listen(process.env.PORT ?? 3000, () => console.log(`port ${server.address().port}`));
+server.listen(process.env.PORT ?? 3000, () => {
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  console.log(`port ${port}`);
+});
 
 process.once('SIGTERM', () => {
   server.close(async () => {

@@ -20,7 +20,7 @@ async function main() {
     sipStatus: 200
   });
   const call = await retrieveCall('account', 'call');
-  console.log(call.callStatus, call.sipStatus);
+  console.log(call?.callStatus, call?.sipStatus);
 
   await pushBack('callers', 'alice');
   console.log(await popFront('callers'));

@@ -13,10 +13,12 @@ client.on('error', ({ code, message }) => console.error(code, message));
 measureLatency(client);
 
 const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 60_000);
+/** @type {number | undefined} */
 let downSince;
 
 // Restarting all apps would prolong a Redis outage. The probe therefore fails only after a minute, when this
 // process may be the cause.
+/** @param {string} state */
 function isAlive(state) {
   if (state === 'ready' || state === 'suspect') downSince = undefined;
   else downSince ??= performance.now();
@@ -24,6 +26,7 @@ function isAlive(state) {
 }
 
 // During a failover, writes wait for the new master, usually for about a second.
+/** @param {string} state */
 const isReady = (state) => ['ready', 'suspect', 'failover'].includes(state);
 
 const server = http.createServer((request, response) => {
@@ -38,5 +41,8 @@ const server = http.createServer((request, response) => {
 });
 
 // The server starts without waiting for Redis, because probes and metrics must also work during an outage.
-server.listen(process.env.PORT ?? 9464, () => console.log(`port ${server.address().port}`));
+server.listen(process.env.PORT ?? 9464, () => {
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  console.log(`port ${port}`);
+});
 client.incr('starts').catch(({ code, message }) => console.error(code, message));

@@ -8,7 +8,7 @@ const fs = require('node:fs');
 const { Redis } = require('@jambonz/redis-native');
 
 const { SENTINELS = 'localhost', CA_FILE, APP_PASSWORD, SENTINEL_PASSWORD } = process.env;
-const tls = CA_FILE && { ca: fs.readFileSync(CA_FILE) };
+const tls = CA_FILE ? { ca: fs.readFileSync(CA_FILE) } : undefined;
 
 const client = new Redis({
   sentinels: SENTINELS.split(',').map((address) => {

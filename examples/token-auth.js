@@ -8,16 +8,18 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { promisify } = require('node:util');
 const { Redis } = require('@jambonz/redis-native');
 
+const { REDIS_URL = 'redis://localhost:6379', REDIS_USER, TOKEN_COMMAND = 'cat /run/token' } = process.env;
 /** Keep this well below the lifetime of a token: 15 minutes with IAM, about an hour with Entra ID. */
 const REUSE_TOKEN_MS = Number(process.env.REUSE_TOKEN_MS ?? 5 * 60_000);
 
 /** Replace this with the call of your SDK, for example `(await credential.getToken(scope)).token`. */
 async function fetchToken() {
-  const { stdout } = await promisify(exec)(process.env.TOKEN_COMMAND);
+  const { stdout } = await promisify(exec)(TOKEN_COMMAND);
   return stdout.trim();
 }
 
 // The client calls this for each new connection and at each refresh interval, so the token is cached.
+/** @type {{token: string, until: number}} */
 let cached;
 async function currentToken() {
   if (!cached || Date.now() > cached.until) {
@@ -26,8 +28,8 @@ async function currentToken() {
   return cached.token;
 }
 
-const client = new Redis(process.env.REDIS_URL, {
-  username: process.env.REDIS_USER,
+const client = new Redis(REDIS_URL, {
+  username: REDIS_USER,
   password: currentToken,
   passwordRefreshInterval: Math.min(10_000, REUSE_TOKEN_MS)
 });

@@ -7,7 +7,11 @@ const { Redis } = require('@jambonz/redis-native');
 
 const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379');
 
-/** Retries if the balance changes between the read and the write. */
+/**
+ * Retries if the balance changes between the read and the write.
+ * @param {string} key
+ * @param {number} amount
+ */
 async function withdraw(key, amount) {
   for (;;) {
     await client.watch(key);
@@ -26,8 +30,8 @@ async function withdraw(key, amount) {
 
 async function main() {
   // A pipeline sends its commands together, but is not atomic. Each result is [error, value].
-  const [[, ,], [, word]] = await client.pipeline().set('word', 'hello').get('word').exec();
-  console.log(word);
+  const results = await client.pipeline().set('word', 'hello').get('word').exec();
+  console.log(results?.[1][1]);
 
   // A transaction is atomic: no other client sees one write without the other.
   await client.multi().set('balance', 100).incr('changes').exec();

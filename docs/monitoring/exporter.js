@@ -10,15 +10,16 @@ const { contentType, metricsText } = require('@jambonz/realtimedb-helpers/metric
 
 const host = process.env.METRICS_HOST || undefined;
 const first = process.env.METRICS_PORT || 9464;
-// The app continues without metrics.
+/** The app continues without metrics. @param {Error} error */
 const fail = ({ message }) => console.error(`no metrics for Prometheus (METRICS_HOST, METRICS_PORT): ${message}`);
 
+/** @param {number} port */
 function serve(port) {
   const server = http.createServer((_request, response) => {
     response.setHeader('content-type', contentType);
     response.end(metricsText());
   });
-  server.on('error', (error) => (error.code === 'EADDRINUSE' ? serve(port + 1) : fail(error)));
+  server.on('error', (error) => ('code' in error && error.code === 'EADDRINUSE' ? serve(port + 1) : fail(error)));
   server.on('listening', () => {
     if (port !== Number(first)) console.error(`metrics for Prometheus: port ${port}, because ${first} is in use`);
   });
@@ -26,7 +27,7 @@ function serve(port) {
     // `exclusive`: each worker of a cluster gets a port of its own, too.
     server.listen({ host, port, exclusive: true }).unref();
   } catch (error) {
-    fail(error);
+    fail(/** @type {Error} */ (error));
   }
 }
 serve(Number(first));
