@@ -152,12 +152,13 @@ jobs:
           docker run --detach --rm --network host redis:7
           mkdir app && cd app
           echo '{"name":"app","dependencies":{"@jambonz/realtimedb-helpers":"^0.8.21"}}' > package.json
-          npx --yes file:$(ls ../vendor/*.tgz) swap --yes --vendor ../vendor/*.tgz
+          npx --yes "file:$(ls ../vendor/*.tgz)" swap --yes --vendor ../vendor/*.tgz
           npm install
           cp ../__test__/consumers/everyday.js .
           echo node_modules > .dockerignore
           {
             printf 'FROM node:24-alpine\nWORKDIR /opt/app\n'
+            # shellcheck disable=SC2016 # the backticks are Markdown
             sed -n '/^```dockerfile/,/^```$/{/^```/!p}' ../MIGRATION.md
             echo 'COPY . .'
             echo 'CMD ["node", "everyday.js", "@jambonz/realtimedb-helpers", "127.0.0.1", "6379"]'

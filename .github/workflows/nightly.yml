@@ -1,4 +1,4 @@
-# Targets that nobody builds rot unseen: runner images, Rust targets and base images change by themselves.
+# The checks that take too long for every push, and the builds that depend on changing runner images, Rust targets and base images.
 name: nightly
 
 on:
@@ -61,6 +61,7 @@ jobs:
         with:
           persist-credentials: false
       - run: |
+          # shellcheck disable=SC2016 # the backticks are Markdown
           sed -n '/^docker run/,/^```$/{/^```/!p}' docs/installation.md > made.sh
           sh -e made.sh
           docker run --detach --rm --network host redis:7
@@ -75,36 +76,10 @@ jobs:
       fail-fast: false
       matrix:
         server: [redis-6.2, redis-7.0, redis-8.8, valkey-9.1]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with:
-          node-version: 24
-      - env:
-          SERVER: ${{ matrix.server }}
-        run: |
-          found=$(node scripts/servers/redis-binary.js "$SERVER")
-          REDIS_SERVER_BIN="${found#* }" npm test -- --only js
-
-  deployments:
-    name: from one Redis to three and back, on all servers
-    permissions:
-      contents: read
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with:
-          node-version: 24
-      - run: npm test -- __test__/setup/command.test.js
-      - run: sudo LONG_TESTS=1 "$(command -v node)" --test __test__/setup/docs-*.test.js
+    uses: ./.github/workflows/test.yml
+    with:
+      node: 24
+      server: ${{ matrix.server }}
 
   deep:
     name: ${{ matrix.check }}
@@ -114,6 +89,10 @@ jobs:
       fail-fast: false
       matrix:
         check:
+          - npm run chaos
+          - npm run soak -- --minutes 10
+          - npm run leaks
+          - cargo check --locked --benches --manifest-path bench/core/Cargo.toml
           - npm run panics
           - npm run fuzz -- --executions 2000000
           - npm run deep-checks -- loom
