@@ -1,25 +1,23 @@
 'use strict';
 
+const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
+const os = require('node:os');
 const path = require('node:path');
-const { stripVTControlCharacters } = require('node:util');
 const { isCorePure } = require('./check-core-purity');
 const { ROOT, run, say, toolScript } = require('./lib');
 const { nodeProgram } = require('./other-node');
+const { condaLinter } = require('./servers/conda-forge');
+const { concurrencyOf } = require('./test-files');
+const { oneCheck, total } = require('./test-results');
 
-/** @typedef {{passed: number, failed: number, skipped: number}} Counts */
-/** @typedef {{name: string, group: 'lint' | 'rust' | 'js', execute: () => Promise<Counts>}} Step */
+/** @typedef {import('./test-results').Counts} Counts */
+/** @typedef {{name: string, execute: () => Promise<Counts>}} Step */
 
-/** For a single test: long enough for failovers, short enough to notice. */
+/** For a single test, and on Node.js 20 for a file: long enough for failovers, short enough to notice. */
 const TEST_LIMIT_MS = 10 * 60_000;
-/** For all files of a step, which take a few minutes. Node.js 24 waits forever for a file that leaves something running. */
-const STEP_LIMIT_MS = 15 * 60_000;
-
-/**
- * @param {boolean} success
- * @returns {Counts} of a step that is one check
- */
-const oneCheck = (success) => ({ passed: success ? 1 : 0, failed: success ? 0 : 1, skipped: 0 });
+/** For a group of files, which take a few minutes. Node.js 24 waits forever for a file that leaves something running. */
+const GROUP_LIMIT_MS = 15 * 60_000;
 
 /**
  * @param {string} command
@@ -35,7 +33,7 @@ async function check(command, args) {
  * @param {RegExp} pattern global, with a number as its first group
  */
 function sum(text, pattern) {
-  return [...text.matchAll(pattern)].reduce((total, match) => total + Number(match[1]), 0);
+  return [...text.matchAll(pattern)].reduce((all, match) => all + Number(match[1]), 0);
 }
 
 /**
@@ -52,124 +50,113 @@ async function cargoTest() {
   return withExitCode(code, {
     passed: sum(output, /^test result:.* (\d+) passed/gm),
     failed: sum(output, /^test result:.* (\d+) failed/gm),
-    skipped: sum(output, /^test result:.* (\d+) ignored/gm)
+    skips: Array(sum(output, /^test result:.* (\d+) ignored/gm)).fill('ignored by cargo test')
   });
 }
 
-/** @returns {string[]} all test files; Node 20 has no glob of its own */
-function allTestFiles() {
-  return fs
-    .readdirSync(path.join(ROOT, '__test__'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.test.js'))
-    .map((name) => path.join('__test__', name))
-    .sort();
-}
-
-/** These files measure time or memory under load, so other tests would disturb them. */
-const ALONE = /\/(?:demo|fleet|outage-memory)\.test\.js$/;
-/** Failover tests use little CPU, but are sensitive to delays. */
-const IN_PAIRS = /\/(?:chaos|failover)\//;
-/** All other files mostly wait for servers and child processes. */
-const SIDE_BY_SIDE = 4;
-
-/** @param {string} file @returns {number} how many files run at the same time, this one among them */
-function atOnce(file) {
-  if (ALONE.test(file)) return 1;
-  return IN_PAIRS.test(file) ? 2 : SIDE_BY_SIDE;
-}
-
-/**
- * These files test servers, packages, pages, Rust or third-party programs, so one version of Node.js is enough.
- */
-const SAME_EVERYWHERE = [
-  /^__test__\/(?:consumers|swap)\//,
-  /^__test__\/project\/(?!examples)/,
-  /\/(?:alerts|command|delivery-derived|docs-[\w-]+|monitoring|packages|pipeline-safety|points|statsd|types)\.test\.js$/
-];
-
-/**
- * @param {string[]} files
- * @param {number} concurrency files that run at the same time
- * @param {string} [version] of another Node.js
- * @returns {Promise<Counts>}
- */
-async function nodeTest(files, concurrency, version) {
-  if (files.length === 0) {
-    say('there are no test files');
-    return oneCheck(false);
-  }
-  const flags = [
-    '--test',
-    '--test-reporter=spec',
-    `--test-concurrency=${concurrency}`,
-    `--test-timeout=${TEST_LIMIT_MS}`
-  ];
-  const program = version ? await nodeProgram(version) : process.execPath;
-  const env = {
-    ...process.env,
-    // For what the tests start by the name `node`, npm among it.
-    PATH: `${path.dirname(program)}${path.delimiter}${process.env.PATH}`,
-    ...(process.stdout.isTTY && { FORCE_COLOR: '1' })
-  };
-  const how = { capture: true, env, timeout: STEP_LIMIT_MS };
-  const { code, output } = await run(program, [...flags, ...files], how);
-  const text = stripVTControlCharacters(output);
-  return withExitCode(code, {
-    passed: sum(text, /^ℹ pass (\d+)$/gm),
-    failed: sum(text, /^ℹ (?:fail|cancelled) (\d+)$/gm),
-    skipped: sum(text, /^ℹ (?:skipped|todo) (\d+)$/gm)
-  });
-}
-
-/**
- * @param {string[]} files see `allSteps`
- * @param {string} [version] of another Node.js
- * @returns {Step[]}
- */
-function nodeSteps(files, version) {
-  const name = version ? `node ${version} --test` : 'node --test';
-  if (files.length > 0) {
-    return [{ name, group: 'js', execute: () => nodeTest(files, 1, version) }];
-  }
-  const isSame = (/** @type {string} */ file) => SAME_EVERYWHERE.some((pattern) => pattern.test(file));
-  const all = allTestFiles().filter((file) => !version || !isSame(file));
-  /** @param {number} concurrency @param {string} [how] @returns {Step} */
-  const step = (concurrency, how = '') => ({
-    name: name + how,
-    group: 'js',
-    execute: () => {
-      const some = all.filter((file) => atOnce(file) === concurrency);
-      return nodeTest(some, concurrency, version);
-    }
-  });
-  return [step(SIDE_BY_SIDE), step(2, ', failovers in pairs'), step(1, ', one file at a time')];
-}
-
-/**
- * @param {string[]} files the test files to run; all of them if empty
- * @param {string} [other] a version of Node.js that runs them, too
- * @returns {Step[]}
- */
-function allSteps(files, other) {
-  const node = (/** @type {string} */ tool, /** @type {string} */ bin, /** @type {string[]} */ ...args) =>
-    check(process.execPath, [toolScript(tool, bin), ...args]);
+/** @returns {Step[]} */
+function rustSteps() {
   const clippy = ['clippy', '--all-targets'];
   const deny = ['--', '-D', 'warnings'];
   return [
-    { name: 'cargo fmt', group: 'rust', execute: () => check('cargo', ['fmt', '--check']) },
-    { name: 'cargo clippy', group: 'rust', execute: () => check('cargo', [...clippy, ...deny]) },
+    { name: 'cargo fmt', execute: () => check('cargo', ['fmt', '--check']) },
+    { name: 'cargo clippy', execute: () => check('cargo', [...clippy, ...deny]) },
     {
       name: 'cargo clippy, core without Node.js',
-      group: 'rust',
       execute: () => check('cargo', [...clippy, '--no-default-features', ...deny])
     },
-    { name: 'cargo test, core without Node.js', group: 'rust', execute: cargoTest },
-    { name: 'napi only under src/binding', group: 'lint', execute: async () => oneCheck(isCorePure()) },
-    { name: 'biome', group: 'lint', execute: () => node('@biomejs/biome', 'biome', 'check', '.') },
-    { name: 'tsc', group: 'lint', execute: () => node('typescript', 'tsc', '--noEmit', '-p', '.') },
-    ...nodeSteps(files),
-    ...(other ? nodeSteps(files, other) : [])
+    { name: 'cargo test, core without Node.js', execute: cargoTest }
   ];
 }
 
-module.exports = { allSteps, oneCheck };
+/** @returns {string[]} the files of the repository that begin with the line `#!...sh` */
+function shellScripts() {
+  const pattern = '^#!.*[/ ](ba)?sh$';
+  const options = { cwd: ROOT, encoding: /** @type {const} */ ('utf8') };
+  const lines = execFileSync('git', ['grep', '--untracked', '-nIE', pattern], options);
+  return Array.from(lines.matchAll(/^([^:\n]+):1:/gm), ([, file]) => file);
+}
+
+/**
+ * @param {string[]} names the linters that the check needs
+ * @param {(...programs: string[]) => Promise<Counts>} lint
+ * @returns {Promise<Counts>} a skip if a linter cannot be downloaded
+ */
+function withLinters(names, lint) {
+  return Promise.all(names.map((name) => condaLinter(name, say))).then(
+    (programs) => lint(...programs),
+    (error) => ({ passed: 0, failed: 0, skips: [`needs ${names.join(' and ')}: ${error.message}`] })
+  );
+}
+
+/** @returns {Step[]} */
+function lintSteps() {
+  const node = (/** @type {string} */ tool, /** @type {string} */ bin, /** @type {string[]} */ ...args) =>
+    check(process.execPath, [toolScript(tool, bin), ...args]);
+  return [
+    { name: 'napi only under src/binding', execute: async () => oneCheck(isCorePure()) },
+    { name: 'biome', execute: () => node('@biomejs/biome', 'biome', 'check', '--error-on-warnings', '.') },
+    { name: 'tsc', execute: () => node('typescript', 'tsc', '--noEmit', '-p', '.') },
+    {
+      name: 'shellcheck',
+      execute: () => withLinters(['shellcheck'], (program) => check(program, ['-x', ...shellScripts()]))
+    },
+    {
+      name: 'actionlint',
+      execute: () =>
+        withLinters(['actionlint', 'shellcheck'], (program, shellcheck) =>
+          check(program, ['-shellcheck', shellcheck])
+        )
+    }
+  ];
+}
+
+/**
+ * @param {string} program a Node.js
+ * @param {string[]} args flags and files
+ * @returns {Promise<Counts>}
+ */
+async function nodeTest(program, args) {
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'test-counts-'));
+  const file = path.join(folder, 'counts.json');
+  const flags = [
+    '--test',
+    ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
+    ...[`--test-reporter=${path.join(__dirname, 'test-reporter.js')}`, `--test-reporter-destination=${file}`],
+    `--test-timeout=${TEST_LIMIT_MS}`
+  ];
+  // For what the tests start by the name `node`, npm among it.
+  const env = { ...process.env, PATH: `${path.dirname(program)}${path.delimiter}${process.env.PATH}` };
+  try {
+    const { code } = await run(program, [...flags, ...args], { env, timeout: GROUP_LIMIT_MS });
+    const text = fs.readFileSync(file, 'utf8');
+    if (text === '') throw new Error('node --test ended without a result');
+    return withExitCode(code, JSON.parse(text));
+  } finally {
+    fs.rmSync(folder, { recursive: true });
+  }
+}
+
+/**
+ * Runs the files in groups, each with its own concurrency.
+ * @param {string[]} files
+ * @param {{pattern?: string, version?: string}} how pattern: of test names; version: of another Node.js
+ * @returns {Step}
+ */
+function nodeStep(files, { pattern, version }) {
+  async function execute() {
+    const program = version ? await nodeProgram(version) : process.execPath;
+    const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
+    const results = [];
+    for (const concurrency of [...new Set(files.map(concurrencyOf))].sort((a, b) => b - a)) {
+      const group = files.filter((file) => concurrencyOf(file) === concurrency);
+      results.push(await nodeTest(program, [`--test-concurrency=${concurrency}`, ...filter, ...group]));
+    }
+    const counts = total(results);
+    if (counts.passed + counts.failed + counts.skips.length === 0) throw new Error('no test has run');
+    return counts;
+  }
+  return { name: version ? `node ${version} --test` : 'node --test', execute };
+}
+
+module.exports = { lintSteps, nodeStep, rustSteps };

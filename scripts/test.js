@@ -2,50 +2,74 @@
 
 const { findRedis } = require('./servers/redis-binary');
 const { ensureBuilt } = require('./build');
-const { ensureDependencies, readArguments, refuse, say, since } = require('./lib');
+const { ensureDependencies, fail, readArguments, readPattern, refuse, say, since } = require('./lib');
 const { VERSIONS, latestOf } = require('./other-node');
-const { allSteps, oneCheck } = require('./test-steps');
+const { dependsOnNodeVersion, quickFiles, testFilesIn } = require('./test-files');
+const { describeCounts, failSkipsInCi, oneCheck, total } = require('./test-results');
+const { lintSteps, nodeStep, rustSteps } = require('./test-steps');
 
 /** @param {string} version @returns {string} such as 24 */
-const lineOf = (version) => version.split('.')[0];
+const majorOf = (version) => version.split('.')[0];
 
-const USAGE = `usage: npm test [-- [--only js|rust|lint] [--also VERSION] [test file ...]]
-  --also VERSION  also run the JavaScript tests on this major version of Node.js: ${VERSIONS.map(lineOf).join(', ')}`;
+const USAGE = `usage: npm test [-- [options] [test file or folder ...]]
+  --quick         run a subset that takes about a minute, and needs no download except Redis
+  --name PATTERN  run only the tests whose name matches this regular expression
+  --only PART     run only one part: js, rust or lint
+  --also VERSION  also run the JavaScript tests on this major version of Node.js: ${VERSIONS.map(majorOf).join(', ')}
+With a file, a folder, --quick or --name, only JavaScript tests run, and the addon is built with little optimization.
+With CI=true, a test fails if its prerequisite is missing. Otherwise it is skipped.`;
 
-/** @typedef {import('./test-steps').Counts} Counts */
-/** @typedef {{name: string, counts: Counts, duration: string}} Result */
+/** @typedef {import('./test-steps').Step} Step */
+/** @typedef {{name: string, counts: import('./test-results').Counts, duration: string}} Result */
 
-function choice() {
+function readFlags() {
+  const text = { type: /** @type {const} */ ('string') };
   const { values, positionals } = readArguments(USAGE, {
-    options: { only: { type: 'string' }, also: { type: 'string' } },
+    options: { only: text, also: text, name: text, quick: { type: 'boolean' } },
     allowPositionals: true
   });
-  // Naming a test file implies --only js.
-  const only = values.only ?? (positionals.length > 0 ? 'js' : undefined);
+  const { also, name: pattern, quick = false } = values;
+  if (pattern !== undefined) readPattern(USAGE, '--name', pattern);
+  const places = [...(quick ? quickFiles() : []), ...positionals];
+  const isSubset = places.length > 0 || pattern !== undefined;
+  const only = values.only ?? (isSubset ? 'js' : undefined);
   if (only !== undefined && !['js', 'rust', 'lint'].includes(only))
     return refuse(USAGE, `--only must be js, rust or lint, not "${only}"`);
-  const other = values.also === undefined ? undefined : latestOf(values.also);
-  if (values.also !== undefined && other === undefined)
-    return refuse(USAGE, `--also must be one of the major versions below, not "${values.also}"`);
-  const isThis = other !== undefined && lineOf(other) === lineOf(process.versions.node);
-  return { only, files: positionals, other: isThis ? undefined : other };
+  if (isSubset && only !== 'js')
+    return refuse(USAGE, `--only ${only} cannot be combined with a file, a folder, --quick or --name`);
+  const other = also === undefined ? undefined : latestOf(also);
+  if (also !== undefined && other === undefined)
+    return refuse(USAGE, `--also must be one of the major versions below, not "${also}"`);
+  return {
+    parts: only ? [only] : ['rust', 'lint', 'js'],
+    files: [...new Set((places.length > 0 ? places : ['__test__']).flatMap(testFilesIn))],
+    pattern,
+    isSubset,
+    needsPackages: !quick || positionals.length > 0,
+    other: also === majorOf(process.versions.node) ? undefined : other
+  };
 }
 
 /**
- * @param {string} name
- * @param {() => Promise<Counts>} execute an exception counts as a failure
+ * @param {Step} step an exception counts as a failure
  * @returns {Promise<Result>}
  */
-async function step(name, execute) {
+async function runStep({ name, execute }) {
   say(`\n=== ${name}`);
   const start = performance.now();
-  const counts = await execute().catch((error) => {
+  const counts = await execute().then(failSkipsInCi, (error) => {
     say(error.message);
     return oneCheck(false);
   });
-  const duration = since(start);
-  say(`--- ${name}: ${counts.failed > 0 ? 'FAILED' : 'ok'}, ${duration}`);
-  return { name, counts, duration };
+  const result = { name, counts, duration: since(start) };
+  say(`--- ${name}: ${verdictOf(result)}, ${result.duration}`);
+  return result;
+}
+
+/** @param {Result} result */
+function verdictOf({ counts }) {
+  if (counts.failed > 0) return 'FAILED';
+  return counts.skips.length > 0 ? 'SKIPS' : 'ok';
 }
 
 async function redisServer() {
@@ -55,51 +79,49 @@ async function redisServer() {
   process.env.REDIS_SERVER_BIN = server;
 }
 
-/** @param {string | undefined} only */
-function preparations(only) {
+/** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} they count only if they fail */
+function preparations({ parts, isSubset, needsPackages }) {
   /** @type {Array<[string, () => Promise<void>]>} */
-  const all = [['npm packages', ensureDependencies]];
-  if (only === undefined || only === 'js')
-    all.push(['native addon', () => ensureBuilt()], ['redis server', redisServer]);
-  return all;
+  const all = needsPackages ? [['npm packages', ensureDependencies]] : [];
+  if (parts.includes('js'))
+    all.push(['native addon', () => ensureBuilt({ quick: isSubset })], ['redis server', redisServer]);
+  return all.map(([name, prepare]) => ({ name, execute: () => prepare().then(() => total([])) }));
 }
 
-/** @returns {Promise<Result[]>} up to the first failed preparation, or of everything */
+/** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} */
+function checks({ parts, files, pattern, isSubset, other }) {
+  const js = [nodeStep(files, { pattern })];
+  if (other)
+    js.push(nodeStep(isSubset ? files : files.filter(dependsOnNodeVersion), { pattern, version: other }));
+  /** @type {Record<string, Step[]>} */
+  const steps = { rust: rustSteps(), lint: lintSteps(), js };
+  return parts.flatMap((part) => steps[part]);
+}
+
+/** @returns {Promise<Result[]>} of the first failed preparation, or of all checks */
 async function runAll() {
-  const { only, files, other } = choice();
-  /** @type {Result[]} */
+  const flags = readFlags();
+  for (const step of preparations(flags)) {
+    const result = await runStep(step);
+    if (result.counts.failed > 0) return [result];
+  }
   const results = [];
-  for (const [name, prepare] of preparations(only)) {
-    const result = await step(name, async () => {
-      await prepare();
-      return oneCheck(true);
-    });
-    results.push(result);
-    if (result.counts.failed > 0) return results;
-  }
-  for (const { name, group, execute } of allSteps(files, other)) {
-    if (only === undefined || only === group) results.push(await step(name, execute));
-  }
+  for (const step of checks(flags)) results.push(await runStep(step));
   return results;
 }
 
 /** @param {Result[]} results */
 function report(results) {
   say('\n=== summary');
-  for (const { name, counts, duration } of results) {
-    const { passed, failed, skipped } = counts;
-    const verdict = failed > 0 ? 'FAILED' : 'ok    ';
-    const details = `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
-    say(`${verdict} ${name} (${duration}): ${details}`);
+  for (const result of results) {
+    say(
+      `${verdictOf(result).padEnd(6)} ${result.name} (${result.duration}): ${describeCounts(result.counts)}`
+    );
   }
-  const total = (/** @type {'passed' | 'failed'} */ key) =>
-    results.reduce((sum, { counts }) => sum + counts[key], 0);
+  const counts = total(results.map((result) => result.counts));
   // The last line is the verdict, for people and for programs that read only the end.
-  say(`\n${total('passed')} passed, ${total('failed')} failed`);
-  if (total('failed') > 0) process.exitCode = 1;
+  say(`\n${describeCounts(counts)}`);
+  if (counts.failed > 0) process.exitCode = 1;
 }
 
-runAll().then(report, (error) => {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-});
+runAll().then(report, fail);

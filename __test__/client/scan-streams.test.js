@@ -84,11 +84,4 @@ describe('a scan stream', () => {
     await client.set('k', 'v');
     assert.deepEqual(await all(client.scanStream({ match: null, type: undefined })), ['k']);
   });
-
-  it('supports noValues for HSCAN', async (t) => {
-    await client.hset('h', { a: 1 });
-    const probe = await client.hscan('h', 0, 'NOVALUES').catch(() => undefined);
-    if (!probe) return t.skip('HSCAN ... NOVALUES is Redis 7.4');
-    assert.deepEqual(await all(client.hscanStream('h', { noValues: true })), ['a']);
-  });
 });

@@ -35,7 +35,7 @@ describe('a command whose reply was lost', () => {
     if (docs !== undefined) generator = new CommandGenerator(random, docs);
   });
   /** @param {import('node:test').TestContext} t */
-  const isDescribed = (t) => generator !== undefined || t.skip('COMMAND DOCS is Redis 7');
+  const isDescribed = (t) => generator !== undefined || t.skip('not applicable before Redis 7');
 
   /** @param {string} group the command group, such as `hash` */
   const namesOf = (group) =>

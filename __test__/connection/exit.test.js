@@ -159,7 +159,7 @@ describe('at the end of a process', () => {
 describe('at the end of a process with TLS', async () => {
   const { server: binary } = await findRedis();
   if (!(await supportsTls(binary))) {
-    it('cannot be tested with this server', { skip: true }, () => {});
+    it('is tested', { skip: 'this server was built without TLS' });
     return;
   }
   defineExitTests(async () => {

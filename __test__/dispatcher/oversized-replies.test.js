@@ -102,7 +102,7 @@ it('replies that exceed maxmemory-clients together are all received', async (t) 
   const tight = await startRedis();
   t.after(() => tight.stop());
   if (!(await tight.cli('CONFIG', 'SET', 'maxmemory-clients', '8mb').catch(() => false)))
-    return t.skip('before Redis 7');
+    return t.skip('not applicable before Redis 7');
   await tight.cli('SET', 'audio', 'x'.repeat(500_000));
   const client = connect({ port: tight.port });
   const replies = await Promise.all(Array.from({ length: 60 }, () => client.get('audio')));

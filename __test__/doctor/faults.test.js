@@ -71,7 +71,9 @@ async function reload(server, master = server) {
 
 describe('the log and doctor both name the cause', { concurrency: 2 }, async () => {
   const isRedis6 = (await findRedis()).version.startsWith('6');
-  const slowly = { skip: isRedis6 && 'Redis 6 cannot be made to answer while it loads slowly' };
+  const slowly = {
+    skip: isRedis6 && 'not applicable to Redis 6, which does not reply while it loads slowly'
+  };
 
   it('a firewall drops packets to the master', onLinux, async (t) => {
     // The kernel does the same for a stopped server whose backlog is full, and that needs no root.

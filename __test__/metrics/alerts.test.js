@@ -19,7 +19,7 @@ const FOLDER = path.join(__dirname, '../../docs/monitoring');
 
 describe('the alert rules', async () => {
   const programs = await findPrograms().catch((error) => error);
-  const skip = programs instanceof Error && `promtool cannot be had here: ${programs.message}`;
+  const skip = programs instanceof Error && `needs promtool from Debian: ${programs.message}`;
   const clients = clientMaker();
   let redis;
   let client;

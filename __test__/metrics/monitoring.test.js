@@ -25,7 +25,7 @@ it('the dashboards in docs/monitoring match their generator', () => {
 
 describe('after a failover in an app without metrics code', async () => {
   const programs = await findPrograms().catch((error) => error);
-  const skip = programs instanceof Error && `Prometheus and InfluxDB cannot be had here: ${programs.message}`;
+  const skip = programs instanceof Error && `needs Prometheus and InfluxDB from Debian: ${programs.message}`;
   let stage;
   before(async () => {
     if (!skip) stage = await monitoredFailover(programs, (cluster) => cluster.failover());

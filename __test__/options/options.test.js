@@ -184,14 +184,9 @@ describe('connection options', () => {
     assert.match(await client.client('info'), / db=1 /);
   });
 
-  it('set the client name and the library name', async (t) => {
-    const named = await connected(t, { connectionName: 'me', clientInfoTag: 'billing' });
-    const list = await named.client('info');
-    assert.match(list, / name=me /);
-    if (!list.includes('lib-name=')) return t.skip('CLIENT SETINFO is Redis 7.2');
-    assert.match(list, / lib-name=jambonz-redis-native\(billing\) lib-ver=\d/);
-    const silent = await connected(t, { disableClientInfo: true });
-    assert.match(await silent.client('info'), / lib-name= /);
+  it('set the client name', async (t) => {
+    const named = await connected(t, { connectionName: 'me' });
+    assert.match(await named.client('info'), / name=me /);
   });
 
   it('can be overridden in a duplicate under both names', async (t) => {

@@ -146,7 +146,9 @@ describe('LoadError names the cause when', () => {
     assert.match(error.lines[0], /there is no binary for sunos-\w+, only for linux-x64-gnu, /);
   });
 
-  it('the addon needs a newer glibc', { skip: OTHER[0] !== 'musl' && 'needs glibc' }, async () => {
+  it('the addon needs a newer glibc', {
+    skip: OTHER[0] !== 'musl' && 'not applicable without glibc'
+  }, async () => {
     const names = bytes.toString('latin1').match(/GLIBC_2\.\d\d\0/g);
     const newest = names.sort().at(-1);
     // As long as the name it replaces, so that nothing else in the file moves.
@@ -226,12 +228,12 @@ describe('LoadError names the cause when', () => {
     assert.match(error.message, /without --no-addons/);
   });
 
-  const notRoot = process.getuid?.() !== 0 && 'only root may do that';
+  const notRoot = process.getuid?.() !== 0 && 'needs root';
 
   it('the volume is mounted with noexec', { skip: onLinux.skip || notRoot }, async (t) => {
     const volume = temporaryFolder('load-error-noexec ');
     if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'noexec', 'tmpfs', volume]).status !== 0)
-      return t.skip('this container may mount nothing');
+      return t.skip('needs the permission to mount');
     t.after(() => execFileSync('umount', [volume]));
     fs.cpSync(projectWith(bytes), volume, { recursive: true });
     const error = await errorOf(volume);
@@ -254,7 +256,7 @@ describe('LoadError names the cause when', () => {
   });
 
   for (const old of ['14.21.3', '16.0.0', '18.0.0']) {
-    it(`Node.js is ${old}`, { skip: !abi.endsWith('-gnu') && 'npm has these for glibc' }, async () => {
+    it(`Node.js is ${old}`, { skip: !abi.endsWith('-gnu') && 'not applicable without glibc' }, async () => {
       const [cwd, node] = [project(), await nodeProgram(old)];
       const headline = new RegExp(`it needs Node\\.js >=20, and this is v${old}$`, 'm');
       const { stderr } = spawnSync(node, ['-e', "require('@jambonz/redis-native')({}, console)"], { cwd });

@@ -21,7 +21,7 @@ async function mirrors() {
     '$(ORIGIN) $(RELEASE) $(REPO_URI)',
     'Created-By: Packages'
   ]).catch(() => {
-    throw new Error('apt-get was not found: this build takes its compilers from Debian');
+    throw new Error("apt-get was not found, so Debian's packages cannot be downloaded");
   });
   const debian = stdout
     .split('\n')
@@ -29,7 +29,7 @@ async function mirrors() {
     .filter(([origin]) => origin === 'Debian');
   const main = debian.find(([, release]) => !/[-]/.test(release))?.[2];
   const security = debian.find(([, release]) => release.endsWith('-security'))?.[2];
-  if (!main) throw new Error("apt knows no mirror of Debian's: run `apt-get update` once");
+  if (!main) throw new Error('apt lists no Debian mirror. On Debian, run `apt-get update` once');
   return { main, security };
 }
 

@@ -1,6 +1,6 @@
 'use strict';
 
-// Redis and Valkey from conda-forge, each in a folder of the cache: nothing is installed on the system.
+// Redis, Valkey and two linters from conda-forge, each in a folder of the cache: nothing is installed on the system.
 
 const { execFile } = require('node:child_process');
 const { createHash } = require('node:crypto');
@@ -34,7 +34,19 @@ const SERVERS = {
   ]
 };
 
-/** The only thing that these need beside the C library. @type {[string, string]} */
+/** @type {Record<string, [file: string, sha256: string]>} */
+const LINTERS = {
+  actionlint: [
+    'actionlint-1.7.12-h8bc977c_0.conda',
+    '1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209'
+  ],
+  shellcheck: [
+    'shellcheck-0.11.0-ha770c72_1.conda',
+    '09335c4ce927c3c47ffbe4f13c18b21cc0bf7b661dba8f7caba699f9e9f26bf3'
+  ]
+};
+
+/** The only thing that the servers need beside the C library. @type {[string, string]} */
 const OPENSSL = [
   'openssl-3.6.5-h781a0a9_0.conda',
   '9c1533f1cf784f0e250919c0c9762d0b0e6bc727a79290ffb7cea1ceca1d038c'
@@ -59,9 +71,13 @@ async function unpack([file, sha256], folder) {
   await run('tar', ['-xf', path.join(folder, `pkg-${file.replace(/conda$/, 'tar.zst')}`), '-C', folder]);
 }
 
-/** @param {string} name @param {string} folder */
-async function install(name, folder) {
-  const from = ['--override-channels', '--channel', 'conda-forge', name.replace('-', '-server=')];
+/**
+ * @param {string} spec such as `redis-server=7.0`
+ * @param {[string, string][]} files the same packages, for a machine that has neither micromamba nor conda
+ * @param {string} folder
+ */
+async function install(spec, files, folder) {
+  const from = ['--override-channels', '--channel', 'conda-forge', spec];
   for (const program of ['micromamba', 'conda']) {
     try {
       return await run(program, ['create', '--yes', '--quiet', '--prefix', folder, ...from]);
@@ -70,8 +86,7 @@ async function install(name, folder) {
     }
   }
   if (!CAN_UNPACK) throw new Error('neither micromamba nor conda is installed');
-  await unpack(OPENSSL, folder);
-  await unpack(SERVERS[name], folder);
+  for (const file of files) await unpack(file, folder);
 }
 
 /**
@@ -84,9 +99,23 @@ async function condaServer(name, log = () => {}) {
     throw new Error(`unknown server ${name}; the servers are ${Object.keys(SERVERS).join(', ')}`);
   const home = await cached(name, async (staging) => {
     log(`downloading ${name} from conda-forge`);
-    await install(name, staging);
+    await install(name.replace('-', '-server='), [OPENSSL, SERVERS[name]], staging);
   });
   return path.join(home, 'bin', `${name.split('-')[0]}-server`);
 }
 
-module.exports = { CAN_UNPACK, SERVERS: Object.keys(SERVERS), condaServer };
+/**
+ * @param {string} name of LINTERS
+ * @param {(line: string) => void} log
+ * @returns {Promise<string>} the path of its program, which is downloaded the first time
+ */
+async function condaLinter(name, log) {
+  const [, version] = LINTERS[name][0].split('-');
+  const home = await cached(`${name}-${version}`, async (staging) => {
+    log(`downloading ${name} from conda-forge`);
+    await install(`${name}=${version}`, [LINTERS[name]], staging);
+  });
+  return path.join(home, 'bin', name);
+}
+
+module.exports = { CAN_UNPACK, SERVERS: Object.keys(SERVERS), condaLinter, condaServer };

@@ -1,0 +1,46 @@
+'use strict';
+
+// Counts the results of `npm test`, and decides whether the run has failed.
+
+/**
+ * @typedef {object} Counts
+ * @property {number} passed
+ * @property {number} failed
+ * @property {string[]} skips the reason for each skipped test or suite
+ */
+
+/** A skip with this reason is no missing prerequisite: the test makes no sense on this system or server. */
+const NOT_APPLICABLE = /^not applicable\b/;
+
+/**
+ * @param {boolean} success
+ * @returns {Counts} of a step that is one check
+ */
+const oneCheck = (success) => ({ passed: success ? 1 : 0, failed: success ? 0 : 1, skips: [] });
+
+/** @param {Counts[]} all @returns {Counts} */
+const total = (all) => ({
+  passed: all.reduce((sum, { passed }) => sum + passed, 0),
+  failed: all.reduce((sum, { failed }) => sum + failed, 0),
+  skips: all.flatMap(({ skips }) => skips)
+});
+
+/**
+ * In CI, a test whose prerequisite is missing counts as failed. This applies only on Linux, because many tests
+ * cannot run elsewhere.
+ * @param {Counts} counts
+ * @returns {Counts}
+ */
+function failSkipsInCi(counts) {
+  if (process.env.CI !== 'true' || process.platform !== 'linux') return counts;
+  const missing = counts.skips.filter((reason) => !NOT_APPLICABLE.test(reason));
+  return { ...counts, failed: counts.failed + missing.length };
+}
+
+/** @param {Counts} counts @returns {string} one line, with each reason for a skip */
+function describeCounts({ passed, failed, skips }) {
+  const reasons = [...new Set(skips)].map((reason) => reason.split('\n')[0]).join('; ');
+  return `${passed} passed, ${failed} failed, ${skips.length} skipped${reasons && ` (${reasons})`}`;
+}
+
+module.exports = { describeCounts, failSkipsInCi, oneCheck, total };
