@@ -129,6 +129,7 @@ pub struct Timings {
 
 /// The configuration of one client.
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent of each other")]
 pub struct Config {
     pub endpoint: Endpoint,
     /// The credentials for the data nodes.

@@ -151,9 +151,8 @@ impl TryFrom<NativeOptions> for Config {
     fn try_from(options: NativeOptions) -> Result<Self, Error> {
         let nat = options.nat_map.into_iter().map(|nat| (nat.from.into(), nat.to.into())).collect();
         let tls = options.tls.map(context).transpose()?;
-        let sentinel_tls = options.sentinel_tls.map(context).transpose()?;
         // Equal settings share one context, so that each warning is emitted once.
-        let sentinel_tls = match (&tls, sentinel_tls) {
+        let sentinel_tls = match (&tls, options.sentinel_tls.map(context).transpose()?) {
             (Some(own), Some(other)) if own.settings_hash == other.settings_hash => tls.clone(),
             (_, other) => other,
         };
