@@ -45,6 +45,8 @@ struct Sentinel {
     deployment: usize,
     /// The last [`Answer::nodes`], which is kept while the Sentinel is unreachable.
     nodes: Vec<Address>,
+    /// The epoch and the node that it reported before it became unreachable.
+    last_reported: Option<(u64, Address)>,
     /// Whether it reaches other Sentinels; `None` if it does not list them.
     knows_others: Option<bool>,
     /// How often a client failed to connect to the node that it reports.
@@ -200,7 +202,10 @@ impl View {
     fn on_down(&mut self, now: Millis, id: SentinelId, error: &Error) {
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return };
         let since = sentinel.outage.as_ref().map_or(now, |outage| outage.since);
-        (sentinel.access, sentinel.answer) = (None, None);
+        sentinel.access = None;
+        if let Some(answer) = sentinel.answer.take() {
+            sentinel.last_reported = answer.epoch.zip(answer.node);
+        }
         let is_reportable =
             now >= since + timeout_with_rtt(UNREACHABLE_WARNING_DELAY_MS, sentinel.round_trip);
         sentinel.outage = Some(Outage { since, is_reportable, error: error.clone() });
@@ -349,13 +354,23 @@ impl View {
         self.reachable().next().is_some() && self.reachable().all(|sentinel| sentinel.reports(node))
     }
 
-    /// True if the confirmed epoch is outdated. Epochs restart at zero when Sentinels are set up again; then all
-    /// replies have a lower epoch, and a majority report the same node.
-    pub fn has_restarted(&self, confirmed: u64, node: &Address) -> bool {
-        let epochs = || self.reachable().filter_map(|sentinel| sentinel.answer.as_ref()?.epoch);
-        epochs().count() == self.reachable().count()
-            && epochs().all(|epoch| epoch < confirmed)
-            && self.majority_reports(node)
+    /// True if a majority of all known Sentinels report this node. Unreachable ones count against it.
+    pub fn majority_of_all_reports(&self, node: &Address) -> bool {
+        self.reachable().filter(|sentinel| sentinel.reports(node)).count() * 2
+            > self.reachable_count().1
+    }
+
+    /// True if every reachable Sentinel has replied with an epoch below this one.
+    pub fn all_epochs_below(&self, limit: u64) -> bool {
+        self.reachable()
+            .all(|it| it.answer.as_ref().and_then(|it| it.epoch).is_some_and(|it| it < limit))
+    }
+
+    /// The epoch and the node that an unreachable Sentinel has reported, if no reachable one is as recent.
+    pub fn newer_than_reachable(&self) -> Option<&(u64, Address)> {
+        let unreachable = self.trusted_sentinels().filter(|sentinel| !sentinel.is_up());
+        let newest = unreachable.filter_map(|it| it.last_reported.as_ref()).max_by_key(|it| it.0);
+        newest.filter(|(epoch, _)| self.all_epochs_below(*epoch))
     }
 
     /// The highest epoch with which a Sentinel reports another node than this one.

@@ -113,6 +113,8 @@ pub struct Machine {
     report: Option<FailoverReport>,
     /// The highest epoch of a confirmed master.
     epoch: u64,
+    /// The node of the latest connection, until an attempt to connect to it again fails.
+    last_node: Option<Address>,
     retries: Retries,
     /// Why the last dial of this search has failed.
     last_error: Option<Error>,

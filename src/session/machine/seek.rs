@@ -137,6 +137,7 @@ impl Machine {
         let Some(dial) = self.take_dial(generation) else { return };
         if !self.is_wanted(role) {
             self.actions.push(Action::CancelDial(generation));
+            self.last_node.take_if(|node| *node == dial.node);
             let problem = match self.policy.wanted {
                 WantedRole::Master => {
                     "is a replica, although the Sentinels report it as the master"
@@ -248,6 +249,7 @@ impl Machine {
             address_check: None,
         });
         self.phase = Phase::Serving;
+        self.last_node = Some(node.clone());
         self.retries.connected();
         self.last_error = None;
         self.failover.take_if(|_| !awaits_other);
@@ -280,7 +282,10 @@ impl Machine {
         match dial.purpose {
             Purpose::Promote => self.on_candidate_failed(now, &dial.node, &error),
             Purpose::CheckLiveness => self.on_liveness_check_failed(now),
-            Purpose::Serve => self.last_error = Some(error),
+            Purpose::Serve => {
+                self.last_node.take_if(|node| *node == dial.node);
+                self.last_error = Some(error);
+            }
         }
         self.retry_if_exhausted(now);
     }

@@ -46,6 +46,11 @@ impl Silence {
     pub(super) fn is_suspect(&self) -> bool {
         self.stage == Stage::Suspected
     }
+
+    /// True if the server does not reply on a second connection either.
+    pub(super) fn has_failed_check(&self) -> bool {
+        self.is_suspect() && self.pause > 0
+    }
 }
 
 impl Machine {

@@ -96,8 +96,15 @@ impl Machine {
         if let Some(epoch) = answer.epoch
             && epoch < self.epoch
         {
-            if self.provisional.is_some() || !self.view.has_restarted(self.epoch, &node) {
+            // Epochs restart at zero when the Sentinels are set up again.
+            let may_have_restarted = self.provisional.is_none()
+                && self.view.all_epochs_below(self.epoch)
+                && self.view.majority_reports(&node);
+            if !may_have_restarted {
                 return;
+            }
+            if !self.is_credible(&node) {
+                return self.return_to_last_node();
             }
             self.epoch = epoch;
         }
@@ -126,6 +133,23 @@ impl Machine {
                 }
             }
             None => self.dial_when_seeking(node, answer.epoch),
+        }
+    }
+
+    /// Whether to believe Sentinels that report `node` without a higher epoch. A minority may have restarted with an
+    /// outdated configuration, so it counts only if the current master is gone.
+    fn is_credible(&self, node: &Address) -> bool {
+        let is_master_gone = match &self.connection {
+            Some(connection) => connection.is_demoted || connection.silence.has_failed_check(),
+            None => self.last_node.is_none(),
+        };
+        is_master_gone || self.view.majority_of_all_reports(node)
+    }
+
+    /// Without a connection, tries the last node, because no credible Sentinel is reachable.
+    fn return_to_last_node(&mut self) {
+        if let Some(node) = self.last_node.clone().filter(|_| self.connection.is_none()) {
+            self.dial_when_seeking(node, Some(self.epoch));
         }
     }
 
@@ -164,6 +188,11 @@ impl Machine {
         }
         // Without epochs (least-privilege ACL) a majority must agree. All of them do after `SENTINEL REMOVE` and
         // `MONITOR` with another master, which is no failover and has no new epoch.
-        if epoch.is_none() { self.view.majority_reports(node) } else { self.view.all_report(node) }
+        let is_agreed = if epoch.is_none() {
+            self.view.majority_reports(node)
+        } else {
+            self.view.all_report(node)
+        };
+        is_agreed && self.is_credible(node)
     }
 }

@@ -8,6 +8,7 @@ mod replica;
 mod retry;
 mod sentinels;
 mod silence;
+mod stale;
 mod start;
 mod unconfirmed;
 
