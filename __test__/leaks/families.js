@@ -1,10 +1,17 @@
 'use strict';
 
 /**
- * What may leave something behind. Each does `count` things and resolves when all of them have ended.
- * @typedef {{client: any, hasty: any, kick: () => Promise<void>, failOver: () => Promise<void>}} Stage `hasty` has no
- *   time, `kick` cuts the connection, `failOver` asks the Sentinels for another master
- * @typedef {{run: (stage: Stage, count: number) => Promise<unknown>, share?: number}} Family `share` of the usual count
+ * @typedef {object} Stage
+ * @property {any} client
+ * @property {any} hasty the same client with a deadline of 1 ms
+ * @property {() => Promise<void>} kick closes the client's connection from the server's side
+ * @property {() => Promise<void>} failOver asks the Sentinels for another master
+ */
+/**
+ * A kind of load that could leak memory.
+ * @typedef {object} Family
+ * @property {(stage: Stage, count: number) => Promise<unknown>} run resolves when `count` operations have ended
+ * @property {number} [share] the fraction of the usual count that it runs
  */
 
 /** @param {number} count @param {(i: number) => Promise<any>} one */
@@ -19,7 +26,14 @@ const FAMILIES = {
     run: ({ client }, n) => all(n, (i) => (i % 2 ? client.set(`k${i % 50}`, TEXT) : client.get(`k${i % 50}`)))
   },
   'text that is not ASCII': { run: ({ client }, n) => all(n, () => client.echo('größer\u{1F600}')) },
-  'large texts': { run: ({ client }, n) => all(n, () => client.echo('y'.repeat(20_000))), share: 0.05 },
+  'large texts': {
+    async run({ client }, n) {
+      // At most 5 MB at a time: the allocator may keep or return a whole burst, which changes the RSS by that much.
+      for (let left = n; left > 0; left -= 250)
+        await all(Math.min(left, 250), () => client.echo('y'.repeat(20_000)));
+    },
+    share: 0.05
+  },
   hashes: {
     run: ({ client }, n) =>
       all(n, (i) => (i % 2 ? client.hset('h', { [`f${i % 20}`]: i, g: TEXT }) : client.hgetall('h')))
@@ -71,7 +85,7 @@ const FAMILIES = {
 };
 
 /**
- * What takes minutes, each by the number of its events in a round.
+ * These take minutes. Their count is the number of reconnections or failovers in a round.
  * @type {Record<'reconnects' | 'failovers', Family>}
  */
 const SLOW_FAMILIES = {

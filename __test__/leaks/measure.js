@@ -1,6 +1,6 @@
 'use strict';
 
-// A process that does nothing else, and that can be told to collect its garbage: by how many bytes it grows.
+// The child process that runs a load, collects its garbage after each round, and reports by how many bytes it grew.
 
 const { Redis } = require('../..');
 const { askOnce, connectResp } = require('../../scripts/servers/resp-client');

@@ -9,13 +9,20 @@ const { FAMILIES } = require('./families');
 /** @typedef {{family: string, heap: number, external: number, rss: number, commands: number, leaks: boolean}} Finding */
 
 /**
- * Between the halves of a run a process grows and shrinks by so much for reasons of its own; what a leak adds goes
- * with the number of commands. A promise that is kept costs 100 bytes and more.
+ * A process without a leak grows or shrinks by up to this many bytes during a run. A leak grows with the number of
+ * commands: a retained promise takes at least 100 bytes.
  */
 const NOISE = { heap: 400 * 1024, external: 400 * 1024, rss: 8 * 2 ** 20 };
 const PER_COMMAND = { heap: 4, external: 4, rss: 40 };
 
-const MEASURE = path.join(__dirname, 'measure.js');
+/**
+ * The young generation of V8 has a fixed size here. By default, Node.js 24 enlarges it step by step under load, which
+ * adds more than 100 MB over dozens of rounds and looks like a leak.
+ */
+const startWorker = () =>
+  new Worker(path.join(__dirname, 'measure.js'), {
+    execArgv: ['--expose-gc', '--min-semi-space-size=4', '--max-semi-space-size=4']
+  });
 
 /**
  * @param {Worker} worker
@@ -31,19 +38,19 @@ async function measured(worker, order) {
 
 /**
  * @param {{rounds: number, count: number}} size
- * @param {(finding: Finding) => void} [tell]
+ * @param {(finding: Finding) => void} [onFinding]
  * @returns {Promise<Finding[]>} one for each family
  */
-async function findLeaks({ rounds, count }, tell = () => undefined) {
+async function findLeaks({ rounds, count }, onFinding = () => undefined) {
   const redis = await startRedis();
-  const worker = new Worker(MEASURE);
+  const worker = startWorker();
   const findings = [];
   try {
     for (const [family, { share = 1 }] of Object.entries(FAMILIES)) {
       const each = Math.max(1, Math.round(count * share));
       const finding = await measured(worker, { port: redis.port, family, rounds, each });
       findings.push(finding);
-      tell(finding);
+      onFinding(finding);
     }
   } finally {
     await worker.end();
@@ -61,7 +68,7 @@ async function findLeaks({ rounds, count }, tell = () => undefined) {
 async function findSlowLeak(family, { rounds, total }) {
   const cluster = family === 'failovers' ? await startCluster({ failoverTimeout: 3_000 }) : undefined;
   const redis = cluster ? undefined : await startRedis();
-  const worker = new Worker(MEASURE);
+  const worker = startWorker();
   try {
     const port = cluster?.master.port ?? redis?.port ?? 0;
     const sentinels = cluster?.sentinels.map((one) => one.port);

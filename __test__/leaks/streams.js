@@ -78,10 +78,10 @@ async function stream(redis, kind, megabytes) {
 /**
  * Sends so much to a process that takes it more slowly, in each way in which much may come.
  * @param {{megabytes: number, kinds?: string[]}} how
- * @param {(streamed: Streamed) => void} [tell]
+ * @param {(streamed: Streamed) => void} [onResult]
  * @returns {Promise<Streamed[]>}
  */
-async function streamAll({ megabytes, kinds = KINDS }, tell = () => undefined) {
+async function streamAll({ megabytes, kinds = KINDS }, onResult = () => undefined) {
   const limits = ['pubsub', 'replica'].map((kind) => `client-output-buffer-limit ${kind} 0 0 0`);
   const redis = await startRedis({ args: limits });
   const all = [];
@@ -90,7 +90,7 @@ async function streamAll({ megabytes, kinds = KINDS }, tell = () => undefined) {
     for (const kind of kinds) {
       const streamed = await stream(redis, kind, megabytes);
       all.push(streamed);
-      tell(streamed);
+      onResult(streamed);
     }
   } finally {
     await redis.stop();
