@@ -1,7 +1,8 @@
 'use strict';
 
-// Passwords must not remain in a core dump. Only the memory of the addon can be checked, because V8 never
-// overwrites strings. With a single malloc arena, all Rust allocations are in the [heap] mapping of Linux.
+// The addon zeroes its own buffers that hold the password of a data node. This does not remove the password from the
+// process: `process.env` and V8 keep their copies, and fragments can remain on the stack.
+// With a single malloc arena, all Rust allocations are in the [heap] mapping of Linux, and V8's strings are not.
 
 const assert = require('node:assert/strict');
 const { spawn } = require('node:child_process');
@@ -19,7 +20,7 @@ const SEED = 7;
  * Builds the password character by character. A password from a file or a pipe would also be in a Node.js
  * buffer.
  */
-const canary = `(seed) => Array.from({ length: 48 }, (_, i) => String.fromCharCode(65 + ((seed * (i + 3) * (i + 7)) % 53) % 26)).join('')`;
+const canary = `(seed) => Array.from({ length: 400 }, () => String.fromCharCode(65 + ((seed = (seed * 48271) % 2147483647) % 26))).join('')`;
 /** @type {(seed: number) => string} */
 const canaryOf = new Function(`return ${canary}`)();
 
@@ -65,7 +66,7 @@ function inHeap(pid, needle) {
   return count;
 }
 
-it('the native heap has one copy of the password while the client is open, and none afterwards', {
+it('the addon keeps one copy of the password while the client is open, and zeroes every other', {
   skip: process.platform !== 'linux'
 }, async (t) => {
   const password = canaryOf(SEED);
@@ -77,11 +78,11 @@ it('the native heap has one copy of the password while the client is open, and n
     stdio: ['pipe', 'pipe', 'inherit']
   });
   t.after(() => child.kill('SIGKILL'));
-  // The allocator overwrites the start of a freed block, so the test searches for the end of the password.
-  const needle = password.slice(24);
+  // The allocator overwrites the start of a freed block, so the test searches for the rest of the password. That is
+  // much longer than the fragments that pass through registers and the stack, so only a buffer can match.
+  const needle = password.slice(64);
   assert.equal(String((await once(child.stdout, 'data'))[0]), 'connected');
-  // Fragments are not counted here: a live structure may have copied one from the stack into its unused bytes.
-  assert.equal(inHeap(child.pid, password), 1, 'the addon keeps one copy for later connections');
+  assert.equal(inHeap(child.pid, needle), 1, 'the addon keeps one copy for later connections');
   child.stdin.write('go on');
   assert.equal(String((await once(child.stdout, 'data'))[0]), 'closed');
   // The addon's thread may drop its copy a moment later.
