@@ -38,10 +38,10 @@ function sizeGate(file, limit) {
   return { gate: 'bytes', found: String(size), allowed: `<= ${limit}`, ok: size <= limit };
 }
 
-/** @param {string} binary @returns {Finding} `npm run panics` has a build of its own; nobody else may panic at will */
+/** @param {string} binary @returns {Finding} only the build of `npm run panics` may contain injected panics */
 function faultGate(binary) {
   const ok = !fs.readFileSync(binary).includes('injected panic');
-  return { gate: 'points to panic at', found: ok ? 'none' : 'some', allowed: 'none', ok };
+  return { gate: 'injected panics', found: ok ? 'none' : 'some', allowed: 'none', ok };
 }
 
 /** @param {string} a @param {string} b two versions @returns {number} as a sort wants it */
@@ -65,12 +65,12 @@ async function elfGates(file, libc) {
   const readelf = async (/** @type {string} */ flag) =>
     (await run('readelf', ['-W', flag, file], { maxBuffer: Number.POSITIVE_INFINITY })).stdout;
   const needed = [...(await readelf('-d')).matchAll(/\(NEEDED\).*\[(.+)\]/g)].map(([, name]) => name);
-  const strangers = needed.filter((name) => !NEEDED[libc].test(name));
+  const unexpected = needed.filter((name) => !NEEDED[libc].test(name));
   const found = { gate: 'NEEDED', found: needed.join(' '), allowed: `the parts of ${libc}` };
   const newest = newestGlibc(await readelf('-V'));
   const floor = libc === 'glibc' ? GLIBC_FLOOR : undefined;
   return [
-    { ...found, ok: strangers.length === 0 },
+    { ...found, ok: unexpected.length === 0 },
     {
       gate: 'newest GLIBC symbol',
       found: newest ?? 'none',

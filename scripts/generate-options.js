@@ -22,10 +22,11 @@ const VARIABLES = new Map(
 const sentence = (text) =>
   `${text[0].toUpperCase()}${text.slice(1)}.`.replace(/'([^']+)'/g, '`$1`').replace(/"([^"]+)"/g, "`'$1'`");
 
-/** @param {string} option */
-function defaultOf(option) {
-  const value = /** @type {Record<string, any>} */ (DEFAULTS)[option];
-  return value === undefined || value === '' || typeof value === 'object' ? 'not set' : `\`${value}\``;
+/** @param {Row} row */
+function defaultOf({ name, description }) {
+  const value = /** @type {Record<string, any>} */ (DEFAULTS)[name];
+  if (value !== undefined && value !== '' && typeof value !== 'object') return `\`${value}\``;
+  return /By default|The default is/.test(description) ? 'see description' : 'not set';
 }
 
 /** @param {Row} row @returns {string} the description, followed by the range if the option has one */
@@ -84,7 +85,7 @@ function optionsPage() {
       tuning.map((row) => [
         `\`${row.name}\``,
         `\`${VARIABLES.get(row.name)}\``,
-        defaultOf(row.name),
+        defaultOf(row),
         describe(row)
       ])
     ),
@@ -92,7 +93,7 @@ function optionsPage() {
     '',
     ...table(
       ['option', 'default', 'description'],
-      others.map((row) => [`\`${row.name}\``, defaultOf(row.name), describe(row)])
+      others.map((row) => [`\`${row.name}\``, defaultOf(row), describe(row)])
     ),
     '## Ignored options',
     '',

@@ -41,7 +41,7 @@ supported | autoResendUnfulfilledCommands | 'false' is the same as setting 'retr
 supported | autoResubscribe | If false, subscriptions are not restored after a reconnection
 supported | blockingTimeout | A blocking command resolves to null if no reply arrives in this time. By default the command waits for its own timeout plus the deadline
 supported | blockingTimeoutGrace | Extra time that is added to the timeout argument of a blocking command
-supported | readOnly | Sends 'READONLY' on every connection, for replicas in a Redis Cluster
+supported | readOnly | For a client without Sentinels that only reads. It does not warn if its host is a replica, and does not prefer the master among the addresses of a host name. As in ioredis, it also sends 'READONLY' on every connection
 supported | monitor | Creates the client in monitor mode, as 'monitor()' does
 supported | stringNumbers | Returns integers as strings. Otherwise, integers beyond 2^53 are returned as BigInt and never rounded
 supported | showFriendlyErrorStack | Error stacks show where the app called the command. This slows down every command
@@ -62,8 +62,8 @@ ignored | sentinelReconnectStrategy | Sentinel connections use a built-in reconn
 ignored | sentinelMaxConnections | The client connects to all Sentinels
 ignored | disconnectTimeout | A closing client waits at most two seconds for replies
 ignored | maxLoadingRetryTime | The client always waits for a server that is loading its data
-ignored | enableAutoPipelining | Commands from one event loop iteration are always sent together
-ignored | autoPipeliningIgnoredCommands | Commands from one event loop iteration are always sent together
+ignored | enableAutoPipelining | Commands are always batched, and sent at the next 'process.nextTick'
+ignored | autoPipeliningIgnoredCommands | Commands are always batched, and sent at the next 'process.nextTick'
 ignored | offlineQueue | These options have no effect in ioredis either
 ignored | commandQueue | These options have no effect in ioredis either
 supported | protocol | 3 requests RESP3 (the default of ioredis 6) and falls back to RESP2 if the server rejects it. Push messages are emitted as 'push' events

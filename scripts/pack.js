@@ -157,7 +157,7 @@ const packPlatform = (abi, destination, binary = binaryFor(abi)) =>
     for (const file of ['LICENSE', 'docs/THIRD_PARTY.md'])
       fs.copyFileSync(path.join(ROOT, file), path.join(staging, path.basename(file)));
     fs.copyFileSync(binary, path.join(staging, `redis-native.${abi}.node`));
-    const readme = `The native half of \`@jambonz/redis-native\` for ${abi}; npm installs it along with that package.\n`;
+    const readme = `The native addon of \`@jambonz/redis-native\` for ${abi}. npm installs it along with that package.\n`;
     fs.writeFileSync(path.join(staging, 'README.md'), readme);
     return npmPack(staging, destination);
   });

@@ -46,7 +46,7 @@ function missingCompiler() {
   return `a C compiler (\`cc --version\` does not run): ${C_COMPILER}`;
 }
 
-/** @throws {Error} that says all that this machine lacks to compile the native half, and where it comes from */
+/** @throws {Error} that lists what this machine lacks to compile the addon, and how to install it */
 function checkRequirements() {
   const missing = [missingRust(), missingCompiler()].filter(Boolean);
   if (missing.length === 0) return;

@@ -62,7 +62,7 @@ function generate() {
   const sections = [...texts].map(([text, names]) => `## ${names.join(', ')}\n\n\`\`\`text\n${text}\n\`\`\``);
   return `# Third-party software in the binary
 
-Written by \`node scripts/third-party.js\` from Cargo.lock. The JavaScript half has no dependency.
+Written by \`node scripts/third-party.js\` from Cargo.lock. The JavaScript code has no dependencies.
 
 | crate | version | licence | source |
 |---|---|---|---|

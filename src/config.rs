@@ -140,7 +140,7 @@ pub struct Config {
     pub client_name: Option<String>,
     /// Name and version for `CLIENT SETINFO`, which is not sent without them.
     pub library: Option<(String, String)>,
-    /// `READONLY`, so that a replica in a Cluster serves reads.
+    /// The client only reads, so its host may be a replica. It also sends `READONLY`, as ioredis does.
     pub read_only: bool,
     /// If false, a server that is busy with a script is accepted, so that `SCRIPT KILL` can be sent.
     pub ready_check: bool,

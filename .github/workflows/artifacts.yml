@@ -41,7 +41,7 @@ jobs:
         run: |
           rustup toolchain install "$RUST_VERSION" --profile minimal --target "$TRIPLE"
           rustup default "$RUST_VERSION"
-      - name: Build, split off the debug symbols, check the gates
+      - name: Build, split off the debug symbols, run the release checks
         env:
           PLATFORM: ${{ matrix.platform }}
         run: npm run build:all -- --only "$PLATFORM" --rust installed --no-trial --debug-symbols
@@ -147,7 +147,7 @@ jobs:
         with:
           name: vendor
           path: vendor
-      - name: An app of jambonz takes the file, and is built as MIGRATION.md says
+      - name: Swap the package into an app, and build its image as MIGRATION.md says
         run: |
           docker run --detach --rm --network host redis:7
           mkdir app && cd app

@@ -15,7 +15,7 @@ jobs:
     uses: ./.github/workflows/artifacts.yml
 
   rehearsal:
-    name: two releases to a registry of its own
+    name: two releases to a local registry
     needs: artifacts
     permissions:
       contents: read

@@ -8,8 +8,8 @@ const { runChild } = require('../support/child');
 const { withServer } = require('../support/one-server');
 
 /**
- * The two earlier releases, reduced to what other versions can see of them. In the first, the listener calls a
- * method of each connection. In the second, it reads three fields, and connections have no such method.
+ * Two earlier builds, reduced to what other versions can see of them. In the first, ac96df0, the listener calls a
+ * method of each connection. In the second, 938bfc3, it reads three fields, and connections have no such method.
  */
 const VERSIONS = `
   const SHARED = Symbol.for('@jambonz/redis-native/exit');

@@ -13,7 +13,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 it('the normal binary has no panic injection points', async () => {
   const gates = await check(path.join(__dirname, '../..', binaryName()));
   assert.deepEqual(
-    gates.filter(({ gate }) => gate === 'points to panic at').map(({ found }) => found),
+    gates.filter(({ gate }) => gate === 'injected panics').map(({ found }) => found),
     ['none']
   );
   const redis = await startRedis();

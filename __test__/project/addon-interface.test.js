@@ -1,6 +1,6 @@
 'use strict';
 
-// What both halves use must be the same: numbers, errors, methods, notices.
+// The Rust core and the JavaScript code must agree on constants, errors, methods and notices.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');

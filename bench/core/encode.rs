@@ -1,5 +1,4 @@
-//! From values to the tape that JavaScript reads, without the parser before it. (Requests are encoded in JavaScript:
-//! `node bench/encode.js`.)
+//! Measures how values are written to the tape that JavaScript reads, without the parser.
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use redis_native::benching::{Tape, token};

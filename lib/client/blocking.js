@@ -110,7 +110,7 @@ class BlockingRedirect {
   }
 
   /**
-   * After a failover, both connections may replay writes on the new master. If commands had switched
+   * After a failover, both connections may retry writes on the new master. If commands had switched
    * connections in between, an older value could be written last.
    * @param {import('./aux-connection').AuxConnection} aux
    */

@@ -16,7 +16,7 @@ const { EXIT_FLUSH_TIMEOUT_MS } = require('./durations');
 
 const CONNECTIONS = Symbol.for('@jambonz/redis-native/exit');
 /**
- * Marks a listener that handles the connections of every version. Listeners of the first two releases do not.
+ * Marks a listener that handles the connections of every version. Those of ac96df0 and 938bfc3 do not.
  */
 const HANDLES_ALL_VERSIONS = Symbol.for('@jambonz/redis-native/exit/all-versions');
 
@@ -58,8 +58,8 @@ function forgetAtExit(connection) {
 }
 
 /**
- * Flushes a connection of the second release, which has no `settleBeforeExit`. The field names are that
- * release's.
+ * Flushes a connection of the build 938bfc3, which has no `settleBeforeExit`. The field names are that
+ * build's.
  * @param {any} connection
  * @param {number} deadline a time of `performance.now()`
  */

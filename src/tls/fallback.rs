@@ -1,6 +1,6 @@
 //! The interface to a second cryptographic library, for certificates and keys that rustls does not support.
 //!
-//! `binding/openssl.rs` implements it. All certificates and keys are in DER.
+//! `src/binding/openssl` implements it. All certificates and keys are in DER.
 
 use rustls::SignatureScheme;
 use rustls::pki_types::ServerName;

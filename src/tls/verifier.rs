@@ -1,6 +1,6 @@
 //! Verifies the certificate and the handshake signature of a server.
 //!
-//! rustls checks first. If it rejects the server, the [`Fallback`] repeats the whole check and has the last word.
+//! rustls checks first. If it rejects the server, the [`Fallback`] repeats the whole check, and its result decides.
 
 use super::certificate::Certificate;
 use super::errors::{chain_rejected, rejected, wrong_name};

@@ -289,7 +289,7 @@ impl Inbox {
         } else {
             flags.contains(Flags::SELECT).then_some(Note::Selected)
         };
-        // A refused request gets its reply later. The id of an abandoned one may belong to another command by now.
+        // A refused request gets its reply later. The id of an expired one may belong to another command by now.
         if flags.intersects(Flags::EXPIRED | Flags::INTERNAL)
             || matches!(note, Some(Note::Refused(..)))
         {
@@ -310,9 +310,9 @@ impl Inbox {
     }
 
     /// Queues a signal for the session, unless it equals the previous one.
-    fn signal(&mut self, signals: NodeSignal) {
-        if self.signals.last() != Some(&signals) {
-            self.signals.push(signals);
+    fn signal(&mut self, signal: NodeSignal) {
+        if self.signals.last() != Some(&signal) {
+            self.signals.push(signal);
         }
     }
 
