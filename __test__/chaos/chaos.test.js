@@ -8,7 +8,7 @@ const { it } = require('node:test');
 
 /** @param {string} id @returns {Promise<import('./types').Summary>} */
 async function chaos(id) {
-  const args = [require.resolve('./index'), '--only', `^${id}$`, '--json'];
+  const args = [require.resolve('./index'), '--only', `^${id}$`, '--settings', 'documented', '--json'];
   // The exit code also covers targets about speed, which a busy machine may miss.
   const { stdout, stderr } = await new Promise((resolve) => {
     execFile(process.execPath, args, { maxBuffer: 2 ** 26 }, (_, stdout, stderr) =>

@@ -7,25 +7,33 @@ const { readArguments, readPattern, refuse } = require('../../scripts/lib');
 /** @type {ClientName[]} */
 const CLIENTS = ['native', 'ioredis', 'ioredis-failover', 'node-redis'];
 
+/** @type {import('./types').Settings[]} */
+const SETTINGS = ['documented', 'defaults'];
+const PUBLISHED_RUNS = 5;
+
 const USAGE = `usage: npm run chaos -- [options]
 
 Injects faults into a Sentinel deployment while three apps write the same keys,
 then checks every write. Exits with 1 if this package misses a target.
 
   --only REGEX     run the faults whose id matches
-  --list           print the ids of all faults
-  --runs N         repeat each fault; report medians of times and sums of counts (default 1)
+  --list           print the ids and targets of all faults
+  --settings A,B   documented (the files in docs/operations) or defaults (those of
+                   Redis); default both
+  --runs N         repeat each fault, and print medians of times and sums of counts
+                   (default 1, with --publish ${PUBLISHED_RUNS})
   --clients A,B    any of ${CLIENTS.join(', ')} (default native)
   --compare        run all of these clients
   --server PATH    use this redis-server or valkey-server (also REDIS_SERVER_BIN)
   --json           print the results as JSON; progress goes to stderr
   --verbose        print the events that the clients emitted
   --publish        run the faults and clients of docs/failover on Node.js 24, and
-                   rewrite its tables (about five minutes)
+                   rewrite its tables (about 20 minutes)
   --no-write       with --publish: print the results only`;
 
 const OPTIONS = /** @type {const} */ ({
   only: { type: 'string' },
+  settings: { type: 'string' },
   runs: { type: 'string' },
   clients: { type: 'string' },
   compare: { type: 'boolean' },
@@ -37,34 +45,40 @@ const OPTIONS = /** @type {const} */ ({
   'no-write': { type: 'boolean' }
 });
 
-/** @param {string | undefined} list @returns {ClientName[]} */
-function readClients(list) {
-  const wanted = (list ?? 'native').split(',').map((name) => name.trim());
-  const unknown = wanted.find((name) => !CLIENTS.includes(/** @type {ClientName} */ (name)));
-  if (unknown !== undefined) refuse(USAGE, `no such client: ${unknown}`);
-  return /** @type {ClientName[]} */ (wanted);
+/**
+ * @template {string} T
+ * @param {string} flag
+ * @param {string} list
+ * @param {T[]} known
+ */
+function readList(flag, list, known) {
+  const wanted = /** @type {T[]} */ (list.split(',').map((name) => name.trim()));
+  const unknown = wanted.find((name) => !known.includes(name));
+  if (unknown !== undefined) refuse(USAGE, `${flag} takes ${known.join(', ')}, not "${unknown}"`);
+  return wanted;
 }
 
-/** @param {string | undefined} text */
+/** @param {string} text */
 function readRuns(text) {
-  const runs = Number(text ?? 1);
+  const runs = Number(text);
   if (!Number.isInteger(runs) || runs < 1) refuse(USAGE, `--runs must be a positive integer, not "${text}"`);
   return runs;
 }
 
 function readFlags() {
   const { values } = readArguments(USAGE, { options: OPTIONS });
-  if (values.publish && (values.only || values.clients || values.compare)) {
+  if (values.publish && (values.only || values.settings || values.clients || values.compare)) {
     refuse(
       USAGE,
-      '--publish replaces whole tables, so it cannot be combined with --only, --clients or --compare'
+      '--publish replaces whole tables, so it cannot be combined with --only, --settings, --clients or --compare'
     );
   }
   return {
     publish: values.publish ?? false,
     only: readPattern(USAGE, '--only', values.only ?? '', 'i'),
-    runs: readRuns(values.runs),
-    clients: values.compare ? CLIENTS : readClients(values.clients),
+    runs: readRuns(values.runs ?? String(values.publish ? PUBLISHED_RUNS : 1)),
+    clients: values.compare ? CLIENTS : readList('--clients', values.clients ?? 'native', CLIENTS),
+    settings: readList('--settings', values.settings ?? SETTINGS.join(), SETTINGS),
     server: values.server,
     json: values.json ?? false,
     list: values.list ?? false,

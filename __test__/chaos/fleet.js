@@ -1,10 +1,9 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { removeFolder, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { toShared, until } = require('../../scripts/workload/clock');
 const { finalState } = require('../../scripts/workload/final-state');
-const { judge, reported } = require('../../scripts/workload/oracle');
+const { judge, reported, writeRate } = require('../../scripts/workload/oracle');
 const { clearStage, setStage } = require('./stage');
 const { addUp } = require('./summary');
 const { Workload } = require('./workload');
@@ -68,6 +67,7 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
   const abandoned = reported(ledger.events, 'abandoned');
   return {
     ...outcome,
+    lostSeconds: outcome.lost / writeRate(ledger),
     failed: addUp([outcome.failed, waited.failed]),
     abandoned,
     unreported: Math.max(0, outcome.lost - abandoned),
@@ -86,17 +86,18 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
 /**
  * Runs one fault once, with all client libraries on the same deployment.
  * @param {Fault} fault
- * @param {{clients?: ClientName[], tail?: number}} [changes] for tests
+ * @param {{cluster?: Fault['cluster'], clients?: ClientName[], tail?: number}} [changes]
  * @returns {Promise<import('./types').Outcome[]>} in the order of the clients
  */
-async function runFleet(fault, { clients = FLEET, tail = TAIL_MS } = {}) {
-  const folder = temporaryFolder('fleet-');
-  const prepared = await fault.prepare?.(folder);
-  const settings = { ...fault.cluster, ...prepared?.cluster };
-  const stage = await setStage('native', { cluster: settings, login: prepared?.login });
+async function runFleet(fault, { cluster, clients = FLEET, tail = TAIL_MS } = {}) {
+  const stage = await setStage('native', { ...fault, cluster: { ...fault.cluster, ...cluster } });
   /** @type {Member[]} */
   const members = [];
   try {
+    // jambonz does not use pub/sub, so the documented user may not.
+    if (stage.cluster.settings === 'documented') {
+      for (const node of stage.cluster.nodes) await node.cli('ACL', 'SETUSER', 'app', '+@pubsub', '&*');
+    }
     for (const client of clients) members.push(await join(client, stage));
     await stage.cluster.settled();
     await sleep(CALM_MS);
@@ -109,7 +110,6 @@ async function runFleet(fault, { clients = FLEET, tail = TAIL_MS } = {}) {
   } finally {
     await Promise.all(members.map(({ workload }) => workload.end()));
     await clearStage(stage);
-    removeFolder(folder);
   }
 }
 

@@ -3,10 +3,12 @@
 const { ensureBuilt } = require('../../scripts/build');
 const { ensureDependencies, run } = require('../../scripts/lib');
 const { latestOf, nodeProgram } = require('../../scripts/other-node');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { FAULTS, faultById } = require('./faults');
 const { readFlags } = require('./flags');
-const { writePage } = require('./report/page');
+const { writePages } = require('./report/page');
 const { sentence, terminalTable } = require('./report/terminal');
 const { ANNOUNCEMENT } = require('./report/format');
 const { FLEET, runFleet } = require('./fleet');
@@ -17,18 +19,30 @@ const { summarize } = require('./summary');
 /** @typedef {import('./types').Row} Row */
 /** @typedef {ReturnType<typeof readFlags>} Flags */
 
-/** The rows of docs/failover, by fault. The run has to stay under six minutes. @type {Record<string, Flags['clients']>} */
-const PUBLISHED = {
-  kill: ['native', 'ioredis', 'ioredis-failover', 'node-redis'],
-  stop: ['native', 'ioredis', 'ioredis-failover', 'node-redis'],
-  planned: ['native', 'ioredis', 'ioredis-failover', 'node-redis'],
-  shutdown: ['native', 'ioredis'],
-  'lag-kill': ['native', 'ioredis'],
-  'lag-kill-wait': ['native'],
-  zone: ['native', 'ioredis'],
-  fleet: FLEET,
-  'fleet-plain': FLEET
-};
+/** @typedef {{fault: Fault, settings: import('./types').Settings, clients: Flags['clients']}} Case one deployment */
+
+/** @type {Flags['clients']} */
+const MAIN = ['native', 'ioredis', 'ioredis-failover'];
+/**
+ * The rows of docs/failover. Five runs of each have to stay near 20 minutes.
+ * @type {Array<[id: string, clients: Flags['clients'], settings?: Case['settings']]>}
+ */
+const PUBLISHED = [
+  ['kill', [...MAIN, 'node-redis']],
+  ['stop', [...MAIN, 'node-redis']],
+  ['planned', MAIN],
+  ['shutdown', ['native', 'ioredis']],
+  ['lag-kill', ['native', 'ioredis']],
+  ['zone', ['native', 'ioredis']],
+  ['lag-kill-wait', ['native']],
+  ['planned-wait', ['native']],
+  ['planned-wait', ['native'], 'defaults'],
+  ['planned-min-replicas', ['native']],
+  ['fleet', FLEET],
+  ['fleet-plain', FLEET]
+];
+/** When a failure is detected depends on the time since a Sentinel's last PING, so the runs are spread over this period. */
+const PING_PERIOD_MS = 1000;
 /** The version that jambonz runs on. */
 const PUBLISHED_NODE = '24';
 
@@ -36,42 +50,62 @@ const PUBLISHED_NODE = '24';
 const progress = (line) => process.stderr.write(`${line}\n`);
 
 /** @param {import('./types').Outcome} outcome */
-function tell({ events, lost, lostAt }) {
+function printEvents({ events, lost, lostAt }) {
   if (lostAt) progress(`    ${lost} lost, acknowledged ${lostAt.from} to ${lostAt.to} ms after the fault`);
   for (const { at, name, detail } of events) {
     progress(`    ${((at - events[0].at) / 1000).toFixed(3)} s ${name} ${JSON.stringify(detail) ?? ''}`);
   }
 }
 
+/** @param {Flags} flags @returns {Case[]} */
+function casesOf({ publish, only, clients, settings }) {
+  const selected = FAULTS.filter(({ id }) => only.test(id));
+  if (selected.length === 0)
+    throw new Error(`--only ${only.source} matches no fault; --list prints their ids`);
+  /** @type {typeof PUBLISHED} */
+  const rows = publish
+    ? PUBLISHED
+    : settings.flatMap((each) => selected.map(({ id }) => [id, clients, each]));
+  return rows.flatMap(([id, clients, settings = 'documented']) => {
+    const fault = faultById(id);
+    const groups = fault.fleet ? [FLEET] : clients.map((client) => [client]);
+    return groups.map((clients) => ({ fault, settings, clients }));
+  });
+}
+
 /**
- * @param {Fault} fault
- * @param {import('./types').ClientName[]} clients that are on the same deployment
+ * A run that ends without a result is reported, and the other runs still count.
+ * @param {Case} measured
  * @param {Flags} flags
- * @returns {Promise<Row[]>} one for each of them
+ * @param {import('../../scripts/servers/server-config').TlsFiles} [tls] for the documented settings
+ * @returns {Promise<Row[]>} one for each client
  */
-async function measure(fault, clients, { runs, verbose }) {
+async function measure({ fault, settings, clients }, { runs, verbose }, tls) {
   const { id, title, against = ANNOUNCEMENT, targets } = fault;
-  /** @type {Row[]} */
-  const rows = clients.map((client) => ({ id, fault: title, against, client, outcomes: [], missed: [] }));
-  try {
-    for (let count = 0; count < runs; count++) {
-      const outcomes = fault.fleet
-        ? await runFleet(fault)
-        : [await runFault(fault, clients[0], { apps: APPS })];
-      for (const [i, outcome] of outcomes.entries()) {
-        rows[i].outcomes.push(outcome);
-        if (verbose) tell(outcome);
-      }
+  const cluster = { settings, tls: settings === 'documented' ? tls : undefined };
+  /** @type {import('./types').Outcome[][]} */
+  const results = [];
+  /** @type {string | undefined} */
+  let error;
+  for (let count = 0; count < runs; count++) {
+    const delay = (PING_PERIOD_MS * count) / runs;
+    try {
+      results.push(
+        fault.fleet
+          ? await runFleet(fault, { cluster })
+          : [await runFault(fault, clients[0], { cluster, apps: APPS, delay })]
+      );
+    } catch (thrown) {
+      const lines = String(/** @type {Error} */ (thrown).message).split('\n');
+      error = lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0];
     }
-  } catch (error) {
-    const lines = String(/** @type {Error} */ (error).message).split('\n');
-    const reason = lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0];
-    return rows.map((row) => ({ ...row, error: reason }));
   }
-  return rows.map((row) => {
-    const summary = summarize(row.outcomes);
-    const missed = targets.filter((check) => !check.holds(summary)).map(({ text }) => text);
-    return { ...row, summary, missed };
+  if (verbose) results.flat().forEach(printEvents);
+  return clients.map((client, i) => {
+    const outcomes = results.map((result) => result[i]);
+    const summary = outcomes.length > 0 ? summarize(outcomes) : undefined;
+    const missed = targets.filter((check) => summary && !check.holds(summary)).map(({ text }) => text);
+    return { id, fault: title, against, settings, client, outcomes, summary, missed, error };
   });
 }
 
@@ -80,29 +114,28 @@ async function measure(fault, clients, { runs, verbose }) {
  * @param {{version: string, flavour: string, tls: boolean}} server
  */
 async function runAll(flags, server) {
+  const files = server.tls ? await makeCertificates(temporaryFolder('chaos-')) : undefined;
+  if (!files) progress('This server was built without TLS, so the documented settings run in plain text.');
   /** @type {Row[]} */
   const rows = [];
-  const faults = FAULTS.filter(({ id }) => (flags.publish ? id in PUBLISHED : flags.only.test(id)));
-  if (faults.length === 0)
-    throw new Error(`--only ${flags.only.source} matches no fault; --list prints their ids`);
-  for (const fault of faults) {
-    const reason = fault.unless?.(server);
-    if (reason) progress(`${fault.title}: not run, ${reason}`);
-    const chosen = flags.publish ? PUBLISHED[fault.id] : flags.clients;
-    const groups = fault.fleet ? [FLEET] : chosen.map((client) => [client]);
-    for (const clients of reason ? [] : groups) {
-      const measured = await measure(fault, clients, flags);
-      rows.push(...measured);
-      for (const row of measured) progress(sentence(row));
-    }
+  for (const each of casesOf(flags)) {
+    const { fault, settings } = each;
+    const reason = fault.unless?.({ ...server, settings });
+    if (reason) progress(`${fault.title} | ${settings}: not run, ${reason}`);
+    const measured = reason ? [] : await measure(each, flags, files && { ca: files.ca, ...files.server });
+    rows.push(...measured);
+    for (const row of measured) progress(sentence(row));
   }
   return rows;
 }
 
+/** @param {Fault} fault */
+const describe = ({ id, title, targets }) =>
+  [`${id}: ${title}`, ...targets.map(({ text }) => `    ${text}`)].join('\n');
+
 async function main() {
   const flags = readFlags();
-  if (flags.list)
-    return process.stdout.write(`${FAULTS.map(({ id, title }) => `${id}: ${title}`).join('\n')}\n`);
+  if (flags.list) return process.stdout.write(`${FAULTS.map(describe).join('\n')}\n`);
   if (flags.server) process.env.REDIS_SERVER_BIN = flags.server;
   await ensureDependencies();
   await ensureBuilt();
@@ -111,17 +144,17 @@ async function main() {
     process.exitCode = (await run(node, process.argv.slice(1))).code;
     return;
   }
-  const server = await findRedis({ log: progress });
+  const found = await findRedis({ log: progress });
+  const server = { ...found, tls: await supportsTls(found.server) };
   progress(`${server.flavour} ${server.version}: ${server.server}`);
-  const rows = await runAll(flags, { ...server, tls: await supportsTls(server.server) });
+  const rows = await runAll(flags, server);
   process.stdout.write(`${flags.json ? JSON.stringify(rows, null, 1) : `\n${terminalTable(rows)}`}\n`);
-  if (flags.write) writePage(server, rows, flags.runs);
   // Other clients are measured for comparison. Only `redis-native failover` guarantees anything to them.
   const isPromise = (/** @type {Row} */ { id, client }) =>
     client === 'native' || faultById(id).fleet === 'all';
-  if (rows.some((row) => isPromise(row) && (row.error || row.missed.length > 0))) {
-    process.exitCode = 1;
-  }
+  const failures = rows.filter((row) => isPromise(row) && (row.error || row.missed.length > 0));
+  if (flags.write) writePages({ server, rows, failures, runs: flags.runs });
+  if (failures.length > 0) process.exitCode = 1;
 }
 
 main().catch((error) => {

@@ -8,7 +8,8 @@ const {
   firstWriteAfter,
   firstWriteSince,
   judge,
-  staleReads
+  staleReads,
+  writeRate
 } = require('../../scripts/workload/oracle');
 const { checkSharedKeys, readSharedKeys } = require('./shared-keys');
 const { clearStage, setStage } = require('./stage');
@@ -86,11 +87,13 @@ async function evaluate(stage, injected) {
   const own = judge(ledger, final, toShared(stage.faultAt));
   const shared = checkSharedKeys(ledger.entries, await readSharedKeys(final));
   const lost = own.lost + shared.lost;
+  const perSecond = ledgers.reduce((sum, each) => sum + writeRate(each), 0);
   const abandoned = reported(ledger.events, 'abandoned');
   return {
     ...own,
     ...shared,
     lost,
+    lostSeconds: lost && lost / perSecond,
     abandoned,
     unreported: Math.max(0, lost - abandoned),
     madeAgain: reported(ledger.events, 'madeAgain'),
@@ -106,14 +109,16 @@ async function evaluate(stage, injected) {
  * @param {Fault} fault
  * @param {import('./types').ClientName} client
  * @param {{cluster?: Fault['cluster'], load?: Fault['load'], limit?: number,
- *   tail?: number, apps?: number}} [changes] `apps`: how many processes write the same keys; the others shorten a test
+ *   tail?: number, apps?: number, delay?: number}} [changes] `apps`: how many processes write the same keys; `delay`:
+ *   ms by which the fault is postponed; `load`, `limit` and `tail` shorten a test
  * @returns {Promise<Outcome>}
  */
-async function runFault(fault, client, { cluster, load, limit, tail = TAIL_MS, apps = 1 } = {}) {
+async function runFault(fault, client, { cluster, load, limit, tail = TAIL_MS, apps = 1, delay = 0 } = {}) {
   const own = { ...fault, cluster: { ...fault.cluster, ...cluster }, load: load ?? fault.load };
   const stage = await setStage(client, own, { limit, apps: own.startsWorkload ? 1 : apps });
   try {
     if (!own.startsWorkload) await startLoad(stage, own);
+    await sleep(delay);
     stage.faultAt = performance.now();
     const injected = await own.inject(stage);
     if (!own.startsWorkload) await sleep(tail);

@@ -6,13 +6,29 @@ const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { PromotionWatch } = require('../../scripts/workload/promotion-watch');
 const { Workload } = require('./workload');
 
+/** @typedef {import('./types').Fault} Fault */
 /** @typedef {import('./types').Stage} Stage */
 /** @typedef {import('../../scripts/servers/redis-server').RedisServer} RedisServer */
-/**
- * @typedef {Pick<import('./types').Fault, 'cluster' | 'proxied' | 'separateRoutes' | 'options'> &
- *   {login?: Partial<import('./types').Connection>}} Settings `login`: beside what the cluster says
- */
 /** @typedef {import('../../scripts/servers/chaos-proxy').ChaosProxy} ChaosProxy */
+
+/** The ACL user of the apps, where the settings have none. */
+const APP = { username: 'app', password: 'app' };
+
+/**
+ * @param {Fault} fault
+ * @returns {{options: import('../../scripts/servers/sentinel-cluster').ClusterOptions, login?: typeof APP}}
+ */
+function deploymentOf({ cluster = {}, appUser, plainText }) {
+  const { settings = 'quick', failoverTimeout, tls } = cluster;
+  const options = {
+    ...cluster,
+    failoverTimeout: settings === 'quick' ? failoverTimeout : undefined,
+    tls: plainText ? undefined : tls
+  };
+  if (!appUser || settings === 'documented') return { options };
+  const users = ['default off', `${APP.username} on >${APP.password} ~* &* +@all`];
+  return { options: { ...options, users }, login: APP };
+}
 
 /**
  * @param {RedisServer[]} servers
@@ -35,32 +51,34 @@ function natMapOf(...maps) {
 
 /**
  * @param {import('../../scripts/servers/sentinel-cluster').SentinelCluster} cluster
- * @param {Settings} settings
+ * @param {Fault} fault
+ * @param {typeof APP} [login]
  */
-async function connectionTo(cluster, { proxied, options, login }) {
-  const { name, password, sentinelPassword } = cluster;
+async function connectionTo(cluster, { proxied, options }, login) {
+  const { name, tls } = cluster;
   const proxies = await proxiesOf(proxied ? cluster.nodes : []);
   const sentinelProxies = await proxiesOf(proxied ? cluster.sentinels : []);
   const entrances = proxied ? [...sentinelProxies.values()] : cluster.sentinels;
   const sentinels = entrances.map(({ host, port }) => ({ host, port }));
   const natMap = proxied ? natMapOf(proxies, sentinelProxies) : undefined;
-  const connection = { sentinels, name, password, sentinelPassword, natMap, options, ...login };
+  const connection = { sentinels, name, ca: tls?.ca, natMap, options, ...cluster.login, ...login };
   return { proxies, sentinelProxies, connection };
 }
 
 /**
  * Starts the servers, the observers and the client processes for a fault.
  * @param {import('./types').ClientName} client
- * @param {Settings} settings
+ * @param {Fault} fault
  * @param {{limit?: number, apps?: number}} [bounds]
  * @returns {Promise<Stage>}
  */
-async function setStage(client, settings, { limit = 12_000, apps = 1 } = {}) {
-  const cluster = await startCluster(settings.cluster);
+async function setStage(client, fault, { limit = 12_000, apps = 1 } = {}) {
+  const { options, login } = deploymentOf(fault);
+  const cluster = await startCluster(options);
   const watch = await watchSentinels(cluster);
   const promotions = new PromotionWatch(cluster.nodes);
-  const routes = await connectionTo(cluster, settings);
-  const peerRoutes = settings.separateRoutes ? await connectionTo(cluster, settings) : routes;
+  const routes = await connectionTo(cluster, fault, login);
+  const peerRoutes = fault.separateRoutes ? await connectionTo(cluster, fault, login) : routes;
   const peers = Array.from({ length: apps - 1 }, () => new Workload());
   const workload = new Workload();
   return {

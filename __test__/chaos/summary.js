@@ -62,4 +62,4 @@ function summarize(outcomes) {
   };
 }
 
-module.exports = { addUp, summarize };
+module.exports = { addUp, median, summarize };

@@ -3,11 +3,14 @@
 import type { ChaosProxy } from '../../scripts/servers/chaos-proxy';
 import type { ClusterOptions, SentinelCluster } from '../../scripts/servers/sentinel-cluster';
 import type { SentinelWatch } from '../../scripts/servers/sentinel-events';
+import type { Settings } from '../../scripts/servers/server-config';
 import type { PromotionWatch } from '../../scripts/workload/promotion-watch';
 import type { ClientEvent, Ledger } from '../../scripts/workload/types';
 import type { Workload } from './workload';
 
 export type * from '../../scripts/workload/types';
+
+export type { Settings };
 
 export type ClientName = 'native' | 'ioredis' | 'ioredis-failover' | 'ioredis-6' | 'node-redis' | 'redis-py';
 
@@ -99,11 +102,12 @@ export interface Fault {
   id: string;
   /** Shown in the tables and in the progress output. */
   title: string;
+  /** `failoverTimeout` applies only with the `quick` settings of `npm test` and `npm run soak`. */
   cluster?: ClusterOptions;
-  /** Credentials for the clients. */
-  login?: Partial<Connection>;
-  /** Creates the certificates and users that servers and clients share in one run. */
-  prepare?(folder: string): Promise<{ cluster: ClusterOptions; login: Partial<Connection> }>;
+  /** The apps log in as an ACL user, and the default user is disabled, as with the documented settings. */
+  appUser?: boolean;
+  /** The fault cannot be injected into TLS connections. */
+  plainText?: boolean;
   load?: Load;
   /** Put proxies between the client and the nodes, and the Sentinels too. */
   proxied?: boolean;
@@ -117,7 +121,7 @@ export interface Fault {
   /** The name of the event that the first write is timed from. */
   against?: string;
   /** A reason why it cannot be run on this server. */
-  unless?(server: { version: string; flavour: string; tls: boolean }): string | undefined;
+  unless?(server: { version: string; flavour: string; settings: Settings }): string | undefined;
   inject(stage: Stage): Promise<Injected>;
   targets: Check[];
 }
@@ -128,6 +132,8 @@ export interface Outcome {
   longestStall?: number;
   acknowledged: number;
   lost: number;
+  /** `lost`, divided by the writes that the apps issue per second. */
+  lostSeconds: number;
   /** Possibly lost, according to the client's failover reports. */
   abandoned: number;
   /** Lost writes beyond `abandoned`. */
@@ -153,7 +159,7 @@ export interface Outcome {
 }
 
 /** The outcomes of several runs: medians of times, sums of counts. */
-export interface Summary extends Omit<Outcome, 'events' | 'lostAt'> {
+export interface Summary extends Omit<Outcome, 'events' | 'lostAt' | 'lostSeconds'> {
   runs: number;
 }
 
@@ -166,11 +172,11 @@ export interface Row {
   id: string;
   fault: string;
   against: string;
+  settings: Settings;
   client: ClientName;
   summary?: Summary;
   outcomes: Outcome[];
   missed: string[];
-  /** Why there is no summary. */
-  skipped?: string;
+  /** Why a run ended without a result. */
   error?: string;
 }

@@ -113,7 +113,8 @@ class SentinelCluster extends SentinelGroup {
     this.startedAt = performance.now();
     /** @type {Array<{stop: () => void}>} */
     this.proxies = [];
-    const { settings, password, sentinelPassword, tls } = options;
+    const { settings = 'quick', password, sentinelPassword, tls } = options;
+    this.settings = settings;
     /** @type {Login} the credentials of an app */
     this.login = settings === 'documented' ? documentedLogin('app.env') : { password, sentinelPassword };
     this.password = this.login.password;

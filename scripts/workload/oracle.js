@@ -54,6 +54,12 @@ function longestStall({ entries, stoppedAt }) {
   return longest;
 }
 
+/** @param {Ledger} ledger of one app @returns {number} how many writes it issued per second */
+function writeRate({ entries, stoppedAt }) {
+  const writes = entries.filter(isWrite);
+  return writes.length === 0 ? 0 : (1000 * writes.length) / (stoppedAt - writes[0].issued);
+}
+
 /**
  * Finds when the promoted node first acknowledged a write as master.
  * @param {Entry[]} entries
@@ -144,4 +150,4 @@ function reported(events, field) {
   return reports.reduce((sum, { detail }) => sum + detail.commands[field], 0);
 }
 
-module.exports = { reported, judge, firstWriteAfter, firstWriteSince, staleReads, longestStall };
+module.exports = { reported, judge, firstWriteAfter, firstWriteSince, staleReads, longestStall, writeRate };

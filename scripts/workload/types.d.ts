@@ -3,7 +3,7 @@
 /** All kinds but `write` and `read` are looked for in Redis after the run. */
 export type Kind = 'rpush' | 'hset' | 'multi' | 'overwrite' | 'counter' | 'write' | 'read';
 
-/** One command of the load. Times are ms since 1970, with fractions, comparable across processes. */
+/** One command of the load. Times are those of `sharedNow()`. */
 export interface Entry {
   kind: Kind;
   id: string;
@@ -39,7 +39,7 @@ export interface Waited {
   popped: string[];
   /** Rejected, by code: pushes, pops and publications. */
   failed: Record<string, number>;
-  /** When the last item and the last message came; ms since 1970. */
+  /** When the last item and the last message came. */
   lastItem: number;
   lastMessage: number;
 }

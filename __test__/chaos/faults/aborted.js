@@ -4,7 +4,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { SAFE, writesWithin } = require('../targets');
-const { heard, portIn } = require('./steps');
+const { heard, minutesByDefault, portIn, withFailoverTimeouts } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
 
@@ -34,14 +34,16 @@ const promotionTimeout = {
   title: 'planned failover, the selected replica hangs (failover aborted after its timeout)',
   against: 'abort',
   cluster: { failoverTimeout: 2_000 },
+  unless: minutesByDefault,
   async inject(stage) {
     const { cluster } = stage;
+    const { limit } = await withFailoverTimeouts(stage, 1);
     const selected = heard(stage, '+selected-slave');
     await cluster.failover();
     const event = await selected;
     const replica = event && cluster.nodes.find(({ port }) => port === portIn(event));
     replica?.pause();
-    const reference = await heard(stage, '-failover-abort-slave-timeout');
+    const reference = await heard(stage, '-failover-abort-slave-timeout', limit);
     await sleep(LATE_MS);
     replica?.resume();
     return { reference, firstWriteOn: 'same' };

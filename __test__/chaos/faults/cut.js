@@ -49,13 +49,14 @@ const cutClient = {
 const cutMaster = {
   id: 'cut-master',
   title: 'the master is cut off from all other hosts and later returns (no RST)',
+  appUser: true,
   proxied: true,
   load: { writers: 20, hashers: 2 },
   async inject(stage) {
     const { cluster, proxies, faultAt } = stage;
     const door = /** @type {ChaosProxy} */ (proxies.get(cluster.master.port));
     await door.setMode('swallow');
-    const heal = await isolate(cluster.master, ['tools', 'default']);
+    const heal = await isolate(cluster);
     const detected = detection([door], faultAt);
     const reference = await announced(stage);
     await sleep(1_000);

@@ -5,7 +5,7 @@
 const { execFile } = require('node:child_process');
 const path = require('node:path');
 const { promisify } = require('node:util');
-const { makeCertificates } = require('../../../scripts/servers/tls-certificates');
+const { documentedLogin } = require('../../../scripts/servers/documented-config');
 const { TOOLS_USER } = require('../../../scripts/servers/server-config');
 const { exactly, nothingFails, nothingLost, nothingTwice, nothingUnsettled } = require('../targets');
 const { oldMasterDemoted } = require('./steps');
@@ -13,6 +13,7 @@ const { oldMasterDemoted } = require('./steps');
 const run = promisify(execFile);
 
 /** @typedef {import('../types').Fault} Fault */
+/** @typedef {import('../../../scripts/servers/sentinel-cluster').Login} Login */
 /** @typedef {import('../types').Stage} Stage */
 
 const COMMAND = path.join(__dirname, '..', '..', '..', 'cli', 'redis-native.js');
@@ -27,7 +28,12 @@ const NOBODY_NOTICES = [
 
 /** `redis-native failover`, as an operator runs it. @param {Stage} stage */
 async function failover({ cluster, connection }) {
-  const { username, password } = TOOLS_USER;
+  const {
+    username,
+    password,
+    sentinelUsername = username,
+    sentinelPassword = password
+  } = cluster.settings === 'documented' ? documentedLogin('operator.env') : /** @type {Login} */ (TOOLS_USER);
   const { ca } = connection;
   const tls = ca && {
     ENABLE_JAMBONES_REDIS_TLS: '1',
@@ -39,8 +45,8 @@ async function failover({ cluster, connection }) {
     ...cluster.env,
     JAMBONES_REDIS_SENTINEL_USERNAME: username,
     JAMBONES_REDIS_SENTINEL_PASSWORD: password,
-    JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: username,
-    JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: password,
+    JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: sentinelUsername,
+    JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: sentinelPassword,
     ...tls
   };
   await run(process.execPath, [COMMAND, 'failover', '--yes', '--json'], { env });
@@ -54,28 +60,6 @@ const held = {
   fleet: 'all',
   inject: failover,
   targets: NOBODY_NOTICES
-};
-
-/** @type {Fault} */
-const heldOverTls = {
-  ...held,
-  id: 'fleet-tls',
-  title: 'redis-native failover, mixed fleet, TLS and ACL users',
-  unless: ({ tls }) => (tls ? undefined : 'this server was built without TLS'),
-  async prepare(folder) {
-    const { ca, server } = await makeCertificates(folder);
-    const app = 'app on >app ~* &* +@all -@dangerous -@admin +role +info +client|list +client|kill';
-    const watcher =
-      'app on >watch &* -@all +auth +hello +ping +role +client +command +info +subscribe +psubscribe +sentinel -sentinel|failover';
-    return {
-      cluster: {
-        tls: { ca, ...server },
-        users: ['default off', app],
-        sentinelUsers: ['default off', watcher]
-      },
-      login: { ca, username: 'app', password: 'app', sentinelUsername: 'app', sentinelPassword: 'watch' }
-    };
-  }
 };
 
 /** @param {string[]} words @returns {Fault['inject']} */
@@ -107,4 +91,4 @@ const coordinated = {
   inject: askSentinel('COORDINATED')
 };
 
-module.exports = { held, heldOverTls, plain, coordinated };
+module.exports = { held, plain, coordinated };

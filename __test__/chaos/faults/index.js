@@ -8,6 +8,7 @@ const leaderKilled = require('./leader-killed');
 const fleet = require('./fleet');
 const masterLost = require('./master-lost');
 const planned = require('./planned');
+const replicasRequired = require('./replicas-required');
 const replyCut = require('./reply-cut');
 const sentinels = require('./sentinels');
 const stalled = require('./stalled');
@@ -23,7 +24,6 @@ const FAULTS = [
   planned.newcomers,
   planned.twice,
   fleet.held,
-  fleet.heldOverTls,
   fleet.plain,
   fleet.coordinated,
   masterLost.shutdown,
@@ -32,6 +32,7 @@ const FAULTS = [
   unreplicated.lagKillWithWait,
   unreplicated.lagPlanned,
   unreplicated.zone,
+  ...replicasRequired.faults,
   leaderKilled.beforePromotion,
   leaderKilled.afterPromotion,
   leaderKilled.withDeadMaster,

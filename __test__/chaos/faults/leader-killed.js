@@ -4,7 +4,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { SAFE, UNPLANNED, allowingResend, writesWithin } = require('../targets');
-const { announced, heard } = require('./steps');
+const { announced, heard, minutesByDefault, withFailoverTimeouts } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').Stage} Stage */
@@ -47,15 +47,17 @@ const planned = (channel) => ({
 /**
  * The old master is dead, so the remaining Sentinels elect another leader.
  * @param {string} channel
- * @returns {Pick<Fault, 'cluster' | 'inject'>}
+ * @returns {Pick<Fault, 'cluster' | 'unless' | 'inject'>}
  */
 const forced = (channel) => ({
   // The remaining two wait for twice this long before they try again.
   cluster: { failoverTimeout: 1_500 },
+  unless: minutesByDefault,
   async inject(stage) {
+    const patient = await withFailoverTimeouts(stage, 2);
     stage.cluster.master.kill();
     await killLeaderOn(stage, channel);
-    return { reference: await announced(stage) };
+    return { reference: await announced(patient) };
   }
 });
 

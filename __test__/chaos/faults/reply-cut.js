@@ -37,6 +37,7 @@ const replyCut = {
   id: 'reply-cut',
   title: `the reply is cut off after execution, ${TIMES} times for each command`,
   proxied: true,
+  plainText: true,
   startsWorkload: true,
   async inject(stage) {
     const { workload, client, connection, cluster, limit } = stage;

@@ -39,7 +39,7 @@ const hungAtStart = {
 /** @param {RedisServer} sentinel */
 async function isFollowed(sentinel) {
   const list = String(await sentinel.cli('CLIENT', 'LIST'));
-  return list.split('\n').some((line) => /\buser=default\b/.test(line) && /\bp?sub=[1-9]/.test(line));
+  return list.split('\n').some((line) => /\buser=(default|app)\b/.test(line) && /\bp?sub=[1-9]/.test(line));
 }
 
 /**

@@ -3,7 +3,7 @@
 // Steps that several faults are made of.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { connectResp } = require('../../../scripts/servers/resp-client');
+const { connectResp, toObject } = require('../../../scripts/servers/resp-client');
 const { until, within } = require('../../../scripts/workload/clock');
 
 /** @typedef {import('../types').Stage} Stage */
@@ -59,24 +59,49 @@ const portIn = ({ message }) => Number(message.split(' ')[3]);
  */
 async function connectionsOf(server) {
   const list = String(await server.cli('CLIENT', 'LIST'));
-  const own = list.split('\n').filter((line) => /\buser=default\b/.test(line));
+  const own = list.split('\n').filter((line) => /\buser=(default|app)\b/.test(line));
   return own.map((line) => /** @type {RegExpExecArray} */ (/\bid=(\d+)/.exec(line))[1]);
 }
 
 /**
- * Cuts a running node off from Sentinels and replicas by disabling the ACL users that they can connect as.
- * @param {import('../../../scripts/servers/redis-server').RedisServer} node
- * @param {string[]} users
+ * Cuts the master off from Sentinels and replicas by disabling their ACL users. The fault must set `appUser`, or they
+ * would continue as the default user.
+ * @param {Stage['cluster']} cluster
  * @returns {Promise<() => Promise<void>>} ends the partition
  */
-async function isolate(node, users) {
-  const inside = await connectResp(node.connection);
+async function isolate({ master, settings }) {
+  const users = settings === 'documented' ? ['sentinel', 'replication'] : ['tools'];
+  const inside = await connectResp(master.connection);
   for (const user of users) await inside.command('ACL', 'SETUSER', user, 'off');
-  await inside.command('CLIENT', 'KILL', 'USER', 'tools', 'SKIPME', 'yes');
+  for (const user of users) await inside.command('CLIENT', 'KILL', 'USER', user, 'SKIPME', 'yes');
   return async () => {
     for (const user of users) await inside.command('ACL', 'SETUSER', user, 'on');
     inside.close();
   };
 }
 
-module.exports = { announced, connectionsOf, heard, isolate, oldMasterDemoted, portIn };
+/**
+ * @param {Stage} stage
+ * @param {number} count
+ * @returns {Promise<Stage>} with a limit that is longer by `count` times the Sentinels' `failover-timeout`
+ */
+async function withFailoverTimeouts(stage, count) {
+  const { sentinels, name } = stage.cluster;
+  const master = toObject(await sentinels[0].cli('SENTINEL', 'MASTER', name));
+  return { ...stage, limit: stage.limit + count * Number(master['failover-timeout']) };
+}
+
+/** @type {import('../types').Fault['unless']} for a fault that waits for `failover-timeout` */
+const minutesByDefault = ({ settings }) =>
+  settings === 'defaults' ? 'it waits for failover-timeout, which is three minutes by default' : undefined;
+
+module.exports = {
+  announced,
+  connectionsOf,
+  heard,
+  isolate,
+  minutesByDefault,
+  withFailoverTimeouts,
+  oldMasterDemoted,
+  portIn
+};

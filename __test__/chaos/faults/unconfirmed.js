@@ -59,10 +59,7 @@ const unconfirmed = (id, title, spoil, { begin = (cluster) => cluster.failover()
 });
 
 /** The default user is disabled, so a leader with a wrong password gets no replies from the nodes. */
-const LOGINS = {
-  cluster: { failoverTimeout: FAILOVER_TIMEOUT_MS, users: ['default off', 'app on >app ~* &* +@all'] },
-  login: { username: 'app', password: 'app' }
-};
+const LOGINS = { appUser: true };
 
 /**
  * The leading Sentinel cannot reach the promoted node, and still reports a failover in progress.
@@ -86,7 +83,7 @@ const withMinReplicas = unconfirmed(
   {
     ...LOGINS,
     cluster: {
-      ...LOGINS.cluster,
+      failoverTimeout: FAILOVER_TIMEOUT_MS,
       args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10']
     }
   }

@@ -69,8 +69,7 @@ const zone = {
   title: `the master and one app are cut off from the rest for ${PARTITION_MS / 1000} s`,
   proxied: true,
   separateRoutes: true,
-  cluster: { users: ['default off', 'app on >app ~* &* +@all'] },
-  login: { username: 'app', password: 'app' },
+  appUser: true,
   async inject(stage) {
     const { cluster, proxies, sentinelProxies, peerRoutes } = stage;
     const { port } = cluster.master;
@@ -79,7 +78,7 @@ const zone = {
       ...[...peerRoutes.proxies.values()].filter(({ target }) => target.port === port)
     ];
     for (const proxy of cut) await proxy.setMode('swallow');
-    const heal = await isolate(cluster.master, ['tools']);
+    const heal = await isolate(cluster);
     await sleep(PARTITION_MS);
     await heal();
     for (const proxy of cut) await proxy.setMode('pass');

@@ -32,14 +32,14 @@ function extrasText(extras) {
 }
 
 /** @param {Row} row */
-function verdict({ missed, error, skipped }) {
-  if (skipped) return `not run: ${skipped}`;
-  if (error) return `run failed: ${error}`;
-  return missed.length === 0 ? 'yes' : `no: ${missed.join('; ')}`;
+function verdict({ missed, error }) {
+  const reasons = error ? [`a run failed (${error})`, ...missed] : missed;
+  return reasons.length === 0 ? 'yes' : `no: ${reasons.join('; ')}`;
 }
 
 const COLUMNS = [
   'fault',
+  'settings',
   'client',
   'first write',
   'relative to',
@@ -58,12 +58,13 @@ const COLUMNS = [
 
 /** @param {Row} row @param {string} fault its name or its title */
 function cells(row, fault) {
-  const { client, against, summary } = row;
-  if (!summary) return [fault, client, ...Array(COLUMNS.length - 3).fill(''), verdict(row)];
+  const { settings, client, against, summary } = row;
+  if (!summary) return [fault, settings, client, ...Array(COLUMNS.length - 4).fill(''), verdict(row)];
   const loaded = summary.acknowledged > 0;
   const count = (/** @type {number} */ value) => (loaded ? String(value) : '-');
   return [
     fault,
+    settings,
     client,
     relative(summary.firstWrite),
     summary.firstWrite === undefined ? '' : against,

@@ -1,15 +1,23 @@
 'use strict';
 
-// Writes the tables of docs/failover/README.md, and the README's rows about failovers, from one run.
+// Writes the tables of docs/failover/README.md, and the README's table about failovers.
 
 const os = require('node:os');
-const { measuredVersion, writeReadmeRow, writeSection } = require('../../../scripts/published-figures');
+const { measuredVersion, writeSection } = require('../../../scripts/published-figures');
 const { faultById } = require('../faults');
+const { median } = require('../summary');
 const { REDIS_PY } = require('../workload');
 
 /** @typedef {import('../types').Row} Row */
-/** @typedef {import('../types').Summary} Summary */
-/** @typedef {Record<string, (summary: Summary, row: Row) => string>} Columns */
+/** @typedef {import('../types').Outcome} Outcome */
+/** @typedef {{of: (outcome: Outcome) => number, format: (value: number) => string, ownOnly?: boolean}} Column */
+/**
+ * @typedef {object} Results
+ * @property {{flavour: string, version: string, tls: boolean}} server
+ * @property {Row[]} rows
+ * @property {Row[]} failures the rows that missed a target
+ * @property {number} runs
+ */
 
 /** @type {Record<import('../types').ClientName, string>} */
 const NAMES = {
@@ -21,84 +29,124 @@ const NAMES = {
   'redis-py': 'redis-py'
 };
 
-/** @param {number | null | undefined} value */
-const count = (value) => Number(value).toLocaleString('en-US');
+/** @param {number} value */
+const count = (value) => value.toLocaleString('en-US');
 
-/** @param {Summary} summary */
-const longestWrite = ({ longestStall, unsettled }) =>
-  unsettled > 0 ? 'no reply' : `${(Number(longestStall) / 1000).toFixed(2)} s`;
-
-/** @param {Summary} summary */
-const rejected = ({ failed }) => count(Object.values(failed).reduce((sum, each) => sum + each, 0));
-
-/** @type {Columns} */
-const COMMON = {
-  'longest write': longestWrite,
-  acknowledged: ({ acknowledged }) => count(acknowledged),
-  lost: ({ lost }) => count(lost),
-  duplicated: ({ twice }) => count(twice),
-  rejected
-};
-
-/** @type {Columns} */
-const FAULT_COLUMNS = {
-  ...COMMON,
-  'reported as lost': ({ abandoned }, { client }) => (client === 'native' ? count(abandoned) : '-'),
-  replayed: ({ madeAgain }, { client }) => (client === 'native' ? count(madeAgain) : '-'),
-  'out of order': ({ outOfOrder }) => count(outOfOrder),
-  'counter error': ({ counterError }) => count(counterError)
-};
-
-/** @type {Columns} */
-const FLEET_COLUMNS = { ...COMMON, 'queue items lost': ({ extras }) => count(extras['items lost']) };
-
-/** @param {Row[]} rows @param {Columns} columns */
-function table(rows, columns) {
-  const headings = ['fault', 'client', ...Object.keys(columns)];
-  const lines = rows.map((row, i) => [
-    row.id === rows[i - 1]?.id ? '' : row.fault,
-    NAMES[row.client],
-    ...Object.values(columns).map((cell) => (row.summary ? cell(row.summary, row) : 'run failed'))
-  ]);
-  const rule = headings.map((_, i) => (i < 2 ? '---' : '---:'));
-  return [headings, rule, ...lines].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+/** A small loss must not be rounded to none. @param {number} value */
+function seconds(value) {
+  if (value === Infinity) return 'no reply';
+  if (value === 0) return '0';
+  return value < 0.01 ? '< 0.01 s' : `${value.toFixed(2)} s`;
 }
 
-/** @param {{flavour: string, version: string}} server @param {number} runs */
-function describeRun({ flavour, version }, runs) {
+/** @type {Record<string, Column>} */
+const COLUMNS = {
+  'longest write': {
+    of: ({ longestStall, unsettled }) => (unsettled > 0 ? Infinity : Number(longestStall) / 1000),
+    format: seconds
+  },
+  'seconds of writes lost': { of: ({ lostSeconds }) => lostSeconds, format: seconds },
+  rejected: { of: ({ failed }) => Object.values(failed).reduce((sum, each) => sum + each, 0), format: count },
+  duplicated: { of: ({ twice }) => twice, format: count },
+  lost: { of: ({ lost }) => lost, format: count },
+  'reported as lost': { of: ({ abandoned }) => abandoned, format: count, ownOnly: true },
+  replayed: { of: ({ madeAgain }) => madeAgain, format: count, ownOnly: true },
+  'out of order': { of: ({ outOfOrder }) => outOfOrder, format: count },
+  'counter error': { of: ({ counterError }) => counterError, format: count },
+  'queue items lost': { of: ({ extras }) => Number(extras['items lost']), format: count }
+};
+const MAIN_COLUMNS = ['longest write', 'seconds of writes lost', 'rejected', 'duplicated'];
+const FAULT_COLUMNS = [
+  ...MAIN_COLUMNS,
+  'lost',
+  'reported as lost',
+  'replayed',
+  'out of order',
+  'counter error'
+];
+const FLEET_COLUMNS = [...MAIN_COLUMNS, 'queue items lost'];
+
+/** @type {Record<string, string>} the README's names for its faults */
+const README_FAULTS = {
+  kill: 'the master is killed',
+  stop: 'the master hangs',
+  planned: '`SENTINEL FAILOVER`'
+};
+
+/** The median of the runs, and the highest value if that differs. @param {Row} row @param {Column} column */
+function cell({ client, outcomes }, { of, format, ownOnly }) {
+  if (outcomes.length === 0) return 'no result';
+  if (ownOnly && client !== 'native') return '-';
+  const values = outcomes.map(of);
+  const [middle, highest] = [median(values) ?? Infinity, Math.max(...values)].map(format);
+  return middle === highest ? middle : `${middle} (${highest})`;
+}
+
+/** @param {Row} row */
+const titleOf = ({ fault, settings }) => (settings === 'defaults' ? `${fault}, on Redis' defaults` : fault);
+
+/** @param {Row[]} rows @param {string[]} columns @param {(row: Row) => string} [title] */
+function table(rows, columns, title = titleOf) {
+  const lines = rows.map((row, i) => [
+    i > 0 && title(row) === title(rows[i - 1]) ? '' : title(row),
+    NAMES[row.client],
+    ...columns.map((name) => cell(row, COLUMNS[name]))
+  ]);
+  const rule = ['---', '---', ...columns.map(() => '---:')];
+  return [['fault', 'client', ...columns], rule, ...lines]
+    .map((cells) => `| ${cells.join(' | ')} |`)
+    .join('\n');
+}
+
+/** @param {number} runs */
+const describeCells = (runs) =>
+  runs === 1
+    ? 'Each figure is from one run.'
+    : `Each figure is the median of ${runs} runs, followed by the highest value if that differs.`;
+
+/** @param {Results} results */
+function describeRun({ server: { flavour, version, tls }, runs }) {
   const versionOf = (/** @type {string} */ name) => require(`${name}/package.json`).version;
   return (
-    `Measured on ${new Date().toISOString().slice(0, 10)} with \`npm run chaos -- --publish\`, ` +
-    `${runs === 1 ? 'one run' : `${runs} runs`} for each row: ` +
+    `Measured on ${new Date().toISOString().slice(0, 10)} with \`npm run chaos -- --publish\`: ` +
     `${os.availableParallelism()} cores, ${os.type()} ${os.arch()}, Node.js ${process.versions.node}, ` +
     `${flavour}-server ${version}, this package ${measuredVersion()}, ` +
-    `ioredis ${versionOf('ioredis')} and ${versionOf('ioredis-6')}, node-redis ${versionOf('redis')}, redis-py ${REDIS_PY}.`
+    `ioredis ${versionOf('ioredis')} and ${versionOf('ioredis-6')}, node-redis ${versionOf('redis')}, redis-py ${REDIS_PY}. ` +
+    `Unless a row says otherwise, the servers have the documented settings, ${tls ? 'with' : 'but without'} TLS. ` +
+    describeCells(runs)
   );
 }
 
-/**
- * @param {{flavour: string, version: string}} server
- * @param {Row[]} rows
- * @param {number} runs
- */
-function writePage(server, rows, runs) {
+/** Missed targets and failed runs are published too. @param {Results} results @param {Row[]} shown */
+function remarks({ failures, runs }, shown) {
+  return shown
+    .filter((row) => row.error || failures.includes(row))
+    .map((row) => {
+      const where = `${NAMES[row.client]}, ${titleOf(row)}`;
+      const incomplete = row.error ? ` Only ${row.outcomes.length} of ${runs} runs gave a result.` : '';
+      const missed = failures.includes(row) ? row.missed.map((text) => ` Missed the target "${text}".`) : [];
+      return `Note on ${where}:${incomplete}${missed.join('')}`;
+    });
+}
+
+/** @param {Results} results */
+function writePages(results) {
+  const { rows, runs } = results;
   const page = 'docs/failover/README.md';
   const fleet = rows.filter(({ id }) => faultById(id).fleet);
   const faults = rows.filter((row) => !fleet.includes(row));
-  writeSection(page, 'chaos', [describeRun(server, runs), table(faults, FAULT_COLUMNS)]);
-  writeSection(page, 'fleet', [table(fleet, FLEET_COLUMNS)]);
-
-  /** @param {string} id @param {(summary: Summary) => string} cell */
-  const comparison = (id, cell) =>
-    ['native', 'ioredis'].map((client) => {
-      const summary = rows.find((row) => row.id === id && row.client === client)?.summary;
-      return summary ? cell(summary) : 'run failed';
-    });
-  writeReadmeRow('Longest write when the master hangs', comparison('stop', longestWrite));
-  writeReadmeRow(
-    'Acknowledged writes lost',
-    comparison('planned', ({ lost, acknowledged }) => `${count(lost)} of ${count(acknowledged)}`)
-  );
+  writeSection(page, 'chaos', [
+    describeRun(results),
+    table(faults, FAULT_COLUMNS),
+    ...remarks(results, faults)
+  ]);
+  writeSection(page, 'fleet', [table(fleet, FLEET_COLUMNS), ...remarks(results, fleet)]);
+  const main = rows.filter(({ id, client }) => id in README_FAULTS && client !== 'node-redis');
+  writeSection('README.md', 'chaos', [
+    table(main, MAIN_COLUMNS, ({ id }) => README_FAULTS[id]),
+    describeCells(runs),
+    ...remarks(results, main)
+  ]);
 }
 
-module.exports = { writePage };
+module.exports = { writePages };

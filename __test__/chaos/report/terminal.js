@@ -19,8 +19,8 @@ function terminalTable(rows) {
 
 /** @param {Row} row @returns {string} what happened, in one sentence */
 function sentence(row) {
-  const { summary, fault, client, against } = row;
-  if (!summary) return `${fault} | ${client}: ${verdict(row)}`;
+  const { summary, fault, settings, client, against } = row;
+  if (!summary) return `${fault} | ${settings} | ${client}: ${verdict(row)}`;
   const parts = [];
   if (summary.firstWrite !== undefined)
     parts.push(`first write ${relative(summary.firstWrite)} relative to ${against}`);
@@ -33,7 +33,7 @@ function sentence(row) {
     parts.push(`failed ${failures(summary.failed)}, ${summary.unsettled} unsettled`);
   }
   parts.push(extrasText(summary.extras));
-  return `${fault} | ${client}: ${parts.filter(Boolean).join('; ')}; target met: ${verdict(row)}`;
+  return `${fault} | ${settings} | ${client}: ${parts.filter(Boolean).join('; ')}; target met: ${verdict(row)}`;
 }
 
 module.exports = { terminalTable, sentence };
