@@ -15,7 +15,7 @@ const QUIET = 10;
 function describeMachine() {
   const cpus = os.cpus();
   const memory = Math.round(os.totalmem() / 2 ** 30);
-  return `${cpus.length} x ${cpus[0]?.model.trim()}, ${memory} GB, ${os.type()} ${os.release()} ${os.arch()}`;
+  return `${cpus.length} cores (${cpus[0]?.model.trim()}), ${memory} GB, ${os.type()} ${os.release()} ${os.arch()}`;
 }
 
 /** The total and idle time of all CPUs. */
@@ -43,7 +43,9 @@ function describeLoad(busy) {
   const sentences = [];
   const usual = quantile(busy, 0.5);
   if (busy.length > 0)
-    sentences.push(`Other processes used ${usual} % of the CPU (at most ${Math.max(...busy)} %)`);
+    sentences.push(
+      `Before each case, other processes used ${usual} % of the CPU (at most ${Math.max(...busy)} %)`
+    );
   const { withheld, most, repeated } = reportHost();
   sentences.push(`CPU steal was ${withheld} % (at most ${most} %)`);
   if (repeated > 0) sentences.push(`${repeated} rounds were repeated because it exceeded ${REPEAT_ABOVE} %`);

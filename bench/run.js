@@ -5,6 +5,7 @@ const { say } = require('../scripts/lib');
 const { Worker } = require('../scripts/worker');
 const { OWN } = require('./clients');
 const { SETUPS, startDeployment } = require('./deployments');
+const { QUIET, busyPercentage } = require('./machine');
 const { markdownTable, terminalTable } = require('./report/format');
 const { interleave } = require('./rounds');
 
@@ -25,10 +26,12 @@ class Run {
   page = [];
   /** By the name of their file. @type {Record<string, string>} */
   charts = {};
-  /** Values for the README's table, by the label of the row. @type {Record<string, string[]>} */
-  readme = {};
+  /** The items of the README's list of results. @type {string[]} */
+  readme = [];
   /** @type {Array<() => unknown>} */
   #toEnd = [];
+  /** How many entries of `busy` belong to earlier tables. */
+  #shown = 0;
 
   /** @param {Flags} flags */
   constructor(flags) {
@@ -95,8 +98,9 @@ class Run {
    * @param {(contender: C, ms: number) => Promise<Sample>} measure for a slice of that length
    * @param {{rounds?: number, warmUp?: boolean}} [how]
    */
-  compare(what, contenders, measure, { rounds = this.flags.rounds, warmUp = true } = {}) {
+  async compare(what, contenders, measure, { rounds = this.flags.rounds, warmUp = true } = {}) {
     const { slice } = this.flags;
+    this.busy.push(await busyPercentage());
     const failed = (/** @type {string} */ why) => this.failures.push(`${what}, ${why}`);
     return interleave(contenders, measure, { rounds, warmUp, slice, failed });
   }
@@ -111,7 +115,7 @@ class Run {
   }
 
   /**
-   * Prints a table, and adds it to the page.
+   * Prints a table, and adds it to the page, with a remark if other processes disturbed one of its cases.
    * @param {string} title
    * @param {Row[]} rows
    * @param {string} [caption]
@@ -120,6 +124,12 @@ class Run {
     if (rows.length === 0) return;
     say(terminalTable(caption ? `${title}. ${caption}` : title, rows));
     this.page.push(`### ${title}`, ...(caption ? [caption] : []), markdownTable(rows));
+    const busy = Math.max(...this.busy.slice(this.#shown));
+    this.#shown = this.busy.length;
+    if (busy <= QUIET) return;
+    const remark = `Before one of these cases, other processes used ${busy} % of the CPU.`;
+    say(`  ${remark}`);
+    this.page.push(remark);
   }
 }
 

@@ -22,20 +22,6 @@ function writeSection(page, name, paragraphs) {
   fs.writeFileSync(file, [before + begin, ...paragraphs, end + after].join('\n\n'));
 }
 
-/**
- * Replaces the values of one row in the README's table of results.
- * @param {string} label how the first cell begins
- * @param {string[]} values
- */
-function writeReadmeRow(label, values) {
-  const file = path.join(ROOT, 'README.md');
-  const lines = fs.readFileSync(file, 'utf8').split('\n');
-  const index = lines.findIndex((line) => line.startsWith(`| ${label}`));
-  if (index < 0) throw new Error(`README.md has no table row that begins with "${label}"`);
-  lines[index] = `${[lines[index].split(' | ')[0], ...values].join(' | ')} |`;
-  fs.writeFileSync(file, lines.join('\n'));
-}
-
 /** @returns {string} the version of this package, with the measured commit if this is a clone */
 function measuredVersion() {
   const { version } = require('../package.json');
@@ -49,4 +35,4 @@ function measuredVersion() {
   }
 }
 
-module.exports = { measuredVersion, writeReadmeRow, writeSection };
+module.exports = { measuredVersion, writeSection };

@@ -5,6 +5,9 @@ const net = require('node:net');
 const tls = require('node:tls');
 const { Redis: Reader } = require('ioredis');
 
+/** With fewer commands in flight, a second write costs more than it gains. */
+const MIN_IN_FLIGHT_TO_SPLIT = 48;
+
 /** @param {unknown} value a reply or a request @returns {string} */
 function encode(value) {
   if (Array.isArray(value)) return `*${value.length}\r\n${value.map(encode).join('')}`;
@@ -12,8 +15,9 @@ function encode(value) {
 }
 
 /**
- * The raw-socket baseline for commands: one write per event loop iteration, and one promise per command. The replies
- * are known in advance, so it only counts the bytes that arrive.
+ * The raw-socket baseline for commands: one promise per command. The replies are known in advance, so it only counts
+ * the bytes that arrive. Like this package, it writes a large batch in two halves; with a single write, client and
+ * server would take turns instead of working at the same time.
  * @param {import('../types').Target} target
  * @returns {Promise<import('../types').Client>}
  */
@@ -24,7 +28,9 @@ async function connect({ host, port, ca }) {
   /** @type {{end: number, reply: unknown, resolve: (reply: unknown) => void}[]} */
   const waiting = [];
   let [promised, received, requests] = [0, 0, ''];
+  let leftInHalf = Infinity;
   socket.on('data', ({ length }) => {
+    leftInHalf = waiting.length < MIN_IN_FLIGHT_TO_SPLIT ? Infinity : waiting.length / 2;
     received += length;
     while (waiting.length > 0 && waiting[0].end <= received) {
       const { resolve, reply } = /** @type {typeof waiting[0]} */ (waiting.shift());
@@ -32,8 +38,9 @@ async function connect({ host, port, ca }) {
     }
   });
   const flush = () => {
-    socket.write(requests);
+    if (requests !== '') socket.write(requests);
     requests = '';
+    leftInHalf = Infinity;
   };
   const send = (/** @type {string} */ request, /** @type {number} */ bytes, /** @type {unknown} */ reply) =>
     new Promise((resolve) => {
@@ -41,6 +48,7 @@ async function connect({ host, port, ca }) {
       requests += request;
       promised += bytes;
       waiting.push({ end: promised, reply, resolve });
+      if (--leftInHalf <= 0) flush();
     });
   /** @type {Map<string, () => Promise<unknown>>} */
   const reads = new Map();

@@ -17,7 +17,9 @@ function decimal(value) {
   return value >= 100 ? value.toFixed(0) : value.toFixed(value >= 10 ? 1 : 2);
 }
 
-const times = (/** @type {number} */ value) => (Number.isFinite(value) ? `${decimal(value)}x` : '-');
+/** Two digits, because ratios differ by more than that between runs. @param {number} value */
+const times = (value) =>
+  Number.isFinite(value) ? `${value.toFixed(value >= 10 ? 0 : value >= 1 ? 1 : 2)}x` : '-';
 
 /** @param {Samples} seen @param {string} id @param {Record<string, string>} headings by measure @returns {Row} */
 const cells = (seen, id, headings) =>

@@ -8,15 +8,18 @@ const { decimal, times } = require('../report/format');
 /** @import { Run } from '../run' */
 
 const TYPICAL = { perSecond: 200, kilobytes: 60 };
-const CASES = [
-  { setup: SETUPS.sentinel, ...TYPICAL, when: 'quick' },
-  { setup: SETUPS.secure, ...TYPICAL, when: 'full' },
-  { setup: SETUPS.standalone, ...TYPICAL, when: 'full' },
+/** The cases of one group take turns in each round, so that a busy period of the machine affects all of them. */
+const GROUPS = [
+  [
+    { setup: SETUPS.sentinel, ...TYPICAL, when: 'quick' },
+    { setup: SETUPS.secure, ...TYPICAL, when: 'full' },
+    { setup: SETUPS.standalone, ...TYPICAL, when: 'full' }
+  ],
   ...[
     { perSecond: 20, kilobytes: 60 },
     ...[0.4, 20, 300].map((kilobytes) => ({ perSecond: 200, kilobytes })),
     { perSecond: 800, kilobytes: 60 }
-  ].map((load) => ({ setup: SETUPS.standalone, ...load, when: 'asked' }))
+  ].map((load) => [{ setup: SETUPS.standalone, ...load, when: 'asked' }])
 ];
 /** The workload without any Redis. Its CPU time is subtracted from that of the others. */
 const IDLE = { id: 'nothing', label: 'the workload alone' };
@@ -27,60 +30,83 @@ const EXTRA_ROUNDS = 3;
 /** At the lowest rate, a round is extended to this many calls. */
 const MIN_CALLS = 60;
 
-/** @param {Run} run @param {string} name @param {typeof CASES[0]} load */
-async function measure(run, name, { setup, perSecond, kilobytes }) {
+/** @typedef {typeof GROUPS[0][0]} Case */
+/** @typedef {(id: string, what: string) => number} Cost */
+
+/** @param {Case} load */
+const nameOf = ({ setup, perSecond, kilobytes }) =>
+  `call${setup.id && `-${setup.id}`}@${perSecond}-${kilobytes}k`;
+
+/** Starts the servers and the processes of one case. @param {Run} run @param {Case} load */
+async function contendersOf(run, load) {
+  const { setup, perSecond, kilobytes } = load;
   const { target, env, master } = await run.deploy(setup);
-  const contenders = await run.open(
-    [...LIBRARIES, SOCKET, IDLE],
-    { target, kilobytes },
-    'calls/worker.js',
-    env
-  );
+  const opened = await run.open([...LIBRARIES, SOCKET, IDLE], { target, kilobytes }, 'calls/worker.js', env);
   const ms = Math.max(SLICES * run.flags.slice, (MIN_CALLS * 1000) / perSecond);
+  return opened.map(({ id, label, ask }) => ({
+    id: `${nameOf(load)} ${id}`,
+    label: `${nameOf(load)}, ${label}`,
+    measure: () =>
+      withMasterCpu(master, () => ask('measure', { perSecond, ms: id === IDLE.id ? ms / 2 : ms }))
+  }));
+}
+
+/** @param {Run} run @param {Case[]} group @returns {Promise<Array<[Case, Cost]>>} */
+async function measure(run, group) {
+  const contenders = [];
+  for (const load of group) contenders.push(...(await contendersOf(run, load)));
   const rounds = run.flags.rounds + (run.flags.quick ? 0 : EXTRA_ROUNDS);
-  const seen = await run.compare(
-    name,
-    contenders,
-    ({ id, ask }) =>
-      withMasterCpu(master, () => ask('measure', { perSecond, ms: id === IDLE.id ? ms / 2 : ms })),
-    { rounds, warmUp: false }
-  );
+  const seen = await run.compare('calls', contenders, (one) => one.measure(), { rounds, warmUp: false });
   await run.clear();
-  /** @param {string} id @param {string} what */
-  return (id, what) => seen.of(id, what) - (what.endsWith('Cpu') ? seen.of(IDLE.id, what) : 0);
+  return group.map((load) => {
+    /** @type {Cost} */
+    const of = (id, what) => seen.of(`${nameOf(load)} ${id}`, what);
+    return [load, (id, what) => of(id, what) - (what.endsWith('Cpu') ? of(IDLE.id, what) : 0)];
+  });
+}
+
+/** @param {Case} load @param {Cost} cost */
+function rowsOf({ setup, perSecond, kilobytes, when }, cost) {
+  const title = when === 'asked' ? `${setup.label}, ${perSecond} calls/s, ${kilobytes} kB` : setup.label;
+  return [...LIBRARIES, SOCKET].map(({ id, label }) => {
+    const relative = (/** @type {string} */ what) => times(cost(id, what) / cost(ORIGINAL, what));
+    // The raw socket sends other commands, so the master's time is not comparable.
+    const isClient = id !== SOCKET.id;
+    return [
+      ['setup', id === OWN ? title : ''],
+      ['client', label],
+      ['main CPU µs', decimal(cost(id, 'mainCpu'))],
+      ['main CPU ratio', relative('mainCpu')],
+      ['process CPU µs', decimal(cost(id, 'processCpu'))],
+      ['master CPU µs', isClient ? decimal(cost(id, 'masterCpu')) : '-'],
+      ['master CPU ratio', isClient ? relative('masterCpu') : '-'],
+      ['p50 µs', decimal(cost(id, 'p50'))],
+      ['p99 µs', decimal(cost(id, 'p99'))],
+      ['RSS MB', decimal(cost(id, 'megabytes'))]
+    ];
+  });
+}
+
+/** @param {Case} load @param {Cost} cost @returns {string} for the README */
+function summary({ perSecond }, cost) {
+  const [own, original] = [OWN, ORIGINAL].map((id) => ((cost(id, 'mainCpu') * perSecond) / 1e4).toFixed(0));
+  return (
+    `At ${perSecond} simulated phone calls per second, each with nine requests through Sentinels, this package takes ` +
+    `${own} % of a core from the app's main thread, and realtimedb-helpers ${original} %.`
+  );
 }
 
 /** Measures what the Redis requests of one phone call cost the app and the master. @param {Run} run */
 async function calls(run) {
   const rows = [];
-  for (const load of CASES) {
-    const { setup, perSecond, kilobytes, when } = load;
-    const name = `call${setup.id && `-${setup.id}`}@${perSecond}-${kilobytes}k`;
-    if (!run.wants(name, when)) continue;
-    const cost = await measure(run, name, load);
-    run.ratios[`${name} process CPU saved`] = cost(ORIGINAL, 'processCpu') / cost(OWN, 'processCpu');
-    if (setup === SETUPS.sentinel) {
-      run.readme['Main-thread CPU per phone call'] = [OWN, ORIGINAL].map(
-        (id) => `${decimal(cost(id, 'mainCpu'))} µs`
-      );
-    }
-    const title = when === 'asked' ? `${setup.label}, ${perSecond} calls/s, ${kilobytes} kB` : setup.label;
-    for (const { id, label } of [...LIBRARIES, SOCKET]) {
-      const relative = (/** @type {string} */ what) => times(cost(id, what) / cost(ORIGINAL, what));
-      // The raw socket sends other commands, so the master's time is not comparable.
-      const isClient = id !== SOCKET.id;
-      rows.push([
-        ['setup', id === OWN ? title : ''],
-        ['client', label],
-        ['main CPU µs', decimal(cost(id, 'mainCpu'))],
-        ['main CPU ratio', relative('mainCpu')],
-        ['process CPU µs', decimal(cost(id, 'processCpu'))],
-        ['master CPU µs', isClient ? decimal(cost(id, 'masterCpu')) : '-'],
-        ['master CPU ratio', isClient ? relative('masterCpu') : '-'],
-        ['p50 µs', decimal(cost(id, 'p50'))],
-        ['p99 µs', decimal(cost(id, 'p99'))],
-        ['RSS MB', decimal(cost(id, 'megabytes'))]
-      ]);
+  for (const group of GROUPS) {
+    const wanted = group.filter((load) => run.wants(nameOf(load), load.when));
+    if (wanted.length === 0) continue;
+    for (const [load, cost] of await measure(run, wanted)) {
+      run.ratios[`${nameOf(load)} process CPU saved`] =
+        cost(ORIGINAL, 'processCpu') / cost(OWN, 'processCpu');
+      if (load.setup === SETUPS.sentinel) run.readme.push(summary(load, cost));
+      rows.push(...rowsOf(load, cost));
     }
   }
   const { perSecond, kilobytes } = TYPICAL;

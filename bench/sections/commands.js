@@ -2,9 +2,8 @@
 
 const { say } = require('../../scripts/lib');
 const { BASELINE, CLIENTS, LIMIT, OBSERVED, OWN, versionOf } = require('../clients');
-const { QUIET, busyPercentage } = require('../machine');
 const { charts } = require('../report/charts');
-const { decimal, rate, terminalTable, times } = require('../report/format');
+const { cells, decimal, rate, terminalTable, times } = require('../report/format');
 
 /** @import { Run } from '../run' */
 /** @import { Samples } from '../stats' */
@@ -34,35 +33,54 @@ const CASES = [
 ];
 /** Long enough to include some garbage collections. */
 const BACKGROUND_SLICES = 6;
-
-/** @param {Samples} seen @param {string} id */
-const figuresOf = (seen, id) => [
-  ['ops/s', rate(seen.of(id, 'opsPerSecond'))],
-  ['ops/s ratio', times(seen.ratio(id, BASELINE, 'opsPerSecond'))],
-  ['main CPU µs', decimal(seen.of(id, 'mainCpu'))],
-  ['main CPU ratio', times(seen.ratio(id, BASELINE, 'mainCpu'))],
-  ['process CPU µs', decimal(seen.of(id, 'processCpu'))],
-  ['p50 µs', decimal(seen.of(id, 'p50'))],
-  ['p99 µs', decimal(seen.of(id, 'p99'))]
-];
+const EXTRA_ROUNDS = 2;
 
 /** @param {Samples} seen @param {import('../types').Named} client */
 const clientRow = (seen, { id, label }) => [
   ['client', label],
-  ...figuresOf(seen, id),
+  ['ops/s', rate(seen.of(id, 'opsPerSecond'))],
+  ['ops/s vs ioredis 5', times(seen.ratio(id, BASELINE, 'opsPerSecond'))],
+  ['main CPU µs', decimal(seen.of(id, 'mainCpu'))],
+  ['main CPU vs ioredis 5', times(seen.ratio(id, BASELINE, 'mainCpu'))],
+  ['process CPU µs', decimal(seen.of(id, 'processCpu'))],
+  ['p50 µs', decimal(seen.of(id, 'p50'))],
+  ['p99 µs', decimal(seen.of(id, 'p99'))],
   ['min ops/s', rate(seen.of(id, 'opsPerSecond', 0))],
   ['max ops/s', rate(seen.of(id, 'opsPerSecond', 1))]
 ];
 
+/** @param {Samples} seen @returns {string} the id of the other client with the highest throughput */
+function fastestOther(seen) {
+  const others = [...seen.byId.keys()].filter((id) => id !== OWN && id !== LIMIT);
+  return others.sort((a, b) => seen.of(b, 'opsPerSecond') - seen.of(a, 'opsPerSecond'))[0];
+}
+
 /** @param {{title: string, seen: Samples}} measured */
 function ownRow({ title, seen }) {
-  const others = [...seen.byId.keys()].filter((id) => id !== OWN && id !== LIMIT);
-  const [fastest] = others.sort((a, b) => seen.of(b, 'opsPerSecond') - seen.of(a, 'opsPerSecond'));
+  const fastest = fastestOther(seen);
   return [
     ['case', title],
-    ...figuresOf(seen, OWN),
-    ['ops/s vs fastest other client', times(seen.ratio(OWN, fastest, 'opsPerSecond'))]
+    ['ops/s', rate(seen.of(OWN, 'opsPerSecond'))],
+    ['ops/s vs fastest', times(seen.ratio(OWN, fastest, 'opsPerSecond'))],
+    ['fastest other client', CLIENTS.find(({ id }) => id === fastest)?.label ?? '-'],
+    ['ops/s vs ioredis 5', times(seen.ratio(OWN, BASELINE, 'opsPerSecond'))],
+    ['main CPU vs fastest', times(seen.ratio(OWN, fastest, 'mainCpu'))],
+    ...cells(seen, OWN, {
+      mainCpu: 'main CPU µs',
+      processCpu: 'process CPU µs',
+      p50: 'p50 µs',
+      p99: 'p99 µs'
+    })
   ];
+}
+
+/** @param {Array<{title: string, seen: Samples}>} measured @returns {string} the worst and the best case, for the README */
+function summary(measured) {
+  const cases = measured
+    .map(({ title, seen }) => ({ title, ratio: seen.ratio(OWN, fastestOther(seen), 'opsPerSecond') }))
+    .sort((a, b) => a.ratio - b.ratio)
+    .map(({ title, ratio }) => `${times(ratio)} (${title})`);
+  return `Throughput relative to the fastest other Node.js client is between ${cases[0]} and ${cases.at(-1)}.`;
 }
 
 /** @param {Run} run @param {import('../types').Contender[]} clients */
@@ -84,6 +102,7 @@ async function background(run, clients) {
 async function commands(run) {
   const chosen = CLIENTS.filter(({ id }) => run.flags.clients?.includes(id) ?? true);
   const open = async (isEncrypted = false) => run.open(chosen, { target: await run.server(isEncrypted) });
+  const rounds = run.flags.rounds + (run.flags.quick ? 0 : EXTRA_ROUNDS);
   let plain;
   const measured = [];
   for (const [name, label, operation, loads] of CASES) {
@@ -92,15 +111,12 @@ async function commands(run) {
       if (!run.wants(id, when)) continue;
       plain ??= await open();
       const clients = name.endsWith('-tls') ? await open(true) : plain;
-      const busy = await busyPercentage();
       const load = { operation, inFlight: Number(inFlight) };
-      const seen = await run.compare(id, clients, ({ ask }, ms) => ask('slice', { ...load, ms }));
-      const remark = busy > QUIET ? ` (other processes used ${busy} % of the CPU)` : '';
-      const title = `${label}, ${inFlight} in flight${remark}`;
+      const seen = await run.compare(id, clients, ({ ask }, ms) => ask('slice', { ...load, ms }), { rounds });
+      const title = `${label}, ${inFlight} in flight`;
       const rows = chosen.map((client) => clientRow(seen, client));
       say(terminalTable(title, rows));
       measured.push({ id, title, seen });
-      run.busy.push(busy);
       run.ratios[`${id} throughput`] = seen.ratio(OWN, BASELINE, 'opsPerSecond');
       run.ratios[`${id} main-thread CPU saved`] = seen.ratio(BASELINE, OWN, 'mainCpu');
     }
@@ -108,8 +124,9 @@ async function commands(run) {
   run.show(
     'Commands',
     measured.map(ownRow),
-    'Figures of this package on a standalone Redis. Ratios are relative to ioredis 5.'
+    'Figures of this package on a standalone Redis. "vs fastest" is relative to the other client with the most operations per second in that case.'
   );
+  if (measured.length > 0) run.readme.push(summary(measured));
   charts(run, measured);
   const settings = chosen.map(({ id, label, module, settings }) => [
     ['client', label],

@@ -3,7 +3,7 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { ROOT, say } = require('../../scripts/lib');
-const { writeReadmeRow, writeSection } = require('../../scripts/published-figures');
+const { writeSection } = require('../../scripts/published-figures');
 const { addToHistory, findLosses } = require('../history');
 const { describeLoad, describeMachine, describeVersions } = require('../machine');
 const { Run } = require('../run');
@@ -43,7 +43,8 @@ async function measureAll(flags) {
   const took = `The run took ${Math.round(process.uptime())} s.`;
   writeSection(`${FOLDER}/README.md`, 'bench', [where, `${how} ${took} ${sentences}`, ...run.page]);
   for (const [name, svg] of Object.entries(run.charts)) fs.writeFileSync(path.join(ROOT, FOLDER, name), svg);
-  for (const [label, values] of Object.entries(run.readme)) writeReadmeRow(label, values);
+  if (run.readme.length > 0)
+    writeSection('README.md', 'bench', [run.readme.map((item) => `- ${item}`).join('\n')]);
   say(`Updated ${FOLDER} and README.md.`);
   if (isQuiet) addToHistory(entry, flags.history);
   else say(`Not added to ${flags.history}: other processes used too much CPU.`);
