@@ -8,7 +8,7 @@ const { ROOT } = require('./lib');
 
 /** @typedef {{query: string, legend: string}} Query `legend` as its data source writes it */
 /** @typedef {{title: string, unit?: string, influxdb: Query[], prometheus: Query[]}} Panel */
-/** @typedef {{name: string, panels: Panel[]}} Row a question of a bad night */
+/** @typedef {{name: string, panels: Panel[]}} Row */
 
 /** @param {string} measurement whatever STATS_PREFIX puts before it */
 const from = (measurement) => `FROM /${measurement}$/ WHERE $timeFilter`;
@@ -25,11 +25,11 @@ const influx = (what, measurement, tags, name) => ({
   legend: influxLegend(tags, name)
 });
 
-/** What telegraf got in the time that a point stands for. */
+/** The sum of the reports in each interval. */
 const SUM = 'sum("value")';
 const PER_SECOND = `${SUM} * 1000 / $__interval_ms`;
 
-/** Each client once, however many reports a point stands for. @returns {Query} */
+/** Counts each client once in each interval. @returns {Query} */
 const clientsByNode = () => {
   const each = `SELECT last("value") AS "one" ${from('redis_master')} GROUP BY ${groups(['app', 'hostname', 'client', 'node'])} fill(none)`;
   return {
@@ -44,13 +44,13 @@ const prometheus = (query, legend = '__auto') => ({ query, legend });
 /** @param {string} metric */
 const rate = (metric) => `rate(${metric}[$__rate_interval])`;
 
-/** Without what `increase` guesses for the ends of the time. @param {string} metric */
+/** Like `increase`, but without extrapolation. @param {string} metric */
 const added = (metric) => `clamp_min(${metric} - ${metric} offset $__rate_interval, 0)`;
 
 /** @type {Row[]} */
 const ROWS = [
   {
-    name: 'Do the apps reach a master?',
+    name: 'Connections',
     panels: [
       {
         title: 'Connected (1) or not (0)',
@@ -67,28 +67,28 @@ const ROWS = [
         prometheus: [prometheus('count by (node) (redis_native_node)')]
       },
       {
-        title: 'Sentinels that answer',
+        title: 'Reachable Sentinels',
         influxdb: [influx('min("value")', 'redis_sentinels_reached', ['app', 'hostname'])],
         prometheus: [prometheus('min by (instance) (redis_native_sentinels_reached)')]
       },
       {
-        title: 'Connections that replaced another',
+        title: 'Reconnections',
         influxdb: [influx(SUM, 'redis_reconnects_count', ['app', 'hostname'])],
         prometheus: [prometheus(`sum by (instance) (${added('redis_native_reconnects_total')})`)]
       }
     ]
   },
   {
-    name: 'Was there a failover, how long, what was lost or rejected?',
+    name: 'Failovers and errors',
     panels: [
       {
-        title: 'Failovers, and how long they took',
+        title: 'Failover duration',
         unit: 's',
         influxdb: [influx('max("upper") / 1000', 'redis_failover_duration', ['app', 'hostname'])],
         prometheus: [prometheus(`max by (instance) (${added('redis_native_failover_seconds_total')})`)]
       },
       {
-        title: 'What they did to commands',
+        title: 'Retried and possibly lost commands',
         influxdb: [influx(SUM, 'redis_failover_commands', ['outcome'])],
         prometheus: [
           prometheus(`sum(${added('redis_native_commands_retried_total')})`, 'retried'),
@@ -104,10 +104,10 @@ const ROWS = [
     ]
   },
   {
-    name: 'How slow is it?',
+    name: 'Latency',
     panels: [
       {
-        title: 'Latency, half and 99 % of the commands',
+        title: 'Command latency (p50 and p99)',
         unit: 's',
         influxdb: ['p50', 'p99'].map((name) =>
           influx('max("value") / 1000', `redis_latency_${name}`, ['app'], name)
@@ -127,21 +127,21 @@ const ROWS = [
     ]
   },
   {
-    name: 'What fills the queue?',
+    name: 'Load',
     panels: [
       {
-        title: 'Waiting, and in flight',
+        title: 'Queued and in-flight commands',
         influxdb: [
-          influx('max("value")', 'redis_queue_commands', ['app'], 'waiting'),
+          influx('max("value")', 'redis_queue_commands', ['app'], 'queued'),
           influx('max("value")', 'redis_commands_in_flight', ['app'], 'in flight')
         ],
         prometheus: [
-          prometheus('sum by (instance) (redis_native_queue_commands)', 'waiting {{instance}}'),
+          prometheus('sum by (instance) (redis_native_queue_commands)', 'queued {{instance}}'),
           prometheus('sum by (instance) (redis_native_commands_in_flight)', 'in flight {{instance}}')
         ]
       },
       {
-        title: 'Oldest command',
+        title: 'Age of the oldest pending command',
         unit: 's',
         influxdb: [influx('max("value") / 1000', 'redis_queue_oldest', ['app'])],
         prometheus: [prometheus('max by (instance) (redis_native_oldest_command_seconds)')]
@@ -155,7 +155,7 @@ const ROWS = [
   }
 ];
 
-/** As often as apps report: a shorter interval has holes. */
+/** The apps' reporting interval. A shorter one would leave gaps. */
 const REPORTS = '10s';
 const WIDTH = 24;
 const HEIGHT = 8;
@@ -195,7 +195,7 @@ function dashboard(source) {
   });
   const variable = { name: 'datasource', type: 'datasource', query: source, label: 'Data source' };
   const all = {
-    title: 'Redis, as the apps see it',
+    title: 'Redis clients',
     uid: `redis-native-${source}`,
     schemaVersion: 39,
     refresh: '10s',

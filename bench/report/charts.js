@@ -2,7 +2,7 @@
 
 // Horizontal bars with their figures, a panel for each case. Each panel has a scale of its own.
 
-const { OTHER_COLOURS, OWN_COLOURS, drawing, text } = require('../../scripts/servers/svg');
+const { OTHER_COLOURS, OWN_COLOURS, drawing, text } = require('./svg');
 const { CLIENTS, OWN } = require('../clients');
 const { decimal, rate } = require('./format');
 

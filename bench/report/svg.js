@@ -1,6 +1,6 @@
 'use strict';
 
-// What the drawings of the benchmark and the dashboard have in common.
+// SVG elements for the benchmark's charts.
 
 /** These colours are readable on white and on black, and highlight this package. */
 const GREY = '#7d8590';
@@ -31,4 +31,4 @@ ${content.join('\n')}
 `;
 }
 
-module.exports = { GREY, OTHER_COLOURS, OWN_COLOURS, drawing, text };
+module.exports = { OTHER_COLOURS, OWN_COLOURS, drawing, text };
