@@ -33,8 +33,9 @@ const CASES = [
     label: 'no replica, 200 writes/s',
     replicas: 0,
     load: { perSecond: 200 },
-    target: 'a p99 under 1.5 times waitTimeout',
-    meets: (/** @type {Result} */ of) => of('p99') < 1.5 * WAIT_TIMEOUT_MS
+    // A write may wait for the previous WAIT and then for its own, and the server checks timeouts every 100 ms.
+    target: 'a p99 under 2.3 times waitTimeout',
+    meets: (/** @type {Result} */ of) => of('p99') < 2.3 * WAIT_TIMEOUT_MS
   }
 ];
 
