@@ -261,4 +261,5 @@ describe('the example', { concurrency: 4 }, () => {
 it('every example was run, and is linked from the README', () => {
   for (const name of ALL) assert.ok(readme.includes(`(examples/${name})`), name);
   assert.deepEqual([...ran].sort(), [...ALL].sort());
+  assert.equal(readmeExamples.length, 2, 'the README has an example that no test runs');
 });

@@ -1,24 +1,24 @@
 'use strict';
 
-// The developer pages name commands that take too long to run here. Their scripts and flags must at least exist.
+// Some pages name commands that take too long to run here. Their scripts, flags and files must at least exist.
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
 const { it } = require('node:test');
 const { scripts } = require('../../package.json');
 const { ROOT } = require('../../scripts/lib');
 const { textOf } = require('../consumers/pages');
 
-const PAGES = [
-  'README.md',
-  'CONTRIBUTING.md',
-  'demo/README.md',
-  'docs/building.md',
-  'docs/failover/README.md',
-  'docs/installation.md',
-  'docs/performance/method.md',
-  'docs/testing.md'
-];
+const PAGES = execFileSync('git', ['ls-files', '*.md', ':!docs/THIRD_PARTY.md'], {
+  cwd: ROOT,
+  encoding: 'utf8'
+})
+  .trim()
+  .split('\n');
+const TEXT = PAGES.map(textOf).join('\n');
+const FLAG = /--[\w-]+/g;
 
 /** @param {string} name of an npm script */
 function helpOf(name) {
@@ -26,17 +26,28 @@ function helpOf(name) {
   return execFileSync(process.execPath, [...args, '--help'], { cwd: ROOT, encoding: 'utf8' });
 }
 
-it('every npm script and flag that a developer page names exists', () => {
-  const commands = [
-    ...PAGES.map(textOf)
-      .join('\n')
-      .matchAll(/npm (?:run )?([\w:-]+) -- ([^`#\n]+)/g)
-  ];
-  assert.ok(commands.length > 0);
-  const help = {};
-  for (const [command, name, args] of commands) {
+it('every npm script and flag that a page names exists', () => {
+  const commands = [...TEXT.matchAll(/npm (?:run |(?=test\b))([\w:-]+)(?: -- ([^`#\n]+))?/g)];
+  assert.ok(commands.length > 20);
+  const flagsOf = {};
+  for (const [command, name, args = ''] of commands) {
     assert.ok(name in scripts, command);
-    help[name] ??= helpOf(name);
-    for (const flag of args.match(/--[\w-]+/g) ?? []) assert.ok(help[name].includes(flag), command);
+    for (const flag of args.match(FLAG) ?? []) {
+      flagsOf[name] ??= helpOf(name).match(FLAG);
+      assert.ok(flagsOf[name].includes(flag), command);
+    }
   }
+});
+
+it('every file or folder of the repository that a page names exists', () => {
+  const named = TEXT.match(
+    /(?<=[` ])(?:__test__|\.ci|bench|cli|examples|lib|scripts|src)\/[\w./-]*\w(?=[` \n])/g
+  );
+  assert.ok(named.length > 50);
+  // A module may be named as `require` takes it.
+  const exists = (name) => ['', '.js'].some((extension) => fs.existsSync(path.join(ROOT, name + extension)));
+  assert.deepEqual(
+    named.filter((name) => !exists(name)),
+    []
+  );
 });
