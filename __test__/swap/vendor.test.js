@@ -7,7 +7,7 @@ const path = require('node:path');
 const { before, describe, it } = require('node:test');
 const { binaryName } = require('../../lib/connection/native/find-native');
 const { host } = require('../../lib/connection/native/host');
-const { packRoot } = require('../../scripts/pack');
+const { packRoot, unpack } = require('../../scripts/pack');
 const { packVendor } = require('../../scripts/pack-vendor');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { inOneLine, runCommand } = require('../support/run-command');
@@ -177,6 +177,27 @@ describe('redis-native swap --vendor', () => {
     }
     const fromRegistry = await swap(dir, '--dry-run');
     assert.deepEqual([fromRegistry.includes(OLD), fromRegistry.includes(MUSL)], [true, false]);
+  });
+
+  it('warns in the swap and in the verification that the tarball does not fit the image', async () => {
+    const dir = makeApp('verified', { Dockerfile: DOCKERFILE.join('\n') });
+    const file = await packVendor({ 'linux-x64-gnu': BINARY }, home);
+    const swapped = await swap(dir, '--vendor', file);
+    await unpack(file, path.join(dir, 'node_modules', HELPERS));
+    for (const output of [swapped, await swap(dir)])
+      assert.match(output, /WARNING Dockerfile: the app would not start.*linux-x64-musl/);
+  });
+
+  it('warns about a declared or installed tracer that patches ioredis, and shows the code for its spans', async () => {
+    const dependencies = { [HELPERS]: '^0.8.21', 'dd-trace': '*' };
+    const dir = makeApp('traced', { 'package.json': JSON.stringify({ dependencies }) });
+    const indirect = path.join(dir, 'node_modules/@opentelemetry/instrumentation-ioredis');
+    fs.mkdirSync(indirect, { recursive: true });
+    fs.writeFileSync(path.join(indirect, 'package.json'), '{}');
+    const output = await swap(dir, '--dry-run');
+    assert.match(output, /WARNING Redis spans from dd-trace, @opentelemetry\/instrumentation-ioredis stop/);
+    assert.ok(output.includes(`require('${HELPERS}/telemetry').instrument(`), output);
+    assert.doesNotMatch(await swap(makeApp('untraced', {}), '--dry-run'), /spans/);
   });
 
   it('rejects an unusable tarball and changes nothing', async () => {

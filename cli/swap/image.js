@@ -36,47 +36,52 @@ function systemIn(name) {
 
 /**
  * @param {{image: string, platform: string}} base
- * @param {string[]} systems the platforms that the tarball supports; empty without --vendor
- * @returns {string[]}
+ * @param {string[]} systems the platforms that the tarball supports; empty if the app has no tarball
+ * @returns {{summary: string, problems: string[]}}
  */
 function describe({ image, platform }, systems) {
   const name = path.posix.basename(image.split('@')[0]);
   const node = nodeIn(name);
   const { system, libc } = systemIn(name);
-  const lines = [
-    `${image} has Node.js ${node ?? `of an unknown version (needed: ${MIN_NODE_MAJOR} or newer)`} on ${system}.`
-  ];
+  const summary = `${image} has Node.js ${node ?? `of an unknown version (needed: ${MIN_NODE_MAJOR} or newer)`} on ${system}.`;
+  const problems = [];
   const fails = 'the app would not start in this image:';
   if (node && Number.parseInt(node, 10) < MIN_NODE_MAJOR)
-    lines.push(`${fails} this package needs Node.js ${MIN_NODE_MAJOR} or newer. Change the FROM line.`);
+    problems.push(`${fails} this package needs Node.js ${MIN_NODE_MAJOR} or newer. Change the FROM line.`);
   const cpu = /amd64|arm64/.exec(platform)?.[0].replace('amd', 'x');
   const fitting = PLATFORMS.filter(
     (one) => one.os === 'linux' && one.libc === (libc ?? one.libc) && one.cpu === (cpu ?? one.cpu)
   ).map(({ abi }) => abi);
   if (systems.length > 0 && !fitting.some((abi) => systems.includes(abi)))
-    lines.push(
+    problems.push(
       `${fails} the image is ${system}, but the tarball supports only ${systems.join(', ')}. Use a tarball for ` +
         `${fitting.join(' or ')}, from a release or from npm run pack:vendor -- --linux.`
     );
-  return lines;
+  return { summary, problems };
 }
 
 /**
  * These are only warnings, because jambonz apps have a Dockerfile even where they run without a container.
  * @param {string} dir of the app
- * @param {string[]} systems the platforms that the tarball supports; empty without --vendor
- * @returns {string[]} the Node.js version and distribution of each image, and what would keep the app from starting
+ * @param {string[]} systems the platforms that the tarball supports; empty if the app has no tarball
+ * @returns {{summaries: string[], problems: string[]}} the Node.js version and distribution of each image, and
+ *   what would keep the app from starting
  */
 function describeRuntimes(dir, systems) {
-  const lines = dockerfilesIn(dir).flatMap((file) => {
+  const summaries = [];
+  const problems = [];
+  for (const file of dockerfilesIn(dir)) {
     const base = baseImage(fs.readFileSync(path.join(dir, file), 'utf8'));
-    return base ? describe(base, systems).map((line) => `${file}: ${line}`) : [];
-  });
+    if (!base) continue;
+    const image = describe(base, systems);
+    summaries.push(`${file}: ${image.summary}`);
+    problems.push(...image.problems.map((problem) => `${file}: ${problem}`));
+  }
   if (Number.parseInt(process.versions.node, 10) < MIN_NODE_MAJOR)
-    lines.push(
+    problems.push(
       `The app would not start with the Node.js of this shell, ${process.version}: this package needs ${MIN_NODE_MAJOR} or newer.`
     );
-  return lines;
+  return { summaries, problems };
 }
 
 module.exports = { describeRuntimes };

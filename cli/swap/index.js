@@ -11,6 +11,7 @@ const { ALIAS, HELPERS, LAST_RANGE, isSwapped } = require('./names');
 const { ENCODING, changedLines, helperDependencies, readManifest } = require('./package-json');
 const { packageManager } = require('./package-manager');
 const { applyPlan, planChange } = require('./plan');
+const { checkTracers } = require('./tracers');
 const { isIgnored, specOf } = require('./vendor');
 const { verify } = require('./verify');
 
@@ -19,7 +20,7 @@ const USAGE = `usage: redis-native swap [dir] [options]
 Replaces ${HELPERS} with this package in dir/package.json
 (default: the current folder). For pnpm and yarn, it also adds an override, so
 that other packages use the same copy. It shows the changes and any problems
-with the app's container image, and asks before writing.
+with the app's container image or tracer, and asks before writing.
 
 Run it again after the install to verify that every require of the helpers
 resolves to this package.
@@ -111,6 +112,24 @@ function printPlan(dir, { edits, removed, added, systems }) {
   if (added) sayAsIs([`+ vendor/${path.basename(added)}, for ${systems.join(', ')}`]);
 }
 
+/** @param {string} text */
+const warn = (text) => say(text, 'WARNING  ');
+
+/**
+ * Prints how the swap affects the app's images and traces. The verification prints this, too.
+ * @param {string} dir
+ * @param {string[]} systems
+ */
+function printEffects(dir, systems) {
+  const { summaries, problems } = describeRuntimes(dir, systems);
+  for (const summary of summaries) say(summary);
+  for (const problem of problems) warn(problem);
+  const tracers = checkTracers(dir);
+  if (tracers === undefined) return;
+  warn(tracers.warning);
+  sayAsIs(tracers.code.map((line) => `  ${line}`));
+}
+
 /**
  * @param {{yes?: boolean, 'dry-run'?: boolean, undo?: boolean, spec?: string, vendor?: string}} values
  * @param {string[]} positionals
@@ -128,8 +147,8 @@ async function run(values, positionals) {
   const plan = planChange(dir, values);
   printPins(plan.pins, values);
   printPlan(dir, plan);
-  if (!values.undo) for (const line of describeRuntimes(dir, plan.systems)) say(line);
-  for (const warning of plan.warnings) say(warning, 'WARNING  ');
+  if (!values.undo) printEffects(dir, plan.systems);
+  for (const warning of plan.warnings) warn(warning);
   if (plan.edits.length === 0 && !plan.added) return reportUnchanged(dir, values.undo);
   if (values['dry-run']) return 0;
   if (!(await confirmed('Apply these changes?', values))) return 1;

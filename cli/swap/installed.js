@@ -151,4 +151,10 @@ function installedHelpers(root) {
   return dir === undefined ? undefined : describe(dir);
 }
 
-module.exports = { findCopies, installedHelpers };
+/**
+ * @param {string} root of the app
+ * @param {string} name
+ */
+const isInstalled = (root, name) => resolvePackage(root, name) !== undefined;
+
+module.exports = { findCopies, installedHelpers, isInstalled };

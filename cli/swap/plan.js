@@ -18,7 +18,16 @@ const {
   withResolution
 } = require('./package-json');
 const { packageManager } = require('./package-manager');
-const { addFile, hasOtherFiles, isNew, removeFile, specOf, systemsIn, vendored } = require('./vendor');
+const {
+  addFile,
+  hasOtherFiles,
+  isNew,
+  removeFile,
+  specOf,
+  systemsIn,
+  systemsOfSpec,
+  vendored
+} = require('./vendor');
 
 /**
  * @typedef {object} Edit
@@ -88,7 +97,7 @@ function planChange(dir, { undo, spec, vendor }) {
     );
   }
   const warnings = undo ? [] : entries.flatMap(({ range }) => checkHelpersVersion(dir, range));
-  const systems = vendor ? systemsIn(vendor) : [];
+  const systems = vendor ? systemsIn(vendor) : systemsOfSpec(dir, spec ?? entries[0].range);
   const wanted = vendor ? specOf(vendor) : spec;
   let edited = text;
   for (const { section, range } of entries) {

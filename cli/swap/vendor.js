@@ -40,6 +40,19 @@ function systemsIn(file) {
 }
 
 /**
+ * @param {string} dir of the app
+ * @param {string} spec
+ * @returns {string[]} the platforms that the dependency supports; empty unless it is a local tarball with addons
+ */
+function systemsOfSpec(dir, spec) {
+  try {
+    return systemsIn(path.resolve(dir, spec.replace(/^file:/, '')));
+  } catch {
+    return [];
+  }
+}
+
+/**
  * @param {string} file
  * @returns {string} the dependency specifier for package.json
  */
@@ -123,4 +136,14 @@ function hasOtherFiles(dir, removed) {
   );
 }
 
-module.exports = { addFile, hasOtherFiles, isIgnored, isNew, removeFile, specOf, systemsIn, vendored };
+module.exports = {
+  addFile,
+  hasOtherFiles,
+  isIgnored,
+  isNew,
+  removeFile,
+  specOf,
+  systemsIn,
+  systemsOfSpec,
+  vendored
+};
