@@ -30,6 +30,7 @@ describe('with fake timers', () => {
     options = own.options;
   });
 
+  const reload = 'for (const file of Object.keys(require.cache)) delete require.cache[file];';
   const work = `
     const messages = [];
     const subscriber = new Redis(options).on('message', (_, text) => messages.push(text));
@@ -51,8 +52,19 @@ describe('with fake timers', () => {
     assert.deepEqual([code, stdout], [0, 'done\n']);
   });
 
+  it('a package that was loaded under the mock timers of node:test works, also after their reset', async () => {
+    const script = `const { timers } = require('node:test').mock; timers.enable(); ${reload}
+      (async ({ Redis }) => {
+        const early = new Redis(options).unref();
+        await early.blpop('none', 0.05);
+        timers.reset();
+        ${work} await use();
+      })(require(${JSON.stringify(require.resolve('../..'))}));`;
+    const { code, stdout } = await runChild(script, options);
+    assert.deepEqual([code, stdout], [0, 'done\n']);
+  });
+
   it('a package that was loaded under fake timers works after they are removed', async () => {
-    const reload = 'for (const file of Object.keys(require.cache)) delete require.cache[file];';
     const script = `${FAKES} install(); ${reload}
       (({ Redis }) => { uninstall(); ${work} use(); })(require(${JSON.stringify(require.resolve('../..'))}));`;
     const { code, stdout } = await runChild(script, options);

@@ -1,6 +1,7 @@
 'use strict';
 
-const { addTrial, createProject, npmTool, run } = require('../project');
+const assert = require('node:assert/strict');
+const { addTrial, createProject, npmTool, run, write } = require('../project');
 const { VERSIONS, nodeProgram } = require('../../../scripts/other-node');
 const { judge } = require('../../../scripts/trial/result');
 
@@ -9,6 +10,7 @@ const { judge } = require('../../../scripts/trial/result');
 const NAME = '@jambonz/redis-native';
 
 const BUN = '1.4.5';
+const DENO = '2.9.6';
 
 /** @param {Context} context */
 async function project({ registry, version }) {
@@ -33,11 +35,30 @@ async function bun(context) {
   return judge(await run(folder, [program, 'trial.js', JSON.stringify(context.servers)])).where;
 }
 
+/** @param {Context} context */
+async function deno(context) {
+  const libc = process.platform === 'linux' ? '-glibc' : '';
+  const program = await npmTool(`@deno/${process.platform}-${process.arch}${libc}@${DENO}`, 'deno');
+  const folder = await project(context);
+  write(
+    folder,
+    'app.cjs',
+    `const { Redis } = require('${NAME}');
+    new Redis(${JSON.stringify(context.servers.plain)}).ping().then((reply) => {
+      throw new Error('uncaught after ' + reply);
+    });`
+  );
+  const running = run(folder, [program, 'run', '--allow-all', 'app.cjs'], { DENO_NO_UPDATE_CHECK: '1' });
+  // Deno prints the error only if it ends without a crash.
+  await assert.rejects(running, /uncaught after PONG/);
+}
+
 module.exports = [
   ...VERSIONS.map((version) => ({
     name: `Node.js ${version}`,
     try: (/** @type {Context} */ context) => runOn(context, version)
   })),
   // Tried, not supported: see docs/installation.md.
-  { name: `Bun ${BUN}`, try: bun }
+  { name: `Bun ${BUN}`, try: bun },
+  { name: `Deno ${DENO}, an uncaught error`, try: deno }
 ];

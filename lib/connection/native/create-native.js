@@ -76,7 +76,8 @@ function nativeOptions(options) {
     sentinelTls: options.sentinels === null ? undefined : nativeTls('sentinelTLS', options.sentinelTLS),
     keepAlive: wholeSeconds(options.keepAlive || TCP_KEEP_ALIVE_MS),
     natMap: nativeNat(options.natMap),
-    trace: debuglog('redis-native').enabled,
+    // Bun has no `enabled`.
+    trace: debuglog('redis-native').enabled === true,
     natFunction: typeof options.natMap === 'function',
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
