@@ -211,6 +211,16 @@ describe('LoadError names the cause when', () => {
     assert.doesNotMatch(error.message, /cannot be copied/);
   });
 
+  it('the files of a vendored tarball were deployed without the addon', async () => {
+    const folder = temporaryFolder('load-error-');
+    await stageRoot(path.join(folder, 'node_modules/@jambonz/redis-native'), vendoredManifest);
+    assertError(
+      await errorOf(folder),
+      'corrupt',
+      /its JavaScript was copied without redis-native\..*\.node$/
+    );
+  });
+
   it('a bundler has separated the JavaScript from the addon', async () => {
     const folder = temporaryFolder('load-error-');
     const app = project();

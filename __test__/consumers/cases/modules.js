@@ -3,7 +3,10 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
+const { host } = require('../../../lib/connection/native/host');
 const { toolScript } = require('../../../scripts/lib');
+const { packWithBinary } = require('../../../scripts/pack');
+const { temporaryFolder } = require('../../../scripts/servers/child-registry');
 const { createProject, npmTool, run, write } = require('../project');
 
 /** @typedef {import('../index').Context} Context */
@@ -176,6 +179,30 @@ async function webpack(context) {
   assert.equal(await run(folder, [NODE, 'bundle.js', JSON.stringify(context.servers.plain)]), EXPECTED);
 }
 
+/**
+ * Deploys only the files that @vercel/nft finds, as Vercel and the standalone output of Next.js do.
+ * @param {Context} context
+ * @param {string} folder of a project that has the package
+ */
+async function traced(context, folder) {
+  const { nodeFileTrace } = require(await npmTool('@vercel/nft@1.11.23', 'out/index.js'));
+  write(
+    folder,
+    'app.js',
+    `const createHelpers = require('${NAME}');\nconst { Redis } = createHelpers;\n${USE}`
+  );
+  const { fileList } = await nodeFileTrace([path.join(folder, 'app.js')], { base: folder });
+  const deployed = temporaryFolder('traced-');
+  for (const file of fileList) fs.cpSync(path.join(folder, file), path.join(deployed, file));
+  assert.equal(await run(deployed, [NODE, 'app.js', JSON.stringify(context.servers.plain)]), EXPECTED);
+}
+
+/** @param {Context} context */
+async function tracedTarball(context) {
+  const tarball = await packWithBinary(host().abi, temporaryFolder('tarball-'));
+  await traced(context, await installed(context, { dependencies: { [NAME]: `file:${tarball}` } }));
+}
+
 module.exports = [
   { name: 'CommonJS', try: commonJs },
   { name: 'ESM', try: esm },
@@ -184,5 +211,10 @@ module.exports = [
   { name: 'two copies in one process', try: twoCopies },
   { name: 'twenty worker threads', try: workers },
   { name: 'esbuild, the package external', try: esbuild },
-  { name: 'webpack, the package external', try: webpack }
+  { name: 'webpack, the package external', try: webpack },
+  {
+    name: 'file tracing, from the registry',
+    try: async (/** @type {Context} */ context) => traced(context, await installed(context))
+  },
+  { name: 'file tracing, from a tarball', try: tracedTarball }
 ];

@@ -2,6 +2,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
+const { localFile, packagedFile } = require('../../addon-paths');
 const { ROOT } = require('../../root');
 const { host, readElf } = require('./host');
 const { LoadError, refusal } = require('./load-error');
@@ -14,9 +15,6 @@ const { engines, version } = published;
 
 /** @param {string} abi */
 const fileName = (abi) => `redis-native.${abi}.node`;
-
-/** @param {string} abi @returns {string} its place inside this package */
-const localFile = (abi) => path.join(ROOT, fileName(abi));
 
 /** @param {string} abi */
 const packageName = (abi) => `@jambonz/redis-native-${abi}`;
@@ -53,7 +51,9 @@ function find(abi) {
   if (fs.existsSync(localFile(abi))) return { file: localFile(abi) };
   const manifest = manifestOf(abi);
   if (!manifest) return undefined;
-  return { file: path.join(path.dirname(manifest), fileName(abi)), version: versionIn(manifest) };
+  // If the file is missing, the error names the place where it belongs.
+  const file = packagedFile(abi) ?? path.join(path.dirname(manifest), fileName(abi));
+  return { file, version: versionIn(manifest) };
 }
 
 /** A client calls this first, because later code may use features that an older Node.js lacks. */
@@ -88,6 +88,9 @@ function absent() {
     return { reason: 'bundled', what: `a bundler put its JavaScript into ${__filename}, without the binary` };
   if (isVendored()) {
     const present = PLATFORMS.filter((platform) => find(platform.abi)).map((platform) => platform.abi);
+    // Every such tarball has at least one addon.
+    if (present.length === 0)
+      return { reason: 'corrupt', what: `its JavaScript was copied without ${fileName(abi)}` };
     const what = `the file that it was installed from has no binary for ${abi}, only for ${present.join(', ')}`;
     return { reason: 'vendor', what };
   }
