@@ -52,17 +52,25 @@ async function seed(count, timeOf, account) {
   await pipeline.exec();
 }
 
-/** Returns the result of `listCalls` when `meanwhile` runs between the first and the second page. */
-async function listed(query, meanwhile = async () => {}) {
+/** Returns the result of `listCalls` when `meanwhile` runs after this many commands. A page needs two. */
+async function listed(query, meanwhile = async () => {}, commandsBefore = 2) {
   const logger = new RecordingLogger();
-  let pages = 0;
-  const multi = () => {
-    const transaction = client.multi();
-    const exec = transaction.exec.bind(transaction);
-    transaction.exec = () => exec().finally(() => ++pages === 1 && meanwhile());
-    return transaction;
+  let isFirst = true;
+  const pipeline = () => {
+    if (!isFirst) return client.pipeline();
+    isFirst = false;
+    const commands = [];
+    const batch = {
+      zrangebyscore: (...args) => commands.push(['zrangebyscore', ...args]) && batch,
+      async exec() {
+        const earlier = await client.pipeline(commands.splice(0, commandsBefore)).exec();
+        await meanwhile();
+        return [...earlier, ...(await client.pipeline(commands).exec())];
+      }
+    };
+    return batch;
   };
-  const interrupted = Object.create(client, { multi: { value: multi } });
+  const interrupted = query.includes('[') ? client : Object.create(client, { pipeline: { value: pipeline } });
   const calls = await bindHelpers(interrupted, logger, LIFETIMES).listCalls(query);
   assert.deepEqual(logger.lines.error, []);
   return calls.map(({ callSid }) => callSid);
@@ -118,6 +126,13 @@ describe('while listCalls reads', () => {
     );
     assert.deepEqual(found, sids(0, MANY));
   });
+
+  for (const removed of [800, 2000])
+    it(`removing ${removed} calls between the two commands of a page skips no other call`, async () => {
+      await seed(MANY, (i) => i);
+      const remove = () => db.command('ZREM', CALLS, ...sids(0, removed).map((sid) => `call:a:${sid}`));
+      assert.deepEqual((await listed('a', remove, 1)).slice(removed - MANY), sids(removed, MANY));
+    });
 
   it('removing the last call of a page skips no other call', async () => {
     await seed(MANY, (i) => Math.floor(i / 3));

@@ -39,23 +39,14 @@ class ScriptedClient {
     return [cursor, members.flatMap((member) => [member, '1'])];
   }
 
-  multi() {
-    const ranges = [];
-    const transaction = {
-      zrangebyscore(_key, ...range) {
-        ranges.push(range);
-        return transaction;
-      },
-      exec: async () => {
-        const [next, members] = await this.scan(ranges[0][0].replace('-inf', '0'), ...ranges.flat());
-        const last = next === '0' ? [] : [members.at(-1), next];
-        return [
-          [null, members],
-          [null, last]
-        ];
-      }
-    };
-    return transaction;
+  /** Replies to the two ZRANGEBYSCORE commands of a page. */
+  async range(ranges) {
+    const [next, members] = await this.scan(ranges[0][0].replace('-inf', '0'), ...ranges.flat());
+    const last = next === '0' ? [] : [members.at(-1), next];
+    return [
+      [null, members],
+      [null, last]
+    ];
   }
 
   async zcard() {
@@ -76,12 +67,21 @@ class ScriptedClient {
     const commands = [];
     const queue = (name) => (key, member) => commands.push([name, member ?? key]);
     const names = ['hgetall', 'llen', 'zcard', 'zrem', 'zrank'];
+    const ranges = [];
     const exec = async () => {
+      if (ranges.length > 0) return this.range(ranges);
       this.batches.push(commands);
       return commands.map(([name, element]) => this.answer(element, name));
     };
     const hmget = (key) => queue('hmget')(key);
-    return { ...Object.fromEntries(names.map((name) => [name, queue(name)])), hmget, exec };
+    const zrangebyscore = (_key, ...range) => ranges.push(range) && batch;
+    const batch = {
+      ...Object.fromEntries(names.map((name) => [name, queue(name)])),
+      hmget,
+      zrangebyscore,
+      exec
+    };
+    return batch;
   }
 
   set = async () => 'OK';
@@ -158,7 +158,7 @@ describe('round trips', () => {
     assert.equal((await listQueues('a')).length, 1500);
     assert.deepEqual(sizes(client), [1000, 500]);
   });
-  it('listCalls removes the expired calls of a slice with one command', async () => {
+  it('listCalls removes the expired calls with one command', async () => {
     const { client, listCalls } = setup([callKeys('x', 300)], () => [null, {}]);
     assert.deepEqual(await listCalls('a'), []);
     assert.deepEqual(client.removed, callKeys('x', 300));

@@ -58,6 +58,13 @@ const DIFFERENCES = [
     why: 'the cleanup code in realtimedb-helpers is unreachable'
   },
   {
+    id: 'queryEphemeralGateways-reads',
+    theirs: 'rejects if it cannot remove an expired entry',
+    ours: 'logs that, and returns the other entries',
+    why: 'a full disk or a read-only server made the lookup fail',
+    test: 'helpers/refused-writes.test.js'
+  },
+  {
     id: 'scan-no-duplicates',
     theirs: 'may list an element twice',
     ours: 'lists it once',

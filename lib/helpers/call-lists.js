@@ -2,9 +2,21 @@
 
 const { randomUUID } = require('node:crypto');
 const { catchAndLog } = require('./catch-and-log');
+const { cleanUp } = require('./clean-up');
+const { PIPELINE_SIZE } = require('./multi-step/pages');
 const { readCalls } = require('./multi-step/read-calls');
 const { purgeDeadCalls } = require('./multi-step/purge-dead-calls');
-const { PURGE_CALLS_LOCK_KEY } = require('../utils');
+const { CALL_SET, PURGE_CALLS_LOCK_KEY } = require('../utils');
+
+/**
+ * Removes entries from the set of calls, in commands that are small enough not to block the server.
+ * @param {import('./types').Client} client
+ * @param {string[]} keys
+ */
+async function removeEntries(client, keys) {
+  for (let at = 0; at < keys.length; at += PIPELINE_SIZE)
+    await client.zrem(CALL_SET, keys.slice(at, at + PIPELINE_SIZE));
+}
 
 /**
  * Lists the calls of an account. After an error, it returns the calls that were read before the error.
@@ -16,8 +28,9 @@ const { PURGE_CALLS_LOCK_KEY } = require('../utils');
 async function listCalls(client, logger, query) {
   const { accountSid, direction, from, to, callStatus } =
     typeof query === 'string' ? { accountSid: query } : query;
-  const { calls, error } = await readCalls(client, { accountSid, direction, from, to, callStatus });
+  const { calls, expired, error } = await readCalls(client, { accountSid, direction, from, to, callStatus });
   if (error) logger.error(error, `listCalls: error reading the calls of account ${accountSid}`);
+  if (expired.length) await cleanUp(logger, 'listCalls', removeEntries(client, expired));
   logger.debug(`listCalls: ${calls.length} calls`);
   return calls;
 }

@@ -1,5 +1,6 @@
 'use strict';
 
+const { cleanUp } = require('./clean-up');
 const { firstError } = require('./results');
 
 /** The whole entry of a gateway expires after this time, whatever TTL its carriers have requested. */
@@ -82,7 +83,7 @@ async function queryEphemeralGateways(client, logger, ipAddress) {
       if (Number.parseInt(expiresAt, 10) > now) active.push(sid);
       else expired.push(sid);
     }
-    if (expired.length) await client.hdel(key, ...expired);
+    if (expired.length) await cleanUp(logger, 'queryEphemeralGateways', client.hdel(key, ...expired));
     return active;
   });
 }

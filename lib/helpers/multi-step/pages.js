@@ -94,17 +94,20 @@ const memberPages = (client, sortedSet, pattern) =>
  */
 function scorePages(client, sortedSet, wanted) {
   const read = async (/** @type {Cursor} */ { from, size }) => {
-    // The transaction makes both commands see the same set. Only the last member's score is requested,
-    // because returning all scores takes the server much longer.
-    const transaction = client
-      .multi()
+    // Only the last member's score is requested, because returning all scores takes the server much longer.
+    // This is not a transaction, because a server that has reached `maxmemory` refuses those.
+    const pipeline = client
+      .pipeline()
       .zrangebyscore(sortedSet, from, '+inf', 'LIMIT', 0, size)
       .zrangebyscore(sortedSet, from, '+inf', 'WITHSCORES', 'LIMIT', size - 1, 1);
-    const [members, end] = ((await transaction.exec()) ?? []).map(unwrap);
+    const [members, end] = ((await pipeline.exec()) ?? []).map(unwrap);
     const found = members.filter(wanted);
-    if (end.length === 0) return { found };
+    if (end.length === 0 && members.length < size) return { found };
     // RESP3 returns pairs, with numbers as scores.
-    const last = String(end.flat()[1]);
+    const [lastMember, score] = end.flat();
+    // If the set has changed between the two commands, the page is read again.
+    if (lastMember !== members.at(-1)) return { found, next: { from, size } };
+    const last = String(score);
     // If all members of a page have the same score, the next page must be larger to make progress.
     return { found, next: { from: last, size: last === from ? 2 * size : PIPELINE_SIZE } };
   };

@@ -71,15 +71,17 @@ async function* candidates(client, query, pages) {
 }
 
 /**
- * Reads the calls of one account that match the query. Entries of expired calls are removed from the set of
- * calls on the way.
+ * Reads the calls of one account that match the query.
  * @param {import('../types').Client} client
  * @param {CallQuery} query
- * @returns {Promise<{ calls: Call[], error?: unknown }>} after an error, the calls read before it
+ * @returns {Promise<{ calls: Call[], expired: string[], error?: unknown }>} the calls, and the keys of expired
+ *   calls; after an error, those read before it
  */
 async function readCalls(client, query) {
   /** @type {Call[]} */
   const calls = [];
+  /** @type {string[]} */
+  const expired = [];
   try {
     const keys = candidates(client, query, callPages(client, query.accountSid));
     const read = pipelined(
@@ -89,13 +91,10 @@ async function readCalls(client, query) {
       (batch, key) => batch.hgetall(key),
       PIPELINES_IN_FLIGHT
     );
-    for await (const { slice, results } of read) {
-      const dead = collect(calls, query, slice, results);
-      if (dead.length) await client.zrem(CALL_SET, dead);
-    }
-    return { calls };
+    for await (const { slice, results } of read) expired.push(...collect(calls, query, slice, results));
+    return { calls, expired };
   } catch (error) {
-    return { calls, error };
+    return { calls, expired, error };
   }
 }
 
