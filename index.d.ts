@@ -3,6 +3,7 @@
 import type { SrvRecord } from 'node:dns';
 import { EventEmitter } from 'node:events';
 import { Readable, type ReadableOptions } from 'node:stream';
+import type { ConnectionOptions } from 'node:tls';
 
 /**
  * Creates a Redis client and the helper functions that jambonz apps use.
@@ -20,7 +21,7 @@ import { Readable, type ReadableOptions } from 'node:stream';
  * @throws ConfigurationError if an option or an environment variable is missing or invalid.
  */
 declare function createHelpers(
-  opts?: createHelpers.RedisOptions | string | null,
+  opts?: createHelpers.ClientOptions | string | null,
   logger?: createHelpers.Logger | null,
   ignored?: unknown
 ): createHelpers.Helpers;
@@ -245,32 +246,11 @@ declare namespace createHelpers {
   /** A password, or a function that returns the current password. */
   export type Password = string | (() => string | Promise<string>);
 
-  type SecureVersion = 'TLSv1.3' | 'TLSv1.2' | 'TLSv1.1' | 'TLSv1';
-
-  /** The supported options of Node's `tls.connect`. Certificates and keys are in PEM format. */
-  export interface TlsOptions {
-    /** CA certificates to trust instead of the CAs that Node.js trusts. */
-    ca?: string | Buffer | (string | Buffer)[];
-    /** The client certificate and its chain. */
-    cert?: string | Buffer | (string | Buffer)[];
-    /** The private key of the client certificate. */
-    key?: string | Buffer;
-    /** The passphrase of `key`. */
-    passphrase?: string;
-    /** The name that the server certificate must match. Default: the host. */
-    servername?: string;
-    /** If false, any certificate is accepted. Default: true. */
-    rejectUnauthorized?: boolean;
-    /** The lowest TLS version to use. Versions before `TLSv1.2` are never used. */
-    minVersion?: SecureVersion;
-    /** The highest TLS version to use. */
-    maxVersion?: SecureVersion;
-    /** `TLSv1_2_method` restricts the connection to TLS 1.2. */
-    secureProtocol?: string;
-    /** Overrides the client option `host`. Not allowed with Sentinels. */
-    host?: string;
-    /** Overrides the client option `port`. Not allowed with Sentinels. */
-    port?: number;
+  /**
+   * The options of Node's `tls.connect`. Certificates and keys are in PEM format, so there is no `pfx`. The
+   * client throws for the other options that docs/options.md lists as unsupported.
+   */
+  export interface TlsOptions extends Omit<ConnectionOptions, 'pfx'> {
     /**
      * Paths of PEM files, which are read again for each new connection. `ca`, `cert` and `key` provide the
      * initial values. If renewed files are invalid, the client keeps the last valid ones and emits the
@@ -292,225 +272,258 @@ declare namespace createHelpers {
      * `redis[s]://[[user]:password@]host[:port][/db][?option=value]`. Other options override parts of the
      * URL.
      */
-    url?: string;
+    url?: string | null | undefined;
     /** The host name or IP address. Default: `localhost`. */
-    host?: string;
+    host?: string | undefined;
     /** The TCP port. Default: 6379. */
-    port?: number | string;
+    port?: Unchecked;
     /** The path of a Unix domain socket, used instead of `host` and `port`. */
-    path?: string;
+    path?: string | undefined;
     /** The IP version for a host name that has both. 0 uses the first address that connects. Default: 0. */
-    family?: 0 | 4 | 6 | 'IPv4' | 'IPv6';
+    family?: Unchecked;
     /** The ACL user for the data nodes. */
-    username?: string;
+    username?: string | undefined;
     /**
      * The password for the data nodes. A function is called for each new connection. A new value assigned to
      * `client.options.password` applies to the next connection.
      */
-    password?: Password;
+    password?: Unchecked;
     /**
      * The interval between calls of a password function. Open connections send AUTH when the password
      * changes. With 0, the function is called only for new connections. Default: 10,000, or 1,000 for a
      * password file.
      */
-    passwordRefreshInterval?: number;
+    passwordRefreshInterval?: number | undefined;
     /** The number of the logical database. Default: 0. */
-    db?: number;
+    db?: number | undefined;
     /** The connection name that CLIENT LIST shows. */
-    connectionName?: string;
+    connectionName?: string | undefined;
     /** If true, the client does not send CLIENT SETINFO. Default: false. */
-    disableClientInfo?: boolean;
+    disableClientInfo?: boolean | undefined;
     /** CLIENT LIST shows the library as `jambonz-redis-native(tag)`. */
-    clientInfoTag?: string;
+    clientInfoTag?: string | undefined;
     /** Sends READONLY on every connection, for replicas in a Redis Cluster. Default: false. */
-    readOnly?: boolean;
+    readOnly?: boolean | undefined;
     /** 3 requests RESP3 and falls back to RESP2 if the server rejects it. Default: 2. */
-    protocol?: 2 | 3;
+    protocol?: 2 | 3 | undefined;
     /**
      * Applies to RESP3. `resp3` returns maps as objects, doubles as numbers and big numbers as BigInt.
      * `legacy` returns the same values as RESP2. Default: `legacy`.
      */
-    replyMapping?: 'legacy' | 'resp3';
+    replyMapping?: 'legacy' | 'resp3' | undefined;
     /** A prefix for every key. It does not apply to patterns. */
-    keyPrefix?: string | Buffer;
+    keyPrefix?: Unchecked;
     /** Enables TLS for the data nodes. With `{}`, the client trusts the same CAs as Node.js. */
-    tls?: TlsOptions;
+    tls?: TlsOptions | undefined;
     /**
      * The idle time before TCP keepalive probes start. Ten failed probes, one second apart, close the
      * connection. 0 means 5 seconds. Default: 0.
      */
-    keepAlive?: number;
+    keepAlive?: number | undefined;
     /** Sets TCP_NODELAY. Default: true. */
-    noDelay?: boolean;
+    noDelay?: boolean | undefined;
 
     /**
      * The Sentinels to query for the master. The client discovers the other Sentinels. Default port: 26379.
      */
-    sentinels?: { host?: string; port?: number | string }[] | null;
+    sentinels?: Array<{ host?: string; port?: Unchecked; family?: number }> | null | undefined;
     /** The name of the master group, as in `sentinel monitor`. Required with `sentinels`. */
-    name?: string;
+    name?: string | undefined;
     /** With `replica` or `slave`, the client reads from a replica of the master. Default: `master`. */
-    role?: 'master' | 'replica' | 'slave' | 'slave-master';
+    role?: 'master' | 'replica' | 'slave' | 'slave-master' | undefined;
     /** The ACL user for the Sentinels. */
-    sentinelUsername?: string;
+    sentinelUsername?: string | undefined;
     /** The password for the Sentinels, in the same forms as `password`. */
-    sentinelPassword?: Password;
+    sentinelPassword?: Unchecked;
     /** If false, the client ignores Sentinels that are not in `sentinels`. Default: true. */
-    updateSentinels?: boolean;
+    updateSentinels?: boolean | undefined;
     /**
      * Works like `retryStrategy`, but is called when no Sentinel replies or none knows the master group.
      * `null` closes the client in that case. By default, each delay is `reconnectDelay` longer than the
      * previous one.
      */
-    sentinelRetryStrategy?: ((failures: number) => unknown) | null;
+    sentinelRetryStrategy?: ((failures: number) => unknown) | null | undefined;
     /** Enables TLS for the Sentinels. */
-    sentinelTLS?: TlsOptions;
+    sentinelTLS?: TlsOptions | undefined;
     /** Has no effect. Unlike in ioredis, `tls` always applies in Sentinel mode. */
-    enableTLSForSentinelMode?: boolean;
+    enableTLSForSentinelMode?: boolean | undefined;
     /**
      * Maps the addresses that Sentinels announce (`host:port`) to reachable addresses. A function must be
      * synchronous, and is called once for each address.
      */
-    natMap?: Record<string, Address> | ((announced: string) => Address | null | undefined);
+    natMap?: Record<string, Address> | ((announced: string) => Address | null | undefined) | undefined;
     /**
      * `early` uses a promoted replica as soon as it reports the master role, about a second before the
      * Sentinels announce it. `announced` waits for the announcement. See docs/reliability.md for the
      * guarantees. Default: `early`.
      */
-    followPromotion?: 'early' | 'announced';
+    followPromotion?: 'early' | 'announced' | undefined;
 
     /** If true, the client does not connect until the first command or `connect()`. Default: false. */
-    lazyConnect?: boolean;
+    lazyConnect?: boolean | undefined;
+    /** If false, the client also connects to a server that is busy with a script. Default: true. */
+    enableReadyCheck?: boolean | undefined;
     /** If false, commands are rejected while there is no connection. Default: true. */
-    enableOfflineQueue?: boolean;
+    enableOfflineQueue?: boolean | undefined;
     /**
      * The maximum number of commands in the offline queue. By default, only `queueMaxBytes` limits the queue.
      */
-    queueMaxCommands?: number;
+    queueMaxCommands?: number | undefined;
     /** The maximum size of the offline queue in bytes. Default: 256 MiB. */
-    queueMaxBytes?: number;
+    queueMaxBytes?: number | undefined;
     /**
      * The total time that a command may wait for a connection and for its reply. By default, a command waits
      * 60 s for a connection, 15 s while the server rejects it temporarily, and `answerDeadline` for the
      * reply. Range: 1 to 2^31.
      */
-    commandDeadline?: number;
+    commandDeadline?: number | undefined;
     /**
      * The time that a command may wait for the reply of a connected server. If this option is set and
      * `commandDeadline` is not, it also limits the wait for a connection. Range: 1 to 2^31. Default: 600,000.
      */
-    answerDeadline?: number;
+    answerDeadline?: number | undefined;
     /** An alias of `commandDeadline`. */
-    commandTimeout?: number;
+    commandTimeout?: number | undefined;
     /**
      * Queued commands are rejected with MaxRetriesPerRequestError after this many failed connection attempts.
      * Default: no limit.
      */
-    maxRetriesPerRequest?: number | null;
+    maxRetriesPerRequest?: number | null | undefined;
     /**
      * Returns the reconnection delay. It is called after a lost connection and after each failed attempt,
      * with the number of consecutive failures. Any result other than a number closes the client, and so does
      * `retryStrategy: null`. A Sentinel update ends the delay early. By default, the first attempt is
      * immediate, and each further delay is `reconnectDelay` longer.
      */
-    retryStrategy?: ((failures: number) => unknown) | null;
+    retryStrategy?: ((failures: number) => unknown) | null | undefined;
     /**
      * Decides whether an error reply causes a reconnection. `true` or 1 reconnects. 2 also retries the
      * command, unless it is part of a transaction.
      */
-    reconnectOnError?: ((error: ReplyError) => boolean | 0 | 1 | 2) | null;
+    reconnectOnError?: ((error: ReplyError) => boolean | 0 | 1 | 2) | null | undefined;
     /** `false` is the same as `retry: 'never'`. */
-    autoResendUnfulfilledCommands?: boolean;
+    autoResendUnfulfilledCommands?: boolean | undefined;
     /**
      * Selects the commands that are retried if the connection is lost while they are in flight. `idempotent`
      * retries a command if it is safe to run twice, together with the rest of its pipeline or transaction.
      * Commands that are not retried are rejected with ERR_REDIS_MAYBE_EXECUTED. Default: `idempotent`.
      */
-    retry?: Retry;
+    retry?: Retry | undefined;
     /**
      * A write resolves only after this many replicas have acknowledged it. One WAIT covers all writes in
      * flight. Range: 0 to 100. Default: 0.
      */
-    waitReplicas?: number;
+    waitReplicas?: number | undefined;
     /**
      * The timeout for `waitReplicas`. When it expires, the write is rejected with ERR_REDIS_NOT_REPLICATED.
      * Range: 1 to 60,000. Default: 1,000.
      */
-    waitTimeout?: number;
+    waitTimeout?: number | undefined;
 
     /**
      * The timeout for one connection attempt, including the TLS and Redis handshakes. 0 disables it. Range: 0
      * to 2^31. Default: 10,000.
      */
-    connectTimeout?: number;
+    connectTimeout?: number | undefined;
     /**
      * The timeout for connecting to a Sentinel and for each of its replies. By default, it adapts to the
      * round-trip time. Range: 10 to 60,000.
      */
-    sentinelTimeout?: number;
+    sentinelTimeout?: number | undefined;
     /** An alias of `sentinelTimeout`. */
-    sentinelCommandTimeout?: number;
+    sentinelCommandTimeout?: number | undefined;
     /**
      * The interval between checks of the server's role. Range: 20 to 600,000. Default: 500 with Sentinels.
      * Without Sentinels it is 5,000, and an idle client sends no checks.
      */
-    heartbeatInterval?: number;
+    heartbeatInterval?: number | undefined;
     /**
      * The stall timeout. If commands are in flight and no data arrives for this long, the client checks
      * whether the node is alive. Range: 50 to 600,000. Default: 1,000.
      */
-    suspectAfter?: number;
+    suspectAfter?: number | undefined;
     /** An alias of `suspectAfter`. */
-    socketTimeout?: number;
+    socketTimeout?: number | undefined;
     /**
      * Commands that take longer than this cause a warning and appear in `stats().slow`. 0 disables the check.
      * Range: 0 to 2^31. Default: 0.
      */
-    slowCommand?: number;
+    slowCommand?: number | undefined;
     /**
      * The maximum time that writes wait for the promotion of a replica that a Sentinel has selected. Range: 0
      * to 60,000. Default: 3,000.
      */
-    holdLimit?: number;
+    holdLimit?: number | undefined;
     /**
      * The first delay between connection attempts. Each further delay is longer by this amount. Range: 1 to
      * 60,000. Default: 50.
      */
-    reconnectDelay?: number;
+    reconnectDelay?: number | undefined;
     /** The maximum delay between connection attempts. Range: 1 to 600,000. Default: 2,000. */
-    reconnectDelayMax?: number;
+    reconnectDelayMax?: number | undefined;
     /** Error stacks show where the app called the command. This slows down every command. Default: false. */
-    showFriendlyErrorStack?: boolean;
+    showFriendlyErrorStack?: boolean | undefined;
     /** Lua scripts to add as methods. See `defineCommand()`. */
-    scripts?: Record<string, ScriptDefinition>;
+    scripts?: Record<string, ScriptDefinition> | undefined;
     /**
      * Returns integers as strings. Otherwise, integers beyond 2^53 are returned as BigInt. Default: false.
      */
-    stringNumbers?: boolean;
+    stringNumbers?: boolean | undefined;
     /** Restores subscriptions after a reconnection. Default: true. */
-    autoResubscribe?: boolean;
+    autoResubscribe?: boolean | undefined;
     /** Creates the client in monitor mode, as `monitor()` does. Default: false. */
-    monitor?: boolean;
+    monitor?: boolean | undefined;
     /** A blocking command resolves to null if no reply arrives in this time. Default: not set. */
-    blockingTimeout?: number;
+    blockingTimeout?: number | undefined;
     /** Extra time that is added to the timeout argument of a blocking command. */
-    blockingTimeoutGrace?: number;
+    blockingTimeoutGrace?: number | undefined;
 
     // These ioredis options are accepted and have no effect. See docs/options.md for the reasons.
-    autoPipeliningIgnoredCommands?: string[];
-    commandQueue?: boolean;
-    disconnectTimeout?: number;
-    maintEndpointType?: string;
-    maintNotifications?: string;
-    maintRelaxedCommandTimeout?: number;
-    maintRelaxedSocketTimeout?: number;
-    enableAutoPipelining?: boolean;
-    enableReadyCheck?: boolean;
-    failoverDetector?: boolean;
-    maxLoadingRetryTime?: number | null;
-    offlineQueue?: boolean;
-    sentinelMaxConnections?: number;
-    sentinelReconnectStrategy?: (failures: number) => unknown;
+    autoPipeliningIgnoredCommands?: string[] | undefined;
+    commandQueue?: boolean | undefined;
+    disconnectTimeout?: number | undefined;
+    maintEndpointType?: string | undefined;
+    maintNotifications?: string | undefined;
+    maintRelaxedCommandTimeout?: number | undefined;
+    maintRelaxedSocketTimeout?: number | undefined;
+    enableAutoPipelining?: boolean | undefined;
+    failoverDetector?: boolean | undefined;
+    maxLoadingRetryTime?: number | null | undefined;
+    offlineQueue?: boolean | undefined;
+    sentinelMaxConnections?: number | undefined;
+    sentinelReconnectStrategy?: ((failures: number) => unknown) | undefined;
+  }
+
+  /**
+   * The type of an option that accepts more than in ioredis. Code for ioredis reads it from `RedisOptions` as
+   * a number or a string, and no other type allows both. `ClientOptions` has the exact types.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: see above
+  type Unchecked = any;
+
+  /** The options as functions take them: `RedisOptions`, with the exact types of these members. */
+  export interface ClientOptions extends RedisOptions {
+    port?: number | string | undefined;
+    family?: number | 'IPv4' | 'IPv6' | undefined;
+    password?: Password | undefined;
+    sentinelPassword?: Password | undefined;
+    keyPrefix?: string | Buffer | undefined;
+  }
+
+  /** The options of an existing client, with the types that ioredis declares for them. */
+  interface CurrentOptions extends RedisOptions {
+    port?: number;
+    family?: number;
+    keyPrefix?: string;
+    role?: 'master' | 'slave';
+    sentinels?: SentinelAddress[];
+    retryStrategy?: RetryStrategy;
+    sentinelRetryStrategy?: NonNullable<RetryStrategy>;
+    sentinelReconnectStrategy?: NonNullable<RetryStrategy>;
+    reconnectOnError?: ReconnectOnError | null;
+    natMap?: Record<string, Address> | ((announced: string) => Address | null);
+    maxLoadingRetryTime?: number;
+    scripts?: Record<string, ScriptDefinition & { numberOfKeys?: number }>;
   }
 
   /** A Lua script for `defineCommand()`. */
@@ -521,12 +534,12 @@ declare namespace createHelpers {
      * The number of arguments that are keys. If it is not set, each call passes the number as its first
      * argument.
      */
-    numberOfKeys?: number | null;
+    numberOfKeys?: number | null | undefined;
     /**
      * Declares that the script does not write. The client can then retry it, and does not hold it during a
      * failover.
      */
-    readOnly?: boolean;
+    readOnly?: boolean | undefined;
   }
 
   /** Selects the commands that are retried after a lost connection. */
@@ -908,17 +921,17 @@ declare namespace createHelpers {
    */
   export class Redis extends EventEmitter {
     /** Creates a client, which connects immediately unless `lazyConnect` is set. */
-    constructor(port: number | string, host: string, options?: RedisOptions);
-    constructor(port: number, options?: RedisOptions);
+    constructor(port: number | string, host: string, options?: ClientOptions);
+    constructor(port: number, options?: ClientOptions);
     /** @param address A URL, a host, a port, or the absolute path of a Unix domain socket. */
-    constructor(address: string, options?: RedisOptions);
-    constructor(options?: RedisOptions);
+    constructor(address: string, options?: ClientOptions);
+    constructor(options?: ClientOptions);
 
     /** Takes the same arguments as `new Redis()`. */
-    static createClient(port: number | string, host: string, options?: RedisOptions): Redis;
-    static createClient(port: number, options?: RedisOptions): Redis;
-    static createClient(address: string, options?: RedisOptions): Redis;
-    static createClient(options?: RedisOptions): Redis;
+    static createClient(port: number | string, host: string, options?: ClientOptions): Redis;
+    static createClient(port: number, options?: ClientOptions): Redis;
+    static createClient(address: string, options?: ClientOptions): Redis;
+    static createClient(options?: ClientOptions): Redis;
     /** Provided for compatibility with ioredis. Its constructor throws. */
     static readonly Cluster: typeof Cluster;
     /** The `Command` class. */
@@ -940,8 +953,11 @@ declare namespace createHelpers {
     readonly autoPipelineQueueSize: number;
     /** True if the app has closed the client. */
     readonly manuallyClosing: boolean;
-    /** The options of the client. A new address or new credentials apply to the next connection. */
-    readonly options: RedisOptions & { keyPrefix?: string };
+    /**
+     * The options of the client. A new address or new credentials apply to the next connection. A copy contains
+     * the passwords and TLS settings, but `console.log` and `JSON.stringify` leave them out of this object.
+     */
+    readonly options: CurrentOptions;
 
     /** Adds a listener for one of the `RedisEvents`. */
     on<E extends keyof RedisEvents>(event: E, listener: (...args: RedisEvents[E]) => void): this;
@@ -973,12 +989,19 @@ declare namespace createHelpers {
     disconnect(reconnect?: boolean): void;
     /** An alias of `disconnect()`, as in node_redis. */
     end(flush?: boolean): void;
-    /** Creates another client with the same options, except for `overrides`. */
-    duplicate(overrides?: RedisOptions): Redis;
+    /** Creates another client with the same options, except for `overrides`. It is never of a subclass. */
+    duplicate(overrides?: ClientOptions): Redis;
     /** Creates another client that reads from a replica of the same master. Its data may be stale. */
-    replica(overrides?: RedisOptions): Redis;
+    replica(overrides?: ClientOptions): Redis;
     /** Returns a view of this client that shares its connection but uses another retry policy or deadline. */
     withOptions(contract: { retry?: Retry; deadline?: number }): this;
+    /**
+     * Lets the process exit while the client is idle, even if it has subscriptions or is reconnecting. Pending
+     * commands and a pending `connect()` still keep the process alive. Duplicates are not affected.
+     */
+    unref(): this;
+    /** Reverses `unref()`. */
+    ref(): this;
     /** Returns the current state of the connection, the Sentinels and the queue, for health checks. */
     health(): Health;
     /** Returns the counters of the client. `@jambonz/redis-native/metrics` formats them for Prometheus. */
@@ -1115,7 +1138,7 @@ declare namespace createHelpers {
    * for await (const keys of client.scanStream({ match: 'user:*' })) count += keys.length;
    * console.log(count); // 2
    */
-  export interface ScanStream<T extends Key> extends Readable {
+  export class ScanStream<T extends Key = string> extends Readable {
     /** Ends the stream after the page that was already requested. */
     close(): void;
     /** Iterates over the pages. */
@@ -1159,6 +1182,9 @@ declare namespace createHelpers {
     callBuffer(name: string, ...args: [...args: Loose, callback: Callback<unknown>] | Loose): Pipeline;
   }
 
+  /** The class of pipelines and transactions. */
+  export const Pipeline: { new (client: Redis): Pipeline; readonly prototype: Pipeline };
+
   /** A transaction inside a pipeline. */
   export interface InnerTransaction extends Commands<'inner'> {
     /** The number of queued commands. */
@@ -1178,7 +1204,22 @@ declare namespace createHelpers {
   export type CommonRedisOptions = RedisOptions;
   export type StandaloneConnectionOptions = RedisOptions;
   export type SentinelConnectionOptions = RedisOptions;
-  export type SentinelAddress = NonNullable<RedisOptions['sentinels']>[number];
+  export type SentinelAddress = Address & { family?: number };
+  export type ReconnectOnError = (error: Error) => boolean | 1 | 2;
+  // biome-ignore lint/suspicious/noConfusingVoidType: a strategy may have no return statement
+  export type RetryStrategy = ((failures: number) => number | void | null) | null | undefined;
+  type TraceContext = { serverAddress: string; serverPort: number | undefined };
+  export type CommandTraceContext = TraceContext & { command: string; args: string[]; database: number };
+  export type BatchOperationContext = TraceContext & {
+    batchMode: 'MULTI';
+    batchSize: number;
+    database: number;
+  };
+  export type ConnectTraceContext = TraceContext & { connectionEpoch: number };
+  /** The connector classes can be imported, but their constructors throw `ERR_REDIS_NOT_SUPPORTED`. */
+  export class AbstractConnector {}
+  export class SentinelConnector extends AbstractConnector {}
+  export class SentinelIterator {}
   export type NatMap = NonNullable<RedisOptions['natMap']>;
   export type ClusterNode = string | number | { host?: string; port?: number };
   export type NodeRole = 'master' | 'slave' | 'all';
@@ -2016,9 +2057,9 @@ declare namespace createHelpers {
 /** When it is called with `new` or used as a type, the default export is the client, as in ioredis. */
 // biome-ignore lint/suspicious/noRedeclare: TypeScript merges a function and a class
 declare class createHelpers {
-  constructor(port: number | string, host: string, options?: createHelpers.RedisOptions);
-  constructor(address: number | string, options?: createHelpers.RedisOptions);
-  constructor(options?: createHelpers.RedisOptions);
+  constructor(port: number | string, host: string, options?: createHelpers.ClientOptions);
+  constructor(address: number | string, options?: createHelpers.ClientOptions);
+  constructor(options?: createHelpers.ClientOptions);
 }
 interface createHelpers extends createHelpers.Redis {}
 

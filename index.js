@@ -5,8 +5,8 @@ const { ConfigurationError } = require('./lib/options/configuration-error');
 const { createHelpers } = require('./lib/helpers/create-helpers');
 const errors = require('./lib/errors');
 
-// lib/client/ioredis-members.js adds these to the class.
-const { Cluster, Command, print } = /** @type {typeof Redis & Record<string, Function>} */ (Redis);
+// lib/client/ioredis-members.js adds the other exports of ioredis to the class.
+const statics = /** @type {typeof Redis & Record<string, Function>} */ (Redis);
 
 // One assignment per name: Node finds the names that ESM may import by reading this text, not by running it.
 // @ts-expect-error TypeScript 7 rejects an exported function that has named exports.
@@ -14,9 +14,14 @@ module.exports = /** @type {any} */ (createHelpers);
 module.exports.default = createHelpers;
 module.exports.createHelpers = createHelpers;
 module.exports.Redis = Redis;
-module.exports.Cluster = Cluster;
-module.exports.Command = Command;
-module.exports.print = print;
+module.exports.Cluster = statics.Cluster;
+module.exports.Command = statics.Command;
+module.exports.Pipeline = statics.Pipeline;
+module.exports.ScanStream = statics.ScanStream;
+module.exports.AbstractConnector = statics.AbstractConnector;
+module.exports.SentinelConnector = statics.SentinelConnector;
+module.exports.SentinelIterator = statics.SentinelIterator;
+module.exports.print = statics.print;
 module.exports.RedisError = errors.RedisError;
 module.exports.ReplyError = errors.ReplyError;
 module.exports.CommandError = errors.CommandError;

@@ -4,6 +4,7 @@
 
 const { openClients } = require('./metrics/registry');
 const { connected, statsOf } = require('./metrics/stats');
+const { coreOf } = require('./client/handle');
 
 /** @typedef {ReturnType<typeof statsOf>} Stats */
 /** @typedef {Record<string, string | number>} Labels */
@@ -190,7 +191,7 @@ function linesOf({ name, type, help, of }, all) {
  * @returns {string}
  */
 function metricsText(clients = openClients()) {
-  const all = clients.map(({ core }) => statsOf(core));
+  const all = clients.map((client) => statsOf(coreOf(client)));
   return `${METRICS.flatMap((metric) => linesOf(metric, all)).join('\n')}\n`;
 }
 
@@ -198,7 +199,8 @@ function metricsText(clients = openClients()) {
  * @param {any} client
  * @param {boolean} [on]
  */
-function measureLatency({ core }, on = true) {
+function measureLatency(client, on = true) {
+  const core = coreOf(client);
   core.metrics.measureLatency(on, core.connection);
 }
 

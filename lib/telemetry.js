@@ -11,6 +11,8 @@ const { openClients } = require('./metrics/registry');
 const { connected } = require('./metrics/stats');
 const { commands } = require('./metrics/trace');
 const { version } = require('../package.json');
+const { coreOf } = require('./client/handle');
+const { statsOf } = require('./metrics/stats');
 
 const NAME = '@jambonz/redis-native';
 const failovers = channel('jambonz:redis-native:failover');
@@ -131,7 +133,7 @@ function poolMetrics(meter) {
   });
   const observe = (/** @type {import('@opentelemetry/api').BatchObservableResult} */ result) => {
     for (const client of openClients()) {
-      const stats = client.stats();
+      const stats = statsOf(coreOf(client));
       const pool = { 'db.client.connection.pool.name': stats.name ?? `client-${stats.client}` };
       const used = { ...pool, 'db.client.connection.state': 'used' };
       result.observe(connections, connected(stats), used);
@@ -154,7 +156,7 @@ function failoverMetrics(meter, isCurrent) {
     advice: { explicitBucketBoundaries: DURATION_BOUNDS }
   });
   const record = (/** @type {any} */ { client, report }) => {
-    const { failovers, target } = client.core.metrics;
+    const { failovers, target } = coreOf(client).metrics;
     const system = isCurrent ? target['db.system.name'] : 'redis';
     if (!report.aborted)
       histogram.record(failovers.last, {
@@ -217,10 +219,10 @@ function instrument({
     stops.push(poolMetrics(meter), failoverMetrics(meter, formerAttributes === false));
   }
   stops.push(subscribe(observers));
-  for (const { core } of openClients()) core.connection.refreshObservers();
+  for (const client of openClients()) coreOf(client).connection.refreshObservers();
   return () => {
     for (const stop of stops) stop();
-    for (const { core } of openClients()) core.connection.refreshObservers();
+    for (const client of openClients()) coreOf(client).connection.refreshObservers();
   };
 }
 

@@ -1,11 +1,11 @@
 // Types that the modules of lib/ share.
 
-import type { Address, FailoverReport, RedisOptions, ScriptDefinition, WarningCode } from '../index.js';
+import type { Address, ClientOptions, FailoverReport, ScriptDefinition, WarningCode } from '../index.js';
 
 type Defaults = typeof import('./options').DEFAULTS;
 
 /** The options after `lib/options/index.js` has validated them and added the defaults. */
-export interface Options extends Omit<RedisOptions, keyof Defaults | 'sentinels'> {
+export interface Options extends Omit<ClientOptions, keyof Defaults | 'sentinels'> {
   host: string;
   port: number;
   db: number;

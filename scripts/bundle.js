@@ -16,7 +16,14 @@ const LIBRARY = 'lib/redis-native.js';
 const COMMAND = 'cli/main.js';
 
 /** The entry points. Each stays a small file that re-exports its part of the bundle. */
-const PUBLIC = ['index.js', 'lib/metrics.js', 'lib/telemetry.js', 'lib/utils.js'];
+const PUBLIC = [
+  'index.js',
+  'lib/metrics.js',
+  'lib/telemetry.js',
+  'lib/utils.js',
+  'lib/built/command.js',
+  'lib/built/pipeline.js'
+];
 
 /** @param {string} file @returns {string} its name in the repository, with slashes */
 const nameOf = (file) => path.relative(ROOT, file).split(path.sep).join('/');

@@ -4,6 +4,7 @@
 
 const assert = require('node:assert/strict');
 const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
+const { coreOf } = require('../../lib/client/handle');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
@@ -106,7 +107,7 @@ describe('after a client has ended', () => {
   });
 
   it('its connection rejects requests instead of leaving them pending', async () => {
-    const { connection } = client.core;
+    const { connection } = coreOf(client);
     const end = nextEvent(client, 'end');
     client.disconnect();
     await end;

@@ -9,6 +9,7 @@ const { describe, it } = require('node:test');
 
 const { promisify } = require('node:util');
 const createHelpers = require('../..');
+const { coreOf } = require('../../lib/client/handle');
 const { Redis } = createHelpers;
 const { freePort } = require('../../scripts/servers/free-ports');
 const { withServer } = require('../support/one-server');
@@ -117,7 +118,7 @@ describe('a client', () => {
     let isConnected;
     const retryStrategy = () => {
       // A client that counts as connected would wait for the reply to QUIT.
-      ({ isConnected } = client.core);
+      ({ isConnected } = coreOf(client));
       return null;
     };
     const client = new Redis({ ...options, retryStrategy });

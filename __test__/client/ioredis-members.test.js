@@ -148,7 +148,7 @@ describe('a client', () => {
       made.map((client) => [client instanceof own, client instanceof Redis, client.options.port]),
       Array(2).fill([true, true, 1234])
     );
-    assert.ok(made[1].duplicate() instanceof Mine);
+    assert.ok(made[1].duplicate() instanceof own);
     assert.equal(own.createClient({ lazyConnect: true }).status, 'wait');
   });
 

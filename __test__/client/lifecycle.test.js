@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const { EventEmitter } = require('node:events');
 const { after, afterEach, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
+const { stateOf } = require('../../lib/client/handle');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
@@ -227,8 +228,9 @@ describe('the lifecycle of a client', () => {
     const client = connected();
     const view = client.withOptions({ deadline: 9000, retry: 'never' });
     assert.equal(await view.client('ID'), await client.client('ID'));
-    assert.deepEqual([view.deadline, view.retry], [9000, 'never']);
-    assert.deepEqual([client.deadline, client.retry], [15_000, 'idempotent']);
+    const [own, shared] = [view, client].map(stateOf);
+    assert.deepEqual([own.deadline, own.retry], [9000, 'never']);
+    assert.deepEqual([shared.deadline, shared.retry], [15_000, 'idempotent']);
     assert.deepEqual(await view.multi().ping().exec(), [[null, 'PONG']]);
   });
 
@@ -244,7 +246,7 @@ describe('the lifecycle of a client', () => {
     assert.deepEqual(view.listeners('error'), [listener]);
     assert.equal(view.off('error', listener).removeAllListeners('close'), view);
     assert.deepEqual(client.eventNames(), []);
-    assert.deepEqual(Object.keys(view).sort(), ['deadline', 'retry']);
+    assert.deepEqual(Object.keys(view), []);
   });
 
   it('health() returns the state of the client', async () => {

@@ -21,8 +21,11 @@ const { once } = require('node:events');
 function show(...values) {
   for (const value of values) {
     const everything = { depth: 12, maxStringLength: null, maxArrayLength: null };
-    console.log(inspect(value, everything), typeof value === 'object' && inspect({ ...value }, everything), String(value), value?.stack, value?.message);
-    try { console.log(JSON.stringify(value), JSON.stringify({ ...value })); } catch {}
+    // A copy of the options has the secrets, so that it can connect.
+    const copy = typeof value === 'object' && !value?.retryStrategy && { ...value };
+    console.log(inspect(value, everything), inspect(copy, everything), String(value), value?.stack, value?.message);
+    console.dir(value, everything);
+    try { console.log(JSON.stringify(value), JSON.stringify(copy)); } catch {}
     if (value instanceof Error) console.log(inspect(value, { ...everything, showHidden: true }));
     if (value?.cause) show(value.cause);
   }

@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const { after, beforeEach, describe, it } = require('node:test');
 const { setTimeout } = require('node:timers/promises');
 const { Redis } = require('../..');
+const { stateOf } = require('../../lib/client/handle');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { pollUntil } = require('../support/poll-until');
@@ -57,7 +58,7 @@ describe('WATCH as in ioredis', () => {
       await client.watch('version');
       await client.multi().set('k', 'v').exec();
       // This client forgets the WATCH after three of its timeouts. ioredis has no `core`.
-      await setTimeout(3 * (client.core?.watches.timeout ?? 0) + 10);
+      await setTimeout(3 * (stateOf(client)?.core.watches.timeout ?? 0) + 10);
       await stage.server.cli('SET', 'version', 2);
       return client.multi().incr('version').exec();
     },

@@ -96,7 +96,9 @@ describe('the factory', { skip: onIoredis && 'is bound to the client of this pac
 
   it('can be imported by name', async () => {
     const names = await import('../../index.js');
-    const expected = ['createHelpers', 'default', 'Redis', 'Cluster', 'Command', 'print', ...ERROR_CLASSES];
+    const classes =
+      'Redis Cluster Command Pipeline ScanStream AbstractConnector SentinelConnector SentinelIterator';
+    const expected = ['createHelpers', 'default', 'print', ...classes.split(' '), ...ERROR_CLASSES];
     assert.deepEqual(Object.keys(createHelpers).sort(), expected.sort());
     for (const name of expected) assert.equal(names[name], createHelpers[name], name);
     assert.equal(names.default, createHelpers);

@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const v8 = require('node:v8');
 const { after, before, beforeEach, afterEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
+const { coreOf } = require('../../lib/client/handle');
 const { contentType, measureLatency, metricsText } = require('../../lib/metrics');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
@@ -174,7 +175,7 @@ describe('the statistics of a client', () => {
 
   // Without observers, every command takes the same path as in a client without metrics.
   it('leave the fast path in place while latency is not measured', () => {
-    const { connection } = client.core;
+    const { connection } = coreOf(client);
     assert.equal(connection.isObserved, false);
     measureLatency(client);
     assert.equal(connection.isObserved, true);

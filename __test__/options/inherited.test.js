@@ -4,9 +4,12 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
+const Ioredis = require('ioredis');
 const { Redis } = require('../..');
 const { nativeOptions } = require('../../lib/connection/native/create-native');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { ours, rdh } = require('../support/implementations');
 const { withServer } = require('../support/one-server');
 const { compareAll } = require('../support/side-by-side');
@@ -18,6 +21,8 @@ describe('inherited options, as in ioredis', () => {
   /** The arguments of `new Redis()`. The address is never inherited, so that no failure leads to the default port. */
   const FORMS = {
     'reads options from the prototype': (address) => [inheriting({ db: 3 }, address)],
+    'ignores an empty url': (address) => [inheriting({ db: 3 }, { ...address, url: '' })],
+    'ignores a url that is null': (address) => [inheriting({ db: 3 }, { ...address, url: null })],
     'reads options from a chain of prototypes': (address) => [
       inheriting(inheriting({ db: 3 }, { keyPrefix: 'p:' }), address)
     ],
@@ -134,6 +139,35 @@ describe('client.options', () => {
       }
     });
   }
+
+  it('can be copied for this client and for ioredis, with the password and the TLS settings', async (t) => {
+    const certificates = await makeCertificates(temporaryFolder('options-'));
+    const server = await startRedis({
+      password: 'secret',
+      tls: { ca: certificates.ca, ...certificates.server }
+    });
+    const { host, port, tls } = server.connection;
+    const client = new Redis({ host, port, password: 'secret', tls });
+    const copies = [Redis, Ioredis].map((Client) => new Client({ ...client.options }));
+    t.after(() => {
+      for (const one of [client, ...copies]) one.disconnect();
+      return server.stop();
+    });
+    assert.deepEqual(await Promise.all(copies.map((copy) => copy.ping())), ['PONG', 'PONG']);
+  });
+
+  it('keeps TLS enabled in its JSON, and for ioredis with Sentinels', () => {
+    const sentinels = [{ host: '127.0.0.1', port: 1 }];
+    const { options } = new Redis({
+      lazyConnect: true,
+      name: 'm',
+      sentinels,
+      password: 'p',
+      tls: { servername: 's' }
+    });
+    const { tls, password, enableTLSForSentinelMode } = JSON.parse(JSON.stringify(options));
+    assert.deepEqual([tls, password, enableTLSForSentinelMode], [{}, undefined, true]);
+  });
 
   it('treats an assigned limit as set', () => {
     const client = new Redis({ lazyConnect: true });

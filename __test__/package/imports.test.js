@@ -14,13 +14,15 @@ const { ERROR_CLASSES } = require('../support/error-classes');
 
 const run = promisify(execFile);
 const ROOT = path.join(__dirname, '../..');
-const NAMES = ['createHelpers', 'Redis', 'Cluster', 'Command', 'print', ...ERROR_CLASSES];
+const IOREDIS_NAMES = Object.keys(require('ioredis')).filter((name) => !/^default(?:Options)?$/.test(name));
+const NAMES = [...new Set(['createHelpers', ...IOREDIS_NAMES, ...ERROR_CLASSES])];
 
 /** Programs that load the package in every way under the name `NAME`, and what they print of it. */
 const PROGRAMS = {
   'app.cjs': [
     `const all = require('NAME');
     const utils = require('NAME/lib/utils');
+    const built = ['Redis', 'Command.js', 'Pipeline'].map((name) => require('NAME/built/' + name).default);
     for (const file of Object.keys(require.cache)) delete require.cache[file];
     const again = require('NAME');
     console.log(JSON.stringify({
@@ -29,6 +31,7 @@ const PROGRAMS = {
       utils: [Object.keys(utils.noopLogger), utils.CALL_SET],
       // The last one is that of BullMQ 5.
       aliases: ['lib/utils.js', 'built/utils'].map((name) => require('NAME/' + name) === require('NAME/lib/utils')),
+      built: [all, all.Command, all.Pipeline].map((one, i) => one === built[i]),
       version: require('NAME/package.json').version,
       asClearModuleDoes: [again !== all, typeof new again.Redis({ lazyConnect: true }).get]
     }));`,
@@ -37,6 +40,7 @@ const PROGRAMS = {
       kinds: ['function', 'function', true, true],
       utils: [['info', 'debug', 'error'], 'active-call-sids'],
       aliases: [true, true],
+      built: [true, true, true],
       version,
       asClearModuleDoes: [true, 'function']
     }

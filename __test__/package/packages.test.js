@@ -94,13 +94,20 @@ describe('the tarball of the main package', async () => {
       'index.js',
       ...['metrics', 'redis-native', 'telemetry', 'utils'].map((name) => `lib/${name}.js`)
     ];
+    const built = ['command', 'pipeline'].flatMap((name) => [
+      `lib/built/${name}.js`,
+      `lib/built/${name}.d.ts`
+    ]);
     const command = [
       'cli/main.js',
       'cli/redis-native.js',
       ...fs.readdirSync(path.join(ROOT, 'docs/operations')).map((name) => `docs/operations/${name}`)
     ];
     const always = ['LICENSE', 'README.md', 'package.json'];
-    assert.deepEqual(filesIn(unpacked), [...declarations, ...scripts, ...command, ...always].sort());
+    assert.deepEqual(
+      filesIn(unpacked),
+      [...declarations, ...scripts, ...built, ...command, ...always].sort()
+    );
   });
 
   it('has the same classes, functions and names as the sources, and one copy of each', () => {

@@ -2,6 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
+const { coreOf } = require('../../lib/client/handle');
 const { withClient } = require('../support/one-server');
 const { compareAll } = require('../support/side-by-side');
 
@@ -122,7 +123,7 @@ describe('unusual replies', () => {
   });
 
   it('one that cannot be made into a value does not end the client', async () => {
-    const { reader } = client.core.connection;
+    const { reader } = coreOf(client).connection;
     reader.value = () => {
       delete reader.value;
       throw new Error('no such value');

@@ -13,6 +13,7 @@ const { Connection } = require('../connection/connection');
 const { MAX_TIMER_MS } = require('../connection/durations');
 const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
+const { updateReference } = require('../connection/sweeper');
 const { handleNativeRequest } = require('./native-callbacks');
 const { DEFAULT_DEADLINES_MS } = require('../options');
 
@@ -37,14 +38,16 @@ class AuxConnection extends Connection {
    * @param {number} database
    */
   constructor(core, database) {
-    // The options are inherited, because a copy would lack the secrets. The sink has already applied
-    // `enableOfflineQueue`.
+    // The options are inherited, so that the connection sees values that are assigned later. The sink has
+    // already applied `enableOfflineQueue`.
     const options = Object.assign(Object.create(core.options), { enableOfflineQueue: true, db: database });
     // Only the main connection has the configured name, because Bull and BullMQ count workers by it in CLIENT
     // LIST.
     if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
     super(options, (notice) => this.onAuxNotice(notice), core.onUnhandled, core.metrics);
     this.core = core;
+    // The main connection decides whether an idle client keeps the process alive.
+    this.isReferenced = false;
     this.database = database;
     /** After a SELECT on this connection, it uses the client's current database instead of `database`. */
     this.hasSelected = false;
@@ -112,6 +115,7 @@ class AuxConnection extends Connection {
     if (state === 'open' || state === 'closed') return super.submit(pending, commands, flags, timeout);
     this.held.add(request);
     if (state === 'failed') return this.moveRequestsToMain();
+    updateReference(this);
     const limit =
       flags & USER_TIMEOUT
         ? timeout

@@ -8,7 +8,7 @@ const { flushAtExit, forgetAtExit } = require('../connection/exit');
 
 /** @typedef {import('../connection/encode').Argument} Argument */
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./handle').ClientHandle} ClientHandle */
+/** @typedef {import('./handle').HandleState} HandleState */
 /** @typedef {import('../connection/connection').Connection} Connection */
 
 /**
@@ -33,7 +33,7 @@ function blockingTimeoutOf(name, args) {
  * Returns the deadline of a blocking command, which is its own timeout plus the usual deadline. As in
  * ioredis, the option `blockingTimeout` sets a shorter limit.
  * @param {Core} core
- * @param {ClientHandle} handle
+ * @param {HandleState} handle
  * @param {number} timeout
  * @param {Pick<import('../types').Options, 'blockingTimeout' | 'blockingTimeoutGrace'>} [limits]
  */

@@ -6,6 +6,7 @@
 const { BYTES, MAX_DEADLINE_MS, IDEMPOTENT, SELECT } = require('../commands/delivery');
 const { RedisError } = require('../errors');
 const { openClients } = require('../metrics/registry');
+const { coreOf } = require('./handle');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('./routes').Handler} Handler */
@@ -118,7 +119,10 @@ function restoreTracking(core) {
  * @param {string} id
  * @returns {Core | undefined} the client in this process that has this ID
  */
-const findByClientId = (id) => openClients().find(({ core }) => clientIdOf(core) === id)?.core;
+const findByClientId = (id) =>
+  openClients()
+    .map(coreOf)
+    .find((core) => clientIdOf(core) === id);
 
 /**
  * @param {Core} core

@@ -58,6 +58,7 @@ class Core {
   #node = '';
   #isClosing = false;
   #isQuitting = false;
+  #isReferenced = true;
   /** The main connection is down. During `quit()`, the status does not show that. */
   #isConnectionLost = false;
   #skipRetryDelay = false;
@@ -242,6 +243,12 @@ class Core {
     this.#auxPool.discardIdle();
   }
 
+  /** @param {boolean} isReferenced whether the client keeps the process alive while it is idle */
+  setReferenced(isReferenced) {
+    this.#isReferenced = isReferenced;
+    this.#connection.setReferenced(isReferenced);
+  }
+
   /** @param {Tracking | undefined} tracking */
   setTracking(tracking) {
     this.#tracking = tracking;
@@ -408,10 +415,11 @@ class Core {
       // `connect()` may have replaced the connection while it was closing.
       if (connection === this.#connection) this.#onNotice(notice);
     };
-    // The options are inherited, because a copy would lack the secrets, which are not enumerable.
+    // The options are inherited, so that the connection sees values that are assigned later.
     const withDatabase =
       database === options.db ? options : Object.assign(Object.create(options), { db: database });
     const connection = new Connection(withDatabase, onNotice, this.onUnhandled, metrics);
+    connection.setReferenced(this.#isReferenced);
     connection.pushes.onFrame = (frame) => {
       if (!this.subscriber.deliver(frame)) this.emit('push', ...toText(frame));
     };

@@ -2,7 +2,6 @@
 
 const { EventEmitter } = require('node:events');
 const { HELPER, USER_TIMEOUT } = require('../commands/delivery');
-const { makeNonEnumerable } = require('../non-enumerable');
 
 /** These methods of an EventEmitter change its listeners. */
 const LISTENER_METHODS = /** @type {const} */ ([
@@ -18,36 +17,41 @@ const LISTENER_METHODS = /** @type {const} */ ([
 ]);
 
 /**
- * The object that an application holds. It has a core, and the deadline and retry policy for commands that
- * are called on it. `withOptions()` derives another handle for the same core. A derived handle inherits from
- * the client, so it also has methods that are added later.
+ * @typedef {object} HandleState the core of a client, and the settings for commands that are called on a handle
+ * @property {import('./core').Core} core
+ * @property {import('../..').Retry} retry
+ * @property {number} deadline the deadline of a command, in milliseconds
+ * @property {number} commandFlags the flags for every command: `USER_TIMEOUT` if the application has set the
+ *   deadline, and `HELPER` for the helpers
+ * @property {boolean} isHelper true for the helper functions, whose transactions ignore the application's WATCH
+ */
+
+/**
+ * The state is stored under a symbol, so that subclasses and scripts can use any name. The symbol is global,
+ * because an app may pass a client to the metrics functions of another copy of the package.
+ */
+const STATE = Symbol.for('@jambonz/redis-native/handle');
+
+/** @type {(handle: any) => HandleState} */
+const stateOf = (handle) => handle[STATE];
+
+/** @type {(handle: any) => import('./core').Core} */
+const coreOf = (handle) => handle[STATE].core;
+
+/** @type {<T>(handle: T, state: HandleState) => T} */
+const setState = (handle, state) => Object.defineProperty(handle, STATE, { value: state });
+
+/**
+ * The object that an application holds. `withOptions()` derives another handle for the same core. A derived
+ * handle inherits from the client, so it also has methods that are added later.
  */
 class ClientHandle extends EventEmitter {
-  constructor() {
-    super();
-    /** @type {import('./core').Core} */
-    this.core = /** @type {any} */ (undefined);
-    /** @type {'idempotent' | 'always' | 'never'} */
-    this.retry = 'idempotent';
-    /** The deadline of a command, in milliseconds. */
-    this.deadline = 0;
-    /**
-     * The flags for every command: `USER_TIMEOUT` if the application has set the deadline, and `HELPER` for the
-     * helpers.
-     */
-    this.commandFlags = 0;
-    /** This is the handle of the helper functions, whose transactions ignore the application's WATCH. */
-    this.isHelper = false;
-    for (const property of ['core', 'commandFlags', 'isHelper']) makeNonEnumerable(this, property);
-  }
-
   /**
    * Returns a handle on the same connection with another deadline or retry policy.
-   * @param {{retry?: 'idempotent' | 'always' | 'never', deadline?: number}} options `deadline` is in
-   *   milliseconds
+   * @param {{retry?: import('../..').Retry, deadline?: number}} options `deadline` is in milliseconds
    * @returns {this}
    */
-  withOptions({ retry = this.retry, deadline }) {
+  withOptions({ retry = stateOf(this).retry, deadline }) {
     if (!['idempotent', 'always', 'never'].includes(retry)) {
       throw new RangeError(`retry is ${String(retry)}, but idempotent, always or never is expected`);
     }
@@ -57,23 +61,21 @@ class ClientHandle extends EventEmitter {
         `deadline is ${String(deadline)}, but an integer from 1 to ${2 ** 31} is expected`
       );
     }
-    return deriveHandle(this, { retry, deadline, commandFlags: USER_TIMEOUT });
+    return deriveHandle(this, { retry, deadline });
   }
 }
 
 /**
  * @template {ClientHandle} T
  * @param {T} client
- * @param {Partial<Pick<ClientHandle, 'retry' | 'deadline' | 'commandFlags' | 'isHelper'>>} changes
+ * @param {Partial<Pick<HandleState, 'retry' | 'deadline' | 'isHelper'>>} changes
  * @returns {T}
  */
-function deriveHandle(client, { commandFlags = 0, isHelper = client.isHelper, ...changes }) {
-  const handle = Object.assign(Object.create(client), changes);
-  Object.defineProperties(handle, {
-    commandFlags: { value: client.commandFlags | commandFlags | (isHelper ? HELPER : 0) },
-    isHelper: { value: isHelper }
-  });
-  return handle;
+function deriveHandle(client, changes) {
+  const state = { ...stateOf(client), ...changes };
+  if (changes.deadline !== undefined) state.commandFlags |= USER_TIMEOUT;
+  if (changes.isHelper) state.commandFlags |= HELPER;
+  return setState(Object.create(client), state);
 }
 
 for (const name of LISTENER_METHODS) {
@@ -87,7 +89,7 @@ for (const name of LISTENER_METHODS) {
     value(...args) {
       // All handles share the listeners of the client. The core does not exist yet while the constructor of
       // EventEmitter runs.
-      method.apply(this.core?.client ?? this, args);
+      method.apply(stateOf(this)?.core.client ?? this, args);
       return this;
     },
     configurable: true,
@@ -97,4 +99,7 @@ for (const name of LISTENER_METHODS) {
 
 // TypeScript 7 exports the type of a class only from an assignment of this form.
 exports.ClientHandle = ClientHandle;
+exports.coreOf = coreOf;
 exports.deriveHandle = deriveHandle;
+exports.setState = setState;
+exports.stateOf = stateOf;

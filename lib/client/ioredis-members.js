@@ -8,13 +8,25 @@ const { ConfigurationError } = require('../options/configuration-error');
 const { Pipeline } = require('./pipeline');
 const { Command } = require('./command');
 const { sendCommand } = require('./routes');
+const { ScanStream } = require('./scan-streams');
 const { addMethods } = require('./scripts');
+const { coreOf } = require('./handle');
 
 /** Redis Cluster is not supported, so the constructor throws. */
 class Cluster {
   constructor() {
     throw new RedisError(
       'Redis Cluster is not supported; use a standalone Redis, or the option sentinels',
+      'ERR_REDIS_NOT_SUPPORTED'
+    );
+  }
+}
+
+/** The addon opens all connections, so the connector classes of ioredis can only be imported. */
+class Connector {
+  constructor() {
+    throw new RedisError(
+      'the connector classes of ioredis are not supported; use the options host, path or sentinels',
       'ERR_REDIS_NOT_SUPPORTED'
     );
   }
@@ -33,16 +45,16 @@ const MEMBERS = {
   sendCommand,
   get mode() {
     if (this.options.monitor) return 'monitor';
-    return this.core.subscriber.isSubscriberMode ? 'subscriber' : 'normal';
+    return coreOf(this).subscriber.isSubscriberMode ? 'subscriber' : 'normal';
   },
   /**
    * This client always batches commands. As in ioredis, they are counted only with `enableAutoPipelining`.
    */
   get autoPipelineQueueSize() {
-    return this.options.enableAutoPipelining ? this.core.connection.batch.size : 0;
+    return this.options.enableAutoPipelining ? coreOf(this).connection.batch.size : 0;
   },
   get manuallyClosing() {
-    return this.core.isClosing;
+    return coreOf(this).isClosing;
   },
   getBuiltinCommands: () => Object.keys(table),
   /** Adds a method for a command to this client and its pipelines. */
@@ -52,7 +64,7 @@ const MEMBERS = {
       throw new ConfigurationError(`command '${name}'`, what);
     }
     const { string, buffer } = this.createBuiltinCommand(name);
-    addMethods(this.core.client, name, string, buffer);
+    addMethods(coreOf(this).client, name, string, buffer);
   },
   createBuiltinCommand: (/** @type {string} */ name) => ({
     /**
@@ -74,7 +86,7 @@ const MEMBERS = {
     this.disconnect();
   },
   async [Symbol.asyncDispose]() {
-    if (!this.core.isClosing) await this.quit();
+    if (!coreOf(this).isClosing) await this.quit();
   }
 };
 
@@ -90,6 +102,10 @@ function addIoredisMembers(Class) {
     Command,
     ReplyError,
     Pipeline,
+    ScanStream,
+    AbstractConnector: Connector,
+    SentinelConnector: Connector,
+    SentinelIterator: Connector,
     print,
     Redis: Class,
     default: Class

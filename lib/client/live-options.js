@@ -2,7 +2,6 @@
 
 // As in ioredis, values that are assigned to `client.options` apply to the next connection.
 
-const { SECRETS } = require('../non-enumerable');
 const { readHost, readRange } = require('../options/values');
 const { NODE, SENTINEL } = require('../connection/native/login');
 const { addressOf } = require('../connection/native/native-tls');
@@ -19,7 +18,7 @@ function onAssignment(options, name, changed) {
   let value = options[name];
   Object.defineProperty(options, name, {
     configurable: true,
-    enumerable: !SECRETS.includes(name),
+    enumerable: true,
     get: () => value,
     set(next) {
       const before = value;

@@ -20,6 +20,7 @@ const { toObject } = require('../connection/replies/hash-object');
 const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
 const { endOfReadGroup, sendReadGroup } = require('./read-coalescing');
+const { coreOf, stateOf } = require('./handle');
 
 /** @typedef {import('./redis').Redis} Redis */
 /** @typedef {import('./pipeline').QueuedCommand} QueuedCommand */
@@ -69,7 +70,7 @@ function sendOne(client, queued, unsafe) {
       ? (script?.flags ?? deliveryFlags(name, args)) & ~IDEMPOTENT
       : undefined;
     const reply = script
-      ? client.core.scripts.run(client, script, args, asBytes, flags)
+      ? coreOf(client).scripts.run(client, script, args, asBytes, flags)
       : send(client, name, args, asBytes, flags);
     return reply.then((/** @type {unknown} */ value) => [[null, value]], failed);
   } catch (error) {
@@ -157,10 +158,10 @@ const toResult = (reply) => (reply instanceof Error ? [reply] : [null, reply]);
 function requestTransaction(client, queue, unsafe) {
   try {
     const { commands, flags, asBytes } = toTransactionRequest(queue, unsafe);
-    const { core } = client;
-    const requestFlags = withRetry(asBytes ? flags | BYTES : flags, client.retry) | client.commandFlags;
-    const execute = () => core.sink.requestGroup('exec', commands, requestFlags, client.deadline);
-    return core.watches.execute(commands, execute, client.isHelper);
+    const { core, retry, commandFlags, deadline, isHelper } = stateOf(client);
+    const requestFlags = withRetry(asBytes ? flags | BYTES : flags, retry) | commandFlags;
+    const execute = () => core.sink.requestGroup('exec', commands, requestFlags, deadline);
+    return core.watches.execute(commands, execute, isHelper);
   } catch (error) {
     return Promise.reject(error);
   }
@@ -175,7 +176,7 @@ function inspectErrors(client, queue, replies) {
   for (let i = 0; i < replies.length; i++) tagError(replies[i], queue[i]);
   if (!client.options.reconnectOnError) return replies;
   for (const reply of replies.flat()) {
-    if (applyReconnectOnError(client.core, reply)) break;
+    if (applyReconnectOnError(coreOf(client), reply)) break;
   }
   return replies;
 }
@@ -234,7 +235,7 @@ function tagError(reply, { args }) {
  * @param {any[]} executed
  */
 function convertExecReply(client, queue, executed) {
-  const legacy = client.core.hasLegacyShapes;
+  const legacy = coreOf(client).hasLegacyShapes;
   const asBytes = wantsBytes(queue);
   return executed.map((reply, i) => {
     const queued = queue[i + 1];

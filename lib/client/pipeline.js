@@ -4,6 +4,7 @@ const { commandArguments, checkListLength } = require('../commands/arguments');
 const { addCommandMethods } = require('./command-methods');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
 const { execPipeline, execTransaction } = require('./pipeline-exec');
+const { coreOf, stateOf } = require('./handle');
 
 /**
  * @typedef {object} QueuedCommand
@@ -58,7 +59,7 @@ class Pipeline {
     /** The number of `multi()` calls that no `exec()` has closed yet. */
     this._openTransactions = 0;
     // The scripts of this client are methods, too.
-    const scriptMethods = client.core?.scripts.pipelineMethods;
+    const scriptMethods = stateOf(client)?.core.scripts.pipelineMethods;
     if (scriptMethods) Object.setPrototypeOf(this, scriptMethods);
     // As in ioredis, `length` includes MULTI.
     if (atomic) {
@@ -85,7 +86,7 @@ class Pipeline {
    */
   get promise() {
     if (this._result !== undefined) return this._result;
-    this._earlyPromise ??= this.redis.core.reportUnhandled(
+    this._earlyPromise ??= coreOf(this.redis).reportUnhandled(
       new Promise((resolve) => {
         this._resolveEarlyPromise = resolve;
       })
@@ -180,7 +181,7 @@ class Pipeline {
     if (queue.length > 0 || this._result === undefined) {
       this._queue = [];
       this._sent += queue.length;
-      this._result = this.redis.core.reportUnhandled(this._run(queue));
+      this._result = coreOf(this.redis).reportUnhandled(this._run(queue));
       this._resolveEarlyPromise?.(this._result);
     }
     return nodeify(this._result, callback);

@@ -5,6 +5,7 @@ const { CURSOR_AT, IDEMPOTENT, replyFlags, withRetry } = require('../commands/de
 const { ReplyError, withCommandName } = require('../errors');
 const { replyTransformer } = require('./callbacks');
 const { sendCommand } = require('./routes');
+const { stateOf } = require('./handle');
 
 /** The replies of a group are decoded in one event loop iteration, so its size is limited. */
 const MAX_COALESCED_READS = 128;
@@ -24,11 +25,15 @@ const isPlainRead = (name) => table[name] !== undefined && table[name][0] === 'r
  * each command or reply.
  * @param {Redis & {sendCommand?: Function}} client
  */
-const canCoalesce = ({ core, sendCommand: ownSendCommand }) =>
-  ownSendCommand === sendCommand &&
-  core.transaction === undefined &&
-  core.options.reconnectOnError === undefined &&
-  !core.hasLegacyShapes;
+function canCoalesce(client) {
+  const { core } = stateOf(client);
+  return (
+    client.sendCommand === sendCommand &&
+    core.transaction === undefined &&
+    core.options.reconnectOnError === undefined &&
+    !core.hasLegacyShapes
+  );
+}
 
 /**
  * Returns the end of the group of reads with the same name that begins at `start`. Any other command is a
@@ -64,13 +69,13 @@ function endOfReadGroup(client, queue, start, unsafe) {
 async function sendReadGroup(client, reads, unsafe) {
   const [{ name, asBytes }] = reads;
   try {
-    const { core } = client;
-    const flags = withRetry(unsafe?.has(reads[0]) ? 0 : IDEMPOTENT, client.retry);
+    const { core, retry, commandFlags, deadline } = stateOf(client);
+    const flags = withRetry(unsafe?.has(reads[0]) ? 0 : IDEMPOTENT, retry);
     const replies = await core.sink.requestGroup(
       name,
       reads.map(({ args }) => args),
-      flags | replyFlags(name, asBytes) | client.commandFlags,
-      client.deadline
+      flags | replyFlags(name, asBytes) | commandFlags,
+      deadline
     );
     return replies.map((reply, i) =>
       reply instanceof ReplyError

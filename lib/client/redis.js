@@ -4,16 +4,16 @@ const { nextTick } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const { checkNode } = require('../connection/native/find-native');
 const { RedisError, closedError } = require('../errors');
-const { hideSecrets } = require('../non-enumerable');
 const { monitor } = require('./monitor');
 const { statsOf } = require('../metrics/stats');
 const { readOptions } = require('../options');
 const { parseArguments } = require('../options/connection-string');
 const { copyOptions } = require('../options/inherited');
+const { hideSecrets } = require('../options/secrets');
 const { addIoredisMembers } = require('./ioredis-members');
 const { addCommandMethods } = require('./command-methods');
 const { Core } = require('./core');
-const { ClientHandle } = require('./handle');
+const { ClientHandle, coreOf, setState } = require('./handle');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
 const { Pipeline } = require('./pipeline');
 const { quitGracefully } = require('./quit');
@@ -33,14 +33,13 @@ class Redis extends ClientHandle {
     checkNode();
     this.options = hideSecrets(readOptions(args));
     this.status = 'wait';
-    this.core = new Core(this, this.options);
-    this.retry = this.options.retry;
-    this.deadline = this.core.deadline;
-    const { scripts } = this.options;
+    const core = new Core(this, this.options);
+    const { retry, scripts } = this.options;
+    setState(this, { core, retry, deadline: core.deadline, commandFlags: 0, isHelper: false });
     this.options.scripts = {};
     for (const name of Object.keys(scripts)) this.defineCommand(name, scripts[name]);
     if (this.options.lazyConnect) nextTick(() => this.emit('wait'));
-    else this.core.open();
+    else core.open();
   }
 
   /**
@@ -50,7 +49,7 @@ class Redis extends ClientHandle {
    * @returns {Promise<void>}
    */
   connect(callback) {
-    const { core } = this;
+    const core = coreOf(this);
     if (!['wait', 'reconnecting', 'end'].includes(core.status)) {
       const error = new RedisError('Redis is already connecting/connected', 'ERR_REDIS_CONNECTING');
       return nodeify(core.reportUnhandled(Promise.reject(error)), callback);
@@ -60,6 +59,7 @@ class Redis extends ClientHandle {
     const attempt = waitForNextAttempt(core);
     if (core.status === 'reconnecting' && !isClosed) core.retryNow();
     else core.open();
+    core.connection.keepAliveUntil(attempt);
     return nodeify(core.reportUnhandled(attempt), callback);
   }
 
@@ -69,7 +69,7 @@ class Redis extends ClientHandle {
    * @param {(error: unknown, client?: Redis) => void} [callback]
    */
   monitor(callback) {
-    return nodeify(this.core.reportUnhandled(monitor(this)), callback);
+    return nodeify(coreOf(this).reportUnhandled(monitor(this)), callback);
   }
 
   /**
@@ -105,7 +105,7 @@ class Redis extends ClientHandle {
    * @param {import('./scripts').Definition} definition
    */
   defineCommand(name, definition) {
-    defineScript(this.core.client, name, definition);
+    defineScript(coreOf(this).client, name, definition);
   }
 
   /** @param {any[][]} [commands] */
@@ -119,7 +119,8 @@ class Redis extends ClientHandle {
    */
   multi(commands, options = commands) {
     const multi = new Pipeline(this, true);
-    if (options?.pipeline === false) return this.core.reportUnhandled(beginTransaction(this.core, multi));
+    if (options?.pipeline === false)
+      return coreOf(this).reportUnhandled(beginTransaction(coreOf(this), multi));
     return multi.addBatch(Array.isArray(commands) ? commands : []);
   }
 
@@ -128,7 +129,7 @@ class Redis extends ClientHandle {
     // As in ioredis, overrides count only if they are own properties.
     const ownOverrides = typeof overrides === 'object' ? { ...overrides } : overrides;
     const options = { ...copyOptions(this.options), ...parseArguments([ownOverrides]) };
-    return new /** @type {any} */ (this.constructor)(options);
+    return createBaseClient(options);
   }
 
   /**
@@ -140,16 +141,28 @@ class Redis extends ClientHandle {
     return this.duplicate({ ...overrides, role: 'slave' });
   }
 
+  /** Lets the process exit while the client is idle. Pending commands still keep the process alive. */
+  unref() {
+    coreOf(this).setReferenced(false);
+    return this;
+  }
+
+  /** Reverses `unref()`. */
+  ref() {
+    coreOf(this).setReferenced(true);
+    return this;
+  }
+
   /** Returns the state of the client, for health probes. */
   health() {
-    const { connection, lastFailover } = this.core;
+    const { connection, lastFailover } = coreOf(this);
     connection.native.checkHealth();
     return { ...connection.native.health(), lastFailover: lastFailover ?? null };
   }
 
   /** Returns the counters since the client was created. */
   stats() {
-    return statsOf(this.core);
+    return statsOf(coreOf(this));
   }
 
   /**
@@ -157,7 +170,7 @@ class Redis extends ClientHandle {
    * @param {(error: unknown, reply?: 'OK') => void} [callback]
    */
   quit(callback) {
-    const { core } = this;
+    const core = coreOf(this);
     const isClosed = core.isQuitting || core.status === 'end';
     core.beginQuit();
     const result = isClosed
@@ -168,7 +181,7 @@ class Redis extends ClientHandle {
 
   /** @param {boolean} [reconnect] true to reconnect instead of closing */
   disconnect(reconnect = false) {
-    const { core } = this;
+    const core = coreOf(this);
     if (!reconnect) core.disconnect();
     // As in ioredis, this also connects a client for the first time.
     else if (core.status === 'wait') core.open();
@@ -180,6 +193,14 @@ class Redis extends ClientHandle {
     this.disconnect();
   }
 }
+
+/**
+ * As in ioredis, a duplicate is not an instance of a subclass, whose constructor may take other arguments. This
+ * is outside the class, because the bundler renames a class that refers to itself.
+ * @param {Record<string, any>} options
+ * @returns {Redis}
+ */
+const createBaseClient = (options) => new Redis(options);
 
 /**
  * Resolves when the client is ready, and rejects if its next connection attempt fails.

@@ -24,12 +24,13 @@ const { legacyShape } = require('../connection/replies/legacy-shapes');
 const { RedisError } = require('../errors');
 const { replyTransformer } = require('./callbacks');
 const { Command } = require('./command');
+const { coreOf, stateOf } = require('./handle');
 
 /** @typedef {import('./core').Core} Core */
-/** @typedef {import('./handle').ClientHandle} ClientHandle */
+/** @typedef {import('./handle').HandleState} HandleState */
 /** @typedef {import('../connection/encode').Argument} Argument */
 /**
- * @typedef {(core: Core, handle: ClientHandle, name: string, args: Argument[], flags: number) =>
+ * @typedef {(core: Core, handle: HandleState, name: string, args: Argument[], flags: number) =>
  *   Promise<any>} Handler
  */
 
@@ -155,7 +156,7 @@ function routeOf(name) {
  * @returns {Promise<any>}
  */
 function send(handle, name, args, asBytes, given) {
-  if (handle.sendCommand === sendCommand) return dispatch(handle, name, args, asBytes, given);
+  if (handle.sendCommand === sendCommand) return dispatch(stateOf(handle), name, args, asBytes, given);
   const command = new Command(name, args.slice(1), { replyEncoding: asBytes ? null : 'utf8' });
   explicitFlags.set(command, given);
   // An override may settle the command itself and return nothing.
@@ -178,13 +179,13 @@ const explicitFlags = new WeakMap();
 function sendCommand(command) {
   const args = commandArguments(command.name, [[...command.args]], command.keyPrefix ?? '');
   const asBytes = (command.replyEncoding ?? null) === null;
-  const reply = dispatch(this, command.name, args, asBytes, explicitFlags.get(command));
+  const reply = dispatch(stateOf(this), command.name, args, asBytes, explicitFlags.get(command));
   reply.then(command.resolve, command.reject);
-  return this.core.reportUnhandled(command.promise);
+  return coreOf(this).reportUnhandled(command.promise);
 }
 
 /**
- * @param {ClientHandle} handle
+ * @param {HandleState} handle
  * @param {string} name
  * @param {Argument[]} args
  * @param {boolean} asBytes

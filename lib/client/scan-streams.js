@@ -77,4 +77,5 @@ function addScanStreams(Class) {
   }
 }
 
+exports.ScanStream = ScanStream;
 exports.addScanStreams = addScanStreams;

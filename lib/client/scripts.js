@@ -10,6 +10,7 @@ const { ConfigurationError } = require('../options/configuration-error');
 const { Pipeline } = require('./pipeline');
 const { nodeify, takeCallback } = require('./callbacks');
 const { send } = require('./routes');
+const { coreOf, deriveHandle, stateOf } = require('./handle');
 
 /** @typedef {import('./redis').Redis} Redis */
 /** @typedef {Record<string, (...args: any[]) => any>} Methods methods by name */
@@ -87,7 +88,7 @@ class Scripts {
    * @returns {Promise<any>}
    */
   async run(client, script, evalsha, asBytes, flags = script.flags) {
-    const { transaction } = client.core;
+    const { transaction } = coreOf(client);
     if (transaction !== undefined) return transaction.add('evalsha', evalsha, asBytes, script);
     const start = performance.now();
     this.load(client, script);
@@ -95,8 +96,8 @@ class Scripts {
       return await send(client, 'evalsha', evalsha, asBytes, flags);
     } catch (error) {
       if (!isUnknownScript(error)) throw error;
-      const deadline = Math.max(1, Math.ceil(client.deadline - (performance.now() - start)));
-      const withRemainingTime = client.withOptions({ deadline });
+      const deadline = Math.max(1, Math.ceil(stateOf(client).deadline - (performance.now() - start)));
+      const withRemainingTime = deriveHandle(client, { deadline });
       return send(withRemainingTime, 'eval', script.eval(evalsha), asBytes, flags);
     }
   }
@@ -108,7 +109,7 @@ class Scripts {
   load(client, { sha, lua }) {
     if (this.loaded.has(sha)) return;
     this.loaded.add(sha);
-    const { deadline, sink } = client.core;
+    const { deadline, sink } = coreOf(client);
     const loading = sink.request('script', ['script', 'load', lua], IDEMPOTENT, deadline);
     loading.catch(() => this.loaded.delete(sha));
   }
@@ -120,6 +121,13 @@ class Scripts {
  */
 const isUnknownScript = (error) =>
   error instanceof ReplyError && error.message.startsWith('NOSCRIPT No matching script');
+
+/**
+ * A script may replace a command. It may also replace `ref` and `unref`, which ioredis does not have and
+ * which the client never calls.
+ * @param {string} name
+ */
+const isReplaceable = (name) => Object.hasOwn(table, name) || name === 'ref' || name === 'unref';
 
 /**
  * @param {Redis} client
@@ -134,7 +142,8 @@ function checkDefinition(client, name, definition) {
   if (keys !== undefined && keys !== null && !(Number.isInteger(keys) && keys >= 0)) {
     throw invalid(`has numberOfKeys ${keys}, but a non-negative integer is expected`);
   }
-  const isOwnMember = name in client && !Object.hasOwn(table, name);
+  // A subclass may declare the method as a field without a value.
+  const isOwnMember = Reflect.get(client, name) !== undefined && !isReplaceable(name);
   if (isOwnMember && !Object.hasOwn(client.options.scripts, name)) {
     throw invalid('has the same name as a property of the client; choose another name');
   }
@@ -161,7 +170,7 @@ function defineScript(client, name, given) {
  * @param {(...args: any[]) => any} bufferMethod for the name that ends in `Buffer`
  */
 function addMethods(client, name, method, bufferMethod) {
-  const { scripts } = client.core;
+  const { scripts } = coreOf(client);
   if (typeof name !== 'string' || !/^[a-z]/i.test(name)) {
     throw new ConfigurationError(
       `method '${String(name)}'`,
@@ -188,7 +197,8 @@ function scriptMethod(script, asBytes) {
     const callback = takeCallback(given);
     const args = script.evalsha(given, this.options.keyPrefix);
     if (this instanceof Pipeline) return this._enqueue({ name: 'evalsha', args, asBytes, callback, script });
-    return nodeify(this.core.reportUnhandled(this.core.scripts.run(this, script, args, asBytes)), callback);
+    const core = coreOf(this);
+    return nodeify(core.reportUnhandled(core.scripts.run(this, script, args, asBytes)), callback);
   };
 }
 

@@ -183,7 +183,9 @@ class Watches {
     }
     // The conflict is reported only when all callers that read the old value have sent their transactions.
     // Otherwise this caller's next attempt could not be distinguished from theirs.
-    await Promise.all(used.map((entry) => entry.invalidated));
+    const othersHaveSent = Promise.all(used.map((entry) => entry.invalidated));
+    this.core.connection.keepAliveUntil(othersHaveSent);
+    await othersHaveSent;
     return [null];
   }
 

@@ -8,7 +8,7 @@ const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
 const { FAILURES } = require('./native/shared');
 const { PendingTable, capture, newPending, applyCallerStack } = require('./pending');
-const { sweepRegularly } = require('./sweeper');
+const { sweepRegularly, updateReference } = require('./sweeper');
 const { commandError } = require('./replies/failures');
 const { NativeFailure } = require('./replies/tape');
 const { createReader } = require('./replies/tape-variants');
@@ -71,6 +71,10 @@ class Connection {
      * @type {(() => void) | undefined}
      */
     this.allowExit = undefined;
+    /** If false, the connection keeps the process alive only while a caller waits for it. */
+    this.isReferenced = true;
+    /** The number of callers that wait for something other than a reply. */
+    this.waitingCallers = 0;
     /** @type {Promise<void>} */
     this.ended = new Promise((resolve) => {
       this.end = resolve;
@@ -83,6 +87,30 @@ class Connection {
     this.refreshObservers();
     this.listen();
     this.native.connect();
+  }
+
+  get keepsProcessAlive() {
+    return this.isReferenced || this.waitingCallers > 0 || this.hasPendingRequests;
+  }
+
+  /** @param {boolean} isReferenced */
+  setReferenced(isReferenced) {
+    this.isReferenced = isReferenced;
+    updateReference(this);
+  }
+
+  /**
+   * Keeps the process alive until the promise has settled, even after `unref()`.
+   * @param {Promise<unknown>} promise
+   */
+  keepAliveUntil(promise) {
+    const count = (/** @type {number} */ change) => {
+      this.waitingCallers += change;
+      updateReference(this);
+    };
+    const done = () => count(-1);
+    count(1);
+    promise.then(done, done);
   }
 
   /** Turns measuring and tracing on or off, depending on whether there are observers. */
@@ -190,6 +218,7 @@ class Connection {
     } catch (error) {
       this.reject(this.pending.take(id), error);
     }
+    if (!this.isReferenced) updateReference(this);
     return promise;
   }
 
@@ -234,6 +263,7 @@ class Connection {
     } catch (error) {
       this.reject(this.pending.take(id), error);
     }
+    if (!this.isReferenced) updateReference(this);
   }
 
   get hasPendingRequests() {
@@ -281,6 +311,7 @@ class Connection {
     // Listeners run only after the reader is done, because they may call any method and it is not re-entrant.
     if (isNewConnection || this.pushes.deliver()) this.handleNotices();
     if (this.isFinishing && this.pending.size === 0) this.close();
+    if (!this.isReferenced) updateReference(this);
   }
 
   /** Continues after all queued messages were delivered. More may have arrived in the meantime. */

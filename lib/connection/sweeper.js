@@ -9,14 +9,32 @@ const { DEADLINE_SWEEP_INTERVAL_MS } = require('./durations');
 const connections = new Set();
 
 /**
+ * The connections that keep the process alive.
+ * @type {Set<Connection>}
+ */
+const referenced = new Set();
+
+/**
  * One timer checks the deadlines of all connections. It keeps the process alive, as an open socket would.
  * @type {NodeJS.Timeout | undefined}
  */
 let timer;
 
+/**
+ * Applies a change of `connection.keepsProcessAlive`.
+ * @param {Connection} connection
+ */
+function updateReference(connection) {
+  if (connections.has(connection) && connection.keepsProcessAlive) referenced.add(connection);
+  else referenced.delete(connection);
+  if (referenced.size > 0) timer?.ref();
+  else timer?.unref();
+}
+
 function sweepAll() {
   for (const connection of connections) {
     connection.refreshObservers();
+    updateReference(connection);
     if (connection.pending.size === 0) continue;
     // If a callback runs the event loop while it waits for a reply, nothing else would send the command.
     connection.batch.flush();
@@ -32,12 +50,14 @@ function sweepAll() {
 function sweepRegularly(connection) {
   timer ??= setInterval(sweepAll, DEADLINE_SWEEP_INTERVAL_MS);
   connections.add(connection);
+  updateReference(connection);
   return () => {
     connections.delete(connection);
+    updateReference(connection);
     if (connections.size > 0) return;
     clearInterval(timer);
     timer = undefined;
   };
 }
 
-module.exports = { sweepRegularly };
+module.exports = { sweepRegularly, updateReference };

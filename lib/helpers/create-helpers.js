@@ -1,6 +1,6 @@
 'use strict';
 
-const { deriveHandle } = require('../client/handle');
+const { coreOf, deriveHandle } = require('../client/handle');
 const { Redis } = require('../client/redis');
 const { checkNode } = require('../connection/native/find-native');
 const {
@@ -105,7 +105,7 @@ function createHelpers(opts, logger, ...rest) {
   for (const name of REJECTING_HELPERS) {
     const helper = helpers[name];
     // An unhandled rejection of a helper must not end the process.
-    helpers[name] = (...args) => client.core.reportUnhandled(helper(...args));
+    helpers[name] = (...args) => coreOf(client).reportUnhandled(helper(...args));
   }
   return { client, ...helpers };
 }

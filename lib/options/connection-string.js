@@ -58,7 +58,7 @@ function fromSocketPath(text) {
 
 /** @param {string | undefined} text `redis[s]://[[user]:password@]host[:port][/db][?option=value]` */
 function fromUrl(text) {
-  if (text === undefined) return {};
+  if (!text) return {};
   const url = parse(text);
   const secure = url.protocol === 'rediss:';
   if (!secure && url.protocol !== 'redis:' && url.protocol !== 'valkey:') {

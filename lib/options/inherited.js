@@ -1,7 +1,7 @@
 'use strict';
 
-const { hiddenSecretsOf } = require('../non-enumerable');
 const { CLIENT } = require('./option-names');
+const { hiddenSecretsOf } = require('./secrets');
 
 /**
  * Returns the enumerable properties of an object, including inherited ones, which ioredis reads, too.

@@ -1,6 +1,13 @@
 // What is written for ioredis, whose default export is the class.
 
-import IORedis, { type RedisOptions } from '@jambonz/redis-native';
+import type { ConnectionOptions } from 'node:tls';
+import IORedis, {
+  Pipeline,
+  type RedisOptions,
+  ScanStream,
+  type SentinelAddress
+} from '@jambonz/redis-native';
+import type { RedisOptions as DeepOptions } from '@jambonz/redis-native/built/redis/RedisOptions';
 
 let shared: IORedis | undefined;
 export function redis(options: RedisOptions = {}): IORedis {
@@ -23,3 +30,14 @@ export const clients: IORedis.Redis[] = [
 export const position = async (caller: string): Promise<number> =>
   ((await redis().lpos('callers', caller)) ?? 0) + 1;
 export const withoutPrefix = (key: string): string => key.replace(redis().options.keyPrefix ?? '', '');
+
+type Address = { port?: number; password?: string; keyPrefix?: string; tls?: ConnectionOptions };
+export const addresses = (options: DeepOptions): Address[] => [options, redis().options];
+export const secure = (tls: ConnectionOptions, family: number) => new IORedis({ tls, family });
+export const copy = new IORedis({ port: 6379, ...redis().options, maxRetriesPerRequest: null });
+export const hostsOf = (sentinels: SentinelAddress[]): string[] => sentinels.map(({ host }) => host);
+export const lengthOf = (batch: unknown): number => (batch instanceof Pipeline ? batch.length : 0);
+export const keys: ScanStream = redis().unref().scanStream();
+export const isScan = keys instanceof ScanStream;
+// @ts-expect-error a port is a number or a string
+new IORedis({ port: true });

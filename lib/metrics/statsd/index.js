@@ -8,6 +8,7 @@ const { statsOf } = require('../stats');
 const { lineOf, tagsOf } = require('./lines');
 const { failoverSamples, counterSamples, gaugeSamples } = require('./samples');
 const { TRANSPORTS } = require('./transport');
+const { coreOf } = require('../../client/handle');
 
 const REPORT_INTERVAL_MS = 10_000;
 
@@ -89,7 +90,7 @@ function sendMetrics(client, log, env = process.env) {
   const failed = errorLogger(log, settings);
   const problem = settingsError(settings);
   if (problem) return failed(new Error(problem));
-  const { core } = client;
+  const core = coreOf(client);
   const common = { prefix: settings.prefix, tags: tagsOf(core, settings.tags) };
   /** @type {import('./transport').Transport | undefined} */
   let transport;

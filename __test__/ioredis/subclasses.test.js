@@ -1,0 +1,70 @@
+'use strict';
+
+// Frameworks such as NestJS extend the client, with their own constructor arguments and members.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { Redis } = require('../..');
+const { compareAll } = require('../support/side-by-side');
+
+/** Creates an instance of a subclass whose constructor takes a configuration service. */
+function createService(stage) {
+  class Service extends stage.Redis {
+    core = 'core';
+    isHelper = true;
+    commandFlags = -1;
+    echoed;
+
+    constructor(config) {
+      super(config.get('redis'));
+      this.defineCommand('echoed', { lua: 'return ARGV[1]', numberOfKeys: 0 });
+    }
+
+    retry() {
+      return 'retry';
+    }
+
+    get deadline() {
+      return 'deadline';
+    }
+
+    withOptions() {
+      throw new Error('only the application may call this');
+    }
+  }
+  const { host, port } = stage.server;
+  return stage.keep(new Service(new Map([['redis', { host, port }]])));
+}
+
+describe('a subclass', () => {
+  compareAll({
+    'has duplicates of the base class': (_, stage) => {
+      const service = createService(stage);
+      const duplicate = stage.keep(service.duplicate());
+      stage.note(duplicate instanceof stage.Redis, duplicate instanceof service.constructor);
+      return duplicate.ping();
+    },
+    'can monitor': async (_, stage) => stage.keep(await createService(stage).monitor()).mode,
+    'keeps its members, and its commands work': async (_, stage) => {
+      const service = createService(stage);
+      stage.note(service.retry(), service.deadline, service.core, await service.echoed('first'));
+      await service.script('FLUSH');
+      stage.note(await service.echoed('again'), await service.multi().set('k', 'v').exec());
+      return [await service.pipeline().get('k').get('k').exec(), await service.blpop('none', 0.01)];
+    },
+    'can have scripts with ordinary names': (_, stage) => {
+      const client = stage.create();
+      const names = ['retry', 'deadline', 'core', 'ref'];
+      for (const name of names) client.defineCommand(name, { lua: `return '${name}'`, numberOfKeys: 0 });
+      return Promise.all(names.map((name) => client[name]()));
+    }
+  });
+
+  it('inherits no undocumented property with an ordinary name', () => {
+    const names = Object.getOwnPropertyNames(new Redis({ lazyConnect: true }));
+    assert.deepEqual(
+      names.filter((name) => !name.startsWith('_')),
+      ['options', 'status']
+    );
+  });
+});
