@@ -2,7 +2,7 @@
 
 // Runs clients that wait for +switch-master on the same deployment, as a baseline for the client under test.
 
-const { finalState } = require('../../scripts/workload/final-state');
+const { finalState, readList } = require('../../scripts/workload/final-state');
 const { until } = require('../../scripts/workload/clock');
 const { judge } = require('../../scripts/workload/oracle');
 const { Workload } = require('./workload');
@@ -42,7 +42,7 @@ async function stopWaiting({ cluster }, workloads) {
     const { node } = await finalState(cluster);
     const outcomes = await Promise.all(
       ledgers.map(async (ledger, index) => {
-        const list = await node.cli('LRANGE', `waiting:${index}`, 0, -1);
+        const list = await readList(node, `waiting:${index}`);
         return judge(ledger, { list, state: {} }, 0);
       })
     );

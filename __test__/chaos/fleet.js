@@ -2,7 +2,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { toShared, until } = require('../../scripts/workload/clock');
-const { finalState } = require('../../scripts/workload/final-state');
+const { finalState, readList } = require('../../scripts/workload/final-state');
 const { judge, reported, writeRate } = require('../../scripts/workload/oracle');
 const { clearStage, setStage } = require('./stage');
 const { addUp } = require('./summary');
@@ -60,7 +60,7 @@ function judgeWaiting({ pushed, popped, lastItem, lastMessage }, left, over) {
  */
 async function evaluate({ workload, list }, { faultAt }, master, over) {
   const ledger = await workload.stop(SETTLE_MS);
-  const items = await master.cli('LRANGE', list, 0, -1);
+  const items = await readList(master, list);
   const left = await master.cli('LRANGE', `${list}:queue`, 0, -1);
   const waited = /** @type {import('./types').Waited} */ (ledger.waited);
   const outcome = judge(ledger, { list: items, state: {} }, toShared(faultAt));

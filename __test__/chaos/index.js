@@ -32,7 +32,7 @@ const PUBLISHED = [
   ['stop', [...MAIN, 'node-redis']],
   ['planned', MAIN],
   ['shutdown', ['native', 'ioredis']],
-  ['lag-kill', ['native', 'ioredis']],
+  ['lag-kill', ['native']],
   ['zone', ['native', 'ioredis']],
   ['lag-kill-wait', ['native']],
   ['planned-wait', ['native']],
@@ -80,7 +80,7 @@ function casesOf({ publish, only, clients, settings }) {
  * @param {import('../../scripts/servers/server-config').TlsFiles} [tls] for the documented settings
  * @returns {Promise<Row[]>} one for each client
  */
-async function measure({ fault, settings, clients }, { runs, verbose }, tls) {
+async function measure({ fault, settings, clients }, { runs, verbose, publish }, tls) {
   const { id, title, against = ANNOUNCEMENT, targets } = fault;
   const cluster = { settings, tls: settings === 'documented' ? tls : undefined };
   /** @type {import('./types').Outcome[][]} */
@@ -93,7 +93,7 @@ async function measure({ fault, settings, clients }, { runs, verbose }, tls) {
       results.push(
         fault.fleet
           ? await runFleet(fault, { cluster })
-          : [await runFault(fault, clients[0], { cluster, apps: APPS, delay })]
+          : [await runFault(fault, clients[0], { cluster, apps: APPS, delay, brief: publish })]
       );
     } catch (thrown) {
       const lines = String(/** @type {Error} */ (thrown).message).split('\n');

@@ -108,14 +108,20 @@ async function evaluate(stage, injected) {
  * Runs one fault once, on new servers.
  * @param {Fault} fault
  * @param {import('./types').ClientName} client
- * @param {{cluster?: Fault['cluster'], load?: Fault['load'], limit?: number,
- *   tail?: number, apps?: number, delay?: number}} [changes] `apps`: how many processes write the same keys; `delay`:
- *   ms by which the fault is postponed; `load`, `limit` and `tail` shorten a test
+ * @param {object} [changes]
+ * @param {Fault['cluster']} [changes.cluster]
+ * @param {Fault['load']} [changes.load]
+ * @param {number} [changes.apps] how many processes write the same keys
+ * @param {number} [changes.delay] ms by which the fault is postponed
+ * @param {boolean} [changes.brief] see `Stage`
+ * @param {number} [changes.limit] see `Stage`
+ * @param {number} [changes.tail] ms for which the load continues after the fault
  * @returns {Promise<Outcome>}
  */
-async function runFault(fault, client, { cluster, load, limit, tail = TAIL_MS, apps = 1, delay = 0 } = {}) {
+async function runFault(fault, client, changes = {}) {
+  const { cluster, load, apps = 1, delay = 0, brief, limit, tail = brief ? TAIL_MS / 2 : TAIL_MS } = changes;
   const own = { ...fault, cluster: { ...fault.cluster, ...cluster }, load: load ?? fault.load };
-  const stage = await setStage(client, own, { limit, apps: own.startsWorkload ? 1 : apps });
+  const stage = await setStage(client, own, { limit, brief, apps: own.startsWorkload ? 1 : apps });
   try {
     if (!own.startsWorkload) await startLoad(stage, own);
     await sleep(delay);

@@ -69,10 +69,10 @@ async function connectionTo(cluster, { proxied, options }, login) {
  * Starts the servers, the observers and the client processes for a fault.
  * @param {import('./types').ClientName} client
  * @param {Fault} fault
- * @param {{limit?: number, apps?: number}} [bounds]
+ * @param {{limit?: number, apps?: number, brief?: boolean}} [bounds]
  * @returns {Promise<Stage>}
  */
-async function setStage(client, fault, { limit = 12_000, apps = 1 } = {}) {
+async function setStage(client, fault, { limit = 12_000, apps = 1, brief = false } = {}) {
   const { options, login } = deploymentOf(fault);
   const cluster = await startCluster(options);
   const watch = await watchSentinels(cluster);
@@ -92,7 +92,8 @@ async function setStage(client, fault, { limit = 12_000, apps = 1 } = {}) {
     peerRoutes,
     newcomers: [],
     faultAt: 0,
-    limit
+    limit,
+    brief
   };
 }
 

@@ -83,6 +83,8 @@ export interface Stage {
   faultAt: number;
   /** The longest that anything is waited for after the fault. */
   limit: number;
+  /** The run ends as soon as its figures are known, and does not look for late effects. */
+  brief: boolean;
 }
 
 /** Further measurements of a fault. They are shown in the results and checked by its targets. */

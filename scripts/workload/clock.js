@@ -27,13 +27,14 @@ function within(promise, ms) {
 /**
  * @param {() => boolean | Promise<boolean>} condition
  * @param {number} ms
+ * @param {number} [interval] ms between two checks
  * @returns {Promise<boolean>} whether it came true in time
  */
-async function until(condition, ms) {
+async function until(condition, ms, interval = 10) {
   const deadline = performance.now() + ms;
   while (performance.now() < deadline) {
     if (await condition()) return true;
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await new Promise((resolve) => setTimeout(resolve, interval));
   }
   return false;
 }

@@ -1,6 +1,6 @@
 'use strict';
 
-const { toObject } = require('../servers/resp-client');
+const { connectResp, toObject } = require('../servers/resp-client');
 const { until, within } = require('./clock');
 
 /** @typedef {import('../servers/redis-server').RedisServer} RedisServer */
@@ -9,6 +9,10 @@ const { until, within } = require('./clock');
 
 const LIMIT_MS = 20_000;
 const ANSWER_MS = 1_000;
+/** Each check opens connections, which is expensive with TLS. */
+const POLL_MS = 100;
+/** The test client needs quadratic time for a long reply. */
+const PAGE = 2_000;
 
 /**
  * @param {RedisServer} sentinel
@@ -37,6 +41,28 @@ async function agreedMaster({ sentinels, nodes, name }) {
   return role?.[0] === 'master' ? node : undefined;
 }
 
+/** @param {RedisServer} node @param {string} key @returns {Promise<string[]>} */
+async function readList(node, key) {
+  const client = await connectResp(node.connection);
+  /** @type {string[]} */
+  const list = [];
+  try {
+    for (;;) {
+      const page = await client.command('LRANGE', key, list.length, list.length + PAGE - 1);
+      list.push(...page);
+      if (page.length < PAGE) return list;
+    }
+  } finally {
+    client.close();
+  }
+}
+
+/** @param {SentinelCluster} cluster @returns {Promise<number>} its `failover-timeout` in ms */
+async function failoverTimeoutOf({ sentinels, name }) {
+  const sentinel = sentinels.find(({ alive }) => alive);
+  return sentinel ? Number(toObject(await sentinel.cli('SENTINEL', 'MASTER', name))['failover-timeout']) : 0;
+}
+
 /**
  * Reads the data from the final master, once it and all Sentinels agree on its role.
  * @param {SentinelCluster} cluster
@@ -44,15 +70,21 @@ async function agreedMaster({ sentinels, nodes, name }) {
  */
 async function finalState(cluster) {
   for (const sentinel of cluster.sentinels) sentinel.resume();
+  // After a failed attempt, the Sentinels wait twice `failover-timeout` before the next one.
+  const limit = LIMIT_MS + 2 * (await failoverTimeoutOf(cluster));
   /** @type {RedisServer | undefined} */
   let node;
-  await until(async () => {
-    node = await agreedMaster(cluster);
-    return node !== undefined;
-  }, LIMIT_MS);
+  await until(
+    async () => {
+      node = await agreedMaster(cluster);
+      return node !== undefined;
+    },
+    limit,
+    POLL_MS
+  );
   if (!node) throw new Error('the Sentinels did not agree on a master after the fault');
-  const [list, state] = await Promise.all([node.cli('LRANGE', 'log', 0, -1), node.cli('HGETALL', 'state')]);
+  const [list, state] = await Promise.all([readList(node, 'log'), node.cli('HGETALL', 'state')]);
   return { node, list, state: toObject(state) };
 }
 
-module.exports = { finalState };
+module.exports = { failoverTimeoutOf, finalState, readList };

@@ -3,11 +3,15 @@
 // Steps that several faults are made of.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { connectResp, toObject } = require('../../../scripts/servers/resp-client');
+const { connectResp } = require('../../../scripts/servers/resp-client');
 const { until, within } = require('../../../scripts/workload/clock');
+const { failoverTimeoutOf } = require('../../../scripts/workload/final-state');
 
 /** @typedef {import('../types').Stage} Stage */
 /** @typedef {import('../../../scripts/servers/sentinel-events').SentinelEvent} SentinelEvent */
+
+/** How long apps get to leave the old master after +switch-master. */
+const LEAVE_MS = 500;
 
 /**
  * @param {Stage} stage
@@ -23,26 +27,30 @@ function heard({ watch, faultAt, limit: bound }, channel, limit = bound) {
 }
 
 /**
- * Waits for the first +switch-master and then for the client's next write, each for at most the stage's limit.
+ * Waits for the first +switch-master and then for the next write of every app, each for at most the stage's limit.
  * @param {Stage} stage
  * @returns {Promise<SentinelEvent | null>}
  */
 async function announced(stage) {
-  const { watch, cluster, workload, faultAt, limit } = stage;
+  const { watch, cluster, workload, peers, faultAt, limit } = stage;
   const event = await within(
     watch.firstSwitchMaster(cluster.name, { since: faultAt, timeout: limit }),
     limit
   );
-  if (event) await workload.writesAfter(event.at, limit);
+  if (event) await Promise.all([workload, ...peers].map((app) => app.writesAfter(event.at, limit)));
   return event;
 }
 
 /**
  * Waits until the Sentinels demote the old master, which takes eight seconds or more. Writes to it until then are
- * discarded.
+ * discarded. A brief run does not wait if all apps have left it.
  * @param {Stage} stage
  */
-async function oldMasterDemoted({ promotions, cluster, limit }) {
+async function oldMasterDemoted({ promotions, cluster, limit, brief }) {
+  if (brief) {
+    await sleep(LEAVE_MS);
+    if ((await connectionsOf(cluster.master)).length === 0) return;
+  }
   await until(() => promotions.demotionOf(cluster.master.port) !== undefined, limit);
   await sleep(300);
 }
@@ -86,9 +94,7 @@ async function isolate({ master, settings }) {
  * @returns {Promise<Stage>} with a limit that is longer by `count` times the Sentinels' `failover-timeout`
  */
 async function withFailoverTimeouts(stage, count) {
-  const { sentinels, name } = stage.cluster;
-  const master = toObject(await sentinels[0].cli('SENTINEL', 'MASTER', name));
-  return { ...stage, limit: stage.limit + count * Number(master['failover-timeout']) };
+  return { ...stage, limit: stage.limit + count * (await failoverTimeoutOf(stage.cluster)) };
 }
 
 /** @type {import('../types').Fault['unless']} for a fault that waits for `failover-timeout` */

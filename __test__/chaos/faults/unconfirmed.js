@@ -7,7 +7,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { startWaiting, stopWaiting } = require('../baseline-clients');
 const { until } = require('../../../scripts/workload/clock');
 const { SAFE, UNPLANNED, allowingResend, noWorseThanWaiting } = require('../targets');
-const { heard, portIn } = require('./steps');
+const { heard, minutesByDefault, portIn } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').Stage} Stage */
@@ -92,6 +92,7 @@ const withMinReplicas = unconfirmed(
 const leaderCutOffAfterCrash = unconfirmed('cut-after-crash', '', cutLeaderOff, {
   ...LOGINS,
   title: 'the master is killed, and the leading Sentinel cannot reach the nodes',
+  unless: minutesByDefault,
   begin: (cluster) => cluster.master.kill(),
   targets: [noWorseThanWaiting, ...allowingResend(UNPLANNED)]
 });
