@@ -49,7 +49,11 @@ async function failover({ cluster, connection }) {
     JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: sentinelPassword,
     ...tls
   };
-  await run(process.execPath, [COMMAND, 'failover', '--yes', '--json'], { env });
+  await run(process.execPath, [COMMAND, 'failover', '--yes', '--json'], { env }).catch(
+    ({ stdout, stderr }) => {
+      throw new Error(`redis-native failover failed: ${(stderr + stdout).replace(/\s+/g, ' ')}`);
+    }
+  );
   return {};
 }
 

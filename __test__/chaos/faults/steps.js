@@ -10,8 +10,8 @@ const { failoverTimeoutOf } = require('../../../scripts/workload/final-state');
 /** @typedef {import('../types').Stage} Stage */
 /** @typedef {import('../../../scripts/servers/sentinel-events').SentinelEvent} SentinelEvent */
 
-/** How long apps get to leave the old master after +switch-master. */
-const LEAVE_MS = 500;
+/** Each check opens a connection, which must not add to the load. */
+const BRIEF_POLL_MS = 400;
 
 /**
  * @param {Stage} stage
@@ -43,15 +43,18 @@ async function announced(stage) {
 
 /**
  * Waits until the Sentinels demote the old master, which takes eight seconds or more. Writes to it until then are
- * discarded. A brief run does not wait if all apps have left it.
+ * discarded. A brief run waits only until all apps have left it.
  * @param {Stage} stage
  */
 async function oldMasterDemoted({ promotions, cluster, limit, brief }) {
-  if (brief) {
-    await sleep(LEAVE_MS);
-    if ((await connectionsOf(cluster.master)).length === 0) return;
-  }
-  await until(() => promotions.demotionOf(cluster.master.port) !== undefined, limit);
+  const isDemoted = () => promotions.demotionOf(cluster.master.port) !== undefined;
+  // The demotion closes connections, maybe this one.
+  const isUnused = async () => (await connectionsOf(cluster.master).catch(() => undefined))?.length === 0;
+  await until(
+    async () => isDemoted() || (brief && (await isUnused())),
+    limit,
+    brief ? BRIEF_POLL_MS : undefined
+  );
   await sleep(300);
 }
 
