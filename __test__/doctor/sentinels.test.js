@@ -47,6 +47,21 @@ describe('doctor with Sentinels', () => {
     assert.ok(report.facts.sentinels.every(({ subscribed }) => subscribed));
   });
 
+  it("warns about a replica with Redis' defaults for maxmemory and repl-diskless-sync-delay", async (t) => {
+    const [replica] = cluster.replicas;
+    const configure = async (maxmemory, delay) => {
+      await replica.cli('CONFIG', 'SET', 'maxmemory', maxmemory);
+      await replica.cli('CONFIG', 'SET', 'repl-diskless-sync', 'yes');
+      await replica.cli('CONFIG', 'SET', 'repl-diskless-sync-delay', delay);
+    };
+    t.after(() => configure('16gb', '0'));
+    await configure('0', '5');
+    assert.match(
+      complaints(await examine(cluster.env)).join('\n'),
+      /^sync-delay: repl-diskless-sync-delay 5 on .*\nno-maxmemory: .* has maxmemory 0.*$/
+    );
+  });
+
   it('discovers Sentinels that are not in the configuration', async () => {
     const [one] = cluster.env.JAMBONES_REDIS_SENTINELS.split(',');
     const report = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINELS: one });

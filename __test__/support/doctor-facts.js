@@ -73,7 +73,7 @@ function node(address) {
       : undefined,
     loading: false,
     minReplicas: 1,
-    maxmemory: 0,
+    maxmemory: 2 ** 31,
     usedMemory: 1e6,
     policy: 'noeviction',
     evicted: 0,

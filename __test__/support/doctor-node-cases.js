@@ -106,6 +106,24 @@ const NODE_CASES = {
     (f) => Object.assign(f.nodes[0], { maxmemory: 1e8, usedMemory: 9e7 }),
     ['memory-nearly-full', 'warning', /86 MB of 95 MB/]
   ],
+  'memory has no limit': [
+    (f) => Object.assign(f.nodes[0], { maxmemory: 0 }),
+    ['no-maxmemory', 'warning', /maxmemory 0/]
+  ],
+  'a full resynchronization is delayed': [
+    (f) => Object.assign(f.nodes[1], { syncDelay: 5 }),
+    ['sync-delay', 'warning', /repl-diskless-sync-delay 5 on 10\.0\.0\.2:6379/]
+  ],
+  'the master is down, and no replica may replace it': [
+    (f) => {
+      for (const { master, replicas } of f.sentinels) {
+        master.flags.push('s_down');
+        for (const replica of replicas) replica.priority = 0;
+      }
+      Object.assign(f.nodes[0], { reach: down('ECONNREFUSED') });
+    },
+    ['node-unreachable', 'failure', /^(?!.*failover is in progress).*start the server/]
+  ],
   'persistence is off': [
     (f) => Object.assign(f.nodes[0], { snapshots: false }),
     ['no-persistence', 'warning', /empty master/]

@@ -51,6 +51,14 @@ function candidateFor({ master }) {
 
 /**
  * @param {SentinelFacts[]} sentinels
+ * @returns {boolean} whether a replica can be promoted, or the Sentinels may not list their replicas
+ */
+const hasCandidate = (sentinels) =>
+  sentinels.every(({ replicas }) => !replicas) ||
+  sentinels.some((sentinel) => sentinel.replicas?.some(candidateFor(sentinel)));
+
+/**
+ * @param {SentinelFacts[]} sentinels
  * @param {string} address of a node or a Sentinel
  * @returns {boolean} whether every Sentinel that monitors the address can reach it
  */
@@ -74,6 +82,7 @@ const isCluster = ({ cluster, failed }) =>
 
 module.exports = {
   candidateFor,
+  hasCandidate,
   isCluster,
   isNearMaxClients,
   isFailoverNear,

@@ -145,6 +145,8 @@ export interface NodeFacts {
   evicted?: number;
   /** RDB snapshots are configured. */
   snapshots?: boolean;
+  /** `repl-diskless-sync-delay` in seconds, if the node replicates without a disk. */
+  syncDelay?: number;
   appendOnly?: boolean;
   /** `ok` or `err`. */
   lastSave?: string;
@@ -171,6 +173,8 @@ export interface NodeFacts {
   /** The result of a test write: `OK` or the error message. */
   write?: string;
   move?: import('./collect/migration').MigrationFacts;
+  /** On a replica that has lost its master during a migration: the address of the old Redis. */
+  migratesFrom?: string;
   /** Diagnostic commands that the ACL denies. */
   unseen: string[];
 }

@@ -74,7 +74,8 @@ function dataNodeLines(options) {
   const lines = commonLines(options);
   if (settings === 'documented') lines.push(...documentedLines('redis.conf', tls));
   else lines.push(`masteruser ${TOOLS_USER.username}`, `masterauth ${TOOLS_USER.password}`);
-  if (settings === 'quick') lines.push("save ''", 'appendonly no', 'repl-diskless-sync-delay 0');
+  if (settings === 'quick')
+    lines.push("save ''", 'appendonly no', 'maxmemory 16gb', 'repl-diskless-sync-delay 0');
   if (password !== undefined) lines.push(`requirepass ${quoted(password)}`);
   if (replicaOf) lines.push(`replicaof ${replicaOf.host} ${replicaOf.port}`);
   if (unixSocket) lines.push(`unixsocket ${quoted(unixSocket)}`);

@@ -201,6 +201,23 @@ function obstacle(replica, { nodes, sentinels }) {
  * @param {Facts} facts
  * @returns {Finding[]}
  */
+function checkSyncDelay({ nodes }) {
+  const delayed = nodes.filter(({ syncDelay = 0 }) => syncDelay > 0);
+  if (delayed.length === 0) return [];
+  const seconds = Math.max(...delayed.map(({ syncDelay = 0 }) => syncDelay));
+  return [
+    warning(
+      'sync-delay',
+      `repl-diskless-sync-delay ${seconds} on ${delayed.map(({ address }) => address).join(', ')}: after a failover, the master may have no replica for ${seconds} s, which stops writes under waitReplicas or min-replicas-to-write`,
+      'Run CONFIG SET repl-diskless-sync-delay 0 and CONFIG REWRITE on every node.'
+    )
+  ];
+}
+
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 function checkFailoverReadiness(facts) {
   const { configuration, sentinels } = facts;
   if (configuration.mode === 'standalone') {
@@ -215,7 +232,8 @@ function checkFailoverReadiness(facts) {
     ...checkSentinelCount(monitoring, majorityOf(sentinels).all),
     ...checkSentinelHosts(sentinels),
     ...checkDownAfter(monitoring),
-    ...checkCandidates(monitoring, facts)
+    ...checkCandidates(monitoring, facts),
+    ...checkSyncDelay(facts)
   ];
 }
 

@@ -33,7 +33,16 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       )
     ];
   }
-  if (maxmemory > 0 && policy !== 'noeviction') {
+  if (maxmemory === 0) {
+    return [
+      warning(
+        'no-maxmemory',
+        `${address} has maxmemory 0: it grows until the kernel kills it (${megabytes(usedMemory)} in use)`,
+        "Set maxmemory to at most half of the machine's memory, with maxmemory-policy noeviction: CONFIG SET, then CONFIG REWRITE, on every node."
+      )
+    ];
+  }
+  if (policy !== 'noeviction') {
     return [
       warning(
         'eviction',
@@ -42,7 +51,7 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       )
     ];
   }
-  if (maxmemory > 0 && usedMemory > maxmemory * NEARLY_FULL_RATIO) {
+  if (usedMemory > maxmemory * NEARLY_FULL_RATIO) {
     return [
       consequenceIf(
         Boolean(write?.startsWith('OOM')),

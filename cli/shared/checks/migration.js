@@ -2,8 +2,9 @@
 
 const { PAGE } = require('../migration');
 const { consequenceIf, findingsAbout } = require('../finding');
+const { hasCandidate, isLost } = require('../server-state');
 
-const { warning, failoverFailure } = findingsAbout('failover');
+const { warning, appFailure, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -75,7 +76,7 @@ function afterFailover({ nodes }, from) {
   if (nodes.find(({ address }) => address === from)?.reach.ok) {
     return {
       state: `the old Redis ${from} is only a replica now`,
-      next: 'stop it permanently, then run redis-native move forget'
+      next: 'stop it permanently if redis-native move forget --dry-run allows that, then run redis-native move forget'
     };
   }
   const others = nodes.filter(({ address }) => address !== from);
@@ -105,12 +106,36 @@ function stageOf(facts, { address, replicas = [] }, move) {
 }
 
 /**
+ * @param {Facts} facts
+ * @returns {string | undefined} the address of the old Redis, if it is down while it is the master and no replica may
+ *   replace it
+ */
+function stoppedOldMaster({ sentinels, nodes }) {
+  const master = nodes.find(({ expected, reach }) => expected === 'master' && !reach.ok);
+  const isOld = master && nodes.some(({ migratesFrom }) => migratesFrom === master.address);
+  const isDown = sentinels.some((sentinel) => sentinel.master && isLost(sentinel.master));
+  return isOld && isDown && !hasCandidate(sentinels) ? master.address : undefined;
+}
+
+/**
  * During a migration, reports the next step instead of the problems that this step will resolve.
  * @param {Facts} facts
  * @param {Finding[]} findings
  * @returns {Finding[]}
  */
 function withMigration(facts, findings) {
+  const stopped = stoppedOldMaster(facts);
+  if (stopped) {
+    const explains = ['node-unreachable', 'no-candidate', 'master-flags'];
+    return [
+      appFailure(
+        'old-redis-down',
+        `the old Redis ${stopped} is down, but it is still the master, and failovers are off until redis-native move lock`,
+        `Start it again, for example with sudo systemctl enable --now redis-server on its host. Then run doctor for the next step. See ${PAGE}`
+      ),
+      ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
+    ];
+  }
   const master = facts.nodes.find(({ move }) => move);
   if (!master?.move) return findings;
   const { state, next, blocks, explains = [] } = stageOf(facts, master, master.move);

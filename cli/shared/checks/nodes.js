@@ -5,6 +5,7 @@ const { DOCS } = require('../docs');
 const { consequenceIf, counted, findingsAbout } = require('../finding');
 const {
   candidateFor,
+  hasCandidate,
   isCluster,
   isNearMaxClients,
   isFailoverNear,
@@ -62,7 +63,8 @@ function unreachable(node, facts) {
   const text = `${expected === 'any' ? '' : `${expected} `}${address} cannot be used: ${cause}`;
   if (expected === 'replica')
     return consequenceIf(isTlsFailure, unreachableReplica(node, facts, text, advice));
-  const isReplaced = UNREACHABLE_CODE.test(reach.code ?? '') && isFailoverNear(sentinels);
+  const isReplaced =
+    UNREACHABLE_CODE.test(reach.code ?? '') && isFailoverNear(sentinels) && hasCandidate(sentinels);
   return consequenceIf(
     isTlsFailure,
     appFailure('node-unreachable', text, isReplaced ? `${FAILOVER_NEAR} ${advice}` : advice)

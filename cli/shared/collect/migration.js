@@ -29,4 +29,10 @@ async function collectMigration(client, address, { tls, natMap }) {
   }
 }
 
-module.exports = { collectMigration };
+/**
+ * @param {any} client of a replica, which knows about the migration even if its master is down
+ * @returns {Promise<string | undefined>} the address of the old Redis
+ */
+const oldRedisAt = async (client) => (await client.get(KEY).catch(() => undefined)) ?? undefined;
+
+module.exports = { collectMigration, oldRedisAt };

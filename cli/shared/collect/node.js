@@ -6,7 +6,7 @@ const { isNearMaxClients } = require('../server-state');
 const { tryCommands } = require('./command-test');
 const { ask, dial, nodeAccess, roundTrip, tally } = require('../dial');
 const { infoWhileLoading } = require('./loading');
-const { collectMigration } = require('./migration');
+const { collectMigration, oldRedisAt } = require('./migration');
 
 /** @typedef {import('../types').NodeFacts} NodeFacts */
 
@@ -78,7 +78,7 @@ async function readConfig(client, unseen) {
   /** @type {Record<string, string>} */
   const config = {};
   // Servers before 7.0 accept only one pattern per CONFIG GET.
-  for (const pattern of ['min-*-to-write', 'save']) {
+  for (const pattern of ['min-*-to-write', 'save', 'repl-diskless-sync*']) {
     Object.assign(config, toObject(await ask(client, unseen, 'config', 'get', pattern)));
   }
   return config;
@@ -161,6 +161,8 @@ async function examine(client, canWrite) {
     user,
     minReplicas: minReplicas(config, info),
     snapshots: config.save === undefined ? undefined : config.save !== '',
+    syncDelay:
+      config['repl-diskless-sync'] === 'yes' ? toNumber(config['repl-diskless-sync-delay']) : undefined,
     ...tried,
     deniedAtParting: isTried ? await deniedClientCommands(client) : undefined,
     holders: isNearMaxClients(factsOfInfo(info)) ? await countClients(client, unseen) : undefined,
@@ -186,7 +188,8 @@ async function collectNode(address, options, expected) {
   try {
     const facts = await examine(client, expected !== 'replica');
     const move = facts.write === 'OK' ? await collectMigration(client, address, options) : undefined;
-    return { ...known, ...facts, move };
+    const migratesFrom = facts.link === 'down' ? await oldRedisAt(client) : undefined;
+    return { ...known, ...facts, move, migratesFrom };
   } finally {
     client.disconnect();
   }
