@@ -34,7 +34,7 @@ describe('redis-native setup', () => {
     assert.equal(read('app.env'), before);
   });
 
-  it('detects the old Redis, and prints the steps in the order of the guide', async (t) => {
+  it('detects the old Redis, and prints the steps with the numbers of the guide', async (t) => {
     const old = await startRedis({ password: 'secret', args: ['maxmemory-policy allkeys-lru'] });
     t.after(() => old.stop());
     const env = { JAMBONES_REDIS_HOST: old.host, JAMBONES_REDIS_PORT: String(old.port) };
@@ -46,7 +46,10 @@ describe('redis-native setup', () => {
     assert.match(read('127.0.0.1-7001/redis/redis.conf'), /^maxmemory-policy allkeys-lru$/m);
     const [, flavour, version] = /image: (\w+).*:(.*)/.exec(read('127.0.0.1-7001/compose.yaml'));
     assert.ok((await old.cli('INFO')).includes(`${flavour}_version:${version}.`));
-    assert.match(text, /move users .* install .* proxy .* doctor.* move lock .* failover.* move forget/);
+    assert.match(
+      text,
+      / 1\. .* check 2\. .* move users 3\. .* install 4\. .* proxy .* doctor\) 5\. .* move lock 6\. .* failover\) 7\. .* move forget/
+    );
   });
 
   it('rejects bad arguments, and writes nothing', async () => {

@@ -57,6 +57,7 @@ async function migrate(site, flag = '') {
   await refuses(step('5.')[0], /Nothing was changed.*cannot connect to 10\.0\.0\.12:6480/);
   await play(site, '3.');
   await refuses(step('5.')[0], /without Sentinel support.* proxy/);
+  await refuses(step('7.')[0], /10\.0\.0\.11:6379 is still the master/);
   await play(site, 'Clients without');
   const stopProxyClient = await site.plainClient('127.0.0.1', 6390);
   await site.assertKept(await stopDirectClient());
@@ -72,10 +73,15 @@ async function migrate(site, flag = '') {
   for (const repeated of ['2.', '3.', '5.']) await play(site, repeated);
   assert.match(await site.sh('redis-cli -h 10.0.0.11 set late app'), /NOAUTH/);
   await site.until(DOCTOR, /would survive.*Next: redis-native failover/);
-  await refuses('redis-native move forget', /failover first/);
+  await refuses(step('7.')[0], /failover first/);
   await play(site, '6.');
   await site.until(DOCTOR, /Next: stop it/);
   await refuses('redis-native move forget', /Stop the old Redis/);
+  const reader = site.spawn(`set -a; ${NEW}; export REDISCLI_AUTH=$JAMBONES_REDIS_SENTINEL_PASSWORD
+    (echo ping; cat) | redis-cli -h 10.0.0.11 --user app`);
+  await reader.ready();
+  await refuses(step('7.')[0], /These still use 10\.0\.0\.11:6379.* 10\.0\.0\.5 /);
+  await reader.end();
   await refuses('redis-native move lock --back', /failover --to 10\.0\.0\.11:6379/);
   await play(site, '7.');
   await site.healthy();
@@ -113,7 +119,7 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
     await site.assertKept(proxied);
     assert.deepEqual(proxied.failed, ['closed', 'closed'], 'each failover closes the connection once');
 
-    // The first release wrote fewer files, and did not record the steps in them.
+    // Commit 938bfc3 wrote fewer files, and did not record the steps in them.
     await site.sh(`rm -r proxy */server.env */prestop.sh; cp -R ~/after-step-1/10.* ~/after-step-1/app.env .
       for server in 10.*; do printf 'ACCOUNT=redis\\nVERSION=7.0\\n' > $server/server.sh; rm $server/server.env; done`);
     await site.sh(blocksOf('operations.md', 'Update the scripts')[0]);
@@ -129,6 +135,18 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
     await site.sh(blocksOf('operations.md', 'Replace a lost')[0].replace('10.0.0.12', master));
     await site.healthy();
     await site.sh(`${AS_OPERATOR} redis-native failover --dry-run --to ${master}`);
+  });
+
+  it('says to start the old Redis again if it was stopped too early', { skip: noProxy }, async (t) => {
+    const site = await oneRedis(t, 'redis-7.0');
+    for (const heading of ['1.', '2.', '3.']) await site.sh(step(heading)[0]);
+    await site.until(DOCTOR, /Next: redis-native move lock/);
+    await site.sh('ssh 10.0.0.11 systemctl disable --now redis-server');
+    const report = await site.until(DOCTOR, /old Redis 10\.0\.0\.11:6379 is down.* Start it again/);
+    assert.doesNotMatch(report, /failover is in progress|replica-priority/);
+    assert.match(await site.sh(step('7.')[0], 2), /Start it again/);
+    await site.sh(step('Back from step 7')[0]);
+    await site.until(DOCTOR, /^jambonz works/);
   });
 
   for (const server of ['redis-6.2', 'redis-8.8', 'valkey-9.1']) {

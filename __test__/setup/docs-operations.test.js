@@ -31,6 +31,26 @@ async function serversWereDeniedNothing(site) {
   assert.doesNotMatch(await site.sh(logs.join('\n')), /username (?:sentinel|replication|peer)/);
 }
 
+/** @returns {Promise<string>} the command that fetches the current folder */
+async function isRefusedAsOutdated(site, copy) {
+  const checksums = "-type f ! -name '*.conf' -exec cksum {} + | sort";
+  const state = () =>
+    site.sh(`find ${copy} /etc/jambonz-redis-proxy ${checksums}
+      ssh 10.0.0.11 "find /etc/jambonz-redis ${checksums}"`);
+  const before = await state();
+  const texts = [
+    await site.sh(`(cd ${copy}; redis-native setup --update)`, 2),
+    await site.sh(`${copy}/servers.sh install`, 1),
+    await site.sh(`${copy}/servers.sh proxy 10.0.0.5`, 1)
+  ];
+  const commands = texts.map((text) => /^Nothing was changed.* out of date.* (mkdir .*)/.exec(text)?.[1]);
+  assert.ok(commands.every(Boolean), texts.join('\n'));
+  const byHand = `tar -C ${copy}/10.0.0.11 -cf - . | ssh 10.0.0.11 'cd $(mktemp -d); tar -xf -; sh server.sh install'`;
+  assert.match(await site.sh(byHand, 3), /out of date/);
+  assert.equal(await state(), before);
+  return commands[0];
+}
+
 describe('the deployment of docs/operations.md', { concurrency: true }, () => {
   it('is set up and patched without a lost write', { skip: noSite }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
@@ -108,13 +128,27 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     await site.healthy();
 
     const finish = block('Change the passwords', 1);
-    await site.sh('cp app.env ~/old.env; redis-native move passwords');
+    await site.sh('cp app.env ~/old.env; cp -R . ~/before-passwords; redis-native move passwords');
+    await refuses(
+      '(cd ~/before-passwords; redis-native move passwords)',
+      /out of date: .* has other passwords/
+    );
     await refuses(finish, /logged in with the old password/);
     await site.app(OURS, APP);
     await site.apps[0].end();
     await refuses(finish, /need the new passwords first/);
     const oldSecrets = await site.sh("grep -o '\"[0-9a-f]*\":' passwords.json | tr -d '\":'");
-    await site.sh(`${block('Change the passwords')}\n${finish}\n${finish}`);
+    await site.sh(block('Change the passwords'));
+    const restarted = await site.app(OURS, '. ~/old.env');
+    await refuses(finish, /still has the old password.* - 10\.0\.0\.5$/);
+    assert.match(
+      await site.sh('set -a; . ~/old.env; redis-native doctor || true'),
+      /^(?!.*WRONGPASS).*survive/
+    );
+    await restarted.end();
+    await site.app(ORIGINAL, APP);
+    await site.sh(`${finish}\n${finish}`);
+    await isRefusedAsOutdated(site, '~/before-passwords');
     for (const secret of oldSecrets.split(' ')) await site.sh(`grep -r ${secret} .`, 1);
     assert.match(await site.sh('set -a; . ~/old.env; redis-native doctor', 2), /WRONGPASS/);
 
@@ -123,8 +157,14 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
         `for port in 6379 26379; do openssl s_client -connect 10.0.0.11:$port </dev/null 2>/dev/null | openssl x509 -noout -serial; done`
       );
     const [before] = (await serials()).split(' ');
-    await site.sh(block('Renew'));
+    await site.sh(`cp -R . ~/before-renewal\n${block('Renew')}`);
+    const fetchCommand = await isRefusedAsOutdated(site, '~/before-renewal');
+    await site.sh(`(cd ~/before-renewal; ${fetchCommand}; cd ../redis-current; ./servers.sh install)`);
     assert.ok(!(await serials()).includes(before));
+
+    // Two copies have diverged, and the first one that is installed wins.
+    await site.sh(`(cd ~/redis-current; redis-native setup --renew); ${block('Renew')}`);
+    assert.match(await site.sh('~/redis-current/servers.sh install', 1), /out of date/);
 
     await site.sh(`rm -r ~/redis-deployment\n${block('If the folder is lost')}`);
     await site.sh('redis-native setup --renew');
@@ -149,6 +189,21 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     await site.audit(APP);
     await site.until('cli -h 10.0.0.14 exists after', /^0$/);
     assert.equal(await site.sh('cli -h 10.0.0.11 config get appendonly'), 'appendonly yes');
+  });
+
+  it('accepts no further write if the other servers stop too', { skip: noSite }, async (t) => {
+    const site = await setUp(t, 'redis-7.0');
+    const [master, ...replicas] = SERVERS;
+    for (const [unit, reason] of [
+      ['redis-node', 'no replica is connected.'],
+      ['redis-watch', 'no other Sentinel replies.']
+    ]) {
+      for (const host of replicas) await site.sh(`ssh ${host} systemctl stop ${unit}`);
+      const output = await site.sh(`ssh ${master} sh /etc/jambonz-redis/server.sh hand-over`, 1);
+      assert.equal(output, `No hand-over: ${reason}`);
+      await site.sh(`${LOGIN} timeout 0.5 redis-cli $CLI_OPTIONS -h ${master} set late write`, 124);
+      await site.sh(`${CLI} -h ${master} client unpause`);
+    }
   });
 
   it('refuses an unsuitable server before it changes anything', { skip: noSite }, async (t) => {

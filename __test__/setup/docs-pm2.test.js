@@ -12,6 +12,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { pollUntil } = require('../support/poll-until');
 const { blocksOf } = require('./site');
 
+const PAGE = path.join(__dirname, '../../docs/high-availability.md');
 const PM2_VERSION = '6.0.14';
 
 it("the guide's pm2 commands replace an app's variables, also after a reboot", async (t) => {
@@ -26,28 +27,25 @@ it("the guide's pm2 commands replace an app's variables, also after a reboot", a
   const sh = (script) => promisify(exec)(script, { cwd: home, env });
   const report = path.join(home, 'variables');
   const write = (name, text) => fs.writeFileSync(path.join(home, 'apps', name), text);
-  const configure = (variables) => {
-    const app = { name: 'sbc-inbound', script: path.join(home, 'apps/app.js'), env: variables };
-    write('ecosystem.config.js', `module.exports = ${JSON.stringify({ apps: [app] })};`);
-  };
   async function variablesAfter(script) {
     fs.writeFileSync(report, '');
     await sh(script);
     await pollUntil(() => fs.readFileSync(report, 'utf8') !== '');
     return fs.readFileSync(report, 'utf8');
   }
-  fs.mkdirSync(path.join(home, 'apps'));
+  fs.mkdirSync(path.join(home, 'apps/sbc-inbound'), { recursive: true });
   write(
-    'app.js',
+    'sbc-inbound/app.js',
     `const names = Object.keys(process.env).filter((name) => name.startsWith('JAMBONES_'));
     require('node:fs').writeFileSync(${JSON.stringify(report)}, names.join());
     setInterval(() => {}, 1000);`
   );
   t.after(() => sh('pm2 kill'));
 
-  configure({ JAMBONES_REDIS_HOST: '10.0.0.11' });
+  write('ecosystem.config.js', /^```js\n(.*?)^```$/ms.exec(fs.readFileSync(PAGE, 'utf8'))[1]);
+  write('app.env', 'JAMBONES_REDIS_HOST=10.0.0.11\n');
   assert.equal(await variablesAfter('pm2 start apps/ecosystem.config.js && pm2 save'), 'JAMBONES_REDIS_HOST');
-  configure({ JAMBONES_REDIS_SENTINELS: '10.0.0.11:26379' });
+  write('app.env', '# A comment\nJAMBONES_REDIS_SENTINELS=10.0.0.11:26379\n');
   const [commands] = blocksOf('high-availability.md', 'Node.js apps');
   assert.equal(await variablesAfter(commands), 'JAMBONES_REDIS_SENTINELS');
   assert.equal(await variablesAfter('pm2 kill && pm2 resurrect'), 'JAMBONES_REDIS_SENTINELS');

@@ -25,11 +25,12 @@ const noSite =
 const noProxy = noSite || (!fs.existsSync('/usr/sbin/haproxy') && 'it needs the package haproxy');
 const notNightly = noProxy || (!process.env.LONG_TESTS && 'it takes minutes: set LONG_TESTS=1');
 
-/** @returns {string[]} the code blocks of the section whose heading starts with this text */
+/** @returns {string[]} the shell commands of the section whose heading starts with this text */
 function blocksOf(page, heading) {
   const sections = fs.readFileSync(path.join(ROOT, 'docs', page), 'utf8').split(/^##+ /m);
   const section = sections.find((text) => text.startsWith(heading)) ?? assert.fail(heading);
-  return [...section.matchAll(/^```\n(.*?)\n```$/gms)].map(([, code]) => code);
+  const blocks = [...section.matchAll(/^```(\w*)\n(.*?)\n```$/gms)];
+  return blocks.filter(([, language]) => !language).map(([, , code]) => code);
 }
 
 let tarball;

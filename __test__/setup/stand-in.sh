@@ -31,12 +31,13 @@ start_unit() {
   cd /
   user=$(unit User) group=$(unit Group)
   install -d -o "${user:-root}" "/var/lib/$(unit StateDirectory)"
+  # shellcheck disable=SC2046 # a command and its arguments
   start "$name" setpriv --reuid "${user:-root}" --regid "${group:-root}" --clear-groups $(unit ExecStart)
 }
 
 stop_unit() {
   is_running "$name" || return 0
-  $(unit ExecStop | sed 's/^-+//') || true
+  sh -c "$(unit ExecStop | sed 's/^-+//')" || true
   stop "$name"
 }
 
@@ -44,6 +45,7 @@ name=${*: -1}
 case "$(basename "$0") $*" in
 ssh*)
   [ "$1" != -n ] || shift
+  [ "$1" != -o ] || shift 2
   exec nsenter --target "$(cat "$SITE/$1.pid")" --net --mount sh -c "${*:2}"
   ;;
 sudo*) exec "$@" ;;
@@ -81,6 +83,7 @@ dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)
   as_user="setpriv --reuid ${user%:*} --regid ${user#*:} --clear-groups"
   [ $# = 2 ] || exec $as_user env "${@:3}"
   # compose.yaml must set the entrypoint, because the image's script would load modules twice.
+  # shellcheck disable=SC2046 # several arguments
   exec $as_user "/usr/bin/${entrypoint:?}" $(key command)
   ;;
 *) echo "no stand-in for $0 $*" >&2 && exit 1 ;;

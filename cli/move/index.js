@@ -3,11 +3,12 @@
 const { CommandLineError } = require('../shared/command-line-error');
 const { Deployment } = require('../shared/deployment');
 const { PAGE } = require('../shared/migration');
+const { refuseOutdatedFolder } = require('../shared/outdated-folder');
 const { say } = require('../terminal/say');
-const { addUsers, forget, lock, removeUsers, setTlsOnly, unlock } = require('./migration');
+const { addUsers, checkOldIsUnused, forget, lock, removeUsers, setTlsOnly, unlock } = require('./migration');
 const { addPasswords, removeOldPasswords } = require('./passwords');
 
-const USAGE = `usage: redis-native move STEP [--back | --finish]
+const USAGE = `usage: redis-native move STEP [--back | --dry-run | --finish]
 
 Changes the running servers without downtime. Run it in the folder that setup
 wrote; it keeps that folder up to date. Each step can be repeated, and refuses
@@ -20,11 +21,16 @@ to run if an earlier step is missing.
   passwords   give every user a new password in addition to the old one
 
   --back      undo users, lock or tls
+  --dry-run   with forget: only check that the old Redis may be stopped
   --finish    with passwords: remove the old passwords
 
 ${PAGE}`;
 
-const OPTIONS = /** @type {const} */ ({ back: { type: 'boolean' }, finish: { type: 'boolean' } });
+const OPTIONS = /** @type {const} */ ({
+  back: { type: 'boolean' },
+  'dry-run': { type: 'boolean' },
+  finish: { type: 'boolean' }
+});
 
 /** @type {Record<string, import('./migration').Step>} by the command line after `move` */
 const STEPS = {
@@ -33,6 +39,7 @@ const STEPS = {
   lock,
   'lock --back': unlock,
   forget,
+  'forget --dry-run': checkOldIsUnused,
   tls: (deployment) => setTlsOnly(deployment, true),
   'tls --back': (deployment) => setTlsOnly(deployment, false),
   passwords: addPasswords,
@@ -40,19 +47,20 @@ const STEPS = {
 };
 
 /**
- * @param {{back?: boolean, finish?: boolean}} flags
+ * @param {Record<string, boolean>} flags
  * @param {string[]} positionals
  * @returns {Promise<number>} the exit code
  */
-async function run({ back, finish }, positionals) {
+async function run(flags, positionals) {
   if (positionals.length === 0) throw new CommandLineError('missing step', USAGE);
-  const name = [...positionals, back && '--back', finish && '--finish'].filter(Boolean).join(' ');
+  const name = [...positionals, ...Object.keys(flags).map((flag) => `--${flag}`)].join(' ');
   if (name === 'forget --back') {
     throw new CommandLineError(`Start the old Redis, and the Sentinels discover it: ${PAGE}#the-way-back`);
   }
   if (!Object.hasOwn(STEPS, name)) throw new CommandLineError(`unknown step: ${name}`, USAGE);
   const deployment = new Deployment();
   try {
+    await refuseOutdatedFolder(deployment);
     say(await STEPS[name](deployment));
     return 0;
   } catch (error) {

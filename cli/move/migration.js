@@ -6,8 +6,9 @@
 const { toText } = require('../shared/address');
 const { Refusal } = require('../shared/deployment');
 const { MASTER_NAME } = require('../shared/deployment-folder');
-const { roleOf } = require('../shared/instance');
+const { replicationOf, roleOf } = require('../shared/instance');
 const { KEY, USERS, connectionsOf, hasOldLogin, isPlainApp, whoIs } = require('../shared/migration');
+const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 const {
   configure,
@@ -22,6 +23,9 @@ const {
 /** @typedef {import('../shared/deployment').Deployment} Deployment */
 /** @typedef {import('../shared/deployment').Instance} Instance */
 /** @typedef {(deployment: Deployment) => Promise<string>} Step */
+
+/** After a failover, a client may still be asking the old master about its last commands. */
+const LEAVE_TIMEOUT_MS = 1000;
 
 /** @param {Deployment} deployment */
 function oldRedisOf({ folder }) {
@@ -140,12 +144,59 @@ async function unlock(deployment) {
 }
 
 /**
+ * Refuses unless one of the folder's servers is the master, and the others have its data.
+ * @param {Deployment} deployment
+ * @returns {Promise<Instance>} that master
+ */
+async function newMasterOf(deployment) {
+  const { old, servers } = deployment.folder;
+  const nodes = await deployment.connect(servers);
+  const infos = await Promise.all(nodes.map(replicationOf));
+  const followed = infos.map(({ master_host: host, master_port: port }) => toText({ host, port }));
+  if (old && followed.every((address) => address === toText(old))) {
+    const { instance } = await deployment.tryConnect(old);
+    throw new Refusal(
+      instance
+        ? `The old Redis ${toText(old)} is still the master. Run redis-native move lock and redis-native failover first.`
+        : `The old Redis ${toText(old)} is still the master, but does not reply. Start it again.`
+    );
+  }
+  return syncedMasterOf(nodes);
+}
+
+/**
+ * Checks that the old Redis is a replica without clients, or has stopped.
+ * @type {Step}
+ */
+async function checkOldIsUnused(deployment) {
+  const address = oldRedisOf(deployment);
+  const master = await newMasterOf(deployment);
+  const { instance: old, problem, rejectsLogin } = await deployment.tryConnect(address);
+  if (rejectsLogin)
+    throw new Refusal('The old Redis cannot be checked. Run redis-native move users.', [problem]);
+  if (!old) return `${toText(address)} does not reply, and ${master.address} is the master.`;
+  if ((await roleOf(old)).role !== 'slave') {
+    throw new Refusal(`The old Redis ${old.address} is not a replica. redis-native doctor shows why.`);
+  }
+  const clients = async () =>
+    (await connectionsOf(old.client)).filter(
+      ({ user, cmd }) => user !== 'sentinel' && user !== 'operator' && cmd !== 'NULL'
+    );
+  await until(async () => (await clients()).length === 0, LEAVE_TIMEOUT_MS);
+  refuseIf(
+    `These still use ${old.address}. Give apps app.env, and point other clients to the proxy.`,
+    whoIs(await clients())
+  );
+  return `${old.address} is a replica without clients, so it may be stopped.`;
+}
+
+/**
  * Makes the Sentinels forget the servers that have left: the old Redis, or a server that was replaced.
  * @type {Step}
  */
 async function forget(deployment) {
   const { folder } = deployment;
-  const master = await syncedMasterOf(await deployment.connect(folder.servers));
+  const master = await newMasterOf(deployment);
   if (folder.old && (await deployment.tryConnect(folder.old)).instance) {
     throw new Refusal('Stop the old Redis first:', [toText(folder.old)]);
   }
@@ -210,4 +261,4 @@ async function setTlsOnly(deployment, isTlsOnly) {
   return `The nodes ${result}, and app.env has the matching variables. Next: ./servers.sh start-sentinel`;
 }
 
-module.exports = { addUsers, forget, lock, removeUsers, setTlsOnly, unlock };
+module.exports = { addUsers, checkOldIsUnused, forget, lock, removeUsers, setTlsOnly, unlock };

@@ -8,38 +8,32 @@ const { Refusal } = require('../shared/deployment');
 const {
   INSTALL_PENDING_FILE,
   MASTER_NAME,
+  ROTATION_FILE,
   confPath,
   editFile,
   readFile,
   writeFiles
 } = require('../shared/deployment-folder');
 const { KEY, connectionsOf, whoIs } = require('../shared/migration');
+const { refuseOldLogins } = require('./old-logins');
 const { configure, masterOf, refuseIf } = require('./servers');
 
 /** @typedef {import('../shared/deployment').Deployment} Deployment */
 /** @typedef {import('../shared/deployment').Instance} Instance */
 /** @typedef {import('../shared/deployment-folder').DeploymentFolder} DeploymentFolder */
-
-/**
- * @typedef {object} Rotation
- * @property {number} startedAt milliseconds since the epoch
- * @property {Record<string, string>} replacements the new password for each old one
- */
-
-/** Holds the rotation between the two steps, so that a repeated step uses the same passwords. */
-const ROTATION_FILE = 'passwords.json';
+/** @typedef {import('../shared/deployment-folder').Rotation} Rotation */
 
 /**
  * @param {DeploymentFolder} folder
  * @returns {Rotation}
  */
-function startOrResume(folder) {
-  if (!fs.existsSync(ROTATION_FILE)) {
-    const current = [folder.passwords('redis'), folder.passwords('sentinel')].flatMap(Object.values);
-    const replacements = Object.fromEntries(current.map((old) => [old, randomBytes(24).toString('hex')]));
-    writeFiles({ [ROTATION_FILE]: JSON.stringify({ startedAt: Date.now(), replacements }) });
-  }
-  return JSON.parse(readFile(ROTATION_FILE));
+function startRotation(folder) {
+  const current = [folder.passwords('redis'), folder.passwords('sentinel')].flatMap(Object.values);
+  const replacements = Object.fromEntries(current.map((old) => [old, randomBytes(24).toString('hex')]));
+  const rotation = { startedAt: Date.now(), replacements };
+  folder.addRevision('new passwords');
+  writeFiles({ [ROTATION_FILE]: JSON.stringify(rotation) });
+  return rotation;
 }
 
 /**
@@ -56,7 +50,7 @@ function replaceInFolder({ servers }, { replacements }) {
     confPath(folder, 'sentinel'),
     `${folder}/server.env`
   ]);
-  // Only server.env and haproxy.cfg have to be installed. Folders of the first release have neither.
+  // Only server.env and haproxy.cfg have to be installed. Folders that commit 938bfc3 wrote have neither.
   const proxyConf = 'proxy/haproxy.cfg';
   if (fs.existsSync(proxyConf) && replace(readFile(proxyConf)) !== readFile(proxyConf)) {
     writeFiles({ [INSTALL_PENDING_FILE]: '' });
@@ -103,7 +97,7 @@ async function connectToAll(deployment) {
  * @param {{nodes: Instance[], sentinels: Instance[]}} servers
  */
 async function applyNewPasswords(folder, { nodes, sentinels }) {
-  const rotation = startOrResume(folder);
+  const rotation = folder.rotation() ?? startRotation(folder);
   const newPasswords = (/** @type {'redis' | 'sentinel'} */ kind) =>
     Object.fromEntries(
       Object.entries(folder.passwords(kind)).map(([user, old]) => [user, rotation.replacements[old] ?? old])
@@ -137,13 +131,13 @@ async function addPasswords(deployment) {
  * @returns {Promise<string>}
  */
 async function removeOldPasswords(deployment) {
-  if (!fs.existsSync(ROTATION_FILE))
-    return 'No password change is in progress, so there is no old password to remove.';
   const { folder } = deployment;
+  const rotation = folder.rotation();
+  if (!rotation) return 'No password change is in progress, so there is no old password to remove.';
   const { nodes, sentinels, master } = await connectToAll(deployment);
   // Redis does not show which password a connection has used, but an older connection cannot have used a new one.
   // It reports ages in whole seconds, which can be one too high.
-  const maxAgeSeconds = (Date.now() - startOrResume(folder).startedAt) / 1000 + 1;
+  const maxAgeSeconds = (Date.now() - rotation.startedAt) / 1000 + 1;
   const outdated = (await connectionsOf(master.client)).filter(
     ({ user, age }) => user === 'app' && Number(age) > maxAgeSeconds
   );
@@ -155,6 +149,7 @@ async function removeOldPasswords(deployment) {
       './servers.sh install'
     ]);
   }
+  await refuseOldLogins(folder, master, sentinels);
   await setPasswords(nodes, folder.passwords('redis'), ['resetpass']);
   await setPasswords(sentinels, folder.passwords('sentinel'), ['resetpass']);
   await saveConfiguration(nodes, sentinels);

@@ -13,14 +13,16 @@ const { CA_FILE } = require('./files');
 const DOCTOR = '(set -a; . ./app.env; redis-native doctor)';
 const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env; redis-native';
 
-/** @type {Step} */
-const PROXY = [
-  'Install the proxy on each host with drachtio, mediajam or scripts that use redis-cli. Point those clients to 127.0.0.1:6390, without a password:',
-  './servers.sh proxy HOST...'
-];
+const PROXY_TEXT =
+  'Install the proxy on each host with drachtio, mediajam or scripts that use redis-cli. Point those clients to 127.0.0.1:6390, without a password';
+const PROXY_COMMAND = './servers.sh proxy HOST...';
 
-/** @type {Step[]} */
-const NEW_DEPLOYMENT = [
+/**
+ * @param {string[]} ports
+ * @returns {Step[]}
+ */
+const newDeploymentSteps = (ports) => [
+  ['Open these TCP ports for the servers and the apps, and for nobody else:', ...ports],
   ['Install and start the servers, over ssh:', './servers.sh install'],
   ['On this host, and on each host with apps:', `sudo install -D -m 644 ca.crt ${CA_FILE}`],
   [
@@ -29,19 +31,33 @@ const NEW_DEPLOYMENT = [
     `(${AS_OPERATOR} doctor --failover)`
   ],
   ['Give each app the variables of app.env.'],
-  PROXY
+  [`${PROXY_TEXT}:`, PROXY_COMMAND]
 ];
 
-/** @type {Step[]} */
-const MIGRATION = [
-  ['Check that the servers can be installed:', './servers.sh check'],
+/**
+ * @param {string[]} ports
+ * @returns {Step[]} numbered as in docs/high-availability.md
+ */
+const migrationSteps = (ports) => [
+  [
+    'Open these TCP ports for the servers and the apps, and for nobody else. Then check the servers:',
+    ...ports,
+    './servers.sh check'
+  ],
   ['Add the new users to the old Redis:', 'redis-native move users'],
   ['Start its replicas and the Sentinels, over ssh:', './servers.sh install'],
-  PROXY,
-  ['Give each app the variables of app.env. This lists the clients that are left:', DOCTOR],
+  [
+    `${PROXY_TEXT}. Give each app the variables of app.env. doctor lists the clients that are left:`,
+    PROXY_COMMAND,
+    DOCTOR
+  ],
   ['Require passwords, and enable failovers:', 'redis-native move lock'],
   ['Move the master:', `(${AS_OPERATOR} failover)`],
-  ['Stop and disable the old Redis. Then:', 'redis-native move forget']
+  [
+    'Only if the first command succeeds, stop and disable the old Redis. Then run the second:',
+    'redis-native move forget --dry-run',
+    'redis-native move forget'
+  ]
 ];
 
 /**
@@ -71,11 +87,7 @@ function printNextSteps({ servers, old, memory }, folder) {
   const bin = path.dirname(process.argv[1]);
   const isOnPath = process.env.PATH?.split(path.delimiter).includes(bin) && !process.env.npm_command;
   const alias = isOnPath ? [] : [`alias redis-native=${quoted(quoted(process.argv[1]))}`];
-  /** @type {Step[]} */
-  const steps = [
-    ['Open these TCP ports for the servers and the apps, and for nobody else:', ...ports],
-    ...(old ? MIGRATION : NEW_DEPLOYMENT)
-  ];
+  const steps = old ? migrationSteps(ports) : newDeploymentSteps(ports);
   sayAsIs([
     '',
     'Continue in that folder:',

@@ -2,6 +2,7 @@
 
 // The options of `setup` that change an existing folder. `servers.sh install` then applies the files.
 
+const { X509Certificate, createPrivateKey } = require('node:crypto');
 const fs = require('node:fs');
 const { isIP } = require('node:net');
 const { toText } = require('../shared/address');
@@ -15,12 +16,13 @@ const {
   setLines,
   writeFiles
 } = require('../shared/deployment-folder');
+const { refuseOutdatedFolder } = require('../shared/outdated-folder');
 const { say } = require('../terminal/say');
 const { addressOf } = require('./addresses');
 const { SERVER_DAYS, certificateFiles, createCa } = require('./certificates');
 const { CA_FILE } = require('./files');
 const { generatedFiles } = require('./generated-files');
-const { withPasswords } = require('./template');
+const { template, withPasswords } = require('./template');
 
 /** @typedef {import('../shared/deployment-folder').DeploymentFolder} DeploymentFolder */
 
@@ -40,11 +42,18 @@ async function withDeployment(action) {
   }
 }
 
+/** @returns {Promise<DeploymentFolder>} rejects if the servers show that the folder is out of date */
+const currentFolder = () =>
+  withDeployment(async (deployment) => {
+    await refuseOutdatedFolder(deployment);
+    return deployment.folder;
+  });
+
 /** @param {DeploymentFolder} folder */
 function regenerateFiles(folder) {
   const { servers, old } = folder;
   const first = servers[0].folder;
-  // In folders of the first release, server.sh has the settings.
+  // In folders that commit 938bfc3 wrote, server.sh has the settings.
   const settings = readFile(
     fs.existsSync(`${first}/server.env`) ? `${first}/server.env` : `${first}/server.sh`
   );
@@ -63,10 +72,25 @@ function regenerateFiles(folder) {
   writeFiles(withPasswords(generatedFiles(layout, readFile('ca.crt')), passwords));
 }
 
+/**
+ * Commits 938bfc3 and a696826 did not write this setting. A value that the operator has set is kept.
+ * @param {DeploymentFolder} folder
+ */
+function addSyncDelay({ servers }) {
+  const name = 'repl-diskless-sync-delay';
+  const value = lineValue(template('redis.conf'), `${name} `);
+  for (const { folder } of servers) {
+    editFile(confPath(folder, 'redis'), (text) =>
+      setLines(text, { [name]: lineValue(text, `${name} `) ?? value })
+    );
+  }
+}
+
 /** Regenerates the scripts, and records the state of the running servers. */
 async function refresh() {
   await withDeployment(async (deployment) => {
     regenerateFiles(deployment.folder);
+    addSyncDelay(deployment.folder);
     const problem = await deployment.updateFolder();
     if (problem) say(`The state of the running servers was not recorded: ${problem}`);
   });
@@ -74,11 +98,18 @@ async function refresh() {
 
 /** @returns {Promise<string>} the message for the operator */
 async function update() {
+  await currentFolder();
   await refresh();
-  return 'This folder is up to date. Next: ./servers.sh install';
+  return 'This folder has the current scripts and settings. Next: ./servers.sh install';
 }
 
-const readCa = () => ({ key: readFile('ca.key'), crt: readFile('ca.crt') });
+function readCa() {
+  const ca = { key: readFile('ca.key'), crt: readFile('ca.crt') };
+  if (new X509Certificate(ca.crt).checkPrivateKey(createPrivateKey(ca.key))) return ca;
+  throw new Refusal(
+    'ca.key is not the key of the current CA. Copy the right one here, or delete it and run redis-native setup --renew to create a new CA.'
+  );
+}
 
 /** A certificate from a CA that the other servers or the apps do not trust yet would lock them out. */
 function checkCaIsDistributed() {
@@ -98,16 +129,18 @@ function checkCaIsDistributed() {
 
 /** @returns {Promise<string>} the message for the operator */
 async function renew() {
-  const { servers } = await withDeployment(async ({ folder }) => folder);
+  const folder = await currentFolder();
   if (!fs.existsSync('ca.key')) {
     // Everybody has to trust the new CA before a server presents a certificate from it.
     const ca = createCa();
     writeFiles({ 'ca.crt': ca.crt + readFile('ca.crt'), 'ca.key': ca.key, [INSTALL_PENDING_FILE]: NEW_CA });
+    folder.addRevision('new CA');
     await refresh();
     return `ca.key was missing, so a new CA was created. ca.crt now has the new and the old CA certificate. Next: ./servers.sh install, and copy ca.crt to ${CA_FILE} on every host with apps. Only then run redis-native setup --renew again.`;
   }
   checkCaIsDistributed();
-  writeFiles(Object.assign({}, ...servers.map((server) => certificateFiles(server, readCa()))));
+  writeFiles(Object.assign({}, ...folder.servers.map((server) => certificateFiles(server, readCa()))));
+  folder.addRevision('new certificates');
   await refresh();
   return `Each server has a new certificate, valid for ${SERVER_DAYS} days. Next: ./servers.sh install`;
 }
@@ -148,6 +181,7 @@ async function changeHost(deployment, oldHost, newHost) {
   for (const name of ['app.env', 'tls.env', 'plain.env']) {
     editFile(name, (text) => text.replace(/(?<=[=,])[^=,\s]+/g, replaceAddress));
   }
+  deployment.folder.addRevision(`${newHost} replaces ${oldHost}`);
   // The rename comes last, so an interrupted run can be repeated.
   fs.renameSync(oldHost, newHost);
 }
@@ -162,6 +196,7 @@ async function replace(hosts) {
     throw new Refusal('--replace takes hosts without ports. The new server uses the ports of the old one.');
   }
   const [oldHost, newHost] = addresses.map(({ host }) => host);
+  await currentFolder();
   await withDeployment((deployment) => changeHost(deployment, oldHost, newHost));
   await refresh();
   return `${newHost} replaces ${oldHost} in this folder. Next: ./servers.sh install, then redis-native move forget. Give each app the new app.env at its next restart.`;

@@ -3,6 +3,7 @@
 // The folder that `setup` writes. Its files are the only description of the deployment, so changes that an
 // operator makes to them are kept.
 
+const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');
 const { toText } = require('./address');
@@ -29,9 +30,17 @@ const { TLS_ABOVE } = require('./migration');
  * @property {boolean} isMigrating whether the old Redis is still part of the deployment
  */
 
+/**
+ * @typedef {object} Rotation
+ * @property {number} startedAt milliseconds since the epoch
+ * @property {Record<string, string>} replacements the new password for each old one
+ */
+
 const MASTER_NAME = 'mymaster';
 /** Marks changes that every host needs before the next step. A complete `servers.sh install` deletes this file. */
 const INSTALL_PENDING_FILE = 'install-pending';
+/** Holds the rotation between the two steps of `move passwords`, so that a repeated step uses the same passwords. */
+const ROTATION_FILE = 'passwords.json';
 
 /**
  * Sets lines of a configuration file. A line that is commented out is reused, and a missing one is appended.
@@ -145,6 +154,24 @@ class DeploymentFolder {
   }
 
   /**
+   * Records a change that an older copy of the folder would undo. server.sh refuses a copy that lacks the last
+   * revision that it has installed.
+   * @param {string} change
+   */
+  addRevision(change) {
+    const revision = `${new Date().toISOString()} ${change} ${randomBytes(4).toString('hex')}\n`;
+    for (const { folder } of this.servers) {
+      const name = `${folder}/revisions`;
+      writeFiles({ [name]: (fs.existsSync(name) ? readFile(name) : '') + revision });
+    }
+  }
+
+  /** @returns {Rotation | undefined} the change of passwords that is in progress */
+  rotation() {
+    return fs.existsSync(ROTATION_FILE) ? JSON.parse(readFile(ROTATION_FILE)) : undefined;
+  }
+
+  /**
    * Writes the state into the files, so that a server that is installed later fits in.
    * @param {State} state
    */
@@ -214,6 +241,7 @@ class DeploymentFolder {
 exports.DeploymentFolder = DeploymentFolder;
 exports.INSTALL_PENDING_FILE = INSTALL_PENDING_FILE;
 exports.MASTER_NAME = MASTER_NAME;
+exports.ROTATION_FILE = ROTATION_FILE;
 exports.confPath = confPath;
 exports.editFile = editFile;
 exports.lineValue = lineValue;

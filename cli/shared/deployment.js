@@ -31,7 +31,7 @@ class Deployment {
   /**
    * New servers are reached over TLS, because their TLS ports are open at every step of a migration.
    * @param {Address} address
-   * @returns {Promise<{instance?: Instance, problem: string}>}
+   * @returns {Promise<{instance?: Instance, problem: string, rejectsLogin: boolean}>}
    */
   async tryConnect(address) {
     const { host } = address;
@@ -45,7 +45,8 @@ class Deployment {
       password: this.folder.passwords('redis').operator
     });
     const problem = `cannot connect to ${toText({ host, port })}: ${reach.message}`;
-    return { instance: client && this.#track(address, client), problem };
+    const rejectsLogin = reach.code === 'ERR_REDIS_AUTH';
+    return { instance: client && this.#track(address, client), problem, rejectsLogin };
   }
 
   /**

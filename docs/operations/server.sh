@@ -3,20 +3,22 @@
 # can be repeated. A master hands over to a replica before it stops.
 #   check            checks that this server can be installed; installs nothing
 #   install          copies this folder to /etc/jambonz-redis and starts both. On an installed server it updates scripts,
-#                    units and certificates, and keeps redis.conf, sentinel.conf and compose.yaml
+#                    units and certificates, and keeps the settings in redis.conf, sentinel.conf and compose.yaml
 #   stop             stops both and keeps them from starting at boot; deletes nothing
 #   restart          restarts both with the installed version, or with the image in compose.yaml
 #   backup           saves both configuration files, because an older version cannot read those of a newer one
 #   restore          restarts a replica with the saved files and without data, which it then copies from the master
 #   stop-sentinel
 #   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
-# redis-node.service uses hand-over, and servers.sh uses is-master, send-data, receive-data and load-data.
+# redis-node.service uses hand-over, and servers.sh uses check-folder, is-master, send-data, receive-data and load-data.
 set -eu
 FOLDER=/etc/jambonz-redis
 MIN_VERSION=6.2
 # During a migration, each TLS port is this far above its plain-text port.
 TLS_ABOVE=100
 SYNC_TIMEOUT_SECONDS=300
+# servers.sh recognises this exit code.
+OUTDATED=3
 action=${1:-}
 
 fail() {
@@ -56,7 +58,7 @@ control() { # start|stop|restart|disable|is-running redis|sentinel
 state_of() { if control is-running "$1"; then echo running; else echo stopped; fi; }
 
 report_failure() {
-  [ "$1" != 0 ] || return 0
+  [ "$1" != 0 ] && [ "$1" != $OUTDATED ] || return 0
   if is_installed && cd $FOLDER; then
     echo "The data node is $(state_of redis), and the Sentinel is $(state_of sentinel)." >&2
   else
@@ -113,7 +115,8 @@ is_master() { [ "$(query_node ROLE | head -n 1)" = master ]; }
 
 hand_over() {
   tool "CLI=$CLI" "CLI_OPTIONS=--user operator --tls --cacert $CA_FILE" "NODE=127.0.0.1:$TLS_PORT" \
-    "SENTINELS=$OTHER_SENTINELS" MASTER_NAME=mymaster sh -c "$(cat prestop.sh)" </dev/null
+    "SENTINELS=$OTHER_SENTINELS" "LOCAL_SENTINEL=127.0.0.1:$(setting sentinel/sentinel.conf tls-port)" \
+    MASTER_NAME=mymaster sh -c "$(cat prestop.sh)" </dev/null
 }
 
 # With systemd, redis-node.service hands over whenever it stops.
@@ -141,13 +144,34 @@ available_version() {
   fi
 }
 
-check() {
-  if is_installed; then
-    # After a change of the CA, ca.crt has the old and the new certificate.
-    grep -v '^-' $FOLDER/redis/tls/ca.crt | grep -qxFf redis/tls/ca.crt ||
-      refuse "$FOLDER belongs to another deployment. Stop that deployment, and move its folder away."
-    return
+refuse_outdated() {
+  echo "Nothing was changed. This copy of the deployment folder is out of date: $*" >&2
+  exit $OUTDATED
+}
+
+# Redis replaces a password with its hash when it rewrites the file. Users in an ACL file are not checked.
+accepts_password() {
+  rule=$(grep '^user operator ' $FOLDER/redis/redis.conf) || return 0
+  hash=$(printf %s "$REDISCLI_AUTH" | sha256sum | cut -d ' ' -f 1)
+  case "$rule " in *" >$REDISCLI_AUTH "* | *" #$hash "*) ;; *) return 1 ;; esac
+}
+
+# The file "revisions" has a line for each change of passwords, certificates or addresses. Before the first, it is missing.
+check_folder() {
+  is_installed || return 0
+  # After a change of the CA, ca.crt has the old and the new certificate.
+  grep -v '^-' $FOLDER/redis/tls/ca.crt | grep -qxFf redis/tls/ca.crt ||
+    refuse "$FOLDER belongs to another deployment. Stop that deployment, and move its folder away."
+  if [ -s $FOLDER/revisions ]; then
+    revision=$(tail -n 1 $FOLDER/revisions)
+    grep -qsxF "$revision" revisions || refuse_outdated "it lacks this server's revision \"$revision\"."
   fi
+  accepts_password || refuse_outdated "this server has other passwords."
+}
+
+check() {
+  check_folder
+  ! is_installed || return 0
   [ -f redis/tls/redis.key ] || refuse "This server has no certificate. Run redis-native setup --renew."
   if uses_compose; then
     docker compose pull --quiet
@@ -165,7 +189,8 @@ check() {
     refuse "This server offers $PACKAGE ${version:-in no version}, and the deployment needs $MIN_VERSION or newer. $advice"
   [ "$version" = "${VERSION:-$version}" ] ||
     refuse "This server offers $PACKAGE $version, and the old Redis has $VERSION. $advice"
-  for port in $(cat redis/redis.conf sentinel/sentinel.conf | sed -n 's/^\(tls-\)\{0,1\}port //p'); do
+  ports=$(sed -n 's/^\(tls-\)\{0,1\}port //p' redis/redis.conf sentinel/sentinel.conf)
+  for port in $ports; do
     [ -z "$(ss -Hltn "sport = :$port")" ] ||
       refuse "Port $port is in use; sudo ss -ltnp shows the process. Disable that service, or use other ports."
   done
@@ -246,8 +271,16 @@ reload_certificates() {
   rm reload-pending
 }
 
+# Gives an installed node a setting that its redis.conf lacks. A node that is stopped reads it at its start.
+add_setting() { # NAME VALUE
+  [ -n "$2" ] && [ -z "$(setting redis/redis.conf "$1")" ] || return 0
+  query_node CONFIG SET "$1" "$2" >/dev/null
+  printf '\n%s %s\n' "$1" "$2" >>redis/redis.conf
+}
+
 install_server() {
   check
+  sync_delay=$(setting redis/redis.conf repl-diskless-sync-delay)
   install -d -m 755 $FOLDER
   if is_installed; then
     update_certificates
@@ -260,7 +293,7 @@ install_server() {
     fi
     install_configuration
   fi
-  for file in server.sh server.env prestop.sh deployment.tar; do
+  for file in server.sh server.env prestop.sh deployment.tar revisions; do
     [ ! -f $file ] || cmp -s $file $FOLDER/$file || install -m 600 $file $FOLDER
   done
   if ! uses_compose; then
@@ -269,6 +302,7 @@ install_server() {
   fi
   cd $FOLDER
   load_settings
+  add_setting repl-diskless-sync-delay "$sync_delay"
   start_both
   [ ! -f reload-pending ] || reload_certificates
 }
@@ -345,16 +379,17 @@ load_settings() {
 
 [ "$(id -u)" = 0 ] || fail "Run this as root."
 case $action in
-check | install) cd "$(dirname "$0")" ;;
+check | check-folder | install) cd "$(dirname "$0")" ;;
 *) cd $FOLDER ;;
 esac
 load_settings
 case $action in
-check | hand-over | is-master | send-data | receive-data) ;;
+check | check-folder | hand-over | is-master | send-data | receive-data) ;;
 *) trap 'report_failure $?' EXIT ;;
 esac
 case $action in
 check) check ;;
+check-folder) check_folder ;;
 install) install_server ;;
 stop)
   hand_over_container

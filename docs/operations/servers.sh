@@ -9,6 +9,9 @@ USAGE='usage: servers.sh ACTION [SERVER...]    on all servers, or on those named
        servers.sh backup-data FILE      saves a snapshot of all data
        servers.sh restore-data FILE     replaces all data with a snapshot
 Without a SERVER, install also updates the proxies.'
+# The exit codes of server.sh for an outdated folder, and of ssh for a host that it cannot reach.
+OUTDATED=3
+UNREACHABLE=255
 
 fail() {
   echo "$*" >&2
@@ -18,12 +21,13 @@ fail() {
 # The file "proxies" lists the hosts that have a proxy.
 proxy_hosts() { cat proxies 2>/dev/null || true; }
 
+# shellcheck disable=SC2029 # the action is expanded here
 run() { ssh "$1" sudo sh /etc/jambonz-redis/server.sh "$2"; } # SERVER ACTION
 
 # Unpacks stdin into a temporary folder on a host, and runs a script there.
 run_uploaded() { # HOST SCRIPT ACTION
   # shellcheck disable=SC2029 # the script and the action are expanded here
-  ssh "$1" "d=\$(mktemp -d) && trap 'sudo rm -r \$d' EXIT && tar -C \$d -xf - && sudo sh \$d/$2 $3"
+  ssh -o ConnectTimeout=10 "$1" "d=\$(mktemp -d) && trap 'sudo rm -r \$d' EXIT && tar -C \$d -xf - && sudo sh \$d/$2 $3"
 }
 
 upload_server() { # SERVER ACTION
@@ -33,6 +37,21 @@ upload_server() { # SERVER ACTION
   tar -cf "$temporary/deployment.tar" --exclude '*.key' --exclude redis.crt \
     .gitignore ca.crt servers.sh proxy ./*.env $SERVERS $(ls proxies move.json passwords.json 2>/dev/null)
   tar -cf - -C "./$1" . -C "$temporary" deployment.tar | run_uploaded "$1" server.sh "$2"
+}
+
+# An outdated copy of this folder would install old passwords and certificates. A new server or a proxy cannot detect
+# that, so every server that can be reached checks the folder before any host is changed.
+check_folder() {
+  for server in $SERVERS; do
+    status=0
+    upload_server "$server" check-folder || status=$?
+    case $status in
+    0 | "$UNREACHABLE") ;;
+    "$OUTDATED") fail "Use the current folder, or fetch it from $server:
+  mkdir -m 700 ../redis-current && ssh $server sudo cat /etc/jambonz-redis/deployment.tar | tar -C ../redis-current -xf - && cp ca.key ../redis-current" ;;
+    *) fail "The check of this folder failed on $server, so no host was changed." ;;
+    esac
+  done
 }
 
 perform() { # ACTION HOST
@@ -101,6 +120,8 @@ umask 077
 temporary=$(mktemp -d)
 trap 'rm -r "$temporary"' EXIT
 failures=
+
+case $action in check | install | proxy) check_folder ;; esac
 
 # shellcheck disable=SC2046,SC2048,SC2086 # lists of names
 case $action in
