@@ -162,6 +162,13 @@ describe('events of the client', () => {
       [{ warning: { code: 'EX', message: 'polling' } }, 'redis warning: polling']
     ]);
   });
+
+  it('log a failover that may have lost writes at error level', () => {
+    const commands = { longestWait: 0, maybeExecuted: 0, expired: 0, abandoned: 3 };
+    const lines = emit(['failover', { from: 'a', to: 'b', commands }]);
+    assert.deepEqual(lines.info, []);
+    assert.match(lines.error[0][1], /3 acknowledged writes are possibly lost/);
+  });
 });
 
 describe('a logger', () => {

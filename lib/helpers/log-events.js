@@ -167,9 +167,10 @@ function logEvents(client, logger) {
     if (err instanceof ConnectionError) errors.report(err);
     else errors.write(err);
   });
-  client.on('failover', (report) =>
-    logger.info({ failover: report }, `redis failover: ${summarizeFailover(report)}`)
-  );
+  client.on('failover', (report) => {
+    const level = report.commands.abandoned > 0 ? 'error' : 'info';
+    logger[level]({ failover: report }, `redis failover: ${summarizeFailover(report)}`);
+  });
   client.on('warning', (warning) => {
     const level = SEVERE_WARNINGS.has(warning?.code) ? 'error' : 'info';
     logger[level]({ warning }, `redis warning: ${warning?.message}`);
