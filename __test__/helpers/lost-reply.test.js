@@ -8,6 +8,7 @@ const { after, before, beforeEach, describe, it } = require('node:test');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { onIoredis, ours } = require('../support/implementations');
+const { pollUntil } = require('../support/poll-until');
 const { RecordingLogger } = require('../support/recording-logger');
 
 describe('after a lost reply', { skip: onIoredis && 'ioredis sends such commands again' }, () => {
@@ -65,6 +66,18 @@ describe('after a lost reply', { skip: onIoredis && 'ioredis sends such commands
     const left = await server.cli('ZRANGE', 'queue', '0', '-1');
     assert.deepEqual([...taken, ...left].sort(), ['3:other', ...['a', 'b']].sort());
     assertLogged();
+  });
+
+  it('retrieveByPatternSortedSet removes an item whose first removal was not executed', async () => {
+    await proxy.setMode('pass');
+    await server.cli('ZADD', 'queue', '1', '1:caller');
+    await server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
+    const taken = helpers.retrieveByPatternSortedSet('queue', '*:caller');
+    const waiting = async () => /id=(\d+) .*cmd=zrem/.exec(await server.cli('CLIENT', 'LIST'))?.[1];
+    await pollUntil(waiting);
+    await server.cli('CLIENT', 'KILL', 'ID', await waiting());
+    await server.cli('CLIENT', 'UNPAUSE');
+    assert.deepEqual([await taken, await server.cli('ZCARD', 'queue')], [['caller'], 0]);
   });
 
   it('createHash rejects', async () => {

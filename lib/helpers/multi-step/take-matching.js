@@ -1,58 +1,65 @@
 'use strict';
 
+const { ReplyError } = require('../../errors');
 const { PIPELINE_SIZE, memberPages } = require('./pages');
 const { pipelined } = require('./pipelined');
-const { unwrap } = require('../results');
+
+/** @typedef {import('../types').Client} Client */
+/** @typedef {{ isTaken: boolean, error?: any }} Outcome */
 
 /**
  * Removes the matching members from a sorted set, and returns those that this process has removed. ZREM
- * returns 0 if another process has taken the member since the scan. ZREM is not retried after a lost reply,
- * because the retry would return 0 and the queued call would be lost.
- * @param {import('../types').Client} client
+ * returns 0 if another process has taken the member since the scan. The client must not retry it after a lost
+ * reply, because the retry would return 0 and the queued call would be lost.
+ * @param {Client} client
  * @param {string} sortedSet
  * @param {string} pattern
- * @returns {Promise<{ members: string[], error?: unknown }>} after an error, the members removed before it
+ * @returns {Promise<{ members: string[], error?: unknown }>} all removed members, and the first error
  */
 async function takeMatching(client, sortedSet, pattern) {
   /** @type {string[]} */
   const members = [];
+  let error;
   const withoutRetry = client.withOptions({ retry: 'never' });
   try {
     for await (const page of memberPages(client, sortedSet, pattern)) {
       for await (const { slice, results } of pipelined(withoutRetry, [page], PIPELINE_SIZE, (batch, m) =>
         batch.zrem(sortedSet, m)
       )) {
-        members.push(...(await removedMembers(client, sortedSet, slice, results)));
-        results.forEach(unwrap);
+        const outcomes = await Promise.all(
+          results.map((it, i) => outcomeOf(client, sortedSet, slice[i], it))
+        );
+        members.push(...slice.filter((_, i) => outcomes[i].isTaken));
+        error ??= outcomes.find((outcome) => outcome.error)?.error;
+        if (outcomes.some((outcome) => outcome.error && !outcome.isTaken)) return { members, error };
       }
     }
-    return { members };
-  } catch (error) {
     return { members, error };
+  } catch (err) {
+    return { members, error: error ?? err };
   }
 }
 
-/** @param {any} error */
-const mayHaveExecuted = (error) => error?.executed === 'maybe';
-
 /**
- * Returns the members of a slice that were removed. All replies are checked, even after an error, because a
- * member that is removed and not returned would be a lost call.
- * @param {import('../types').Client} client
+ * Finds out whether this process has removed a member, and sends ZREM again if the first one had no effect.
+ * @param {Client} client
  * @param {string} sortedSet
- * @param {string[]} slice
- * @param {import('../types').Result[]} results
+ * @param {string} member
+ * @param {import('../types').Result} result of the first ZREM
+ * @returns {Promise<Outcome>}
  */
-async function removedMembers(client, sortedSet, slice, results) {
-  const members = [];
-  for (let i = 0; i < slice.length; i++) {
-    const [error, count] = results[i];
-    if (count === 1) members.push(slice[i]);
-    // The reply was lost. If the member is gone, this process is taken to have removed it.
-    else if (mayHaveExecuted(error) && (await client.zscore(sortedSet, slice[i])) === null)
-      members.push(slice[i]);
+async function outcomeOf(client, sortedSet, member, [firstError, count]) {
+  const error = /** @type {any} */ (firstError);
+  if (!error) return { isTaken: count === 1 };
+  const isReplyLost = error.executed === 'maybe' && error.reply === undefined;
+  if (!isReplyLost && !(error instanceof ReplyError)) return { isTaken: error.reply === 1, error };
+  try {
+    // If the member is gone, this process is taken to have removed it.
+    if (isReplyLost && (await client.zscore(sortedSet, member)) === null) return { isTaken: true, error };
+    return { isTaken: (await client.zrem(sortedSet, member)) === 1 };
+  } catch (/** @type {any} */ err) {
+    return { isTaken: err.reply === 1, error: err };
   }
-  return members;
 }
 
 module.exports = { takeMatching };
