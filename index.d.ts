@@ -415,8 +415,8 @@ declare namespace createHelpers {
      */
     waitReplicas?: number | undefined;
     /**
-     * The timeout for `waitReplicas`. When it expires, the write is rejected with ERR_REDIS_NOT_REPLICATED.
-     * Range: 1 to 60,000. Default: 1,000.
+     * The timeout for `waitReplicas`, from when a write is sent. When it expires, the write is rejected with
+     * ERR_REDIS_NOT_REPLICATED. Range: 1 to 60,000. Default: 1,000.
      */
     waitTimeout?: number | undefined;
 
@@ -1331,6 +1331,11 @@ declare namespace createHelpers {
     executed: 'no' | 'maybe' | 'yes';
     /** The command that failed. */
     command: { name: string };
+    /**
+     * The server's reply, if it has executed a write that failed afterwards, as with ERR_REDIS_NOT_REPLICATED. It may
+     * be a popped item. For a transaction, it is the reply to EXEC. It is not enumerable, so loggers omit it.
+     */
+    readonly reply?: unknown;
   }
 
   export type CommandErrorCode =

@@ -35,3 +35,4 @@ mod sync;
 mod tests;
 mod time;
 mod tls;
+mod trace;

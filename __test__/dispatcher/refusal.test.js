@@ -81,11 +81,30 @@ describe('an error reply that means that the command was not executed', () => {
     ];
     const settled = [];
     for (const write of writes) write.then(() => settled.push(write));
-    for (let n = 0; n < 50; n++) assert.equal(await client.llen('l'), 0);
+    for (let n = 0; n < 50; n++) assert.equal(await client.llen('other'), 0);
     assert.deepEqual(settled, []);
     await follow();
     await Promise.all(writes);
     assert.deepEqual(await client.lrange('l', 0, -1), ['1', '2', '3', '4', '5', '6']);
+  });
+
+  it('never lets a read miss an earlier write of its key that then succeeds', async () => {
+    await demandReplicas(1);
+    const client = connect();
+    const first = client.pipeline().set('a', 1).get('a').exec();
+    await client.get('other');
+    const second = Promise.all([client.hset('h', 'f', 2), client.hgetall('h')]);
+    await client.get('other');
+    await demandReplicas(0);
+    assert.deepEqual((await first).flat(), [null, 'OK', null, '1']);
+    assert.deepEqual(await second, [1, { f: '2' }]);
+  });
+
+  it('is returned early if a read waits for the write, as in ioredis', async () => {
+    await demandReplicas(1);
+    const client = connect({ commandDeadline: 600_000 });
+    const [[error], read] = await client.pipeline().set('a', 1).get('a').exec();
+    assert.deepEqual([error.code, read], ['NOREPLICAS', [null, null]]);
   });
 
   it('is returned if a later write was executed, which a retry would undo', async () => {
@@ -141,7 +160,7 @@ describe('an error reply that means that the command was not executed', () => {
     await demandReplicas(1);
     const client = connect({ commandDeadline: 300 });
     const writes = [client.incr('n'), client.multi().incr('n').exec(), client.set('k', 'v')];
-    assert.equal(await client.get('n'), null);
+    assert.equal(await client.get('other'), null);
     for (const { reason } of await Promise.allSettled(writes)) {
       assert.deepEqual([reason.name, reason.code], ['ReplyError', 'NOREPLICAS']);
     }

@@ -3,9 +3,13 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
+const { inspect } = require('node:util');
+const { condaServer } = require('../../scripts/servers/conda-forge');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
+const { ours } = require('../support/implementations');
 const { pollUntil } = require('../support/poll-until');
+const { RecordingLogger } = require('../support/recording-logger');
 
 async function redisFor(t) {
   const redis = await startRedis();
@@ -51,11 +55,11 @@ describe('waitReplicas', { concurrency: true }, () => {
   it('rejects each write without a replica, executes it once, and recovers with the replica', async (t) => {
     const { master, replica, client, patient } = await replicatedRedis(t, { waitTimeout: 500 });
     replica.pause();
-    const writes = [];
-    for (let n = 0; n < 50; n++) {
-      writes.push(assert.rejects(client.incr('n'), { code: 'ERR_REDIS_NOT_REPLICATED', executed: 'yes' }));
-      await new Promise(setImmediate);
-    }
+    const write = () =>
+      assert.rejects(client.incr('n'), { code: 'ERR_REDIS_NOT_REPLICATED', executed: 'yes' });
+    const writes = [write()];
+    await new Promise(setImmediate);
+    writes.push(...Array.from({ length: 49 }, write));
     await Promise.all(writes);
     assert.ok((await waitCalls(master)) <= 2);
     replica.resume();
@@ -97,6 +101,77 @@ describe('waitReplicas', { concurrency: true }, () => {
     await master.cli('CONFIG', 'SET', 'requirepass', 'changed');
     await master.cli('CLIENT', 'KILL', 'ID', id);
     await rejected;
+  });
+
+  it('passes the reply with the error, also that of a blocking pop or a transaction', async (t) => {
+    const { replica, client, patient } = await replicatedRedis(t, { waitTimeout: 100 });
+    await patient.rpush('jobs', 'secret-1', 'secret-2', 'secret-3', 'secret-4');
+    replica.pause();
+    const replyOf = async (command) => {
+      const error = await command.then(assert.fail, (reason) => reason);
+      assert.equal(error.code, 'ERR_REDIS_NOT_REPLICATED');
+      assert.doesNotMatch(inspect(error) + JSON.stringify(error), /secret/);
+      return error.reply;
+    };
+    assert.equal(await replyOf(client.lpop('jobs')), 'secret-1');
+    assert.deepEqual(await replyOf(client.multi().lpop('jobs').llen('jobs').exec()), ['secret-2', 2]);
+    // The second blocking pop uses an auxiliary connection.
+    const popped = await Promise.all([replyOf(client.blpop('jobs', 0)), replyOf(client.brpop('jobs', 0))]);
+    assert.deepEqual(popped, [
+      ['jobs', 'secret-3'],
+      ['jobs', 'secret-4']
+    ]);
+    assert.equal(await client.blpop('jobs', 0.01), null);
+  });
+
+  it('lets helpers return what they have popped, while locks still fail', async (t) => {
+    const { host, port } = await redisFor(t);
+    const logger = new RecordingLogger();
+    const helpers = ours({ host, port, waitReplicas: 1, waitTimeout: 20 }, logger);
+    t.after(() => helpers.client.disconnect());
+    await helpers.pushBack('list', 'item');
+    for (const caller of ['first', 'second']) await helpers.addToSortedSet('queue', caller);
+    logger.clear();
+    assert.equal(await helpers.popFront('list'), 'item');
+    assert.deepEqual(await helpers.retrieveByPatternSortedSet('queue', '*second'), ['second']);
+    assert.equal(await helpers.retrieveFromSortedSet('queue'), 'first');
+    assert.equal(await helpers.addKeyNx('lock', 'me'), undefined);
+    await assert.rejects(helpers.createHash('conference', { owner: 'me' }));
+    const codes = logger.lines.error.map(([error]) => error.code);
+    assert.deepEqual(codes, Array(5).fill('ERR_REDIS_NOT_REPLICATED'));
+  });
+
+  it('holds writes, but not other reads, until a new master has a replica', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    await cluster.settled();
+    const { client } = clientFor(t, cluster, { waitReplicas: 1, waitTimeout: 500 });
+    await client.ping();
+    const setMasterauth = (value) =>
+      Promise.all(cluster.nodes.map((it) => it.cli('CONFIG', 'SET', 'masterauth', value)));
+    await setMasterauth('wrong');
+    await Promise.all([once(client, 'failover'), cluster.failover()]);
+    const write = client.incr('n');
+    assert.equal(await client.get('other'), null);
+    const master = await cluster.masterNode();
+    assert.equal(await master.cli('GET', 'n'), null);
+    await setMasterauth('');
+    assert.equal(await write, 1);
+  });
+
+  it('covers a write that changes nothing, for the documented user on Redis 8', async (t) => {
+    const cluster = await clusterFor(t, {
+      binary: await condaServer('redis-8.8'),
+      settings: 'documented',
+      replicas: 1,
+      sentinels: 1,
+      downAfter: 10_000
+    });
+    const { client } = openClient(t, { ...cluster.clientOptions, waitReplicas: 1, waitTimeout: 2000 });
+    await client.set('k', 'v');
+    cluster.replicas[0].pause();
+    await cluster.master.cli('SADD', 'servers', 'first');
+    await assert.rejects(client.sadd('servers', 'first'), { code: 'ERR_REDIS_NOT_REPLICATED' });
+    assert.deepEqual((await client.keys('*')).sort(), ['k', 'servers']);
   });
 
   it('never sends a rejected write to the next master', async (t) => {

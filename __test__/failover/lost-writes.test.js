@@ -42,6 +42,19 @@ describe('acknowledged writes that the new master lacks', { concurrency: true },
     });
   }
 
+  it('are counted if they were sent beside a blocking command', async (t) => {
+    let blocked;
+    const { client, commands } = await failOverToLaggingReplica(t, {}, async (app) => {
+      blocked = app.blpop('jobs', 0);
+      for (let n = 0; n < 20; n++) await app.incr('n');
+    });
+    await client.rpush('jobs', 'job');
+    await blocked;
+    // SELECT closes the idle auxiliary connection.
+    await client.select(1);
+    assert.deepEqual([commands.abandoned, client.stats().possiblyLostWrites], [20, 20]);
+  });
+
   it('are counted with all recent writes if the ACL denies INFO and ROLE', async (t) => {
     const setup = { rights: '-@dangerous' };
     const { commands, replica } = await failOverToLaggingReplica(t, setup, (app) => app.incr('n'));

@@ -8,6 +8,7 @@ const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { behindProxies, clientFor, clusterFor } = require('../chaos/test-kit');
+const { ours } = require('../support/implementations');
 
 /**
  * Appends numbers to a list at a steady rate.
@@ -130,6 +131,24 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     const [{ commands }] = await over;
     assert.deepEqual([commands.madeAgain, commands.abandoned], [1, 0]);
     assert.deepEqual(await cluster.master.cli('LRANGE', 'callers', 0, -1), ['second']);
+  });
+
+  it('are replayed for the counters of the helpers, but not for createHash, which is a lock', async (t) => {
+    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const { client, addKey, createHash, decrKeyIfExists } = ours(cluster.clientOptions);
+    t.after(() => client.disconnect());
+    await Promise.all([createHash('conference', { owner: 'first' }), addKey('calls', 5)]);
+    await client.wait(2, 0);
+    const followed = once(client, 'node').then(() => cluster.sentinels[0].pause());
+    await Promise.all([followed, cluster.sentinels[0].cli('SENTINEL', 'FAILOVER', cluster.name)]);
+    const over = once(client, 'failover');
+    assert.equal(await decrKeyIfExists('calls'), 4);
+    const created = createHash('conference', { owner: 'second' });
+    await cluster.master.cli('DEL', 'conference');
+    cluster.sentinels[0].kill();
+    assert.equal(await created, true);
+    assert.equal((await over)[0].commands.madeAgain, 1);
+    assert.equal(await cluster.master.cli('GET', 'calls'), '4');
   });
 
   it('resolve with the reply of the new master, so that no element is popped twice', async (t) => {

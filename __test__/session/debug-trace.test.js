@@ -27,7 +27,12 @@ async function stderrWith(NODE_DEBUG) {
       await client.set('secret-key', 'secret-value');
       client.disconnect(true);
       await client.get('secret-key');
-      await client.quit();
+      const id = await client.client('ID');
+      const blocked = client.xread('BLOCK', 0, 'STREAMS', 'secret-stream', '$').catch(() => {});
+      await client.client('KILL', 'ID', id);
+      await new Promise((resolve) => client.stats().commands.retried ? resolve() : client.once('ready', resolve));
+      client.disconnect();
+      await blocked;
       const rejected = new Redis({ ...options, password: 'secret-but-wrong' }).on('error', () => {});
       await rejected.ping().catch(() => {});
       rejected.disconnect();
@@ -43,7 +48,8 @@ describe('the debug trace', () => {
       assert.match(trace, /^REDIS-NATIVE \d+: \d{13} client 1: Connect -> .*Dial /m);
       assert.match(trace, /client 1: DialReady\(1, Master\) -> .*Attach /);
       assert.match(trace, /client 1: Reconnect -> .*Detach /);
-      assert.match(trace, /client 2: DialFailed.*WRONGPASS/);
+      assert.match(trace, /client 1: request \d+: Interrupted \{ flags: .*BLOCKING.* -> Retry$/m);
+      assert.match(trace, /client 3: DialFailed.*WRONGPASS/);
       assert.doesNotMatch(trace, /secret/);
     });
   }

@@ -7,7 +7,10 @@ const assert = require('node:assert/strict');
 const net = require('node:net');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { openClient } = require('../chaos/test-kit');
+const { runChild } = require('../support/child');
+const { pollUntil } = require('../support/poll-until');
 const { startServer } = require('../support/scripted-server');
 
 let server;
@@ -63,6 +66,35 @@ describe('a silent connection', () => {
       problems.filter(({ code }) => code !== 'REDIS_NODE_SILENT' && code !== 'REDIS_COMMAND_UNAVAILABLE'),
       []
     );
+  });
+
+  it('gets no further non-idempotent writes, so that they survive a crash of the server', async (t) => {
+    const own = await startRedis();
+    t.after(() => own.stop());
+    const { client } = open(t, { port: own.port, suspectAfter: 60_000 });
+    await client.ping();
+    own.pause();
+    const first = assert.rejects(client.rpush('l', 'first'), { code: 'ERR_REDIS_MAYBE_EXECUTED' });
+    // The test needs silence of more than two round trips, and a round trip counts as at most a second.
+    await sleep(2_100);
+    const later = [client.rpush('l', 'second'), client.rpush('l', 'third')];
+    await new Promise(setImmediate);
+    await own.restart();
+    await first;
+    assert.deepEqual(await Promise.all(later), [1, 2]);
+  });
+
+  it('still gets a held write when the process exits', async () => {
+    const busy = "local t = redis.call('time')[1] + 3 while redis.call('time')[1] + 0 < t do end";
+    const script = `
+      const client = new Redis(options);
+      client.ping().then(() => {
+        client.eval(${JSON.stringify(busy)}, 0);
+        setTimeout(() => client.incr('n'), 100);
+        setTimeout(() => process.exit(0), 110);
+      });`;
+    assert.equal((await runChild(script, { port: server.port })).code, 0);
+    await pollUntil(async () => (await server.cli('GET', 'n')) === '1');
   });
 
   it('is kept while a large value is transferred over a slow network', async (t) => {

@@ -46,6 +46,7 @@ class AuxConnection extends Connection {
     if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
     super(options, (notice) => this.onAuxNotice(notice), core.onUnhandled, core.metrics);
     this.core = core;
+    this.native.countWritesWith(core.connection.native);
     // The main connection decides whether an idle client keeps the process alive.
     this.isReferenced = false;
     this.database = database;
@@ -201,7 +202,7 @@ class AuxConnection extends Connection {
     if (isConnectFailure && this.core.connection.native.health().node) this.fallBackToMain();
     const isReturned = this.state === 'failing' && (isConnectFailure || error.code === 'ERR_REDIS_CLOSED');
     const canResend = () => error.executed === 'no' || (request.flags & (IDEMPOTENT | BLOCKING_POP)) !== 0;
-    if (isReturned && canResend()) this.returned.push(request);
+    if (isReturned && canResend() && !('reply' in error)) this.returned.push(request);
     else super.fail(pending, error, this.core.isClosing ? this.core.connection.ended : this.ended);
   }
 

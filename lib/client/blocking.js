@@ -180,7 +180,9 @@ function runBlocking(core, handle, name, args, flags) {
   if (!isBounded && canBlockMain(core) && !hasIdleAux())
     return core.reportUnhandled(sendBlocking(core, () => send(core.connection)));
   const reply = core.auxPool.run(send, { limit: isBounded ? deadline : undefined }).catch((error) => {
-    if (isBounded && error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE') return null;
+    const hasTimedOut = error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE';
+    // An error with a reply has the popped item.
+    if (isBounded && hasTimedOut && !('reply' in error)) return null;
     throw error;
   });
   return core.reportUnhandled(reply);

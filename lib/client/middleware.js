@@ -1,9 +1,9 @@
 'use strict';
 
-// Wraps a sink for the options that affect every command: `waitReplicas`, `role` and `reconnectOnError`.
+// Wraps a sink for the options that affect every command: `role` and `reconnectOnError`.
 
 const { performance } = require('../clock');
-const { AWAITS_REPLICAS, ADMIN, NO_DATA, NO_RETRY, WRITE } = require('../commands/delivery');
+const { NO_RETRY, WRITE } = require('../commands/delivery');
 const { ReplyError } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
@@ -18,26 +18,19 @@ const RECONNECT_AND_RESEND = 2;
  * @returns {CommandSink} the same sink if none of these options is set
  */
 function withMiddleware(core, sink) {
-  const { role, waitReplicas, reconnectOnError } = core.options;
-  let wrapped = sink;
-  // The addon withholds the reply to a durable write until WAIT has confirmed it.
-  if (waitReplicas > 0) wrapped = withWriteFlag(wrapped, AWAITS_REPLICAS, ADMIN | NO_DATA);
+  const { role, reconnectOnError } = core.options;
   // A client that reads from replicas does not retry a rejected write, because any other replica would reject
   // it, too.
-  if (role !== 'master') wrapped = withWriteFlag(wrapped, NO_RETRY);
+  const wrapped = role === 'master' ? sink : withoutRetryOfWrites(sink);
   return reconnectOnError ? withReconnectOnError(core, wrapped) : wrapped;
 }
 
 /**
- * Adds a flag to all writes.
  * @param {CommandSink} sink
- * @param {number} flag
- * @param {number} [except] flags of writes that are left as they are
  * @returns {CommandSink}
  */
-function withWriteFlag(sink, flag, except = 0) {
-  const adjustFlags = (/** @type {number} */ flags) =>
-    (flags & (WRITE | except)) === WRITE ? flags | flag : flags;
+function withoutRetryOfWrites(sink) {
+  const adjustFlags = (/** @type {number} */ flags) => (flags & WRITE ? flags | NO_RETRY : flags);
   return {
     allowedCommands: sink.allowedCommands,
     request: (name, args, flags, timeout) => sink.request(name, args, adjustFlags(flags), timeout),

@@ -46,6 +46,21 @@ const UNCONDITIONAL_WRITES = new Set(
 );
 
 /**
+ * The texts of scripts that may be replayed like unconditional writes.
+ * @type {Set<unknown>}
+ */
+const REPLAYABLE_SCRIPTS = new Set();
+
+/**
+ * Lets EVAL send this script to a promoted replica before the Sentinels confirm it.
+ * @param {string} lua
+ */
+function replayable(lua) {
+  REPLAYABLE_SCRIPTS.add(lua);
+  return lua;
+}
+
+/**
  * These commands are held during a failover like writes, but they change no data that a failover could lose.
  */
 const NO_DATA_WRITES = new Set('publish spublish wait waitaof'.split(' '));
@@ -112,6 +127,7 @@ const deliveryFlags = (name, args) => flagsForArguments(commandInfo(name), args)
  */
 function flagsForArguments({ flags, unsafeWith, reads }, args) {
   if (reads?.(args)) return IDEMPOTENT;
+  if (flags & SCRIPT && REPLAYABLE_SCRIPTS.has(args[1])) return flags | REPLAYABLE;
   return unsafeWith?.(args) ? flags & ~(IDEMPOTENT | REPLAYABLE) : flags;
 }
 
@@ -141,6 +157,7 @@ module.exports = {
   commandInfo,
   deliveryFlags,
   flagsForArguments,
+  replayable,
   replyFlags,
   withRetry
 };

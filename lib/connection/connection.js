@@ -382,7 +382,7 @@ class Connection {
    */
   settle(pending, value) {
     if (value instanceof NativeFailure)
-      this.fail(pending, commandError(value.code, value.cause, pending.name));
+      this.fail(pending, commandError(value.code, value.cause, pending.name, value.replies));
     else if (value instanceof ReplyError) this.fail(pending, withCommandName(value, pending.name));
     else {
       pending.onSettled?.(undefined, value);

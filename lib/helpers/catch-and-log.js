@@ -26,4 +26,23 @@ function catchAndLog(work, describe, fallback) {
   };
 }
 
-module.exports = { catchAndLog };
+/**
+ * Like `catchAndLog`, for a helper that pops. If the command fails after its execution, for example with
+ * `waitReplicas`, the helper still returns the item: serving a caller twice is better than dropping the call.
+ * @template R
+ * @param {(client: import('./types').Client, name: string) => Promise<any>} pop
+ * @param {(reply: any) => R} toItem
+ * @param {(name: string) => string} describe
+ */
+const popAndLog = (pop, toItem, describe) =>
+  catchAndLog(async (client, logger, /** @type {string} */ name) => {
+    try {
+      return toItem(await pop(client, name));
+    } catch (/** @type {any} */ err) {
+      if (err?.reply === undefined) throw err;
+      logger.error(err, describe(name));
+      return toItem(err.reply);
+    }
+  }, describe);
+
+module.exports = { catchAndLog, popAndLog };

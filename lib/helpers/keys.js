@@ -1,5 +1,6 @@
 'use strict';
 
+const { replayable } = require('../commands/delivery');
 const { catchAndLog } = require('./catch-and-log');
 const { firstError } = require('./results');
 
@@ -7,9 +8,9 @@ const { firstError } = require('./results');
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
 
 // A script makes EXISTS and DECR atomic. Otherwise the counter could expire between them and restart at -1.
-const DECREMENT_IF_EXISTS = `
+const DECREMENT_IF_EXISTS = replayable(`
 if redis.call('EXISTS', KEYS[1]) == 0 then return 0 end
-return redis.pcall('DECR', KEYS[1])`;
+return redis.pcall('DECR', KEYS[1])`);
 
 const retrieveKey = catchAndLog(
   (client, _logger, /** @type {Key} */ key) => client.get(key),

@@ -1,6 +1,6 @@
 'use strict';
 
-const { catchAndLog } = require('./catch-and-log');
+const { catchAndLog, popAndLog } = require('./catch-and-log');
 
 /** @typedef {string} ListName */
 
@@ -9,8 +9,9 @@ const pushBack = catchAndLog(
   (name) => `pushBack: error appending to list ${name}`
 );
 
-const popFront = catchAndLog(
-  (client, _logger, /** @type {ListName} */ name) => client.lpop(name),
+const popFront = popAndLog(
+  (client, name) => client.lpop(name),
+  (item) => item,
   (name) => `popFront: error popping from list ${name}`
 );
 

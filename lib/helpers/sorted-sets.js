@@ -3,7 +3,7 @@
 const { unwrap } = require('./results');
 const { PIPELINE_SIZE, memberPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
-const { catchAndLog } = require('./catch-and-log');
+const { catchAndLog, popAndLog } = require('./catch-and-log');
 const { takeMatching } = require('./multi-step/take-matching');
 
 /** @typedef {string} SetName */
@@ -69,11 +69,9 @@ const addToSortedSet = catchAndLog(
 );
 
 // ZPOPMIN is atomic, so two processes never receive the same queued call.
-const retrieveFromSortedSet = catchAndLog(
-  async (client, _logger, /** @type {SetName} */ name) => {
-    const [member] = await client.zpopmin(name);
-    return member === undefined ? undefined : withoutTimestamp(member);
-  },
+const retrieveFromSortedSet = popAndLog(
+  (client, name) => client.zpopmin(name),
+  ([member]) => (member === undefined ? undefined : withoutTimestamp(member)),
   (name) => `retrieveFromSortedSet: error popping from sorted set ${name}`
 );
 

@@ -54,6 +54,8 @@ class ClientMetrics {
     /** @type {Map<string, number>} */
     this.errors = new Map();
     this.connections = 0;
+    /** The pauses in reading of auxiliary connections that are closed. */
+    this.closedPauses = { readPauses: 0, readPausedMs: 0 };
     this.failovers = { followed: 0, aborted: 0, seconds: 0, longest: 0, last: 0 };
     /** @type {string | undefined} */
     this.node = undefined;
@@ -87,6 +89,12 @@ class ClientMetrics {
     failovers.last = failoverTime(report) / 1000;
     failovers.seconds += failovers.last;
     failovers.longest = Math.max(failovers.longest, failovers.last);
+  }
+
+  /** @param {{readPauses: number, readPausedMs: number}} health of an auxiliary connection that is closing */
+  addClosedPauses({ readPauses, readPausedMs }) {
+    this.closedPauses.readPauses += readPauses;
+    this.closedPauses.readPausedMs += readPausedMs;
   }
 
   /** @param {Error} error the error of a command */

@@ -7,8 +7,8 @@
 function statsOf({ connections: all, metrics, number, options, status }) {
   const healths = all.map(({ native }) => native.health());
   const [health] = healths;
-  const sum = (/** @type {'readPauses' | 'readPausedMs' | 'possiblyLost'} */ what) =>
-    healths.reduce((n, one) => n + one[what], 0);
+  const sum = (/** @type {'readPauses' | 'readPausedMs'} */ what) =>
+    healths.reduce((n, one) => n + one[what], metrics.closedPauses[what]);
   const { errors, connections, failovers, latency } = metrics;
   const { submitted, answered, retried, refused, maybeExecuted, expired, overflowed } = health;
   return {
@@ -22,7 +22,7 @@ function statsOf({ connections: all, metrics, number, options, status }) {
       reached: health.sentinels.filter(({ reachable }) => reachable).length
     },
     commands: { submitted, answered, retried, refused, maybeExecuted, expired, overflowed },
-    possiblyLostWrites: sum('possiblyLost'),
+    possiblyLostWrites: health.possiblyLost,
     errors: Object.fromEntries(errors),
     inFlight: health.inFlight,
     queue: { commands: health.waiting, bytes: health.waitingBytes, oldest: health.oldest / 1000 },

@@ -120,6 +120,12 @@ impl NativeClient {
         Ok(())
     }
 
+    /// Makes this auxiliary connection count its possibly lost writes together with `main`.
+    #[napi(catch_unwind)]
+    pub fn count_writes_with(&self, main: &NativeClient) {
+        self.session.client.count_writes_with(&main.session.client);
+    }
+
     /// Begins to connect.
     #[napi(catch_unwind)]
     pub fn connect(&self) {

@@ -19,7 +19,7 @@ pub use tasks::read_replies;
 use crate::config::{Config, ProtocolMode};
 use crate::connection::{Connection, LoopRegistration};
 use crate::dispatcher::{
-    Batch, CompletedRequests, Dispatcher, Flags, Flushed, Gate, ReplyOutcome, Request,
+    Batch, CompletedRequests, Dispatcher, Flags, Flushed, ReplyOutcome, Request,
 };
 use crate::faults::Faults;
 use crate::outbox::Outbox;
@@ -35,7 +35,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::sync::mpsc::UnboundedSender;
 
-/// After this long without traffic, a submission first checks whether the server has closed the connection.
+/// After this long without traffic, a submission first checks whether the server has replied or closed the connection.
 const READ_BEFORE_WRITE_MS: Millis = 10;
 
 pub struct Client {
@@ -103,6 +103,14 @@ impl Client {
         }
     }
 
+    /// Makes this auxiliary connection count its possibly lost writes together with `main`. It must not have connected
+    /// yet.
+    pub fn count_writes_with(&self, main: &Self) {
+        let clock_offset = millis(self.started.saturating_duration_since(main.started));
+        let tracker = main.dispatcher().tracker.for_auxiliary(clock_offset);
+        self.dispatcher().tracker = tracker;
+    }
+
     /// True for a connection in `MONITOR`.
     pub fn is_monitor(&self) -> bool {
         self.protocol == ProtocolMode::Monitor
@@ -137,6 +145,10 @@ impl Client {
             drop(dispatcher);
             self.receive();
             dispatcher = self.dispatcher();
+            // With a full outbox, replies wait unread.
+            if !self.outbox.is_full() {
+                dispatcher.hold_writes_if_silent(now);
+            }
         }
         self.check_role_if_idle(&mut dispatcher, now);
         let mut end = 0;
@@ -205,6 +217,9 @@ impl Client {
                 dispatcher.detach(PREMATURE_REPLY, tape);
             }
         }
+        if let Some(warning) = dispatcher.warning.take() {
+            self.outbox.notify(warning);
+        }
         self.outbox.push(tape);
         outcome
     }
@@ -232,6 +247,7 @@ impl Client {
                 if dispatcher.connection().is_none() {
                     return false;
                 }
+                dispatcher.end_hold_for_silence();
                 flush_or_wait(&mut dispatcher);
                 let queue = dispatcher.queue();
                 let first = queue.sent().front();
@@ -246,11 +262,7 @@ impl Client {
             }
             if Instant::now() >= until {
                 // Sends held writes, as ioredis would have done: the server may only be busy.
-                self.update_and_flush(|dispatcher| {
-                    if dispatcher.gate < Gate::Replaced {
-                        dispatcher.gate = Gate::Open;
-                    }
-                });
+                self.update_and_flush(Dispatcher::release_before_exit);
                 return false;
             }
             // The runtime's thread does the work.

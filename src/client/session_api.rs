@@ -189,7 +189,8 @@ impl Client {
         if has_expired {
             inbox.refresh_expected(&dispatcher);
         }
-        if dispatcher.send_trial_write(now) || has_expired || !tape.is_empty() {
+        let is_polling = dispatcher.poll_replicas(now);
+        if dispatcher.send_trial_write(now) || is_polling || has_expired || !tape.is_empty() {
             flush_or_wait(&mut dispatcher);
         }
         self.outbox.push(&mut tape);
@@ -206,6 +207,10 @@ impl Client {
     pub fn close(&self) {
         let mut tape = Tape::default();
         let mut dispatcher = self.dispatcher();
+        // A server that is only busy still executes these writes, as with ioredis.
+        if dispatcher.end_hold_for_silence() {
+            dispatcher.flush_if_open();
+        }
         if let Some(connection) = dispatcher.connection() {
             connection.close(false);
         }
@@ -250,7 +255,7 @@ impl Client {
             waiting: queue.waiting().len(),
             waiting_bytes: queue.waiting_bytes(),
             oldest_ms: oldest.map_or(0, |request| now.saturating_sub(request.submitted)),
-            counters: dispatcher.counters,
+            counters: dispatcher.counters(),
             received_bytes: self.received.load(Ordering::Relaxed),
             read_pauses: self.pauses.count.load(Ordering::Relaxed),
             read_paused_ms: self.pauses.millis.load(Ordering::Relaxed),

@@ -4,6 +4,7 @@ use crate::dispatcher::{Expected, Flags, Refusal, is_exec_abort, refusal};
 
 /// What the replies to one request have shown so far. `missing` is always the number of incomplete replies.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent of each other")]
 pub struct ExecutionStatus {
     refused: Option<(Refusal, Box<str>)>,
     /// `EXEC` has executed nothing.
@@ -12,6 +13,8 @@ pub struct ExecutionStatus {
     pub is_error: bool,
     /// `EXEC` has returned nil, because a watched key has changed.
     pub is_conflict: bool,
+    /// The ACL has denied the command before the internal `WAIT`.
+    pub is_marker_denied: bool,
 }
 
 impl ExecutionStatus {

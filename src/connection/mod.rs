@@ -14,6 +14,8 @@ mod stream;
 mod tcp_acks;
 
 pub use certificate_check::watch_certificates;
+#[cfg(test)]
+pub use client_list::Identity;
 pub use client_list::{Activity, close_postponed, query_activity, same_server};
 pub use dial::{connect_stream, dial};
 pub use handshake::unavailable_commands;

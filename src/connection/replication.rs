@@ -69,6 +69,8 @@ pub struct Replication {
     pub master: Option<Address>,
     /// The replication offset, if the node is a master.
     pub offset: Option<u64>,
+    /// The number of online replicas, if the node is a master.
+    pub replicas: Option<u32>,
     pub history: Option<History>,
 }
 
@@ -91,7 +93,8 @@ impl Replication {
         let mut replication = Self::default();
         if text(0) == Some("master") {
             replication.role = Role::Master;
-            if let [_, Reply::Integer(offset), Reply::Array(_)] = items {
+            if let [_, Reply::Integer(offset), Reply::Array(replicas)] = items {
+                replication.replicas = u32::try_from(replicas.len()).ok();
                 replication.offset = u64::try_from(*offset).ok();
             }
         } else if text(0) == Some("slave") {
@@ -127,6 +130,9 @@ impl Replication {
             role,
             master: field("master_host").zip(port).map(|(host, port)| Address::new(host, port)),
             offset: number("master_repl_offset").filter(|_| role == Role::Master),
+            replicas: u32::try_from(info.matches(",state=online").count())
+                .ok()
+                .filter(|_| role == Role::Master),
             history: field("master_replid").map(|id| History { current: id.into(), before }),
         }
     }
@@ -143,6 +149,7 @@ mod tests {
              slave1:ip=b,port=1,state=wait_bgsave,offset=0,lag=0\r\nmaster_replid:ab1\r\n\
              master_replid2:cd2\r\nmaster_repl_offset:12\r\nsecond_repl_offset:8\r\n",
         );
+        assert_eq!(replication.replicas, Some(1));
         let history = History { current: "ab1".into(), before: Some(("cd2".into(), 7)) };
         assert_eq!((replication.history, replication.offset), (Some(history), Some(12)));
         let first = "master_replid:ab1\r\nmaster_replid2:0000\r\nsecond_repl_offset:-1\r\n";

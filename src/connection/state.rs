@@ -32,7 +32,7 @@ struct Outgoing {
 /// Identifies the server of a connection after that connection is closed.
 #[derive(Debug)]
 pub struct ServerId {
-    node: Address,
+    pub node: Address,
     /// The run id, unless the ACL denies it.
     process: Option<String>,
 }

@@ -49,10 +49,11 @@ impl Dispatcher {
         };
         let now = connection.last_received();
         self.detect_demotion(completed);
-        let is_direct = self.delivers_directly(completed.count);
+        let was_silent = self.end_hold_for_silence();
+        let is_direct = self.delivers_directly(completed);
         let is_plain = is_direct && self.complete_plain(completed, now);
         let released = !is_plain && self.complete_each(completed, is_direct, now, tape);
-        self.reply_outcome(released || self.reply_search.is_some())
+        self.reply_outcome(released || was_silent || self.reply_search.is_some())
     }
 
     /// Completes requests one by one. Returns true if held requests may now be sent.
@@ -66,8 +67,8 @@ impl Dispatcher {
         let mut replies =
             if is_direct { Vec::new() } else { tape.split_at(&completed.starts) }.into_iter();
         let mut released = !is_direct;
-        let mut refused = Vec::new();
-        let mut overtaking = Overtaking::default();
+        let (mut refused, mut stale_reads) = (Vec::new(), Vec::new());
+        let (mut overtaking, mut has_select) = (Overtaking::default(), None);
         let mut is_refusing = self.active.as_ref().is_some_and(|it| it.writes_refused.is_some());
         let mut notes = completed.notes.drain(..).peekable();
         let mut probes = completed.probes.drain(..).peekable();
@@ -86,13 +87,16 @@ impl Dispatcher {
             self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
             let sequence = request.sequence;
             if let Some(Note::Refused(kind, text)) = note {
-                if matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly) {
-                    active.writes_refused.get_or_insert_with(|| WritesRefused::new(&text));
+                if refused.is_empty() {
+                    self.mark_stale_reads(&request);
                 }
-                request.flags.remove(Flags::TRIAL_WRITE);
-                request.refusal = Some(text);
+                self.note_refusal(&mut request, kind, text, now);
                 refused.push(request);
                 is_refusing = true;
+                continue;
+            }
+            if self.repeats_stale_read(&mut request, &mut has_select) {
+                stale_reads.push(request);
                 continue;
             }
             let has_failed = matches!(note, Some(Note::Failed));
@@ -104,18 +108,30 @@ impl Dispatcher {
                 if let Some(reply) = reply {
                     self.withhold(request, reply, has_failed);
                 } else if self.follows_master && request.changes_data() {
-                    self.tracker.acknowledge(self.tracker.position(), now);
+                    self.tracker.acknowledge(self.tracker.position(), 1, now);
                 }
             }
             if let Some(ProbeReply { replication, arrived_separately, .. }) = probe_reply {
                 self.on_probe(sequence, &replication, arrived_separately);
+                released |= self.note_replicas(&replication);
             }
         }
+        self.queue.put_back(stale_reads);
         self.handle_refused(refused, &overtaking, tape);
         if !is_direct {
             self.release(now, tape);
         }
         released
+    }
+
+    /// Records that the server has refused `request`, and whether it refuses all writes.
+    fn note_refusal(&mut self, request: &mut Request, kind: Refusal, text: Box<str>, now: Millis) {
+        if let (Some(active), Refusal::NoReplicas | Refusal::ReadOnly) = (&mut self.active, kind) {
+            active.writes_refused.get_or_insert_with(|| WritesRefused::new(&text));
+            active.refusing_since.get_or_insert(now);
+        }
+        request.flags.remove(Flags::TRIAL_WRITE | Flags::STALE);
+        request.refusal = Some(text);
     }
 
     /// The fast path: completes requests whose replies need no handling. Returns false if these are not such requests.
@@ -124,11 +140,13 @@ impl Dispatcher {
         if !accepts_writes || !completed.notes.is_empty() || !completed.probes.is_empty() {
             return false;
         }
+        let mut writes = 0;
         for request in self.queue.drain_completed(completed.count) {
             self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
-            if self.follows_master && request.changes_data() && !request.flags.has_no_caller() {
-                self.tracker.acknowledge(self.tracker.position(), now);
-            }
+            writes += u64::from(request.changes_data() && !request.flags.has_no_caller());
+        }
+        if self.follows_master && writes > 0 {
+            self.tracker.acknowledge(self.tracker.position(), writes, now);
         }
         true
     }
@@ -144,29 +162,30 @@ impl Dispatcher {
         let is_trial_write = request.flags.contains(Flags::TRIAL_WRITE);
         if is_trial_write {
             request.flags.remove(Flags::TRIAL_WRITE);
-            active.writes_refused = None;
+            (active.writes_refused, active.refusing_since) = (None, None);
         }
         match note {
             Some(Note::Selected) => {
                 self.database = request.database().unwrap_or(self.database);
                 std::mem::take(&mut active.needs_select)
             }
-            Some(Note::Wait(reply)) => {
-                self.on_wait_reply(reply, tape);
+            Some(Note::Wait { reply, is_marker_denied }) => {
+                self.on_wait_reply(reply, *is_marker_denied, tape);
                 true
             }
             _ => is_trial_write,
         }
     }
 
-    /// True in normal operation, when the next `count` replies go to JavaScript as they are.
-    fn delivers_directly(&self, count: usize) -> bool {
-        let is_replay = |request: &Request| request.flags.contains(Flags::REPLAY);
+    /// True in normal operation, when the replies go to JavaScript as they are.
+    fn delivers_directly(&self, completed: &CompletedRequests) -> bool {
+        let is_special = |request: &Request| request.flags.intersects(Flags::REPLAY | Flags::STALE);
         !self.withholds_replies()
             && self.queue.withheld().is_empty()
             && self.failover != FailoverStatus::Provisional
             && self.replica_wait.is_none()
-            && !self.queue.sent().iter().take(count).any(is_replay)
+            && !completed.notes.iter().any(|(_, note)| matches!(note, Note::Refused(..)))
+            && !self.queue.sent().iter().take(completed.count).any(is_special)
     }
 
     fn reply_outcome(&mut self, released: bool) -> ReplyOutcome {

@@ -1,6 +1,6 @@
 //! The methods by which the session inspects the dispatcher, stops a connection, and rejects waiting requests.
 
-use super::{Dispatcher, FailoverStatus, Flags, Queue, Request, Retired};
+use super::{Dispatcher, FailoverStatus, Flags, Gate, Queue, Request, Retired};
 use crate::connection::Connection;
 use crate::outbox::failure;
 use crate::resp::Tape;
@@ -10,7 +10,7 @@ use std::sync::Arc;
 /// Redis counts its good replicas this often (`hz 10`), so an earlier probe would get the same reply.
 const TRIAL_WRITE_INTERVAL_MS: Millis = 100;
 
-/// The node rejects writes with `NOREPLICAS` or `READONLY`. Writes wait, while other commands are sent.
+/// The node rejects writes with `NOREPLICAS` or `READONLY`. Writes wait, while other commands are sent (`dependent_reads.rs`).
 #[derive(Debug)]
 pub struct WritesRefused {
     /// The server's error, which a write gets if it reaches its deadline before it is sent.
@@ -146,25 +146,32 @@ impl Dispatcher {
         true
     }
 
+    /// Stops holding writes for a master that may only be busy or lack replicas, because the process exits.
+    pub fn release_before_exit(&mut self) {
+        self.group_commit.end_hold();
+        if self.gate < Gate::Replaced {
+            self.gate = Gate::Open;
+        }
+    }
+
     /// Rejects all requests that are not in flight, because the client cannot connect.
     pub fn fail_waiting(&mut self, codes: FailureCodes, message: &str, tape: &mut Tape) {
         let withheld = self.queue.remove_withheld(|_| true);
         for request in withheld.into_iter().chain(self.queue.take_waiting()) {
             let was_sent = request.attempts > 0 || request.history.is_some();
-            if !request.flags.has_no_caller() {
-                tape.push_failure(
-                    request.id,
-                    if was_sent { codes.sent } else { codes.unsent },
-                    message,
-                );
+            if request.flags.contains(Flags::REPLAY) {
+                self.tracker.count_lost(1);
+            } else if !request.flags.has_no_caller() {
+                request.fail(if was_sent { codes.sent } else { codes.unsent }, message, tape);
             }
-            self.counters.replays.lost += u64::from(request.flags.contains(Flags::REPLAY));
         }
     }
 
     /// Rejects the remaining requests and all later ones.
     pub fn close(&mut self, tape: &mut Tape) {
-        self.closed = true;
+        if !std::mem::replace(&mut self.closed, true) {
+            self.tracker.close();
+        }
         self.active = None;
         let message = "Connection is closed.";
         for request in self.queue.take_sent().0 {

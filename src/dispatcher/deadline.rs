@@ -5,7 +5,7 @@
 //! or busy. The time starts again when the connection is lost or restored.
 
 use super::resend::push_refusal;
-use super::{Dispatcher, Flags, Gate, Request};
+use super::{Dispatcher, Flags, Gate, HeldWrites, Request};
 use crate::outbox::failure;
 use crate::resp::Tape;
 
@@ -31,8 +31,10 @@ impl Dispatcher {
             self.deadlines.was_connected = !self.deadlines.was_connected;
             self.deadlines.changed_at = now;
         }
-        self.reject_unreplicated(now, tape);
+        self.reject_writes_before_reads(now, tape);
         let has_expired = now >= self.deadlines.next && self.reject_overdue(now, tape);
+        // Writes may have left the queue.
+        self.held_writes = HeldWrites::default();
         self.release(now, tape);
         has_expired
     }
@@ -51,7 +53,7 @@ impl Dispatcher {
 
     /// True while commands wait for a connected server, and not for a connection or for another master.
     fn is_connected(&self) -> bool {
-        self.active.is_some() && self.gate < Gate::Replaced
+        self.active.is_some() && (self.gate < Gate::Replaced || self.gate == Gate::Refusing)
     }
 
     /// When a request expires if the state of the connection stays as it is.
@@ -85,7 +87,7 @@ impl Dispatcher {
     fn reject(&mut self, overdue: &[bool], now: u64, tape: &mut Tape) {
         for (request, _) in self.queue.iter().zip(overdue).filter(|(_, overdue)| **overdue) {
             if request.flags.contains(Flags::REPLAY) {
-                self.counters.replays.lost += 1;
+                self.tracker.count_lost(1);
             } else {
                 self.counters.expired += 1;
             }
@@ -93,7 +95,9 @@ impl Dispatcher {
         let (withheld, unanswered) = overdue.split_at(self.queue.withheld().len());
         let mut withheld = withheld.iter();
         for request in self.queue.remove_withheld(|_| withheld.next() == Some(&true)) {
-            fail_at_deadline(&request, true, now, &self.cause, tape);
+            if let Some((code, message)) = deadline_failure(&request, true, now, &self.cause) {
+                request.fail(code, &message, tape);
+            }
         }
         let (sent, waiting) = unanswered.split_at(self.queue.sent().len());
         for (request, _) in self.queue.sent_mut().zip(sent).filter(|(_, overdue)| **overdue) {
@@ -118,12 +122,19 @@ impl Dispatcher {
 }
 
 fn fail_at_deadline(request: &Request, sent: bool, now: u64, cause: &str, tape: &mut Tape) {
+    if let Some((code, message)) = deadline_failure(request, sent, now, cause) {
+        tape.push_failure(request.id, code, &message);
+    }
+}
+
+/// Returns the failure code and the message for the caller of an expired request, if it has one.
+fn deadline_failure(request: &Request, sent: bool, now: u64, cause: &str) -> Option<(u32, String)> {
     if request.flags.has_no_caller() {
-        return;
+        return None;
     }
     let waited = now.saturating_sub(request.submitted);
     let cause_text = if cause.is_empty() { "the server did not reply" } else { cause };
     let (code, what) =
         if sent { (failure::DEADLINE_SENT, "reply") } else { (failure::DEADLINE, "connection") };
-    tape.push_failure(request.id, code, &format!("no {what} within {waited} ms ({cause_text})"));
+    Some((code, format!("no {what} within {waited} ms ({cause_text})")))
 }

@@ -12,6 +12,7 @@ pub struct Execution {
     pub database: u32,
     /// The reply, with the id of the request, until it is delivered.
     pub reply: Option<Tape>,
+    /// The reply is an error, or a blocking command has timed out. Either way, there is nothing to replicate.
     pub is_error: bool,
     /// The server that was sent the request, if the connection was lost before the reply.
     pub server: Option<ServerId>,
@@ -68,6 +69,15 @@ impl Request {
         };
         executions.sort_by_key(replicated);
         executions.last().map(replicated)
+    }
+
+    /// Rejects the request. If a node has replied to a write, the error carries the reply, which may be a popped item.
+    pub(super) fn fail(mut self, code: u32, message: &str, tape: &mut Tape) {
+        let reply = self.last_execution_mut().and_then(|execution| execution.reply.take());
+        match reply.filter(|_| self.changes_data()) {
+            Some(reply) => tape.push_failure_with_reply(code, message, reply, self.replies),
+            None => tape.push_failure(self.id, code, message),
+        }
     }
 
     /// True for a write under `waitReplicas` that no `WAIT` has confirmed, unless it has failed.

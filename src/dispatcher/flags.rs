@@ -39,13 +39,15 @@ bitflags::bitflags! {
         const SUBSCRIPTION = 1 << 16;
         /// The write may be replayed if the promotion of its master is abandoned (`replay.rs`).
         const REPLAYABLE = 1 << 17;
-        /// A helper function sends the request. It is retried if the server has changed, and its scripts may be replayed.
+        /// A helper function sends the request. It is retried if the server has changed.
         const HELPER = 1 << 18;
         /// The request is held like a write, but changes no data (`PUBLISH` and `WAIT`).
         const NO_DATA = 1 << 19;
         /// The write is sent to test whether the master accepts writes again. JavaScript cannot set this flag or the
         /// following ones.
         const TRIAL_WRITE = 1 << 26;
+        /// The read was sent after a write that the server then refused, so it must be sent again.
+        const STALE = 1 << 27;
         /// The write is being replayed, so no caller waits for its reply.
         const REPLAY = 1 << 28;
         /// The request is a transaction under a `WATCH`.
@@ -69,6 +71,22 @@ impl Flags {
     /// The flags of an internal request.
     pub fn internal() -> Self {
         Self::INTERNAL | Self::IDEMPOTENT
+    }
+
+    /// True for a write that a failover could lose.
+    pub fn changes_data(self) -> bool {
+        self.contains(Self::WRITE) && !self.intersects(Self::ADMIN | Self::NO_DATA)
+    }
+
+    /// True if a second execution is harmless. A transaction under a `WATCH` would lack its condition.
+    pub fn is_repeatable(self) -> bool {
+        self.contains(Self::IDEMPOTENT) && !self.contains(Self::WATCHED)
+    }
+
+    /// True if the request changes neither data nor its connection, so that its reply can be discarded.
+    pub fn is_read(self) -> bool {
+        self.is_repeatable()
+            && !self.intersects(Self::WRITE | Self::SELECT | Self::UNWATCH | Self::SUBSCRIPTION)
     }
 
     /// True if no caller waits for the reply.

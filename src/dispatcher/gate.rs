@@ -12,6 +12,8 @@ pub enum Gate {
     Reads,
     /// Writes wait for the next master, as they would for a connection.
     Replaced,
+    /// No request is sent for a moment, because the node refuses all commands.
+    Refusing,
     /// No request is sent.
     Closed,
     /// Without Sentinels, the node has become a replica. No request is sent and no reply is delivered until the client

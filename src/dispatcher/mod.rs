@@ -7,6 +7,8 @@
 mod complete;
 mod control;
 mod deadline;
+mod decision;
+mod dependent_reads;
 mod execution;
 mod flags;
 mod gate;
@@ -18,6 +20,7 @@ mod replay;
 mod replica_wait;
 mod request;
 mod resend;
+mod silence;
 mod submit;
 #[cfg(test)]
 mod tests;
@@ -34,12 +37,14 @@ pub use request::{Batch, CompletedRequests, Expected, Note, ProbeReply, Request}
 
 use crate::config::{QueueLimits, ReplicaWait};
 use crate::connection::{Connection, Role};
-use crate::outbox::ReplayCounts;
+use crate::outbox::{Notice, ReplayCounts};
 use crate::replication::Tracker;
+use crate::trace::Trace;
 
 use crate::time::Millis;
 use control::WritesRefused;
 use deadline::Deadlines;
+use dependent_reads::HeldWrites;
 use execution::{Execution, ExecutionLog};
 use oversized_reply::OversizedReplySearch;
 use replay::ReplayLog;
@@ -78,6 +83,10 @@ struct ActiveConnection {
     /// The connection uses another database than the application. Nothing is sent until `SELECT` has succeeded.
     needs_select: bool,
     writes_refused: Option<WritesRefused>,
+    /// When the node began to refuse writes. It stays set while no write waits, until a trial write succeeds.
+    refusing_since: Option<Millis>,
+    /// From this sequence on, non-idempotent writes wait for the next reply (`silence.rs`).
+    held_for_silence: Option<u64>,
     /// The role that the node has reported last.
     role: Role,
 }
@@ -119,6 +128,7 @@ pub struct Dispatcher {
     replay: ReplayLog,
     pub replica_wait: Option<ReplicaWait>,
     group_commit: GroupCommit,
+    held_writes: HeldWrites,
     /// The configured database, or the one that the last `SELECT` chose.
     database: u32,
     sequence: u64,
@@ -126,7 +136,10 @@ pub struct Dispatcher {
     closed: bool,
     /// Why there is no connection. The errors of expired commands include it.
     pub cause: String,
-    pub counters: Counters,
+    counters: Counters,
+    /// A warning that the client has not emitted yet.
+    pub warning: Option<Notice>,
+    pub trace: Option<Trace>,
 }
 
 impl Dispatcher {
@@ -149,12 +162,21 @@ impl Dispatcher {
             replay: ReplayLog::default(),
             replica_wait: None,
             group_commit: GroupCommit::default(),
+            held_writes: HeldWrites::default(),
             database,
             sequence: 0,
             deadlines: Deadlines::default(),
             closed: false,
             cause: "not connected yet".into(),
             counters: Counters::default(),
+            warning: None,
+            trace: None,
         }
+    }
+
+    /// Returns the totals. The possibly lost writes include those of the auxiliary connections.
+    pub fn counters(&self) -> Counters {
+        let replays = ReplayCounts { lost: self.tracker.lost(), ..self.counters.replays };
+        Counters { replays, ..self.counters }
     }
 }

@@ -1,7 +1,7 @@
 //! The requests of a client in the order of submission: first those whose reply is withheld, then those in
 //! flight, then those that wait to be sent.
 
-use super::{Batch, Flags, Request};
+use super::{Batch, Request};
 use crate::connection::Stream;
 use std::collections::VecDeque;
 use std::collections::vec_deque::IterMut;
@@ -47,27 +47,21 @@ impl Queue {
     }
 
     /// Requeues these requests among the waiting ones, in the order of submission.
-    pub fn put_back(&mut self, requests: impl IntoIterator<Item = Request>) {
-        requests.into_iter().for_each(|request| self.push(request));
-        self.waiting.make_contiguous().sort_by_key(|request| request.sequence);
+    pub fn put_back(&mut self, requests: Vec<Request>) {
+        if !requests.is_empty() {
+            requests.into_iter().for_each(|request| self.push(request));
+            self.waiting.make_contiguous().sort_by_key(|request| request.sequence);
+        }
     }
 
-    /// Moves other commands before the waiting writes, up to the next `SELECT`, which changes the database.
-    pub fn move_reads_first(&mut self) {
-        let mut held = Vec::new();
-        let mut is_after_select = false;
-        for request in std::mem::take(&mut self.waiting) {
-            let flags = request.flags;
-            let is_internal = flags.contains(Flags::INTERNAL);
-            is_after_select |= !is_internal && flags.contains(Flags::SELECT);
-            let is_held_write = flags.contains(Flags::WRITE) && !flags.contains(Flags::TRIAL_WRITE);
-            if is_internal || (!is_after_select && !is_held_write) {
-                self.waiting.push_back(request);
-            } else {
-                held.push(request);
-            }
-        }
-        self.waiting.extend(held);
+    /// Moves the matching requests before the other waiting ones, and returns their number.
+    pub fn move_first(&mut self, mut matches: impl FnMut(&Request) -> bool) -> usize {
+        let others: VecDeque<Request>;
+        (self.waiting, others) =
+            std::mem::take(&mut self.waiting).into_iter().partition(|it| matches(it));
+        let count = self.waiting.len();
+        self.waiting.extend(others);
+        count
     }
 
     /// Writes waiting requests until `may_send` rejects one, the socket is full, or `max_in_flight` is reached.

@@ -72,7 +72,7 @@ impl Dispatcher {
             } else if request.sequence >= last_select {
                 retries.push(request);
             } else if request.flags.has_no_caller() {
-                self.counters.replays.lost += u64::from(request.flags.contains(Flags::REPLAY));
+                self.tracker.count_lost(u64::from(request.flags.contains(Flags::REPLAY)));
             } else {
                 // A retry would run in the database of a later SELECT.
                 push_refusal(&request, request.refusal.as_deref().unwrap_or_default(), tape);
@@ -83,14 +83,14 @@ impl Dispatcher {
 
     /// Rejects the refused writes that the executed write `sequence` has overtaken, because a retry could undo it.
     fn reject_overtaken(&mut self, sequence: u64, tape: &mut Tape) {
-        let lost = &mut self.counters.replays.lost;
+        let tracker = &self.tracker;
         self.queue.retain_waiting(|request| {
             let is_overtaken = request.sequence < sequence && request.changes_data();
             let Some(refusal) = request.refusal.as_deref().filter(|_| is_overtaken) else {
                 return true;
             };
             if request.flags.contains(Flags::REPLAY) {
-                *lost += 1;
+                tracker.count_lost(1);
             } else {
                 push_refusal(request, refusal, tape);
             }

@@ -50,7 +50,7 @@ impl Dispatcher {
         if status != FailoverStatus::Provisional && !self.replay.is_abandoned {
             for write in std::mem::take(&mut self.replay).writes {
                 if let Some(execution) = write.last_execution() {
-                    self.tracker.acknowledge(execution.position, now);
+                    self.tracker.acknowledge(execution.position, 1, now);
                 }
             }
         }
@@ -99,7 +99,7 @@ impl Dispatcher {
             return;
         };
         if execution.is_error {
-            self.counters.replays.lost += 1;
+            self.tracker.count_lost(1);
         } else {
             self.counters.replays.writes += 1;
             self.counters.replays.differing +=
@@ -116,7 +116,7 @@ impl Dispatcher {
             self.replay
                 .writes
                 .retain_mut(|write| write.select_execution(tracker) == Some(Replicated::Yes));
-            self.counters.replays.lost += (before - self.replay.writes.len()) as u64;
+            self.tracker.count_lost((before - self.replay.writes.len()) as u64);
             return;
         }
         let mut replays = Vec::new();
@@ -126,7 +126,7 @@ impl Dispatcher {
             };
             let Some(replicated) = write.select_execution(&self.tracker) else { continue };
             if replicated == Replicated::Yes {
-                write.last_execution().inspect(|it| self.tracker.acknowledge(it.position, now));
+                write.last_execution().inspect(|it| self.tracker.acknowledge(it.position, 1, now));
                 continue;
             }
             // If the node was a replica of the abandoned master, the promotion did succeed, and this is a later failover.
@@ -136,7 +136,7 @@ impl Dispatcher {
                 self.deadlines.next = self.deadlines.next.min(write.deadline);
                 replays.push(write);
             } else {
-                self.counters.replays.lost += 1;
+                self.tracker.count_lost(1);
             }
         }
         self.queue.put_back(replays);

@@ -2,28 +2,66 @@
 //!
 //! One `WAIT` covers all writes before it (group commit). `WAIT` blocks its connection, so later requests stay in the
 //! client meanwhile, and form the next group.
+//!
+//! A new master has no replica at first. Writes then wait unsent, because a `WAIT` would fail after their execution.
 
 use super::{Dispatcher, Flags, Request};
 use crate::config::ReplicaWait;
-use crate::outbox::failure;
+use crate::connection::{Probe, Replication};
+use crate::outbox::{Notice, failure};
 use crate::resp::{Reply, Tape};
 use crate::time::Millis;
 
-/// From Redis 7.2 on, `WAIT` waits only for the last command of its connection that was replicated, and a write that
-/// changed nothing is not. This command always is, and nobody receives it, because patterns do not match sharded
-/// channels. Older servers do not need it, and their error reply is ignored.
-const OFFSET_MARKER: [&str; 2] = ["redis-native:offset", ""];
+/// Writes wait this long for the first replicas of a new master. By default, Redis delays a full sync by five seconds.
+const MAX_HOLD_MS: Millis = 10_000;
+const MARKER_NAME: &str = "redis-native:offset";
+
+/// The commands before `WAIT`. From Redis 7.2 on, `WAIT` waits only for the last command of its connection that was
+/// replicated, and a write that changed nothing is not. A marker always is.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum Marker {
+    /// Nobody receives this message, because patterns do not match sharded channels. Older servers do not need it, and
+    /// their error reply is ignored.
+    #[default]
+    Message,
+    /// If the ACL denies the message, a key is set and deleted.
+    Key,
+    /// The ACL denies both.
+    None,
+}
+
+/// Writes are held until the node has enough replicas.
+#[derive(Debug)]
+struct Hold {
+    until: Millis,
+    /// The node lists enough replicas. They may still be loading its data, so a `WAIT` must confirm them.
+    are_listed: bool,
+}
 
 /// The state of `waitReplicas` on the current connection.
 #[derive(Debug, Default)]
 pub struct GroupCommit {
     /// A `WAIT` is queued or in flight.
-    pub is_waiting: bool,
-    /// Why the last `WAIT` has failed. Until one succeeds, `waitTimeout` counts from the submission of a write, so that
-    /// the time it has spent behind the previous `WAIT` is not added.
-    failure: Option<String>,
+    is_waiting: bool,
     /// The node has refused `WAIT` because it is a replica now.
     is_refused: bool,
+    marker: Marker,
+    hold: Option<Hold>,
+}
+
+impl GroupCommit {
+    pub fn new(holds_writes: bool, now: Millis) -> Self {
+        let hold = holds_writes.then_some(Hold { until: now + MAX_HOLD_MS, are_listed: false });
+        Self { hold, ..Self::default() }
+    }
+
+    pub fn holds_writes(&self) -> bool {
+        self.hold.is_some()
+    }
+
+    pub fn end_hold(&mut self) {
+        self.hold = None;
+    }
 }
 
 impl Dispatcher {
@@ -48,6 +86,53 @@ impl Dispatcher {
         u64::MAX
     }
 
+    /// Whether writes wait for the replicas of the next node. A node that was never promoted, and is the first one of
+    /// this client, is not about to get any.
+    pub(super) fn awaits_first_replicas(&self, next: &Replication) -> bool {
+        let was_promoted = next.history.as_ref().is_some_and(|history| history.before.is_some());
+        let lacks_replicas =
+            self.replica_wait.is_some_and(|it| next.replicas.unwrap_or(0) < it.replicas);
+        lacks_replicas && !next.role.is_replica() && (was_promoted || self.tracker.has_node())
+    }
+
+    /// Asks the node for its replicas while writes wait for them. Returns true if there may be something to send.
+    pub fn poll_replicas(&mut self, now: Millis) -> bool {
+        let (Some(hold), Some(active)) = (&mut self.group_commit.hold, &self.active) else {
+            return false;
+        };
+        let is_polling = self.queue.iter().any(|request| request.replies == 0);
+        if now >= hold.until {
+            self.group_commit.end_hold();
+        } else if !is_polling && self.queue.iter().any(Request::awaits_replicas) {
+            match active.connection.allowed(&[Probe::Role, Probe::Info]) {
+                Some(probe) => self.submit_internal(Request::probe(probe, now)),
+                None => hold.are_listed = true,
+            }
+        }
+        true
+    }
+
+    /// Applies the reply to a probe. Returns true if a `WAIT` may now be sent.
+    pub(super) fn note_replicas(&mut self, reply: &Replication) -> bool {
+        let (Some(wait), Some(hold)) = (self.replica_wait, &mut self.group_commit.hold) else {
+            return false;
+        };
+        hold.are_listed = reply.replicas.is_some_and(|count| count >= wait.replicas);
+        hold.are_listed
+    }
+
+    /// Returns when the last write that needs a `WAIT` now was submitted.
+    fn last_to_confirm(&self) -> Option<Millis> {
+        let last = if let Some(hold) = &self.group_commit.hold {
+            self.queue.iter().find(|request| hold.are_listed && request.awaits_replicas())
+        } else {
+            // A blocking pop has changed nothing until its reply arrives.
+            let sent = self.queue.sent().iter().filter(|it| !it.flags.contains(Flags::BLOCKING));
+            self.queue.withheld().iter().chain(sent).rfind(|request| request.awaits_replicas())
+        };
+        last.map(|request| request.submitted)
+    }
+
     /// Queues a `WAIT` if a write needs one. Returns whether it did.
     pub(super) fn queue_wait(&mut self) -> bool {
         let (Some(ReplicaWait { replicas, timeout }), Some(connection)) =
@@ -58,33 +143,53 @@ impl Dispatcher {
         if self.group_commit.is_waiting || self.group_commit.is_refused {
             return false;
         }
-        let executed = self.queue.withheld().iter().chain(self.queue.sent());
-        let Some(last) = executed.rev().find(|request| request.awaits_replicas()) else {
-            return false;
-        };
+        let Some(submitted) = self.last_to_confirm() else { return false };
         let mut commands = redis::pipe();
-        commands.cmd("spublish").arg(&OFFSET_MARKER).cmd("wait").arg(replicas).arg(timeout);
+        let marker_replies = match self.group_commit.marker {
+            Marker::Message => {
+                commands.cmd("spublish").arg(MARKER_NAME).arg("");
+                1
+            }
+            Marker::Key => {
+                commands.cmd("psetex").arg(MARKER_NAME).arg(1).arg("").cmd("del").arg(MARKER_NAME);
+                2
+            }
+            Marker::None => 0,
+        };
+        commands.cmd("wait").arg(replicas).arg(timeout);
         // The connection counts as silent only after the timeout.
-        let silent_from = last.submitted.max(connection.last_received()) + timeout;
+        let silent_from = submitted.max(connection.last_received()) + timeout;
         let mut wait = Request::internal(commands.get_packed_pipeline().into(), silent_from);
         wait.flags.insert(Flags::AWAITS_REPLICAS);
-        wait.replies = 2;
+        wait.replies = marker_replies + 1;
         self.submit_internal(wait);
         self.group_commit.is_waiting = true;
         true
     }
 
     /// Applies the reply to `WAIT`. It covers all withheld writes, because nothing is sent after it.
-    pub(super) fn on_wait_reply(&mut self, reply: &Reply, tape: &mut Tape) {
+    pub(super) fn on_wait_reply(&mut self, reply: &Reply, is_marker_denied: bool, tape: &mut Tape) {
         let Some(ReplicaWait { replicas, timeout }) = self.replica_wait else { return };
-        self.group_commit = GroupCommit::default();
+        self.group_commit.is_waiting = false;
+        if is_marker_denied {
+            self.use_next_marker();
+        }
         let cause = match reply {
             Reply::Integer(count) if *count >= i64::from(replicas) => {
-                let executions = self.queue.withheld_mut().filter_map(Request::last_execution_mut);
-                executions.for_each(|execution| execution.is_replicated = true);
+                // Without its marker, the `WAIT` may not cover the writes, so another one follows.
+                if !is_marker_denied {
+                    self.group_commit.end_hold();
+                    let executions =
+                        self.queue.withheld_mut().filter_map(Request::last_execution_mut);
+                    executions.for_each(|execution| execution.is_replicated = true);
+                }
                 return;
             }
             Reply::Integer(count) => {
+                if let Some(hold) = &mut self.group_commit.hold {
+                    hold.are_listed = false;
+                    return;
+                }
                 format!("{count} of {replicas} replicas have it after {timeout} ms")
             }
             Reply::Error(text) if self.follows_master && is_from_replica(text) => {
@@ -95,21 +200,23 @@ impl Dispatcher {
             Reply::Error(text) => format!("WAIT failed: {text}"),
             _ => "the reply to WAIT is not a number".to_owned(),
         };
-        self.group_commit.failure = Some(cause);
-        self.reject_unreplicated(Millis::MAX, tape);
+        self.group_commit.end_hold();
+        for request in self.queue.remove_withheld(Request::awaits_replicas) {
+            request.fail(failure::NOT_REPLICATED, &cause, tape);
+        }
     }
 
-    /// After a failed `WAIT`, rejects the executed writes that were submitted `waitTimeout` before `now`.
-    pub(super) fn reject_unreplicated(&mut self, now: Millis, tape: &mut Tape) {
-        let (Some(wait), Some(cause)) = (self.replica_wait, &self.group_commit.failure) else {
+    fn use_next_marker(&mut self) {
+        if self.group_commit.marker == Marker::Message {
+            self.group_commit.marker = Marker::Key;
             return;
-        };
-        let is_overdue = |request: &Request| {
-            request.awaits_replicas() && request.submitted + wait.timeout <= now
-        };
-        for request in self.queue.remove_withheld(is_overdue) {
-            tape.push_failure(request.id, failure::NOT_REPLICATED, cause);
         }
+        self.group_commit.marker = Marker::None;
+        let message = format!(
+            "the ACL denies SPUBLISH and PSETEX on {MARKER_NAME}: from Redis 7.2 on, waitReplicas does not \
+            cover a write that changes nothing"
+        );
+        self.warning = Some(Notice::Warning("REDIS_COMMAND_UNAVAILABLE", message));
     }
 }
 

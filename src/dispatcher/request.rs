@@ -70,24 +70,28 @@ impl Request {
         self.probe.map_or(&[], Probe::bytes)
     }
 
-    /// The name and the arguments of the first command.
-    pub fn arguments(&self) -> impl Iterator<Item = &[u8]> {
+    /// The words of all commands, each with its position in its command. The name has position 0.
+    pub fn words(&self) -> impl Iterator<Item = (usize, &[u8])> {
         fn line(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
             let end = bytes.iter().position(|&byte| byte == b'\r')?;
             Some((&bytes[..end], bytes.get(end + 2..)?))
         }
-        let mut rest = line(self.bytes()).unwrap_or_default().1;
+        let (mut rest, mut position) = (self.bytes(), 0);
         std::iter::from_fn(move || {
+            if !rest.starts_with(b"$") {
+                (rest, position) = (line(rest)?.1, 0);
+            }
             let (head, body) = line(rest.strip_prefix(b"$")?)?;
             let (word, behind) = body.split_at_checked(str::from_utf8(head).ok()?.parse().ok()?)?;
             rest = behind.get(2..)?;
-            Some(word)
+            position += 1;
+            Some((position - 1, word))
         })
     }
 
     /// Whether the first command has this name.
     pub fn is(&self, name: &str) -> bool {
-        self.arguments().next().is_some_and(|word| word.eq_ignore_ascii_case(name.as_bytes()))
+        self.words().next().is_some_and(|(_, word)| word.eq_ignore_ascii_case(name.as_bytes()))
     }
 
     /// True if the server executes either all of the request or none of it.
@@ -97,20 +101,18 @@ impl Request {
 
     /// True for a write that a failover could lose.
     pub fn changes_data(&self) -> bool {
-        self.flags.contains(Flags::WRITE) && !self.flags.intersects(Flags::ADMIN | Flags::NO_DATA)
+        self.flags.changes_data()
     }
 
     /// True if a replay on another master has the effect that the original reply reported.
     pub fn is_replayable(&self) -> bool {
-        let is_helper_script =
-            self.flags.contains(Flags::HELPER) && self.flags.contains(Flags::SCRIPT);
-        (self.flags.contains(Flags::REPLAYABLE) || is_helper_script)
+        self.flags.contains(Flags::REPLAYABLE)
             && !self.flags.intersects(Flags::WATCHED | Flags::AWAITS_REPLICAS | Flags::NO_RETRY)
     }
 
     /// The database of a `SELECT`.
     pub fn database(&self) -> Option<u32> {
-        str::from_utf8(self.arguments().nth(1)?).ok()?.parse().ok()
+        str::from_utf8(self.words().nth(1)?.1).ok()?.parse().ok()
     }
 
     pub fn len(&self) -> usize {
@@ -161,8 +163,8 @@ pub enum Note {
     Selected,
     /// The reply is an error, or a transaction was not executed because of a `WATCH`.
     Failed,
-    /// The reply to the internal `WAIT`.
-    Wait(Reply),
+    /// The reply to the internal `WAIT`, and whether the server has denied the command before it.
+    Wait { reply: Reply, is_marker_denied: bool },
 }
 
 /// The fields of a [`Request`] that the inbox needs to decode its replies.

@@ -1,27 +1,19 @@
-//! Decides which requests are sent again: after a lost connection, and on the next master.
+//! Changes the connection, and applies the rules of `decision.rs` to the requests that the previous one has left.
 
+use super::decision::{AfterLoss, EarlierReply, Executed, Interrupted, MAX_ATTEMPTS, OnNextNode};
 use super::replica_wait::GroupCommit;
 use super::{
-    ActiveConnection, Dispatcher, Execution, Flags, OversizedReplySearch, Request, Retired,
+    ActiveConnection, Dispatcher, Execution, Flags, HeldWrites, OversizedReplySearch, Request,
+    Retired,
 };
 use crate::connection::{Connection, Replication};
 use crate::outbox::failure;
 use crate::replication::Replicated;
 use crate::resp::{Tape, token};
+use std::fmt::Debug;
 use std::sync::Arc;
 
-/// A request that was in flight on this many lost connections in a row probably causes the losses, which affect all
-/// other requests. A failover loses two or three connections.
-const MAX_ATTEMPTS: u32 = 10;
-
 const LOST_BEFORE_REPLY: &str = "the connection was lost before the reply";
-
-/// What happens to a request that an earlier connection has executed, or may have.
-enum Outcome {
-    Deliver,
-    Resend,
-    MaybeExecuted,
-}
 
 impl Dispatcher {
     /// Makes `connection` the current connection; the previous one must be detached. The gate stays as it is, because this
@@ -33,11 +25,12 @@ impl Dispatcher {
         tape: &mut Tape,
     ) {
         let now = connection.last_received();
-        self.counters.replays.lost +=
-            self.tracker.change_node(&connection, replication, self.last_reply);
+        self.group_commit = GroupCommit::new(self.awaits_first_replicas(replication), now);
+        self.tracker.change_node(&connection, replication, self.last_reply);
         self.resolve_executed(&connection, tape);
         self.queue_replays(now);
         self.retired = None;
+        self.held_writes = HeldWrites::default();
         self.cause.clear();
         let needs_select = connection.database != self.database;
         if needs_select {
@@ -51,6 +44,8 @@ impl Dispatcher {
             is_full: false,
             needs_select,
             writes_refused: None,
+            refusing_since: None,
+            held_for_silence: None,
             role: replication.role,
         });
         self.add_probes(0);
@@ -71,7 +66,6 @@ impl Dispatcher {
     pub fn detach(&mut self, cause: &str, tape: &mut Tape) {
         let Some(ActiveConnection { connection, .. }) = self.active.take() else { return };
         self.last_reply = connection.last_received();
-        self.group_commit = GroupCommit::default();
         let (sent, mut fully_written) = self.queue.take_sent();
         if self.retired == Some(Retired::NothingRan) {
             fully_written = 0;
@@ -84,6 +78,7 @@ impl Dispatcher {
         let is_alone = in_flight == 1
             && connection.stream().has_ended()
             && connection.stream().is_acknowledged();
+        let is_failover = self.follows_master && (self.is_failing_over() || self.is_retired());
         let (mut retries, mut last_candidate) = (Vec::new(), None);
         for (index, mut request) in sent.into_iter().enumerate() {
             if request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
@@ -102,16 +97,11 @@ impl Dispatcher {
                 }
                 last_candidate = Some(request.sequence);
             }
-            request.flags.remove(Flags::TRIAL_WRITE);
+            request.flags.remove(Flags::TRIAL_WRITE | Flags::STALE);
             request.attempts += 1;
-            if may_have_run {
-                retries.extend(self.requeue_in_doubt(request, &connection, &message, tape));
-            } else if request.flags.contains(Flags::WATCHED) {
-                push_conflict(&request, tape);
-            } else {
-                self.counters.retried += 1;
-                retries.push(request);
-            }
+            let Request { flags, attempts, .. } = request;
+            let facts = Interrupted { flags, attempts, may_have_run, is_failover };
+            retries.extend(self.resolve_interrupted(request, facts, &connection, &message, tape));
         }
         self.invalidate_watches(tape);
         self.queue.retain_waiting(|request| {
@@ -140,43 +130,44 @@ impl Dispatcher {
         });
     }
 
-    /// Handles a request that the lost `connection` may have executed. Returns the request if it may still be retried.
-    fn requeue_in_doubt(
+    /// Handles a request that was in flight on the lost `connection`. Returns the request if it may still be retried.
+    fn resolve_interrupted(
         &mut self,
         mut request: Request,
+        facts: Interrupted,
         connection: &Connection,
         message: &str,
         tape: &mut Tape,
     ) -> Option<Request> {
-        let flags = request.flags;
-        let is_idempotent = flags.contains(Flags::IDEMPOTENT) && !flags.contains(Flags::WATCHED);
-        let is_failover = self.follows_master && (self.is_failing_over() || self.is_retired());
-        let next_node_decides = (is_failover || flags.intersects(Flags::HELPER | Flags::REPLAY))
-            && !flags.intersects(Flags::WATCHED | Flags::ADMIN | Flags::NO_RETRY);
-        if !is_idempotent && !next_node_decides {
-            self.reject_maybe_executed(&request, message, tape);
-            return None;
+        let decision = facts.decide();
+        self.trace_decision(&request, &facts, &decision);
+        match decision {
+            AfterLoss::Retry => {
+                self.counters.retried += 1;
+                return Some(request);
+            }
+            AfterLoss::AskNextNode => {
+                let execution = Execution::new(self.tracker.position(), self.database);
+                request
+                    .add_execution(Execution { server: Some(connection.server_id()), ..execution });
+                return Some(request);
+            }
+            AfterLoss::Conflict => push_conflict(&request, tape),
+            AfterLoss::MaybeExecuted => self.reject_maybe_executed(request, message, tape),
+            AfterLoss::TooManyAttempts => {
+                let message = format!("{message}, for the {MAX_ATTEMPTS}th time");
+                self.reject_maybe_executed(request, &message, tape);
+            }
         }
-        if request.attempts >= MAX_ATTEMPTS {
-            let message = format!("{message}, for the {MAX_ATTEMPTS}th time");
-            self.reject_maybe_executed(&request, &message, tape);
-            return None;
-        }
-        if is_idempotent {
-            self.counters.retried += 1;
-        } else {
-            let execution = Execution::new(self.tracker.position(), self.database);
-            request.add_execution(Execution { server: Some(connection.server_id()), ..execution });
-        }
-        Some(request)
+        None
     }
 
-    fn reject_maybe_executed(&mut self, request: &Request, message: &str, tape: &mut Tape) {
+    fn reject_maybe_executed(&mut self, request: Request, message: &str, tape: &mut Tape) {
         if request.flags.contains(Flags::REPLAY) {
-            self.counters.replays.lost += 1;
+            self.tracker.count_lost(1);
         } else {
             self.counters.maybe_executed += 1;
-            tape.push_failure(request.id, failure::MAYBE_EXECUTED, message);
+            request.fail(failure::MAYBE_EXECUTED, message, tape);
         }
     }
 
@@ -187,28 +178,37 @@ impl Dispatcher {
         let (mut withheld, mut retries) = (Vec::new(), Vec::new());
         for mut request in self.queue.take_executed().into_iter().rev() {
             let Some(replicated) = request.select_execution(&self.tracker) else { continue };
-            match self.outcome(&request, replicated, is_before_kept_write, connection) {
-                Outcome::Deliver => {
-                    let is_write = request.changes_data();
-                    is_before_kept_write |= is_write;
-                    let may_be_lost = is_write && replicated != Replicated::Yes;
-                    if let Some(execution) = request.last_execution_mut() {
-                        self.counters.replays.lost +=
-                            u64::from(may_be_lost && !execution.is_counted_as_lost);
-                        execution.is_counted_as_lost |= may_be_lost;
+            let Some(execution) = request.last_execution() else { continue };
+            let reply = match &execution.server {
+                _ if execution.reply.is_some() => EarlierReply::Withheld,
+                Some(server) if !server.serves(connection) => EarlierReply::LostOnOtherServer,
+                _ => EarlierReply::LostOnSameServer,
+            };
+            let (flags, is_same_database) = (request.flags, execution.database == self.database);
+            let facts =
+                Executed { flags, replicated, reply, is_same_database, is_before_kept_write };
+            let decision = facts.decide();
+            self.trace_decision(&request, &facts, &decision);
+            match decision {
+                OnNextNode::Deliver => {
+                    is_before_kept_write |= flags.changes_data();
+                    if flags.changes_data()
+                        && replicated != Replicated::Yes
+                        && let Some(execution) = request.last_execution_mut()
+                        && !std::mem::replace(&mut execution.is_counted_as_lost, true)
+                    {
+                        self.tracker.count_lost(1);
                     }
                     withheld.push(request);
                 }
-                Outcome::Resend if request.flags.contains(Flags::WATCHED) => {
-                    push_conflict(&request, tape);
-                }
-                Outcome::Resend => {
+                OnNextNode::Retry => {
                     self.counters.retried += 1;
                     request.attempts = request.attempts.max(1);
                     retries.push(request);
                 }
-                Outcome::MaybeExecuted => {
-                    self.reject_maybe_executed(&request, LOST_BEFORE_REPLY, tape);
+                OnNextNode::Conflict => push_conflict(&request, tape),
+                OnNextNode::MaybeExecuted => {
+                    self.reject_maybe_executed(request, LOST_BEFORE_REPLY, tape);
                 }
             }
         }
@@ -218,45 +218,9 @@ impl Dispatcher {
         self.queue.put_back(retries);
     }
 
-    /// `replicated` is whether the node of `connection` has the last execution of `request`. `is_before_kept_write`
-    /// means that a later write is not sent again, so that a retry of this request would change their order.
-    fn outcome(
-        &self,
-        request: &Request,
-        replicated: Replicated,
-        is_before_kept_write: bool,
-        connection: &Connection,
-    ) -> Outcome {
-        let flags = request.flags;
-        let Some(execution) = request.last_execution() else { return Outcome::Resend };
-        let is_missing = replicated == Replicated::No;
-        let is_idempotent = flags.contains(Flags::IDEMPOTENT) && !flags.contains(Flags::WATCHED);
-        let is_same_database = execution.database == self.database;
-        if execution.reply.is_none() {
-            // The helpers cannot pass an error to their callers, and a master that did not reply has almost never
-            // replicated the write. So they retry, as in realtimedb-helpers, unless the server is the same.
-            let is_other_server =
-                execution.server.as_ref().is_some_and(|it| !it.serves(connection));
-            let is_retried =
-                is_missing || is_idempotent || (flags.contains(Flags::HELPER) && is_other_server);
-            return if is_retried { Outcome::Resend } else { Outcome::MaybeExecuted };
-        }
-        if flags.contains(Flags::SUBSCRIPTION) {
-            // JavaScript restores only the subscriptions whose reply it has received.
-            return Outcome::Resend;
-        }
-        let is_about_connection = flags.intersects(Flags::SELECT | Flags::UNWATCH);
-        let is_read = is_idempotent && !flags.contains(Flags::WRITE) && !is_about_connection;
-        if replicated == Replicated::Yes || !(is_read || request.changes_data()) {
-            return Outcome::Deliver;
-        }
-        let keeps_order = is_missing || !is_before_kept_write;
-        if (is_missing || is_idempotent) && keeps_order && is_same_database {
-            Outcome::Resend
-        } else if flags.contains(Flags::AWAITS_REPLICAS) {
-            Outcome::MaybeExecuted
-        } else {
-            Outcome::Deliver
+    fn trace_decision(&self, request: &Request, facts: &dyn Debug, decision: &dyn Debug) {
+        if let Some(trace) = self.trace {
+            trace.print(format_args!("request {}: {facts:?} -> {decision:?}", request.sequence));
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Accepts or rejects submitted requests, and sends those that the gate admits.
 
 use super::resend::push_conflict;
+use super::silence::is_held_for_silence;
 use super::{ActiveConnection, Dispatcher, Flags, Flushed, Gate, ReplayLog, Request};
 use crate::outbox::failure;
 use crate::resp::Tape;
@@ -21,6 +22,9 @@ impl Dispatcher {
         if self.closed {
             tape.push_failure(request.id, failure::CLOSED, "Connection is closed.");
             return;
+        }
+        if self.replica_wait.is_some() && request.changes_data() {
+            request.flags.insert(Flags::AWAITS_REPLICAS);
         }
         if self.is_held(&request)
             && let Some((code, why)) = self.overflow(&request)
@@ -47,9 +51,17 @@ impl Dispatcher {
     /// count: the server accepts commands then, only more slowly than the application submits them.
     fn is_held(&self, request: &Request) -> bool {
         let Some(active) = &self.active else { return true };
-        let refused = active.writes_refused.is_some() && request.flags.contains(Flags::WRITE);
+        let refused = self.holds_only_writes() && request.flags.contains(Flags::WRITE);
         let held = self.gate >= Gate::Reads || !admits(self.gate, &self.replay, request);
         held || active.needs_select || refused
+    }
+
+    /// True while writes wait and other commands go ahead: the master refuses writes, or has too few replicas.
+    pub(super) fn holds_only_writes(&self) -> bool {
+        let holds = |active: &ActiveConnection| {
+            active.writes_refused.is_some() || self.group_commit.holds_writes()
+        };
+        self.active.as_ref().is_some_and(holds)
     }
 
     fn overflow(&self, request: &Request) -> Option<(u32, String)> {
@@ -94,27 +106,25 @@ impl Dispatcher {
         // The replies to further requests would only be withheld, too.
         let is_withholding = !self.queue.withheld().is_empty() && self.withholds_replies();
         let is_retired = self.retired.is_some();
+        let sendable =
+            if self.holds_only_writes() { self.move_independent_first() } else { usize::MAX };
         // A request that is not written to a closed connection can safely be sent on the next one.
         let is_open =
             |active: &&mut ActiveConnection| !is_retired && active.connection.why_ended().is_none();
         let Some(active) = self.active.as_mut().filter(is_open) else {
             return Flushed::Everything;
         };
-        let refuses_writes = active.writes_refused.is_some();
-        if refuses_writes {
-            self.queue.move_reads_first();
-        }
         let (max_in_flight, last) =
             self.reply_search.as_ref().map_or((usize::MAX, u64::MAX), |it| it.window(&self.queue));
+        let max_in_flight = max_in_flight.min(sendable.saturating_add(self.queue.sent().len()));
         let gate = if self.was_paused { self.gate.max(Gate::Reads) } else { self.gate };
         let flushed = self.queue.send(active.connection.stream(), max_in_flight, |request| {
-            let flags = request.flags;
-            let is_refused = refuses_writes
-                && flags.contains(Flags::WRITE)
-                && !flags.contains(Flags::TRIAL_WRITE);
-            let is_later = request.sequence > last.min(end_of_group);
-            let is_held = active.needs_select || is_refused || is_later || is_withholding;
-            flags.contains(Flags::INTERNAL) || (!is_held && admits(gate, &self.replay, request))
+            let is_held = active.needs_select
+                || is_withholding
+                || request.sequence > last.min(end_of_group)
+                || is_held_for_silence(request, active.held_for_silence);
+            request.flags.contains(Flags::INTERNAL)
+                || (!is_held && admits(gate, &self.replay, request))
         });
         active.is_full = flushed != Flushed::Everything;
         flushed
@@ -134,6 +144,6 @@ fn admits(gate: Gate, replay: &ReplayLog, request: &Request) -> bool {
         Gate::Open => true,
         Gate::Provisional => replay.admits(request),
         Gate::Reads | Gate::Replaced => !request.flags.contains(Flags::WRITE),
-        Gate::Closed | Gate::CheckingAddress => false,
+        Gate::Refusing | Gate::Closed | Gate::CheckingAddress => false,
     }
 }

@@ -53,7 +53,7 @@ impl Dispatcher {
                 && self.follows_master
                 && !self.keep_for_replay(request, &reply, now)
             {
-                self.tracker.acknowledge(position, now);
+                self.tracker.acknowledge(position, 1, now);
             }
             if !is_replay {
                 tape.append(&mut reply);
@@ -62,7 +62,9 @@ impl Dispatcher {
     }
 
     /// Keeps a completed request and its reply until [`Dispatcher::release`].
-    pub(super) fn withhold(&mut self, mut request: Request, reply: Tape, is_error: bool) {
+    pub(super) fn withhold(&mut self, mut request: Request, reply: Tape, has_failed: bool) {
+        let is_error =
+            has_failed || (request.flags.contains(Flags::BLOCKING_POP) && reply.is_nil_reply());
         let execution = Execution::new(self.tracker.position(), self.database);
         request.add_execution(Execution { reply: Some(reply), is_error, ..execution });
         self.queue.push_withheld(request);

@@ -103,6 +103,7 @@ impl<'a> Walk<'a> {
             token::ARRAY => return u64::from(payload),
             token::MAP | token::OBJECT => return u64::from(payload) * 2,
             token::ERROR | token::DOUBLE | token::BIG_NUMBER | token::STATUS => return 1,
+            token::FAILURE_WITH_REPLY => return 2,
             _ => {}
         }
         0

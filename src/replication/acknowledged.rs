@@ -12,9 +12,6 @@ const MAX_BUCKETS: usize = 512;
 const MERGE_DIVISOR: u64 = 8;
 /// The time that one bucket covers while no probe reports an offset.
 const BUCKET_SPAN_MS: Millis = 1_000;
-/// If nothing is known about the data of the next master, the writes of this period count as possibly lost. Redis
-/// drops a replica that is silent for as long (`repl-timeout`).
-const UNKNOWN_LOSS_WINDOW_MS: Millis = 60_000;
 
 #[derive(Debug)]
 struct Bucket {
@@ -25,23 +22,23 @@ struct Bucket {
     at: Millis,
 }
 
-/// The acknowledged writes of one client, oldest first.
+/// The acknowledged writes of one connection, oldest first.
 #[derive(Debug, Default)]
 pub struct AcknowledgedWrites(VecDeque<Bucket>);
 
 impl AcknowledgedWrites {
-    pub fn add(&mut self, position: Position, now: Millis) {
+    pub fn add(&mut self, position: Position, count: u64, now: Millis) {
         if let Some(last) = self.0.back_mut()
             && (last.position.branch, last.position.end) == (position.branch, position.end)
             && now < last.at + BUCKET_SPAN_MS
         {
-            last.count += 1;
+            last.count += count;
             return;
         }
         if self.0.len() >= MAX_BUCKETS {
             self.merge_old_buckets();
         }
-        self.0.push_back(Bucket { count: 1, position, at: now });
+        self.0.push_back(Bucket { count, position, at: now });
     }
 
     /// True if no probe has reported an offset since the last write.
@@ -57,13 +54,17 @@ impl AcknowledgedWrites {
         }
     }
 
-    /// Removes the writes that the next master may lack, and returns their number. `last_reply` is when the previous
-    /// master was last known to work.
-    pub fn take_lost(&mut self, last_reply: Millis, has: impl Fn(&Position) -> Replicated) -> u64 {
+    /// Removes the writes that the next master may lack, and returns their number. If nothing is known about a write,
+    /// it counts unless it is older than `unknown_since`.
+    pub fn take_lost(
+        &mut self,
+        unknown_since: Millis,
+        has: impl Fn(&Position) -> Replicated,
+    ) -> u64 {
         let mut lost = 0;
         self.0.retain(|bucket| {
             let replicated = has(&bucket.position);
-            let is_old = bucket.at + BUCKET_SPAN_MS + UNKNOWN_LOSS_WINDOW_MS < last_reply;
+            let is_old = bucket.at + BUCKET_SPAN_MS < unknown_since;
             match replicated {
                 Replicated::Yes => {}
                 Replicated::Unknown if is_old => {}
@@ -109,13 +110,13 @@ mod tests {
         for missing in [0, 1, 7, 300, 5_000, 99_999] {
             let mut writes = AcknowledgedWrites::default();
             for end in 1..=WRITES {
-                writes.add(Position { branch: 0, after: end - 1, end }, end);
+                writes.add(Position { branch: 0, after: end - 1, end }, 1, end);
             }
             assert!(writes.0.len() <= MAX_BUCKETS);
             let has = |position: &Position| {
                 if position.end <= WRITES - missing { Replicated::Yes } else { Replicated::No }
             };
-            let lost = writes.take_lost(WRITES, has);
+            let lost = writes.take_lost(0, has);
             assert!((missing..=missing + missing / 5).contains(&lost), "{lost} for {missing}");
         }
     }

@@ -4,14 +4,16 @@
 //! the offset up to which that node has the data of the previous one.
 
 mod acknowledged;
+mod client_writes;
 mod lineage;
 
 pub use lineage::{Position, Replicated, UNKNOWN_OFFSET};
 
-use crate::connection::{Connection, Probe, Replication};
+use crate::connection::{Connection, Probe, Replication, ServerId};
+use crate::sync::Lock;
 use crate::time::Millis;
-use acknowledged::AcknowledgedWrites;
-use lineage::Lineage;
+use client_writes::ClientWrites;
+use std::sync::{Arc, Mutex};
 
 /// Beyond this rate, a probe for each write would halve the throughput.
 const MAX_PROBES_PER_SECOND: u32 = 10_000;
@@ -19,6 +21,10 @@ const MAX_PROBES_PER_SECOND: u32 = 10_000;
 const INFO_INTERVAL_MS: Millis = 1_000;
 /// Idempotent writes share one probe in this interval. It only makes the count of lost writes more exact.
 const SHARED_PROBE_INTERVAL_MS: Millis = 50;
+
+/// If the next master may have got its data through unknown promotions, the writes of this period count as possibly
+/// lost. Redis drops a replica that is silent for as long (`repl-timeout`).
+const UNKNOWN_LOSS_WINDOW_MS: Millis = 60_000;
 
 /// How much a write needs a probe of its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,21 +36,52 @@ pub enum ProbeNeed {
     Required,
 }
 
-/// The replication state of one client.
+/// The replication state of one connection of a client.
 #[derive(Debug, Default)]
 pub struct Tracker {
-    lineage: Lineage,
+    /// Shared with the other connections of the client.
+    writes: Arc<Mutex<ClientWrites>>,
+    /// The index of this connection in `writes`.
+    index: usize,
+    /// How far the clock of the main connection is ahead of this one's.
+    clock_offset: Millis,
+    /// The server of the current or last connection.
+    server: Option<ServerId>,
     /// The branch of the current node.
     branch: usize,
     /// The last offset that the node has reported. `None` without Sentinels, and if the ACL denies `INFO`.
     offset: Option<u64>,
-    acknowledged: AcknowledgedWrites,
     next_info: Millis,
     probes_since_info: u32,
     next_shared_probe: Millis,
 }
 
 impl Tracker {
+    /// Creates the tracker of an auxiliary connection of the same client.
+    pub fn for_auxiliary(&self, clock_offset: Millis) -> Self {
+        let index = self.writes.locked().open();
+        Self { writes: Arc::clone(&self.writes), index, clock_offset, ..Self::default() }
+    }
+
+    /// Leaves the acknowledged writes to the other connections.
+    pub fn close(&self) {
+        self.writes.locked().close(self.index);
+    }
+
+    /// True once there has been a connection.
+    pub fn has_node(&self) -> bool {
+        self.server.is_some()
+    }
+
+    /// The total of possibly lost writes, on all connections of the client.
+    pub fn lost(&self) -> u64 {
+        self.writes.locked().lost
+    }
+
+    pub fn count_lost(&self, count: u64) {
+        self.writes.locked().lost += count;
+    }
+
     /// The position of a write that the current node has executed since its last probe.
     pub fn position(&self) -> Position {
         Position { branch: self.branch, after: self.offset.unwrap_or(0), end: UNKNOWN_OFFSET }
@@ -52,22 +89,22 @@ impl Tracker {
 
     /// Whether the current node has the write at `position`.
     pub fn has(&self, position: &Position) -> Replicated {
-        self.lineage.has(self.branch, position)
+        self.writes.locked().lineage.has(self.branch, position)
     }
 
     /// Whether the current node was a replica of the master that executed the write at `position`.
     pub fn descends_from(&self, position: &Position) -> bool {
-        self.lineage.descends_from(self.branch, position.branch)
+        self.writes.locked().lineage.descends_from(self.branch, position.branch)
     }
 
-    /// Counts a write whose reply was passed to its caller.
-    pub fn acknowledge(&mut self, position: Position, now: Millis) {
-        self.acknowledged.add(position, now);
+    /// Counts writes whose replies were passed to their callers.
+    pub fn acknowledge(&self, position: Position, count: u64, now: Millis) {
+        self.writes.locked().of(self.index).add(position, count, now + self.clock_offset);
     }
 
     /// True if a probe would make the count of lost writes more exact.
     pub fn awaits_offset(&self) -> bool {
-        self.offset.is_some() && self.acknowledged.awaits_offset()
+        self.offset.is_some() && self.writes.locked().of(self.index).awaits_offset()
     }
 
     /// Chooses the probe that follows a write, if any.
@@ -101,34 +138,50 @@ impl Tracker {
     pub fn on_probe(&mut self, reply: &Replication) -> Option<u64> {
         let offset = self.offset.and(reply.offset)?;
         self.offset = Some(offset);
+        let mut writes = self.writes.locked();
         if let Some(history) = &reply.history {
-            self.branch = self.lineage.follow(self.branch, history);
+            self.branch = writes.lineage.follow(self.branch, history);
         }
-        self.acknowledged.set_end(offset);
+        writes.set_end(self.index, offset);
         Some(offset)
     }
 
     /// Records the replication ids of another node, which may connect the next master with the current one.
-    pub fn learn(&mut self, replication: &Replication) {
+    pub fn learn(&self, replication: &Replication) {
         if let Some(history) = &replication.history {
-            self.lineage.learn(history, replication.role);
+            self.writes.locked().lineage.learn(history, replication.role);
         }
     }
 
-    /// Changes to the node of `connection`, whose handshake reported `replication`. Returns the number of acknowledged
-    /// writes that this node may lack. `last_reply` is when the previous connection last received data.
+    /// Changes to the node of `connection`, whose handshake reported `replication`, and counts the acknowledged writes
+    /// that this node may lack. `last_reply` is when the previous connection last received data.
     pub fn change_node(
         &mut self,
         connection: &Connection,
         replication: &Replication,
         last_reply: Millis,
-    ) -> u64 {
+    ) {
+        let before = self.server.replace(connection.server_id());
+        let is_same_node = before.as_ref().is_some_and(|server| server.node == connection.node);
+        let is_same_process =
+            connection.identity().is_some() && before.is_some_and(|it| it.serves(connection));
+        let was_never_promoted = replication.history.as_ref().is_some_and(|it| it.before.is_none());
+        let mut writes = self.writes.locked();
+        let lineage = &mut writes.lineage;
         self.branch = match (&replication.history, connection.identity()) {
-            (Some(history), _) => self.lineage.learn(history, replication.role),
-            (None, Some(identity)) => self.lineage.branch(&identity.server),
-            (None, None) => self.lineage.branch(&connection.node.to_string()),
+            (Some(history), _)
+                if is_same_process && was_never_promoted && replication.offset.is_some() =>
+            {
+                lineage.follow(self.branch, history)
+            }
+            (Some(history), _) => lineage.learn(history, replication.role),
+            (None, Some(identity)) => lineage.branch(&identity.server),
+            (None, None) => lineage.branch(&connection.node.to_string()),
         };
         self.offset = replication.offset.filter(|_| replication.history.is_some());
-        self.acknowledged.take_lost(last_reply, |position| self.lineage.has(self.branch, position))
+        // A node that has restarted, or was never a replica, may lack writes of any age.
+        let may_lack_all = was_never_promoted || (is_same_node && !is_same_process);
+        let window_start = (last_reply + self.clock_offset).saturating_sub(UNKNOWN_LOSS_WINDOW_MS);
+        writes.count_missing(self.index, self.branch, if may_lack_all { 0 } else { window_start });
     }
 }

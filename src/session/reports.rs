@@ -19,7 +19,7 @@ pub struct Reports {
     abandoned: Option<(Address, ReplayCounts)>,
     /// The node of the latest connection.
     node: Option<Address>,
-    /// The total of possibly lost writes before that connection was attached.
+    /// The total of possibly lost writes after that connection was attached, or at the last report.
     lost_before: u64,
 }
 
@@ -34,7 +34,6 @@ impl Reports {
     /// Records the waiting commands just before a connection is attached.
     pub fn resume(&mut self, client: &Client) {
         let load = client.load();
-        self.lost_before = load.counters.replays.lost;
         self.held = self.held.max(load.waiting);
         if load.waiting > 0 {
             self.longest_wait = self.longest_wait.max(load.oldest_ms);
@@ -43,7 +42,8 @@ impl Reports {
 
     /// Warns of writes that a master has lost in a restart, for which there is no failover report.
     pub fn attached(&mut self, node: &Address, client: &Client) {
-        let lost = client.load().counters.replays.lost - self.lost_before;
+        let total = client.load().counters.replays.lost;
+        let lost = total - std::mem::replace(&mut self.lost_before, total);
         let is_same_node = self.node.replace(node.clone()).as_ref() == Some(node);
         if is_same_node && lost > 0 {
             let message =
@@ -95,6 +95,7 @@ impl Reports {
         for moment in &mut report.moments {
             moment.at -= first;
         }
+        self.lost_before = now.replays.lost;
         self.begin(client);
         client.outbox.notify(Notice::Failover(report));
     }

@@ -44,7 +44,8 @@ exports.TOKENS = {
   STATUS: 14,
   LARGE: 15,
   OBJECT: 16,
-  SHAPED: 17
+  SHAPED: 17,
+  FAILURE_WITH_REPLY: 18
 };
 
 /** Codes of failures: `src/outbox/mod.rs`. */

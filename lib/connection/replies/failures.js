@@ -41,12 +41,15 @@ const BY_CODE = Object.fromEntries(
  * @param {number} index
  * @param {string} cause
  * @param {string} command
+ * @param {unknown[]} [replies] the server's replies, if it has executed the request
  */
-function commandError(index, cause, command) {
+function commandError(index, cause, command, replies) {
   const [code, executed, before, after = ''] = BY_CODE[index];
   const Type = TYPES[code] ?? CommandError;
   const message = before ? `${command.toUpperCase()} ${before}: ${cause}${after}` : cause;
-  return new Type(message, code, executed, command);
+  const error = new Type(message, code, executed, command);
+  // The reply is not enumerable, because it is the application's data and errors are logged.
+  return replies === undefined ? error : Object.defineProperty(error, 'reply', { value: replies.at(-1) });
 }
 
 module.exports = { commandError };

@@ -20,6 +20,7 @@ const {
   DOUBLE,
   BIG_NUMBER,
   FAILURE,
+  FAILURE_WITH_REPLY,
   STATUS,
   LARGE,
   OBJECT,
@@ -38,10 +39,12 @@ class NativeFailure {
   /**
    * @param {number} code
    * @param {string} cause
+   * @param {unknown[]} [replies] the server's replies, if it has executed the request
    */
-  constructor(code, cause) {
+  constructor(code, cause, replies) {
     this.code = code;
     this.cause = cause;
+    this.replies = replies;
   }
 }
 
@@ -181,6 +184,8 @@ class TapeReader {
         return payload;
       case FAILURE:
         return new NativeFailure(payload, this.value());
+      case FAILURE_WITH_REPLY:
+        return new NativeFailure(payload, this.value(), this.value());
       case BIG_NUMBER:
       case STATUS:
       case DOUBLE:

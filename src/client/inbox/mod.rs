@@ -260,7 +260,11 @@ impl Inbox {
             self.completed.probes.push(ProbeReply { index, replication, arrived_separately });
         } else {
             match error.map(<[u8]>::trim_ascii_end) {
-                Some(_) if is_wait => {}
+                Some(text) if is_wait => {
+                    let is_marker =
+                        current.missing == current.expected.replies && current.missing > 1;
+                    current.status.is_marker_denied |= is_marker && text.starts_with(b"NOPERM ");
+                }
                 // The only other internal command is the `SELECT` of a new connection.
                 Some(text) if flags.contains(Flags::INTERNAL) => {
                     return Err(ReadError::Database(String::from_utf8_lossy(text).into_owned()));
@@ -280,7 +284,10 @@ impl Inbox {
         self.used |= !flags.contains(Flags::INTERNAL);
         let has_failed = status.is_error || status.is_conflict;
         let note = if is_wait {
-            Some(Note::Wait(self.take_reply(reply)))
+            Some(Note::Wait {
+                reply: self.take_reply(reply),
+                is_marker_denied: status.is_marker_denied,
+            })
         } else if let Some((kind, text)) = status.refusal(flags) {
             self.signal(NodeSignal::Refused(kind));
             Some(Note::Refused(kind, text))

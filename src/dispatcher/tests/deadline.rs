@@ -1,7 +1,8 @@
 //! Tests of deadlines.
 
+use super::harness::{Harness, READ};
 use crate::config::QueueLimits;
-use crate::dispatcher::{Batch, Dispatcher, Flags, Request};
+use crate::dispatcher::{Batch, Dispatcher, Flags, Gate, Request};
 use crate::resp::Tape;
 
 const DEADLINE: u64 = 15_000;
@@ -29,4 +30,22 @@ fn commands_wait_longer_for_a_connection_unless_the_application_sets_a_deadline(
     assert_eq!(waits(585_000, 45_000), 60_000);
     assert_eq!(waits(0, 0), DEADLINE, "a deadline for everything");
     assert_eq!(waits(585_000, 0), DEADLINE, "another one for answers");
+}
+
+#[test]
+fn a_command_that_is_refused_again_and_again_gets_the_refusal_at_its_deadline() {
+    let limits = QueueLimits {
+        extra_reply_wait: 585_000,
+        extra_connection_wait: 45_000,
+        ..QueueLimits::NONE
+    };
+    let mut harness = Harness::with(|dispatcher| dispatcher.limits = limits, "role:slave");
+    harness.submit(&[("get k", READ)]);
+    for (later, settled) in [(0, ""), (500_000, ""), (1_000_000, "get k = MASTERDOWN")] {
+        harness.update(|dispatcher, _| dispatcher.gate = Gate::Open);
+        harness.update(|dispatcher, _| dispatcher.gate = Gate::Refusing);
+        harness.reply("-MASTERDOWN Link with MASTER is down\r\n");
+        harness.tick(later);
+        assert_eq!(harness.settled(), settled);
+    }
 }

@@ -1,5 +1,12 @@
 //! Unit tests of the dispatcher. The seeded tests in `client` and `session` cover it as a whole.
 
 mod deadline;
+mod decision;
+mod dependent_reads;
+mod harness;
 mod refusal;
+mod replica_wait;
+mod resend;
+mod silence;
 mod watched_keys;
+mod withhold;

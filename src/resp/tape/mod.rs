@@ -147,6 +147,26 @@ impl Tape {
         self.push_text(message.as_bytes());
     }
 
+    /// Like [`Tape::push_failure`], for a request whose id and `count` values are in `reply`.
+    pub fn push_failure_with_reply(
+        &mut self,
+        code: u32,
+        message: &str,
+        mut reply: Tape,
+        count: u32,
+    ) {
+        self.words.extend(reply.words.drain(..1));
+        self.push_token(token::FAILURE_WITH_REPLY, code as usize);
+        self.push_text(message.as_bytes());
+        self.push_token(token::ARRAY, count as usize);
+        self.append(&mut reply);
+    }
+
+    /// True if the tape is the reply to one command, and that reply is nil.
+    pub fn is_nil_reply(&self) -> bool {
+        matches!(self.words[..], [_, token::NIL])
+    }
+
     /// Where the tape ends now.
     pub fn mark(&self) -> Mark {
         Mark {

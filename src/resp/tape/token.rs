@@ -42,3 +42,5 @@ pub const OBJECT: u32 = 16;
 /// An object with fields that JavaScript knows: the payload is their number, a word with the number of
 /// their shape follows, then their values.
 pub const SHAPED: u32 = 17;
+/// Like `FAILURE`; after the text follows an array with the server's replies to the request.
+pub const FAILURE_WITH_REPLY: u32 = 18;

@@ -2,7 +2,6 @@
 
 mod connections;
 mod ticks;
-mod trace;
 
 use super::actions::Action;
 use super::drain::Drain;
@@ -15,6 +14,7 @@ use crate::dispatcher::{Gate, Idle};
 use crate::outbox::Notice;
 use crate::sentinel::{PeerReport, SentinelUpdate, Subscription};
 use crate::sync::Lock;
+use crate::trace::Trace;
 use connections::{Attempt, DialState, Replacing};
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -23,7 +23,6 @@ use ticks::time_to_tick;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
-use trace::Trace;
 
 /// The binding's handle to a running session.
 #[derive(Clone)]
@@ -49,9 +48,12 @@ pub fn run(config: Config) -> (SessionHandle, impl Future<Output = ()> + Send) {
 fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
     let (sender, receiver) = unbounded_channel();
     let machine = Machine::new(Policy::new(&config));
+    let client = Arc::new(Client::new(&config, sender));
+    let trace = config.trace.then(Trace::new);
+    client.dispatcher().trace = trace;
     let driver = Driver {
-        client: Arc::new(Client::new(&config, sender)),
-        trace: config.trace.then(Trace::new),
+        client,
+        trace,
         config: Arc::new(config),
         health: Arc::new(Mutex::new(machine.health())),
         machine,
@@ -130,10 +132,10 @@ impl Driver {
             }
             _ => {}
         }
-        let traced = self.trace.as_ref().map(|trace| (trace, input.clone()));
+        let traced = self.trace.map(|trace| (trace, input.clone()));
         let actions = self.machine.handle(self.client.now(), input);
         if let Some((trace, input)) = traced {
-            trace.print(&input, &actions);
+            trace_step(trace, &input, &actions);
         }
         // The health is updated before the actions, so that an event listener sees the new state.
         *self.health.locked() = self.machine.health();
@@ -219,6 +221,19 @@ impl Driver {
         self.client.close();
         self.client.outbox.notify(Notice::Ended);
     }
+}
+
+/// Prints an input of the state machine with its actions. Ticks without an action are left out.
+fn trace_step(trace: Trace, input: &Input, actions: &[Action]) {
+    let input = match input {
+        Input::Tick { .. } if actions.is_empty() => return,
+        // The view is left out, because it is long and follows from the reports.
+        Input::SentinelUpdate(update) => {
+            format!("Sentinel({}, {:?})", update.view.name(update.by), update.report)
+        }
+        other => format!("{other:?}"),
+    };
+    trace.print(format_args!("{input} -> {actions:?}"));
 }
 
 fn is_auth_failure(report: &PeerReport) -> bool {

@@ -191,7 +191,8 @@ impl Machine {
             });
         let table = [
             (checks_address, Gate::CheckingAddress),
-            (connection.is_demoted || connection.resume_at.is_some(), Gate::Closed),
+            (connection.is_demoted, Gate::Closed),
+            (connection.resume_at.is_some(), Gate::Refusing),
             (self.is_replaced(now, &connection.node), Gate::Replaced),
             (holds_for_failover, Gate::Reads),
             (awaits_sentinels && now < connection.await_sentinels_until, Gate::Reads),

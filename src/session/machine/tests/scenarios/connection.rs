@@ -101,7 +101,7 @@ fn the_address_of_a_demoted_standalone_node_is_polled() {
     harness.input(Input::ConnectionRole(1, Role::Replica));
     assert_eq!(harness.machine.gate, Gate::CheckingAddress);
     harness.finds(1, Role::Replica);
-    assert!(harness.machine.gate < Gate::Closed);
+    assert!(harness.machine.gate < Gate::Refusing);
     let polls = polls_within_a_minute(&mut harness, |_| {});
     assert!((5..12).contains(&polls), "{polls} times");
     assert!(!harness.paused(), "it is read from");
@@ -150,4 +150,11 @@ fn a_replica_that_hides_its_role_is_not_dialled_without_a_pause() {
     harness.wait(2000);
     harness.answer(0, reporting(2, 6));
     assert!(harness.dialled(2).is_some(), "it goes on in time");
+}
+
+#[test]
+fn a_temporary_refusal_does_not_count_as_a_missing_connection() {
+    let mut harness = Harness::serving_one();
+    harness.input(Input::Refused(1, Refusal::NotMaster));
+    assert_eq!(harness.machine.gate, Gate::Refusing);
 }

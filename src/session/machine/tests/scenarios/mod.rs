@@ -163,7 +163,7 @@ impl Harness {
     }
 
     fn paused(&self) -> bool {
-        self.machine.gate == Gate::Closed
+        matches!(self.machine.gate, Gate::Refusing | Gate::Closed)
     }
 
     fn reports(&self, what: impl Fn(&FailoverReport) -> bool) -> bool {

@@ -1,0 +1,117 @@
+//! The rules that decide whether a request is sent again. They are pure functions, which `resend.rs` applies, and
+//! `tests/decision.rs` lists their cases. `NODE_DEBUG=redis-native` prints each decision.
+
+use super::Flags;
+use crate::replication::Replicated;
+
+/// A request that was in flight on this many lost connections in a row probably causes the losses, which affect all
+/// other requests. A failover loses two or three connections.
+pub const MAX_ATTEMPTS: u32 = 10;
+
+/// A request that was in flight when its connection was lost.
+#[derive(Debug, Clone, Copy)]
+pub struct Interrupted {
+    pub flags: Flags,
+    /// The number of lost connections, including this one.
+    pub attempts: u32,
+    /// False if the server cannot have executed the request.
+    pub may_have_run: bool,
+    pub is_failover: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AfterLoss {
+    Retry,
+    /// The request waits for [`Executed::decide`] on the next connection.
+    AskNextNode,
+    /// The transaction ends as if a watched key had changed.
+    Conflict,
+    MaybeExecuted,
+    TooManyAttempts,
+}
+
+impl Interrupted {
+    pub fn decide(self) -> AfterLoss {
+        let Self { flags, attempts, may_have_run, is_failover } = self;
+        if !may_have_run {
+            return if flags.contains(Flags::WATCHED) {
+                AfterLoss::Conflict
+            } else {
+                AfterLoss::Retry
+            };
+        }
+        let next_node_decides = (is_failover || flags.intersects(Flags::HELPER | Flags::REPLAY))
+            && !flags.intersects(Flags::WATCHED | Flags::ADMIN | Flags::NO_RETRY);
+        if !flags.is_repeatable() && !next_node_decides {
+            AfterLoss::MaybeExecuted
+        } else if attempts >= MAX_ATTEMPTS {
+            AfterLoss::TooManyAttempts
+        } else if flags.is_repeatable() {
+            AfterLoss::Retry
+        } else {
+            AfterLoss::AskNextNode
+        }
+    }
+}
+
+/// An unsettled request that an earlier connection has executed, or may have.
+#[derive(Debug, Clone, Copy)]
+pub struct Executed {
+    pub flags: Flags,
+    /// Whether the next node has that execution.
+    pub replicated: Replicated,
+    pub reply: EarlierReply,
+    pub is_same_database: bool,
+    /// A later write is not sent again, so a retry of this request would change their order.
+    pub is_before_kept_write: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum EarlierReply {
+    Withheld,
+    /// No reply has arrived, and the next connection leads to the same server process.
+    LostOnSameServer,
+    LostOnOtherServer,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OnNextNode {
+    /// The caller gets the withheld reply.
+    Deliver,
+    Retry,
+    /// The transaction ends as if a watched key had changed.
+    Conflict,
+    MaybeExecuted,
+}
+
+impl Executed {
+    pub fn decide(self) -> OnNextNode {
+        let Self { flags, replicated, reply, is_same_database, is_before_kept_write } = self;
+        let is_missing = replicated == Replicated::No;
+        let retry =
+            if flags.contains(Flags::WATCHED) { OnNextNode::Conflict } else { OnNextNode::Retry };
+        if reply != EarlierReply::Withheld {
+            // The helpers cannot pass an error to their callers, and a master that did not reply has almost never
+            // replicated the write. So they retry, as in realtimedb-helpers, unless the server is the same.
+            let helper_retries =
+                flags.contains(Flags::HELPER) && reply == EarlierReply::LostOnOtherServer;
+            let is_retried = is_missing || flags.is_repeatable() || helper_retries;
+            return if is_retried { retry } else { OnNextNode::MaybeExecuted };
+        }
+        if flags.contains(Flags::SUBSCRIPTION) {
+            // JavaScript restores only the subscriptions whose reply it has received.
+            return OnNextNode::Retry;
+        }
+        if replicated == Replicated::Yes || !(flags.is_read() || flags.changes_data()) {
+            return OnNextNode::Deliver;
+        }
+        let is_safe = is_missing || (flags.is_repeatable() && !is_before_kept_write);
+        if is_safe && is_same_database {
+            retry
+        } else if flags.contains(Flags::AWAITS_REPLICAS) {
+            OnNextNode::MaybeExecuted
+        } else {
+            OnNextNode::Deliver
+        }
+    }
+}

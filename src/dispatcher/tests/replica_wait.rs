@@ -1,0 +1,183 @@
+//! Tests of `waitReplicas`.
+
+use super::harness::{BLPOP, Harness, INCR, READ, SET, master, promoted, role};
+use crate::config::ReplicaWait;
+use crate::connection::Probe;
+use crate::dispatcher::Flags;
+
+const WAIT: &str = "spublish redis-native:offset; wait 1 700";
+const CONFIRMED: &str = ":0\r\n:1\r\n";
+const TIMED_OUT: &str = ":0\r\n:0\r\n";
+const DENIED: &str = "-NOPERM this user has no permissions\r\n";
+
+/// A client that has just changed to a master without replicas, with a write and a read waiting.
+fn after_failover() -> Harness {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.connect(1, "other", "role:master");
+    harness.submit(&[("incr n", INCR), ("get other", READ)]);
+    assert_eq!(harness.sent(), "get other");
+    harness.reply(":5\r\n");
+    assert_eq!(harness.settled(), "get other = 5");
+    harness
+}
+
+#[test]
+fn a_timeout_rejects_only_the_writes_of_its_wait_and_keeps_their_replies() {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.submit(&[("lpop a", Flags::WRITE), ("get k", READ)]);
+    harness.submit(&[("lpop b", Flags::WRITE)]);
+    assert_eq!(harness.sent(), format!("lpop a; get k; {WAIT}"));
+    harness.reply(&format!(":1\r\n:2\r\n{TIMED_OUT}"));
+    assert_eq!(harness.settled(), "lpop a = NOT_REPLICATED with reply; get k = 2");
+    assert_eq!(harness.sent(), format!("lpop b; {WAIT}"));
+    harness.reply(":3\r\n");
+    harness.tick(5_000);
+    assert_eq!(harness.settled(), "");
+    harness.reply(CONFIRMED);
+    assert_eq!(harness.settled(), "lpop b = 3");
+}
+
+#[test]
+fn a_wait_is_not_silence_until_its_timeout() {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.now = 90_000;
+    harness.submit(&[("incr n", INCR)]);
+    harness.reply(":1\r\n");
+    assert_eq!(harness.client.dispatcher().in_flight_since(), Some(90_700));
+}
+
+#[test]
+fn a_blocking_pop_waits_for_replicas_unless_it_has_timed_out() {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.submit(&[("blpop l 1", BLPOP)]);
+    harness.reply("*-1\r\n");
+    assert_eq!((harness.sent(), harness.settled()), ("blpop l 1".into(), "blpop l 1 = Nil".into()));
+    harness.submit(&[("blpop l 0", BLPOP)]);
+    harness.reply(":1\r\n");
+    assert_eq!((harness.sent(), harness.settled()), (format!("blpop l 0; {WAIT}"), String::new()));
+    harness.reply(CONFIRMED);
+    assert_eq!(harness.settled(), "blpop l 0 = 1");
+}
+
+#[test]
+fn no_command_that_blocks_or_closes_gets_between_a_write_and_its_wait() {
+    let mut harness = Harness::waiting_for_replicas();
+    let admin = Flags::WRITE | Flags::ADMIN;
+    harness.submit(&[("client id", admin), ("incr n", INCR), ("get k", READ), ("quit", admin)]);
+    assert_eq!(harness.sent(), format!("client id; incr n; get k; {WAIT}"));
+    harness.reply(&format!(":1\r\n:1\r\n:1\r\n{CONFIRMED}"));
+    assert_eq!(harness.sent(), "quit");
+}
+
+#[test]
+fn after_a_failover_writes_wait_until_a_replica_is_listed_and_has_replied() {
+    let mut harness = after_failover();
+    for (replicas, wait) in [(0, ""), (1, TIMED_OUT), (1, CONFIRMED)] {
+        harness.tick(0);
+        harness.tick(0);
+        assert_eq!(harness.sent(), "role");
+        harness.reply(&role(0, replicas));
+        assert_eq!(harness.sent(), if replicas == 0 { "" } else { WAIT });
+        harness.reply(wait);
+    }
+    assert_eq!((harness.sent(), harness.settled()), (format!("incr n; {WAIT}"), String::new()));
+}
+
+#[test]
+fn without_probes_only_wait_shows_the_replicas() {
+    let mut harness = after_failover();
+    for probe in [Probe::Role, Probe::Info] {
+        harness.connection().deny(probe);
+    }
+    harness.tick(0);
+    assert_eq!(harness.sent(), WAIT);
+}
+
+#[test]
+fn the_wait_for_the_first_replicas_ends_after_ten_seconds_and_at_exit() {
+    let mut harness = after_failover();
+    harness.tick(10_000);
+    assert_eq!(harness.sent(), format!("incr n; {WAIT}"));
+    let mut harness = after_failover();
+    harness.update(|dispatcher, _| dispatcher.release_before_exit());
+    assert_eq!(harness.sent(), format!("incr n; {WAIT}"));
+}
+
+#[test]
+fn a_client_without_writes_neither_polls_nor_holds_quit() {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.connect(1, "other", "role:master");
+    harness.tick(0);
+    harness.submit(&[("quit", Flags::WRITE | Flags::ADMIN)]);
+    assert_eq!(harness.sent(), "quit");
+}
+
+#[test]
+fn a_first_connection_holds_writes_only_on_a_promoted_master_with_too_few_replicas() {
+    let with_replica = format!("{}slave0:ip=a,state=online\r\n", promoted(5));
+    let replica = promoted(5).replace("role:master", "role:slave");
+    for (info, is_held) in
+        [(master(5), false), (promoted(5), true), (with_replica, false), (replica, false)]
+    {
+        let mut harness = Harness::with(|it| it.replica_wait = ReplicaWait::new(1, 700), &info);
+        harness.submit(&[("set k v", SET)]);
+        assert_eq!(harness.sent().is_empty(), is_held, "{info}");
+    }
+}
+
+#[test]
+fn a_denied_marker_is_replaced_before_a_write_is_confirmed() {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.submit(&[("sadd s m", SET)]);
+    harness.sent();
+    harness.reply(&format!(":0\r\n{DENIED}:1\r\n"));
+    assert_eq!(harness.sent(), "psetex redis-native:offset 1; del redis-native:offset; wait 1 700");
+    assert_eq!(harness.settled(), "");
+    harness.reply(&format!("{DENIED}{DENIED}:1\r\n"));
+    assert_eq!(harness.sent(), "wait 1 700");
+    let (_, notices) = harness.client.outbox.drain(crate::resp::Tape::default());
+    assert!(format!("{notices:?}").contains("REDIS_COMMAND_UNAVAILABLE"));
+    harness.reply(":1\r\n");
+    assert_eq!(harness.settled(), "sadd s m = 0");
+}
+
+#[test]
+fn an_error_from_wait_rejects_the_writes_unless_the_next_master_decides() {
+    for (follows_master, error, is_rejected) in [
+        (true, "ERR unknown command", true),
+        (true, "UNBLOCKED force unblock from blocking operation", false),
+        (true, "ERR WAIT cannot be used with replica instances", false),
+        (false, "ERR WAIT cannot be used with replica instances", true),
+    ] {
+        let mut harness = Harness::waiting_for_replicas();
+        harness.client.dispatcher().follows_master = follows_master;
+        harness.submit(&[("incr n", INCR)]);
+        harness.sent();
+        harness.reply(&format!(":1\r\n:0\r\n-{error}\r\n"));
+        let expected = if is_rejected { "incr n = NOT_REPLICATED with reply" } else { "" };
+        assert_eq!(
+            (harness.settled(), harness.sent()),
+            (expected.into(), String::new()),
+            "{error}"
+        );
+    }
+}
+
+#[test]
+fn every_failure_of_an_unconfirmed_pop_keeps_its_reply() {
+    let popped = || {
+        let mut harness = Harness::waiting_for_replicas();
+        harness.submit(&[("lpop l", Flags::WRITE)]);
+        harness.reply(":1\r\n");
+        harness
+    };
+    let mut harness = popped();
+    harness.connect(1, "other", "role:master");
+    assert_eq!(harness.settled(), "lpop l = MAYBE_EXECUTED with reply");
+    let harness = popped();
+    harness.tick(2_000_000);
+    assert_eq!(harness.settled(), "lpop l = DEADLINE_SENT with reply");
+    let harness = popped();
+    harness.client.close();
+    assert_eq!(harness.settled(), "lpop l = CLOSED_IN_FLIGHT with reply");
+}

@@ -1,0 +1,203 @@
+//! Tests of what a change of connection does to requests, and to the count of lost writes.
+
+use super::harness::{BLPOP, Harness, INCR, READ, SET, bulk, master, promoted};
+use crate::dispatcher::{FailoverStatus, Flags, Gate};
+
+const HELPER_INCR: Flags = INCR.union(Flags::HELPER);
+const TRANSACTION: Flags = SET.union(Flags::TRANSACTION);
+
+#[test]
+fn requests_in_flight_are_retried_in_order_or_rejected() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get a", READ), ("incr n", INCR), ("set k v", SET)]);
+    harness.client.send_heartbeat();
+    harness.disconnect();
+    harness.submit(&[("get b", READ)]);
+    assert_eq!(harness.settled(), "incr n = MAYBE_EXECUTED");
+    harness.connect(0, "process", &master(0));
+    assert_eq!(harness.sent(), "get a; set k v; get b");
+    let counters = harness.client.load().counters;
+    assert_eq!((counters.retried, counters.maybe_executed), (2, 1));
+}
+
+#[test]
+fn a_request_is_rejected_when_its_tenth_connection_is_lost() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get a", READ)]);
+    for _ in 0..10 {
+        assert_eq!((harness.sent(), harness.settled()), ("get a".into(), String::new()));
+        harness.connect(0, "process", &master(0));
+    }
+    assert_eq!(harness.settled(), "get a = MAYBE_EXECUTED");
+}
+
+#[test]
+fn a_helper_retries_only_on_another_server_process() {
+    for (process, sent, settled) in
+        [("process", "", "incr n = MAYBE_EXECUTED"), ("restarted", "incr n", "")]
+    {
+        let mut harness = Harness::standalone();
+        harness.submit(&[("incr n", HELPER_INCR)]);
+        harness.connect(0, process, "role:master");
+        assert_eq!((harness.sent(), harness.settled()), (sent.into(), settled.into()));
+        assert_eq!(harness.client.load().counters.retried, u64::from(!sent.is_empty()));
+    }
+}
+
+#[test]
+fn in_a_failover_a_write_without_a_reply_is_retried_if_the_offsets_show_it_missing() {
+    let promoting = |harness: &Harness| {
+        harness.client.dispatcher().set_failover_status(FailoverStatus::Promoting, 0)
+    };
+    let retiring = |harness: &Harness| harness.client.dispatcher().retire_replaced();
+    for begin in [&promoting as &dyn Fn(&Harness), &retiring] {
+        for (offset, settled) in [(100, ""), (101, "incr n = MAYBE_EXECUTED")] {
+            let mut harness = Harness::following();
+            harness.submit(&[("incr n", INCR)]);
+            begin(&harness);
+            harness.connect(1, "other", &promoted(offset));
+            assert_eq!(harness.settled(), settled);
+            assert_eq!(harness.sent().contains("incr n"), settled.is_empty());
+        }
+    }
+    let mut harness = Harness::following();
+    harness.submit(&[("incr n", INCR)]);
+    harness.disconnect();
+    assert_eq!(harness.settled(), "incr n = MAYBE_EXECUTED", "there is no failover");
+}
+
+#[test]
+fn writes_that_the_server_has_not_executed_are_retried() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("incr n", INCR)]);
+    harness.update(|dispatcher, _| {
+        dispatcher.retire_replaced();
+        dispatcher.nothing_ran();
+    });
+    harness.connect(1, "other", "role:master");
+    assert_eq!(harness.sent(), "incr n");
+}
+
+#[test]
+fn a_blocking_pop_is_retried_only_if_the_server_has_closed_the_connection_in_order() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("blpop l 0", BLPOP)]);
+    harness.close_by_server();
+    harness.connect(0, "process", "role:master");
+    assert_eq!(harness.sent(), "blpop l 0");
+    harness.disconnect();
+    assert_eq!(harness.settled(), "blpop l 0 = MAYBE_EXECUTED");
+}
+
+#[test]
+fn the_command_for_which_the_server_closes_the_connection_is_found_and_rejected() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get small", READ), ("get large", READ), ("get last", READ)]);
+    harness.close_by_server();
+    harness.client.dispatcher().set_reply_limit(true);
+    harness.connect(0, "process", "role:master");
+    assert_eq!(harness.sent(), "get small");
+    harness.reply(":1\r\n");
+    harness.close_by_server();
+    assert_eq!(harness.settled(), "get small = 1; get large = NO_REPLY");
+    harness.connect(0, "process", "role:master");
+    assert_eq!(harness.sent(), "get last");
+}
+
+#[test]
+fn no_search_for_a_large_reply_continues_on_another_server() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get a", READ), ("get b", READ)]);
+    harness.close_by_server();
+    harness.connect(0, "restarted", "role:master");
+    assert_eq!(harness.sent(), "get a; get b");
+}
+
+#[test]
+fn a_waiting_transaction_ends_as_a_conflict_when_its_watch_is_lost() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("watch k", Flags::WATCH)]);
+    harness.reply("+OK\r\n");
+    harness.update(|dispatcher, _| dispatcher.gate = Gate::Closed);
+    harness.submit(&[("multi; set k v; exec", TRANSACTION), ("get k", READ)]);
+    harness.disconnect();
+    assert_eq!(harness.settled(), "watch k = OK; multi; set k v; exec = Nil");
+    assert_eq!(harness.client.load().waiting, 1);
+}
+
+#[test]
+fn a_new_connection_selects_the_current_database_first() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("select 3", READ | Flags::SELECT)]);
+    harness.reply("+OK\r\n");
+    harness.submit(&[("get k", READ)]);
+    harness.connect(0, "process", "role:master");
+    assert_eq!(harness.sent(), "select 3");
+    harness.reply("+OK\r\n");
+    assert_eq!(harness.sent(), "get k");
+}
+
+#[test]
+fn a_withheld_write_that_may_be_missing_is_counted_once_and_keeps_earlier_writes_from_a_retry() {
+    let mut harness = Harness::with(|dispatcher| dispatcher.follows_master = true, "role:master");
+    harness.submit(&[("set k v", SET), ("incr n", INCR), ("get n", READ)]);
+    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
+    harness.reply("+OK\r\n:1\r\n:1\r\n");
+    for process in ["second", "third"] {
+        harness.connect(1, process, "role:master");
+        assert_eq!(harness.lost(), 2);
+    }
+    harness.update(|dispatcher, _| dispatcher.gate = Gate::Open);
+    assert_eq!(harness.settled(), "set k v = OK; incr n = 1");
+    assert_eq!(harness.sent(), "get n");
+    harness.connect(2, "fourth", "role:master");
+    assert_eq!(harness.lost(), 2);
+}
+
+/// A client with one write that was acknowledged two minutes before its last reply.
+fn with_old_write() -> Harness {
+    let mut harness = Harness::following();
+    harness.submit(&[("set k v", SET)]);
+    harness.reply(&format!("+OK\r\n{}", bulk(&master(130))));
+    harness.connection().received_at(harness.client.now() + 120_000);
+    harness
+}
+
+#[test]
+fn old_writes_count_as_lost_if_the_node_has_restarted_or_was_never_a_replica() {
+    let empty = master(0).replace("first", "new");
+    let unrelated = promoted(500).replace("first", "unknown");
+    for (node, process, info, lost) in [
+        (0, "restarted", &empty, 1),
+        (0, "restarted", &unrelated, 1),
+        (1, "other", &empty, 1),
+        // Two failovers may connect these nodes.
+        (1, "other", &unrelated, 0),
+        (1, "other", &promoted(130), 0),
+        // A master takes a new id when it has had no replica for an hour.
+        (0, "process", &empty, 0),
+    ] {
+        let mut harness = with_old_write();
+        harness.connect(node, process, info);
+        assert_eq!(harness.lost(), lost, "{node} {process} {info}");
+    }
+}
+
+#[test]
+fn the_main_connection_counts_the_writes_of_open_and_closed_auxiliary_ones() {
+    for is_closed in [false, true] {
+        let mut main = Harness::following();
+        let mut auxiliary = Harness::following();
+        auxiliary.client.count_writes_with(&main.client);
+        auxiliary.connect(0, "process", &master(100));
+        auxiliary.submit(&[("incr n", INCR)]);
+        auxiliary.reply(&format!(":1\r\n{}", bulk(&master(130))));
+        if is_closed {
+            auxiliary.client.close();
+        }
+        main.connect(1, "other", &promoted(100));
+        assert_eq!(main.lost(), 1);
+        auxiliary.connect(1, "other", &promoted(100));
+        assert_eq!(main.lost(), 1);
+    }
+}
