@@ -24,7 +24,7 @@ it("the guide's pm2 commands replace an app's variables, also after a reboot", a
     HOME: home,
     PATH: `${tools}/node_modules/.bin:${path.dirname(process.execPath)}:${process.env.PATH}`
   };
-  const sh = (script) => promisify(exec)(script, { cwd: home, env });
+  const sh = (script) => promisify(exec)(`set -e\n${script}`, { cwd: home, env });
   const report = path.join(home, 'variables');
   const write = (name, text) => fs.writeFileSync(path.join(home, 'apps', name), text);
   async function variablesAfter(script) {
