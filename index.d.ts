@@ -302,7 +302,10 @@ declare namespace createHelpers {
     disableClientInfo?: boolean | undefined;
     /** CLIENT LIST shows the library as `jambonz-redis-native(tag)`. */
     clientInfoTag?: string | undefined;
-    /** Sends READONLY on every connection, for replicas in a Redis Cluster. Default: false. */
+    /**
+     * For a client without Sentinels that only reads, so that its host may be a replica. As in ioredis, it also sends
+     * READONLY on every connection. Default: false.
+     */
     readOnly?: boolean | undefined;
     /** 3 requests RESP3 and falls back to RESP2 if the server rejects it. Default: 2. */
     protocol?: 2 | 3 | undefined;
