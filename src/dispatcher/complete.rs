@@ -116,8 +116,7 @@ impl Dispatcher {
                 released |= self.note_replicas(&replication);
             }
         }
-        self.queue.put_back(stale_reads);
-        self.handle_refused(refused, &overtaking, tape);
+        self.handle_refused(refused, stale_reads, &overtaking, tape);
         if !is_direct {
             self.release(now, tape);
         }

@@ -64,23 +64,26 @@ impl HeldWrites {
 }
 
 impl Dispatcher {
-    /// Moves the requests that may be sent before the held writes, and returns their number. Nothing passes a `SELECT`,
-    /// which changes the database.
+    /// Moves the requests that may be sent before the held writes, and returns their number. A `SELECT` keeps its place
+    /// among the other requests, because it changes the database.
     pub(super) fn move_independent_first(&mut self) -> usize {
-        let (writes, mut is_after_select) = (&mut self.held_writes, false);
+        let writes = &mut self.held_writes;
         // Commands such as `QUIT` need no replica, but must not overtake a write.
         let mut holds_writes = self.active.as_ref().is_some_and(|it| it.writes_refused.is_some());
+        let (mut has_held, mut is_after_held_select) = (false, false);
         self.queue.move_first(|request| {
             let flags = request.flags;
             if flags.contains(Flags::INTERNAL) {
                 return true;
             }
-            is_after_select |= flags.contains(Flags::SELECT);
             writes.add(request);
             holds_writes |= flags.changes_data();
+            is_after_held_select |= has_held && flags.contains(Flags::SELECT);
             let is_held_write =
                 holds_writes && flags.contains(Flags::WRITE) && !flags.contains(Flags::TRIAL_WRITE);
-            !is_after_select && !is_held_write && !writes.precede(request)
+            let is_held = is_after_held_select || is_held_write || writes.precede(request);
+            has_held |= is_held;
+            !is_held
         })
     }
 

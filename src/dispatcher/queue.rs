@@ -46,12 +46,10 @@ impl Queue {
         self.waiting.push_front(request);
     }
 
-    /// Requeues these requests among the waiting ones, in the order of submission.
-    pub fn put_back(&mut self, requests: Vec<Request>) {
-        if !requests.is_empty() {
-            requests.into_iter().for_each(|request| self.push(request));
-            self.waiting.make_contiguous().sort_by_key(|request| request.sequence);
-        }
+    /// Requeues these requests, and restores the order of submission among all waiting ones.
+    pub fn put_back(&mut self, requests: impl IntoIterator<Item = Request>) {
+        requests.into_iter().for_each(|request| self.push(request));
+        self.waiting.make_contiguous().sort_by_key(|request| request.sequence);
     }
 
     /// Moves the matching requests before the other waiting ones, and returns their number.

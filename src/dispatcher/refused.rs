@@ -32,12 +32,17 @@ impl Overtaking {
 
 impl Dispatcher {
     /// Handles the requests that were `refused` in one read, and those that still wait after an earlier refusal.
+    /// `stale_reads` were executed, but depend on a refused write.
     pub(super) fn handle_refused(
         &mut self,
         refused: Vec<Request>,
+        stale_reads: Vec<Request>,
         overtaking: &Overtaking,
         tape: &mut Tape,
     ) {
+        if !stale_reads.is_empty() {
+            self.queue.put_back(stale_reads);
+        }
         if !refused.is_empty() {
             self.resend_refused(refused, overtaking.select, tape);
         }

@@ -63,3 +63,15 @@ fn after_two_seconds_the_write_gets_the_refusal_and_the_read_goes_ahead() {
         assert!(harness.sent().contains(read));
     }
 }
+
+#[test]
+fn a_select_waits_only_behind_a_held_request() {
+    let select = ("select 1", READ | Flags::SELECT);
+    let mut harness = refused();
+    harness.submit(&[select, ("get other", READ)]);
+    assert_eq!(harness.sent(), "");
+    let mut harness = Harness::waiting_for_replicas();
+    harness.connect(1, "other", "role:master");
+    harness.submit(&[select, ("set k v", SET), ("get other", READ)]);
+    assert_eq!(harness.sent(), "select 1; get other");
+}
