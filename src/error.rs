@@ -172,7 +172,9 @@ impl Error {
             "NOAUTH" | "WRONGPASS" | "NOPERM" => Kind::Auth,
             "LOADING" => Kind::Loading,
             // Before Redis 6, the error for a wrong or needless password is a plain ERR.
-            _ if text.contains("invalid password") || text.contains("AUTH") => Kind::Auth,
+            _ if text.starts_with("ERR invalid password") || Self::is_needless_login(text) => {
+                Kind::Auth
+            }
             _ => Kind::Server,
         };
         Self::new(kind, text)
@@ -310,23 +312,39 @@ impl Error {
 }
 
 /// True if an error reply means that the ACL denies the command, or that the server or a proxy does not offer it.
+///
+/// Only the code and the fixed beginning of the text count. The same words occur in errors that pass, such as `MISCONF`.
 pub fn is_unavailable_command(reply: &str) -> bool {
-    const PHRASES: [&str; 9] = [
-        "noperm",
-        "unknown",
-        "unsupported",
-        "not support",
-        "not implemented",
-        "not allowed",
-        "not available",
-        "disabled",
+    const BEGINNINGS: [&str; 4] = [
+        "unknown command",
+        "unknown subcommand",
+        "unknown sentinel subcommand",
         // Envoy
         "invalid request",
     ];
-    // The notice about protected mode contains some of these words.
-    let is_protected_mode = reply.starts_with("DENIED ");
-    let reply = reply.to_ascii_lowercase();
-    !is_protected_mode && PHRASES.iter().any(|phrase| reply.contains(phrase))
+    /// These may follow the word "command", with or without its name.
+    const VERDICTS: [&str; 6] = [
+        "not allowed",
+        "not available",
+        "not implemented",
+        "not support",
+        "unsupported",
+        "disabled",
+    ];
+    if reply.starts_with("NOPERM") {
+        return true;
+    }
+    // Some proxies send no code. Any other code remains part of the text, so that nothing matches.
+    let text = reply.strip_prefix("ERR ").unwrap_or(reply).to_ascii_lowercase();
+    // Quoted names of commands are at the odd positions.
+    let unquoted: String = text.split(['\'', '"', '`']).step_by(2).collect();
+    // A proxy may put its name first: `ERR Teleport: command not supported`.
+    let words = unquoted.split_whitespace().skip_while(|word| word.ends_with(':'));
+    let words = words.filter(|word| !["the", "this", "is"].contains(word));
+    let text = words.collect::<Vec<_>>().join(" ");
+    let verdict = text.strip_prefix("command ").unwrap_or(&text);
+    BEGINNINGS.iter().any(|beginning| text.starts_with(beginning))
+        || VERDICTS.iter().any(|known| verdict.starts_with(known))
 }
 
 impl fmt::Display for Error {
@@ -340,6 +358,38 @@ impl std::error::Error for Error {}
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn classifies_a_reply_by_its_code_and_fixed_text() {
+        for reply in [
+            "NOPERM User app has no permissions to run the 'role' command",
+            "ERR unknown command `role`, with args beginning with: ",
+            "ERR unknown subcommand 'myid'. Try SENTINEL HELP.",
+            "ERR Unknown subcommand or wrong number of arguments for 'ID'. Try CLIENT HELP",
+            "ERR Unknown sentinel subcommand 'replicas'",
+            "unsupported command 'role'",
+            "ERR command 'role' is not allowed",
+            "ERR Command is not available: 'ROLE'",
+            "ERR This command is disabled",
+            "ERR Teleport: command not supported",
+        ] {
+            assert!(is_unavailable_command(reply), "{reply}");
+        }
+        for reply in [
+            "MISCONF Redis is configured to save RDB snapshots. Commands that may modify the data set are disabled",
+            "MISCONF Errors writing to the AOF file: Unknown error 512",
+            "DENIED Redis is running in protected mode. If you want, protected mode can be disabled",
+            "ERR upstream is not available",
+            "ERR backend 'AUTH-1' is in an unknown state",
+            "TRYAGAIN command is not available",
+        ] {
+            assert!(
+                !is_unavailable_command(reply) && !Error::from_reply(reply).is_auth(),
+                "{reply}"
+            );
+        }
+        assert!(Error::from_reply("ERR invalid password").is_auth());
+    }
 
     #[test]
     fn the_brief_form_contains_no_address() {

@@ -274,9 +274,11 @@ fn has_flag(instance: &HashMap<String, String>, flag: &str) -> bool {
 fn query_error(error: &RedisError) -> Error {
     match error.code() {
         // A data node does not know the command.
-        Some("ERR") if error.to_string().contains("unknown command") => Error::protocol(
-            "this is a Redis data node, not a Sentinel (Sentinel's default port is 26379)",
-        ),
+        Some("ERR") if error.detail().is_some_and(|it| it.starts_with("unknown command")) => {
+            Error::protocol(
+                "this is a Redis data node, not a Sentinel (Sentinel's default port is 26379)",
+            )
+        }
         Some(code) => Error::from_reply(&format!("{code} {}", error.detail().unwrap_or_default())),
         None => Error::protocol(error.to_string()),
     }
