@@ -89,6 +89,60 @@ describe('a data node', () => {
     assert.deepEqual([roles, warnings], [2, []]);
   });
 
+  /** Closes the first connections that send this command. */
+  const cutAt = (t, name, times) =>
+    standIn(t, server, (command) => (command.startsWith(name) && times-- > 0 ? { close: true } : undefined));
+
+  it('keeps an optional command after two connections were closed at it', async (t) => {
+    const { client, warnings } = connect({ ...(await cutAt(t, 'ping', 2)), password: 'hunter2' });
+    await client.get('k');
+    assert.deepEqual(warnings, []);
+  });
+
+  const REQUESTED = {
+    hello: [{ protocol: 3 }, /resp=3/, /HELLO: .*remove the option protocol/],
+    'client setname': [{ connectionName: 'mine' }, /name=mine/, /SETNAME: .*option connectionName/]
+  };
+  for (const [name, [options, effect, cause]] of Object.entries(REQUESTED)) {
+    it(`does not connect without ${name} if connections are closed only at it`, async (t) => {
+      const { client, errors, warnings } = connect({
+        ...(await cutAt(t, name, 4)),
+        password: 'hunter2',
+        ...options
+      });
+      assert.match(await client.client('INFO'), effect);
+      assert.match(errors.join(), cause);
+      assert.deepEqual(warnings, []);
+    });
+  }
+
+  it('warns about the options that a proxy cannot honour, if it also closes at other commands', async (t) => {
+    const address = await standIn(t, server, (command) =>
+      /^(client|hello)/.test(command) ? { close: true } : undefined
+    );
+    const { client, warnings } = connect({
+      ...address,
+      password: 'hunter2',
+      protocol: 3,
+      connectionName: 'mine'
+    });
+    assert.equal(await client.set('k', 'v'), 'OK');
+    assert.match(warnings.join(), /without HELLO, it uses RESP2; without CLIENT SETNAME/);
+  });
+
+  it('keeps sending heartbeats to a server that cannot save', async (t) => {
+    const reply =
+      '-MISCONF Redis is unable to persist to disk. Commands that may modify the data set are disabled';
+    let pings = 0;
+    const address = await standIn(t, server, (command) =>
+      command === 'ping' && ++pings ? { reply } : undefined
+    );
+    const { client, warnings } = connect({ ...address, password: 'hunter2', heartbeatInterval: 20 });
+    await client.subscribe('news');
+    assert.deepEqual(warnings, []);
+    await pollUntil(() => client.health() && pings > 5);
+  });
+
   const FAILING = {
     'closes every connection': [/./, { close: true }, {}, /ECONNRESET/],
     'closes the connection at SELECT': [/^select/, { close: true }, { db: 1 }, /SELECT 1: .*only database 0/],

@@ -2,7 +2,8 @@
 //!
 //! Only `AUTH` and `SELECT` must succeed. Every other command is optional, because ACLs, renamed commands, proxies and
 //! other servers may reject it. Some proxies (twemproxy) close the connection instead of replying. The handshake is
-//! then repeated one command at a time, which shows the command to leave out.
+//! then repeated one command at a time. A command is left out if two connections in a row end at it, and each new
+//! connection of the client tries it again.
 //!
 //! RESP2 is the default, as in ioredis 5, so `HELLO` is only sent on request.
 
@@ -13,8 +14,16 @@ use crate::error::{Error, is_unavailable_command};
 use crate::login::Credentials;
 use crate::outbox::Notice;
 use crate::resp::Reply;
+use std::io;
 use std::time::Instant;
 use zeroize::Zeroizing;
+
+/// The commands that options ask for, each with its option and with the consequence if it is left out.
+const REQUESTED: [(&str, &str, &str); 3] = [
+    ("HELLO", "protocol", "it uses RESP2"),
+    ("CLIENT SETNAME", "connectionName", "its connections have no name"),
+    ("READONLY", "readOnly", "its connections are not marked as read-only"),
+];
 
 /// What a command of the handshake is for, which decides what an error reply means.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,6 +42,7 @@ enum Step {
 }
 
 struct Command {
+    /// Commands with the same name are left out together.
     name: &'static str,
     step: Step,
     /// In RESP. That of `AUTH` contains the password.
@@ -42,6 +52,19 @@ struct Command {
 impl Command {
     fn new(name: &'static str, arguments: &[&str], step: Step) -> Self {
         Self { name, step, bytes: redis::cmd(name).arg(arguments).get_packed_command().into() }
+    }
+
+    /// A command of [`REQUESTED`].
+    fn requested(name: &'static str, arguments: &[&str]) -> Self {
+        let mut command = redis::Cmd::new();
+        for word in name.split(' ') {
+            command.arg(word.to_ascii_lowercase());
+        }
+        Self {
+            name,
+            step: Step::Setting,
+            bytes: command.arg(arguments).get_packed_command().into(),
+        }
     }
 
     fn probe(probe: Probe) -> Self {
@@ -64,7 +87,9 @@ pub struct Handshake<'a> {
     credentials: Credentials,
     /// Why the first, pipelined attempt failed. From then on, commands are sent one at a time.
     first_error: Option<Error>,
-    /// The commands at which the server has closed the connection.
+    /// The command at which the last connection has ended.
+    closed_at: Option<&'static str>,
+    /// The commands at which the server has closed two connections.
     skipped: Vec<&'static str>,
 }
 
@@ -72,7 +97,7 @@ impl<'a> Handshake<'a> {
     /// Fetches the credentials, which may call the application's password function.
     pub async fn new(config: &'a Config) -> Result<Self, Error> {
         let credentials = config.login.credentials(config.timings.connect).await?;
-        Ok(Self { config, credentials, first_error: None, skipped: Vec::new() })
+        Ok(Self { config, credentials, first_error: None, closed_at: None, skipped: Vec::new() })
     }
 
     /// Returns the role of the node, or `None` if the handshake must be repeated on a new connection.
@@ -90,6 +115,7 @@ impl<'a> Handshake<'a> {
             connection.set_round_trip(sent_at.elapsed());
         }
         self.check_replies(connection, &commands, &replies)?;
+        self.check_skipped()?;
         let reply_to = |step| {
             commands.iter().zip(&replies).find(|(it, _)| it.step == step).map(|(_, reply)| reply)
         };
@@ -128,20 +154,20 @@ impl<'a> Handshake<'a> {
         }
         if config.protocol == ProtocolMode::Resp3 {
             // If the server rejects it, the connection uses RESP2.
-            commands.push(Command::new("hello", &["3"], Step::Setting));
+            commands.push(Command::requested("HELLO", &["3"]));
         }
         if database != 0 {
             commands.push(Command::new("select", &[&database.to_string()], Step::Select));
         }
         if let Some(name) = &config.client_name {
-            commands.push(Command::new("client", &["setname", name], Step::Setting));
+            commands.push(Command::requested("CLIENT SETNAME", &[name]));
         }
         if let Some((name, version)) = &config.library {
             commands.push(Command::new("client", &["SETINFO", "LIB-NAME", name], Step::Setting));
             commands.push(Command::new("client", &["SETINFO", "LIB-VER", version], Step::Setting));
         }
         if config.read_only {
-            commands.push(Command::new("readonly", &[], Step::Setting));
+            commands.push(Command::requested("READONLY", &[]));
         }
         // These two identify the connection, so that the server can be asked about it when it stalls.
         commands.push(Command::new("client", &["ID"], Step::ClientId));
@@ -187,13 +213,33 @@ impl<'a> Handshake<'a> {
         let is_alive = !matches!(replies, [] | [Reply::Error(_)]);
         match commands.get(replies.len()) {
             Some(command) if is_alive && command.is_optional() => {
-                self.skipped.push(command.name);
+                if self.closed_at.replace(command.name) == Some(command.name) {
+                    self.skipped.push(command.name);
+                }
                 Ok(())
             }
             Some(command) if is_alive && command.step == Step::Select => Err(error
                 .at(format_args!("SELECT {}", connection.database))
                 .hint("a proxy may have only database 0")),
             _ => Err(first_error.clone()),
+        }
+    }
+
+    fn skipped_requests(&self) -> impl Iterator<Item = (&str, &str, &str)> {
+        REQUESTED.into_iter().filter(|(name, ..)| self.skipped.contains(name))
+    }
+
+    /// A command that an option asks for stays out only if the server has shown with other commands that it closes
+    /// connections instead of replying. Otherwise the connections may have ended by accident.
+    fn check_skipped(&self) -> Result<(), Error> {
+        match self.skipped_requests().next() {
+            Some((name, option, _)) if self.skipped_requests().count() == self.skipped.len() => {
+                let error = Error::io("handshake", &io::ErrorKind::ConnectionReset.into());
+                Err(error.at(name).hint(format_args!(
+                    "if a proxy does not support it, remove the option {option}"
+                )))
+            }
+            _ => Ok(()),
         }
     }
 
@@ -249,8 +295,9 @@ impl<'a> Handshake<'a> {
             ),
             (lacks(Probe::Ping), "PING", "a subscriber sends no heartbeats"),
         ];
+        let costs = costs.into_iter().filter(|cost| cost.0).map(|(_, name, cost)| (name, cost));
         let costs: Vec<_> =
-            costs.into_iter().filter(|cost| cost.0).map(|(_, name, cost)| (name, cost)).collect();
+            self.skipped_requests().map(|(name, _, cost)| (name, cost)).chain(costs).collect();
         if let Some(warning) = unavailable_commands(&connection.node, &costs) {
             connection.warn(warning);
         }
