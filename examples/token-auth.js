@@ -9,7 +9,9 @@ const { promisify } = require('node:util');
 const { Redis } = require('@jambonz/redis-native');
 
 const { REDIS_URL = 'redis://localhost:6379', REDIS_USER, TOKEN_COMMAND = 'cat /run/token' } = process.env;
-/** Keep this well below the lifetime of a token: 15 minutes with IAM, about an hour with Entra ID. */
+/** Azure wants a new token at least three minutes before the old one expires. */
+const RENEW_BEFORE_EXPIRY_MS = 5 * 60_000;
+/** For tokens that are not JWTs. Keep this well below their lifetime, which is 15 minutes with IAM. */
 const REUSE_TOKEN_MS = Number(process.env.REUSE_TOKEN_MS ?? 5 * 60_000);
 
 /** Replace this with the call of your SDK, for example `(await credential.getToken(scope)).token`. */
@@ -18,12 +20,23 @@ async function fetchToken() {
   return stdout.trim();
 }
 
+/**
+ * A token of Entra ID is a JWT. Its own expiry counts, because an SDK may return one that is nearly an hour old.
+ * @param {string} token
+ */
+function renewalTime(token) {
+  const [, claims] = /^[\w-]+\.([\w-]+)\.[\w-]+$/.exec(token) ?? [];
+  if (!claims) return Date.now() + REUSE_TOKEN_MS;
+  return JSON.parse(Buffer.from(claims, 'base64url').toString()).exp * 1000 - RENEW_BEFORE_EXPIRY_MS;
+}
+
 // The client calls this for each new connection and at each refresh interval, so the token is cached.
 /** @type {{token: string, until: number}} */
 let cached;
 async function currentToken() {
   if (!cached || Date.now() > cached.until) {
-    cached = { token: await fetchToken(), until: Date.now() + REUSE_TOKEN_MS };
+    const token = await fetchToken();
+    cached = { token, until: renewalTime(token) };
   }
   return cached.token;
 }

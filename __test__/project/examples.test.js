@@ -121,7 +121,10 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   it('token-auth.js', async (t) => {
-    const server = await startRedis({ users: ['user app on >token-1 >token-2 ~* +@all'] });
+    // The first token is a JWT that expires in four minutes, and the second has no expiry in it.
+    const claims = Buffer.from(JSON.stringify({ exp: Math.floor(Date.now() / 1000) + 240 }));
+    const jwt = `header.${claims.toString('base64url')}.signature`;
+    const server = await startRedis({ users: [`user app on >${jwt} >token-2 ~* +@all`] });
     t.after(() => server.stop());
     const logins = async () =>
       Number(/cmdstat_auth:calls=(\d+)/.exec(await server.cli('INFO', 'commandstats'))[1]);
@@ -130,7 +133,7 @@ describe('the example', { concurrency: 4 }, () => {
     const lines = await outputOf('token-auth.js', {
       REDIS_URL: `redis://${server.host}:${server.port}`,
       REDIS_USER: 'app',
-      TOKEN_COMMAND: `if [ -e ${marker} ]; then echo token-2; else touch ${marker}; echo token-1; fi`,
+      TOKEN_COMMAND: `if [ -e ${marker} ]; then echo token-2; else touch ${marker}; echo ${jwt}; fi`,
       REUSE_TOKEN_MS: '500'
     });
     assert.deepEqual(lines, ['new token, same connection: true']);
