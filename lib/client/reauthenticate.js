@@ -3,26 +3,37 @@
 // Servers close a connection when its token expires. So a password function or file is polled, and open connections
 // send AUTH when the password has changed. The addon does the same for Sentinels (src/sentinel/peer.rs).
 
-const { setTimeout } = require('../clock');
-const { IDEMPOTENT, SUBSCRIPTION } = require('../commands/delivery');
-const { SENTINEL, loginAs } = require('../connection/native/login');
+const { performance, setTimeout } = require('../clock');
+const { IDEMPOTENT, RENEWS_LOGIN, SUBSCRIPTION } = require('../commands/delivery');
+const { NODE, SENTINEL, loginAs } = require('../connection/native/login');
 const { ReplyError } = require('../errors');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../connection/connection').Connection} Connection */
 /** @typedef {import('../connection/native/login').Names} Names */
 /** @typedef {(core: Core, names: Names, isPoll: boolean) => Promise<string | undefined>} FetchPassword */
+/** @typedef {{password: string, delay: number, retryAt: number}} Rejection */
 
 /** A function may call a remote service, while a file is cheap to read. */
 const FUNCTION_POLL_INTERVAL_MS = 10_000;
 const FILE_POLL_INTERVAL_MS = 1000;
-/** On an auxiliary connection, AUTH waits behind a blocking command, which may have no timeout. */
+/** The delay before a rejected password is sent again doubles up to this limit. */
+const MAX_RETRY_DELAY_MS = 60_000;
+/** AUTH waits behind a blocking command, which may have no timeout. */
 const NO_DEADLINE_MS = 2 ** 31 - 1;
+/** This much fits into one TCP segment on common networks. A server may read the rest of a longer write later. */
+const SEGMENT_BYTES = 1200;
+/** RESP adds about this much to each argument. */
+const FRAMING_BYTES = 8;
 
 /** For each client, the passwords that are being polled. @type {WeakMap<Core, Set<Names>>} */
 const polled = new WeakMap();
 /** The password that a connection is authenticated with; null if unknown. @type {WeakMap<Connection, string | null>} */
 const inUse = new WeakMap();
+/** The newest password for data nodes. @type {WeakMap<Core, string>} */
+const newest = new WeakMap();
+/** The password that was last rejected on a connection. @type {WeakMap<Connection, Rejection>} */
+const rejections = new WeakMap();
 /** Connections that wait for the reply to AUTH. @type {WeakSet<Connection>} */
 const awaitingReply = new WeakSet();
 /** Clients that have warned since their last successful AUTH. @type {WeakSet<Core>} */
@@ -38,6 +49,7 @@ const hasWarned = new WeakSet();
  */
 function watchPassword(core, connection, names, password, fetchPassword) {
   if (names !== SENTINEL && password !== undefined) {
+    newest.set(core, password);
     // A later login may be that of a short-lived check, while the connection itself keeps the old password.
     const isCertain = !inUse.has(connection) || inUse.get(connection) === password;
     inUse.set(connection, isCertain ? password : null);
@@ -82,57 +94,83 @@ function schedulePoll(reference, delay, names, fetchPassword) {
 
 /** @param {Core} core @param {Names} names @param {string} password */
 function applyPassword(core, names, password) {
-  const login = loginAs(core.options, names, password);
-  const args = login.username === undefined ? ['auth', password] : ['auth', login.username, password];
-  const isConnected = core.status === 'ready' || core.status === 'monitoring';
+  if (names !== SENTINEL) newest.set(core, password);
   for (const connection of core.connections) {
-    if (names === SENTINEL) {
-      connection.native.setLogin(true, login);
-    } else if (isConnected && inUse.has(connection) && !awaitingReply.has(connection)) {
-      if (inUse.get(connection) !== password) void authenticate(core, connection, args, password);
-    }
+    if (names === SENTINEL) connection.native.setLogin(true, loginAs(core.options, names, password));
+    else if (needsAuth(core, connection, password)) void authenticate(core, connection, password);
   }
 }
 
+/** @param {Core} core @param {Connection} connection @param {string} password */
+function needsAuth({ status }, connection, password) {
+  if (status !== 'ready' && status !== 'monitoring') return false;
+  const rejection = rejections.get(connection);
+  if (rejection?.password === password && performance.now() < rejection.retryAt) return false;
+  return inUse.has(connection) && inUse.get(connection) !== password && !awaitingReply.has(connection);
+}
+
 /**
- * A rejected AUTH leaves the connection as it was, and is repeated at the next poll.
  * @param {Core} core
  * @param {Connection} connection
- * @param {string[]} args
  * @param {string} password
  */
-async function authenticate(core, connection, args, password) {
-  const isMain = connection === core.connection;
-  const send = () =>
-    connection.requestInternal('auth', args, IDEMPOTENT, isMain ? core.deadline : NO_DEADLINE_MS);
+async function authenticate(core, connection, password) {
+  const { username } = loginAs(core.options, NODE, password);
+  const args = username === undefined ? ['auth', password] : ['auth', username, password];
+  const send = () => connection.requestInternal('auth', args, IDEMPOTENT | RENEWS_LOGIN, NO_DEADLINE_MS);
+  const mayBeSubscriber = connection === core.connection && core.options.protocol === 2;
   awaitingReply.add(connection);
   try {
-    await (isMain && core.options.protocol === 2 ? outsideSubscriberMode(core, send) : send());
+    await (mayBeSubscriber ? outsideSubscriberMode(core, args, send) : send());
     inUse.set(connection, password);
+    rejections.delete(connection);
     hasWarned.delete(core);
   } catch (error) {
     // After any other error the connection is gone, and the next one logs in by itself.
-    if (!(error instanceof ReplyError) || hasWarned.has(core)) return;
-    hasWarned.add(core);
-    // Only the code is quoted, because the rest of the reply may contain the password.
-    const { code = '' } = error;
-    const reason = /^[A-Z]+$/.test(code) && !password.includes(code) ? ` (${code})` : '';
-    core.warn(
-      'REDIS_REAUTH_FAILED',
-      `the server rejected the new password${reason}; open connections keep their credentials, and AUTH is retried`
-    );
+    if (!(error instanceof ReplyError)) return;
+    if (newest.get(core) === password) handleRejection(core, connection, password, error);
   } finally {
     awaitingReply.delete(connection);
   }
+  // The password may have changed again while AUTH waited behind a blocking command.
+  const current = newest.get(core) ?? password;
+  if (current !== password && needsAuth(core, connection, current))
+    await authenticate(core, connection, current);
+}
+
+/**
+ * A rejected AUTH leaves the connection as it was. It is repeated at growing intervals, because the server may not
+ * know the password yet.
+ * @param {Core} core
+ * @param {Connection} connection
+ * @param {string} password
+ * @param {{code?: string}} error
+ */
+function handleRejection(core, connection, password, { code = '' }) {
+  const last = rejections.get(connection);
+  const delay = Math.min(
+    last?.password === password ? last.delay * 2 : intervalOf(core, NODE),
+    MAX_RETRY_DELAY_MS
+  );
+  rejections.set(connection, { password, delay, retryAt: performance.now() + delay });
+  if (hasWarned.has(core)) return;
+  hasWarned.add(core);
+  // Only the code is quoted, because the rest of the reply may contain the password.
+  const reason = /^[A-Z]+$/.test(code) && !password.includes(code) ? ` (${code})` : '';
+  core.warn(
+    'REDIS_REAUTH_FAILED',
+    `the server rejected the new password${reason}; open connections keep their credentials, and AUTH is retried`
+  );
 }
 
 /**
  * RESP2 does not allow AUTH on a connection with subscriptions. They are ended and renewed around it in one write,
- * which Redis executes without serving a publisher in between.
+ * which Redis executes without serving a publisher in between, if it reads all of it at once.
  * @param {Core} core
+ * @param {string[]} auth the command that `send` sends
  * @param {() => Promise<unknown>} send
  */
-function outsideSubscriberMode(core, send) {
+function outsideSubscriberMode(core, auth, send) {
   const { connection, deadline } = core;
   /** @param {string} name @param {import('../connection/encode').Argument[]} channels */
   const request = (name, channels) =>
@@ -163,7 +201,23 @@ function outsideSubscriberMode(core, send) {
     void resubscribe(kind, [...channels.values()]);
   }
   connection.batch.flush();
+  const names = subscriptions.flatMap(([kind, channels]) => [kind, ...channels.values()]);
+  if (sizeOf(auth) + 2 * sizeOf(names) > SEGMENT_BYTES) {
+    core.warn(
+      'REDIS_MESSAGES_MISSED',
+      'messages may have been missed: to send a new password, RESP2 had to renew the subscriptions, ' +
+        'which did not fit into one packet; protocol: 3 avoids that'
+    );
+  }
   return reply;
 }
+
+/** @param {import('../connection/encode').Argument[]} args @returns {number} their approximate size in RESP */
+const sizeOf = (args) =>
+  args.reduce(
+    (/** @type {number} */ sum, arg) =>
+      sum + Buffer.byteLength(/** @type {string | Buffer} */ (arg)) + FRAMING_BYTES,
+    0
+  );
 
 module.exports = { watchPassword };

@@ -19,6 +19,8 @@ bitflags::bitflags! {
         const WATCH = 1 << 5;
         /// The request is `UNWATCH`.
         const UNWATCH = 1 << 6;
+        /// The request is an `AUTH` that renews the login of the current connection. The next one logs in by itself.
+        const RENEWS_LOGIN = 1 << 7;
         /// The request may block, so a missing reply does not indicate a hung node.
         const BLOCKING = 1 << 8;
         /// The request is `SELECT`. New connections select the same database.

@@ -29,6 +29,7 @@ impl Dispatcher {
         self.tracker.change_node(&connection, replication, self.last_reply);
         self.resolve_executed(&connection, tape);
         self.queue_replays(now);
+        self.drop_login_renewals(tape);
         self.retired = None;
         self.held_writes = HeldWrites::default();
         self.cause.clear();
@@ -50,6 +51,17 @@ impl Dispatcher {
         });
         self.add_probes(0);
         self.release(now, tape);
+    }
+
+    /// The token of such a request may have been withdrawn, or would replace the newer one of the handshake.
+    fn drop_login_renewals(&mut self, tape: &mut Tape) {
+        self.queue.retain_waiting(|request| {
+            let is_renewal = request.flags.contains(Flags::RENEWS_LOGIN);
+            if is_renewal {
+                tape.push_failure(request.id, failure::CLOSED, "the connection was replaced");
+            }
+            !is_renewal
+        });
     }
 
     /// The application has selected another database since the handshake of this connection. Nothing else
