@@ -112,6 +112,8 @@ export type Notice =
   | { kind: 'translate'; node: Address }
   /** Requests the password for the data nodes or the Sentinels. JavaScript responds with `setLogin`. */
   | { kind: 'login'; sentinels?: boolean }
+  /** Requests the result of `checkServerIdentity`. `chain` is in DER, and `respond` takes the reason for a rejection. */
+  | { kind: 'identity'; sentinels: boolean; name: string; chain: Buffer[]; respond(reason?: string): void }
   | { kind: 'ended' };
 
 /** Selects the notice type with the given `kind`. */

@@ -101,7 +101,8 @@ supported | cert | Client certificate and its chain in PEM format
 supported | key | Private key in PEM format. If this is a list, the first key is used
 supported | passphrase | Passphrase of the private key
 supported | servername | Name that the server certificate must match. The default is the host
-supported | rejectUnauthorized | 'false' accepts any certificate (a P-521 key requires TLS 1.3). 'NODE_TLS_REJECT_UNAUTHORIZED=0' has the same effect and causes a warning
+supported | checkServerIdentity | Function that replaces the check of the name, as in Node.js. It is called for each connection whose certificate chain is trusted, before a password is sent
+supported | rejectUnauthorized | 'false' accepts any certificate (a P-521 key requires TLS 1.3). 'NODE_TLS_REJECT_UNAUTHORIZED=0' has the same effect if the option is absent, and causes a warning
 supported | minVersion | "TLSv1.2" or "TLSv1.3". Older versions are never used
 supported | maxVersion | "TLSv1.2" or "TLSv1.3"
 supported | secureProtocol | "TLS_method" or "TLSv1_2_method"
@@ -125,7 +126,6 @@ ignored | highWaterMark | These options do not affect the connection
 ignored | allowHalfOpen | The connection is closed when either side ends it
 ignored | readable | These options do not affect the connection
 ignored | writable | These options do not affect the connection
-rejected | checkServerIdentity | the certificate is always checked against servername or the host; set servername to the name in the certificate
 rejected | pfx | pass cert and key in PEM format (openssl pkcs12 -in FILE -nodes)
 rejected | ciphers | the cipher suites are fixed: AES-GCM and ChaCha20-Poly1305 with ephemeral keys
 rejected | sigalgs | the certificate determines the signature algorithms
@@ -133,7 +133,7 @@ rejected | ecdhCurve | the curves are fixed: X25519, P-256 and P-384
 rejected | crl | revocation lists are not read; remove the CA from the ca option instead
 rejected | secureOptions | use minVersion and maxVersion
 rejected | secureContext | pass ca, cert and key instead
-rejected | allowPartialTrustChain | every certificate in ca is trusted, regardless of its issuer
+rejected | allowPartialTrustChain | every CA certificate in ca is trusted, regardless of its issuer
 rejected | ALPNProtocols | the client does not negotiate a protocol
 rejected | pskCallback | the client authenticates with certificates only
 rejected | requestOCSP | OCSP responses are not checked

@@ -3,6 +3,7 @@
 // Compares the client with Node's own `tls` on valid and invalid certificates.
 
 const assert = require('node:assert/strict');
+const { execFileSync } = require('node:child_process');
 const { once } = require('node:events');
 const net = require('node:net');
 const { pipeline } = require('node:stream');
@@ -23,8 +24,12 @@ const leaf = (/** @type {string} */ more) => ({ extensions: `${SERVER_EXTENSIONS
 const onlyFirm = (/** @type {string} */ name) =>
   ca(`nameConstraints=critical,permitted;dirName:firm\n[firm]\nO=${name}`);
 const COMMON_NAME_ONLY = { subject: '/O=Firm/CN=localhost', extensions: 'basicConstraints=CA:FALSE' };
-/** rustls does not support this root, so every chain below it is checked by OpenSSL. */
+/** rustls does not support this key. */
 const P521 = { key: 'P-521' };
+const NO_CA = { extensions: 'basicConstraints=critical,CA:FALSE' };
+/** Adds trust settings to a certificate. */
+const marked = (input, ...settings) =>
+  String(execFileSync('openssl', ['x509', '-trustout', ...settings], { input }));
 
 async function listen(t, options) {
   const server = await listenTls({ ...ANY_STRENGTH, ...options });
@@ -53,7 +58,8 @@ async function nodeAccepts(port, options) {
 
 async function compare(t, chain, { server = {}, client = {} } = {}) {
   const { port } = await listen(t, { cert: chain.cert, key: chain.key, ...server });
-  const options = { ca: chain.ca, servername: 'localhost', ...client };
+  const more = typeof client === 'function' ? client(chain.levels) : client;
+  const options = { ca: chain.ca, servername: 'localhost', ...more };
   return { node: await nodeAccepts(port, options), ours: await resultOfClient(port, options) };
 }
 
@@ -96,15 +102,74 @@ describe('connects, as Node.js does, with', () => {
     assert.deepEqual(await compare(t, chain, { client }), { node: true, ours: 'accepted' });
   });
 
+  it('a root that its file trusts for servers', async (t) => {
+    const client = ([root]) => ({ ca: marked(root, '-addtrust', 'serverAuth') });
+    assert.deepEqual(await compare(t, certificateChain({}, {}), { client }), {
+      node: true,
+      ours: 'accepted'
+    });
+  });
+
+  it('an intermediate that only the client has, among the system CAs', async (t) => {
+    const chain = certificateChain({}, {}, {});
+    const client = { ca: [...tls.rootCertificates, ...chain.levels.slice(0, 2)] };
+    const result = await compare(t, { ...chain, cert: chain.levels[2] }, { client });
+    assert.deepEqual(result, { node: true, ours: 'accepted' });
+  });
+
   for (const key of ['P-521', 'RSA-PSS']) {
     it(`a ${key} client key`, async (t) => {
-      const own = certificateChain({}, { key });
+      const { levels, ...own } = certificateChain({}, { key });
       const { ca, ...pair } = certificateChain({}, {});
       const { port } = await listen(t, { ...pair, ca: own.ca, requestCert: true });
       assert.equal(await resultOfClient(port, { ...own, ca }), 'accepted');
       const otherKey = certificateChain({ key }).key;
       assert.throws(() => create({ tls: { ...own, key: otherKey }, lazyConnect: true }), /no pair/);
     });
+  }
+});
+
+describe('connects, unlike Node.js, if the trusted CA', () => {
+  const ANCHORS = {
+    'is an intermediate': [[{}, {}, {}], ([, middle]) => ({ ca: middle })],
+    'is an expired intermediate': [[{}, { days: [-9, -2] }, {}], ([, middle]) => ({ ca: middle })],
+    'has expired': [[{ days: [-9, -2] }, {}, {}]],
+    'is not valid yet': [[{ days: [2, 9] }, {}]],
+    'has a key usage without keyCertSign': [[ca('keyUsage=critical,digitalSignature'), {}]]
+  };
+  for (const [title, [specs, client]] of Object.entries(ANCHORS)) {
+    it(title, async (t) => {
+      assert.deepEqual(await compare(t, certificateChain(...specs), { client }), {
+        node: false,
+        ours: 'accepted'
+      });
+    });
+  }
+});
+
+it('matches names as Node.js does', async (t) => {
+  const patterns = [
+    '*.a.test',
+    'r*s.b.test',
+    '*.test',
+    'x.*.c.test',
+    '**.d.test',
+    'UPPER.e.test.',
+    'xn--*.f.test'
+  ];
+  const extensions = `subjectAltName=${patterns.map((name) => `DNS:${name}`)},URI:redis://uri.test`;
+  const chain = certificateChain({}, { subject: '/CN=common.g.test', extensions });
+  const { port } = await listen(t, chain);
+  const accepted = ['x.a.test', 'redis_1.a.test', 'X.A.test.', 'redis.b.test', 'rs.b.test', 'upper.e.test'];
+  const rejected = ['a.test', 'x.y.a.test', 'r.b.test', 'x.y.c.test', 'x.d.test', 'xn--a.f.test', 'uri.test'];
+  for (const servername of [...accepted, ...rejected, 'common.g.test', undefined]) {
+    const [options, isValid] = [{ ca: chain.ca, servername }, accepted.includes(servername)];
+    assert.equal(await nodeAccepts(port, options), isValid, servername);
+    assert.match(
+      await resultOfClient(port, options),
+      isValid ? /^accepted$/ : /not valid for name/,
+      servername
+    );
   }
 });
 
@@ -120,6 +185,17 @@ describe('follows the security level of this Node.js for', () => {
       assert.match(ours, node ? /^accepted$/ : /ERR_REDIS_TLS .*too weak/);
     });
   }
+
+  it('an RSA-2048 key, if the default ciphers raise the level', async (t) => {
+    const { DEFAULT_CIPHERS } = tls;
+    t.after(() => Object.assign(tls, { DEFAULT_CIPHERS }));
+    const chain = certificateChain({ key: 'RSA-2048' }, {});
+    assert.deepEqual(await compare(t, chain), { node: true, ours: 'accepted' });
+    tls.DEFAULT_CIPHERS += ':@SECLEVEL=3';
+    const { node, ours } = await compare(t, chain);
+    assert.equal(node, false);
+    assert.match(ours, /too weak/);
+  });
 });
 
 describe('rejects, as Node.js does, and names the cause:', () => {
@@ -142,7 +218,44 @@ describe('rejects, as Node.js does, and names the cause:', () => {
     'an unknown critical extension': [[{}, leaf('1.2.3.4=critical,ASN1:NULL')], /critical extension/],
     'a certificate for clients only': [[{}, leaf('extendedKeyUsage=clientAuth')], /purpose/],
     'an intermediate that is not a CA': [[{}, { extensions: 'basicConstraints=CA:FALSE' }, {}], /invalid CA/],
-    'an exceeded path length': [[{}, { extensions: `${CA_EXTENSIONS},pathlen:0` }, {}, {}], /path length/]
+    'an exceeded path length': [[{}, { extensions: `${CA_EXTENSIONS},pathlen:0` }, {}, {}], /path length/],
+    'the path length of a root, although the intermediate is trusted, too': [
+      [{ extensions: `${CA_EXTENSIONS},pathlen:0` }, {}, {}],
+      /CA certificate "level-0" .*path length/,
+      ([root, middle]) => ({ ca: middle + root })
+    ],
+    'a certificate that another server has signed, whose full chain is in the CA file': [
+      [{}, NO_CA, {}],
+      /CA certificate "level-1" .*invalid CA/,
+      ([root, other]) => ({ ca: other + root })
+    ],
+    'the same without the root': [[{}, NO_CA, {}], /"level-1" .*invalid CA/, ([, other]) => ({ ca: other })],
+    'a root that is not a CA': [
+      [{ extensions: `${NO_CA.extensions}\nkeyUsage=digitalSignature` }, {}],
+      /invalid CA/
+    ],
+    "only the server's certificate in the CA file": [[{}, {}], /UnknownIssuer/, ([, own]) => ({ ca: own })],
+    'an intermediate without keyCertSign': [[{}, ca('keyUsage=cRLSign'), {}], /CA certificate "level-1" /],
+    'a root for clients only': [[ca('extendedKeyUsage=clientAuth\nkeyUsage=cRLSign'), {}], /"level-0" /],
+    'a root with an unknown critical extension': [
+      [ca('1.2.3.4=critical,ASN1:NULL'), {}],
+      /critical extension/
+    ],
+    'an expired certificate below an expired root': [
+      [{ days: [-9, -2] }, { days: [-9, -3] }],
+      /server's certificate expired 3/
+    ],
+    'a key usage that excludes TLS': [[{}, leaf('keyUsage=critical,nonRepudiation')], /purpose/],
+    'a root that its file rejects for servers': [
+      [{}, {}, {}],
+      /"level-0" .*certificate rejected/,
+      ([root]) => ({ ca: marked(root, '-addreject', 'serverAuth') })
+    ],
+    'a root that its file trusts only for e-mail': [
+      [{}, {}],
+      /certificate rejected/,
+      ([root]) => ({ ca: marked(root, '-addtrust', 'emailProtection') })
+    ]
   };
   for (const [title, [specs, cause, client]] of Object.entries(INVALID)) {
     it(title, async (t) => {
@@ -159,6 +272,21 @@ describe('rejects, as Node.js does, and names the cause:', () => {
     const { node, ours } = await compare(t, certificateChain(P521, {}), { client });
     assert.equal(node, false);
     assert.match(ours, /UnknownIssuer|signature failure/);
+  });
+
+  it('a chain that another client has accepted with other CAs', async (t) => {
+    const chain = certificateChain({}, {});
+    assert.equal((await compare(t, chain)).ours, 'accepted');
+    assert.match((await compare(t, chain, { client: { ca: undefined } })).ours, /UnknownIssuer/);
+  });
+
+  it('an untrusted chain with rejectUnauthorized: undefined and NODE_TLS_REJECT_UNAUTHORIZED=0', async (t) => {
+    process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0';
+    t.after(() => delete process.env.NODE_TLS_REJECT_UNAUTHORIZED);
+    const client = { ca: undefined, rejectUnauthorized: undefined };
+    const { node, ours } = await compare(t, certificateChain({}, {}), { client });
+    assert.equal(node, false);
+    assert.match(ours, /UnknownIssuer/);
   });
 
   it('a handshake signature over other data', async (t) => {

@@ -110,6 +110,59 @@ it('authenticates the connection of a blocking command when that command returns
   assert.deepEqual(problems, []);
 });
 
+for (const isCut of [true, false]) {
+  it(`does not warn about a token that was withdrawn during BLPOP${isCut ? ', nor send it again' : ''}`, async (t) => {
+    const { admin, client, tokens, problems } = await setUp(t);
+    const popped = client.blpop('jobs', 0);
+    for (const token of ['token-1', 'token-2']) {
+      await admin.call('ACL', 'SETUSER', 'app', 'resetpass', `>${token}`);
+      const { calls } = Object.assign(tokens, { current: token });
+      await pollUntil(() => tokens.calls > calls + 1);
+    }
+    if (isCut) await Promise.all([nextEvent(client, 'ready'), admin.call('CLIENT', 'KILL', 'USER', 'app')]);
+    await admin.call('RPUSH', 'jobs', 'a');
+    assert.deepEqual(await popped, ['jobs', 'a']);
+    await client.ping();
+    await client.ping();
+    assert.deepEqual(
+      problems.filter((it) => it?.code),
+      []
+    );
+    if (isCut) assert.deepEqual(await admin.call('ACL', 'LOG'), []);
+  });
+}
+
+it('warns that a RESP2 subscriber with many channels may have missed messages', async (t) => {
+  const { client, problems, rotate } = await setUp(t);
+  await client.subscribe(...Array.from({ length: 300 }, (_, n) => `call:${n}`));
+  await rotate('token-1');
+  assert.deepEqual(
+    problems.map(({ code }) => code),
+    ['REDIS_MESSAGES_MISSED']
+  );
+});
+
+it('reconnects with the last token while the password function hangs', async (t) => {
+  const { admin, client, tokens, problems } = await setUp(t, { connectTimeout: 2000 });
+  tokens.current = new Promise(() => undefined);
+  await Promise.all([nextEvent(client, 'ready'), admin.call('CLIENT', 'KILL', 'USER', 'app')]);
+  assert.equal(await client.ping(), 'PONG');
+  const errors = problems.filter((it) => it instanceof Error).map(({ message }) => message);
+  assert.deepEqual(errors, [
+    'option password: the password function does not return, so its last result is used'
+  ]);
+});
+
+it('sends a rejected password at growing intervals', async (t) => {
+  const { admin, tokens } = await setUp(t);
+  const { calls } = Object.assign(tokens, { current: 'token-wrong' });
+  const start = performance.now();
+  await pollUntil(() => tokens.calls > calls + 30);
+  const [, failures] = /cmdstat_auth:.*failed_calls=(\d+)/.exec(await admin.call('INFO', 'commandstats'));
+  const limit = Math.log2((performance.now() - start) / 20) + 2;
+  assert.ok(failures > 1 && failures <= limit, `${failures} rejections`);
+});
+
 it('warns once about a rejected password, keeps working, and retries', async (t) => {
   const { client, tokens, problems, rotate } = await setUp(t);
   tokens.current = 'token-early';
@@ -175,4 +228,32 @@ it('replaces the connections to a Sentinel without losing touch', async (t) => {
     const now = await ids();
     return now.length === 2 && !now.some((id) => before.includes(id));
   });
+});
+
+it('warns once if the Sentinels reject a new password, and uses the next one', async (t) => {
+  const cluster = await startCluster({
+    replicas: 0,
+    sentinels: 2,
+    sentinelUsers: ['user app on >token-0 &* +@all']
+  });
+  t.after(() => cluster.stop());
+  let token = 'token-0';
+  const login = { sentinelUsername: 'app', sentinelPassword: () => token, passwordRefreshInterval: 20 };
+  const client = create({ ...cluster.clientOptions, ...login });
+  const warnings = [];
+  client.on('warning', ({ code, message }) => code === 'REDIS_REAUTH_FAILED' && warnings.push(message));
+  const onAll = (...command) => Promise.all(cluster.sentinels.map((sentinel) => sentinel.cli(...command)));
+  const ids = async () =>
+    (await onAll('CLIENT', 'LIST')).join('\n').match(/^id=\d+ \S+(?=.* user=app)/gm) ?? [];
+  await client.ping();
+  await pollUntil(async () => (await ids()).length === 4);
+  const before = await ids();
+  token = 'token-wrong';
+  await pollUntil(async () => (await onAll('ACL', 'LOG')).every((log) => log.length > 0));
+  await onAll('ACL', 'SETUSER', 'app', '>token-1');
+  token = 'token-1';
+  await pollUntil(async () => !(await ids()).some((id) => before.includes(id)));
+  assert.equal(warnings.length, 1);
+  assert.match(warnings[0], /^Sentinel .* rejected the new password.*WRONGPASS/);
+  assert.doesNotMatch(warnings[0], /token-/);
 });

@@ -51,7 +51,8 @@ const dateIn = (days) =>
 /**
  * Creates a root CA, any intermediate CAs, and a leaf. A single spec gives a self-signed leaf.
  * @param {...Spec} specs the root first
- * @returns {{ca: string, cert: string, key: string}} in PEM; `cert` includes the intermediates
+ * @returns {{ca: string, cert: string, key: string, levels: string[]}} in PEM; `cert` includes the intermediates, and
+ *   `levels` has each certificate, the root first
  */
 function certificateChain(...specs) {
   const cwd = temporaryFolder('chain-');
@@ -74,8 +75,9 @@ function certificateChain(...specs) {
         `${extensions === null ? '' : '-extfile extensions'} ${spec.pss ? '-sigopt rsa_padding_mode:pss' : ''}`
     );
   }
-  const sent = specs.map((_, n) => read(`${n}.crt`)).slice(Math.min(1, last));
-  return { ca: read('0.crt'), cert: sent.reverse().join(''), key: read(`${last}.key`) };
+  const levels = specs.map((_, n) => read(`${n}.crt`));
+  const sent = levels.slice(Math.min(1, last));
+  return { ca: read('0.crt'), cert: sent.reverse().join(''), key: read(`${last}.key`), levels };
 }
 
 module.exports = { CA_EXTENSIONS, SERVER_EXTENSIONS, certificateChain };

@@ -217,7 +217,8 @@ class AuxConnection extends Connection {
   onAuxNotice(notice) {
     const { core, state } = this;
     const { kind } = notice;
-    if (kind === 'login' || kind === 'translate') handleNativeRequest(core, notice, this);
+    if (kind === 'login' || kind === 'translate' || kind === 'identity')
+      handleNativeRequest(core, notice, this);
     else if (kind === 'ready') {
       this.node = notice.message;
       this.failures = 0;

@@ -1,24 +1,41 @@
 'use strict';
 
-// Handles requests from the addon that need application code: password functions and a `natMap` function.
+// Handles requests from the addon that need application code: password functions, a `natMap` function and
+// `checkServerIdentity`.
 
-const { clearTimeout, setTimeout } = require('../clock');
+const { clearTimeout, performance, setTimeout } = require('../clock');
 const { NODE, SENTINEL, loginAs, loginOf, text } = require('../connection/native/login');
 const { RedisError } = require('../errors');
 const { DEFAULTS } = require('../options');
 const { ConfigurationError } = require('../options/configuration-error');
 const { watchPassword } = require('./reauthenticate');
+const { checkIdentity } = require('./server-identity');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../types').Options} Options */
 /** @typedef {import('../connection/native/login').Names} Names */
 /**
- * @typedef {{last?: string, error?: string, next?: Promise<string | undefined>}} PasswordState the last result or
- *   error of a password function, and the call that is in progress
+ * @typedef {object} PasswordState
+ * @property {string} [last] the last result of the password function
+ * @property {number} [lastCalledAt] when the call with that result began
+ * @property {string} [error] its last error
+ * @property {Promise<string | undefined>} [next] the call that is in progress
+ * @property {number} [silentSince] when the function was first called since its last result or error
  */
 
 /** @type {WeakMap<Core, Map<Names, PasswordState>>} */
 const passwordStates = new WeakMap();
+
+/** @param {Core} core @param {Names} names @returns {PasswordState} */
+function stateOf(core, names) {
+  const states = passwordStates.get(core) ?? new Map();
+  passwordStates.set(core, states);
+  if (!states.has(names)) states.set(names, {});
+  return states.get(names);
+}
+
+/** @param {Core} core */
+const connectTimeoutOf = ({ options }) => options.connectTimeout || DEFAULTS.connectTimeout;
 
 /**
  * Calls a password function, only once for connections that ask at the same time. If it fails, the last
@@ -28,21 +45,22 @@ const passwordStates = new WeakMap();
  * @param {boolean} [isPoll] a poll does not repeat the error of the previous call
  */
 function currentPassword(core, names, isPoll = false) {
-  const states = passwordStates.get(core) ?? new Map();
-  passwordStates.set(core, states);
-  const state = /** @type {PasswordState} */ (states.get(names) ?? {});
-  states.set(names, state);
+  const state = stateOf(core, names);
   if (state.next) return state.next;
+  const calledAt = performance.now();
+  state.silentSince ??= calledAt;
   const next = callPasswordFunction(core.options, names)
     .then((password) => {
-      state.last = password;
-      state.error = undefined;
+      // A call that has hung may return a token that a later call has replaced.
+      if (calledAt < (state.lastCalledAt ?? 0)) return;
+      Object.assign(state, { last: password, lastCalledAt: calledAt, error: undefined });
     })
     .catch((error) => {
       if (!isPoll || state.error !== error.message) core.emitError(error);
       state.error = error.message;
     })
     .then(() => {
+      state.silentSince = undefined;
       forget();
       return state.last;
     });
@@ -50,12 +68,33 @@ function currentPassword(core, names, isPoll = false) {
     clearTimeout(timer);
     if (state.next === next) state.next = undefined;
   };
-  // After `connectTimeout`, the connection that asked has given up, and the next one calls the function
-  // again.
-  const timer = setTimeout(forget, core.options.connectTimeout || DEFAULTS.connectTimeout);
+  // A function that has not returned after `connectTimeout` is called again.
+  const timer = setTimeout(forget, connectTimeoutOf(core));
   timer.unref();
   state.next = next;
   return next;
+}
+
+/**
+ * The password for a new connection. Once the function has hung for half of `connectTimeout`, the last password is
+ * used, so that the attempt can still succeed.
+ * @param {Core} core
+ * @param {Names} names
+ * @returns {Promise<string | undefined>}
+ */
+function passwordForConnection(core, names) {
+  const [state, current] = [stateOf(core, names), currentPassword(core, names)];
+  if (state.last === undefined) return current;
+  const silence = performance.now() - Number(state.silentSince);
+  return new Promise((resolve) => {
+    const useLast = () => {
+      resolve(state.last);
+      const message = `option ${names.password}: the password function does not return, so its last result is used`;
+      if (!core.isClosing) core.emitError(new RedisError(message, 'ERR_REDIS_AUTH'));
+    };
+    const timer = setTimeout(useLast, Math.max(0, connectTimeoutOf(core) / 2 - silence)).unref();
+    current.then(resolve).finally(() => clearTimeout(timer));
+  });
 }
 
 /**
@@ -80,14 +119,15 @@ async function callPasswordFunction(options, names) {
 
 /**
  * @param {Core} core
- * @param {import('../types').NoticeOf<'login' | 'translate'>} request
+ * @param {import('../types').NoticeOf<'login' | 'translate' | 'identity'>} request
  * @param {import('../connection/connection').Connection} [connection] the connection that has asked
  */
 async function handleNativeRequest(core, request, connection = core.connection) {
   const { native } = connection;
   if (request.kind === 'translate') return native.translate(request.node, mapAddress(core, request.node));
+  if (request.kind === 'identity') return checkIdentity(core.options, request);
   const names = request.sentinels ? SENTINEL : NODE;
-  const password = await currentPassword(core, names);
+  const password = await passwordForConnection(core, names);
   native.setLogin(names === SENTINEL, loginAs(core.options, names, password));
   watchPassword(core, connection, names, password, currentPassword);
 }

@@ -47,6 +47,7 @@ function isHandledWhileClosing({ isQuitting, lastError, status }, { kind }) {
     case 'retry':
     case 'translate':
     case 'login':
+    case 'identity':
       return isQuitting;
     default:
       return false;
@@ -97,6 +98,7 @@ const HANDLERS = {
     core.warn(code, message);
   },
   login: handleNativeRequest,
+  identity: handleNativeRequest,
   translate: handleNativeRequest,
   failover(core, { failover }) {
     failovers.publish({ client: core.client, report: failover });

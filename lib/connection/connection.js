@@ -6,6 +6,7 @@ const { IDEMPOTENT } = require('../commands/delivery');
 const { RedisError, ReplyError, closedError, withCommandName } = require('../errors');
 const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
+const { refreshDefaultCas } = require('./native/default-cas');
 const { FAILURES } = require('./native/shared');
 const { PendingTable, capture, newPending, applyCallerStack } = require('./pending');
 const { sweepRegularly, updateReference } = require('./sweeper');
@@ -322,6 +323,8 @@ class Connection {
 
   handleNotices() {
     if (this.notices.length === 0) return;
+    // A notice precedes each connection attempt.
+    refreshDefaultCas();
     for (const notice of this.notices.splice(0)) {
       if (notice.kind === 'ended') this.markEnded();
       // The pending replies can no longer arrive.

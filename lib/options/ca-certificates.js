@@ -12,6 +12,8 @@ const FOLDERS = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
 /** In a certificate folder, OpenSSL reads only files that are named after a subject hash. */
 const HASHED_NAME = /^[0-9a-f]{8}\.\d+$/;
 
+const PLAIN_CERTIFICATE = /-----BEGIN (?:X509 )?CERTIFICATE-----[^-]+-----END [^-]+-----/g;
+
 /** @param {string} flag */
 function hasFlag(flag) {
   const given = [...process.execArgv, ...(process.env.NODE_OPTIONS ?? '').split(/\s+/)];
@@ -56,27 +58,31 @@ function opensslCaCertificates() {
   return [...files.flatMap(read), ...folders.flatMap(readFolder)];
 }
 
-/** @type {readonly string[] | undefined} */
-let cached;
+/** Node.js reads only plain certificates from this file, and none with trust settings. */
+const extraCaCertificates = () =>
+  read(process.env.NODE_EXTRA_CA_CERTS).flatMap((text) => text.match(PLAIN_CERTIFICATE) ?? []);
 
 /**
- * Returns the certificates as PEM. Like Node.js, this reads them only once. Node.js itself warns about
- * unreadable files at startup.
+ * The list at the first call, and what Node.js reported then. Node.js also reads its files only once.
+ * @type {{list: readonly string[], reported?: readonly string[]} | undefined}
+ */
+let initial;
+
+/**
+ * Returns the certificates as PEM, and the same array until they change. Node.js itself warns about unreadable files
+ * at startup.
+ * @returns {readonly string[]}
  */
 function defaultCaCertificates() {
-  cached ??= readCaCertificates();
-  return [...cached];
-}
-
-/** @returns {string[]} */
-function readCaCertificates() {
   const tls = /** @type {any} */ (require('node:tls'));
-  const extra = () => read(process.env.NODE_EXTRA_CA_CERTS);
-  if (usesOpenssl())
-    return [...opensslCaCertificates(), ...extra()].filter((pem) => pem.includes('CERTIFICATE'));
-  // This function exists since Node.js 22.15, and honours --use-system-ca.
-  if (tls.getCACertificates) return tls.getCACertificates('default');
-  return [...tls.rootCertificates, ...extra().filter((pem) => pem.includes('CERTIFICATE'))];
+  // This function exists since Node.js 22.15. It honours --use-system-ca and `tls.setDefaultCACertificates`, but does
+  // not list the store of OpenSSL.
+  const reported = tls.getCACertificates?.('default');
+  if (!initial) {
+    const base = usesOpenssl() ? opensslCaCertificates() : !reported && tls.rootCertificates;
+    initial = { list: base ? [...base, ...extraCaCertificates()] : reported, reported };
+  }
+  return reported === initial.reported ? initial.list : reported;
 }
 
 exports.defaultCaCertificates = defaultCaCertificates;

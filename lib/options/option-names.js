@@ -45,13 +45,12 @@ himportFieldsets|prepare the field sets with himport() after each ready event
 /** The options in `tls` and `sentinelTLS`. */
 exports.TLS = known(
   `
-ca cert key passphrase servername rejectUnauthorized minVersion maxVersion secureProtocol host port
-files honorCipherOrder dhparam sessionIdContext sessionTimeout ticketKeys requestCert isServer
-server SNICallback ALPNCallback minDHSize session enableTrace highWaterMark allowHalfOpen readable
-writable
+ca cert key passphrase servername checkServerIdentity rejectUnauthorized minVersion maxVersion
+secureProtocol host port files honorCipherOrder dhparam sessionIdContext sessionTimeout ticketKeys
+requestCert isServer server SNICallback ALPNCallback minDHSize session enableTrace highWaterMark
+allowHalfOpen readable writable
 `,
   `
-checkServerIdentity|the certificate is always checked against servername or the host; set servername to the name in the certificate
 pfx|pass cert and key in PEM format (openssl pkcs12 -in FILE -nodes)
 ciphers|the cipher suites are fixed: AES-GCM and ChaCha20-Poly1305 with ephemeral keys
 sigalgs|the certificate determines the signature algorithms
@@ -59,7 +58,7 @@ ecdhCurve|the curves are fixed: X25519, P-256 and P-384
 crl|revocation lists are not read; remove the CA from the ca option instead
 secureOptions|use minVersion and maxVersion
 secureContext|pass ca, cert and key instead
-allowPartialTrustChain|every certificate in ca is trusted, regardless of its issuer
+allowPartialTrustChain|every CA certificate in ca is trusted, regardless of its issuer
 ALPNProtocols|the client does not negotiate a protocol
 pskCallback|the client authenticates with certificates only
 requestOCSP|OCSP responses are not checked

@@ -79,8 +79,7 @@ impl NativeClient {
             login.ask_with(Box::new(move || notify(Notice::Login(server))));
         }
         for context in &tls_contexts {
-            let notify = notify.clone();
-            context.on_warning(Box::new(move |code, text| notify(Notice::Warning(code, text))));
+            context.notify_with(Box::new(notify.clone()));
         }
         let certificates = certificates.map(|task| runtime.spawn(task).abort_handle());
         supervise(runtime, session.clone(), task, certificates);

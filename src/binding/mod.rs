@@ -11,6 +11,7 @@
 )]
 
 mod client;
+mod default_cas;
 mod event_loop;
 mod exchange;
 mod large;

@@ -5,9 +5,9 @@ use super::options::NativeAddress;
 use crate::address::Address;
 use crate::outbox::{FailoverReport, Notice, Server};
 use crate::session::SessionHandle;
-use crate::tls::TlsContext;
+use crate::tls::{IdentityCheck, TlsContext};
 use napi::Result;
-use napi::bindgen_prelude::{Env, Object};
+use napi::bindgen_prelude::{Buffer, Env, Function, Object};
 use std::sync::Arc;
 
 /// An object with these fields. Those with `=>` are left out if they are `None`.
@@ -44,8 +44,27 @@ pub(super) fn notice(env: &Env, notice: Notice) -> Result<Object<'_>> {
         Notice::Failover(it) => object!(env, kind = "failover", failover = report(env, &it)?),
         Notice::Translate(it) => object!(env, kind = "translate", node = NativeAddress::from(&it)),
         Notice::Login(it) => object!(env, kind = "login", sentinels = it == Server::Sentinel),
+        Notice::Identity(check) => identity_check(env, *check)?,
         Notice::Ended => object!(env, kind = "ended"),
     })
+}
+
+fn identity_check(env: &Env, check: IdentityCheck) -> Result<Object<'_>> {
+    let IdentityCheck { server, name, chain, respond } = check;
+    let respond: Function<'_, Option<String>, ()> =
+        env.create_function_from_closure("respond", move |call| {
+            // This fails if the connection attempt has ended meanwhile.
+            let _ = respond.send(call.first_arg()?);
+            Ok(())
+        })?;
+    Ok(object!(
+        env,
+        kind = "identity",
+        sentinels = server == Server::Sentinel,
+        name = name,
+        chain = chain.into_iter().map(Buffer::from).collect::<Vec<_>>(),
+        respond = respond,
+    ))
 }
 
 fn report<'env>(env: &'env Env, report: &FailoverReport) -> Result<Object<'env>> {

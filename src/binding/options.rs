@@ -1,5 +1,7 @@
 //! The options that JavaScript passes, and their conversion to a [`Config`].
 
+use super::default_cas::default_cas;
+use super::openssl;
 use crate::address::Address;
 use crate::config::{
     Config, Endpoint, ProtocolMode, QueueLimits, ReplicaWait, RetryRules, SentinelGroup, Timings,
@@ -42,9 +44,10 @@ pub struct NativeLogin {
 
 /// TLS settings. Certificates and keys are in PEM.
 #[napi(object)]
+#[allow(clippy::struct_excessive_bools, reason = "these are independent options")]
 pub struct NativeTls {
-    /// The trusted CA certificates.
-    pub ca: Vec<String>,
+    /// The trusted CA certificates, unless they are the default ones.
+    pub ca: Option<Vec<String>>,
     /// The client certificate chain.
     pub cert: Option<String>,
     /// The private key of the client certificate.
@@ -53,6 +56,10 @@ pub struct NativeTls {
     pub server_name: Option<String>,
     /// False accepts any certificate.
     pub reject_unauthorized: bool,
+    /// True to ask about the identity of each server, instead of checking its name.
+    pub asks_identity: bool,
+    /// The security level of OpenSSL, unless it is the default.
+    pub security_level: Option<u8>,
     /// Whether TLS 1.2 is allowed.
     pub tls12: bool,
     /// Whether TLS 1.3 is allowed.
@@ -247,11 +254,13 @@ impl From<NativeLogin> for Login {
 
 fn context(tls: NativeTls) -> Result<Arc<TlsContext>, Error> {
     let options = TlsOptions {
-        ca: tls.ca.into_iter().map(String::into_bytes).collect(),
+        ca: tls.ca.map(|texts| texts.into_iter().map(String::into_bytes).collect()),
         cert: tls.cert.map(String::into_bytes),
         key: tls.key.map(String::into_bytes),
         server_name: tls.server_name,
         reject_unauthorized: tls.reject_unauthorized,
+        asks_identity: tls.asks_identity,
+        security_level: tls.security_level,
         tls12: tls.tls12,
         tls13: tls.tls13,
     };
@@ -260,5 +269,5 @@ fn context(tls: NativeTls) -> Result<Arc<TlsContext>, Error> {
         cert: tls.cert_file.map(PathBuf::from),
         key: tls.key_file.map(PathBuf::from),
     };
-    TlsContext::new(options, files, super::openssl::fallback()).map(Arc::new)
+    TlsContext::new(options, files, default_cas(), openssl::find()).map(Arc::new)
 }

@@ -8,6 +8,7 @@ use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::error::Error;
 use crate::faults::Faults;
+use crate::outbox::Server;
 use crate::tls::{TlsContext, handshake_error, handshake_timed_out, plain_text};
 use futures_util::future::ok;
 use rustls::ClientConnection;
@@ -116,8 +117,7 @@ impl Dial<'_> {
             () = replies_in_plain_text(self.config, reachable) => return Err(plain_text(&reachable.host)),
         };
         self.is_in_tls_handshake.store(false, Ordering::Relaxed);
-        context.record_handshake(reachable, &tls);
-        context.warn_about_expiry();
+        context.accept(Server::Node, reachable, &tls).await?;
         Ok(stream.with_tls(tls))
     }
 

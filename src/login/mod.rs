@@ -7,6 +7,7 @@ use crate::error::Error;
 use redact::redact;
 use std::fmt;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::timeout;
@@ -144,6 +145,8 @@ struct State {
 pub struct Login {
     state: watch::Sender<State>,
     ask: OnceLock<Callback>,
+    /// A server has rejected the current password.
+    is_rejected: AtomicBool,
 }
 
 impl Login {
@@ -155,7 +158,15 @@ impl Login {
 
     /// Sets the login for new connections. With `ask`, the application is asked again for each.
     pub fn set(&self, credentials: Credentials, ask: bool) {
+        if self.state.borrow().credentials.password != credentials.password {
+            self.is_rejected.store(false, Ordering::Relaxed);
+        }
         self.state.send_replace(State { credentials, ask });
+    }
+
+    /// Notes that a server has rejected the current password. Returns true only for the first server.
+    pub fn mark_rejected(&self) -> bool {
+        !self.is_rejected.swap(true, Ordering::Relaxed)
     }
 
     /// True if both have the same credentials. Two password functions never count as equal.
@@ -264,7 +275,7 @@ mod tests {
         let answering = Arc::downgrade(&login);
         let asked = std::sync::atomic::AtomicUsize::new(0);
         login.ask_with(Box::new(move || {
-            let times = asked.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
+            let times = asked.fetch_add(1, Ordering::Relaxed);
             answering.upgrade().unwrap().set(password(&times.to_string()), true);
         }));
         for expected in ["0", "1"] {

@@ -4,6 +4,7 @@ use super::FailoverReport;
 use crate::address::Address;
 use crate::error::Error;
 use crate::time::Millis;
+use crate::tls::IdentityCheck;
 use std::fmt::Display;
 
 #[derive(Debug, Clone)]
@@ -28,11 +29,13 @@ pub enum Notice {
     Translate(Address),
     /// Asks the application for the password of the Sentinels or of the data nodes.
     Login(Server),
+    /// Asks the application whether a server's certificate is the expected one.
+    Identity(Box<IdentityCheck>),
     /// The client is closed.
     Ended,
 }
 
-/// The kind of server that credentials are for.
+/// The kind of server that credentials or TLS options are for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Server {
     Node,

@@ -140,14 +140,17 @@ impl Group {
 
     fn is_shareable_with(&self, config: &Config) -> bool {
         let Some(settings) = config.group() else { return false };
-        let tls = |settings: &SentinelGroup| settings.tls.as_ref().map(|tls| tls.settings_hash);
         let own = &self.settings;
+        let is_same_tls = match (&own.tls, &settings.tls) {
+            (Some(own), Some(other)) => own.is_equivalent(other),
+            (own, other) => own.is_none() && other.is_none(),
+        };
         own.name == settings.name
             && own.seeds == settings.seeds
             && own.learn == settings.learn
             && own.role == settings.role
             && own.login.is_equivalent(&settings.login)
-            && tls(own) == tls(settings)
+            && is_same_tls
             && self.config.timings.sentinel == config.timings.sentinel
             && self.config.family == config.family
             && self.config.keep_alive == config.keep_alive

@@ -10,7 +10,7 @@ use crate::contain::contain_task;
 use crate::error::Error;
 use crate::faults::Faults;
 use crate::login::Credentials;
-use crate::outbox::Notice;
+use crate::outbox::{Notice, Server};
 use crate::sync::Lock;
 use crate::time::{Millis, duration, millis, timeout_with_rtt};
 use crate::tls::{handshake_error, handshake_timed_out};
@@ -39,8 +39,9 @@ const MIN_RECONNECT_DELAY_MS: Millis = 100;
 const MAX_RECONNECT_DELAY_MS: Millis = 400;
 /// The shortest time between two logins with new credentials.
 const REAUTH_INTERVAL: Duration = Duration::from_secs(1);
-/// The additional wait after such a login has failed.
-const REAUTH_RETRY_DELAY: Duration = Duration::from_secs(4);
+/// The additional wait after such a login has failed doubles within these bounds.
+const MIN_REAUTH_RETRY_DELAY: Duration = Duration::from_secs(4);
+const MAX_REAUTH_RETRY_DELAY: Duration = Duration::from_secs(60);
 
 /// What the client has learned while connecting to a Sentinel.
 #[derive(Debug, Clone, Default)]
@@ -78,7 +79,7 @@ pub enum PeerReport {
     RoundTrip(Millis),
     /// Whether a client could connect to the reported node.
     Reached(bool),
-    /// A warning about commands that the Sentinel does not offer.
+    /// A warning about commands that the Sentinel does not offer, or a password that it rejects.
     Warning(Notice),
     /// Time has passed.
     Tick,
@@ -247,8 +248,10 @@ impl Peer {
         let handshake = async { handshake.await.map_err(|error| handshake_error(host, &error)) };
         let stream =
             self.with_timeout(SETUP_TIMEOUT_MS, Box::pin(handshake), handshake_timed_out).await?;
-        tls.record_handshake(&reachable, stream.get_ref().1);
-        tls.warn_about_expiry();
+        // The application may be busy, which says nothing about the Sentinel.
+        let accepting = tls.accept(Server::Sentinel, &reachable, stream.get_ref().1);
+        let accepted = timeout(self.config.timings.connect, accepting).await;
+        accepted.map_err(|_| Error::timed_out("checkServerIdentity"))??;
         Ok(Box::new(stream))
     }
 
@@ -274,14 +277,28 @@ impl Peer {
     /// Waits for new credentials, and returns new connections that use them. A RESP2 subscriber cannot send `AUTH`, and
     /// no event is missed this way, because the old connections stay in use until then.
     async fn reauthenticate(&self, used: &Credentials) -> Connections {
+        let login = &self.group.login;
+        let (mut delay, mut was_rejected) = (MIN_REAUTH_RETRY_DELAY, false);
         loop {
             sleep(REAUTH_INTERVAL).await;
-            let credentials = self.group.login.changed_from(used).await;
-            match self.connect(Some(credentials)).await {
+            let credentials = login.changed_from(used).await;
+            let error = match self.connect(Some(credentials.clone())).await {
                 Ok(connections) => return connections,
-                // The Sentinel may not know the new password yet.
-                Err(_) => sleep(REAUTH_RETRY_DELAY).await,
+                Err(error) => error,
+            };
+            if error.is_auth()
+                && !std::mem::replace(&mut was_rejected, true)
+                && login.mark_rejected()
+            {
+                let message = format!(
+                    "Sentinel {} rejected the new password; open connections keep their credentials, and the login is retried: {error}",
+                    self.address
+                );
+                self.report(PeerReport::Warning(Notice::Warning("REDIS_REAUTH_FAILED", message)));
             }
+            // The Sentinel may not know the new password yet. Another password is tried without this delay.
+            let _ = timeout(delay, login.changed_from(&credentials)).await;
+            delay = (delay * 2).min(MAX_REAUTH_RETRY_DELAY);
         }
     }
 

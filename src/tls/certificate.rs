@@ -2,11 +2,38 @@
 
 use der::asn1::{AnyRef, GeneralizedTime, UtcTime};
 use der::{Decode, Reader, SliceReader, Tagged};
+use rustls::pki_types::CertificateDer;
+use std::fmt;
+use std::net::IpAddr;
 
 /// Ends the search in a set of CAs that have signed each other.
 const MAX_CHAIN_LENGTH: usize = 10;
 
 pub const SECONDS_PER_DAY: u64 = 24 * 60 * 60;
+
+/// The DER forms of two object identifiers.
+const COMMON_NAME: &[u8] = &[6, 3, 85, 4, 3];
+const SUBJECT_ALT_NAME: &[u8] = &[6, 3, 85, 29, 17];
+/// The first bytes of the field with the extensions, and of two kinds of alternative names.
+const EXTENSIONS_TAG: u8 = 0xa3;
+const DNS_NAME_TAG: u8 = 0x82;
+const IP_ADDRESS_TAG: u8 = 0x87;
+
+/// A name that a certificate is issued for.
+#[derive(Debug)]
+pub enum Name {
+    Dns(String),
+    Ip(IpAddr),
+}
+
+impl fmt::Display for Name {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Dns(name) => name.escape_debug().fmt(f),
+            Self::Ip(address) => address.fmt(f),
+        }
+    }
+}
 
 /// Fields of a certificate. Dates are seconds since 1970, and 0 if they are earlier or malformed.
 #[derive(Debug, Clone, Copy)]
@@ -18,47 +45,80 @@ pub struct Certificate<'a> {
     pub not_after: u64,
     /// The DER form of `SubjectPublicKeyInfo`.
     pub public_key: &'a [u8],
+    extensions: Option<&'a [u8]>,
 }
 
 impl<'a> Certificate<'a> {
+    /// Ignores trust settings after the certificate.
     pub fn parse(der: &'a [u8]) -> Option<Self> {
+        let der = first_element(der)?;
         let signed_fields = elements(elements(der)?.first()?)?;
         // Version 1 has no version field.
         let has_version =
             AnyRef::from_der(signed_fields.first()?).ok()?.tag().is_context_specific();
-        let &[_serial, _algorithm, issuer, validity, subject, public_key, ..] =
+        let &[_serial, _algorithm, issuer, validity, subject, public_key, ref optional @ ..] =
             signed_fields.get(usize::from(has_version)..)?
         else {
             return None;
         };
         let &[not_before, not_after] = elements(validity)?.as_slice() else { return None };
         let (not_before, not_after) = (unix_time(not_before), unix_time(not_after));
-        Some(Self { der, issuer, subject, not_before, not_after, public_key })
+        let extensions = optional.iter().copied().find(|it| it.starts_with(&[EXTENSIONS_TAG]));
+        Some(Self { der, issuer, subject, not_before, not_after, public_key, extensions })
+    }
+
+    /// The common names in the subject.
+    pub fn common_names(&self) -> Vec<String> {
+        let sets = elements(self.subject).unwrap_or_default();
+        let attributes = sets.into_iter().filter_map(elements).flatten().filter_map(elements);
+        let common_name = |attribute: Vec<&[u8]>| match attribute[..] {
+            [COMMON_NAME, name] => contents(name).map(text),
+            _ => None,
+        };
+        attributes.filter_map(common_name).collect()
+    }
+
+    /// The DNS names and IP addresses in `subjectAltName`. Returns `None` if the extensions are malformed.
+    pub fn alternative_names(&self) -> Option<Vec<Name>> {
+        let mut names = Vec::new();
+        let Some(extensions) = self.extensions else { return Some(names) };
+        for extension in elements(contents(extensions)?)? {
+            let [SUBJECT_ALT_NAME, .., value] = elements(extension)?[..] else { continue };
+            for name in elements(contents(value)?)? {
+                let bytes = contents(name)?;
+                match *name.first()? {
+                    DNS_NAME_TAG => names.push(Name::Dns(text(bytes))),
+                    IP_ADDRESS_TAG => names.extend(ip_address(bytes).map(Name::Ip)),
+                    _ => {}
+                }
+            }
+        }
+        Some(names)
     }
 
     /// Parses each certificate, and skips those that are malformed.
     pub fn parse_all<T: AsRef<[u8]>>(list: &'a [T]) -> Vec<Self> {
         list.iter().filter_map(|der| Self::parse(der.as_ref())).collect()
     }
+}
 
-    /// This certificate, followed by its issuers as far as they are found by name.
-    ///
-    /// A trusted CA is preferred to one that was sent along. A renewed CA often keeps its name, so the one that
-    /// expires last is chosen.
-    pub fn chain(self, intermediates: &[Self], trusted: &[Self]) -> Vec<Self> {
-        let mut chain = vec![self];
-        let mut last = self;
-        while last.issuer != last.subject && chain.len() < MAX_CHAIN_LENGTH {
-            let find_in = |candidates: &[Self]| {
-                let named = candidates.iter().filter(|candidate| candidate.subject == last.issuer);
-                named.max_by_key(|candidate| candidate.not_after).copied()
-            };
-            let Some(issuer) = find_in(trusted).or_else(|| find_in(intermediates)) else { break };
-            chain.push(issuer);
-            last = issuer;
-        }
-        chain
-    }
+/// The first certificate of `sent`, followed by its issuers as far as they are found by name.
+///
+/// A trusted CA is preferred to one that was sent along. A renewed CA often keeps its name, so the one that expires last
+/// is chosen.
+pub fn with_issuers<'a>(
+    sent: &'a [CertificateDer<'_>],
+    trusted: &'a [CertificateDer<'_>],
+) -> Vec<Certificate<'a>> {
+    let (sent, trusted) = (Certificate::parse_all(sent), Certificate::parse_all(trusted));
+    let issuer_of = |issued: &Certificate<'a>| {
+        let find_in = |candidates: &[Certificate<'a>]| {
+            let named = candidates.iter().filter(|candidate| candidate.subject == issued.issuer);
+            named.max_by_key(|candidate| candidate.not_after).copied()
+        };
+        find_in(&trusted).or_else(|| find_in(&sent)).filter(|_| issued.issuer != issued.subject)
+    };
+    std::iter::successors(sent.first().copied(), issuer_of).take(MAX_CHAIN_LENGTH).collect()
 }
 
 /// The first DER element of the input.
@@ -66,14 +126,28 @@ pub fn first_element(der: &[u8]) -> Option<&[u8]> {
     SliceReader::new(der).ok()?.tlv_bytes().ok()
 }
 
+/// A DER element without its tag and length.
+fn contents(element: &[u8]) -> Option<&[u8]> {
+    AnyRef::from_der(element).ok().map(AnyRef::value)
+}
+
 /// The DER elements in a sequence.
 fn elements(sequence: &[u8]) -> Option<Vec<&[u8]>> {
-    let mut reader = SliceReader::new(AnyRef::from_der(sequence).ok()?.value()).ok()?;
+    let mut reader = SliceReader::new(contents(sequence)?).ok()?;
     let mut elements = Vec::new();
     while !reader.is_finished() {
         elements.push(reader.tlv_bytes().ok()?);
     }
     Some(elements)
+}
+
+fn text(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).into_owned()
+}
+
+fn ip_address(bytes: &[u8]) -> Option<IpAddr> {
+    let v4 = <[u8; 4]>::try_from(bytes).map(IpAddr::from);
+    v4.or_else(|_| <[u8; 16]>::try_from(bytes).map(IpAddr::from)).ok()
 }
 
 fn unix_time(der: &[u8]) -> u64 {

@@ -3,31 +3,49 @@
 //! Certificates and keys may be renewed while a client runs, so their files are read again for each new connection.
 //! If the new contents cannot be used, the previous ones stay in use.
 
-use super::certificate::Certificate;
+use super::certificate::with_issuers;
 use super::client_config::{Loaded, load};
+use super::errors::{explain, failed};
 use super::expiry::{CertificateKind, Expiry, chain_dates};
-use super::fallback::Fallback;
+use super::openssl::OpenSsl;
 use super::options::{TlsFiles, TlsOptions};
+use super::trust::TrustedCas;
 use crate::address::Address;
 use crate::error::Error;
+use crate::outbox::{Notice, Server};
 use crate::sync::Lock;
+use rustls::client::Resumption;
 use rustls::pki_types::{ServerName, UnixTime};
 use rustls::{ClientConfig, CommonState, HandshakeKind};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
 
-/// Receives the code and the message of a warning.
-pub type WarningHandler = Box<dyn Fn(&'static str, String) + Send + Sync>;
+/// Passes a warning or a request to the application.
+pub type Notify = Box<dyn Fn(Notice) + Send + Sync>;
+
+/// Asks the application's `checkServerIdentity` about a server whose chain is trusted.
+#[derive(Debug, Clone)]
+pub struct IdentityCheck {
+    pub server: Server,
+    /// The `servername` option, or else the host.
+    pub name: String,
+    /// The server's certificate and its issuers, in DER.
+    pub chain: Vec<Vec<u8>>,
+    /// Takes the reason if the server is rejected.
+    pub respond: mpsc::UnboundedSender<Option<String>>,
+}
 
 pub struct TlsContext {
     /// The options, without the parts that are read from files.
     options: TlsOptions,
     files: TlsFiles,
-    fallback: Option<&'static dyn Fallback>,
+    default_cas: TrustedCas,
+    openssl: Option<&'static dyn OpenSsl>,
     state: Mutex<State>,
-    on_warning: OnceLock<WarningHandler>,
+    notify: OnceLock<Notify>,
     /// Equal for contexts that were made from the same settings. File contents are not compared, because they change.
     pub settings_hash: u64,
 }
@@ -46,32 +64,38 @@ impl TlsContext {
     pub fn new(
         mut options: TlsOptions,
         files: TlsFiles,
-        fallback: Option<&'static dyn Fallback>,
+        default_cas: TrustedCas,
+        openssl: Option<&'static dyn OpenSsl>,
     ) -> Result<Self, Error> {
         let state = Mutex::new(State {
-            loaded: load(&options, fallback)?,
+            loaded: load(&options, &default_cas, openssl)?,
             contents_hash: hash(&options),
             reload_error: None,
             expiry: Expiry::default(),
         });
-        if files.ca.is_some() {
-            options.ca.clear();
-        }
+        options.ca.take_if(|_| files.ca.is_some());
         options.cert.take_if(|_| files.cert.is_some());
         options.key.take_if(|_| files.key.is_some());
-        let settings_hash = hash(&(&options, &files));
-        Ok(Self { options, files, fallback, state, on_warning: OnceLock::new(), settings_hash })
+        let settings_hash = hash(&(&options, &files, default_cas.id()));
+        let notify = OnceLock::new();
+        Ok(Self { options, files, default_cas, openssl, state, notify, settings_hash })
     }
 
-    /// Sets the receiver of warnings. Only the first call has an effect.
-    pub fn on_warning(&self, handler: WarningHandler) {
-        let _ = self.on_warning.set(handler);
+    /// Sets the receiver of notices. Only the first call has an effect.
+    pub fn notify_with(&self, notify: Notify) {
+        let _ = self.notify.set(notify);
     }
 
-    fn warn(&self, code: &'static str, message: String) {
-        if let Some(handler) = self.on_warning.get() {
-            handler(code, message);
+    fn notify(&self, notice: Notice) {
+        if let Some(notify) = self.notify.get() {
+            notify(notice);
         }
+    }
+
+    /// True if both accept the same servers. Two `checkServerIdentity` functions never count as equal.
+    pub fn is_equivalent(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+            || (self.settings_hash == other.settings_hash && !self.options.asks_identity)
     }
 
     /// The rustls configuration for a new connection.
@@ -95,14 +119,14 @@ impl TlsContext {
             && let Some(message) = message
         {
             let message = format!("the last usable certificates stay in use: {message}");
-            self.warn("REDIS_TLS_FILES", message);
+            self.notify(Notice::Warning("REDIS_TLS_FILES", message));
         }
     }
 
     fn read_files(&self) -> Result<TlsOptions, Error> {
         let mut options = self.options.clone();
         if let Some(ca) = read_file(self.files.ca.as_ref(), "tls.ca")? {
-            options.ca = vec![ca];
+            options.ca = Some(vec![ca]);
         }
         options.cert = read_file(self.files.cert.as_ref(), "tls.cert")?.or(options.cert);
         options.key = read_file(self.files.key.as_ref(), "tls.key")?.or(options.key);
@@ -112,7 +136,7 @@ impl TlsContext {
     fn load_if_changed(&self, options: &TlsOptions) -> Result<(), Error> {
         let contents_hash = hash(options);
         if self.state().contents_hash != contents_hash {
-            let loaded = load(options, self.fallback)?;
+            let loaded = load(options, &self.default_cas, self.openssl)?;
             let mut state = self.state();
             state.loaded = loaded;
             state.contents_hash = contents_hash;
@@ -133,6 +157,51 @@ impl TlsContext {
             .map_err(|_| Error::tls(format!("{name} cannot be the name in a certificate")))
     }
 
+    /// Completes the verification of a server after the handshake. Nothing may be sent to it before this succeeds.
+    pub async fn accept(
+        &self,
+        server: Server,
+        address: &Address,
+        connection: &CommonState,
+    ) -> Result<(), Error> {
+        if let Err(error) = self.verify(server, &address.host, connection).await {
+            // The next handshake must be a full one, because the server may have a new certificate.
+            Arc::make_mut(&mut self.state().loaded.config).resumption = Resumption::default();
+            return Err(error);
+        }
+        self.record_handshake(address, connection);
+        self.warn_about_expiry();
+        Ok(())
+    }
+
+    async fn verify(
+        &self,
+        server: Server,
+        host: &str,
+        connection: &CommonState,
+    ) -> Result<(), Error> {
+        let sent = connection.peer_certificates().unwrap_or_default();
+        let name = self.name_for(host)?;
+        // rustls does not verify a resumed session, but a certificate may have expired, or the default CAs changed.
+        if connection.handshake_kind() == Some(HandshakeKind::Resumed) {
+            let verifier = Arc::clone(&self.state().loaded.verifier);
+            let (own, others) = sent.split_first().ok_or_else(|| failed(host, "no certificate"))?;
+            let verdict = verifier.verify_server_cert(own, others, &name, &[], UnixTime::now());
+            verdict.map_err(|error| failed(host, &explain(&error)))?;
+        }
+        if !self.options.asks_identity {
+            return Ok(());
+        }
+        let (respond, mut response) = mpsc::unbounded_channel();
+        let trusted = self.state().loaded.trusted.current();
+        let chain = with_issuers(sent, &trusted).iter().map(|it| it.der.to_vec()).collect();
+        let check = IdentityCheck { server, name: name.to_str().into_owned(), chain, respond };
+        self.notify(Notice::Identity(Box::new(check)));
+        let rejection =
+            response.recv().await.ok_or_else(|| failed(host, "the client is closed"))?;
+        rejection.map_or(Ok(()), |reason| Err(failed(host, &reason)))
+    }
+
     /// Records when the certificates of a completed handshake expire.
     pub fn record_handshake(&self, server: &Address, connection: &CommonState) {
         // A resumed session reports the certificates of an earlier handshake.
@@ -141,14 +210,14 @@ impl TlsContext {
         }
         let mut state = self.state();
         let State { loaded, expiry, .. } = &mut *state;
-        let sent = Certificate::parse_all(connection.peer_certificates().unwrap_or_default());
         let mut dates = Vec::new();
         // An unverified certificate may expire without consequences.
-        if self.options.reject_unauthorized
-            && let Some((own, intermediates)) = sent.split_first()
-        {
-            let chain = own.chain(intermediates, &Certificate::parse_all(&loaded.trusted));
-            dates = chain_dates(CertificateKind::Server, &chain);
+        if self.options.reject_unauthorized {
+            let sent = connection.peer_certificates().unwrap_or_default();
+            dates = chain_dates(
+                CertificateKind::Server,
+                &with_issuers(sent, &loaded.trusted.current()),
+            );
         }
         expiry.servers.insert(server.clone(), dates);
         expiry.client.clone_from(&loaded.client_dates);
@@ -158,7 +227,7 @@ impl TlsContext {
     pub fn warn_about_expiry(&self) {
         let warnings = self.state().expiry.take_warnings(UnixTime::now().as_secs());
         for message in warnings {
-            self.warn("REDIS_TLS_EXPIRING", message);
+            self.notify(Notice::Warning("REDIS_TLS_EXPIRING", message));
         }
     }
 

@@ -1,10 +1,10 @@
 //! Error messages for TLS handshakes. Each names the cause and, where there is one, the remedy.
 
-use super::certificate::{Certificate, SECONDS_PER_DAY};
-use super::fallback::ChainError;
+use super::certificate::{Certificate, Name, SECONDS_PER_DAY};
+use super::openssl::{ChainError, Flaw};
 use crate::error::Error;
-use rustls::pki_types::{ServerName, UnixTime};
-use rustls::{AlertDescription, CertificateError, OtherError, PeerMisbehaved};
+use rustls::pki_types::ServerName;
+use rustls::{AlertDescription, CertificateError, InvalidMessage, OtherError, PeerMisbehaved};
 use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
@@ -14,8 +14,10 @@ const UNKNOWN_ISSUER: &str = "the server's certificate is not signed by a truste
     add the root CA to tls.ca, and let the server send its intermediate CAs";
 const NEEDS_TLS13: &str = "a P-521, Ed448 or RSA-PSS key needs TLS 1.3";
 const SERVER_CERTIFICATE: &str = "the server's certificate";
+/// A certificate may have hundreds of names.
+const MAX_LISTED_NAMES: usize = 10;
 
-/// A rejection by the fallback verifier, as a complete message.
+/// A rejection by the verifier, as a complete message.
 #[derive(Debug)]
 struct Rejection(String);
 
@@ -32,22 +34,21 @@ pub fn rejected(message: impl Into<String>) -> rustls::Error {
     CertificateError::Other(OtherError(Arc::new(Rejection(message.into())))).into()
 }
 
-/// The error for a chain that the fallback has rejected. `path` begins with the server's certificate.
-pub fn chain_rejected(error: ChainError, path: &[Certificate<'_>]) -> rustls::Error {
-    let now = UnixTime::now().as_secs();
-    let subject = |depth| {
-        if depth == 0 { SERVER_CERTIFICATE } else { "a CA certificate in the server's chain" }
+/// The error for a chain that OpenSSL has rejected.
+pub fn chain_rejected(error: ChainError<'_>, server: Certificate<'_>, now: u64) -> rustls::Error {
+    let ca = error.ca.and_then(Certificate::parse);
+    let subject = match ca.map(|ca| ca.common_names().pop()) {
+        Some(Some(name)) => format!("the CA certificate {name:?} in the server's chain"),
+        _ if error.ca.is_some() => "a CA certificate in the server's chain".to_owned(),
+        _ => SERVER_CERTIFICATE.to_owned(),
     };
-    rejected(match error {
-        ChainError::UnknownIssuer => return CertificateError::UnknownIssuer.into(),
-        ChainError::Expired { depth } => {
-            expired(subject(depth), path.get(depth).map_or(now, |it| it.not_after), now)
-        }
-        ChainError::NotYetValid { depth } => {
-            not_yet_valid(subject(depth), path.get(depth).map_or(now, |it| it.not_before), now)
-        }
-        ChainError::Other { depth, reason } => {
-            format!("{} is rejected, as by Node.js: {reason}; issue a new one", subject(depth))
+    let Certificate { not_before, not_after, .. } = ca.unwrap_or(server);
+    rejected(match error.flaw {
+        Flaw::UnknownIssuer => return CertificateError::UnknownIssuer.into(),
+        Flaw::Expired => expired(&subject, not_after, now),
+        Flaw::NotYetValid => not_yet_valid(&subject, not_before, now),
+        Flaw::Other(reason) => {
+            format!("{subject} is rejected, as by Node.js: {reason}; issue a new one")
         }
     })
 }
@@ -62,15 +63,13 @@ fn not_yet_valid(subject: &str, not_before: u64, now: u64) -> String {
     format!("{subject} is not valid yet, for {days} days; check the clock of this machine")
 }
 
-pub fn wrong_name(expected: &ServerName<'_>, presented: &[String]) -> String {
-    // rustls formats them as `DnsName("a")` and `IpAddress(10.0.0.1)`.
-    let value = |name: &str| {
-        let inner = name.split_once('(').map_or(name, |(_, inner)| inner);
-        inner.trim_matches(['"', ')']).to_owned()
+pub fn wrong_name(expected: &ServerName<'_>, presented: &[Name]) -> String {
+    let names: Vec<_> = presented.iter().take(MAX_LISTED_NAMES).map(Name::to_string).collect();
+    let only = match presented.len() - names.len() {
+        _ if names.is_empty() => String::new(),
+        0 => format!(", only for {}", names.join(", ")),
+        more => format!(", only for {} and {more} more", names.join(", ")),
     };
-    let names: Vec<_> = presented.iter().map(|name| value(name)).collect();
-    let only =
-        if names.is_empty() { String::new() } else { format!(", only for {}", names.join(", ")) };
     format!(
         "{SERVER_CERTIFICATE} is not valid for name \"{}\"{only}: \
         add the name to its subjectAltName, or set tls.servername",
@@ -96,7 +95,7 @@ pub fn plain_text(host: &str) -> Error {
     failed(host, PLAIN_TEXT)
 }
 
-fn failed(host: &str, reason: &str) -> Error {
+pub fn failed(host: &str, reason: &str) -> Error {
     Error::tls(format!("TLS handshake with {host}: {reason}"))
 }
 
@@ -105,8 +104,11 @@ pub fn handshake_timed_out(limit: Duration) -> Error {
     Error::timed_out_after("the TLS handshake", limit, "does the server speak TLS on this port?")
 }
 
-fn explain(error: &rustls::Error) -> String {
+pub fn explain(error: &rustls::Error) -> String {
     match error {
+        rustls::Error::InvalidMessage(
+            InvalidMessage::HandshakePayloadTooLarge | InvalidMessage::CertificatePayloadTooLarge,
+        ) => "the server's certificate chain exceeds 64 KiB: issue one with fewer names".to_owned(),
         rustls::Error::InvalidMessage(_) => PLAIN_TEXT.to_owned(),
         rustls::Error::AlertReceived(AlertDescription::HandshakeFailure) => format!(
             "the server refused the handshake (HandshakeFailure): it may require a client certificate, \
@@ -129,9 +131,6 @@ fn explain_certificate(error: &CertificateError) -> String {
         }
         CertificateError::NotValidYetContext { time, not_before } => {
             return not_yet_valid(SERVER_CERTIFICATE, not_before.as_secs(), time.as_secs());
-        }
-        CertificateError::NotValidForNameContext { expected, presented } => {
-            return wrong_name(expected, presented);
         }
         CertificateError::Other(OtherError(inner)) if inner.is::<Rejection>() => {
             return inner.to_string();

@@ -1,19 +1,23 @@
 //! TLS settings, certificate verification and expiry warnings.
 //!
-//! rustls runs the protocol and verifies ordinary certificates. A certificate or key that rustls does not support is
-//! passed to the OpenSSL of the running Node.js ([`Fallback`]), so that what works with `node:tls` works here.
+//! rustls runs the protocol. The OpenSSL of the running Node.js ([`OpenSsl`]) decides which chains are trusted, so that
+//! the client agrees with `node:tls`. rustls does that only in a runtime without OpenSSL.
 
 mod certificate;
 mod client_config;
 mod context;
 mod errors;
 mod expiry;
-mod fallback;
+mod names;
+mod openssl;
 mod options;
 mod pem;
+mod trust;
 mod verifier;
 
-pub use context::TlsContext;
+pub use certificate::Certificate;
+pub use context::{IdentityCheck, TlsContext};
 pub use errors::{handshake_error, handshake_timed_out, plain_text};
-pub use fallback::{Chain, ChainError, Fallback, KeyType, Scheme};
+pub use openssl::{Chain, ChainError, Flaw, KeyType, OpenSsl, Scheme};
 pub use options::{TlsFiles, TlsOptions};
+pub use trust::TrustedCas;

@@ -4,9 +4,10 @@ use std::path::PathBuf;
 
 /// TLS settings. Certificates and keys are in PEM.
 #[derive(Clone, Default, Hash)]
+#[allow(clippy::struct_excessive_bools, reason = "these are independent options")]
 pub struct TlsOptions {
-    /// Trusted CAs.
-    pub ca: Vec<Vec<u8>>,
+    /// Trusted CAs; `None` for the default ones.
+    pub ca: Option<Vec<Vec<u8>>>,
     /// The client's certificate chain.
     pub cert: Option<Vec<u8>>,
     /// The client's private key.
@@ -15,6 +16,10 @@ pub struct TlsOptions {
     pub server_name: Option<String>,
     /// False accepts any certificate.
     pub reject_unauthorized: bool,
+    /// True if a function of the application checks the server's identity, instead of the check of its name.
+    pub asks_identity: bool,
+    /// The security level of OpenSSL; `None` for its default.
+    pub security_level: Option<u8>,
     /// Whether TLS 1.2 is allowed.
     pub tls12: bool,
     /// Whether TLS 1.3 is allowed.

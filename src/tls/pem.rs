@@ -14,13 +14,18 @@ const DASHES: &str = "-----";
 
 /// All certificates of a text, in their order. Other contents are ignored.
 pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, &'static str> {
+    Ok(trusted_certificates(pem)?.iter().map(|der| without_trust(der)).collect())
+}
+
+/// The same, but each certificate keeps the trust settings that `openssl x509 -trustout` appends.
+pub fn trusted_certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, &'static str> {
     let text = normalize(pem);
     let mut found = Vec::new();
     for block in blocks(&text)? {
         if matches!(block.label, "CERTIFICATE" | "X509 CERTIFICATE" | "TRUSTED CERTIFICATE") {
             let der = CertificateDer::from_pem_slice(&block.rewritten("CERTIFICATE"))
                 .map_err(|_| "invalid PEM: a certificate is damaged")?;
-            found.push(without_trust(&der));
+            found.push(der);
         }
     }
     if found.is_empty() { Err("no PEM certificate in it") } else { Ok(found) }
@@ -91,7 +96,6 @@ fn blocks(text: &str) -> Result<Vec<Block<'_>>, &'static str> {
     Ok(found)
 }
 
-/// `openssl x509 -trustout` adds its trust settings after the certificate.
 fn without_trust(der: &[u8]) -> CertificateDer<'static> {
     CertificateDer::from(first_element(der).unwrap_or(der).to_vec())
 }

@@ -1,70 +1,63 @@
 //! Verifies the certificate and the handshake signature of a server.
-//!
-//! rustls checks first. If it rejects the server, the [`Fallback`] repeats the whole check, and its result decides.
 
 use super::certificate::Certificate;
 use super::errors::{chain_rejected, rejected, wrong_name};
-use super::fallback::{Chain, FALLBACK_SCHEMES, Fallback, Scheme};
-use crate::error::Error;
-use rustls::client::WebPkiServerVerifier;
+use super::names::check_name;
+use super::openssl::{Chain, OPENSSL_SCHEMES, OpenSsl, Scheme};
+use super::trust::{TrustedCas, record_accepted, was_accepted};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{CryptoProvider, WebPkiSupportedAlgorithms};
+use rustls::client::verify_server_cert_signed_by_trust_anchor;
+use rustls::crypto::WebPkiSupportedAlgorithms;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, RootCertStore, SignatureScheme};
-use std::sync::Arc;
-
-/// OpenSSL needs tens of milliseconds to load a system's CAs, during which no client would be served. From a longer
-/// list than this, it gets only the CAs that the server's chain names.
-const MAX_UNFILTERED_CAS: usize = 16;
-
-pub type TrustedCas = Arc<[CertificateDer<'static>]>;
 
 #[derive(Debug)]
 pub struct Verifier {
-    algorithms: WebPkiSupportedAlgorithms,
-    webpki: Arc<WebPkiServerVerifier>,
-    trusted: TrustedCas,
-    fallback: Option<&'static dyn Fallback>,
+    pub algorithms: WebPkiSupportedAlgorithms,
+    pub trusted: TrustedCas,
+    pub openssl: Option<&'static dyn OpenSsl>,
+    pub security_level: Option<u8>,
+    /// False if the application checks the identity of the server.
+    pub checks_name: bool,
 }
 
 impl Verifier {
-    /// Fails if no CA is usable. A system's list may contain unsupported ones, which are ignored.
-    pub fn new(
-        trusted: TrustedCas,
-        provider: &Arc<CryptoProvider>,
-        fallback: Option<&'static dyn Fallback>,
-    ) -> Result<Self, Error> {
-        let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(trusted.iter().map(|der| CertificateDer::from(&der[..])));
-        let webpki =
-            WebPkiServerVerifier::builder_with_provider(roots.into(), Arc::clone(provider))
-                .build()
-                .map_err(|_| Error::configuration("tls.ca: no usable certificate found"))?;
-        let algorithms = provider.signature_verification_algorithms;
-        Ok(Self { algorithms, webpki, trusted, fallback })
-    }
-
-    fn verify_chain_with(
+    fn verify_with_openssl(
         &self,
-        fallback: &dyn Fallback,
+        openssl: &dyn OpenSsl,
         server: Certificate<'_>,
         intermediates: &[CertificateDer<'_>],
-        allow_partial: bool,
+        now: u64,
     ) -> Result<(), rustls::Error> {
-        let mut trusted = Certificate::parse_all(&self.trusted);
-        let path = server.chain(&Certificate::parse_all(intermediates), &trusted);
-        if trusted.len() > MAX_UNFILTERED_CAS {
-            trusted.retain(|ca| path.iter().any(|issued| issued.issuer == ca.subject));
-        }
+        let sent = [server.der].into_iter().chain(intermediates.iter().map(AsRef::as_ref));
         let chain = Chain {
-            server: server.der,
-            intermediates: intermediates.iter().map(AsRef::as_ref).collect(),
-            trusted: trusted.iter().map(|ca| ca.der).collect(),
-            allow_partial,
+            sent: sent.map(|der| der.to_vec().into()).collect(),
+            trusted: self.trusted.current(),
+            security_level: self.security_level,
         };
-        fallback.verify_chain(&chain).map_err(|error| chain_rejected(error, &path))
+        if !was_accepted(&chain, now) {
+            openssl.verify_chain(&chain).map_err(|error| chain_rejected(error, server, now))?;
+            record_accepted(chain, now);
+        }
+        Ok(())
     }
 
+    /// For runtimes that do not export OpenSSL, such as Bun.
+    fn verify_with_rustls(
+        &self,
+        server: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<(), rustls::Error> {
+        let (trusted, mut roots) = (self.trusted.current(), RootCertStore::empty());
+        roots.add_parsable_certificates(
+            Certificate::parse_all(&trusted).iter().map(|ca| ca.der.into()),
+        );
+        let (server, algorithms) = (server.try_into()?, self.algorithms.all);
+        verify_server_cert_signed_by_trust_anchor(&server, &roots, intermediates, now, algorithms)
+    }
+
+    /// Lets OpenSSL check a handshake signature whose key or certificate rustls may not support.
     fn retry_signature(
         &self,
         error: rustls::Error,
@@ -73,9 +66,12 @@ impl Verifier {
         message: &[u8],
         signature: &[u8],
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        let (Some(fallback), Some(scheme)) = (self.fallback, scheme) else { return Err(error) };
-        fallback.verify_signature(certificate, scheme, message, signature).map_err(rejected)?;
-        Ok(HandshakeSignatureValid::assertion())
+        let (Some(openssl), Some(scheme)) = (self.openssl, scheme) else { return Err(error) };
+        if openssl.verify_signature(certificate, scheme, message, signature) {
+            Ok(HandshakeSignatureValid::assertion())
+        } else {
+            Err(rejected("the server's handshake signature does not match its certificate"))
+        }
     }
 }
 
@@ -88,28 +84,17 @@ impl ServerCertVerifier for Verifier {
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        let error = match self.webpki.verify_server_cert(end_entity, intermediates, name, &[], now)
-        {
-            Ok(verified) => return Ok(verified),
-            Err(error) => error,
-        };
-        let (Some(fallback), Some(server)) = (self.fallback, Certificate::parse(end_entity)) else {
-            return Err(error);
-        };
-        // rustls has accepted the chain then, and it allows an intermediate CA as the end of a chain.
-        let only_name_differs = matches!(
-            error,
-            rustls::Error::InvalidCertificate(CertificateError::NotValidForNameContext { .. })
-        );
-        self.verify_chain_with(fallback, server, intermediates, only_name_differs)?;
-        if fallback.matches_name(end_entity, name) {
-            Ok(ServerCertVerified::assertion())
-        } else if only_name_differs {
-            // This error lists the names in the certificate.
-            Err(error)
-        } else {
-            Err(rejected(wrong_name(name, &[])))
+        let server = Certificate::parse(end_entity).ok_or(CertificateError::BadEncoding)?;
+        match self.openssl {
+            Some(openssl) => {
+                self.verify_with_openssl(openssl, server, intermediates, now.as_secs())?;
+            }
+            None => self.verify_with_rustls(end_entity, intermediates, now)?,
         }
+        if self.checks_name {
+            check_name(&server, name).map_err(|names| rejected(wrong_name(name, &names)))?;
+        }
+        Ok(ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(
@@ -143,7 +128,7 @@ impl ServerCertVerifier for Verifier {
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        match self.fallback {
+        match self.openssl {
             Some(_) => all_schemes(&self.algorithms),
             None => self.algorithms.supported_schemes(),
         }
@@ -152,7 +137,7 @@ impl ServerCertVerifier for Verifier {
 
 fn all_schemes(algorithms: &WebPkiSupportedAlgorithms) -> Vec<SignatureScheme> {
     let mut schemes = algorithms.supported_schemes();
-    let more = FALLBACK_SCHEMES.map(SignatureScheme::from);
+    let more = OPENSSL_SCHEMES.map(SignatureScheme::from);
     schemes.retain(|scheme| !more.contains(scheme));
     schemes.extend(more);
     schemes

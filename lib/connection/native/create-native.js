@@ -7,6 +7,7 @@ const { DEFAULT_DEADLINES_MS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
 const { entriesWithInherited } = require('../../options/inherited');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
+const { passDefaultCas } = require('./default-cas');
 const { loadError, loadNative } = require('./find-native');
 const { NODE, SENTINEL, loginOf, text } = require('./login');
 const { addressOf, nativeTls } = require('./native-tls');
@@ -102,6 +103,8 @@ function nativeOptions(options) {
 function createNative(options, batch, tape) {
   const { NativeClient } = loadNative();
   const settings = nativeOptions(options);
+  if ([settings.tls, settings.sentinelTls].some((tls) => tls?.rejectUnauthorized && !tls.ca))
+    passDefaultCas();
   try {
     return new NativeClient(settings, arena, entries, tape, batch.number);
   } catch (error) {

@@ -2,7 +2,6 @@
 
 const { checkOptions } = require('../../options/check-options');
 const { ConfigurationError, masked } = require('../../options/configuration-error');
-const { defaultCaCertificates } = require('../../options/ca-certificates');
 const { TLS } = require('../../options/option-names');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');
@@ -14,7 +13,7 @@ const TLS_1_2 = VERSIONS.indexOf('TLSv1.2');
 const PROTOCOLS = { TLS: 'TLSv1.3', SSLv23: 'TLSv1.3', TLSv1_2: 'TLSv1.2' };
 
 /**
- * Tests for the default value of an unsupported option, which an app is allowed to pass.
+ * Tests for the default value of an option, which counts as absent even if the option is not supported.
  * @param {string} name
  * @param {unknown} value
  */
@@ -106,9 +105,13 @@ function versions(option, { minVersion, maxVersion, secureProtocol }) {
 
 let warned = false;
 
-/** @param {any} tls @returns {boolean} whether server certificates are verified */
+/**
+ * As in Node.js, the option overrides the variable even if it is `undefined`.
+ * @param {any} tls
+ * @returns {boolean} whether server certificates are verified
+ */
 function verifiesCertificates(tls) {
-  if ('rejectUnauthorized' in tls) return tls.rejectUnauthorized !== false;
+  if (Object.hasOwn(tls, 'rejectUnauthorized')) return tls.rejectUnauthorized !== false;
   if (process.env.NODE_TLS_REJECT_UNAUTHORIZED !== '0') return true;
   if (!warned) {
     warned = true;
@@ -118,6 +121,12 @@ function verifiesCertificates(tls) {
     });
   }
   return false;
+}
+
+/** @returns {number | undefined} the security level of OpenSSL that `--tls-cipher-list` or the application has set */
+function securityLevel() {
+  const level = /^.*@SECLEVEL=([0-5])/.exec(require('node:tls').DEFAULT_CIPHERS)?.[1];
+  return level === undefined ? undefined : Number(level);
 }
 
 /**
@@ -138,18 +147,25 @@ function nativeTls(option, given) {
     )
   );
   checkOptions(tls, TLS, `${option}.`);
+  if (tls.checkServerIdentity && typeof tls.checkServerIdentity !== 'function') {
+    const reason = `is of type ${typeof tls.checkServerIdentity}, but a function is expected`;
+    throw new ConfigurationError(`option ${option}.checkServerIdentity`, reason);
+  }
+  const rejectUnauthorized = verifiesCertificates(given);
   const files = tls.files ?? {};
   const ca = contentOf(option, tls, 'ca');
   const cert = contentOf(option, tls, 'cert');
   return {
-    ca: ca === undefined ? defaultCaCertificates() : list(ca).map(pem),
+    ca: ca === undefined ? undefined : list(ca).map(pem),
     cert: cert === undefined ? undefined : list(cert).map(pem).join('\n'),
     key: privateKey(option, tls),
     caFile: text(`${option}.files.ca`, files.ca),
     certFile: text(`${option}.files.cert`, files.cert),
     keyFile: text(`${option}.files.key`, files.key),
     serverName: text(`${option}.servername`, tls.servername || undefined),
-    rejectUnauthorized: verifiesCertificates(tls),
+    rejectUnauthorized,
+    asksIdentity: rejectUnauthorized && Boolean(tls.checkServerIdentity),
+    securityLevel: securityLevel(),
     ...versions(option, tls)
   };
 }

@@ -2,7 +2,7 @@
 //! links nor contains OpenSSL.
 
 use libloading::os::unix::Library;
-use std::ffi::{c_char, c_int, c_long, c_uint, c_ulong, c_void};
+use std::ffi::{c_char, c_int, c_long, c_ulong, c_void};
 
 /// A pointer to any OpenSSL object. All of them are opaque.
 pub(super) type Pointer = *mut c_void;
@@ -44,10 +44,16 @@ api! {
     OPENSSL_sk_push(Pointer, Pointer) -> c_int;
     OPENSSL_sk_free(Pointer);
     d2i_X509(*mut Pointer, *mut *const u8, c_long) -> Pointer;
+    d2i_X509_AUX(*mut Pointer, *mut *const u8, c_long) -> Pointer;
+    d2i_X509_NAME(*mut Pointer, *mut *const u8, c_long) -> Pointer;
+    X509_NAME_free(Pointer);
+    X509_NAME_cmp(Pointer, Pointer) -> c_int;
+    X509_get_issuer_name(Pointer) -> Pointer;
+    X509_get_extension_flags(Pointer) -> u32;
+    X509_get_key_usage(Pointer) -> u32;
+    X509_get_extended_key_usage(Pointer) -> u32;
     X509_free(Pointer);
     X509_get0_pubkey(Pointer) -> Pointer;
-    X509_check_host(Pointer, *const c_char, usize, c_uint, *mut *mut c_char) -> c_int;
-    X509_check_ip_asc(Pointer, *const c_char, c_uint) -> c_int;
     X509_check_private_key(Pointer, Pointer) -> c_int;
     X509_STORE_new() -> Pointer;
     X509_STORE_free(Pointer);
@@ -57,6 +63,9 @@ api! {
     X509_STORE_CTX_init(Pointer, Pointer, Pointer, Pointer) -> c_int;
     X509_STORE_CTX_set_default(Pointer, *const c_char) -> c_int;
     X509_STORE_CTX_set_flags(Pointer, c_ulong);
+    X509_STORE_CTX_set_verify_cb(Pointer, unsafe extern "C" fn(c_int, Pointer) -> c_int);
+    X509_STORE_CTX_get_current_cert(Pointer) -> Pointer;
+    X509_STORE_CTX_get_num_untrusted(Pointer) -> c_int;
     X509_STORE_CTX_get0_param(Pointer) -> Pointer;
     X509_STORE_CTX_get_error(Pointer) -> c_int;
     X509_STORE_CTX_get_error_depth(Pointer) -> c_int;
@@ -67,7 +76,6 @@ api! {
     EVP_PKEY_free(Pointer);
     EVP_PKEY_get_base_id or EVP_PKEY_base_id(Pointer) -> c_int;
     EVP_PKEY_get_bits or EVP_PKEY_bits(Pointer) -> c_int;
-    EVP_PKEY_get_security_bits or EVP_PKEY_security_bits(Pointer) -> c_int;
     EVP_PKEY_CTX_ctrl_str(Pointer, *const c_char, *const c_char) -> c_int;
     EVP_sha256() -> Pointer;
     EVP_sha384() -> Pointer;

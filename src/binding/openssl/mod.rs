@@ -1,26 +1,19 @@
-//! Implements [`Fallback`] with the OpenSSL of the running Node.js, the library that `node:tls` verifies with.
+//! Implements [`OpenSsl`] with the OpenSSL of the running Node.js, the library that `node:tls` verifies with.
 //!
 //! No OpenSSL object outlives the call that created it, so none is shared between threads.
 
 #![allow(unsafe_code, reason = "OpenSSL is a C library")]
 
 mod api;
+mod chain;
 
-use crate::tls::{Chain, ChainError, Fallback, KeyType, Scheme};
+use crate::tls::{Chain, ChainError, Flaw, KeyType, OpenSsl, Scheme};
 use api::{Api, Pointer};
-use rustls::pki_types::ServerName;
-use std::ffi::{CStr, CString, c_int, c_long, c_ulong};
+use std::ffi::{c_int, c_long};
 use std::ptr::null_mut;
 use std::sync::{LazyLock, PoisonError, RwLock};
 
-const X509_V_FLAG_PARTIAL_CHAIN: c_ulong = 0x80000;
-const X509_V_ERR_CERT_NOT_YET_VALID: c_int = 9;
-const X509_V_ERR_CERT_HAS_EXPIRED: c_int = 10;
-/// `X509_V_ERR_*`: the issuer is missing (2, 20, 21), or is self-signed and not trusted (18, 19).
-const UNKNOWN_ISSUER_ERRORS: [c_int; 5] = [2, 18, 19, 20, 21];
-
-/// The minimum key strength for each security level of OpenSSL.
-const MIN_SECURITY_BITS: [c_int; 6] = [0, 80, 112, 128, 192, 256];
+static OPENSSL: LazyLock<Option<Library>> = LazyLock::new(Library::load);
 
 /// OpenSSL frees its global state when the process exits, while the runtime's thread may still be in a handshake.
 /// Each call holds this lock for reading, and [`before_exit`] waits for it.
@@ -35,9 +28,8 @@ extern "C" fn before_exit() {
 }
 
 /// Returns `None` if the runtime does not export OpenSSL.
-pub(super) fn fallback() -> Option<&'static dyn Fallback> {
-    static OPENSSL: LazyLock<Option<OpenSsl>> = LazyLock::new(OpenSsl::load);
-    OPENSSL.as_ref().map(|openssl| openssl as &dyn Fallback)
+pub(super) fn find() -> Option<&'static dyn OpenSsl> {
+    OPENSSL.as_ref().map(|library| library as &dyn OpenSsl)
 }
 
 /// An OpenSSL object that is not null, and is freed on drop.
@@ -61,17 +53,17 @@ impl Drop for Owned {
 
 /// `EVP_DigestSignInit` or `EVP_DigestVerifyInit`.
 type DigestInit = unsafe extern "C" fn(Pointer, *mut Pointer, Pointer, Pointer, Pointer) -> c_int;
-/// `d2i_X509` or `d2i_AutoPrivateKey`.
+/// A `d2i_*` function.
 type Decoder = unsafe extern "C" fn(*mut Pointer, *mut *const u8, c_long) -> Pointer;
 
 #[derive(Debug)]
-struct OpenSsl {
+struct Library {
     api: Api,
     /// The default of this Node.js, which decides whether RSA-1024 or SHA-1 is accepted.
     security_level: c_int,
 }
 
-impl OpenSsl {
+impl Library {
     fn load() -> Option<Self> {
         let api = Api::find()?;
         // SAFETY: the method is static, and the context is checked for null before it is read.
@@ -108,54 +100,6 @@ impl OpenSsl {
 
     fn private_key(&self, der: &[u8]) -> Option<Owned> {
         Self::decode(der, self.api.d2i_AutoPrivateKey, self.api.EVP_PKEY_free)
-    }
-
-    /// Sets up the verification as OpenSSL's TLS client does. Returns `None` if a certificate is malformed.
-    fn run_verification(&self, chain: &Chain<'_>) -> Option<Result<(), ChainError>> {
-        let api = &self.api;
-        let server = self.certificate(chain.server)?;
-        let intermediates = chain.intermediates.iter().map(|der| self.certificate(der));
-        let intermediates: Vec<_> = intermediates.collect::<Option<_>>()?;
-        // SAFETY: no pointer is null. The store counts its own references. The stack and the context borrow objects
-        // that are declared before them, and so are dropped after them. The error string is static.
-        unsafe {
-            let store = Owned::new((api.X509_STORE_new)(), api.X509_STORE_free)?;
-            for ca in chain.trusted.iter().filter_map(|der| self.certificate(der)) {
-                (api.X509_STORE_add_cert)(store.pointer, ca.pointer);
-            }
-            let stack = Owned::new((api.OPENSSL_sk_new_null)(), api.OPENSSL_sk_free)?;
-            for intermediate in &intermediates {
-                (api.OPENSSL_sk_push)(stack.pointer, intermediate.pointer);
-            }
-            let owner = Owned::new((api.X509_STORE_CTX_new)(), api.X509_STORE_CTX_free)?;
-            let context = owner.pointer;
-            check((api.X509_STORE_CTX_init)(
-                context,
-                store.pointer,
-                server.pointer,
-                stack.pointer,
-            ))?;
-            check((api.X509_STORE_CTX_set_default)(context, c"ssl_server".as_ptr()))?;
-            let parameters = (api.X509_STORE_CTX_get0_param)(context);
-            (api.X509_VERIFY_PARAM_set_auth_level)(parameters, self.security_level);
-            if chain.allow_partial {
-                (api.X509_STORE_CTX_set_flags)(context, X509_V_FLAG_PARTIAL_CHAIN);
-            }
-            if (api.X509_verify_cert)(context) == 1 {
-                return Some(Ok(()));
-            }
-            let code = (api.X509_STORE_CTX_get_error)(context);
-            let depth = usize::try_from((api.X509_STORE_CTX_get_error_depth)(context)).unwrap_or(0);
-            Some(Err(match code {
-                X509_V_ERR_CERT_HAS_EXPIRED => ChainError::Expired { depth },
-                X509_V_ERR_CERT_NOT_YET_VALID => ChainError::NotYetValid { depth },
-                _ if UNKNOWN_ISSUER_ERRORS.contains(&code) => ChainError::UnknownIssuer,
-                _ => {
-                    let reason = CStr::from_ptr((api.X509_verify_cert_error_string)(code.into()));
-                    ChainError::Other { depth, reason: reason.to_string_lossy().into_owned() }
-                }
-            }))
-        }
     }
 
     /// A context for signing or verifying. Returns `None` if the key does not fit the scheme.
@@ -199,32 +143,10 @@ impl OpenSsl {
     }
 }
 
-impl Fallback for OpenSsl {
-    fn verify_chain(&self, chain: &Chain<'_>) -> Result<(), ChainError> {
-        let malformed = || ChainError::Other { depth: 0, reason: "malformed certificate".into() };
-        self.guarded(|| self.run_verification(chain)).unwrap_or_else(|| Err(malformed()))
-    }
-
-    fn matches_name(&self, certificate: &[u8], name: &ServerName<'_>) -> bool {
-        let work = || {
-            let certificate = self.certificate(certificate)?;
-            let text = CString::new(name.to_str().trim_end_matches('.')).ok()?;
-            // SAFETY: both pointers are valid during the call. A length of 0 stands for a C string.
-            check(unsafe {
-                match name {
-                    // As in Node.js, the common name counts only if the certificate has no DNS name.
-                    ServerName::DnsName(_) => (self.api.X509_check_host)(
-                        certificate.pointer,
-                        text.as_ptr(),
-                        0,
-                        0,
-                        null_mut(),
-                    ),
-                    _ => (self.api.X509_check_ip_asc)(certificate.pointer, text.as_ptr(), 0),
-                }
-            })
-        };
-        self.guarded(work).is_some()
+impl OpenSsl for Library {
+    fn verify_chain<'a>(&self, chain: &'a Chain) -> Result<(), ChainError<'a>> {
+        let malformed = || ChainError { flaw: Flaw::Other("malformed chain".into()), ca: None };
+        self.guarded(|| self.verify(chain)).unwrap_or_else(|| Err(malformed()))
     }
 
     fn verify_signature(
@@ -233,10 +155,8 @@ impl Fallback for OpenSsl {
         scheme: Scheme,
         message: &[u8],
         signature: &[u8],
-    ) -> Result<(), &'static str> {
+    ) -> bool {
         let api = &self.api;
-        let level =
-            usize::try_from(self.security_level).unwrap_or(0).min(MIN_SECURITY_BITS.len() - 1);
         let work = || {
             let certificate = self.certificate(certificate)?;
             // SAFETY: the certificate owns the key and outlives its use. The lengths are those of the slices.
@@ -244,9 +164,6 @@ impl Fallback for OpenSsl {
                 let key = (api.X509_get0_pubkey)(certificate.pointer);
                 if key.is_null() {
                     return None;
-                }
-                if (api.EVP_PKEY_get_security_bits)(key) < MIN_SECURITY_BITS[level] {
-                    return Some(Err(WEAK_KEY));
                 }
                 let context = self.digest_context(api.EVP_DigestVerifyInit, key, scheme)?;
                 check((api.EVP_DigestVerify)(
@@ -256,10 +173,9 @@ impl Fallback for OpenSsl {
                     message.as_ptr(),
                     message.len(),
                 ))
-                .map(Ok)
             }
         };
-        self.guarded(work).unwrap_or(Err(BAD_SIGNATURE))
+        self.guarded(work).is_some()
     }
 
     fn matches_key(&self, certificate: &[u8], key: &[u8]) -> bool {
@@ -297,10 +213,6 @@ impl Fallback for OpenSsl {
         })
     }
 }
-
-const WEAK_KEY: &str = "the server's certificate is rejected, as by Node.js: its key is too weak; \
-    issue a new one with a P-256 or RSA-2048 key";
-const BAD_SIGNATURE: &str = "the server's handshake signature does not match its certificate";
 
 /// OpenSSL returns 1 for success.
 fn check(result: c_int) -> Option<()> {

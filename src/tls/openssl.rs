@@ -1,27 +1,26 @@
-//! The interface to a second cryptographic library, for certificates and keys that rustls does not support.
+//! The interface to the OpenSSL of the running Node.js. It verifies chains, and handles the keys that rustls does not
+//! support.
 //!
 //! `src/binding/openssl` implements it. All certificates and keys are in DER.
 
+use super::trust::Cas;
 use rustls::SignatureScheme;
-use rustls::pki_types::ServerName;
+use rustls::pki_types::CertificateDer;
 use std::fmt::Debug;
 
-/// Each method performs the complete check; none relies on a check by rustls.
-pub trait Fallback: Debug + Send + Sync {
-    /// Verifies a server's chain as `node:tls` does: signatures, dates, constraints, purpose and key strength.
-    fn verify_chain(&self, chain: &Chain<'_>) -> Result<(), ChainError>;
+pub trait OpenSsl: Debug + Send + Sync {
+    /// Verifies a server's chain as `node:tls` does: signatures, dates, constraints, purpose, trust settings and key
+    /// strength. Unlike there, a trusted CA need not be a root, and its own dates and key usage are not checked.
+    fn verify_chain<'a>(&self, chain: &'a Chain) -> Result<(), ChainError<'a>>;
 
-    /// True if the certificate is issued for this host name or IP address.
-    fn matches_name(&self, certificate: &[u8], name: &ServerName<'_>) -> bool;
-
-    /// Verifies a handshake signature. The error is the reason, in words.
+    /// True if a handshake signature was made with the key of the certificate.
     fn verify_signature(
         &self,
         certificate: &[u8],
         scheme: Scheme,
         message: &[u8],
         signature: &[u8],
-    ) -> Result<(), &'static str>;
+    ) -> bool;
 
     /// True if the private key belongs to the certificate.
     fn matches_key(&self, certificate: &[u8], key: &[u8]) -> bool;
@@ -30,23 +29,31 @@ pub trait Fallback: Debug + Send + Sync {
     fn sign(&self, key: &[u8], scheme: Scheme, message: &[u8]) -> Option<Vec<u8>>;
 }
 
-/// The input of [`Fallback::verify_chain`].
-pub struct Chain<'a> {
-    pub server: &'a [u8],
-    /// The other certificates that the server sent.
-    pub intermediates: Vec<&'a [u8]>,
-    pub trusted: Vec<&'a [u8]>,
-    /// Whether a trusted certificate that is not self-signed may end the chain.
-    pub allow_partial: bool,
+/// The input of [`OpenSsl::verify_chain`].
+#[derive(PartialEq, Eq)]
+pub struct Chain {
+    /// The certificates that the server sent, its own first.
+    pub sent: Vec<CertificateDer<'static>>,
+    pub trusted: Cas,
+    /// `None` for the default of OpenSSL.
+    pub security_level: Option<u8>,
 }
 
-/// Why a chain was rejected. A depth of 0 is the server's certificate, 1 its issuer, and so on.
+/// Why a chain was rejected.
 #[derive(Debug)]
-pub enum ChainError {
+pub struct ChainError<'a> {
+    pub flaw: Flaw,
+    /// The CA certificate that has the flaw; `None` if it is the server's.
+    pub ca: Option<&'a [u8]>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum Flaw {
     UnknownIssuer,
-    Expired { depth: usize },
-    NotYetValid { depth: usize },
-    Other { depth: usize, reason: String },
+    Expired,
+    NotYetValid,
+    /// In the words of OpenSSL.
+    Other(String),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -69,8 +76,8 @@ pub struct Scheme {
     pub curve_bits: Option<u16>,
 }
 
-/// The schemes that only the fallback supports: P-521, Ed448, and RSA-PSS keys with each digest.
-pub const FALLBACK_SCHEMES: [u16; 5] = [0x0603, 0x0808, 0x0809, 0x080a, 0x080b];
+/// The schemes that only OpenSSL supports: P-521, Ed448, and RSA-PSS keys with each digest.
+pub const OPENSSL_SCHEMES: [u16; 5] = [0x0603, 0x0808, 0x0809, 0x080a, 0x080b];
 
 impl Scheme {
     /// Returns `None` for unknown schemes and for those with SHA-1.
