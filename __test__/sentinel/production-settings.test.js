@@ -1,0 +1,59 @@
+'use strict';
+
+// The main job on production settings: the files of docs/operations/ with TLS and ACL users, and a realistic chain.
+
+const assert = require('node:assert/strict');
+const { it } = require('node:test');
+const createHelpers = require('../..');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
+const { clusterFor } = require('../chaos/test-kit');
+const { pollUntil } = require('../support/poll-until');
+
+const CALLERS = 10;
+const ACCOUNT = 'account-1';
+
+it('an app that is configured by variables makes calls through a failover, and none fails', async (t) => {
+  const { ca, server } = await makeCertificates(temporaryFolder('production-'));
+  const cluster = await clusterFor(t, { settings: 'documented', tls: { ca, ...server } });
+  Object.assign(process.env, cluster.env, { ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: ca });
+  const errors = [];
+  const ignore = () => undefined;
+  const logger = { debug: ignore, info: ignore, warn: ignore, error: (...args) => errors.push(args) };
+  const { client, updateCallStatus, retrieveCall, deleteCall, incrKey, decrKey } = createHelpers({}, logger);
+  t.after(() => client.disconnect());
+
+  async function makeCall(callSid) {
+    await incrKey('calls-in-progress');
+    for (const [callStatus, sipStatus] of [
+      ['trying', 100],
+      ['in-progress', 200]
+    ]) {
+      const call = { callSid, callId: callSid, accountSid: ACCOUNT, callStatus, sipStatus };
+      assert.equal(await updateCallStatus(call, 'http://127.0.0.1:3000'), true);
+      assert.equal((await retrieveCall(ACCOUNT, callSid)).callStatus, callStatus);
+    }
+    assert.equal(await deleteCall(ACCOUNT, callSid), true);
+    await decrKey('calls-in-progress');
+  }
+  let [started, lastCall] = [0, Infinity];
+  const callers = Array.from({ length: CALLERS }, async () => {
+    while (started < lastCall) await makeCall(`call-${started++}`);
+  });
+  async function failOver() {
+    await pollUntil(() => started > 100 || lastCall === 0);
+    await cluster.failover();
+    await cluster.waitForMasterChange(cluster.master.port);
+    lastCall = started + 100;
+  }
+  await Promise.all([...callers, failOver()]).finally(() => {
+    lastCall = 0;
+  });
+
+  const master = await cluster.masterNode();
+  assert.notEqual(master.port, cluster.master.port);
+  assert.equal(client.health().node, `${master.host}:${master.port}`);
+  assert.equal(await master.cli('GET', 'calls-in-progress'), '0');
+  assert.deepEqual(await master.cli('KEYS', 'call:*'), []);
+  assert.deepEqual(errors, []);
+});
