@@ -5,6 +5,7 @@ const {
   BLOCKING,
   MAX_DEADLINE_MS,
   IDEMPOTENT,
+  RENEWS_LOGIN,
   SELECT,
   USER_TIMEOUT,
   BLOCKING_POP
@@ -202,7 +203,9 @@ class AuxConnection extends Connection {
     if (isConnectFailure && this.core.connection.native.health().node) this.fallBackToMain();
     const isReturned = this.state === 'failing' && (isConnectFailure || error.code === 'ERR_REDIS_CLOSED');
     const canResend = () => error.executed === 'no' || (request.flags & (IDEMPOTENT | BLOCKING_POP)) !== 0;
-    if (isReturned && canResend() && !('reply' in error)) this.returned.push(request);
+    // The token of a waiting AUTH may be older than the one that the main connection has.
+    if (isReturned && canResend() && !('reply' in error) && !(request.flags & RENEWS_LOGIN))
+      this.returned.push(request);
     else super.fail(pending, error, this.core.isClosing ? this.core.connection.ended : this.ended);
   }
 
