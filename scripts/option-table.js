@@ -89,7 +89,7 @@ own | reconnectDelayMax | Maximum delay between connection attempts. A Sentinel 
 own | queueMaxCommands | Maximum number of commands in the offline queue. By default only 'queueMaxBytes' limits the queue
 own | queueMaxBytes | Maximum size of the offline queue in bytes
 own | waitReplicas | A write resolves only after this many replicas have acknowledged it. One 'WAIT' covers all writes in flight
-own | waitTimeout | Timeout of the 'WAIT' that 'waitReplicas' sends
+own | waitTimeout | How long a write waits for 'waitReplicas' after it was sent
 own | passwordRefreshInterval | Interval between calls of a password function, so that open connections can authenticate with a new password. With 0, the function is called only for new connections. The default is 10 s, or 1 s for a password file
 own | slowCommand | Commands that take longer than this cause a warning and are counted by name in 'stats().slow'. 0 disables the check
 `;
