@@ -38,7 +38,7 @@ it('index.d.ts declares every warning code', () => {
   const declared = all(/type WarningCode =[\s\S]*?';/.exec(types)[0], /'(\w+)'/g);
   assert.ok(declared.length > 10);
   const given = [...all(rust, /[wW]arn(?:ing)?\(\s*"(\w+)"/g), ...all(javascript, /\bwarn\(\s*'(\w+)'/g)];
-  assert.deepEqual(declared.sort(), given.sort());
+  assert.deepEqual(declared.sort(), [...new Set(given)].sort());
 });
 
 describe('docs/troubleshooting.md', () => {
