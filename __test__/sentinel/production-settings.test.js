@@ -6,16 +6,23 @@ const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const createHelpers = require('../..');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
-const { clusterFor } = require('../chaos/test-kit');
 const { pollUntil } = require('../support/poll-until');
 
+/** The value in sentinel.conf, which test servers shorten by default. */
+const DOWN_AFTER_MS = 3000;
 const CALLERS = 10;
 const ACCOUNT = 'account-1';
 
 it('an app that is configured by variables makes calls through a failover, and none fails', async (t) => {
   const { ca, server } = await makeCertificates(temporaryFolder('production-'));
-  const cluster = await clusterFor(t, { settings: 'documented', tls: { ca, ...server } });
+  const cluster = await startCluster({
+    settings: 'documented',
+    downAfter: DOWN_AFTER_MS,
+    tls: { ca, ...server }
+  });
+  t.after(() => cluster.stop());
   Object.assign(process.env, cluster.env, { ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: ca });
   const errors = [];
   const ignore = () => undefined;
