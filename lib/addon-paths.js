@@ -16,15 +16,15 @@ function packagedFile(abi) {
   try {
     switch (abi) {
       case 'darwin-arm64':
-        return require.resolve('@jambonz/redis-native-darwin-arm64/redis-native.darwin-arm64.node');
+        return require.resolve('@jambonz/redis-native-darwin-arm64');
       case 'linux-arm64-gnu':
-        return require.resolve('@jambonz/redis-native-linux-arm64-gnu/redis-native.linux-arm64-gnu.node');
+        return require.resolve('@jambonz/redis-native-linux-arm64-gnu');
       case 'linux-arm64-musl':
-        return require.resolve('@jambonz/redis-native-linux-arm64-musl/redis-native.linux-arm64-musl.node');
+        return require.resolve('@jambonz/redis-native-linux-arm64-musl');
       case 'linux-x64-gnu':
-        return require.resolve('@jambonz/redis-native-linux-x64-gnu/redis-native.linux-x64-gnu.node');
+        return require.resolve('@jambonz/redis-native-linux-x64-gnu');
       case 'linux-x64-musl':
-        return require.resolve('@jambonz/redis-native-linux-x64-musl/redis-native.linux-x64-musl.node');
+        return require.resolve('@jambonz/redis-native-linux-x64-musl');
     }
   } catch (error) {
     if (/** @type {any} */ (error).code !== 'MODULE_NOT_FOUND') throw error;

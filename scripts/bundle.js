@@ -16,14 +16,10 @@ const LIBRARY = 'lib/redis-native.js';
 const COMMAND = 'cli/main.js';
 
 /** The entry points. Each stays a small file that re-exports its part of the bundle. */
-const PUBLIC = [
-  'index.js',
-  'lib/metrics.js',
-  'lib/telemetry.js',
-  'lib/utils.js',
-  'lib/built/command.js',
-  'lib/built/pipeline.js'
-];
+const PUBLIC = ['index.js', 'lib/metrics.js', 'lib/telemetry.js', 'lib/utils.js'];
+
+/** These files only load an entry point or the command, and are published unchanged. */
+const COPIED = ['cli/redis-native.js', 'lib/built/command.js', 'lib/built/pipeline.js'];
 
 /** @param {string} file @returns {string} its name in the repository, with slashes */
 const nameOf = (file) => path.relative(ROOT, file).split(path.sep).join('/');
@@ -128,7 +124,7 @@ async function bundle(folder) {
     [COMMAND]: command,
     [LIBRARY]: compileAtOnce(library),
     ...Object.fromEntries(PUBLIC.map((name) => [name, publicFile(name)])),
-    'cli/redis-native.js': fs.readFileSync(path.join(ROOT, 'cli/redis-native.js'), 'utf8')
+    ...Object.fromEntries(COPIED.map((name) => [name, fs.readFileSync(path.join(ROOT, name), 'utf8')]))
   };
   for (const [name, text] of Object.entries(files)) {
     const file = path.join(folder, name);

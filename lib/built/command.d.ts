@@ -1,1 +1,3 @@
-export { Command as default } from '../../index.js';
+import { Command } from '../../index.js';
+
+export = Command;

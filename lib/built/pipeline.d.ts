@@ -1,1 +1,3 @@
-export { Pipeline as default } from '../../index.js';
+import { Pipeline } from '../../index.js';
+
+export = Pipeline;

@@ -2,5 +2,6 @@
 
 // This file is `ioredis/built/Pipeline` if the package is installed as `ioredis`.
 
-exports.__esModule = true;
-exports.default = require('../client/pipeline').Pipeline;
+const { Pipeline } = require('../../index.js');
+
+module.exports = Object.assign(Pipeline, { default: Pipeline });
