@@ -19,6 +19,7 @@ const START_LIMIT_MS = 10_000;
 const CALM_MS = 1000;
 /** node-redis waits whole seconds between attempts to find a new master. */
 const TAIL_MS = 5000;
+const BRIEF_TAIL_MS = 3000;
 const SETTLE_MS = 5000;
 
 /**
@@ -86,10 +87,10 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
 /**
  * Runs one fault once, with all client libraries on the same deployment.
  * @param {Fault} fault
- * @param {{cluster?: Fault['cluster'], clients?: ClientName[], tail?: number}} [changes]
+ * @param {{cluster?: Fault['cluster'], clients?: ClientName[], brief?: boolean}} [changes]
  * @returns {Promise<import('./types').Outcome[]>} in the order of the clients
  */
-async function runFleet(fault, { cluster, clients = FLEET, tail = TAIL_MS } = {}) {
+async function runFleet(fault, { cluster, clients = FLEET, brief = false } = {}) {
   const stage = await setStage('native', { ...fault, cluster: { ...fault.cluster, ...cluster } });
   /** @type {Member[]} */
   const members = [];
@@ -104,7 +105,7 @@ async function runFleet(fault, { cluster, clients = FLEET, tail = TAIL_MS } = {}
     stage.faultAt = performance.now();
     await fault.inject(stage);
     const over = performance.now();
-    await sleep(tail);
+    await sleep(brief ? BRIEF_TAIL_MS : TAIL_MS);
     const { node } = await finalState(stage.cluster);
     return await Promise.all(members.map((member) => evaluate(member, stage, node, over)));
   } finally {

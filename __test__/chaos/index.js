@@ -12,7 +12,7 @@ const { writePages } = require('./report/page');
 const { sentence, terminalTable } = require('./report/terminal');
 const { ANNOUNCEMENT } = require('./report/format');
 const { FLEET, runFleet } = require('./fleet');
-const { APPS, runFault } = require('./run');
+const { APPS, SplitVote, runFault } = require('./run');
 const { summarize } = require('./summary');
 
 /** @typedef {import('./types').Fault} Fault */
@@ -43,6 +43,7 @@ const PUBLISHED = [
 ];
 /** When a failure is detected depends on the time since a Sentinel's last PING, so the runs are spread over this period. */
 const PING_PERIOD_MS = 1000;
+const MOST_SPLIT_VOTES = 3;
 /** The version that jambonz runs on. */
 const PUBLISHED_NODE = '24';
 
@@ -87,15 +88,22 @@ async function measure({ fault, settings, clients }, { runs, verbose, publish },
   const results = [];
   /** @type {string | undefined} */
   let error;
+  let splitVotes = 0;
   for (let count = 0; count < runs; count++) {
     const delay = (PING_PERIOD_MS * count) / runs;
     try {
       results.push(
         fault.fleet
-          ? await runFleet(fault, { cluster })
+          ? await runFleet(fault, { cluster, brief: publish })
           : [await runFault(fault, clients[0], { cluster, apps: APPS, delay, brief: publish })]
       );
     } catch (thrown) {
+      if (thrown instanceof SplitVote && splitVotes < MOST_SPLIT_VOTES) {
+        progress(`${title}: ${thrown.message}, so the run is repeated`);
+        splitVotes++;
+        count--;
+        continue;
+      }
       const lines = String(/** @type {Error} */ (thrown).message).split('\n');
       error = lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0];
     }
@@ -105,7 +113,7 @@ async function measure({ fault, settings, clients }, { runs, verbose, publish },
     const outcomes = results.map((result) => result[i]);
     const summary = outcomes.length > 0 ? summarize(outcomes) : undefined;
     const missed = targets.filter((check) => summary && !check.holds(summary)).map(({ text }) => text);
-    return { id, fault: title, against, settings, client, outcomes, summary, missed, error };
+    return { id, fault: title, against, settings, client, outcomes, summary, missed, error, splitVotes };
   });
 }
 

@@ -29,6 +29,16 @@ const TAIL_MS = 1_300;
 /** How long commands get to settle after the load stops. */
 const SETTLE_MS = { native: 16_500, other: 1_500 };
 
+/** Each Sentinel voted for itself, so the failover that was to be measured did not take place. */
+class SplitVote extends Error {}
+
+/** @param {Stage} stage */
+function throwIfSplitVote({ watch }) {
+  const seen = (/** @type {string} */ name) => watch.events.some(({ channel }) => channel === name);
+  if (seen('+try-failover') && !seen('+elected-leader'))
+    throw new SplitVote('the Sentinels elected no leader');
+}
+
 /** @param {Stage} stage @param {Fault} fault */
 async function startLoad({ workload, peers, peerRoutes, client, connection, cluster }, { load }) {
   const apps = [workload, ...peers];
@@ -126,7 +136,7 @@ async function runFault(fault, client, changes = {}) {
     if (!own.startsWorkload) await startLoad(stage, own);
     await sleep(delay);
     stage.faultAt = performance.now();
-    const injected = await own.inject(stage);
+    const injected = await own.inject(stage).finally(() => throwIfSplitVote(stage));
     if (!own.startsWorkload) await sleep(tail);
     return await evaluate(stage, injected);
   } finally {
@@ -134,4 +144,4 @@ async function runFault(fault, client, changes = {}) {
   }
 }
 
-module.exports = { APPS, runFault };
+module.exports = { APPS, SplitVote, runFault };

@@ -179,6 +179,8 @@ export interface Row {
   summary?: Summary;
   outcomes: Outcome[];
   missed: string[];
+  /** Runs that were repeated because the Sentinels elected no leader. */
+  splitVotes: number;
   /** Why a run ended without a result. */
   error?: string;
 }

@@ -8,7 +8,7 @@ const { runFleet } = require('../chaos/fleet');
 it('redis-native failover: no client library loses a write or sees an error', async () => {
   const outcomes = await runFleet(faultById('fleet'), {
     clients: ['ioredis', 'node-redis', 'native'],
-    tail: 3000
+    brief: true
   });
   for (const { acknowledged, lost, twice, unsettled, failed, extras } of outcomes) {
     assert.ok(acknowledged > 0);

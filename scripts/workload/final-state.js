@@ -7,7 +7,8 @@ const { until, within } = require('./clock');
 /** @typedef {import('../servers/sentinel-cluster').SentinelCluster} SentinelCluster */
 /** @typedef {{node: RedisServer, list: string[], state: Record<string, string>}} FinalState */
 
-const LIMIT_MS = 20_000;
+/** Includes a second attempt of the Sentinels, which the documented settings start after a minute. */
+const LIMIT_MS = 80_000;
 const ANSWER_MS = 1_000;
 /** Each check opens connections, which is expensive with TLS. */
 const POLL_MS = 100;
@@ -57,12 +58,6 @@ async function readList(node, key) {
   }
 }
 
-/** @param {SentinelCluster} cluster @returns {Promise<number>} its `failover-timeout` in ms */
-async function failoverTimeoutOf({ sentinels, name }) {
-  const sentinel = sentinels.find(({ alive }) => alive);
-  return sentinel ? Number(toObject(await sentinel.cli('SENTINEL', 'MASTER', name))['failover-timeout']) : 0;
-}
-
 /**
  * Reads the data from the final master, once it and all Sentinels agree on its role.
  * @param {SentinelCluster} cluster
@@ -70,8 +65,6 @@ async function failoverTimeoutOf({ sentinels, name }) {
  */
 async function finalState(cluster) {
   for (const sentinel of cluster.sentinels) sentinel.resume();
-  // After a failed attempt, the Sentinels wait twice `failover-timeout` before the next one.
-  const limit = LIMIT_MS + 2 * (await failoverTimeoutOf(cluster));
   /** @type {RedisServer | undefined} */
   let node;
   await until(
@@ -79,7 +72,7 @@ async function finalState(cluster) {
       node = await agreedMaster(cluster);
       return node !== undefined;
     },
-    limit,
+    LIMIT_MS,
     POLL_MS
   );
   if (!node) throw new Error('the Sentinels did not agree on a master after the fault');
@@ -87,4 +80,4 @@ async function finalState(cluster) {
   return { node, list, state: toObject(state) };
 }
 
-module.exports = { failoverTimeoutOf, finalState, readList };
+module.exports = { finalState, readList };

@@ -3,9 +3,8 @@
 // Steps that several faults are made of.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { connectResp } = require('../../../scripts/servers/resp-client');
+const { connectResp, toObject } = require('../../../scripts/servers/resp-client');
 const { until, within } = require('../../../scripts/workload/clock');
-const { failoverTimeoutOf } = require('../../../scripts/workload/final-state');
 
 /** @typedef {import('../types').Stage} Stage */
 /** @typedef {import('../../../scripts/servers/sentinel-events').SentinelEvent} SentinelEvent */
@@ -97,7 +96,9 @@ async function isolate({ master, settings }) {
  * @returns {Promise<Stage>} with a limit that is longer by `count` times the Sentinels' `failover-timeout`
  */
 async function withFailoverTimeouts(stage, count) {
-  return { ...stage, limit: stage.limit + count * (await failoverTimeoutOf(stage.cluster)) };
+  const { sentinels, name } = stage.cluster;
+  const master = toObject(await sentinels[0].cli('SENTINEL', 'MASTER', name));
+  return { ...stage, limit: stage.limit + count * Number(master['failover-timeout']) };
 }
 
 /** @type {import('../types').Fault['unless']} for a fault that waits for `failover-timeout` */

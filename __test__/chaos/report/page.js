@@ -36,7 +36,7 @@ const count = (value) => value.toLocaleString('en-US');
 function seconds(value) {
   if (value === Infinity) return 'no reply';
   if (value === 0) return '0';
-  return value < 0.01 ? '< 0.01 s' : `${value.toFixed(2)} s`;
+  return value < 0.01 ? '< 0.01 s' : `${value.toFixed(value < 10 ? 2 : 1)} s`;
 }
 
 /** @type {Record<string, Column>} */
@@ -138,6 +138,7 @@ function writePages(results) {
   writeSection(page, 'chaos', [
     describeRun(results),
     table(faults, FAULT_COLUMNS),
+    `Runs that were repeated after a split vote: ${rows.reduce((sum, row) => sum + row.splitVotes, 0)}.`,
     ...remarks(results, faults)
   ]);
   writeSection(page, 'fleet', [table(fleet, FLEET_COLUMNS), ...remarks(results, fleet)]);
