@@ -12,7 +12,7 @@ const run = promisify(execFile);
 /**
  * @typedef {object} Certificates all values are paths of PEM files
  * @property {string} ca a root; the files of the certificates below it also contain their intermediate CA
- * @property {KeyPair} server for localhost, 127.0.0.1, ::1 and 80 other names; also valid as a client, as replicas need it
+ * @property {KeyPair} server for localhost, 127.0.0.1, ::1 and 90 other names; also valid as a client, as replicas need it
  * @property {KeyPair} client
  * @property {KeyPair} expired for the local names of `server`, ended in 2020
  * @property {KeyPair} notYetValid for the local names of `server`, begins in 2090
@@ -24,7 +24,7 @@ const run = promisify(execFile);
 const LOCAL_NAMES = 'DNS:localhost,IP:127.0.0.1,IP:::1';
 /** With these names, the server's chain has more than 5 KB, as chains of company CAs and managed services do. */
 const CLUSTER_NAMES = Array.from(
-  { length: 80 },
+  { length: 90 },
   (_, n) => `DNS:redis-${n}.redis-headless.jambonz.svc.cluster.test`
 );
 const CA_USAGE = 'keyUsage=critical,keyCertSign,cRLSign';
@@ -57,11 +57,10 @@ async function makeKey(dir, name, type) {
 /**
  * @param {string} dir
  * @param {string} name
- * @param {'RSA' | 'EC'} type
  * @returns {Promise<KeyPair>}
  */
-async function makeRoot(dir, name, type) {
-  const pair = await makeKey(dir, name, type);
+async function makeRoot(dir, name) {
+  const pair = await makeKey(dir, name, 'EC');
   const files = ['-key', pair.key, '-out', pair.cert];
   const fields = ['-days', `${VALID_DAYS}`, '-subj', `/CN=test ${name}`, '-addext', CA_USAGE];
   await openssl(['req', '-x509', '-new', ...files, ...fields]);
@@ -120,10 +119,10 @@ async function sign(pair, authority, extensions, validity = ['-days', `${VALID_D
  */
 async function makeCertificates(dir) {
   const [root, intermediate, serverKey, stranger] = await Promise.all([
-    makeRoot(dir, 'ca', 'RSA'),
-    makeKey(dir, 'intermediate', 'RSA'),
+    makeRoot(dir, 'ca'),
+    makeKey(dir, 'intermediate', 'EC'),
     makeKey(dir, 'server', 'RSA'),
-    makeRoot(dir, 'wrong-ca', 'EC')
+    makeRoot(dir, 'wrong-ca')
   ]);
   await sign(intermediate, root, `basicConstraints=critical,CA:true,pathlen:0\n${CA_USAGE}`);
   /** @param {KeyPair | string} own a key, or the name for a new one @param {string} names @param {string[]} [validity] */
