@@ -77,6 +77,8 @@ for (const bytes of SIZES) {
         const front = (target) => terminator(t, target, { ...own, maxVersion, requestCert: true }, nextSize);
         const { client } = openClient(t, {
           name: cluster.name,
+          // The terminator runs in this process, and is slow on a busy machine.
+          sentinelTimeout: 10_000,
           sentinels: [await front(cluster.sentinels[0])],
           natMap: { [`${cluster.master.host}:${cluster.master.port}`]: await front(cluster.master) },
           tls: own,

@@ -8,6 +8,7 @@ const createHelpers = require('../..');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
+const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
 /** The value in sentinel.conf, which test servers shorten by default. */
@@ -49,16 +50,14 @@ it('an app that is configured by variables makes calls through a failover, and n
   });
   async function failOver() {
     await pollUntil(() => started > 100 || lastCall === 0);
-    await cluster.failover();
-    await cluster.waitForMasterChange(cluster.master.port);
+    await Promise.all([nextEvent(client, 'failover'), cluster.failover()]);
     lastCall = started + 100;
   }
   await Promise.all([...callers, failOver()]).finally(() => {
     lastCall = 0;
   });
 
-  const master = await cluster.masterNode();
-  assert.notEqual(master.port, cluster.master.port);
+  const master = await cluster.waitForMasterChange(cluster.master.port);
   assert.equal(client.health().node, `${master.host}:${master.port}`);
   assert.equal(await master.cli('GET', 'calls-in-progress'), '0');
   assert.deepEqual(await master.cli('KEYS', 'call:*'), []);
