@@ -4,6 +4,8 @@
 //! counts once.
 
 mod deployment;
+#[cfg(test)]
+mod tests;
 
 use super::peer::{Access, PeerReport, REPLY_TIMEOUT_MS};
 use super::{Answer, Leading, Listed, SentinelEvent, SentinelId};

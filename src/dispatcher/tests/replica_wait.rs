@@ -4,6 +4,7 @@ use super::harness::{BLPOP, Harness, INCR, READ, SET, master, promoted, role};
 use crate::config::ReplicaWait;
 use crate::connection::Probe;
 use crate::dispatcher::Flags;
+use crate::resp::Tape;
 
 const WAIT: &str = "spublish redis-native:offset; wait 1 700";
 const CONFIRMED: &str = ":0\r\n:1\r\n";
@@ -61,12 +62,14 @@ fn a_blocking_pop_waits_for_replicas_unless_it_has_timed_out() {
 
 #[test]
 fn no_command_that_blocks_or_closes_gets_between_a_write_and_its_wait() {
-    let mut harness = Harness::waiting_for_replicas();
     let admin = Flags::WRITE | Flags::ADMIN;
-    harness.submit(&[("client id", admin), ("incr n", INCR), ("get k", READ), ("quit", admin)]);
-    assert_eq!(harness.sent(), format!("client id; incr n; get k; {WAIT}"));
-    harness.reply(&format!(":1\r\n:1\r\n:1\r\n{CONFIRMED}"));
-    assert_eq!(harness.sent(), "quit");
+    for last in [("quit", admin), ("blpop l 0", BLPOP), ("subscribe c", Flags::SUBSCRIPTION)] {
+        let mut harness = Harness::waiting_for_replicas();
+        harness.submit(&[("client id", admin), ("incr n", INCR), ("get k", READ), last]);
+        assert_eq!(harness.sent(), format!("client id; incr n; get k; {WAIT}"));
+        harness.reply(&format!(":1\r\n:1\r\n:1\r\n{CONFIRMED}"));
+        assert_eq!(harness.sent(), last.0);
+    }
 }
 
 #[test]
@@ -135,7 +138,7 @@ fn a_denied_marker_is_replaced_before_a_write_is_confirmed() {
     assert_eq!(harness.settled(), "");
     harness.reply(&format!("{DENIED}{DENIED}:1\r\n"));
     assert_eq!(harness.sent(), "wait 1 700");
-    let (_, notices) = harness.client.outbox.drain(crate::resp::Tape::default());
+    let (_, notices) = harness.client.outbox.drain(Tape::default());
     assert!(format!("{notices:?}").contains("REDIS_COMMAND_UNAVAILABLE"));
     harness.reply(":1\r\n");
     assert_eq!(harness.settled(), "sadd s m = 0");
@@ -161,6 +164,15 @@ fn an_error_from_wait_rejects_the_writes_unless_the_next_master_decides() {
             "{error}"
         );
     }
+}
+
+#[test]
+fn the_rejection_names_the_error_from_wait() {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.submit(&[("incr n", INCR)]);
+    harness.reply(&format!(":1\r\n:0\r\n{DENIED}"));
+    let (tape, _) = harness.client.outbox.drain(Tape::default());
+    assert!(tape.narrow.chunks().next().unwrap().starts_with(b"WAIT failed: NOPERM"));
 }
 
 #[test]

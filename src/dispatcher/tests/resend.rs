@@ -201,3 +201,41 @@ fn the_main_connection_counts_the_writes_of_open_and_closed_auxiliary_ones() {
         assert_eq!(main.lost(), 1);
     }
 }
+
+#[test]
+fn a_command_is_blamed_only_if_it_was_alone_when_the_server_closed_the_connection() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get k", READ); 100]);
+    harness.close_by_server();
+    harness.client.dispatcher().set_reply_limit(true);
+    harness.connect(0, "process", "role:master");
+    assert_eq!(harness.client.load().in_flight, 16);
+    harness.close_by_server();
+    assert_eq!(harness.settled(), "");
+}
+
+#[test]
+fn no_search_for_a_large_reply_begins_if_the_commands_were_blocked_or_not_executed() {
+    for is_blocked in [true, false] {
+        let mut harness = Harness::standalone();
+        let flags = if is_blocked { READ | Flags::BLOCKING } else { READ };
+        harness.submit(&[("xread a", flags), ("xread b", flags)]);
+        if !is_blocked {
+            harness.client.dispatcher().retire_replaced();
+            harness.client.dispatcher().nothing_ran();
+        }
+        harness.close_by_server();
+        harness.connect(0, "process", "role:master");
+        assert_eq!(harness.sent(), "xread a; xread b");
+    }
+}
+
+#[test]
+fn a_read_behind_a_refused_write_is_sent_only_once_on_the_next_connection() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("set k v", SET), ("get k", READ)]);
+    harness.reply("-READONLY You can't write against a read only replica.\r\n");
+    harness.connect(1, "other", "role:master");
+    harness.reply("+OK\r\n:1\r\n");
+    assert_eq!(harness.settled(), "set k v = OK; get k = 1");
+}
