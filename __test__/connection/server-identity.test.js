@@ -13,6 +13,7 @@ const { clusterFor } = require('../chaos/test-kit');
 const { certificateChain } = require('../support/certificate-chain');
 const { clientMaker } = require('../support/client-maker');
 const { nextEvent } = require('../support/next-event');
+const { runOnNode24 } = require('../support/run-on-node-24');
 const { listenTls } = require('../support/tls-server');
 
 const { create, disconnectAll } = clientMaker();
@@ -134,8 +135,8 @@ describe('a server that was accepted is rejected', () => {
     assert.deepEqual(seen.resumed.slice(0, 2), [false, true]);
   });
 
-  const skip = !tls.setDefaultCACertificates && 'this Node.js cannot change its default CAs';
-  it('while its CA is not among the default CAs', { skip }, async (t) => {
+  it('while its CA is not among the default CAs', async (t) => {
+    if (!tls.setDefaultCACertificates) return runOnNode24(__filename, t.name);
     const chain = certificateChain({}, {});
     const { open, drop } = await serve(t, chain);
     const defaults = tls.getCACertificates('default');
