@@ -138,7 +138,7 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     await site.apps[0].end();
     await refuses(finish, /need the new passwords first/);
     const oldSecrets = await site.sh("grep -o '\"[0-9a-f]*\":' passwords.json | tr -d '\":'");
-    await site.sh(block('Change the passwords'));
+    await site.sh(`${block('Change the passwords')}; cp passwords.json ~`);
     const restarted = await site.app(OURS, '. ~/old.env');
     await refuses(finish, /still has the old password.* - 10\.0\.0\.5$/);
     assert.match(
@@ -146,6 +146,10 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
       /^(?!.*WRONGPASS).*survive/
     );
     await restarted.end();
+    const original = site.spawn(`set -a; . ~/old.env; node $SITE/app.js ${ORIGINAL} outdated`);
+    await original.ready();
+    await refuses(finish, /still has the old password/);
+    await original.end();
     await site.app(ORIGINAL, APP);
     await site.sh(`${finish}\n${finish}`);
     await isRefusedAsOutdated(site, '~/before-passwords');
@@ -189,11 +193,25 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     await site.audit(APP);
     await site.until('cli -h 10.0.0.14 exists after', /^0$/);
     assert.equal(await site.sh('cli -h 10.0.0.11 config get appendonly'), 'appendonly yes');
+
+    // The servers' copy of the folder may be from before `--finish`, which must not prevent the next change.
+    const variables = await site.sh('cat app.env');
+    await site.sh('cp ~/passwords.json .; redis-native move passwords');
+    assert.notEqual(await site.sh('cat app.env'), variables);
   });
 
   it('accepts no further write if the other servers stop too', { skip: noSite }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
-    const [master, ...replicas] = SERVERS;
+    // A server that stops during a failover waits for its end.
+    const sentinel = `${CLI} -h 10.0.0.11 -p 26379 sentinel`;
+    await site.sh(`${CLI} -h 10.0.0.13 config set replica-priority 200`);
+    await site.until(`${sentinel} replicas mymaster`, /slave-priority 200/);
+    const flags = await site.sh(`${sentinel} failover mymaster
+      ssh 10.0.0.13 sh /etc/jambonz-redis/server.sh hand-over
+      ${sentinel} master mymaster`);
+    assert.match(flags, /^OK (?!.*failover_in_progress).* flags master/);
+    const master = await site.master();
+    const replicas = SERVERS.filter((server) => server !== master);
     for (const [unit, reason] of [
       ['redis-node', 'no replica is connected.'],
       ['redis-watch', 'no other Sentinel replies.']

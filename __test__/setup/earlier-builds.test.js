@@ -36,7 +36,7 @@ describe('a deployment of an earlier build', { concurrency: true }, () => {
       writeFolder(commit, path.join(site.folder, 'deployment'));
       await site.sh(`PATH="$PWD/node_modules/.bin:$PATH"
 cd deployment
-        ./servers.sh install; install -D ca.crt /etc/jambonz-redis/ca.crt; cp -R . ~/backup`);
+        ./servers.sh install; install -D ca.crt /etc/jambonz-redis/ca.crt; cp -R . ~/backup; cp -R . ~/untouched`);
       await site.sh(block('Log in with'));
       await site.app(OURS, APP);
       // The operator's own value is kept.
@@ -56,6 +56,14 @@ cd deployment
       // A copy from before the update is accepted until it is out of date.
       await site.sh(`(cd ~/backup; ${block('Update the scripts')})\n${block('Change the passwords')}`);
       assert.match(await site.sh('~/backup/servers.sh install', 1), /out of date/);
+      // The refused update must not leave the earlier scripts, which check nothing.
+      await site.sh('(cd ~/untouched; redis-native setup --update)', 2);
+      assert.match(await site.sh('~/untouched/servers.sh install', 1), /out of date/);
+
+      // Earlier scripts left no revisions on the servers.
+      await site.sh(block('Renew'));
+      await onEach('ssh $host rm /etc/jambonz-redis/revisions');
+      assert.match(await site.sh('~/backup/servers.sh install', 1), /newer certificate/);
       await site.audit(APP);
     });
   }

@@ -7,7 +7,7 @@ const { fromText } = require('../shared/address');
 const { connectionsOf, whoIs } = require('../shared/migration');
 const { instancesIn, parseFields } = require('../shared/replies');
 const { until } = require('../shared/until');
-const { refuseIf } = require('./servers');
+const { passwordHashesOf, refuseIf } = require('./servers');
 
 /** @typedef {import('../shared/deployment').Instance} Instance */
 /** @typedef {import('../shared/migration').Connection} Connection */
@@ -54,8 +54,7 @@ async function failedLogins({ client }) {
  */
 async function withoutOldPasswords({ client }, passwords, action) {
   const users = APP_USERS.filter((user) => user in passwords);
-  const rules = await Promise.all(users.map((user) => client.call('acl', 'getuser', user)));
-  const hashes = rules.map((fields) => /** @type {string[]} */ (fields[fields.indexOf('passwords') + 1]));
+  const hashes = await Promise.all(users.map((user) => passwordHashesOf(client, user)));
   // An interruption would leave the old passwords removed.
   const ignore = () => {};
   for (const signal of SIGNALS) process.on(signal, ignore);

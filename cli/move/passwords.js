@@ -16,7 +16,7 @@ const {
 } = require('../shared/deployment-folder');
 const { KEY, connectionsOf, whoIs } = require('../shared/migration');
 const { refuseOldLogins } = require('./old-logins');
-const { configure, masterOf, refuseIf } = require('./servers');
+const { configure, masterOf, passwordHashesOf, refuseIf } = require('./servers');
 
 /** @typedef {import('../shared/deployment').Deployment} Deployment */
 /** @typedef {import('../shared/deployment').Instance} Instance */
@@ -118,11 +118,26 @@ async function applyNewPasswords(folder, { nodes, sentinels }) {
 }
 
 /**
+ * A copy of the folder from before `--finish`, such as the one on each server, still has the file of that rotation.
+ * @param {DeploymentFolder} folder
+ * @param {Instance} sentinel
+ */
+async function forgetFinishedRotation(folder, { client }) {
+  const hasNewPasswords = Object.values(folder.rotation()?.replacements ?? {}).includes(
+    folder.passwords('redis').operator
+  );
+  if (hasNewPasswords && (await passwordHashesOf(client, 'operator')).length === 1) fs.rmSync(ROTATION_FILE);
+}
+
+/**
  * @param {Deployment} deployment
  * @returns {Promise<string>}
  */
 async function addPasswords(deployment) {
-  await applyNewPasswords(deployment.folder, await connectToAll(deployment));
+  const servers = await connectToAll(deployment);
+  // `--finish` changes the Sentinels last.
+  await forgetFinishedRotation(deployment.folder, servers.sentinels[servers.sentinels.length - 1]);
+  await applyNewPasswords(deployment.folder, servers);
   return 'The servers accept the old and the new passwords, and this folder has the new ones. Next: ./servers.sh install, restart each app with app.env, then redis-native move passwords --finish';
 }
 

@@ -40,6 +40,16 @@ async function configure({ client }, settings) {
 }
 
 /**
+ * @param {any} client
+ * @param {string} user
+ * @returns {Promise<string[]>}
+ */
+async function passwordHashesOf(client, user) {
+  const fields = await client.call('acl', 'getuser', user);
+  return fields[fields.indexOf('passwords') + 1];
+}
+
+/**
  * @param {Instance[]} nodes
  * @returns {Promise<Instance>}
  */
@@ -119,6 +129,7 @@ async function waitForDiscovery({ address, client }, { servers, tlsOffset }, { a
 module.exports = {
   configure,
   masterOf,
+  passwordHashesOf,
   refuseIf,
   syncedMasterOf,
   waitForDiscovery,

@@ -98,6 +98,8 @@ async function refresh() {
 
 /** @returns {Promise<string>} the message for the operator */
 async function update() {
+  // Even an outdated copy gets the scripts, because those of an earlier build would install it without a check.
+  await withDeployment(async ({ folder }) => regenerateFiles(folder));
   await currentFolder();
   await refresh();
   return 'This folder has the current scripts and settings. Next: ./servers.sh install';

@@ -43,7 +43,7 @@ async function compareWith(deployment, server) {
  */
 const outdated = (host, what) =>
   new CommandLineError(
-    `Nothing was changed. This copy of the deployment folder is out of date: ${host} has ${what}. Use the current folder, or fetch it:`,
+    `Nothing was changed on the servers. This copy of the deployment folder is out of date: ${host} has ${what}. Use the current folder, or fetch it:`,
     `  mkdir -m 700 ../redis-current && ssh ${host} sudo cat /etc/jambonz-redis/deployment.tar | tar -C ../redis-current -xf - && cp ca.key ../redis-current`
   );
 

@@ -17,16 +17,17 @@ MIN_VERSION=6.2
 # During a migration, each TLS port is this far above its plain-text port.
 TLS_ABOVE=100
 SYNC_TIMEOUT_SECONDS=300
-# servers.sh recognises this exit code.
+# servers.sh recognises these exit codes.
 OUTDATED=3
+OTHER_DEPLOYMENT=4
 action=${1:-}
 
-fail() {
-  echo "$*" >&2
-  exit 1
+fail() { # MESSAGE [EXIT_CODE]
+  echo "$1" >&2
+  exit "${2:-1}"
 }
 
-refuse() { fail "Nothing was changed. $*"; }
+refuse() { fail "Nothing was changed. $1" "${2:-1}"; }
 uses_compose() { [ -f compose.yaml ]; }
 is_installed() { [ -d $FOLDER/redis ]; }
 is_at_least() { printf '%s\n' "$2" "$1" | sort -VC; } # VERSION MINIMUM
@@ -144,9 +145,13 @@ available_version() {
   fi
 }
 
-refuse_outdated() {
-  echo "Nothing was changed. This copy of the deployment folder is out of date: $*" >&2
-  exit $OUTDATED
+refuse_outdated() { refuse "This copy of the deployment folder is out of date: $1" $OUTDATED; }
+
+issued_at() { date -d "$(openssl x509 -noout -startdate -in "$1" | cut -d = -f 2)" +%s; }
+
+has_older_certificate() {
+  [ -f redis/tls/redis.crt ] && command -v openssl >/dev/null &&
+    [ "$(issued_at redis/tls/redis.crt)" -lt "$(issued_at $FOLDER/redis/tls/redis.crt)" ]
 }
 
 # Redis replaces a password with its hash when it rewrites the file. Users in an ACL file are not checked.
@@ -161,10 +166,13 @@ check_folder() {
   is_installed || return 0
   # After a change of the CA, ca.crt has the old and the new certificate.
   grep -v '^-' $FOLDER/redis/tls/ca.crt | grep -qxFf redis/tls/ca.crt ||
-    refuse "$FOLDER belongs to another deployment. Stop that deployment, and move its folder away."
+    refuse "$FOLDER belongs to another deployment. Stop that deployment, and move its folder away." $OTHER_DEPLOYMENT
   if [ -s $FOLDER/revisions ]; then
     revision=$(tail -n 1 $FOLDER/revisions)
     grep -qsxF "$revision" revisions || refuse_outdated "it lacks this server's revision \"$revision\"."
+  elif has_older_certificate; then
+    # The scripts of commit a696826 renewed certificates without a revision.
+    refuse_outdated "this server has a newer certificate."
   fi
   accepts_password || refuse_outdated "this server has other passwords."
 }

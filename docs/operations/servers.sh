@@ -9,9 +9,9 @@ USAGE='usage: servers.sh ACTION [SERVER...]    on all servers, or on those named
        servers.sh backup-data FILE      saves a snapshot of all data
        servers.sh restore-data FILE     replaces all data with a snapshot
 Without a SERVER, install also updates the proxies.'
-# The exit codes of server.sh for an outdated folder, and of ssh for a host that it cannot reach.
+# Exit codes of server.sh.
 OUTDATED=3
-UNREACHABLE=255
+OTHER_DEPLOYMENT=4
 
 fail() {
   echo "$*" >&2
@@ -43,13 +43,14 @@ upload_server() { # SERVER ACTION
 # that, so every server that can be reached checks the folder before any host is changed.
 check_folder() {
   for server in $SERVERS; do
+    # Servers that share a host are installed by hand.
+    [ -d "./$server" ] || continue
     status=0
     upload_server "$server" check-folder || status=$?
     case $status in
-    0 | "$UNREACHABLE") ;;
     "$OUTDATED") fail "Use the current folder, or fetch it from $server:
   mkdir -m 700 ../redis-current && ssh $server sudo cat /etc/jambonz-redis/deployment.tar | tar -C ../redis-current -xf - && cp ca.key ../redis-current" ;;
-    *) fail "The check of this folder failed on $server, so no host was changed." ;;
+    "$OTHER_DEPLOYMENT") fail "$action failed on $server." ;;
     esac
   done
 }
