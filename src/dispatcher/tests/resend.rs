@@ -47,7 +47,7 @@ fn a_helper_retries_only_on_another_server_process() {
 #[test]
 fn in_a_failover_a_write_without_a_reply_is_retried_if_the_offsets_show_it_missing() {
     let promoting = |harness: &Harness| {
-        harness.client.dispatcher().set_failover_status(FailoverStatus::Promoting, 0)
+        harness.client.dispatcher().set_failover_status(FailoverStatus::Promoting, 0);
     };
     let retiring = |harness: &Harness| harness.client.dispatcher().retire_replaced();
     for begin in [&promoting as &dyn Fn(&Harness), &retiring] {
@@ -238,4 +238,13 @@ fn a_read_behind_a_refused_write_is_sent_only_once_on_the_next_connection() {
     harness.connect(1, "other", "role:master");
     harness.reply("+OK\r\n:1\r\n");
     assert_eq!(harness.settled(), "set k v = OK; get k = 1");
+}
+
+#[test]
+fn a_renewal_of_the_login_is_not_sent_on_the_next_connection() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("auth token", READ | Flags::RENEWS_LOGIN), ("get k", READ)]);
+    harness.connect(0, "process", "role:master");
+    assert_eq!(harness.sent(), "get k");
+    assert_eq!(harness.settled(), "auth token = CLOSED");
 }

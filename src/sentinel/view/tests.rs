@@ -100,7 +100,7 @@ fn a_new_client_learns_the_current_step_of_a_failover() {
 #[test]
 fn events_of_an_unreachable_or_foreign_sentinel_are_ignored() {
     let mut view = with_foreign();
-    let warning = PeerReport::Warning(Notice::Warning("CODE", String::new()));
+    let warning = PeerReport::Warning(Notice::Warning("REDIS_COMMAND_UNAVAILABLE", String::new()));
     view.apply(0, 1, &refused().into());
     let notified = [0, 1, 2].map(|id| view.apply(0, id, &SentinelEvent::Selecting.into()));
     assert_eq!(notified, [true, false, false]);
