@@ -62,12 +62,12 @@ class Run {
    * @param {Named[]} all
    * @param {{target: Target, [more: string]: unknown}} details for the request `open`
    * @param {string} [file] the worker's script
-   * @param {NodeJS.ProcessEnv} [env]
+   * @param {import('node:child_process').ForkOptions} [options]
    * @returns {Promise<Contender[]>} those that run
    */
-  async open(all, details, file = 'worker.js', env = process.env) {
+  async open(all, details, file = 'worker.js', options = {}) {
     const opened = all.map(async ({ id, label }) => {
-      const worker = new Worker(path.join(__dirname, file), { env });
+      const worker = new Worker(path.join(__dirname, file), options);
       this.#toEnd.push(() => worker.end());
       /** @type {Contender['ask']} */
       const ask = (type, request) => {

@@ -24,6 +24,8 @@ const GROUPS = [
 /** The workload without any Redis. Its CPU time is subtracted from that of the others. */
 const IDLE = { id: 'nothing', label: 'the workload alone' };
 const SOCKET = { id: 'socket', label: 'raw socket' };
+/** V8 would shrink the heap of a process that waits for its turn, which a busy app never experiences. */
+const KEEP_HEAP = ['--no-memory-reducer'];
 const SLICES = 4;
 /** This is the most important table, so it gets more rounds than the others. */
 const EXTRA_ROUNDS = 3;
@@ -41,7 +43,10 @@ const nameOf = ({ setup, perSecond, kilobytes }) =>
 async function contendersOf(run, load) {
   const { setup, perSecond, kilobytes } = load;
   const { target, env, master } = await run.deploy(setup);
-  const opened = await run.open([...LIBRARIES, SOCKET, IDLE], { target, kilobytes }, 'calls/worker.js', env);
+  const opened = await run.open([...LIBRARIES, SOCKET, IDLE], { target, kilobytes }, 'calls/worker.js', {
+    env,
+    execArgv: KEEP_HEAP
+  });
   const ms = Math.max(SLICES * run.flags.slice, (MIN_CALLS * 1000) / perSecond);
   return opened.map(({ id, label, ask }) => ({
     id: `${nameOf(load)} ${id}`,

@@ -25,7 +25,7 @@ async function writes(run) {
     const wanted = CASES.filter((one) => run.wants(idOf(one), setup.tls ? 'full' : 'quick'));
     if (wanted.length === 0) continue;
     const { target, env, master } = await run.deploy(setup);
-    const libraries = await run.open(LIBRARIES, { target, isLibrary: true }, 'worker.js', env);
+    const libraries = await run.open(LIBRARIES, { target, isLibrary: true }, 'worker.js', { env });
     const rows = [];
     for (const one of wanted) {
       const { operation, label, inFlight } = one;
