@@ -5,8 +5,9 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startWaiting, stopWaiting } = require('../baseline-clients');
+const { DEFAULTS } = require('../../../lib/options');
 const { until } = require('../../../scripts/workload/clock');
-const { SAFE, UNPLANNED, allowingResend, noWorseThanWaiting } = require('../targets');
+const { SAFE, UNPLANNED, allowingResend, noWorseThanWaiting, stallAtMost } = require('../targets');
 const { heard, minutesByDefault, portIn } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
@@ -85,7 +86,10 @@ const withMinReplicas = unconfirmed(
     cluster: {
       failoverTimeout: FAILOVER_TIMEOUT_MS,
       args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10']
-    }
+    },
+    // The promoted node has no replica and refuses writes, so they wait until the client abandons the promotion. Clients
+    // that stay with the old master do not wait, but lose those writes if the promotion is confirmed after all.
+    targets: [stallAtMost(DEFAULTS.holdLimit), ...allowingResend(SAFE)]
   }
 );
 
