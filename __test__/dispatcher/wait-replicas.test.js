@@ -104,7 +104,7 @@ describe('waitReplicas', { concurrency: true }, () => {
   });
 
   it('passes the reply with the error, also that of a blocking pop or a transaction', async (t) => {
-    const { replica, client, patient } = await replicatedRedis(t, { waitTimeout: 100 });
+    const { master, replica, client, patient } = await replicatedRedis(t, { waitTimeout: 100 });
     await patient.rpush('jobs', 'secret-1', 'secret-2', 'secret-3', 'secret-4');
     replica.pause();
     const replyOf = async (command) => {
@@ -122,6 +122,10 @@ describe('waitReplicas', { concurrency: true }, () => {
       ['jobs', 'secret-4']
     ]);
     assert.equal(await client.blpop('jobs', 0.01), null);
+    const entries = client.xread('BLOCK', 0, 'STREAMS', 'stream', '$');
+    await pollUntil(async () => /flags=b .*cmd=xread/.test(await master.cli('CLIENT', 'LIST')));
+    await master.cli('XADD', 'stream', '1-1', 'f', 'v');
+    assert.deepEqual(await entries, [['stream', [['1-1', ['f', 'v']]]]]);
   });
 
   it('lets helpers return what they have popped, while locks still fail', async (t) => {

@@ -63,7 +63,7 @@ function replayable(lua) {
 /**
  * These commands are held during a failover like writes, but they change no data that a failover could lose.
  */
-const NO_DATA_WRITES = new Set('publish spublish wait waitaof'.split(' '));
+const NO_DATA_WRITES = new Set('publish spublish wait waitaof xread'.split(' '));
 
 /** The server flags these commands as neither reads nor writes. They are safe to retry. */
 const STATUS_COMMANDS = new Set('echo info lastsave ping role select time'.split(' '));

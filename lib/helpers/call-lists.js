@@ -30,7 +30,7 @@ async function listCalls(client, logger, query) {
     typeof query === 'string' ? { accountSid: query } : query;
   const { calls, expired, error } = await readCalls(client, { accountSid, direction, from, to, callStatus });
   if (error) logger.error(error, `listCalls: error reading the calls of account ${accountSid}`);
-  if (expired.length) await cleanUp(logger, 'listCalls', removeEntries(client, expired));
+  if (expired.length) await cleanUp(client, logger, 'listCalls', (it) => removeEntries(it, expired));
   logger.debug(`listCalls: ${calls.length} calls`);
   return calls;
 }

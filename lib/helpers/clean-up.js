@@ -4,19 +4,22 @@ const { clearTimeout, setTimeout } = require('../clock');
 
 /** A healthy server on a local network replies well within this time. */
 const MAX_WAIT_MS = 100;
+/** While the client holds the write, the next read of its key waits too. */
+const DEADLINE_MS = 500;
 
 /**
  * Waits briefly for a write that removes expired entries after a read. The result of the read does not depend
  * on it, because a server may refuse writes, or the client may hold them. The next read tries again.
+ * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {string} helper
- * @param {Promise<unknown>} removal
+ * @param {(client: import('./types').Client) => Promise<unknown>} remove
  * @returns {Promise<void>}
  */
-const cleanUp = (logger, helper, removal) =>
+const cleanUp = (client, logger, helper, remove) =>
   new Promise((resolve) => {
     const timer = setTimeout(resolve, MAX_WAIT_MS);
-    removal
+    remove(client.withOptions({ deadline: DEADLINE_MS }))
       .catch((err) => logger.info({ err }, `${helper}: expired entries were not removed`))
       .finally(() => {
         clearTimeout(timer);

@@ -83,7 +83,8 @@ async function queryEphemeralGateways(client, logger, ipAddress) {
       if (Number.parseInt(expiresAt, 10) > now) active.push(sid);
       else expired.push(sid);
     }
-    if (expired.length) await cleanUp(logger, 'queryEphemeralGateways', client.hdel(key, ...expired));
+    if (expired.length)
+      await cleanUp(client, logger, 'queryEphemeralGateways', (it) => it.hdel(key, ...expired));
     return active;
   });
 }

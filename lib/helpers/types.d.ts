@@ -61,7 +61,7 @@ export interface Client {
   zscore(...args: Args): Promise<string | null>;
   multi(): Batch;
   pipeline(): Batch;
-  withOptions(contract: { retry: 'never' }): Client;
+  withOptions(contract: { retry?: 'never'; deadline?: number }): Client;
 }
 
 export interface EventSource {

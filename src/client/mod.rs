@@ -262,7 +262,7 @@ impl Client {
             }
             if Instant::now() >= until {
                 // Sends held writes, as ioredis would have done: the server may only be busy.
-                self.update_and_flush(Dispatcher::release_before_exit);
+                self.update_and_flush(Dispatcher::release_before_end);
                 return false;
             }
             // The runtime's thread does the work.

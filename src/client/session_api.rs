@@ -209,6 +209,7 @@ impl Client {
         let mut dispatcher = self.dispatcher();
         // A server that is only busy still executes these writes, as with ioredis.
         if dispatcher.end_hold_for_silence() {
+            dispatcher.release_before_end();
             dispatcher.flush_if_open();
         }
         if let Some(connection) = dispatcher.connection() {

@@ -49,6 +49,7 @@ impl Dispatcher {
         };
         let now = connection.last_received();
         self.detect_demotion(completed);
+        self.note_accepted_writes(completed);
         let was_silent = self.end_hold_for_silence();
         let is_direct = self.delivers_directly(completed);
         let is_plain = is_direct && self.complete_plain(completed, now);

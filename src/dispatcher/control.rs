@@ -146,8 +146,8 @@ impl Dispatcher {
         true
     }
 
-    /// Stops holding writes for a master that may only be busy or lack replicas, because the process exits.
-    pub fn release_before_exit(&mut self) {
+    /// Stops holding writes for a master that may only be busy or lack replicas, because the client or the process ends.
+    pub fn release_before_end(&mut self) {
         self.group_commit.end_hold();
         if self.gate < Gate::Replaced {
             self.gate = Gate::Open;

@@ -102,7 +102,8 @@ impl Executed {
             // JavaScript restores only the subscriptions whose reply it has received.
             return OnNextNode::Retry;
         }
-        if replicated == Replicated::Yes || !(flags.is_read() || flags.changes_data()) {
+        let is_repeatable_read = flags.is_read() && flags.is_repeatable();
+        if replicated == Replicated::Yes || !(is_repeatable_read || flags.changes_data()) {
             return OnNextNode::Deliver;
         }
         let is_safe = is_missing || (flags.is_repeatable() && !is_before_kept_write);

@@ -4,7 +4,7 @@
 //! value. The core does not know which arguments are keys, so any argument that both have in common counts.
 
 use super::resend::push_refusal;
-use super::{Dispatcher, Flags, Request};
+use super::{CompletedRequests, Dispatcher, Flags, Request};
 use crate::resp::Tape;
 use crate::time::Millis;
 use std::collections::HashMap;
@@ -64,13 +64,20 @@ impl HeldWrites {
 }
 
 impl Dispatcher {
-    /// Moves the requests that may be sent before the held writes, and returns their number. A `SELECT` keeps its place
-    /// among the other requests, because it changes the database.
+    /// Moves the requests that may be sent before the held writes, and returns their number.
     pub(super) fn move_independent_first(&mut self) -> usize {
+        // Nothing passes these commands or is passed by them, because they change the connection. During a refusal, which
+        // may last long, only `SELECT` waits, and `refused.rs` deals with the effects of the others.
+        let (mut barriers, mut in_order) = (Flags::SELECT, Flags::empty());
+        if self.group_commit.holds_writes() {
+            barriers |= Flags::WATCH | Flags::UNWATCH | Flags::BLOCKING | Flags::SUBSCRIPTION;
+            // `EXEC` would end the `WATCH` of a held transaction.
+            in_order = Flags::TRANSACTION;
+        }
         let writes = &mut self.held_writes;
         // Commands such as `QUIT` need no replica, but must not overtake a write.
         let mut holds_writes = self.active.as_ref().is_some_and(|it| it.writes_refused.is_some());
-        let (mut has_held, mut is_after_held_select) = (false, false);
+        let (mut has_held, mut is_after_barrier) = (false, false);
         self.queue.move_first(|request| {
             let flags = request.flags;
             if flags.contains(Flags::INTERNAL) {
@@ -78,13 +85,31 @@ impl Dispatcher {
             }
             writes.add(request);
             holds_writes |= flags.changes_data();
-            is_after_held_select |= has_held && flags.contains(Flags::SELECT);
+            is_after_barrier |= has_held && flags.intersects(barriers);
             let is_held_write =
                 holds_writes && flags.contains(Flags::WRITE) && !flags.contains(Flags::TRIAL_WRITE);
-            let is_held = is_after_held_select || is_held_write || writes.precede(request);
+            let is_held = is_after_barrier
+                || is_held_write
+                || (has_held && flags.intersects(in_order))
+                || writes.precede(request);
             has_held |= is_held;
             !is_held
         })
+    }
+
+    /// Forgets a refusal that has ended while no write waited, if one of the `completed` requests is a write.
+    pub(super) fn note_accepted_writes(&mut self, completed: &CompletedRequests) {
+        let Some(active) = self.active.as_mut().filter(|it| it.refusing_since.is_some()) else {
+            return;
+        };
+        // A script that only reads is executed although writes are refused.
+        let is_write = |it: &Request| it.changes_data() && !it.flags.contains(Flags::SCRIPT);
+        if active.writes_refused.is_none()
+            && completed.notes.is_empty()
+            && self.queue.sent().iter().take(completed.count).any(is_write)
+        {
+            active.refusing_since = None;
+        }
     }
 
     /// Marks the reads in flight that depend on `refused`, or on a later write, which the server will refuse too.
@@ -135,7 +160,7 @@ impl Dispatcher {
             let is_later = |sequence: &u64| *sequence > write.sequence;
             let is_awaited = write.changes_data()
                 && !write.flags.has_no_caller()
-                && write.history.is_none()
+                && write.attempts == 0
                 && (is_later(&last_of_keyspace)
                     || argument_hashes(write).any(|it| last_with.get(&it).is_some_and(is_later)));
             if is_awaited {

@@ -85,10 +85,11 @@ impl Flags {
         self.contains(Self::IDEMPOTENT) && !self.contains(Self::WATCHED)
     }
 
-    /// True if the request changes neither data nor its connection, so that its reply can be discarded.
+    /// True if the request changes neither data nor its connection.
     pub fn is_read(self) -> bool {
-        self.is_repeatable()
-            && !self.intersects(Self::WRITE | Self::SELECT | Self::UNWATCH | Self::SUBSCRIPTION)
+        let of_connection =
+            Self::SELECT | Self::WATCH | Self::UNWATCH | Self::WATCHED | Self::SUBSCRIPTION;
+        !self.intersects(Self::WRITE | Self::INTERNAL | of_connection)
     }
 
     /// True if no caller waits for the reply.

@@ -83,7 +83,7 @@ struct ActiveConnection {
     /// The connection uses another database than the application. Nothing is sent until `SELECT` has succeeded.
     needs_select: bool,
     writes_refused: Option<WritesRefused>,
-    /// When the node began to refuse writes. It stays set while no write waits, until a trial write succeeds.
+    /// When the node began to refuse writes. It stays set while no write waits, until a write succeeds.
     refusing_since: Option<Millis>,
     /// From this sequence on, non-idempotent writes wait for the next reply (`silence.rs`).
     held_for_silence: Option<u64>,

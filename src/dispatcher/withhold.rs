@@ -59,6 +59,14 @@ impl Dispatcher {
                 tape.append(&mut reply);
             }
         }
+        // The first replicas of a new master may take seconds.
+        if !withholds && self.group_commit.holds_writes() {
+            for mut read in self.queue.remove_withheld(|request| request.flags.is_read()) {
+                if let Some(reply) = read.last_execution_mut().and_then(|it| it.reply.as_mut()) {
+                    tape.append(reply);
+                }
+            }
+        }
     }
 
     /// Keeps a completed request and its reply until [`Dispatcher::release`].

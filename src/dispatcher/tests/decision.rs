@@ -60,6 +60,7 @@ fn a_request_that_an_earlier_node_has_executed_or_may_have() {
         (usual(HELPER_INCR, Withheld), [Retry, Deliver, Deliver]),
         (usual(DURABLE, Withheld), [Retry, MaybeExecuted, Deliver]),
         (usual(WATCHED, Withheld), [Conflict, Deliver, Deliver]),
+        (usual(Flags::empty(), Withheld), [Deliver, Deliver, Deliver]),
         (usual(PUBLISH, Withheld), [Deliver, Deliver, Deliver]),
         (usual(CONFIG, Withheld), [Deliver, Deliver, Deliver]),
         (usual(READ | Flags::SELECT, Withheld), [Deliver, Deliver, Deliver]),

@@ -75,3 +75,36 @@ fn a_select_waits_only_behind_a_held_request() {
     harness.submit(&[select, ("set k v", SET), ("get other", READ)]);
     assert_eq!(harness.sent(), "select 1; get other");
 }
+
+#[test]
+fn a_read_that_may_not_be_retried_does_not_overtake_its_write_either() {
+    let mut harness = refused();
+    harness.submit(&[("lrange k", Flags::empty())]);
+    assert_eq!(harness.sent(), "");
+    let mut harness = Harness::standalone();
+    harness.submit(&[("set k v", SET), ("get k", Flags::empty()), ("del k", Flags::WRITE)]);
+    harness.reply(&format!("{REFUSED}:0\r\n{REFUSED}"));
+    assert_eq!(harness.settled(), "");
+}
+
+#[test]
+fn a_write_that_an_earlier_connection_may_have_executed_does_not_get_the_refusal() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("set k v", SET), ("get k", READ)]);
+    harness.connect(0, "process", "role:master");
+    harness.reply(&format!("{REFUSED}:0\r\n"));
+    harness.tick(2_000);
+    assert_eq!(harness.settled(), "");
+}
+
+#[test]
+fn the_two_seconds_begin_again_after_a_write_has_succeeded() {
+    for has_succeeded in [true, false] {
+        let mut harness = refused();
+        harness.tick(2_000_000);
+        harness.submit(&[("set a v", if has_succeeded { SET } else { SET | Flags::SCRIPT })]);
+        harness.reply("+OK\r\n");
+        let dispatcher = harness.client.dispatcher();
+        assert_eq!(dispatcher.active.as_ref().unwrap().refusing_since.is_none(), has_succeeded);
+    }
+}

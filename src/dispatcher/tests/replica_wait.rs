@@ -102,7 +102,7 @@ fn the_wait_for_the_first_replicas_ends_after_ten_seconds_and_at_exit() {
     harness.tick(10_000);
     assert_eq!(harness.sent(), format!("incr n; {WAIT}"));
     let mut harness = after_failover();
-    harness.update(|dispatcher, _| dispatcher.release_before_exit());
+    harness.update(|dispatcher, _| dispatcher.release_before_end());
     assert_eq!(harness.sent(), format!("incr n; {WAIT}"));
 }
 
@@ -192,4 +192,30 @@ fn every_failure_of_an_unconfirmed_pop_keeps_its_reply() {
     let harness = popped();
     harness.client.close();
     assert_eq!(harness.settled(), "lpop l = CLOSED_IN_FLIGHT with reply");
+}
+
+#[test]
+fn only_plain_reads_go_ahead_of_a_write_that_waits_for_the_first_replicas() {
+    for (command, later) in [
+        (("watch k", Flags::WATCH), ""),
+        (("unwatch", READ | Flags::UNWATCH), ""),
+        (("xread s", READ | Flags::BLOCKING), ""),
+        (("subscribe c", Flags::SUBSCRIPTION), ""),
+        (("multi; get a; exec", READ | Flags::TRANSACTION), "get k"),
+    ] {
+        let mut harness = after_failover();
+        harness.submit(&[command, ("get k", READ)]);
+        assert_eq!(harness.sent(), later, "{}", command.0);
+    }
+}
+
+#[test]
+fn an_executed_write_that_waits_for_the_first_replicas_does_not_delay_reads() {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.submit(&[("incr n", INCR)]);
+    harness.reply(":1\r\n");
+    harness.connect(0, "process", "role:master");
+    harness.submit(&[("get other", READ)]);
+    harness.reply(":5\r\n");
+    assert_eq!(harness.settled(), "get other = 5");
 }

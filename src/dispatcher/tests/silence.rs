@@ -1,10 +1,11 @@
 //! Tests of the writes that are held while the server is silent.
 
 use super::harness::{BLPOP, Harness, INCR, READ, SET, master};
+use crate::dispatcher::{Flags, Gate};
 use std::time::Duration;
 
 /// A client with a round trip of 20 ms and one command in flight, for which the server has been silent for so long.
-fn silent_for(millis: u64, command: (&str, crate::dispatcher::Flags)) -> Harness {
+fn silent_for(millis: u64, command: (&str, Flags)) -> Harness {
     let mut harness = Harness::standalone();
     harness.connection().set_round_trip(Duration::from_millis(20));
     harness.submit(&[command]);
@@ -36,6 +37,8 @@ fn a_held_write_goes_to_the_next_server() {
 fn a_held_write_is_sent_when_the_client_closes() {
     let mut harness = silent_for(51, ("get a", READ));
     harness.submit(&[("incr n", INCR)]);
+    // Closing takes two seconds, in which the session notices the silence too.
+    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
     harness.client.close();
     assert_eq!(harness.sent(), "incr n");
 }

@@ -246,3 +246,15 @@ fn a_deployment_whose_sentinels_reach_each_other_is_kept() {
         assert_eq!(!view.is_foreign(0), is_kept);
     }
 }
+
+#[test]
+fn three_of_five_sentinels_are_enough() {
+    let mut view = View::new(&[0, 1, 2, 3, 4].map(sentinel), true);
+    for id in 0..3 {
+        view.apply(0, id, &answer(1, 5));
+    }
+    for now in [0, 2_000] {
+        view.apply(now, 4, &refused().into());
+    }
+    assert!(text(view.unreachable_warning(4)).starts_with("REDIS_SENTINEL_AWAY "));
+}

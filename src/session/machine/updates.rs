@@ -104,7 +104,7 @@ impl Machine {
                 return;
             }
             if !self.is_credible(&node) {
-                return self.return_to_last_node();
+                return self.return_to_last_node(Some(self.epoch));
             }
             self.epoch = epoch;
         }
@@ -132,6 +132,12 @@ impl Machine {
                     }
                 }
             }
+            None if answer.epoch.is_none()
+                && self.policy.wanted == WantedRole::Master
+                && !self.is_credible(&node) =>
+            {
+                self.return_to_last_node(None)
+            }
             None => self.dial_when_seeking(node, answer.epoch),
         }
     }
@@ -147,9 +153,9 @@ impl Machine {
     }
 
     /// Without a connection, tries the last node, because no credible Sentinel is reachable.
-    fn return_to_last_node(&mut self) {
+    fn return_to_last_node(&mut self, epoch: Option<u64>) {
         if let Some(node) = self.last_node.clone().filter(|_| self.connection.is_none()) {
-            self.dial_when_seeking(node, Some(self.epoch));
+            self.dial_when_seeking(node, epoch);
         }
     }
 

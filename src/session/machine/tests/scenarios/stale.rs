@@ -38,12 +38,14 @@ fn a_minority_does_not_replace_a_healthy_master_without_a_higher_epoch() {
 
 #[test]
 fn a_lost_connection_is_restored_to_the_same_master() {
-    let mut harness = with_one_sentinel();
-    lose_connection(&mut harness);
-    harness.answer(0, reporting(2, 0));
-    assert!(harness.dialled(2).is_none());
-    harness.finds(1, Role::Master);
-    assert!(harness.uses(1));
+    for epoch in [Some(0), None] {
+        let mut harness = with_one_sentinel();
+        lose_connection(&mut harness);
+        harness.answer(0, Answer { epoch, ..reporting(2, 0) });
+        assert!(harness.dialled(2).is_none());
+        harness.finds(1, Role::Master);
+        assert!(harness.uses(1));
+    }
 }
 
 #[test]
