@@ -817,7 +817,7 @@ declare namespace createHelpers {
     overflowed: number;
     /** Commands that a server rejected without executing them, for example with READONLY or LOADING. */
     refused: number;
-    /** Acknowledged writes that may have been lost in a failover or restart. */
+    /** Acknowledged writes that may have been lost in a failover or restart. Always 0 without Sentinels. */
     possiblyLost: number;
   }
 
@@ -895,7 +895,10 @@ declare namespace createHelpers {
     pauses: { count: number; seconds: number };
     /** The number of established connections (`made`), and how many of them were reconnections (`again`). */
     connections: { made: number; again: number };
-    /** Acknowledged writes that may have been lost in a failover or restart. The count may be too high. */
+    /**
+     * Acknowledged writes that may have been lost in a failover or restart. The count may be too high. It is always
+     * 0 without Sentinels.
+     */
     possiblyLostWrites: number;
     /**
      * The numbers of completed (`followed`) and aborted failovers, and their total, longest and last

@@ -142,7 +142,7 @@ const METRICS = [
   gauge('failover_longest_seconds', 'The longest failover.', ({ failovers }) => failovers.longest),
   counter(
     'possibly_lost_writes',
-    'Acknowledged writes that the next master may lack.',
+    'Acknowledged writes that the next master may lack. Always 0 without Sentinels.',
     ({ possiblyLostWrites }) => possiblyLostWrites
   ),
   metric(

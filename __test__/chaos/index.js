@@ -156,6 +156,7 @@ async function main() {
   const server = { ...found, tls: await supportsTls(found.server) };
   progress(`${server.flavour} ${server.version}: ${server.server}`);
   const rows = await runAll(flags, server);
+  if (rows.length === 0) throw new Error('none of the selected faults can run on these settings');
   process.stdout.write(`${flags.json ? JSON.stringify(rows, null, 1) : `\n${terminalTable(rows)}`}\n`);
   // Other clients are measured for comparison. Only `redis-native failover` guarantees anything to them.
   const isPromise = (/** @type {Row} */ { id, client }) =>

@@ -7,7 +7,7 @@ const { until, within } = require('./clock');
 /** @typedef {import('../servers/sentinel-cluster').SentinelCluster} SentinelCluster */
 /** @typedef {{node: RedisServer, list: string[], state: Record<string, string>}} FinalState */
 
-/** Includes a second attempt of the Sentinels, which the documented settings start after a minute. */
+/** Includes a second attempt of the Sentinels, which the documented settings start after 40 s. */
 const LIMIT_MS = 80_000;
 const ANSWER_MS = 1_000;
 /** Each check opens connections, which is expensive with TLS. */

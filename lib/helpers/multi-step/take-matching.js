@@ -8,9 +8,9 @@ const { pipelined } = require('./pipelined');
 /** @typedef {{ isTaken: boolean, error?: any }} Outcome */
 
 /**
- * Removes the matching members from a sorted set, and returns those that this process has removed. ZREM
- * returns 0 if another process has taken the member since the scan. The client must not retry it after a lost
- * reply, because the retry would return 0 and the queued call would be lost.
+ * Removes the matching members from a sorted set, and returns those that this process has removed, or may
+ * have after a lost reply. ZREM returns 0 if another process has taken the member since the scan. The client
+ * must not retry it after a lost reply, because the retry would return 0 and the queued call would be lost.
  * @param {Client} client
  * @param {string} sortedSet
  * @param {string} pattern
