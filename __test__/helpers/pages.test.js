@@ -59,7 +59,7 @@ class ScriptedClient {
   }
 
   withOptions(contract) {
-    assert.deepEqual(contract, { retry: 'never' });
+    assert.deepEqual(contract, 'deadline' in contract ? { deadline: 500 } : { retry: 'never' });
     return this;
   }
 

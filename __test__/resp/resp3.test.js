@@ -107,7 +107,7 @@ describe('protocol: 3', () => {
     t.after(() => old.stop());
     await client.hset('h', 'f', 'v');
     assert.deepEqual(await client.hgetall('h'), { f: 'v' });
-    assert.deepEqual(await client.config('GET', 'maxmemory'), ['maxmemory', '0']);
+    assert.deepEqual(await client.config('GET', 'databases'), ['databases', '16']);
     await client.subscribe('c');
     const [message] = await Promise.all([once(client, 'message'), old.cli('PUBLISH', 'c', 'm')]);
     assert.deepEqual(message, ['c', 'm']);

@@ -128,8 +128,8 @@ describe('the system clock', () => {
       'lib/helpers/ephemeral-gateways.js',
       'lib/helpers/sorted-sets.js',
       'lib/metrics/stats.js',
-      'src/session/driver/trace.rs',
-      'src/session/reports.rs'
+      'src/session/reports.rs',
+      'src/trace.rs'
     ]);
   });
 });

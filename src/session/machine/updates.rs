@@ -136,7 +136,7 @@ impl Machine {
                 && self.policy.wanted == WantedRole::Master
                 && !self.is_credible(&node) =>
             {
-                self.return_to_last_node(None)
+                self.return_to_last_node(None);
             }
             None => self.dial_when_seeking(node, answer.epoch),
         }
