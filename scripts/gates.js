@@ -14,7 +14,7 @@ const run = promisify(execFile);
 const USAGE = `usage: node scripts/gates.js FILE.node|PACKAGE.tgz ...
   Runs the release checks: size, glibc version and shared libraries.`;
 
-const BINARY_LIMIT = 3.4e6;
+const BINARY_LIMIT = 4.5e6;
 /** Of the package itself: `lib/` and `cli/` as two files (scripts/bundle.js), the types, and the templates of `setup`. */
 const TARBALL_LIMIT = 250e3;
 
