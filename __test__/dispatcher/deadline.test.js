@@ -62,7 +62,7 @@ describe('a connected server that does not reply', () => {
     ]);
   });
 
-  it('causes a timeout even under fake timers', async (t) => {
+  it('causes no timeout when a test advances fake timers', async (t) => {
     const client = await connected();
     server.pause();
     const answer = client.ping();
