@@ -130,7 +130,7 @@ declare namespace createHelpers {
     listCalls(query: string | CallQuery): Promise<Record<string, string>[]>;
     /**
      * Removes expired calls from the set of active calls and returns their number. Returns undefined if
-     * another process is purging.
+     * another process is purging. After an error, it returns the number removed so far, which may be 0.
      */
     purgeCalls(): Promise<number | undefined>;
     /**
@@ -148,7 +148,10 @@ declare namespace createHelpers {
      */
     listSortedSets(accountSid: string, glob?: string | null): Promise<NamedLength[] | undefined>;
 
-    /** Creates or replaces a set. Returns the number of members. */
+    /**
+     * Creates or replaces a set, and returns the number of members. An empty list of members is an error, which
+     * leaves an existing set unchanged.
+     */
     createSet(name: string, members: Iterable<Value>): Promise<number | undefined>;
     /** Adds members to a set. Returns the number of new members. */
     addToSet(
@@ -181,7 +184,11 @@ declare namespace createHelpers {
     createHash(key: string, obj: object | string, expiry?: number | string): Promise<boolean>;
     /** Returns the fields of a hash. */
     retrieveHash(key: string): Promise<Record<string, string> | null | undefined>;
-    /** Registers an IP address as a gateway of a carrier for `ttlSeconds`. Rejects on an error. */
+    /**
+     * Registers an IP address as a gateway of a carrier for `ttlSeconds`, and returns true. Whatever their
+     * `ttlSeconds`, all gateways at an address expire two hours after the last registration at that address.
+     * Rejects on an error, except that it only logs an error inside its transaction, such as WRONGTYPE.
+     */
     createEphemeralGateway(ipAddress: string, voipCarrierSid: string, ttlSeconds: number): Promise<boolean>;
     /** Deletes an ephemeral gateway. Returns true if it existed. Rejects on an error. */
     deleteEphemeralGateway(ipAddress: string, voipCarrierSid: string): Promise<boolean>;
@@ -220,7 +227,11 @@ declare namespace createHelpers {
     retrieveByPatternSortedSet(name: string, pattern: string): Promise<string[]>;
     /** Returns the length of a priority queue. */
     sortedSetLength(name: string): Promise<number | undefined>;
-    /** Returns the queue positions of the items that match a pattern. */
+    /**
+     * Returns the queue positions of the items that match a pattern. Although the type does not show it, the
+     * position is null for an item that was removed during the call. If the search fails, the result has the
+     * positions of the items found so far, and may be empty.
+     */
     sortedSetPositionByPattern(name: string, pattern: string): Promise<number[] | undefined>;
 
     /** Appends an item to a list. Returns the new length. */
@@ -251,6 +262,8 @@ declare namespace createHelpers {
    * client throws for the other options that docs/options.md lists as unsupported.
    */
   export interface TlsOptions extends Omit<ConnectionOptions, 'pfx'> {
+    /** The private key of the client certificate. */
+    key?: Unchecked;
     /**
      * Paths of PEM files, which are read again for each new connection. `ca`, `cert` and `key` provide the
      * initial values. If renewed files are invalid, the client keeps the last valid ones and emits the
@@ -272,7 +285,7 @@ declare namespace createHelpers {
      * `redis[s]://[[user]:password@]host[:port][/db][?option=value]`. Other options override parts of the
      * URL.
      */
-    url?: string | null | undefined;
+    url?: Unchecked;
     /** The host name or IP address. Default: `localhost`. */
     host?: string | undefined;
     /** The TCP port. Default: 6379. */
@@ -498,14 +511,15 @@ declare namespace createHelpers {
   }
 
   /**
-   * The type of an option that accepts more than in ioredis. Code for ioredis reads it from `RedisOptions` as
-   * a number or a string, and no other type allows both. `ClientOptions` has the exact types.
+   * The type of a value that programs use with incompatible types. For example, code for ioredis reads `port`
+   * as a number, and other code sets it to a string. Only `any` allows both.
    */
   // biome-ignore lint/suspicious/noExplicitAny: see above
   type Unchecked = any;
 
   /** The options as functions take them: `RedisOptions`, with the exact types of these members. */
   export interface ClientOptions extends RedisOptions {
+    url?: string | null | undefined;
     port?: number | string | undefined;
     family?: number | 'IPv4' | 'IPv6' | undefined;
     password?: Password | undefined;
@@ -513,21 +527,45 @@ declare namespace createHelpers {
     keyPrefix?: string | Buffer | undefined;
   }
 
-  /** The options of an existing client, with the types that ioredis declares for them. */
-  interface CurrentOptions extends RedisOptions {
+  /** The options with types that code for ioredis accepts. */
+  interface ReadOptions extends RedisOptions {
+    url?: string;
     port?: number;
-    family?: number;
     keyPrefix?: string;
-    role?: 'master' | 'slave';
-    sentinels?: SentinelAddress[];
-    retryStrategy?: RetryStrategy;
-    sentinelRetryStrategy?: NonNullable<RetryStrategy>;
-    sentinelReconnectStrategy?: NonNullable<RetryStrategy>;
-    reconnectOnError?: ReconnectOnError | null;
-    natMap?: Record<string, Address> | ((announced: string) => Address | null);
+    role?: Unchecked;
+    sentinels?: Array<Address & { family?: number }>;
+    retryStrategy?: ((failures: number) => Unchecked) | null | undefined;
+    sentinelRetryStrategy?: (failures: number) => Unchecked;
+    sentinelReconnectStrategy?: (failures: number) => Unchecked;
+    reconnectOnError?: ((error: ReplyError) => Unchecked) | null;
+    natMap?: Record<string, Address> | ((announced: string) => Unchecked);
+    maintEndpointType?: Unchecked;
+    maintNotifications?: Unchecked;
     maxLoadingRetryTime?: number;
     scripts?: Record<string, ScriptDefinition & { numberOfKeys?: number }>;
   }
+
+  /** Adds the values that can only be assigned. Accessors cannot be optional, so this is a separate type. */
+  interface AssignedOptions extends ReadOptions {
+    get url(): string;
+    set url(value: ClientOptions['url']);
+    get port(): number;
+    set port(value: ClientOptions['port']);
+    get sentinels(): NonNullable<ReadOptions['sentinels']>;
+    set sentinels(value: ClientOptions['sentinels']);
+    get sentinelRetryStrategy(): NonNullable<ReadOptions['sentinelRetryStrategy']>;
+    set sentinelRetryStrategy(value: ClientOptions['sentinelRetryStrategy']);
+    get maxLoadingRetryTime(): number;
+    set maxLoadingRetryTime(value: ClientOptions['maxLoadingRetryTime']);
+    get scripts(): NonNullable<ReadOptions['scripts']>;
+    set scripts(value: ClientOptions['scripts']);
+  }
+
+  /**
+   * The type of `client.options`. Its members are those of `RedisOptions`. They can be read with the types that
+   * ioredis declares, and assigned the values that the constructor accepts.
+   */
+  type CurrentOptions = ReadOptions | AssignedOptions;
 
   /** A Lua script for `defineCommand()`. */
   export interface ScriptDefinition {
@@ -591,7 +629,11 @@ declare namespace createHelpers {
     reconnecting: [delay: number];
     /** The client has closed and will not reconnect. */
     end: [];
-    /** A connection attempt failed. The client keeps trying. Without a listener, the error is printed. */
+    /**
+     * A connection attempt failed, and the client keeps trying. The event also reports errors that no caller
+     * receives, such as the rejection of a command whose promise has no handler. In that case the argument is
+     * the error of the command, for example a `ReplyError`. Without a listener, the error is printed.
+     */
     error: [error: ConnectionError];
     /** The client has noticed a condition that may need an operator's attention. */
     warning: [warning: Warning];
@@ -628,6 +670,7 @@ declare namespace createHelpers {
     message: string;
   }
 
+  /** Identifies a warning. docs/troubleshooting.md lists the codes with their remedies. */
   export type WarningCode =
     /** The ACL of a Sentinel denies subscriptions. The client polls it and detects failovers later. */
     | 'REDIS_SENTINEL_POLLING'
@@ -771,7 +814,10 @@ declare namespace createHelpers {
     | 'announced'
     | 'aborted';
 
-  /** The connection state and the counters of a client. Counters are totals since the client was created. */
+  /**
+   * The connection state and the counters of a client. The counters restart at 0 when a closed client connects
+   * again, for example with `connect()` after `quit()`. Automatic reconnections do not reset them.
+   */
   export interface CoreHealth {
     /**
      * `idle`: not started. `seeking`: finding a node or connecting to it. `waiting`: between connection
@@ -960,8 +1006,11 @@ declare namespace createHelpers {
     /** True if the app has closed the client. */
     readonly manuallyClosing: boolean;
     /**
-     * The options of the client. A new address or new credentials apply to the next connection. A copy contains
-     * the passwords and TLS settings, but `console.log` and `JSON.stringify` leave them out of this object.
+     * The options of the client. A new address or new credentials apply to the next connection.
+     *
+     * Do not log this object: `password`, `sentinelPassword`, `url`, `tls` and `sentinelTLS` hold secrets.
+     * `console.log` and `JSON.stringify` leave them out, but a copy contains them, as in ioredis, and loggers
+     * such as pino make copies. Log single fields instead, such as `host`, `port`, `db`, `name` and `sentinels`.
      */
     readonly options: CurrentOptions;
 
@@ -995,9 +1044,15 @@ declare namespace createHelpers {
     disconnect(reconnect?: boolean): void;
     /** An alias of `disconnect()`, as in node_redis. */
     end(flush?: boolean): void;
-    /** Creates another client with the same options, except for `overrides`. It is never of a subclass. */
+    /**
+     * Creates another client with the same options, except for `overrides`. The result is a plain `Redis`, even
+     * if this client is an instance of a subclass.
+     */
     duplicate(overrides?: ClientOptions): Redis;
-    /** Creates another client that reads from a replica of the same master. Its data may be stale. */
+    /**
+     * Creates another client that reads from a replica of the same master. Its data may be stale. This needs
+     * Sentinels: without them, the new client connects to the same server as this one, and can write.
+     */
     replica(overrides?: ClientOptions): Redis;
     /** Returns a view of this client that shares its connection but uses another retry policy or deadline. */
     withOptions(contract: { retry?: Retry; deadline?: number }): this;
@@ -1188,7 +1243,7 @@ declare namespace createHelpers {
     callBuffer(name: string, ...args: [...args: Loose, callback: Callback<unknown>] | Loose): Pipeline;
   }
 
-  /** The class of pipelines and transactions. */
+  // The class, for `instanceof`.
   export const Pipeline: { new (client: Redis): Pipeline; readonly prototype: Pipeline };
 
   /** A transaction inside a pipeline. */
@@ -1210,7 +1265,8 @@ declare namespace createHelpers {
   export type CommonRedisOptions = RedisOptions;
   export type StandaloneConnectionOptions = RedisOptions;
   export type SentinelConnectionOptions = RedisOptions;
-  export type SentinelAddress = Address & { family?: number };
+  /** An entry of `sentinels`. Code for ioredis relies on `host` and `port`, and other code leaves them out. */
+  export type SentinelAddress = Unchecked;
   export type ReconnectOnError = (error: Error) => boolean | 1 | 2;
   // biome-ignore lint/suspicious/noConfusingVoidType: a strategy may have no return statement
   export type RetryStrategy = ((failures: number) => number | void | null) | null | undefined;
@@ -1290,6 +1346,7 @@ declare namespace createHelpers {
     code?: RedisErrorCode | CommandErrorCode | ConnectionErrorCode | (string & {});
   }
 
+  /** The `code` of a call that is not allowed in the current state of the client. */
   export type RedisErrorCode =
     /** The client was closed. */
     | 'ERR_REDIS_CLOSED'
@@ -1344,6 +1401,7 @@ declare namespace createHelpers {
     readonly reply?: unknown;
   }
 
+  /** The `code` of a `CommandError`. */
   export type CommandErrorCode =
     /** The client was closed. */
     | 'ERR_REDIS_CLOSED'
@@ -1392,6 +1450,7 @@ declare namespace createHelpers {
     hostname?: string;
   }
 
+  /** The `code` of a `ConnectionError`. */
   export type ConnectionErrorCode =
     | 'ECONNREFUSED'
     | 'ECONNRESET'
@@ -1430,11 +1489,13 @@ declare namespace createHelpers {
 
   // ---- commands --------------------------------------------------------------------------------------------
 
+  /** The name of a key or a channel. */
   export type Key = string | Buffer;
   /** A command argument. Bytes are sent unchanged, and other values are converted with `String()`. */
   export type Value = string | number | bigint | boolean | Uint8Array;
+  /** The optional last argument of a command. It receives the error or the reply. */
   export type Callback<T> = (error: Error | null, value?: T) => void;
-  /** Arrays among the arguments are flattened by one level. */
+  /** The arguments of any command. Arrays among them are flattened by one level. */
   export type Loose = (Value | readonly Value[])[];
   /** Values that are passed as separate arguments or as one array. */
   export type Many<T> = T[] | [list: readonly T[]];
@@ -1458,8 +1519,9 @@ declare namespace createHelpers {
     (args: readonly (Value | readonly Value[])[], callback?: Callback<T>): Answer<T, C>;
   }
 
-  /** A command without a typed signature. `R` is the type of its usual reply. */
+  /** A command method that takes any arguments and an optional callback. */
   interface OtherCommand<C extends Context, R = unknown> {
+    // `R` is the type of the usual reply.
     <T = R>(...args: Loose): Answer<T, C>;
     <T = R>(...args: [...args: Loose, callback: Callback<T>]): Answer<T, C>;
   }

@@ -1,0 +1,67 @@
+// A program for the released declarations in which the options have every type that the client accepts. It must keep
+// compiling without a change, like released-ioredis-options.mts.
+
+import createHelpers, {
+  type NatMap,
+  Redis,
+  type RedisOptions,
+  type ScanStream,
+  type SentinelAddress,
+  type TlsOptions
+} from '@jambonz/redis-native';
+
+const { env } = process;
+const client = new Redis({ lazyConnect: true });
+const { options } = client;
+
+// Sentinels with a default host or port, or with a port from a variable.
+export const sentinels: SentinelAddress[] = [{ host: 'one' }, { port: 26380 }, { port: env.PORT ?? '26379' }];
+export const fromVariables: RedisOptions = {
+  sentinels,
+  name: 'main',
+  port: '6379',
+  password: async () => 'a'
+};
+export const clients = [
+  new Redis(fromVariables),
+  client.duplicate(fromVariables),
+  createHelpers(fromVariables)
+];
+
+// Comparisons with values that ioredis does not have.
+export const isReplica = options.role === 'replica' || options.role === 'slave-master';
+export const isIpv6 = options.family === 'IPv6' || options.family === 6;
+export const isStandalone = options.sentinels === null;
+export const port: number = typeof options.port === 'string' ? Number(options.port) : (options.port ?? 6379);
+
+// Options that are read.
+export const family: 0 | 4 | 6 | 'IPv4' | 'IPv6' | undefined = options.family;
+export const urls: Array<string | undefined> = [fromVariables.url, options.url];
+export const keyOf = (tls: TlsOptions): string | Buffer | undefined => tls.key;
+export const hosts = options.sentinels?.map(({ host }) => host?.split('.').map((part) => part.length));
+export const prefixes = options.keyPrefix?.split(':').map((part) => part.length);
+export const copy: RedisOptions = { ...options, db: 1 };
+export const some: Redis['options'] = { host: 'one' };
+
+// Options that are assigned. The parameters of the functions have no annotation.
+client.options.port = env.PORT ?? '6379';
+client.options.family = 'IPv4';
+client.options.role = 'replica';
+client.options.password = () => 'b';
+client.options.sentinels = sentinels;
+client.options.sentinels = [{ host: 'two' }, { host: 'three', port: '26379' }];
+client.options.sentinels = null;
+client.options.retryStrategy = (failures) => failures < 5 && 100;
+client.options.sentinelRetryStrategy = (failures) => failures < 5 && 100;
+client.options.sentinelRetryStrategy = null;
+client.options.sentinelReconnectStrategy = (failures) => failures < 5 && 100;
+client.options.reconnectOnError = (error) => error.code === 'READONLY';
+client.options.reconnectOnError = (error) => (error.command?.name === 'set' ? 2 : 0);
+client.options.natMap = (announced) => (announced === 'one:6379' ? { host: 'two', port: 1 } : undefined);
+client.options.maxLoadingRetryTime = null;
+client.options.scripts = { one: { lua: 'return 1', numberOfKeys: null } };
+client.options.tls = { key: 'key', ca: ['ca'], minVersion: 'TLSv1.3', files: { ca: 'ca.pem' } };
+delete client.options.port;
+
+export const unmapped: NatMap = () => undefined;
+export const keys: ScanStream<string> = client.scanStream();
