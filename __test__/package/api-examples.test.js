@@ -51,7 +51,8 @@ describe('docs/api.md: the example of', { concurrency: 4 }, () => {
   }
 
   it('every chapter exists', () => {
-    const chapters = PAGE.split(/^## /m).slice(1);
+    // The last chapter only defines types.
+    const chapters = PAGE.split(/^## /m).slice(1, -1);
     const without = chapters.filter((chapter) => !chapter.includes('```js'));
     assert.deepEqual([chapters.length, without], [8, []]);
   });

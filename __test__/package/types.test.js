@@ -92,6 +92,25 @@ describe('the types', () => {
     assert.deepEqual(missing, []);
   });
 
+  it('are all defined in docs/api.md, if its signatures name them', () => {
+    const page = source('docs/api.md');
+    const declared = Array.from(
+      TYPES.matchAll(/^ +(?:export )?(?:type|interface|class) (\w+)/gm),
+      ([, name]) => name
+    );
+    const named = new Set(
+      page
+        .match(/^- `.*?`/gm)
+        .join()
+        .match(/\w+/g)
+    );
+    const isDefined = (name) => new RegExp(`^(?:### ${name}$|- \`${name}(?:<T>)?(?:\`| = ))`, 'm').test(page);
+    assert.deepEqual(
+      declared.filter((name) => named.has(name) && !isDefined(name)),
+      []
+    );
+  });
+
   it('declare no unknown command', () => {
     const [, body] = /interface RedisCommands<[^\n]*\n([\s\S]*?)\n {2}\}/.exec(TYPES);
     const names = new Set([...body.matchAll(/\*\/ '?([\w-]+)/g)].map(([, name]) => name));
