@@ -54,15 +54,24 @@ describe('a blocking command', () => {
     assert.equal(await read('STREAMS', 'block', '>'), null);
   });
 
-  it('does not pop an element after its deadline', async () => {
-    await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
-    const hasty = client.withOptions({ deadline: 50 });
-    await assert.rejects(hasty.blpop('queue', 0.01), { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' });
-    await pollUntil(() => blocked(0));
-    await server.cli('CLIENT', 'UNPAUSE');
-    await client.rpush('queue', 'item');
-    assert.equal(await client.llen('queue'), 1);
-  });
+  /** Each function makes the next blocking command of a new client use that connection. */
+  const CONNECTIONS = {
+    'the main connection': (worker) => worker.ping(),
+    'an auxiliary connection': (worker) => worker.watch('other')
+  };
+  for (const [title, prepare] of Object.entries(CONNECTIONS))
+    it(`does not pop an element after its deadline on ${title}`, async (t) => {
+      const worker = client.duplicate();
+      t.after(() => worker.disconnect());
+      await prepare(worker);
+      await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
+      const expired = worker.withOptions({ deadline: 300 }).blpop('queue', 0.2);
+      await assert.rejects(expired, { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' });
+      await pollUntil(() => blocked(0));
+      await server.cli('CLIENT', 'UNPAUSE');
+      await server.cli('RPUSH', 'queue', 'item');
+      assert.equal(await server.cli('LLEN', 'queue'), 1);
+    });
 
   it('resolves to null when blockingTimeout expires', async () => {
     const bounded = client.duplicate({ blockingTimeout: 50 });
@@ -101,6 +110,20 @@ describe('a blocking command', () => {
     assert.deepEqual(await read, [['stream', [['1-1', ['field', 'value']]]]]);
     worker.disconnect();
     await own.stop();
+  });
+
+  it('does not hide the writes beside it from later reads if the address has changed', async (t) => {
+    const next = await startRedis();
+    const worker = client.duplicate();
+    t.after(() => worker.disconnect());
+    t.after(() => next.stop());
+    const job = worker.blpop('queue', 0);
+    await pollUntil(() => blocked(1));
+    worker.options.port = next.port;
+    await worker.set('k', 'v');
+    await server.cli('RPUSH', 'queue', 'job');
+    await job;
+    assert.equal(await worker.get('k'), 'v');
   });
 
   it('reuses its connection', async () => {

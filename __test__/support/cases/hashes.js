@@ -166,6 +166,13 @@ module.exports = [
     ]
   },
   {
+    name: 'queryEphemeralGateways: a gateway expires in the second in which its lifetime ends',
+    calls: [
+      ...[-1, 0, 1].map((seconds) => ['createEphemeralGateway', '10.0.0.1', `for ${seconds} s`, seconds]),
+      ['queryEphemeralGateways', '10.0.0.1']
+    ]
+  },
+  {
     name: 'queryEphemeralGateways: all expired',
     seed: [['HSET', 'eph-gw-ip:10.0.0.1', 'past', 1000]],
     calls: [['queryEphemeralGateways', '10.0.0.1']]
