@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { once } = require('node:events');
-const { after, before, describe, it } = require('node:test');
+const { afterEach, beforeEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis: IoRedis } = require('ioredis');
 const { Redis } = require('../..');
@@ -14,6 +14,7 @@ const { clientFor, clusterFor } = require('../chaos/test-kit');
 const { pollUntil } = require('../support/poll-until');
 
 const MANY = 60;
+const NO_PROC = process.platform !== 'linux' && 'needs /proc of Linux';
 
 const descriptors = () => fs.readdirSync('/proc/self/fd').length;
 
@@ -34,45 +35,51 @@ describe(`${MANY} clients of one server`, () => {
   /** @type {import('../../scripts/servers/redis-server').RedisServer} */
   let server;
   /** @type {any[]} */
-  let clients = [];
-  before(async () => {
+  let clients;
+  const target = () => ({ host: server.host, port: server.port, heartbeatInterval: 500 });
+  /** Resolves when the server has received this many more heartbeats. @param {number} count */
+  async function heartbeats(count) {
+    const before = await callsOf(server, 'role');
+    await pollUntil(async () => (await callsOf(server, 'role')) >= before + count);
+  }
+
+  beforeEach(async () => {
     server = await startRedis();
+    // The client that connects first sends the heartbeats.
+    const first = new Redis(target());
+    await first.ping();
+    clients = [first, ...(await connected(() => new Redis(target())))];
   });
-  after(async () => {
+  afterEach(async () => {
     for (const client of clients) client.disconnect();
     await server.stop();
   });
 
-  it('use one descriptor each, as with ioredis', { skip: process.platform !== 'linux' }, async () => {
-    const target = { host: server.host, port: server.port, heartbeatInterval: 500 };
-    // What the first client of a process opens is there once.
-    const first = new Redis(target);
-    await first.ping();
-    const before = descriptors();
-    const others = await connected(() => new IoRedis(target));
-    const theirs = descriptors() - before;
-    for (const client of others) client.disconnect();
-    await pollUntil(async () => descriptors() === before);
-    clients = [first, ...(await connected(() => new Redis(target)))];
-    assert.equal(descriptors() - before, theirs);
+  it('use one descriptor each, as with ioredis', { skip: NO_PROC }, async () => {
+    const descriptorsOf = async (/** @type {any} */ Client) => {
+      const before = descriptors();
+      const added = await connected(() => new Client(target()));
+      clients.push(...added);
+      return descriptors() - before;
+    };
+    assert.equal(await descriptorsOf(Redis), await descriptorsOf(IoRedis));
   });
 
   it('share their heartbeats', async () => {
-    await sleep(500);
+    await heartbeats(1);
     const before = await callsOf(server, 'role');
-    await sleep(2000);
-    const asked = (await callsOf(server, 'role')) - before;
-    assert.ok(asked > 0 && asked < MANY / 4, `asked ${asked} times`);
+    // Each client would send two heartbeats of its own in this time.
+    await Promise.all([sleep(1200), heartbeats(2)]);
+    const sent = (await callsOf(server, 'role')) - before;
+    assert.ok(sent < MANY / 4, `${sent} heartbeats`);
   });
 
   it('all work after an idle period', async () => {
+    await heartbeats(2);
     const values = await Promise.all(
       clients.map((client, i) => client.set(`k${i}`, i).then(() => client.get(`k${i}`)))
     );
-    assert.deepEqual(
-      values,
-      clients.map((_, i) => String(i))
-    );
+    assert.deepEqual(values, Object.keys(clients));
   });
 
   it('all detect that the server hangs, and that it recovers', async () => {
@@ -89,8 +96,7 @@ describe(`${MANY} clients of one server`, () => {
 
   it('elect another heartbeat leader when the current one closes', async () => {
     clients.shift().disconnect();
-    const before = await callsOf(server, 'role');
-    await pollUntil(async () => (await callsOf(server, 'role')) > before + 2);
+    await heartbeats(3);
   });
 });
 
