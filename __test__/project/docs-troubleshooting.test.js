@@ -56,10 +56,11 @@ describe('docs/troubleshooting.md', () => {
     const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
     const codes = all(types, /^ {4}\| '([A-Z_]+)'/gm);
     assert.ok(codes.length > 20);
+    // A type may keep a code that nothing reports, so that programs which name it compile.
+    const reported = `${javascript}\n${rust}`;
     assert.deepEqual(
-      codes.filter((code) => !headings.has(code)),
-      ['ERR_REDIS_CURSOR_LOST'],
-      'all but one, which nothing throws any more'
+      codes.filter((code) => !headings.has(code) && reported.includes(code)),
+      []
     );
   });
 
