@@ -14,7 +14,12 @@ const FIELDS = 100_000;
 const AT_ONCE = 1000;
 const SETTLE_MS = 1000;
 const IDLE_MS = 5000;
+const PROMPT_BYTES = 100_000;
+const PROMPTS = 100;
+/** Small commands after each prompt. */
+const SMALL = 8;
 const HASH = 'bench:extreme:hash';
+const PROMPT = 'bench:extreme:prompt';
 
 /** A new client; those of both packages have the same methods. @type {() => any} */
 let connect;
@@ -91,10 +96,22 @@ async function idle() {
   return { value: (wakeUps() - before) / (IDLE_MS / 1000) };
 }
 
+/** Wake-ups per 100 commands of an app that plays prompts: one command at a time, and some large replies. */
+async function prompts() {
+  const client = connect();
+  await client.set(PROMPT, 'x'.repeat(PROMPT_BYTES));
+  const before = wakeUps();
+  for (let round = 0; round < PROMPTS; round++) {
+    await client.get(PROMPT);
+    for (let i = 0; i < SMALL; i++) await client.strlen(PROMPT);
+  }
+  return { value: (100 * (wakeUps() - before)) / (PROMPTS * (1 + SMALL)) };
+}
+
 /** @param {{id: string, target: import('./types').Target}} request */
 function open({ id, target }) {
   const { Redis } = require(id === 'ioredis' ? id : '..');
   connect = () => new Redis(target);
 }
 
-serve({ open, clients, waiting, subscribe, hgetall, idle });
+serve({ open, clients, waiting, subscribe, hgetall, idle, prompts });

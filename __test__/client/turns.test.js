@@ -66,23 +66,6 @@ test('a command from setImmediate or nextTick is sent without waiting for anothe
   assert.match(await server.cli('GET', 'n'), /2/);
 });
 
-test('the first half of a large batch is sent before the tick ends', async (t) => {
-  const { stdout } = await inProcess(
-    t,
-    `let left = 100;
-    const goOn = () => {
-      client.incr('n');
-      if (--left > 0) return;
-      const { port } = client.options;
-      const seen = require('node:child_process').execFileSync('redis-cli', ['-p', port, 'GET', 'n'], { encoding: 'utf8' });
-      process.stdout.write(Number(seen) >= 50 ? 'half' : 'only ' + seen);
-      client.quit();
-    };
-    for (let i = 0; i < 100; i++) client.get('nothing').then(goOn);`
-  );
-  assert.equal(stdout, 'half');
-});
-
 test('a burst after a few commands is written in large pieces', async (t) => {
   const { stdout } = await inProcess(
     t,

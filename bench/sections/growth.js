@@ -52,7 +52,10 @@ const EXTREMES = {
   subscribe: 'Subscribing to 10,000 channels at once, ms',
   hgetall: 'HGETALL of 100,000 fields, ms',
   // Counted in /proc.
-  ...(process.platform === 'linux' && { idle: 'Wake-ups per second of an idle process' })
+  ...(process.platform === 'linux' && {
+    idle: 'Wake-ups per second of an idle process',
+    prompts: 'Wake-ups per 100 sequential commands, if every ninth reply has 100 kB'
+  })
 };
 
 /** Each point in new processes, so that the memory is that of this point alone. @param {Run} run */
