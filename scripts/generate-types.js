@@ -5,7 +5,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const table = require('../lib/commands/command-table');
+const { BUILTIN_COMMANDS } = require('../lib/commands/builtin');
 const { SENTENCES } = require('./command-sentences');
 const { mustMatch } = require('./lib');
 
@@ -19,7 +19,7 @@ const REFUSED = ['hello', 'psync', 'replconf', 'reset', 'sync'];
 function typedCommands(types) {
   const [, body] = mustMatch(types, /export class Redis .*\{\n([\s\S]*?)\n {2}\}/, FILE);
   const own = new Set([...body.matchAll(/^ {4}(\w+)[(<]/gm)].map(([, name]) => name));
-  return Object.keys(table).filter((name) => !own.has(name) && !REFUSED.includes(name));
+  return BUILTIN_COMMANDS.filter((name) => !own.has(name) && !REFUSED.includes(name));
 }
 
 /**

@@ -1,6 +1,6 @@
 'use strict';
 
-const table = require('../commands/command-table');
+const { BUILTIN_COMMANDS } = require('../commands/builtin');
 
 /**
  * Adds a method for every command, and a variant that ends in `Buffer`. Methods of the class itself take
@@ -14,7 +14,7 @@ const table = require('../commands/command-table');
 function addCommandMethods(Class, method) {
   /** @type {Record<string, any>} */
   const methods = Object.create(null);
-  for (const name of Object.keys(table)) {
+  for (const name of BUILTIN_COMMANDS) {
     methods[name] = method(name, false);
     methods[`${name}Buffer`] = method(name, true);
   }

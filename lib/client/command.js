@@ -1,6 +1,7 @@
 'use strict';
 
 const { commandArguments } = require('../commands/arguments');
+const { isModuleCommand } = require('../commands/builtin');
 const { keyPositions } = require('../commands/key-positions');
 const { toText } = require('../connection/replies/to-text');
 const { nodeify, setArgumentTransformer, setReplyTransformer } = require('./callbacks');
@@ -30,6 +31,7 @@ class Command {
 
   /** @returns {any[]} the keys among the arguments, with the key prefix */
   getKeys() {
+    if (isModuleCommand(this.name)) return [];
     const args = commandArguments(this.name, [this.args], this.keyPrefix);
     return keyPositions(this.name, args).map((at) => args[at]);
   }

@@ -2,6 +2,7 @@
 
 // The members of an ioredis instance, other than commands, that other packages use.
 
+const { BUILTIN_COMMANDS } = require('../commands/builtin');
 const table = require('../commands/command-table');
 const { RedisError, ReplyError } = require('../errors');
 const { ConfigurationError } = require('../options/configuration-error');
@@ -56,7 +57,7 @@ const MEMBERS = {
   get manuallyClosing() {
     return coreOf(this).isClosing;
   },
-  getBuiltinCommands: () => Object.keys(table),
+  getBuiltinCommands: () => [...BUILTIN_COMMANDS],
   /** Adds a method for a command to this client and its pipelines. */
   addBuiltinCommand(/** @type {string} */ name) {
     if (name in this && !Object.hasOwn(table, name)) {

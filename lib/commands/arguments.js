@@ -1,6 +1,7 @@
 'use strict';
 
 const { types } = require('node:util');
+const { isModuleCommand } = require('./builtin');
 const { keyPositions } = require('./key-positions');
 
 /** These commands accept an object or a Map of fields and values, at the given position. */
@@ -28,7 +29,7 @@ const isPlainObject = (value) =>
  */
 function commandArguments(name, given, prefix) {
   const args = textArguments(name, given) ?? expandObject(name, given) ?? flatArguments(name, given);
-  if (prefix.length > 0) prefixKeys(name, args, prefix);
+  if (prefix.length > 0 && !isModuleCommand(name)) prefixKeys(name, args, prefix);
   return args;
 }
 

@@ -17,6 +17,8 @@ const countedAt = (at, names) => names.split(' ').map((name) => [name, at]);
 const COUNTED_KEYS = new Map([
   ...countedAt(1, 'zunion zinter zdiff sintercard sunioncard sdiffcard zintercard lmpop zmpop'),
   ...countedAt(2, 'blmpop bzmpop zunionstore zinterstore zdiffstore'),
+  ...countedAt(1, 'ts.nrange ts.nrevrange'),
+  ...countedAt(2, 'cms.merge tdigest.merge'),
   ...countedAt(2, 'eval evalsha eval_ro evalsha_ro fcall fcall_ro')
 ]);
 
@@ -101,7 +103,7 @@ function keyPositions(name, args) {
   if (counted !== undefined) {
     // The count may exceed the number of arguments.
     const keys = range(counted + 1, Math.min(args.length, counted + 1 + (Number(args[counted]) || 0)));
-    return name.endsWith('store') ? [1, ...keys] : keys;
+    return name.endsWith('store') || name.endsWith('.merge') ? [1, ...keys] : keys;
   }
   const afterWords = KEYS_AFTER_WORDS.get(name);
   return afterWords === undefined ? keysOfTable(name, args) : afterWords(args);

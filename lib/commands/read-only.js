@@ -21,6 +21,7 @@ const SUBCOMMANDS = Object.fromEntries(
     command: 'count docs getkeys getkeysandflags info list',
     commandlog: 'get len',
     config: 'get',
+    'ft.config': 'get',
     function: 'dump list stats',
     hotkeys: 'get',
     latency: 'doctor graph histogram history latest',
