@@ -49,6 +49,30 @@ for (const [what, healthy, survives, cases] of [
   });
 }
 
+it("advice about Redis' defaults is printed last, and does not affect the exit code", () => {
+  for (const [healthy, count] of [
+    [standaloneFacts, 1],
+    [healthyFacts, 2]
+  ]) {
+    const facts = healthy();
+    for (const node of facts.nodes) Object.assign(node, { maxmemory: 0, syncDelay: 5 });
+    const labels = () => {
+      const findings = runChecks(facts);
+      const text = toText({ findings, variables: {}, verdict: verdict(facts, findings) }, coloursFor({}, {}));
+      return [exitCode(findings), ...text.match(/^(?:ADVICE|WARNING)/gm)];
+    };
+    assert.deepEqual(labels(), [0, ...Array(count).fill('ADVICE')]);
+    facts.nodes[0].lastSave = 'err';
+    assert.deepEqual(labels(), [1, 'WARNING', ...Array(count).fill('ADVICE')]);
+  }
+});
+
+it('accepts the repl-diskless-sync-delay that setup writes', () => {
+  const facts = healthyFacts();
+  for (const node of facts.nodes) node.syncDelay = 1;
+  assert.deepEqual(problemsIn(facts), []);
+});
+
 it('the flag master_down on a peer does not mean that the peer is down', () => {
   const facts = healthyFacts();
   for (const { peers = [] } of facts.sentinels) for (const { flags } of peers) flags.push('master_down');

@@ -24,7 +24,7 @@ describe('docs/doctor.md', () => {
     read('cli/doctor/failover-findings.js')
   ];
   const source = sources.join('\n');
-  const ids = all(source, /\b(?:ok|warning|appFailure|failoverFailure)\)?\(\s*'([a-z-]+)'/g);
+  const ids = all(source, /\b(?:ok|advisory|warning|appFailure|failoverFailure)\)?\(\s*'([a-z-]+)'/g);
 
   it('documents exactly the findings that exist', () => {
     assert.ok(ids.length > 50);

@@ -19,7 +19,7 @@ const NODE_CASES = {
   ],
   'a certificate expires soon': [
     (f) => Object.assign(f.tls[0], { daysLeft: 9 }),
-    ['tls-expires-soon', 'warning', /in 9 days/]
+    ['tls-expires-soon', 'warning', /in 9 days.*setup --renew/]
   ],
   'the server requires a client certificate': [
     (f) => refused(f, { ok: false, failure: 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED' }),

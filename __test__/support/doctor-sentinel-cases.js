@@ -148,7 +148,7 @@ const SENTINEL_CASES = {
     (f) => {
       for (const one of f.sentinels) one.replicas[1].link = 'err';
     },
-    ['replica-lost', 'warning', /not replicating.*masterauth/]
+    ['replica-lost', 'warning', /not replicating.*disk.*masterauth/]
   ],
   'a replica has priority 0': [
     (f) => {

@@ -20,6 +20,14 @@ function findingsAbout(topic) {
      */
     warning: (id, text, advice) => ({ id, level: 'warning', topic, text, advice }),
     /**
+     * A warning about a default setting of Redis. It does not affect the exit code.
+     * @param {string} id
+     * @param {string} text
+     * @param {string} advice
+     * @returns {Finding}
+     */
+    advisory: (id, text, advice) => ({ id, level: 'warning', topic, text, advice, advisory: true }),
+    /**
      * A failure with which jambonz does not work, or does not work reliably.
      * @param {string} id
      * @param {string} text

@@ -277,6 +277,8 @@ export interface Finding {
   advice?: string;
   /** Another finding reports the cause of this one. */
   consequence?: boolean;
+  /** This warning does not affect the exit code. */
+  advisory?: boolean;
 }
 
 /** What happened to the test writes during a planned failover. */

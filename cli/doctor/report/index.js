@@ -22,10 +22,13 @@ const TITLES = {
   time: 'Client, round trips, clocks'
 };
 
-/** @type {Record<import('../../shared/types').Level, {label: string, colour: 'green' | 'yellow' | 'red'}>} */
-const LEVELS = {
+/** @typedef {import('../../shared/types').Level | 'advisory'} Kind */
+
+/** @type {Record<Kind, {label: string, colour: 'green' | 'yellow' | 'red'}>} */
+const KINDS = {
   failure: { label: 'FAILURE', colour: 'red' },
   warning: { label: 'WARNING', colour: 'yellow' },
+  advisory: { label: 'ADVICE', colour: 'yellow' },
   ok: { label: 'ok', colour: 'green' }
 };
 
@@ -33,12 +36,12 @@ const LABEL_WIDTH = 'WARNING  '.length;
 
 /**
  * @param {string} text
- * @param {import('../../shared/types').Level} level
+ * @param {Kind} kind
  * @param {Colours} colours
  * @returns {string}
  */
-function findingText(text, level, colours) {
-  const { label, colour } = LEVELS[level];
+function findingText(text, kind, colours) {
+  const { label, colour } = KINDS[kind];
   return paragraph(text, label.padEnd(LABEL_WIDTH)).replace(label, colours[colour](label));
 }
 
@@ -66,8 +69,10 @@ function linesOf(findings, colours) {
     groups.set(remedy, [...(groups.get(remedy) ?? []), finding]);
   }
   return [...groups.values()].flatMap((group) => {
-    const [{ advice }] = group;
-    const lines = mergeSimilar(group).map(({ text, level }) => findingText(text, level, colours));
+    const [{ advice, advisory }] = group;
+    const lines = mergeSimilar(group).map(({ text, level }) =>
+      findingText(text, advisory ? 'advisory' : level, colours)
+    );
     return advice ? [...lines, adviceText(advice, colours)] : lines;
   });
 }
@@ -92,7 +97,8 @@ const DESIGN_WARNINGS = new Set(
  * @param {Finding} problem
  * @returns {number} lower for findings that are more likely to be the cause of a problem
  */
-function rank({ id, level, concerns }) {
+function rank({ id, level, concerns, advisory }) {
+  if (advisory) return 4;
   if (level === 'failure') return concerns === 'work' ? 0 : 1;
   return DESIGN_WARNINGS.has(id) ? 3 : 2;
 }

@@ -6,7 +6,7 @@ const { isSentinel, majorityOf } = require('./majority');
 const { candidateFor, isFailoverNear, isLost } = require('../server-state');
 const { FAILOVER_NEAR, resetAdvice } = require('./connection-errors');
 
-const { ok, warning, failoverFailure } = findingsAbout('failover');
+const { advisory, ok, warning, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -16,6 +16,8 @@ const { ok, warning, failoverFailure } = findingsAbout('failover');
 const LONG_DOWN_AFTER_MS = 10_000;
 /** With a shorter time, a busy machine, a fork or the promotion itself looks like a failure. */
 const SHORT_DOWN_AFTER_MS = 1000;
+/** The value in docs/operations/redis.conf, which explains it. */
+const SYNC_DELAY_SECONDS = 1;
 
 /**
  * @param {SentinelFacts[]} sentinels
@@ -193,7 +195,7 @@ function obstacle(replica, { nodes, sentinels }) {
   if (node?.role === 'master') return ['still reports role master', FAILOVER_NEAR];
   return [
     'is not connected to its master',
-    'The replica is running but not replicating. Check its log, masteruser, masterauth and the TLS settings.'
+    'The replica is running but not replicating. Check its log, the free space on its disk, masteruser, masterauth and the TLS settings.'
   ];
 }
 
@@ -202,14 +204,14 @@ function obstacle(replica, { nodes, sentinels }) {
  * @returns {Finding[]}
  */
 function checkSyncDelay({ nodes }) {
-  const delayed = nodes.filter(({ syncDelay = 0 }) => syncDelay > 0);
+  const delayed = nodes.filter(({ syncDelay = 0 }) => syncDelay > SYNC_DELAY_SECONDS);
   if (delayed.length === 0) return [];
   const seconds = Math.max(...delayed.map(({ syncDelay = 0 }) => syncDelay));
   return [
-    warning(
+    advisory(
       'sync-delay',
       `repl-diskless-sync-delay ${seconds} on ${delayed.map(({ address }) => address).join(', ')}: after a failover, the master may have no replica for ${seconds} s, which stops writes under waitReplicas or min-replicas-to-write`,
-      'Run CONFIG SET repl-diskless-sync-delay 0 and CONFIG REWRITE on every node.'
+      `Run CONFIG SET repl-diskless-sync-delay ${SYNC_DELAY_SECONDS} and CONFIG REWRITE on every node.`
     )
   ];
 }

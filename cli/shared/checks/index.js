@@ -43,7 +43,7 @@ function runChecks(facts) {
  */
 function exitCode(findings) {
   if (findings.some(({ level }) => level === 'failure')) return 2;
-  return findings.some(({ level }) => level === 'warning') ? 1 : 0;
+  return findings.some(({ level, advisory }) => level === 'warning' && !advisory) ? 1 : 0;
 }
 
 /**

@@ -2,7 +2,7 @@
 
 const { consequenceIf, findingsAbout } = require('../finding');
 
-const { ok, warning } = findingsAbout('memory');
+const { advisory, ok, warning } = findingsAbout('memory');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -33,9 +33,14 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       )
     ];
   }
+  const keepsKeys = ok(
+    'eviction',
+    `${address} does not evict keys (${limit}, ${megabytes(usedMemory)} in use)`
+  );
   if (maxmemory === 0) {
     return [
-      warning(
+      keepsKeys,
+      advisory(
         'no-maxmemory',
         `${address} has maxmemory 0: it grows until the kernel kills it (${megabytes(usedMemory)} in use)`,
         "Set maxmemory to at most half of the machine's memory, with maxmemory-policy noeviction: CONFIG SET, then CONFIG REWRITE, on every node."
@@ -63,7 +68,7 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       )
     ];
   }
-  return [ok('eviction', `${address} does not evict keys (${limit}, ${megabytes(usedMemory)} in use)`)];
+  return [keepsKeys];
 }
 
 /**

@@ -190,7 +190,7 @@ function checkLoading({ address, expected, loading, loadingLeft, loadedPercent }
   return warning(
     'loading',
     `replica ${text}`,
-    'Wait, and do not restart another server until this has finished.'
+    "Wait, and do not restart another server until this has finished. If it keeps starting over, check the replica's log and the free space on its disk."
   );
 }
 

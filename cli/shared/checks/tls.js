@@ -21,7 +21,7 @@ const MAX_PLAUSIBLE_EXPIRED_DAYS = 30;
 const UNKNOWN_ISSUER = /ISSUER_CERT|SELF_SIGNED|LEAF_SIGNATURE|UNTRUSTED|SIGNATURE_FAILURE/;
 
 const RENEWAL_ADVICE =
-  'Renew the certificate. A data node loads the new file on CONFIG SET tls-cert-file, and a Sentinel when it restarts.';
+  'Renew the certificate. In a folder that setup wrote, run redis-native setup --renew && ./servers.sh install. Otherwise replace the file: a data node loads it on CONFIG SET tls-cert-file, and a Sentinel when it restarts.';
 
 /**
  * @param {TlsFacts} facts
