@@ -1,41 +1,18 @@
 // Types that the modules of lib/ share.
 
-import type { Address, ClientOptions, FailoverReport, ScriptDefinition, WarningCode } from '../index.js';
+import type { Address, ClientOptions, FailoverReport, WarningCode } from '../index.js';
 
-type Defaults = typeof import('./options').DEFAULTS;
+type Table = typeof import('./options/table').OWN & typeof import('./options/table').SUPPORTED;
+type NameWithDefault = { [K in keyof Table]: Table[K] extends { default: unknown } ? K : never }[keyof Table];
+
+/** The options that have a default, and so always have a value. */
+export type Defaults = { [K in NameWithDefault]: NonNullable<ClientOptions[K]> } & {
+  port: number;
+  family: 0 | 4 | 6;
+};
 
 /** The options after `lib/options/index.js` has validated them and added the defaults. */
-export interface Options extends Omit<ClientOptions, keyof Defaults | 'sentinels'> {
-  host: string;
-  port: number;
-  db: number;
-  family: 0 | 4 | 6;
-  keepAlive: number;
-  noDelay: boolean;
-  keyPrefix: string | Buffer;
-  lazyConnect: boolean;
-  enableOfflineQueue: boolean;
-  stringNumbers: boolean;
-  readOnly: boolean;
-  updateSentinels: boolean;
-  disableClientInfo: boolean;
-  role: 'master' | 'replica' | 'slave' | 'slave-master';
-  protocol: 2 | 3;
-  replyMapping: 'legacy' | 'resp3';
-  connectTimeout: number;
-  suspectAfter: number;
-  holdLimit: number;
-  reconnectDelay: number;
-  reconnectDelayMax: number;
-  queueMaxBytes: number;
-  followPromotion: 'early' | 'announced';
-  retry: 'idempotent' | 'always' | 'never';
-  waitReplicas: number;
-  waitTimeout: number;
-  slowCommand: number;
-  showFriendlyErrorStack: boolean;
-  scripts: Record<string, ScriptDefinition>;
-  autoResubscribe: boolean;
+export interface Options extends Omit<ClientOptions, NameWithDefault | 'sentinels'>, Defaults {
   /** The Sentinel addresses, or `null` without Sentinels. */
   sentinels: Address[] | null;
   /** The environment variable that each password came from, for error messages. */

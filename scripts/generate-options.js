@@ -1,40 +1,37 @@
 'use strict';
 
-// Generates docs/options.md and lib/options/option-names.js from scripts/option-table.js.
+// Generates docs/options.md, and `RedisOptions` in index.d.ts, from the tables in lib/options.
 // Usage: node scripts/generate-options.js
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { OPTIONS, TLS_OPTIONS } = require('./option-table');
-const { DEFAULTS, RANGES } = require('../lib/options');
-const { NAT_MAP, TUNING } = require('../lib/options/environment/tuning');
+const { IGNORED, OWN, REJECTED, SUPPORTED } = require('../lib/options/table');
+const tls = require('../lib/options/tls-table');
+const { ROOT, mustMatch } = require('./lib');
 
-const ROOT = path.join(__dirname, '..');
+/** @typedef {import('../lib/options/table').Option} Option */
 
-/** @typedef {import('./option-table').Row} Row */
+/** @type {Array<[name: string, option: Option]>} */
+const EFFECTIVE = Object.entries({ ...OWN, ...SUPPORTED });
+const LINE_WIDTH = 110;
+/** @type {Record<number, string>} */
+const POWERS = { [2 ** 31]: '2^31', [2 ** 31 - 1]: '2^31 - 1', [2 ** 53 - 1]: '2^53 - 1' };
 
-/** Environment variables by the option that they set. */
-const VARIABLES = new Map(
-  Object.entries({ ...TUNING, [NAT_MAP]: 'natMap' }).map(([variable, option]) => [option, variable])
-);
+const code = (/** @type {unknown} */ text) => `\`${text}\``;
 
-/** Converts a description to a Markdown sentence. @param {string} text */
-const sentence = (text) =>
-  `${text[0].toUpperCase()}${text.slice(1)}.`.replace(/'([^']+)'/g, '`$1`').replace(/"([^"]+)"/g, "`'$1'`");
-
-/** @param {Row} row */
-function defaultOf({ name, description }) {
-  const value = /** @type {Record<string, any>} */ (DEFAULTS)[name];
-  if (value !== undefined && value !== '' && typeof value !== 'object') return `\`${value}\``;
-  return /By default|The default is/.test(description) ? 'see description' : 'not set';
+/** @param {Option} option @returns {string | undefined} */
+function defaultOf({ default: value, implicit }) {
+  return value === undefined || value === '' || typeof value === 'object' ? implicit : code(value);
 }
 
-/** @param {Row} row @returns {string} the description, followed by the range if the option has one */
-function describe({ name, description }) {
-  const [, min, max] = RANGES.find(([option]) => option === name) ?? [];
-  if (max === undefined) return sentence(description);
-  const limit = max === 2 ** 31 ? '2^31' : max;
-  return `${sentence(description)} Range: ${min} to ${limit}.`;
+/** @param {Option} option @returns {string} the description, followed by the range if the option has one */
+const describe = ({ description, range }) =>
+  range ? `${description} Range: ${range.map((limit) => POWERS[limit] ?? limit).join(' to ')}.` : description;
+
+/** @param {Option} option @returns {string} */
+function typeOf({ type, range, default: value }) {
+  const base = type ?? (range ? 'number' : typeof value);
+  return base === 'Unchecked' ? base : `${base} | undefined`;
 }
 
 /** @param {string[]} head @param {string[][]} rows @returns {string[]} the lines of a Markdown table */
@@ -46,35 +43,34 @@ const table = (head, rows) => [
 ];
 
 /**
- * Lists the options of one level of support. Options with the same description share a row.
- * @param {Row[]} options
- * @param {string[]} levels
+ * Lists options with a text for each. Options with the same text share a row.
+ * @param {Record<string, string | Option>} options
  * @param {string} heading of the second column
  */
-function groupedTable(options, levels, heading) {
+function groupedTable(options, heading) {
   /** @type {Map<string, string[]>} */
   const groups = new Map();
-  for (const { name, description } of options.filter(({ support }) => levels.includes(support))) {
-    groups.set(description, [...(groups.get(description) ?? []), `\`${name}\``]);
+  for (const [name, option] of Object.entries(options)) {
+    const text = typeof option === 'string' ? option : option.description;
+    groups.set(text, [...(groups.get(text) ?? []), code(name)]);
   }
-  const rows = [...groups].map(([description, names]) => [names.join(', '), sentence(description)]);
+  const sentence = (/** @type {string} */ text) => text[0].toUpperCase() + text.slice(1).replace(/\.?$/, '.');
+  const rows = [...groups].map(([text, names]) => [names.join(', '), sentence(text)]);
   return table(['option', heading], rows);
 }
 
 /** @returns {string} */
 function optionsPage() {
-  const effective = ['own', 'supported'].flatMap((level) =>
-    OPTIONS.filter(({ support }) => support === level)
-  );
-  const tuning = effective.filter(({ name }) => VARIABLES.has(name));
-  const others = effective.filter(({ name }) => !VARIABLES.has(name));
+  const cells = (/** @type {Option} */ option) => [defaultOf(option) ?? 'not set', describe(option)];
+  const tuning = EFFECTIVE.filter(([, { variable }]) => variable);
+  const others = EFFECTIVE.filter(([, { variable }]) => !variable);
   return [
-    '<!-- Generated by `node scripts/generate-options.js` from scripts/option-table.js. -->',
+    '<!-- Generated by `node scripts/generate-options.js` from the tables in lib/options. -->',
     '# Options of `new Redis(...)`',
     '',
     'The client accepts the options of ioredis 5.11 and 6, and adds some of its own. Durations are in milliseconds.',
-    '`null` and `undefined` mean that an option is not set, except for `retryStrategy: null`. Unknown options, and values that',
-    'ioredis ignores, have no effect and cause a warning (`REDIS_UNKNOWN_OPTION`, `REDIS_OPTION_IGNORED`).',
+    '`null` and `undefined` mean that an option is not set, unless its description gives `null` a meaning. Unknown options, and',
+    'values that ioredis ignores, have no effect and cause a warning (`REDIS_UNKNOWN_OPTION`, `REDIS_OPTION_IGNORED`).',
     '',
     '## Tuning options',
     '',
@@ -82,102 +78,73 @@ function optionsPage() {
     '',
     ...table(
       ['option', 'environment variable', 'default', 'description'],
-      tuning.map((row) => [
-        `\`${row.name}\``,
-        `\`${VARIABLES.get(row.name)}\``,
-        defaultOf(row),
-        describe(row)
-      ])
+      tuning.map(([name, option]) => [code(name), code(option.variable), ...cells(option)])
     ),
     '## Other options',
     '',
+    'A new `host`, `port`, `username` or `password` that is assigned to `client.options` applies to the next connection.',
+    '',
     ...table(
       ['option', 'default', 'description'],
-      others.map((row) => [`\`${row.name}\``, defaultOf(row), describe(row)])
+      others.map(([name, option]) => [code(name), ...cells(option)])
     ),
     '## Ignored options',
     '',
-    ...groupedTable(OPTIONS, ['ignored'], 'reason'),
+    ...groupedTable(IGNORED, 'reason'),
     '## Unsupported options',
     '',
     'These options throw a `ConfigurationError`.',
     '',
-    ...groupedTable(OPTIONS, ['rejected'], 'reason'),
+    ...groupedTable(REJECTED, 'reason'),
     '## Options in `tls` and `sentinelTLS`',
     '',
-    ...groupedTable(TLS_OPTIONS, ['own', 'supported'], 'description'),
+    ...groupedTable(tls.SUPPORTED, 'description'),
     "These options of Node's `tls.connect` are ignored:",
     '',
-    ...groupedTable(TLS_OPTIONS, ['ignored'], 'reason'),
+    ...groupedTable(tls.IGNORED, 'reason'),
     'These options throw a `ConfigurationError`:',
     '',
-    ...groupedTable(TLS_OPTIONS, ['rejected'], 'reason')
+    ...groupedTable(tls.REJECTED, 'reason')
   ].join('\n');
 }
-
-/** @param {string[]} words @returns {string[]} the words, wrapped in lines of about a hundred characters */
-const inLines = (words) =>
-  words
-    .join(' ')
-    .match(/.{1,100}(?= |$)/g)
-    ?.map((line) => line.trim()) ?? [];
 
 /**
- * @param {string} variable
- * @param {Row[]} options
+ * @param {string} name
+ * @param {string} type
+ * @param {string} markdown
+ * @returns {string[]} the lines of a member of `RedisOptions`, which the formatter leaves unchanged
  */
-function namesOf(variable, options) {
-  const refused = options.filter(({ support }) => support === 'rejected');
-  const taken = options.filter((option) => !refused.includes(option));
-  return [
-    `exports.${variable} = known(`,
-    '  `',
-    ...inLines(taken.map(({ name }) => name)),
-    '`,',
-    '  `',
-    ...refused.map(({ name, description }) => `${name}|${description}`),
-    '`',
-    ');'
-  ];
+function member(name, type, markdown) {
+  const text = markdown.replace(
+    /\[([^\]]+)\]\(([\w.-]*)#[\w-]+\)/g,
+    (_, words, page) => `${words} (docs/${page || 'options.md'})`
+  );
+  const short = `    /** ${text} */`;
+  const lines = text.match(new RegExp(`\\S.{0,${LINE_WIDTH - 8}}(?= |$)`, 'g')) ?? [];
+  const comment =
+    short.length <= LINE_WIDTH ? [short] : ['    /**', ...lines.map((line) => `     * ${line}`), '     */'];
+  return [...comment, `    ${name}?: ${type};`];
 }
 
-/** @returns {string} source code that the formatter leaves unchanged */
-function optionNames() {
-  return [
-    '// Generated by scripts/generate-options.js from scripts/option-table.js.',
-    "'use strict';",
-    '',
-    '/**',
-    ' * @typedef {object} Known',
-    ' * @property {Set<string>} taken the accepted options, including those that have no effect',
-    ' * @property {Map<string, string>} refused the unsupported options, each with the reason',
-    ' */',
-    '',
-    '/** @type {(line: string) => [string, string]} */',
-    'const entry = (line) => {',
-    "  const [name, reason] = line.split('|');",
-    '  return [name, reason];',
-    '};',
-    '',
-    '/** @type {(taken: string, refused: string) => Known} */',
-    'const known = (taken, refused) => ({',
-    '  taken: new Set(taken.trim().split(/\\s+/)),',
-    "  refused: new Map(refused.trim().split('\\n').map(entry))",
-    '});',
-    '',
-    ...namesOf('CLIENT', OPTIONS),
-    '',
-    '/** The options in `tls` and `sentinelTLS`. */',
-    ...namesOf('TLS', TLS_OPTIONS),
-    ''
-  ].join('\n');
+/** @returns {string} index.d.ts with the members of `RedisOptions` as they should be */
+function declarations() {
+  const members = [
+    ...EFFECTIVE.flatMap(([name, option]) => {
+      const value = defaultOf(option);
+      return member(name, typeOf(option), describe(option) + (value ? ` Default: ${value}.` : ''));
+    }),
+    ...Object.entries(IGNORED).flatMap(([name, option]) =>
+      member(name, typeOf(option), `Ignored. ${option.description}`)
+    )
+  ];
+  const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
+  const [block, head] = mustMatch(types, /(interface RedisOptions \{)\n[\s\S]*?\n {2}\}/, 'index.d.ts');
+  const note = '    // Generated by scripts/generate-options.js from lib/options/table.js.';
+  return types.replace(block, () => [head, note, ...members, '  }'].join('\n'));
 }
 
 /** Generators by the file that they write. */
-const GENERATED = {
-  'docs/options.md': optionsPage,
-  'lib/options/option-names.js': optionNames
-};
+const GENERATED = { 'docs/options.md': optionsPage, 'index.d.ts': declarations };
 
 if (require.main === module) {
   for (const [file, make] of Object.entries(GENERATED)) fs.writeFileSync(path.join(ROOT, file), make());

@@ -13,7 +13,7 @@ const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { RecordingLogger } = require('../support/recording-logger');
 const { uncaughtDuring } = require('../support/uncaught');
-const { OPTIONS } = require('../../scripts/option-table');
+const { CLIENT } = require('../../lib/options/table');
 
 /**
  * These methods close the client, stop or block the server, or change the connection state. Redis treats POST
@@ -264,7 +264,7 @@ describe('an exception in application code', () => {
 });
 
 describe('every option', () => {
-  for (const { name: option } of OPTIONS) {
+  for (const option of [...CLIENT.taken, ...CLIENT.refused.keys()]) {
     it(`${option} with a wrong type either works or throws a ConfigurationError`, () => {
       for (const [what, make] of Object.entries(BAD_VALUES)) {
         try {

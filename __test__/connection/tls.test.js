@@ -9,7 +9,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { after, afterEach, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { TLS_OPTIONS } = require('../../scripts/option-table');
+const { TLS } = require('../../lib/options/tls-table');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
@@ -181,19 +181,18 @@ describe("options of Node's tls.connect", () => {
     });
     return bodies.flatMap((body) => [...body.matchAll(/^ {8}(\w+)\??:/gm)].map(([, name]) => name));
   }
-  const rows = new Map(TLS_OPTIONS.map((row) => [row.name, row]));
 
   it('are all known', () => {
     const names = declared();
     assert.ok(names.length > 50);
     assert.deepEqual(
-      names.filter((name) => !rows.has(name)),
+      names.filter((name) => !TLS.taken.has(name) && !TLS.refused.has(name)),
       []
     );
   });
 
   it('that are not honoured are refused by name, for Sentinels, too', () => {
-    for (const { name } of TLS_OPTIONS.filter(({ support }) => support === 'rejected')) {
+    for (const name of TLS.refused.keys()) {
       for (const option of ['tls', 'sentinelTLS']) {
         const group = option === 'sentinelTLS' && { sentinels: [{ host: 'a' }], name: 'm' };
         assert.throws(

@@ -10,10 +10,10 @@ const { VARIABLES } = require('../../lib/helpers/variables');
 
 const SECRET = 'hunter2';
 
-/** @returns {string[]} the variables that lib/options/environment mentions */
+/** @returns {string[]} the variables that lib/options mentions */
 function variablesInSource() {
-  const folder = path.join(__dirname, '../..', 'lib', 'options', 'environment');
-  const files = fs.readdirSync(folder);
+  const folder = path.join(__dirname, '../..', 'lib', 'options');
+  const files = fs.readdirSync(folder, { recursive: true }).filter((name) => name.endsWith('.js'));
   const text = files.map((name) => fs.readFileSync(path.join(folder, name), 'utf8')).join('\n');
   return [...new Set(text.match(/\b(?:ENABLE_)?JAMBONES_[A-Z_]*[A-Z]\b/g))];
 }

@@ -6,8 +6,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { DEFAULTS, RANGES } = require('../../lib/options');
-const { OPTIONS } = require('../../scripts/option-table');
+const { IGNORED, OWN, REJECTED, SUPPORTED } = require('../../lib/options/table');
 const { GENERATED } = require('../../scripts/generate-options');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
@@ -32,29 +31,32 @@ function optionsOf(name) {
 }
 
 describe('the table of options', () => {
-  const named = new Map(OPTIONS.map((row) => [row.name, row]));
+  const names = [OWN, SUPPORTED, IGNORED, REJECTED].flatMap(Object.keys);
 
   for (const name of ['ioredis', 'ioredis-6']) {
     it(`has every option of ${name}`, () => {
       const theirs = optionsOf(name);
       assert.ok(theirs.length > 40);
       assert.deepEqual(
-        theirs.filter((option) => !named.has(option)),
+        theirs.filter((option) => !names.includes(option)),
         []
       );
     });
   }
 
-  it('lists each option once, including all that have a default', () => {
-    assert.equal(named.size, OPTIONS.length);
-    for (const option of Object.keys(DEFAULTS)) assert.ok(named.has(option), option);
-  });
+  it('lists each option once', () => assert.deepEqual(names, [...new Set(names)]));
 
-  it('gives a reason for each ignored or unsupported option', () => {
-    for (const { support, description, name } of OPTIONS) {
-      assert.ok(['own', 'supported', 'ignored', 'rejected'].includes(support), name);
-      if (support === 'ignored' || support === 'rejected') assert.notEqual(description, '', name);
-    }
+  it('has no effective option that neither lib/ nor the addon reads', () => {
+    const library = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });
+    const files = library.filter((file) => file.endsWith('.js') && !file.endsWith('table.js'));
+    const read = (file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
+    // The addon receives all options, and names them in snake case.
+    const fields = read('src/binding/options.rs').replace(/_(\w)/g, (_, letter) => letter.toUpperCase());
+    const words = new Set([fields, ...files.map((file) => read(`lib/${file}`))].join().split(/\W+/));
+    assert.deepEqual(
+      Object.keys({ ...OWN, ...SUPPORTED }).filter((name) => !words.has(name)),
+      []
+    );
   });
 
   for (const [file, make] of Object.entries(GENERATED)) {
@@ -62,39 +64,6 @@ describe('the table of options', () => {
       assert.equal(fs.readFileSync(path.join(ROOT, file), 'utf8'), make());
     });
   }
-
-  it('matches the options in index.d.ts', () => {
-    const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
-    const [, body] = /interface RedisOptions \{\n([\s\S]*?)\n {2}\}/.exec(types);
-    const declared = [...body.matchAll(/^ {4}(\w+)\?:/gm)].map(([, option]) => option);
-    const taken = OPTIONS.filter(({ support }) => support !== 'rejected').map(({ name }) => name);
-    assert.deepEqual(declared.sort(), taken.sort());
-  });
-
-  it('has the defaults and ranges that the types document', () => {
-    const types = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
-    const [, body] = /interface RedisOptions \{\n([\s\S]*?)\n {2}\}/.exec(types);
-    const documented = [...body.matchAll(/\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\n {4}(\w+)\?:/g)];
-    const meaningOf = (text) => {
-      const [, number, unit] = /^`?([\d,]+|2\^31)( MiB)?`?$/.exec(text) ?? [];
-      if (number === '2^31') return 2 ** 31;
-      if (number) return Number(number.replaceAll(',', '')) * (unit ? 2 ** 20 : 1);
-      return { true: true, false: false }[text] ?? text.replaceAll('`', '');
-    };
-    let compared = 0;
-    for (const [, comment, option] of documented) {
-      const text = comment.replace(/\s*\n\s*\*\s*/g, ' ');
-      const [, value] = /Default: ([^.]*)\.\s/.exec(text) ?? [];
-      const [, least, most] = /([\d,]+) to ([\d,]+|2\^31)[.\s]/.exec(text) ?? [];
-      if (value && Object.hasOwn(DEFAULTS, option)) {
-        compared++;
-        assert.equal(meaningOf(value), DEFAULTS[option], option);
-      }
-      const range = RANGES.find(([name]) => name === option);
-      if (least && range) assert.deepEqual([meaningOf(least), meaningOf(most)], range.slice(1), option);
-    }
-    assert.ok(compared > 20);
-  });
 });
 
 describe('unsupported and unknown options', () => {

@@ -6,7 +6,6 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
-const { OPTIONS } = require('../../scripts/option-table');
 const { apiPage } = require('../../scripts/generate-api');
 const { toolScript } = require('../../scripts/lib');
 const { withCommands } = require('../../scripts/generate-types');
@@ -122,18 +121,6 @@ describe('the types', () => {
     for (const name of names) {
       assert.equal(typeof Redis.prototype[name], 'function', name);
       assert.equal(typeof Redis.prototype[`${name}Buffer`], 'function', name);
-    }
-  });
-
-  it('declare exactly the supported options', () => {
-    const declared = propertiesOf('RedisOptions', '?');
-    // That the table of options and the types are the same, options/options.test.js knows.
-    const library = fs.readdirSync(path.join(ROOT, 'lib'), { recursive: true });
-    const files = library.filter((file) => file !== path.join('options', 'option-names.js'));
-    const code = files.filter((file) => file.endsWith('.js')).map((file) => source(`lib/${file}`));
-    const effective = new Set(OPTIONS.filter(({ support }) => support !== 'ignored').map(({ name }) => name));
-    for (const name of declared.filter((name) => effective.has(name))) {
-      assert.match(code.join(), new RegExp(`\\b${name}\\b`), name);
     }
   });
 

@@ -6,7 +6,7 @@
 // Usage: node loose-options.js HOST PORT
 
 const { Redis } = require('../..');
-const { OPTIONS } = require('../../scripts/option-table');
+const { IGNORED, REJECTED, SUPPORTED } = require('../../lib/options/table');
 
 const THEIRS = [require('ioredis').Redis, require('ioredis-6').Redis];
 
@@ -84,8 +84,8 @@ async function main() {
   process.on('unhandledRejection', () => undefined);
   console.warn = () => undefined;
   const differences = [];
-  for (const { name, support } of OPTIONS) {
-    if (support !== 'own' && !ADDRESS.has(name)) differences.push(...(await compare(name)));
+  for (const name of Object.keys({ ...SUPPORTED, ...IGNORED, ...REJECTED })) {
+    if (!ADDRESS.has(name)) differences.push(...(await compare(name)));
   }
   process.stdout.write(JSON.stringify(differences), () => process.exit());
 }

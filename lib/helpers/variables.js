@@ -29,7 +29,6 @@ const VARIABLES = {
   JAMBONES_REDIS_TLS_CERT_FILE: { mode: 'both' },
   JAMBONES_REDIS_TLS_SERVERNAME: { mode: 'both' },
   JAMBONES_REDIS_SENTINEL_TLS: { mode: 'sentinel' },
-  JAMBONES_REDIS_NAT_MAP: { mode: 'both' },
   .../** @type {Record<string, {mode: 'both'}>} */ (
     Object.fromEntries(Object.keys(TUNING).map((name) => [name, { mode: 'both' }]))
   ),

@@ -4,7 +4,13 @@
 
 const { ConfigurationError } = require('./configuration-error');
 const { warnOnce } = require('./lenient-option');
-const { CLIENT } = require('./option-names');
+const { CLIENT } = require('./table');
+
+/**
+ * @typedef {object} Known
+ * @property {Set<string>} taken the accepted options, including those that have no effect
+ * @property {Map<string, string>} refused the unsupported options, each with the reason
+ */
 
 /** Names that differ in more letters are not suggested as corrections. */
 const MAX_EDIT_DISTANCE = 2;
@@ -13,7 +19,7 @@ const MAX_EDIT_DISTANCE = 2;
  * Throws for unsupported options. Unknown options cause only a warning, because ioredis ignores them and some
  * libraries pass on options that are not meant for the client.
  * @param {Record<string, any>} given
- * @param {import('./option-names').Known} [known]
+ * @param {Known} [known]
  * @param {string} [prefix] the enclosing option, followed by a dot
  */
 function checkOptions(given, known = CLIENT, prefix = '') {
@@ -31,7 +37,7 @@ const isUnset = (value) => !value || (Array.isArray(value) && value.length === 0
 
 /**
  * @param {string} name the name of an unknown option
- * @param {import('./option-names').Known} known
+ * @param {Known} known
  * @param {string} prefix
  */
 function reportUnknown(name, known, prefix) {
@@ -45,7 +51,7 @@ function reportUnknown(name, known, prefix) {
 
 /**
  * @param {string} name
- * @param {import('./option-names').Known} known
+ * @param {Known} known
  * @returns {string | undefined} the most similar option
  */
 function closestOption(name, { taken, refused }) {

@@ -2,7 +2,7 @@
 
 const { ConfigurationError } = require('./configuration-error');
 const { copyOptions } = require('./inherited');
-const { CLIENT } = require('./option-names');
+const { CLIENT } = require('./table');
 
 /**
  * Parses the constructor arguments of ioredis: a port, a host and options, each optional; a URL; the path of

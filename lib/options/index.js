@@ -5,6 +5,7 @@ const { parseArguments } = require('./connection-string');
 const { IMPLICIT_DEFAULTS, addImplicitDefaults } = require('./implicit-defaults');
 const { readOrIgnore } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
+const { ACCEPTED, IGNORED } = require('./table');
 const {
   oneOf,
   readDuration,
@@ -18,43 +19,11 @@ const {
   invalidOption
 } = require('./values');
 
-/** `index.d.ts` and `docs/options.md` describe the options. Durations are milliseconds. */
-const DEFAULTS = {
-  host: 'localhost',
-  port: 6379,
-  db: 0,
-  family: 0,
-  keepAlive: 0,
-  noDelay: true,
-  keyPrefix: '',
-  lazyConnect: false,
-  enableOfflineQueue: true,
-  autoResubscribe: true,
-  autoResendUnfulfilledCommands: true,
-  enableReadyCheck: true,
-  /** This has no effect, but some packages read it. */
-  enableAutoPipelining: false,
-  stringNumbers: false,
-  readOnly: false,
-  updateSentinels: true,
-  disableClientInfo: false,
-  role: 'master',
-  protocol: 2,
-  replyMapping: 'legacy',
-  connectTimeout: 10_000,
-  suspectAfter: 1000,
-  holdLimit: 3000,
-  reconnectDelay: 50,
-  reconnectDelayMax: 2000,
-  queueMaxBytes: 256 * 1024 * 1024,
-  followPromotion: 'early',
-  retry: 'idempotent',
-  waitReplicas: 0,
-  waitTimeout: 1000,
-  slowCommand: 0,
-  showFriendlyErrorStack: false,
-  scripts: {}
-};
+const DEFAULTS = /** @type {import('../types').Defaults} */ (
+  Object.fromEntries(
+    ACCEPTED.filter(([, option]) => 'default' in option).map(([name, option]) => [name, option.default])
+  )
+);
 
 /** A command waits this many milliseconds if the application sets no deadline. */
 const DEFAULT_DEADLINES_MS = {
@@ -79,26 +48,7 @@ const DEFAULT_DEADLINES_MS = {
 const SENTINEL_HEARTBEAT_MS = 500;
 
 /** The minimum and maximum of each numeric option. */
-const RANGES = /** @type {const} */ ([
-  ['port', 1, 65_535],
-  ['db', 0, 2 ** 31],
-  ['connectTimeout', 0, 2 ** 31],
-  ['keepAlive', 0, 2 ** 31],
-  ['commandDeadline', 1, 2 ** 31],
-  ['answerDeadline', 1, 2 ** 31],
-  ['sentinelTimeout', 10, 60_000],
-  ['heartbeatInterval', 20, 600_000],
-  ['suspectAfter', 50, 600_000],
-  ['holdLimit', 0, 60_000],
-  ['reconnectDelay', 1, 60_000],
-  ['reconnectDelayMax', 1, 600_000],
-  ['waitReplicas', 0, 100],
-  ['waitTimeout', 1, 60_000],
-  ['slowCommand', 0, 2 ** 31],
-  ['passwordRefreshInterval', 0, 2 ** 31 - 1],
-  ['queueMaxCommands', 0, 2 ** 31],
-  ['queueMaxBytes', 0, Number.MAX_SAFE_INTEGER]
-]);
+const RANGES = ACCEPTED.flatMap(([option, { range }]) => (range ? [{ option, range }] : []));
 
 /**
  * The names that ioredis has for some options.
@@ -110,9 +60,9 @@ const ALIASES = {
   sentinelTimeout: 'sentinelCommandTimeout'
 };
 
-const BOOLEAN_OPTIONS =
-  `autoResendUnfulfilledCommands autoResubscribe disableClientInfo enableOfflineQueue enableReadyCheck
-  lazyConnect noDelay readOnly showFriendlyErrorStack stringNumbers updateSentinels`.split(/\s+/);
+const BOOLEAN_OPTIONS = ACCEPTED.filter(
+  ([name, option]) => typeof option.default === 'boolean' && !(name in IGNORED)
+).map(([name]) => name);
 
 /** These limits may be absent. */
 const OPTIONAL_LIMITS = ['maxRetriesPerRequest', 'blockingTimeout', 'blockingTimeoutGrace'];
@@ -172,12 +122,12 @@ function readOptions(args) {
  *   name
  */
 function readNumbers(options) {
-  for (const [option, min, max] of RANGES) {
+  for (const { option, range } of RANGES) {
     const isIoredisOption = option === 'connectTimeout' || option === 'keepAlive';
     const readAny = (/** @type {string} */ name, /** @type {any} */ value) =>
-      readDuration(name, value, min, max);
+      readDuration(name, value, ...range);
     if (isIoredisOption) options[option] = readOrIgnore(options, option, readAny) ?? DEFAULTS[option];
-    else if (options[option] !== undefined) options[option] = readRange(option, options[option], min, max);
+    else if (options[option] !== undefined) options[option] = readRange(option, options[option], ...range);
     const alias = ALIASES[option];
     // As in Node.js, 0 means the default.
     if (alias) options[option] = readOrIgnore(options, alias, readAny) || options[option];
@@ -266,4 +216,4 @@ function readSentinels({ sentinels, name }) {
   });
 }
 
-module.exports = { readOptions, DEFAULTS, RANGES, DEFAULT_DEADLINES_MS };
+module.exports = { readOptions, DEFAULTS, DEFAULT_DEADLINES_MS };

@@ -1,6 +1,6 @@
 'use strict';
 
-const { CLIENT } = require('./option-names');
+const { CLIENT } = require('./table');
 const { hiddenSecretsOf } = require('./secrets');
 
 /**

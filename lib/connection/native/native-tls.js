@@ -2,7 +2,7 @@
 
 const { checkOptions } = require('../../options/check-options');
 const { ConfigurationError, masked } = require('../../options/configuration-error');
-const { TLS } = require('../../options/option-names');
+const { TLS } = require('../../options/tls-table');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');
 

@@ -1,34 +1,19 @@
 'use strict';
 
 const { ConfigurationError } = require('../configuration-error');
+const { ACCEPTED, SUPPORTED } = require('../table');
 const { splitAddress } = require('./address');
 const { cleanValue, omitUndefined, quoteMasked, text } = require('./read');
 
-/** These variables let an operator change options without a new release of an app. */
-const TUNING = {
-  JAMBONES_REDIS_COMMAND_DEADLINE: 'commandDeadline',
-  JAMBONES_REDIS_ANSWER_DEADLINE: 'answerDeadline',
-  JAMBONES_REDIS_RETRY: 'retry',
-  JAMBONES_REDIS_FOLLOW_PROMOTION: 'followPromotion',
-  JAMBONES_REDIS_HOLD_LIMIT: 'holdLimit',
-  JAMBONES_REDIS_HEARTBEAT_INTERVAL: 'heartbeatInterval',
-  JAMBONES_REDIS_SUSPECT_AFTER: 'suspectAfter',
-  JAMBONES_REDIS_CONNECT_TIMEOUT: 'connectTimeout',
-  JAMBONES_REDIS_SENTINEL_TIMEOUT: 'sentinelTimeout',
-  JAMBONES_REDIS_RECONNECT_DELAY: 'reconnectDelay',
-  JAMBONES_REDIS_RECONNECT_DELAY_MAX: 'reconnectDelayMax',
-  JAMBONES_REDIS_QUEUE_MAX_COMMANDS: 'queueMaxCommands',
-  JAMBONES_REDIS_QUEUE_MAX_BYTES: 'queueMaxBytes',
-  JAMBONES_REDIS_WAIT_REPLICAS: 'waitReplicas',
-  JAMBONES_REDIS_WAIT_TIMEOUT: 'waitTimeout',
-  JAMBONES_REDIS_SLOW_COMMAND: 'slowCommand',
-  JAMBONES_REDIS_KEEP_ALIVE: 'keepAlive',
-  JAMBONES_REDIS_FAMILY: 'family',
-  JAMBONES_REDIS_UPDATE_SENTINELS: 'updateSentinels',
-  JAMBONES_REDIS_CONNECTION_NAME: 'connectionName'
-};
+const NAT_MAP = SUPPORTED.natMap.variable;
 
-const NAT_MAP = 'JAMBONES_REDIS_NAT_MAP';
+/**
+ * The options by their variables, which let an operator change them without a new release of an app.
+ * @type {Record<string, string>}
+ */
+const TUNING = Object.fromEntries(
+  ACCEPTED.flatMap(([name, { variable }]) => (variable ? [[variable, name]] : []))
+);
 
 /**
  * The values are validated later, together with the other options.
@@ -40,7 +25,7 @@ const tuningOptions = (env) =>
     ...Object.fromEntries(
       Object.entries(TUNING).map(([variable, option]) => [option, text(env, variable)?.toLowerCase()])
     ),
-    connectionName: text(env, 'JAMBONES_REDIS_CONNECTION_NAME'),
+    connectionName: text(env, SUPPORTED.connectionName.variable),
     natMap: natMap(env)
   });
 
@@ -74,4 +59,4 @@ function parseNatEntry(pair) {
 /** @param {string} text */
 const isPort = (text) => /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= 65535;
 
-module.exports = { NAT_MAP, TUNING, tuningOptions };
+module.exports = { TUNING, tuningOptions };

@@ -1,0 +1,389 @@
+'use strict';
+
+// The definition of every client option. After a change, run `node scripts/generate-options.js`, which writes
+// docs/options.md and `RedisOptions` in index.d.ts.
+
+/**
+ * @typedef {object} Option
+ * @property {string} [type] its type in index.d.ts, unless a `range` or a boolean `default` implies it
+ * @property {unknown} [default] its value in `client.options` if the app sets none
+ * @property {string} [implicit] describes what applies if the option has no `default` and the app sets no value
+ * @property {[min: number, max: number]} [range] the limits of a number; durations are in milliseconds
+ * @property {string} [variable] the environment variable that sets it
+ * @property {string} description sentences in Markdown, with links relative to docs/
+ */
+
+/**
+ * The options that only this package has.
+ * @satisfies {Record<string, Option>}
+ */
+const OWN = {
+  url: {
+    type: 'Unchecked',
+    description:
+      '`redis[s]://[[user]:password@]host[:port][/db][?option=value]`. Other options override the parts of the URL.'
+  },
+  commandDeadline: {
+    range: [1, 2 ** 31],
+    variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
+    description:
+      'Total time that a command may wait for a connection and for its reply. Without this option, a command waits 60 s for a connection or a new master, 15 s while the server rejects it temporarily, and `answerDeadline` for the reply.'
+  },
+  answerDeadline: {
+    implicit: 'ten minutes',
+    range: [1, 2 ** 31],
+    variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
+    description:
+      'Time that a command may wait for the reply of a connected server, which may be paused or busy with a script. If this option is set and `commandDeadline` is not, it also limits the wait for a connection.'
+  },
+  retry: {
+    type: 'Retry',
+    default: 'idempotent',
+    variable: 'JAMBONES_REDIS_RETRY',
+    description:
+      "Selects the commands that are [retried after a lost connection](reliability.md#retries-after-a-lost-connection): `'idempotent'`, `'always'` or `'never'`. The others are rejected with `ERR_REDIS_MAYBE_EXECUTED`."
+  },
+  followPromotion: {
+    type: "'early' | 'announced'",
+    default: 'early',
+    variable: 'JAMBONES_REDIS_FOLLOW_PROMOTION',
+    description:
+      "`'early'` uses a promoted replica as soon as it reports the master role, with [these guarantees](reliability.md#writes-in-a-failover). `'announced'` waits for the Sentinels to announce it, about a second longer; in a planned failover, writes that the old master acknowledges in that time are lost."
+  },
+  holdLimit: {
+    default: 3000,
+    range: [0, 60_000],
+    variable: 'JAMBONES_REDIS_HOLD_LIMIT',
+    description:
+      'Maximum time that writes wait for the promotion of a replica that a Sentinel has selected. After that, writes continue on the old master, unless the Sentinels have replaced it.'
+  },
+  heartbeatInterval: {
+    implicit: '500 with Sentinels, otherwise 5000',
+    range: [20, 600_000],
+    variable: 'JAMBONES_REDIS_HEARTBEAT_INTERVAL',
+    description:
+      'Interval between checks of the role of the node. Without Sentinels, an idle client sends no checks unless this option is set.'
+  },
+  suspectAfter: {
+    default: 1000,
+    range: [50, 600_000],
+    variable: 'JAMBONES_REDIS_SUSPECT_AFTER',
+    description:
+      'Stall timeout. If commands are in flight and no data arrives for this long, the client checks with the Sentinels and the node whether the node is alive.'
+  },
+  sentinelTimeout: {
+    range: [10, 60_000],
+    variable: 'JAMBONES_REDIS_SENTINEL_TIMEOUT',
+    description:
+      'Timeout for connecting to a Sentinel and for each of its replies. Without this option, the client skips a Sentinel that has not replied after 400 ms plus four round trips, and closes that connection after 10 s.'
+  },
+  reconnectDelay: {
+    default: 50,
+    range: [1, 60_000],
+    variable: 'JAMBONES_REDIS_RECONNECT_DELAY',
+    description:
+      'Delay before the second connection attempt; the first is immediate. Each further delay is longer by this amount.'
+  },
+  reconnectDelayMax: {
+    default: 2000,
+    range: [1, 600_000],
+    variable: 'JAMBONES_REDIS_RECONNECT_DELAY_MAX',
+    description: 'Maximum delay between connection attempts.'
+  },
+  queueMaxCommands: {
+    implicit: 'no limit',
+    range: [0, 2 ** 31],
+    variable: 'JAMBONES_REDIS_QUEUE_MAX_COMMANDS',
+    description: 'Maximum number of commands in the offline queue.'
+  },
+  queueMaxBytes: {
+    default: 256 * 1024 * 1024,
+    range: [0, Number.MAX_SAFE_INTEGER],
+    variable: 'JAMBONES_REDIS_QUEUE_MAX_BYTES',
+    description: 'Maximum size of the offline queue in bytes.'
+  },
+  waitReplicas: {
+    default: 0,
+    range: [0, 100],
+    variable: 'JAMBONES_REDIS_WAIT_REPLICAS',
+    description:
+      'A write resolves only after this many replicas have [acknowledged it](reliability.md#waiting-for-replicas).'
+  },
+  waitTimeout: {
+    default: 1000,
+    range: [1, 60_000],
+    variable: 'JAMBONES_REDIS_WAIT_TIMEOUT',
+    description:
+      'How long a write waits for `waitReplicas` after it was sent. Then it is rejected with `ERR_REDIS_NOT_REPLICATED`.'
+  },
+  passwordRefreshInterval: {
+    implicit: '10 s, or 1 s for a password file',
+    range: [0, 2 ** 31 - 1],
+    description:
+      'Interval between calls of a password function, so that open connections can authenticate with a new password. With 0, the function is called only for new connections.'
+  },
+  slowCommand: {
+    default: 0,
+    range: [0, 2 ** 31],
+    variable: 'JAMBONES_REDIS_SLOW_COMMAND',
+    description:
+      'Commands that take longer than this cause a warning and are counted by name in `stats().slow`. 0 disables the check.'
+  }
+};
+
+/**
+ * These options work as in ioredis, except where the description differs.
+ * @satisfies {Record<string, Option>}
+ */
+const SUPPORTED = {
+  host: { type: 'string', default: 'localhost', description: 'Host name or IP address.' },
+  port: { type: 'Unchecked', default: 6379, range: [1, 65_535], description: 'TCP port.' },
+  path: { type: 'string', description: 'Path of a Unix domain socket, used instead of `host` and `port`.' },
+  family: {
+    type: 'Unchecked',
+    default: 0,
+    variable: 'JAMBONES_REDIS_FAMILY',
+    description:
+      "IP version for a host name that has both: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for the first that connects."
+  },
+  username: { type: 'string', description: 'ACL user for the data nodes.' },
+  password: {
+    type: 'Unchecked',
+    description:
+      'Password for the data nodes: a string, or a function (sync or async) that is called for each new connection and every `passwordRefreshInterval`.'
+  },
+  db: { default: 0, range: [0, 2 ** 31], description: 'Number of the logical database.' },
+  tls: {
+    type: 'TlsOptions',
+    description:
+      'Enables TLS for the data nodes. Takes the [options of tls.connect](#options-in-tls-and-sentineltls), or `{}` for the defaults.'
+  },
+  connectionName: {
+    type: 'string',
+    variable: 'JAMBONES_REDIS_CONNECTION_NAME',
+    description: 'Name that `CLIENT LIST` shows. A name that the server rejects is ignored.'
+  },
+  disableClientInfo: { default: false, description: 'If true, the client does not send `CLIENT SETINFO`.' },
+  clientInfoTag: {
+    type: 'string',
+    description: '`CLIENT LIST` shows the library as `jambonz-redis-native(TAG)`.'
+  },
+  connectTimeout: {
+    default: 10_000,
+    range: [0, 2 ** 31],
+    variable: 'JAMBONES_REDIS_CONNECT_TIMEOUT',
+    description: 'Timeout for one connection attempt, including the TLS and Redis handshakes. 0 disables it.'
+  },
+  keepAlive: {
+    default: 0,
+    range: [0, 2 ** 31],
+    variable: 'JAMBONES_REDIS_KEEP_ALIVE',
+    description:
+      'Idle time before TCP keepalive probes start. Ten failed probes, one second apart, close the connection. 0 means 5 s, because a connection that waits for a job or a message can be idle for hours.'
+  },
+  noDelay: { default: true, description: 'Sets `TCP_NODELAY`.' },
+  socketTimeout: {
+    type: 'number',
+    description:
+      'Alias of `suspectAfter`. The client closes the connection only after it has confirmed that the connection is dead.'
+  },
+  commandTimeout: {
+    type: 'number',
+    description:
+      'Alias of `commandDeadline`. The timeout starts when the app calls the command, not when the client sends it.'
+  },
+  keyPrefix: {
+    type: 'Unchecked',
+    default: '',
+    description: 'Prefix for every key. As in ioredis, it does not apply to patterns.'
+  },
+  lazyConnect: {
+    default: false,
+    description: 'If true, the client does not connect until the first command or `connect()`.'
+  },
+  enableOfflineQueue: {
+    default: true,
+    description: 'If false, a command is rejected with `ERR_REDIS_OFFLINE` while there is no connection.'
+  },
+  enableReadyCheck: {
+    default: true,
+    description:
+      'If false, the client also connects to a server that replies `BUSY`, so that it can send `SCRIPT KILL`. This needs `db: 0`, because such a server rejects `SELECT`. The client always waits for a server that is loading its data.'
+  },
+  retryStrategy: {
+    type: '((failures: number) => unknown) | null',
+    implicit: 'see `reconnectDelay`',
+    description:
+      'Function that receives the number of consecutive failures, and returns the delay before the next connection attempt. Any result other than a number closes the client, and so does `retryStrategy: null`. A Sentinel update ends the delay early.'
+  },
+  maxRetriesPerRequest: {
+    type: 'number | null',
+    implicit: 'no limit (ioredis: 20)',
+    description:
+      'Number of times that a failed connection attempt may be repeated. When one more attempt fails, queued commands are rejected with `MaxRetriesPerRequestError`.'
+  },
+  reconnectOnError: {
+    type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
+    description:
+      'Function that decides whether an error reply causes a reconnection. `true` or 1 reconnects. 2 also retries the command, unless it is part of a transaction. It is not called for errors that the client retries itself, such as `READONLY` and `LOADING`.'
+  },
+  autoResendUnfulfilledCommands: {
+    default: true,
+    description: "`false` is the same as setting `retry` to `'never'`."
+  },
+  autoResubscribe: {
+    default: true,
+    description: 'If false, subscriptions are not restored after a reconnection.'
+  },
+  blockingTimeout: {
+    type: 'number',
+    description:
+      'A blocking command resolves to null after this time if its own timeout is 0, or if it is called while there is no connection. Any other blocking command resolves to null after its own timeout plus `blockingTimeoutGrace`. Without this option, a command is rejected after its own timeout plus the deadline.'
+  },
+  blockingTimeoutGrace: {
+    type: 'number',
+    implicit: '100',
+    description:
+      'Time that a blocking command waits for a reply after its own timeout. It applies only with `blockingTimeout`.'
+  },
+  readOnly: {
+    default: false,
+    description:
+      'For a client without Sentinels that only reads. It does not warn if its host is a replica, and does not prefer the master among the addresses of a host name. As in ioredis, it also sends `READONLY` on every connection.'
+  },
+  monitor: {
+    type: 'boolean',
+    implicit: 'false',
+    description: 'Creates the client in monitor mode, as `monitor()` does.'
+  },
+  stringNumbers: {
+    default: false,
+    description:
+      'Returns integers as strings. Otherwise, integers beyond 2^53 are returned as BigInt and never rounded.'
+  },
+  showFriendlyErrorStack: {
+    default: false,
+    description: 'Error stacks show where the app called the command. This slows down every command.'
+  },
+  scripts: {
+    type: 'Record<string, ScriptDefinition>',
+    default: {},
+    description: 'Lua scripts by name, each passed to `defineCommand()`.'
+  },
+  sentinels: {
+    type: 'Array<{ host?: string; port?: Unchecked; family?: number }> | null',
+    description:
+      'List of Sentinels as `{host, port}`. The default port is 26379. The client discovers the other Sentinels.'
+  },
+  name: {
+    type: 'string',
+    description: 'Name of the master group, as in `sentinel monitor`. Required with `sentinels`.'
+  },
+  role: {
+    type: "'master' | 'replica' | 'slave' | 'slave-master'",
+    default: 'master',
+    description:
+      "`'master'`, or `'slave'` (also `'replica'`, `'slave-master'`) to read from a replica. If there is no replica, the client uses the master."
+  },
+  sentinelUsername: { type: 'string', description: 'ACL user for the Sentinels.' },
+  sentinelPassword: {
+    type: 'Unchecked',
+    description: 'Password for the Sentinels, in the same forms as `password`.'
+  },
+  sentinelTLS: {
+    type: 'TlsOptions',
+    description: 'Enables TLS for the Sentinels. Takes the same options as `tls`.'
+  },
+  sentinelCommandTimeout: { type: 'number', description: 'Alias of `sentinelTimeout`.' },
+  sentinelRetryStrategy: {
+    type: '((failures: number) => unknown) | null',
+    implicit: 'see `reconnectDelay`',
+    description:
+      'Works like `retryStrategy`, also as `null`, but applies when no Sentinel replies or none knows the master group.'
+  },
+  updateSentinels: {
+    default: true,
+    variable: 'JAMBONES_REDIS_UPDATE_SENTINELS',
+    description: 'If false, the client ignores Sentinels that are not in the configured list.'
+  },
+  natMap: {
+    type: 'Record<string, Address> | ((announced: string) => Address | null | undefined)',
+    variable: 'JAMBONES_REDIS_NAT_MAP',
+    description:
+      'Maps announced addresses (`host:port`) to reachable addresses: an object, or a synchronous function that is called once for each address. The variable takes `ANNOUNCED:PORT=REACHABLE:PORT` pairs, separated by commas.'
+  },
+  protocol: {
+    type: '2 | 3',
+    default: 2,
+    description:
+      '3 requests RESP3 (the default of ioredis 6) and falls back to RESP2 if the server rejects it. Push messages are emitted as `push` events.'
+  },
+  replyMapping: {
+    type: "'legacy' | 'resp3'",
+    default: 'legacy',
+    description:
+      "Applies to RESP3. `'resp3'` returns maps as objects, doubles as numbers and big numbers as BigInt. `'legacy'` returns the same values as RESP2."
+  }
+};
+
+/**
+ * These options of ioredis are accepted and have no effect. The description gives the reason.
+ * @satisfies {Record<string, Option>}
+ */
+const IGNORED = {
+  enableTLSForSentinelMode: { type: 'boolean', description: '`tls` also applies in Sentinel mode.' },
+  failoverDetector: { type: 'boolean', description: 'The client always subscribes to all Sentinels.' },
+  sentinelReconnectStrategy: {
+    type: '((failures: number) => unknown)',
+    description: 'Sentinel connections use a built-in reconnection schedule.'
+  },
+  sentinelMaxConnections: { type: 'number', description: 'The client connects to all Sentinels.' },
+  disconnectTimeout: {
+    type: 'number',
+    description: 'A closing client waits at most two seconds for replies.'
+  },
+  maxLoadingRetryTime: {
+    type: 'number | null',
+    description: 'The client always waits for a server that is loading its data.'
+  },
+  // Some packages read the default.
+  enableAutoPipelining: {
+    default: false,
+    description: 'Commands are always batched, and sent at the next `process.nextTick`.'
+  },
+  autoPipeliningIgnoredCommands: {
+    type: 'string[]',
+    description: 'Commands are always batched, and sent at the next `process.nextTick`.'
+  },
+  offlineQueue: { type: 'boolean', description: 'It has no effect in ioredis either.' },
+  commandQueue: { type: 'boolean', description: 'It has no effect in ioredis either.' },
+  maintNotifications: {
+    type: 'string',
+    description: 'A node that is moved closes its connections, and the client reconnects immediately.'
+  },
+  maintEndpointType: { type: 'string', description: 'The client does not use maintenance notifications.' },
+  maintRelaxedCommandTimeout: {
+    type: 'number',
+    description: 'The client does not use maintenance notifications.'
+  },
+  maintRelaxedSocketTimeout: {
+    type: 'number',
+    description: 'The client does not use maintenance notifications.'
+  }
+};
+
+/** These options of ioredis cause an error, whose message ends with the reason. */
+const REJECTED = {
+  Connector: 'sockets are opened by the addon',
+  preferredSlaves:
+    'the client chooses a replica by the state of its link to the master; use natMap, or connect to the replica directly',
+  himportFieldsets: 'prepare the field sets with himport() after each ready event'
+};
+
+/** @type {Array<[name: string, option: Option]>} */
+const ACCEPTED = Object.entries({ ...SUPPORTED, ...IGNORED, ...OWN });
+
+/** @type {import('./check-options').Known} */
+const CLIENT = { taken: new Set(ACCEPTED.map(([name]) => name)), refused: new Map(Object.entries(REJECTED)) };
+
+module.exports = { ACCEPTED, CLIENT, IGNORED, OWN, REJECTED, SUPPORTED };
