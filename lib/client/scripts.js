@@ -4,7 +4,7 @@ const { createHash } = require('node:crypto');
 const { performance } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const table = require('../commands/command-table');
-const { SCRIPT, IDEMPOTENT, WRITE } = require('../commands/delivery');
+const { SCRIPT, IDEMPOTENT, USER_TIMEOUT, WRITE } = require('../commands/delivery');
 const { ReplyError } = require('../errors');
 const { ConfigurationError } = require('../options/configuration-error');
 const { Pipeline } = require('./pipeline');
@@ -96,6 +96,9 @@ class Scripts {
       return await send(client, 'evalsha', evalsha, asBytes, flags);
     } catch (error) {
       if (!isUnknownScript(error)) throw error;
+      // The default deadlines allow longer waits than `deadline`, so they start again.
+      if (!(stateOf(client).commandFlags & USER_TIMEOUT) && client.options.commandDeadline === undefined)
+        return send(client, 'eval', script.eval(evalsha), asBytes, flags);
       const deadline = Math.max(1, Math.ceil(stateOf(client).deadline - (performance.now() - start)));
       const withRemainingTime = deriveHandle(client, { deadline });
       return send(withRemainingTime, 'eval', script.eval(evalsha), asBytes, flags);
