@@ -3,7 +3,7 @@
 // SELECT, AUTH and CLIENT TRACKING change the state of a connection. The client restores that state after a
 // reconnect.
 
-const { BYTES, MAX_DEADLINE_MS, IDEMPOTENT, SELECT } = require('../commands/delivery');
+const { BYTES, MAX_DEADLINE_MS, IDEMPOTENT, SELECT, USER_TIMEOUT } = require('../commands/delivery');
 const { RedisError } = require('../errors');
 const { openClients } = require('../metrics/registry');
 const { coreOf } = require('./handle');
@@ -58,7 +58,13 @@ async function selectDatabase(core, { deadline }, _, args, flags) {
  * @type {Handler}
  */
 async function authenticate(core, { deadline }, _, args, flags) {
-  const reply = await sendStateChange(core, 'auth', args, IDEMPOTENT | (flags & BYTES), deadline);
+  const reply = await sendStateChange(
+    core,
+    'auth',
+    args,
+    IDEMPOTENT | (flags & (BYTES | USER_TIMEOUT)),
+    deadline
+  );
   const [username, password] = args.length > 2 ? args.slice(1, 3).map(asText) : [undefined, asText(args[1])];
   core.options.username = username;
   core.options.password = password;

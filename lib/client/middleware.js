@@ -3,8 +3,9 @@
 // Wraps a sink for the options that affect every command: `role` and `reconnectOnError`.
 
 const { performance } = require('../clock');
-const { NO_RETRY, WRITE } = require('../commands/delivery');
+const { NO_RETRY, USER_TIMEOUT, WRITE } = require('../commands/delivery');
 const { ReplyError } = require('../errors');
+const { NO_DEADLINE_MS, waitsWithoutLimit } = require('../options/implicit-defaults');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
@@ -62,7 +63,8 @@ function withReconnectOnError(core, sink) {
   /** @type {CommandSink['request']} */
   const request = async (name, args, flags, timeout) => {
     const { database } = core;
-    const end = performance.now() + timeout;
+    const hasDeadline = flags & USER_TIMEOUT || !waitsWithoutLimit(core.options);
+    const end = performance.now() + (hasDeadline ? timeout : NO_DEADLINE_MS);
     let send = () => sink.request(name, args, flags, timeout);
     for (;;) {
       try {

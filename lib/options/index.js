@@ -65,7 +65,7 @@ const BOOLEAN_OPTIONS = ACCEPTED.filter(
 ).map(([name]) => name);
 
 /** These limits may be absent. */
-const OPTIONAL_LIMITS = ['maxRetriesPerRequest', 'blockingTimeout', 'blockingTimeoutGrace'];
+const OPTIONAL_LIMITS = ['blockingTimeout', 'blockingTimeoutGrace'];
 
 const FUNCTION_OPTIONS = ['retryStrategy', 'sentinelRetryStrategy', 'reconnectOnError'];
 
@@ -148,8 +148,10 @@ function readOptional(options, raw) {
     options[option] = readOrIgnore(options, option, readLimit);
     if (options[option] === undefined) delete options[option];
   }
-  // Some packages check that there is no limit.
-  options.maxRetriesPerRequest ??= null;
+  const readRetries = (/** @type {string} */ name, /** @type {unknown} */ value) =>
+    readLimit(name, value) ?? null;
+  options.maxRetriesPerRequest =
+    raw.maxRetriesPerRequest === null ? null : readOrIgnore(options, 'maxRetriesPerRequest', readRetries);
   if (options.autoResendUnfulfilledCommands === false) options.retry = 'never';
 }
 

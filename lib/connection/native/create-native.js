@@ -5,6 +5,7 @@ const { arena, entries } = require('../batch');
 const { TCP_KEEP_ALIVE_MS } = require('../durations');
 const { DEFAULT_DEADLINES_MS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
+const { NO_DEADLINE_MS, waitsWithoutLimit } = require('../../options/implicit-defaults');
 const { entriesWithInherited } = require('../../options/inherited');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
 const { passDefaultCas } = require('./default-cas');
@@ -59,6 +60,7 @@ function nativeOptions(options) {
   const same = {};
   for (const name in options) same[name] = /** @type {any} */ (options)[name];
   const deadline = options.commandDeadline ?? DEFAULT_DEADLINES_MS.refused;
+  const connectionDeadline = waitsWithoutLimit(options) ? NO_DEADLINE_MS : DEFAULT_DEADLINES_MS.connection;
   const beyondDeadline = (/** @type {number} */ ms) => Math.max(0, ms - deadline);
   return {
     ...same,
@@ -83,9 +85,7 @@ function nativeOptions(options) {
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
     extraReplyWait: beyondDeadline(options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply),
-    extraConnectionWait: beyondDeadline(
-      options.commandDeadline ?? same.answerDeadline ?? DEFAULT_DEADLINES_MS.connection
-    ),
+    extraConnectionWait: beyondDeadline(options.commandDeadline ?? same.answerDeadline ?? connectionDeadline),
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
     maxRetries: options.maxRetriesPerRequest ?? undefined,
     resp3: options.protocol === 3,
