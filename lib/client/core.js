@@ -105,7 +105,10 @@ class Core {
      * Receives the errors of rejected promises that the application does not handle.
      * @readonly
      */
-    this.onUnhandled = (/** @type {any} */ error) => this.emitError(error);
+    this.onUnhandled = (/** @type {any} */ error) => {
+      this.subscriber.postponed.onUnhandled(error);
+      this.emitError(error);
+    };
     /** @readonly */
     this.metrics = new ClientMetrics(this);
     /**

@@ -6,6 +6,7 @@ const { commandArguments } = require('../commands/arguments');
 const {
   BYTES,
   OBJECT,
+  USER_TIMEOUT,
   commandInfo,
   flagsForArguments,
   replyFlags,
@@ -38,8 +39,8 @@ const { coreOf, stateOf } = require('./handle');
 const sendToSink = (core, handle, name, args, flags) => core.sink.request(name, args, flags, handle.deadline);
 
 /** @type {Handler} */
-const subscription = (core, { deadline }, name, args) =>
-  core.reportUnhandled(core.subscriber.run(name, args, deadline));
+const subscription = (core, { deadline }, name, args, flags) =>
+  core.subscriber.run(name, args, deadline, flags & USER_TIMEOUT);
 
 /** @type {Handler} */
 const scan = (core, handle, name, args, flags) =>
@@ -106,9 +107,10 @@ const ROUTES = {
   ...routeAll(reportingUnhandled(waitForReplicas), 'wait waitaof'),
   ...routeAll(endTransaction, 'exec discard'),
   watch: reportingUnhandled((core, { deadline }, _, args, flags) =>
-    core.watches.watch(args.slice(1), flags & BYTES, deadline)
+    core.watches.watch(args.slice(1), flags & (BYTES | USER_TIMEOUT), deadline)
   ),
-  unwatch: (core, { deadline }, _, __, flags) => core.watches.unwatch(flags & BYTES, deadline),
+  unwatch: (core, { deadline }, _, __, flags) =>
+    core.watches.unwatch(flags & (BYTES | USER_TIMEOUT), deadline),
   select: reportingUnhandled(selectDatabase),
   auth: reportingUnhandled(authenticate),
   client: runClientCommand,
@@ -217,7 +219,10 @@ function dispatch(handle, name, args, asBytes, given) {
 function runHandler(core, handle, name, args, flags) {
   if (core.status === 'wait') core.open();
   const run = core.sink.allowedCommands?.has(name) === false ? sendToSink : ROUTES[name];
-  return run(core, handle, name, args, flags);
+  const reply = run(core, handle, name, args, flags);
+  if (ROUTES[name] !== subscription) return reply;
+  core.subscriber.postponed.record(name, args, reply);
+  return core.reportUnhandled(reply);
 }
 
 /** These commands change the state of the shared connection, so a transaction must not contain them. */

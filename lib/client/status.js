@@ -66,6 +66,7 @@ const HANDLERS = {
     core.subscriber.connected();
     core.emit('node', node);
     emitStatus(core, 'connect');
+    core.subscriber.postponed.resume();
     emitReadyAfter(core, ROUND_TRIPS_BEFORE_READY);
   },
   disconnected(core, { message: reason }) {

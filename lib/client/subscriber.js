@@ -4,6 +4,7 @@ const { IDEMPOTENT, SUBSCRIPTION } = require('../commands/delivery');
 const { performance } = require('../clock');
 const { RedisError, ReplyError } = require('../errors');
 const { bytesOf } = require('../connection/encode');
+const { PostponedSubscriptions } = require('./postponed-subscriptions');
 
 /** @typedef {import('../connection/encode').Argument} Argument */
 
@@ -43,6 +44,7 @@ class Subscriber {
      * @type {{at: number, reason: string} | null | undefined}
      */
     this.loss = undefined;
+    this.postponed = new PostponedSubscriptions(core);
   }
 
   /** In RESP2, a connection with subscriptions accepts no other commands. */
@@ -58,29 +60,31 @@ class Subscriber {
    * @param {string} name
    * @param {Argument[]} args the command name, followed by its arguments
    * @param {number} deadline
+   * @param {number} [flags] additional request flags
    * @returns {Promise<number>} the number of subscriptions that the server reports
    */
-  async run(name, args, deadline) {
+  async run(name, args, deadline, flags = 0) {
     const kind = KINDS.find((one) => UNSUBSCRIBE_COMMANDS[one] === name);
-    if (kind === undefined) return this.subscribe(/** @type {Kind} */ (name), args, deadline);
+    if (kind === undefined) return this.subscribe(/** @type {Kind} */ (name), args, deadline, flags);
     const desired = this.desired[kind];
     const channels = args.length > 1 ? args.slice(1) : [...desired.values()];
     // The channels are removed before the reply, so that they are not restored if the connection is lost now.
     const ended = channels.filter((channel) => desired.delete(bytesOf(channel)));
-    return ended.length === 0 ? this.size : this.send(name, ended, deadline);
+    return ended.length === 0 ? this.size : this.send(name, ended, deadline, flags);
   }
 
   /**
    * @param {Kind} kind
    * @param {Argument[]} args
    * @param {number} deadline
+   * @param {number} flags
    */
-  async subscribe(kind, [, ...channels], deadline) {
+  async subscribe(kind, [, ...channels], deadline, flags) {
     const desired = this.desired[kind];
     const added = channels.filter((channel) => !desired.has(bytesOf(channel)));
     for (const channel of added) desired.set(bytesOf(channel), channel);
     try {
-      return await this.send(kind, channels, deadline);
+      return await this.send(kind, channels, deadline, flags);
     } catch (error) {
       for (const channel of added) desired.delete(bytesOf(channel));
       throw error;
@@ -91,11 +95,12 @@ class Subscriber {
    * @param {string} name
    * @param {Argument[]} channels
    * @param {number} deadline
+   * @param {number} [moreFlags]
    * @returns {Promise<number>}
    */
-  send(name, channels, deadline) {
+  send(name, channels, deadline, moreFlags = 0) {
     const { core, counts } = this;
-    const flags = IDEMPOTENT | SUBSCRIPTION;
+    const flags = IDEMPOTENT | SUBSCRIPTION | moreFlags;
     // The server confirms each channel separately. The last confirmation has the final count.
     const read = (/** @type {unknown} */ reply) => {
       if (!Array.isArray(reply)) {
@@ -137,12 +142,21 @@ class Subscriber {
     this.loss = null;
   }
 
+  /** Corrects the counts for a new connection. An `unsubscribe()` that has failed has not updated them. */
+  forgetUnsubscribed() {
+    const { counts, desired } = this;
+    if (desired.subscribe.size + desired.psubscribe.size === 0) counts.shared = 0;
+    if (desired.ssubscribe.size === 0) counts.sharded = 0;
+    this.onCountChange();
+  }
+
   /** Restores the subscriptions on a new connection. */
   async connected() {
     const { core } = this;
     if (this.size === 0) return;
     // In a failover, a connection may be replaced without a notice that the old one was lost.
     if (this.loss === undefined) this.lost('the client switched to another server');
+    this.forgetUnsubscribed();
     const { loss } = this;
     let [restored, failed] = [0, 0];
     const resubscribe = async (/** @type {Kind} */ kind, /** @type {Argument[]} */ channels) => {

@@ -33,6 +33,8 @@ module.exports = {
   PUSH_DELIVERY_BUDGET_MS: 10,
   /** If delivering a batch of messages has taken this long, the next batch waits for the next iteration. */
   PUSH_YIELD_THRESHOLD_MS: 1,
+  /** A postponed subscription that has failed on a working connection is sent again after this time. */
+  RESUBSCRIBE_DELAY_MS: 500,
   /** The interval of TCP keepalive probes, which detect that a firewall has dropped an idle connection. */
   TCP_KEEP_ALIVE_MS: 5000
 };
