@@ -441,7 +441,9 @@ declare namespace createHelpers {
     retryStrategy?: ((failures: number) => unknown) | null | undefined;
     /**
      * Number of times that a failed connection attempt may be repeated. When one more attempt fails, queued
-     * commands are rejected with `MaxRetriesPerRequestError`. Default: no limit (ioredis: 20).
+     * commands are rejected with `MaxRetriesPerRequestError`. If you set `null`, commands wait for a
+     * connection and for their replies as long as it takes, unless you also set a deadline or
+     * `commandTimeout`. The queue limits still apply. Default: no limit (ioredis: 20).
      */
     maxRetriesPerRequest?: number | null | undefined;
     /**

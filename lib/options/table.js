@@ -220,7 +220,7 @@ const SUPPORTED = {
     type: 'number | null',
     implicit: 'no limit (ioredis: 20)',
     description:
-      'Number of times that a failed connection attempt may be repeated. When one more attempt fails, queued commands are rejected with `MaxRetriesPerRequestError`.'
+      'Number of times that a failed connection attempt may be repeated. When one more attempt fails, queued commands are rejected with `MaxRetriesPerRequestError`. If you set `null`, commands wait for a connection and for their replies as long as it takes, unless you also set a deadline or `commandTimeout`. The queue limits still apply.'
   },
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
