@@ -3,9 +3,12 @@
 // The fallback lets an unsupported Node.js version get as far as the LoadError that explains the problem.
 const { tracingChannel = () => /** @type {never} */ ({}) } = require('node:diagnostics_channel');
 const { performance } = require('../clock');
+const { ReplyError } = require('../errors');
 
+/** @typedef {import('../connection/encode').Argument} Argument */
 /** @typedef {import('./client-metrics').ClientMetrics} ClientMetrics */
 /** @typedef {(error: unknown, reply?: unknown) => void} OnSettled receives the outcome of a request */
+/** @typedef {(reply: any) => unknown} Outcome selects a result or a ReplyError from the reply to a request */
 
 /** Publishes `tracing:jambonz:redis-native:command:start` and the related events. */
 const commands = tracingChannel('jambonz:redis-native:command');
@@ -32,7 +35,7 @@ const isObserved = ({ latency, slow }) =>
  * Measures and traces one request.
  * @param {ClientMetrics} metrics
  * @param {string} name
- * @param {import('../connection/encode').Argument[][]} group the commands of the request
+ * @param {Argument[][]} group the commands of the request
  * @param {boolean} isBlocking blocking commands are not timed, because they wait on purpose
  * @returns {OnSettled}
  */
@@ -49,34 +52,85 @@ function observe(metrics, name, group, isBlocking) {
 }
 
 /**
- * Traces a separate promise, so that subscribers run in the caller's async context and the application's
- * promise is unchanged.
+ * Traces the commands of a request, each with its own reply. On the client's own channel, a transaction is one
+ * operation, as in the conventions of OpenTelemetry.
  * @param {ClientMetrics} metrics
  * @param {string} name
- * @param {import('../connection/encode').Argument[][]} group
+ * @param {Argument[][]} group
  * @returns {OnSettled}
  */
 function trace(metrics, name, group) {
   const [isTraced, isTracedAsIoredis] = [hasSubscribers(commands), hasSubscribers(ioredisCommands)];
   if (!isTraced && !isTracedAsIoredis) return ignore;
-  /** @type {OnSettled} */
-  let settle = ignore;
-  const outcome = new Promise((resolve, reject) => {
-    settle = (error, reply) => (error === undefined ? resolve(reply) : reject(error));
-  });
-  const begin = (/** @type {typeof commands} */ channel, /** @type {object} */ context) =>
-    channel.tracePromise(() => outcome, context).catch(ignore);
+  const isTransaction = name === 'exec' && group.length > 1;
   const { target } = metrics;
-  const context = isTraced ? metrics.contextOf(name, group) : undefined;
-  if (context) begin(commands, context);
-  // As in ioredis, each command of a transaction has its own trace.
-  if (isTracedAsIoredis) for (const args of group) begin(ioredisCommands, metrics.ioredisContextOf(args));
+  /** @type {OnSettled[]} */
+  const ends = [];
+  /** @type {Array<{attributes: object}>} */
+  const contexts = [];
+  const beginOwn = (/** @type {Argument[][]} */ traced, /** @type {Outcome} */ outcomeOf) => {
+    const context = metrics.contextOf(name, traced);
+    contexts.push(context);
+    ends.push(begin(commands, context, outcomeOf));
+  };
+  if (isTraced && isTransaction) beginOwn(group, outcomeOfTransaction);
+  group.forEach((args, at) => {
+    // The client precedes WAIT with a command of its own.
+    if (!isTransaction && group.length > 1 && String(args[0]).toLowerCase() !== name) return;
+    /** @type {Outcome} */
+    const outcomeOf = (reply) => {
+      if (isTransaction) return replyInTransaction(reply, at);
+      return group.length > 1 ? reply[at] : reply;
+    };
+    if (isTraced && !isTransaction) beginOwn([args], outcomeOf);
+    if (isTracedAsIoredis) ends.push(begin(ioredisCommands, metrics.ioredisContextOf(args), outcomeOf));
+  });
   return (error, reply) => {
     // The client has reconnected since the call, possibly to another node.
-    if (context && target !== metrics.target)
-      context.attributes = { ...context.attributes, ...metrics.target };
-    settle(error, reply);
+    if (target !== metrics.target)
+      for (const context of contexts) context.attributes = { ...context.attributes, ...metrics.target };
+    for (const end of ends) end(error, reply);
   };
+}
+
+/**
+ * Traces a separate promise, so that subscribers run in the caller's async context and the application's
+ * promise is unchanged.
+ * @param {typeof commands} channel
+ * @param {object} context
+ * @param {Outcome} outcomeOf
+ * @returns {OnSettled}
+ */
+function begin(channel, context, outcomeOf) {
+  /** @type {OnSettled} */
+  let end = ignore;
+  const promise = new Promise((resolve, reject) => {
+    end = (error, reply) => {
+      const outcome = error ?? outcomeOf(reply);
+      if (error !== undefined || outcome instanceof ReplyError) reject(outcome);
+      else resolve(outcome);
+    };
+  });
+  channel.tracePromise(() => promise, context).catch(ignore);
+  return end;
+}
+
+/**
+ * @param {any[]} replies from MULTI to EXEC
+ * @returns {unknown} the error of EXEC or of the first command that has failed, or else the replies
+ */
+const outcomeOfTransaction = (replies) =>
+  [replies.at(-1)].flat().find((reply) => reply instanceof ReplyError) ?? replies;
+
+/**
+ * @param {any[]} replies from MULTI to EXEC
+ * @param {number} at the position of a command
+ * @returns {unknown} its result instead of `QUEUED`, or the reply to EXEC if the transaction was not executed
+ */
+function replyInTransaction(replies, at) {
+  if (at === 0 || at === replies.length - 1 || replies[at] instanceof ReplyError) return replies[at];
+  const executed = replies.at(-1);
+  return Array.isArray(executed) ? executed[at - 1] : executed;
 }
 
 module.exports = { commands, isObserved, observe };
