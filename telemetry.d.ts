@@ -8,6 +8,11 @@ export interface TelemetryOptions {
   meterProvider?: MeterProvider;
   /** Creates a span for each command. Default: true. */
   spans?: boolean;
+  /**
+   * Creates spans only for commands that are called inside another span, so that background commands start no
+   * traces. Metrics include all commands. Default: false.
+   */
+  requireParentSpan?: boolean;
   /** Records `db.client.operation.duration` and other metrics. Default: true. */
   metrics?: boolean;
   /**
@@ -23,8 +28,8 @@ export interface TelemetryOptions {
  *
  * @example
  * const { instrument } = require('@jambonz/redis-native/telemetry');
- * const stop = instrument({ metrics: false });
- * await client.get('key'); // a span of the global tracer provider
+ * const stop = instrument({ metrics: false, requireParentSpan: true });
+ * await client.get('key'); // a child of the active span, if there is one
  * stop();
  *
  * @returns A function that removes the instrumentation.

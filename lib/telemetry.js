@@ -17,6 +17,11 @@ const { statsOf } = require('./metrics/stats');
 const NAME = '@jambonz/redis-native';
 const failovers = channel('jambonz:redis-native:failover');
 
+/** All copies of `@opentelemetry/api` 1.x keep their global objects under this symbol. */
+const API_REGISTRY = Symbol.for('opentelemetry.js.api.1');
+
+const ignore = () => undefined;
+
 /** The conventions recommend these bounds, in seconds, for `db.client.operation.duration`. */
 const DURATION_BOUNDS = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
 
@@ -98,6 +103,17 @@ const spanObserver =
   };
 
 /**
+ * @param {typeof import('@opentelemetry/api')} api
+ * @param {Observer} observe
+ * @returns {Observer} one that skips commands outside a span
+ */
+const insideSpans = (api, observe) => (command) => {
+  // `api.context` ignores a context manager that an older copy of the API has registered, and dd-trace has its own.
+  const { context = api.context } = Reflect.get(globalThis, API_REGISTRY) ?? {};
+  return api.trace.getSpan(context.active()) === undefined ? ignore : observe(command);
+};
+
+/**
  * @param {import('@opentelemetry/api').Meter} meter
  * @param {(attributes: Attributes) => Attributes} mapAttributes
  * @returns {Observer}
@@ -175,7 +191,6 @@ function failoverMetrics(meter, isCurrent) {
 function subscribe(observers) {
   /** @type {WeakMap<object, Array<() => void>>} */
   const open = new WeakMap();
-  const ignore = () => undefined;
   const handlers = {
     start: (/** @type {any} */ command) => {
       const ends = observers.map((observe) => observe(command));
@@ -193,8 +208,8 @@ function subscribe(observers) {
 }
 
 /**
- * @param {{tracerProvider?: any, meterProvider?: any, spans?: boolean, metrics?: boolean, formerAttributes?:
- *   boolean}} [options]
+ * @param {{tracerProvider?: any, meterProvider?: any, spans?: boolean, metrics?: boolean, requireParentSpan?:
+ *   boolean, formerAttributes?: boolean}} [options]
  * @returns {() => void} a function that removes the instrumentation
  */
 function instrument({
@@ -202,6 +217,7 @@ function instrument({
   meterProvider,
   spans: wantsSpans = true,
   metrics: wantsMetrics = true,
+  requireParentSpan = false,
   formerAttributes
 } = {}) {
   const api = loadApi();
@@ -210,8 +226,10 @@ function instrument({
   const observers = [];
   /** @type {Array<() => void>} */
   const stops = [];
-  if (wantsSpans)
-    observers.push(spanObserver(api, (tracerProvider ?? api.trace).getTracer(NAME, version), mapAttributes));
+  if (wantsSpans) {
+    const observe = spanObserver(api, (tracerProvider ?? api.trace).getTracer(NAME, version), mapAttributes);
+    observers.push(requireParentSpan ? insideSpans(api, observe) : observe);
+  }
   if (wantsMetrics) {
     const meter = (meterProvider ?? api.metrics).getMeter(NAME, version);
     // Dashboards select their series by these values, so they change only on request.

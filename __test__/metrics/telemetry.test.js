@@ -1,6 +1,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const { AsyncLocalStorage } = require('node:async_hooks');
 const { tracingChannel } = require('node:diagnostics_channel');
 const { execFile } = require('node:child_process');
 const fs = require('node:fs');
@@ -8,7 +9,7 @@ const path = require('node:path');
 const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const IoRedis = require('ioredis');
-const { SpanKind, SpanStatusCode } = require('@opentelemetry/api');
+const { ROOT_CONTEXT, SpanKind, SpanStatusCode, context, trace } = require('@opentelemetry/api');
 const { Redis } = require('../..');
 const { instrument } = require('../../lib/telemetry');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
@@ -72,6 +73,10 @@ afterEach(() => client.quit());
 
 const another = (t) => openClient(t, { host: redis.host, port: redis.port }).client;
 
+/** @param {Array<{attributes: any}>} records spans or measurements */
+const outcomesOf = (records) =>
+  records.map(({ attributes }) => [attributes['db.operation.name'], attributes['error.type']]);
+
 describe('the OpenTelemetry instrumentation', () => {
   let tracer;
   let meter;
@@ -121,6 +126,32 @@ describe('the OpenTelemetry instrumentation', () => {
     );
     await client.multi().set('telemetry:a', '1').call('SET', 'telemetry:b', '2').exec();
     assert.equal(tracer.spans[2].name, `MULTI SET ${redis.host}:${redis.port}`);
+  });
+
+  it('creates a span for each read of a pipeline, with its own error', async () => {
+    await client.rpush('telemetry:queue', 'x');
+    await client.pipeline().get('telemetry:none').get('telemetry:queue').get('telemetry:none').exec();
+    const expected = [
+      ['GET', undefined],
+      ['GET', 'WRONGTYPE'],
+      ['GET', undefined]
+    ];
+    for (const records of [tracer.spans, meter.recorded])
+      assert.deepEqual(outcomesOf(records.slice(1)), expected);
+  });
+
+  it('records the error of a transaction, or of its first command that fails', async () => {
+    await client
+      .multi()
+      .set('telemetry:text', 'x')
+      .lpush('telemetry:text', 'y')
+      .incr('telemetry:text')
+      .exec();
+    await assert.rejects(client.multi().ping().call('get').exec(), { code: 'EXECABORT' });
+    assert.deepEqual(outcomesOf(tracer.spans), [
+      ['MULTI', 'WRONGTYPE'],
+      ['MULTI', 'EXECABORT']
+    ]);
   });
 
   it('reports the Sentinels, the master name and the node, with and without formerAttributes', async (t) => {
@@ -202,6 +233,40 @@ describe('the OpenTelemetry instrumentation', () => {
   });
 });
 
+describe('requireParentSpan', () => {
+  const storage = new AsyncLocalStorage();
+  const contextManager = { active: () => storage.getStore() ?? ROOT_CONTEXT, disable() {} };
+  const parent = trace.wrapSpanContext({ traceId: '1'.repeat(32), spanId: '1'.repeat(16), traceFlags: 1 });
+  const inParentSpan = (action) => storage.run(trace.setSpan(ROOT_CONTEXT, parent), action);
+
+  async function expectOnlyChildSpans(t) {
+    const [tracer, meter] = [recordingTracer(), recordingMeter()];
+    t.after(instrument({ tracerProvider: tracer, meterProvider: meter, requireParentSpan: true }));
+    await client.ping();
+    await inParentSpan(() => client.pipeline().get('telemetry:a').get('telemetry:b').exec());
+    await client.multi().ping().exec();
+    assert.deepEqual(outcomesOf(tracer.spans), Array(2).fill(['GET', undefined]));
+    assert.equal(meter.recorded.length, 4);
+  }
+
+  beforeEach(() => context.setGlobalContextManager(contextManager));
+  afterEach(() => context.disable());
+
+  it('leaves out the spans of commands outside a trace, but not their metrics', expectOnlyChildSpans);
+
+  it('finds the parent if the tracer has an older copy of @opentelemetry/api, as dd-trace does', async (t) => {
+    const registered = globalThis[Symbol.for('opentelemetry.js.api.1')];
+    const { version } = registered;
+    t.after(() => Object.assign(registered, { version }));
+    registered.version = '1.0.0';
+    assert.equal(
+      inParentSpan(() => trace.getActiveSpan()),
+      undefined
+    );
+    await expectOnlyChildSpans(t);
+  });
+});
+
 describe('diagnostics_channel', () => {
   function subscribe(t, name, handlers) {
     tracingChannel(name).subscribe(handlers);
@@ -253,6 +318,34 @@ describe('diagnostics_channel', () => {
     };
     assert.deepEqual(await traced(Redis), await traced(IoRedis));
   });
+
+  for (const protocol of [2, 3]) {
+    it(`publishes each command of a pipeline or transaction with its own reply, in RESP${protocol}`, async (t) => {
+      let seen = [];
+      subscribe(t, 'ioredis:command', {
+        asyncEnd: ({ command, error, result }) => command === 'get' && seen.push(error?.code ?? result)
+      });
+      const { client: other } = openClient(t, { host: redis.host, port: redis.port, db: 2, protocol });
+      await other.pipeline().set('hit', 'yes').sadd('set', 'x').exec();
+      const reads = [
+        ['get', 'hit'],
+        ['get', 'miss'],
+        ['get', 'set']
+      ];
+      const repliesTo = async (batch) => {
+        seen = [];
+        await batch.exec().catch(() => undefined);
+        await other.ping();
+        return seen;
+      };
+      for (const batch of [other.pipeline(reads), other.multi(reads)])
+        assert.deepEqual(await repliesTo(batch), ['yes', null, 'WRONGTYPE']);
+      assert.deepEqual(await repliesTo(other.multi().get('hit').call('get')), ['EXECABORT', 'ERR']);
+      await other.watch('hit');
+      await other.set('hit', 'yes');
+      assert.deepEqual(await repliesTo(other.multi().get('hit')), [null]);
+    });
+  }
 
   it('publishes the commands of clients that connected before the subscription', async () => {
     const seen = [];

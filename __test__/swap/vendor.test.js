@@ -196,7 +196,8 @@ describe('redis-native swap --vendor', () => {
     fs.writeFileSync(path.join(indirect, 'package.json'), '{}');
     const output = await swap(dir, '--dry-run');
     assert.match(output, /WARNING Redis spans from dd-trace, @opentelemetry\/instrumentation-ioredis stop/);
-    assert.ok(output.includes(`require('${HELPERS}/telemetry').instrument(`), output);
+    const options = '{ tracerProvider, metrics: false, requireParentSpan: true }';
+    assert.ok(output.includes(`require('${HELPERS}/telemetry').instrument(${options})`), output);
     assert.doesNotMatch(await swap(makeApp('untraced', {}), '--dry-run'), /spans/);
   });
 

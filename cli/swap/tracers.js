@@ -19,7 +19,16 @@ const TRACERS = [
 ];
 
 /** After the swap, the app can require this package only under the name of the helpers. */
-const INSTRUMENT = `require('${HELPERS}/telemetry').instrument({ metrics: false });`;
+const INSTRUMENT = `require('${HELPERS}/telemetry').instrument`;
+
+const OPEN_TELEMETRY_CODE = [`${INSTRUMENT}({ metrics: false, requireParentSpan: true });`];
+
+/** dd-trace may register its provider with an older copy of `@opentelemetry/api`, which a newer one ignores. */
+const DATADOG_CODE = [
+  "const tracerProvider = new (require('dd-trace').init().TracerProvider)();",
+  'tracerProvider.register();',
+  `${INSTRUMENT}({ tracerProvider, metrics: false, requireParentSpan: true });`
+];
 
 /**
  * @param {string} dir of the app
@@ -34,8 +43,7 @@ function checkTracers(dir) {
     `Redis spans from ${found.join(', ')} stop with the swap, because they come from a patch of ioredis. ` +
     'This package creates spans through OpenTelemetry. To keep them, depend on @opentelemetry/api, and run ' +
     'this after the tracer has registered its OpenTelemetry provider:';
-  const register = "new (require('dd-trace').init().TracerProvider)().register();";
-  return { warning, code: found.includes('dd-trace') ? [register, INSTRUMENT] : [INSTRUMENT] };
+  return { warning, code: found.includes('dd-trace') ? DATADOG_CODE : OPEN_TELEMETRY_CODE };
 }
 
 module.exports = { checkTracers };

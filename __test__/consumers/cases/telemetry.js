@@ -1,6 +1,11 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const http = require('node:http');
+const { HELPERS } = require('../../../cli/swap/names');
+const { checkTracers } = require('../../../cli/swap/tracers');
+const { textOf } = require('../pages');
 const { createProject, run, write } = require('../project');
 
 /** @typedef {import('../index').Context} Context */
@@ -63,4 +68,59 @@ async function openTelemetry({ registry, version, servers }) {
   });
 }
 
-module.exports = [{ name: "OpenTelemetry's SDK", try: openTelemetry }];
+/** This dd-trace installs its own, older copy of the API. */
+const DATADOG = { '@opentelemetry/api': '1.10.0', 'dd-trace': '6.24.0' };
+
+/** dd-trace sends nothing but traces. */
+const ONLY_TRACES = {
+  DD_CRASHTRACKING_ENABLED: 'false',
+  DD_INSTRUMENTATION_TELEMETRY_ENABLED: 'false',
+  DD_REMOTE_CONFIGURATION_ENABLED: 'false'
+};
+
+const TRACED_CALL = `
+const client = new (require('${NAME}').Redis)(JSON.parse(process.argv[2]));
+client.zcard('background')
+  .then(() => require('dd-trace').trace('incoming-call', () => client.hstrlen('call', 'from')))
+  .finally(() => client.disconnect());
+`;
+
+/**
+ * Runs an app with these lines at its start.
+ * @param {string} folder
+ * @param {string} lines
+ * @param {object} server
+ * @returns {Promise<string>} what a Datadog agent has received
+ */
+async function tracesOf(folder, lines, server) {
+  let received = '';
+  const agent = http.createServer(async (request, response) => {
+    for await (const chunk of request) received += chunk.toString('latin1');
+    response.end('{}');
+  });
+  await once(agent.listen(0, '127.0.0.1'), 'listening');
+  const { port } = /** @type {import('node:net').AddressInfo} */ (agent.address());
+  write(folder, 'app.js', lines + TRACED_CALL);
+  const env = { ...ONLY_TRACES, DD_TRACE_AGENT_URL: `http://127.0.0.1:${port}` };
+  await run(folder, [process.execPath, 'app.js', JSON.stringify(server)], env).finally(() => agent.close());
+  return received;
+}
+
+/** @param {Context} context */
+async function datadog({ registry, version, servers }) {
+  const folder = createProject(registry, { dependencies: { [NAME]: version, ...DATADOG } });
+  await run(folder, ['npm', 'install']);
+  const [ofPage] = /const tracer = require\('dd-trace'\)[^`]*/.exec(textOf('docs/observability.md')) ?? [];
+  const ofSwap = checkTracers(folder)?.code.join('\n').replace(HELPERS, NAME);
+  for (const lines of [ofPage, ofSwap]) {
+    assert.ok(lines);
+    const traces = await tracesOf(folder, lines, servers.plain);
+    assert.match(traces, /HSTRLEN/);
+    assert.doesNotMatch(traces, /ZCARD/);
+  }
+}
+
+module.exports = [
+  { name: "OpenTelemetry's SDK", try: openTelemetry },
+  { name: 'Datadog, with the lines of the manual and of swap', try: datadog }
+];
