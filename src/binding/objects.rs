@@ -3,9 +3,9 @@
 
 use super::options::NativeAddress;
 use crate::address::Address;
-use crate::outbox::{FailoverReport, Notice, Server};
+use crate::outbox::{FailoverReport, IdentityCheck, Notice, Server};
 use crate::session::SessionHandle;
-use crate::tls::{IdentityCheck, TlsContext};
+use crate::tls::TlsContext;
 use napi::Result;
 use napi::bindgen_prelude::{Buffer, Env, Function, Object};
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 mod notice;
 mod report;
 
-pub use notice::{Notice, Server};
+pub use notice::{IdentityCheck, Notice, Server};
 pub use report::{CommandCounts, FailoverReport, ReplayCounts, Step};
 
 use crate::resp::Tape;

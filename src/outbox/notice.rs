@@ -4,8 +4,8 @@ use super::FailoverReport;
 use crate::address::Address;
 use crate::error::Error;
 use crate::time::Millis;
-use crate::tls::IdentityCheck;
 use std::fmt::Display;
+use tokio::sync::mpsc;
 
 #[derive(Debug, Clone)]
 pub enum Notice {
@@ -40,6 +40,18 @@ pub enum Notice {
 pub enum Server {
     Node,
     Sentinel,
+}
+
+/// Asks the application's `checkServerIdentity` about a server whose chain is trusted.
+#[derive(Debug, Clone)]
+pub struct IdentityCheck {
+    pub server: Server,
+    /// The `servername` option, or else the host.
+    pub name: String,
+    /// The server's certificate and its issuers, in DER.
+    pub chain: Vec<Vec<u8>>,
+    /// Takes the reason if the server is rejected.
+    pub respond: mpsc::UnboundedSender<Option<String>>,
 }
 
 impl Notice {

@@ -12,7 +12,7 @@ use super::options::{TlsFiles, TlsOptions};
 use super::trust::TrustedCas;
 use crate::address::Address;
 use crate::error::Error;
-use crate::outbox::{Notice, Server};
+use crate::outbox::{IdentityCheck, Notice, Server};
 use crate::sync::Lock;
 use rustls::client::Resumption;
 use rustls::pki_types::{ServerName, UnixTime};
@@ -25,18 +25,6 @@ use tokio::task::spawn_blocking;
 
 /// Passes a warning or a request to the application.
 pub type Notify = Box<dyn Fn(Notice) + Send + Sync>;
-
-/// Asks the application's `checkServerIdentity` about a server whose chain is trusted.
-#[derive(Debug, Clone)]
-pub struct IdentityCheck {
-    pub server: Server,
-    /// The `servername` option, or else the host.
-    pub name: String,
-    /// The server's certificate and its issuers, in DER.
-    pub chain: Vec<Vec<u8>>,
-    /// Takes the reason if the server is rejected.
-    pub respond: mpsc::UnboundedSender<Option<String>>,
-}
 
 pub struct TlsContext {
     /// The options, without the parts that are read from files.

@@ -16,7 +16,7 @@ mod trust;
 mod verifier;
 
 pub use certificate::Certificate;
-pub use context::{IdentityCheck, TlsContext};
+pub use context::TlsContext;
 pub use errors::{handshake_error, handshake_timed_out, plain_text};
 pub use openssl::{Chain, ChainError, Flaw, KeyType, OpenSsl, Scheme};
 pub use options::{TlsFiles, TlsOptions};

@@ -3,10 +3,13 @@
 //!
 //! `src/binding/openssl` implements it. All certificates and keys are in DER.
 
-use super::trust::Cas;
 use rustls::SignatureScheme;
 use rustls::pki_types::CertificateDer;
 use std::fmt::Debug;
+use std::sync::Arc;
+
+/// Each certificate is followed by its trust settings, if it has any.
+pub type Cas = Arc<[CertificateDer<'static>]>;
 
 pub trait OpenSsl: Debug + Send + Sync {
     /// Verifies a server's chain as `node:tls` does: signatures, dates, constraints, purpose, trust settings and key

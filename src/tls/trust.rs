@@ -1,7 +1,7 @@
 //! The CAs that a client trusts, and the chains that were recently accepted with them.
 
 use super::certificate::Certificate;
-use super::openssl::Chain;
+use super::openssl::{Cas, Chain};
 use super::pem;
 use crate::error::Error;
 use crate::sync::Lock;
@@ -12,9 +12,6 @@ use std::sync::{Arc, Mutex};
 
 /// Enough for the nodes and Sentinels of several deployments.
 const MAX_ACCEPTED_CHAINS: usize = 32;
-
-/// Each certificate is followed by its trust settings, if it has any.
-pub type Cas = Arc<[CertificateDer<'static>]>;
 
 /// A list of CAs. Clones share it, so that all clients follow a change of the default CAs.
 #[derive(Debug, Clone, Default)]
