@@ -2,6 +2,8 @@
 
 // Calls the application's `checkServerIdentity` with the arguments that Node.js passes.
 
+const { identityCheckOf } = require('../connection/native/tls-defaults');
+
 /**
  * Converts a chain to the form of `socket.getPeerCertificate(true)`. The addon has found the issuers by name, so
  * one is linked only if it has made the signature.
@@ -28,7 +30,7 @@ function checkIdentity(options, { sentinels, name, chain, respond }) {
   const option = sentinels ? 'sentinelTLS' : 'tls';
   let rejection;
   try {
-    rejection = /** @type {any} */ (options[option]).checkServerIdentity(name, peerCertificate(chain));
+    rejection = identityCheckOf(options[option]).call(options[option], name, peerCertificate(chain));
   } catch (error) {
     rejection = error || true;
   }

@@ -5,26 +5,45 @@
 const fs = require('node:fs');
 const path = require('node:path');
 
-/** These are OpenSSL's default paths in common Linux distributions. */
-const FILES = ['/etc/ssl/cert.pem', '/usr/lib/ssl/cert.pem', '/etc/pki/tls/cert.pem'];
-const FOLDERS = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
+/** The default paths of the OpenSSL in Node.js, and those of a shared OpenSSL in common Linux distributions. */
+const OPENSSL_FOLDERS = /** @type {any} */ (process.config).variables?.node_shared_openssl
+  ? ['/etc/ssl', '/usr/lib/ssl', '/etc/pki/tls']
+  : ['/etc/ssl'];
 
 /** In a certificate folder, OpenSSL reads only files that are named after a subject hash. */
 const HASHED_NAME = /^[0-9a-f]{8}\.\d+$/;
 
-const PLAIN_CERTIFICATE = /-----BEGIN (?:X509 )?CERTIFICATE-----[^-]+-----END [^-]+-----/g;
+const CERTIFICATE = /^-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END [^-]+-----/gm;
 
-/** @param {string} flag */
-function hasFlag(flag) {
-  const given = [...process.execArgv, ...(process.env.NODE_OPTIONS ?? '').split(/\s+/)];
-  return given.some((word) => word.replaceAll('_', '-') === flag);
+/** Some distributions build Node.js so that it uses OpenSSL's store by default. */
+const IS_BUILT_FOR_OPENSSL_STORE = Boolean(
+  /** @type {any} */ (process.config).target_defaults?.defines?.includes('NODE_OPENSSL_CERT_STORE')
+);
+
+/**
+ * Returns a variable as Node.js has read it at startup, before the application or dotenv could change it. Only Linux
+ * keeps that value.
+ * @param {string} name
+ */
+function variableAtStart(name) {
+  const [environment] = read('/proc/self/environ');
+  if (environment === undefined) return process.env[name];
+  const entry = environment.split('\0').find((one) => one.startsWith(`${name}=`));
+  return entry?.slice(name.length + 1);
 }
 
-/** Node.js uses OpenSSL's store if a flag says so, or if it was built that way, as in some distributions. */
-function usesOpenssl() {
-  if (hasFlag('--use-openssl-ca')) return true;
-  const built = /** @type {any} */ (process.config).target_defaults?.defines ?? [];
-  return built.includes('NODE_OPENSSL_CERT_STORE') && !hasFlag('--use-bundled-ca');
+/** The flags of this process, of which the last one counts. */
+function flags() {
+  const hasEnvFile = process.execArgv.some((flag) => flag.startsWith('--env-file'));
+  const options = variableAtStart('NODE_OPTIONS') ?? (hasEnvFile ? process.env.NODE_OPTIONS : undefined);
+  return [...(options ?? '').split(/[\s"]+/), ...process.execArgv].map((flag) => flag.replaceAll('_', '-'));
+}
+
+function usesOpensslStore() {
+  const flag = flags()
+    .filter((one) => /^--(?:(?:no-)?use-openssl|use-bundled)-ca$/.test(one))
+    .at(-1);
+  return flag ? flag === '--use-openssl-ca' : IS_BUILT_FOR_OPENSSL_STORE;
 }
 
 /**
@@ -33,7 +52,7 @@ function usesOpenssl() {
  */
 function read(file) {
   try {
-    return file ? [fs.readFileSync(file, 'latin1')] : [];
+    return file ? [fs.readFileSync(file, 'utf8')] : [];
   } catch {
     return [];
   }
@@ -51,22 +70,66 @@ function readFolder(folder) {
   }
 }
 
-function opensslCaCertificates() {
+function opensslStore() {
   const { SSL_CERT_FILE, SSL_CERT_DIR } = process.env;
-  const files = SSL_CERT_FILE ? [SSL_CERT_FILE] : FILES;
-  const folders = SSL_CERT_DIR ? SSL_CERT_DIR.split(path.delimiter) : FOLDERS;
+  const defaults = (/** @type {string} */ name) => OPENSSL_FOLDERS.map((folder) => path.join(folder, name));
+  const files = SSL_CERT_FILE === undefined ? defaults('cert.pem') : [SSL_CERT_FILE];
+  const folders = SSL_CERT_DIR?.split(path.delimiter) ?? defaults('certs');
   return [...files.flatMap(read), ...folders.flatMap(readFolder)];
 }
 
-/** Node.js reads only plain certificates from this file, and none with trust settings. */
-const extraCaCertificates = () =>
-  read(process.env.NODE_EXTRA_CA_CERTS).flatMap((text) => text.match(PLAIN_CERTIFICATE) ?? []);
+/** For Node.js before 22.15, which does not report its CAs. */
+function findCas() {
+  const base = usesOpensslStore() ? opensslStore() : require('node:tls').rootCertificates;
+  // From this file, Node.js reads no certificate with trust settings.
+  const extra = read(variableAtStart('NODE_EXTRA_CA_CERTS'));
+  return [...base, ...extra.map((text) => text.replaceAll('TRUSTED CERTIFICATE', 'SKIPPED'))];
+}
 
 /**
- * The list at the first call, and what Node.js reported then. Node.js also reads its files only once.
+ * Tests whether Node.js trusts a CA of OpenSSL's store that it does not report. A context looks up the issuer of its own
+ * certificate among the default CAs, and nothing else shows whether `tls.setDefaultCACertificates` has removed them.
+ * @param {string[]} store
+ * @param {readonly string[]} reported
+ */
+function isStoreInUse(store, reported) {
+  const known = reported.join('').replace(/\s/g, '');
+  const hasUnreportedIssuer = (/** @type {string} */ cert) => {
+    try {
+      const issuer = require('node:tls').createSecureContext({ cert }).context.getIssuer();
+      return Boolean(issuer) && !known.includes(issuer.toString('base64'));
+    } catch {
+      // The certificate is damaged, or too weak for a context.
+      return false;
+    }
+  };
+  return store.some((text) => text.match(CERTIFICATE)?.some(hasUnreportedIssuer));
+}
+
+/**
+ * Adds what Node.js trusts but does not report: OpenSSL's store, and NODE_EXTRA_CA_CERTS if the variable was removed
+ * after the start. Neither counts after `tls.setDefaultCACertificates`.
+ * @param {readonly string[]} reported
+ * @returns {readonly string[]}
+ */
+function completeCas(reported) {
+  const tls = /** @type {any} */ (require('node:tls'));
+  const extra = tls.getCACertificates('extra');
+  // A list that the application has set is reported in another order and format.
+  const isOriginal = tls.rootCertificates.every(
+    (/** @type {string} */ ca, /** @type {number} */ n) => ca === reported[n]
+  );
+  if (isOriginal) return [...new Set([...(usesOpensslStore() ? opensslStore() : reported), ...extra])];
+  if (reported.length > extra.length) return reported;
+  const store = opensslStore();
+  return isStoreInUse(store, reported) ? [...store, ...extra] : reported;
+}
+
+/**
+ * The last result, and what Node.js reported then. Node.js also reads its files only once.
  * @type {{list: readonly string[], reported?: readonly string[]} | undefined}
  */
-let initial;
+let last;
 
 /**
  * Returns the certificates as PEM, and the same array until they change. Node.js itself warns about unreadable files
@@ -74,15 +137,10 @@ let initial;
  * @returns {readonly string[]}
  */
 function defaultCaCertificates() {
-  const tls = /** @type {any} */ (require('node:tls'));
-  // This function exists since Node.js 22.15. It honours --use-system-ca and `tls.setDefaultCACertificates`, but does
-  // not list the store of OpenSSL.
-  const reported = tls.getCACertificates?.('default');
-  if (!initial) {
-    const base = usesOpenssl() ? opensslCaCertificates() : !reported && tls.rootCertificates;
-    initial = { list: base ? [...base, ...extraCaCertificates()] : reported, reported };
-  }
-  return reported === initial.reported ? initial.list : reported;
+  const reported = /** @type {any} */ (require('node:tls')).getCACertificates?.('default');
+  if (!last) last = { list: reported ? completeCas(reported) : findCas(), reported };
+  else if (reported !== last.reported) last = { list: reported, reported };
+  return last.list;
 }
 
 exports.defaultCaCertificates = defaultCaCertificates;

@@ -60,6 +60,10 @@ pub struct NativeTls {
     pub asks_identity: bool,
     /// The security level of OpenSSL, unless it is the default.
     pub security_level: Option<u8>,
+    /// The IANA numbers of the allowed cipher suites, unless all are.
+    pub cipher_suites: Option<Vec<u16>>,
+    /// The IANA numbers of the allowed groups for the key exchange, unless all are.
+    pub groups: Option<Vec<u16>>,
     /// Whether TLS 1.2 is allowed.
     pub tls12: bool,
     /// Whether TLS 1.3 is allowed.
@@ -261,6 +265,8 @@ fn context(tls: NativeTls) -> Result<Arc<TlsContext>, Error> {
         reject_unauthorized: tls.reject_unauthorized,
         asks_identity: tls.asks_identity,
         security_level: tls.security_level,
+        cipher_suites: tls.cipher_suites,
+        groups: tls.groups,
         tls12: tls.tls12,
         tls13: tls.tls13,
     };

@@ -2,12 +2,8 @@
 
 use der::asn1::{AnyRef, GeneralizedTime, UtcTime};
 use der::{Decode, Reader, SliceReader, Tagged};
-use rustls::pki_types::CertificateDer;
 use std::fmt;
 use std::net::IpAddr;
-
-/// Ends the search in a set of CAs that have signed each other.
-const MAX_CHAIN_LENGTH: usize = 10;
 
 pub const SECONDS_PER_DAY: u64 = 24 * 60 * 60;
 
@@ -69,13 +65,8 @@ impl<'a> Certificate<'a> {
 
     /// The common names in the subject.
     pub fn common_names(&self) -> Vec<String> {
-        let sets = elements(self.subject).unwrap_or_default();
-        let attributes = sets.into_iter().filter_map(elements).flatten().filter_map(elements);
-        let common_name = |attribute: Vec<&[u8]>| match attribute[..] {
-            [COMMON_NAME, name] => contents(name).map(text),
-            _ => None,
-        };
-        attributes.filter_map(common_name).collect()
+        let common_names = attributes(self.subject).filter(|&(kind, _)| kind == COMMON_NAME);
+        common_names.map(|(_, name)| text(name)).collect()
     }
 
     /// The DNS names and IP addresses in `subjectAltName`. Returns `None` if the extensions are malformed.
@@ -102,23 +93,19 @@ impl<'a> Certificate<'a> {
     }
 }
 
-/// The first certificate of `sent`, followed by its issuers as far as they are found by name.
-///
-/// A trusted CA is preferred to one that was sent along. A renewed CA often keeps its name, so the one that expires last
-/// is chosen.
-pub fn with_issuers<'a>(
-    sent: &'a [CertificateDer<'_>],
-    trusted: &'a [CertificateDer<'_>],
-) -> Vec<Certificate<'a>> {
-    let (sent, trusted) = (Certificate::parse_all(sent), Certificate::parse_all(trusted));
-    let issuer_of = |issued: &Certificate<'a>| {
-        let find_in = |candidates: &[Certificate<'a>]| {
-            let named = candidates.iter().filter(|candidate| candidate.subject == issued.issuer);
-            named.max_by_key(|candidate| candidate.not_after).copied()
-        };
-        find_in(&trusted).or_else(|| find_in(&sent)).filter(|_| issued.issuer != issued.subject)
-    };
-    std::iter::successors(sent.first().copied(), issuer_of).take(MAX_CHAIN_LENGTH).collect()
+/// Compares two subjects or issuers. As in OpenSSL, the case and the string type of their values do not matter.
+pub fn is_same_name(one: &[u8], other: &[u8]) -> bool {
+    let lowercase = |name| attributes(name).map(|(kind, value)| (kind, value.to_ascii_lowercase()));
+    one == other || (one.len() == other.len() && lowercase(one).eq(lowercase(other)))
+}
+
+/// The object identifier and the value of each attribute in a subject or issuer.
+fn attributes(name: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> {
+    let sets = elements(name).unwrap_or_default();
+    sets.into_iter().filter_map(elements).flatten().filter_map(|attribute| {
+        let [kind, value] = elements(attribute)?[..] else { return None };
+        Some((kind, contents(value)?))
+    })
 }
 
 /// The first DER element of the input.

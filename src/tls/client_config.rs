@@ -1,7 +1,8 @@
 //! Creates the rustls configuration from the TLS options.
 
-use super::certificate::{Certificate, with_issuers};
+use super::certificate::{Certificate, is_same_name};
 use super::expiry::{CertificateKind, ChainDates, chain_dates};
+use super::issuers::{lasting_chain, presented_chain};
 use super::openssl::{OpenSsl, Scheme};
 use super::options::TlsOptions;
 use super::pem;
@@ -9,11 +10,11 @@ use super::trust::TrustedCas;
 use super::verifier::{AcceptAny, Verifier};
 use crate::error::Error;
 use rustls::client::danger::ServerCertVerifier;
-use rustls::crypto::ring;
+use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::{CertifiedKey, Signer, SigningKey, SingleCertAndKey};
 use rustls::version::{TLS12, TLS13};
-use rustls::{ClientConfig, SignatureAlgorithm, SignatureScheme};
+use rustls::{ClientConfig, SignatureAlgorithm, SignatureScheme, SupportedProtocolVersion};
 use std::fmt;
 use std::sync::Arc;
 use zeroize::Zeroizing;
@@ -22,7 +23,6 @@ use zeroize::Zeroizing;
 pub struct Loaded {
     pub config: Arc<ClientConfig>,
     pub verifier: Arc<dyn ServerCertVerifier>,
-    /// Empty with `rejectUnauthorized: false`.
     pub trusted: TrustedCas,
     pub client_dates: ChainDates,
 }
@@ -33,11 +33,14 @@ pub fn load(
     default_cas: &TrustedCas,
     openssl: Option<&'static dyn OpenSsl>,
 ) -> Result<Loaded, Error> {
-    let provider = Arc::new(ring::default_provider());
+    let versions = [options.tls12.then_some(&TLS12), options.tls13.then_some(&TLS13)];
+    let versions: Vec<_> = versions.into_iter().flatten().collect();
+    let provider = Arc::new(provider(options, &versions)?);
     let algorithms = provider.signature_verification_algorithms;
     let trusted = match &options.ca {
-        _ if !options.reject_unauthorized => TrustedCas::default(),
-        Some(texts) => TrustedCas::from_pem(texts)?,
+        Some(texts) if options.reject_unauthorized => TrustedCas::from_pem(texts)?,
+        // The CAs only complete the client's chain.
+        Some(texts) => TrustedCas::from_pem(texts).unwrap_or_default(),
         None => default_cas.clone(),
     };
     let verifier: Arc<dyn ServerCertVerifier> = if options.reject_unauthorized {
@@ -47,8 +50,6 @@ pub fn load(
     } else {
         Arc::new(AcceptAny(algorithms))
     };
-    let versions = [options.tls12.then_some(&TLS12), options.tls13.then_some(&TLS13)];
-    let versions: Vec<_> = versions.into_iter().flatten().collect();
     let builder = ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(&versions)
         .map_err(|error| Error::configuration(format!("tls: {error}")))?
@@ -56,17 +57,52 @@ pub fn load(
         .with_custom_certificate_verifier(Arc::clone(&verifier));
     let (config, client_dates) = match (&options.cert, &options.key) {
         (Some(cert), Some(key)) => {
-            let identity = client_identity(cert, key, openssl)?;
-            let dates = chain_dates(
-                CertificateKind::Client,
-                &with_issuers(&identity.cert, &trusted.current()),
-            );
+            let (mut identity, cas) = (client_identity(cert, key, openssl)?, trusted.current());
+            // As in OpenSSL, a certificate that is given without a chain gets one from the CAs.
+            if identity.cert.len() == 1 {
+                identity.cert.extend(intermediates(&identity.cert, &cas, openssl));
+            }
+            let dates =
+                chain_dates(CertificateKind::Client, &lasting_chain(&identity.cert, &cas, openssl));
             (builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity))), dates)
         }
         (None, None) => (builder.with_no_client_auth(), Vec::new()),
         _ => return Err(Error::configuration("tls.cert and tls.key go together; one is missing")),
     };
     Ok(Loaded { config: Arc::new(config), verifier, trusted, client_dates })
+}
+
+/// The algorithms of rustls that the defaults of Node.js allow.
+fn provider(
+    options: &TlsOptions,
+    versions: &[&SupportedProtocolVersion],
+) -> Result<CryptoProvider, Error> {
+    let allows = |list: &Option<Vec<u16>>, id: u16| list.as_ref().is_none_or(|it| it.contains(&id));
+    let mut provider = ring::default_provider();
+    provider.cipher_suites.retain(|it| {
+        versions.contains(&it.version()) && allows(&options.cipher_suites, it.suite().into())
+    });
+    provider.kx_groups.retain(|it| allows(&options.groups, it.name().into()));
+    let why = if provider.cipher_suites.is_empty() {
+        "--tls-cipher-list or tls.DEFAULT_CIPHERS allows no cipher suite of this client: \
+        add one with ECDHE and AES-GCM or ChaCha20"
+    } else if provider.kx_groups.is_empty() {
+        "tls.DEFAULT_ECDH_CURVE allows no curve of this client: add X25519, P-256 or P-384"
+    } else {
+        return Ok(provider);
+    };
+    Err(unusable("tls", why))
+}
+
+/// The issuers of a certificate without the root, which a server must have itself.
+fn intermediates(
+    own: &[CertificateDer<'_>],
+    cas: &[CertificateDer<'_>],
+    openssl: Option<&dyn OpenSsl>,
+) -> Vec<CertificateDer<'static>> {
+    let mut chain = presented_chain(own, cas, openssl);
+    chain.pop_if(|last| is_same_name(last.subject, last.issuer));
+    chain.iter().skip(1).map(|ca| ca.der.to_vec().into()).collect()
 }
 
 fn client_identity(

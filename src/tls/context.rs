@@ -3,13 +3,13 @@
 //! Certificates and keys may be renewed while a client runs, so their files are read again for each new connection.
 //! If the new contents cannot be used, the previous ones stay in use.
 
-use super::certificate::with_issuers;
 use super::client_config::{Loaded, load};
 use super::errors::{explain, failed};
 use super::expiry::{CertificateKind, Expiry, chain_dates};
+use super::issuers::{lasting_chain, presented_chain};
 use super::openssl::OpenSsl;
 use super::options::{TlsFiles, TlsOptions};
-use super::trust::TrustedCas;
+use super::trust::{TrustedCas, check_complete};
 use crate::address::Address;
 use crate::error::Error;
 use crate::outbox::{IdentityCheck, Notice, Server};
@@ -55,6 +55,10 @@ impl TlsContext {
         default_cas: TrustedCas,
         openssl: Option<&'static dyn OpenSsl>,
     ) -> Result<Self, Error> {
+        // `names.rs` has the rules for host names and addresses. Node.js decides about others, such as a wildcard.
+        let is_unusual = |name: &str| ServerName::try_from(name).is_err();
+        options.asks_identity |=
+            options.reject_unauthorized && options.server_name.as_deref().is_some_and(is_unusual);
         let state = Mutex::new(State {
             loaded: load(&options, &default_cas, openssl)?,
             contents_hash: hash(&options),
@@ -114,6 +118,9 @@ impl TlsContext {
     fn read_files(&self) -> Result<TlsOptions, Error> {
         let mut options = self.options.clone();
         if let Some(ca) = read_file(self.files.ca.as_ref(), "tls.ca")? {
+            if options.reject_unauthorized {
+                check_complete(&ca)?;
+            }
             options.ca = Some(vec![ca]);
         }
         options.cert = read_file(self.files.cert.as_ref(), "tls.cert")?.or(options.cert);
@@ -137,12 +144,16 @@ impl TlsContext {
     }
 
     /// The name that the certificate of `host` must contain.
+    fn expected_name<'a>(&'a self, host: &'a str) -> &'a str {
+        self.options.server_name.as_deref().unwrap_or_else(|| without_zone(host))
+    }
+
+    /// The name for the handshake with `host`. A `servername` that is no host name cannot be sent, so the host is.
     pub fn name_for(&self, host: &str) -> Result<ServerName<'static>, Error> {
-        // A certificate has no IPv6 zone: it contains `fe80::1` for `fe80::1%eth0`.
-        let bare = host.split_once('%').map_or(host, |(ip, _)| ip);
-        let name = self.options.server_name.as_deref().unwrap_or(bare);
-        ServerName::try_from(name.to_owned())
-            .map_err(|_| Error::tls(format!("{name} cannot be the name in a certificate")))
+        let parse = |name: &str| ServerName::try_from(name.to_owned());
+        parse(self.expected_name(host))
+            .or_else(|_| parse(without_zone(host)))
+            .map_err(|_| Error::tls(format!("{host} cannot be the name in a certificate")))
     }
 
     /// Completes the verification of a server after the handshake. Nothing may be sent to it before this succeeds.
@@ -182,8 +193,9 @@ impl TlsContext {
         }
         let (respond, mut response) = mpsc::unbounded_channel();
         let trusted = self.state().loaded.trusted.current();
-        let chain = with_issuers(sent, &trusted).iter().map(|it| it.der.to_vec()).collect();
-        let check = IdentityCheck { server, name: name.to_str().into_owned(), chain, respond };
+        let chain = presented_chain(sent, &trusted, self.openssl);
+        let chain = chain.iter().map(|it| it.der.to_vec()).collect();
+        let check = IdentityCheck { server, name: self.expected_name(host).into(), chain, respond };
         self.notify(Notice::Identity(Box::new(check)));
         let rejection =
             response.recv().await.ok_or_else(|| failed(host, "the client is closed"))?;
@@ -204,7 +216,7 @@ impl TlsContext {
             let sent = connection.peer_certificates().unwrap_or_default();
             dates = chain_dates(
                 CertificateKind::Server,
-                &with_issuers(sent, &loaded.trusted.current()),
+                &lasting_chain(sent, &loaded.trusted.current(), self.openssl),
             );
         }
         expiry.servers.insert(server.clone(), dates);
@@ -237,6 +249,11 @@ impl TlsContext {
     pub fn expiry_dates(&self) -> Vec<(CertificateKind, u64)> {
         self.state().expiry.certificates().map(|(kind, not_after, _)| (kind, not_after)).collect()
     }
+}
+
+/// A certificate has no IPv6 zone: it contains `fe80::1` for `fe80::1%eth0`.
+fn without_zone(host: &str) -> &str {
+    host.split_once('%').map_or(host, |(ip, _)| ip)
 }
 
 fn read_file(file: Option<&PathBuf>, option: &str) -> Result<Option<Vec<u8>>, Error> {

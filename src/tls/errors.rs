@@ -113,7 +113,7 @@ pub fn explain(error: &rustls::Error) -> String {
         rustls::Error::AlertReceived(AlertDescription::HandshakeFailure) => format!(
             "the server refused the handshake (HandshakeFailure): it may require a client certificate, \
             or share no cipher with this client, which needs ECDHE (X25519, P-256 or P-384) \
-            with AES-GCM or ChaCha20; {NEEDS_TLS13}"
+            with AES-GCM or ChaCha20, as far as --tls-cipher-list allows them; {NEEDS_TLS13}"
         ),
         rustls::Error::PeerMisbehaved(PeerMisbehaved::SignedKxWithWrongAlgorithm) => {
             format!("the server's key type is not supported with TLS 1.2: {NEEDS_TLS13}")

@@ -8,6 +8,7 @@ mod client_config;
 mod context;
 mod errors;
 mod expiry;
+mod issuers;
 mod names;
 mod openssl;
 mod options;

@@ -16,6 +16,9 @@ pub trait OpenSsl: Debug + Send + Sync {
     /// strength. Unlike there, a trusted CA need not be a root, and its own dates and key usage are not checked.
     fn verify_chain<'a>(&self, chain: &'a Chain) -> Result<(), ChainError<'a>>;
 
+    /// True if a certificate was signed with the key of `issuer`.
+    fn has_signed(&self, issuer: &[u8], certificate: &[u8]) -> bool;
+
     /// True if a handshake signature was made with the key of the certificate.
     fn verify_signature(
         &self,

@@ -20,6 +20,10 @@ pub struct TlsOptions {
     pub asks_identity: bool,
     /// The security level of OpenSSL; `None` for its default.
     pub security_level: Option<u8>,
+    /// The IANA numbers of the allowed cipher suites; `None` for all.
+    pub cipher_suites: Option<Vec<u16>>,
+    /// The IANA numbers of the allowed groups for the key exchange; `None` for all.
+    pub groups: Option<Vec<u16>>,
     /// Whether TLS 1.2 is allowed.
     pub tls12: bool,
     /// Whether TLS 1.3 is allowed.

@@ -2,7 +2,7 @@
 
 use super::certificate::Certificate;
 use super::openssl::{Cas, Chain};
-use super::pem;
+use super::pem::{Bundle, NO_CERTIFICATE};
 use crate::error::Error;
 use crate::sync::Lock;
 use rustls::pki_types::CertificateDer;
@@ -18,20 +18,21 @@ const MAX_ACCEPTED_CHAINS: usize = 32;
 pub struct TrustedCas(Arc<Mutex<Cas>>);
 
 impl TrustedCas {
-    /// Reads the `ca` option.
+    /// Reads the `ca` option. As in Node.js, an entry need not contain a certificate, but one of them must.
     pub fn from_pem(texts: &[Vec<u8>]) -> Result<Self, Error> {
-        let unusable = |why| Error::configuration(format!("tls.ca: {why}"));
-        let lists = texts.iter().map(|text| pem::trusted_certificates(text).map_err(unusable));
-        let cas = lists.collect::<Result<Vec<_>, _>>()?.concat();
+        let bundles: Vec<_> = texts.iter().map(|text| Bundle::read_or_repair(text)).collect();
+        let damage = bundles.iter().find_map(|bundle| bundle.damage);
+        let cas: Cas = bundles.into_iter().flat_map(|bundle| bundle.certificates).collect();
         if !cas.iter().any(|der| Certificate::parse(der).is_some()) {
-            return Err(unusable("no usable certificate found"));
+            let none = if cas.is_empty() { NO_CERTIFICATE } else { "no usable certificate found" };
+            return Err(unusable(damage.unwrap_or(none)));
         }
-        Ok(Self(Arc::new(Mutex::new(cas.into()))))
+        Ok(Self(Arc::new(Mutex::new(cas))))
     }
 
-    /// Replaces the list. Texts that are unusable are ignored, because a system's list may contain some.
+    /// Replaces the list with the certificates that Node.js reads from these texts.
     pub fn replace(&self, texts: &[String]) {
-        let lists = texts.iter().filter_map(|text| pem::trusted_certificates(text.as_bytes()).ok());
+        let lists = texts.iter().map(|text| Bundle::read(text.as_bytes()).certificates);
         *self.0.locked() = lists.flatten().collect();
     }
 
@@ -43,6 +44,15 @@ impl TrustedCas {
     pub fn id(&self) -> usize {
         Arc::as_ptr(&self.0).addr()
     }
+}
+
+/// Fails for a CA file that is damaged, for example because it is only half written.
+pub fn check_complete(file: &[u8]) -> Result<(), Error> {
+    Bundle::read_or_repair(file).damage.map_or(Ok(()), |why| Err(unusable(why)))
+}
+
+fn unusable(why: &str) -> Error {
+    Error::configuration(format!("tls.ca: {why}"))
 }
 
 /// OpenSSL 3.0 needs more time to decode a chain than rustls for the rest of a handshake, and hundreds of clients of a

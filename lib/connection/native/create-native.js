@@ -103,7 +103,10 @@ function nativeOptions(options) {
 function createNative(options, batch, tape) {
   const { NativeClient } = loadNative();
   const settings = nativeOptions(options);
-  if ([settings.tls, settings.sentinelTls].some((tls) => tls?.rejectUnauthorized && !tls.ca))
+  // The CAs also complete the chain of a client certificate.
+  if (
+    [settings.tls, settings.sentinelTls].some((tls) => tls && !tls.ca && (tls.rejectUnauthorized || tls.cert))
+  )
     passDefaultCas();
   try {
     return new NativeClient(settings, arena, entries, tape, batch.number);

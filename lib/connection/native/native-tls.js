@@ -5,6 +5,7 @@ const { ConfigurationError, masked } = require('../../options/configuration-erro
 const { TLS } = require('../../options/tls-table');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');
+const { allowedAlgorithms, identityCheckOf, isBuiltInCheck, securityLevel } = require('./tls-defaults');
 
 /** The TLS version names of Node.js, in ascending order. */
 const VERSIONS = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'];
@@ -18,8 +19,8 @@ const PROTOCOLS = { TLS: 'TLSv1.3', SSLv23: 'TLSv1.3', TLSv1_2: 'TLSv1.2' };
  * @param {unknown} value
  */
 function isDefault(name, value) {
-  const { DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, checkServerIdentity } = require('node:tls');
-  const defaults = { ciphers: DEFAULT_CIPHERS, ecdhCurve: DEFAULT_ECDH_CURVE, checkServerIdentity };
+  const { DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE } = require('node:tls');
+  const defaults = { ciphers: DEFAULT_CIPHERS, ecdhCurve: DEFAULT_ECDH_CURVE };
   return Object.hasOwn(defaults, name) && value === /** @type {any} */ (defaults)[name];
 }
 
@@ -29,7 +30,7 @@ const list = (value) => (Array.isArray(value) ? value : [value]);
 /** The addon accepts any encoding and converts it to PEM. @param {unknown} value @returns {string} */
 const pem = (value) =>
   ArrayBuffer.isView(value)
-    ? Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('latin1')
+    ? Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString()
     : String(value);
 
 /**
@@ -41,7 +42,8 @@ const pem = (value) =>
 function contentOf(option, { files = {}, ...given }, part) {
   // As in Node.js, an empty string counts as absent, for example from a variable that is not set.
   const content = Array.isArray(given[part]) ? given[part].filter(Boolean) : given[part];
-  if (content) return content;
+  // An empty list of CAs trusts none, but an empty list of certificates or keys is absent, too.
+  if (content && (part === 'ca' || list(content).length > 0)) return content;
   return files[part] && readPemFile(`option ${option}.files.${part}`, files[part], 'option');
 }
 
@@ -123,12 +125,6 @@ function verifiesCertificates(tls) {
   return false;
 }
 
-/** @returns {number | undefined} the security level of OpenSSL that `--tls-cipher-list` or the application has set */
-function securityLevel() {
-  const level = /^.*@SECLEVEL=([0-5])/.exec(require('node:tls').DEFAULT_CIPHERS)?.[1];
-  return level === undefined ? undefined : Number(level);
-}
-
 /**
  * Converts Node's TLS options. An unsupported option causes an error that names it.
  * @param {'tls' | 'sentinelTLS'} option
@@ -164,8 +160,9 @@ function nativeTls(option, given) {
     keyFile: text(`${option}.files.key`, files.key),
     serverName: text(`${option}.servername`, tls.servername || undefined),
     rejectUnauthorized,
-    asksIdentity: rejectUnauthorized && Boolean(tls.checkServerIdentity),
+    asksIdentity: rejectUnauthorized && !isBuiltInCheck(identityCheckOf(tls)),
     securityLevel: securityLevel(),
+    ...allowedAlgorithms(),
     ...versions(option, tls)
   };
 }

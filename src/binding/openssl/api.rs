@@ -54,6 +54,7 @@ api! {
     X509_get_extended_key_usage(Pointer) -> u32;
     X509_free(Pointer);
     X509_get0_pubkey(Pointer) -> Pointer;
+    X509_verify(Pointer, Pointer) -> c_int;
     X509_check_private_key(Pointer, Pointer) -> c_int;
     X509_STORE_new() -> Pointer;
     X509_STORE_free(Pointer);

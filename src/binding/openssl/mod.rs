@@ -149,6 +149,21 @@ impl OpenSsl for Library {
         self.guarded(|| self.verify(chain)).unwrap_or_else(|| Err(malformed()))
     }
 
+    fn has_signed(&self, issuer: &[u8], certificate: &[u8]) -> bool {
+        let work = || {
+            let (issuer, certificate) = (self.certificate(issuer)?, self.certificate(certificate)?);
+            // SAFETY: the issuer owns the key and outlives its use. The key is checked for null.
+            unsafe {
+                let key = (self.api.X509_get0_pubkey)(issuer.pointer);
+                if key.is_null() {
+                    return None;
+                }
+                check((self.api.X509_verify)(certificate.pointer, key))
+            }
+        };
+        self.guarded(work).is_some()
+    }
+
     fn verify_signature(
         &self,
         certificate: &[u8],
