@@ -47,9 +47,10 @@ const IGNORED = {
 /** These options cause an error, whose message ends with the reason. */
 const REJECTED = {
   pfx: 'pass cert and key in PEM format (openssl pkcs12 -in FILE -nodes)',
-  ciphers: 'the cipher suites are fixed: AES-GCM and ChaCha20-Poly1305 with ephemeral keys',
+  ciphers:
+    'use --tls-cipher-list or tls.DEFAULT_CIPHERS to choose among the suites with ECDHE and AES-GCM or ChaCha20',
   sigalgs: 'the certificate determines the signature algorithms',
-  ecdhCurve: 'the curves are fixed: X25519, P-256 and P-384',
+  ecdhCurve: 'use tls.DEFAULT_ECDH_CURVE to choose among X25519, P-256 and P-384',
   crl: 'revocation lists are not read; remove the CA from the ca option instead',
   secureOptions: 'use minVersion and maxVersion',
   secureContext: 'pass ca, cert and key instead',
