@@ -5,8 +5,7 @@
 
 const { BYTES, MAX_DEADLINE_MS, IDEMPOTENT, SELECT, USER_TIMEOUT } = require('../commands/delivery');
 const { RedisError } = require('../errors');
-const { openClients } = require('../metrics/registry');
-const { coreOf } = require('./handle');
+const { changeTracking } = require('./tracking');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('./routes').Handler} Handler */
@@ -75,66 +74,15 @@ async function authenticate(core, { deadline }, _, args, flags) {
 /** @param {Argument} arg */
 const asText = (arg) => (typeof arg === 'string' ? arg : Buffer.from(arg).toString());
 
-/**
- * The CLIENT TRACKING ON command of a client.
- * @typedef {object} Tracking
- * @property {Argument[]} args
- * @property {number} at the position of the client ID after REDIRECT, or 0 without REDIRECT
- * @property {Core | undefined} listener the client in this process that has that ID
- */
-
-/**
- * The clients that have tracking turned on.
- * @type {Set<Core>}
- */
-const tracked = new Set();
-
 /** @type {Handler} */
 function runClientCommand(core, { deadline }, _, args, flags) {
-  const [subcommand, mode] = args.slice(1, 3).map((arg) => String(arg).toLowerCase());
+  const subcommand = String(args[1]).toLowerCase();
   if (subcommand === 'reply')
     return core.reportUnhandled(Promise.reject(unsupportedCommand('CLIENT REPLY', CLIENT_REPLY_ADVICE)));
   if (subcommand !== 'tracking') return core.sink.request('client', args, flags, deadline);
-  const at = args.findIndex((arg) => String(arg).toLowerCase() === 'redirect') + 1;
-  const listener = at > 0 ? findByClientId(String(args[at])) : undefined;
-  core.setTracking(mode === 'on' ? { args, at, listener } : undefined);
-  if (mode === 'on') tracked.add(core);
-  else tracked.delete(core);
+  changeTracking(core, args);
   return sendStateChange(core, 'client', args, flags, deadline);
 }
-
-/**
- * Turns tracking on again after a reconnect, for this client and for those that redirect their invalidations
- * to it.
- * @param {Core} core
- */
-function restoreTracking(core) {
-  for (const tracker of tracked) {
-    if (tracker.isClosing) tracked.delete(tracker);
-    const { args, at, listener } = tracker.tracking ?? {};
-    if (args === undefined || (tracker !== core && listener !== core)) continue;
-    const clientId = listener && clientIdOf(listener);
-    const command = clientId ? args.with(/** @type {number} */ (at), clientId) : args;
-    tracker.connection
-      .request('client', command, 0, tracker.deadline)
-      .catch((error) => tracker.emitError(error));
-  }
-}
-
-/**
- * @param {string} id
- * @returns {Core | undefined} the client in this process that has this ID
- */
-const findByClientId = (id) =>
-  openClients()
-    .map(coreOf)
-    .find((core) => clientIdOf(core) === id);
-
-/**
- * @param {Core} core
- * @returns {string | undefined} the CLIENT ID of the main connection
- */
-const clientIdOf = ({ connection }) => connection.native.identity()?.[1];
 
 /**
  * @param {string} command
@@ -151,6 +99,5 @@ module.exports = {
   authenticate,
   unsupportedCommand,
   runClientCommand,
-  selectDatabase,
-  restoreTracking
+  selectDatabase
 };

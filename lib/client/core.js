@@ -21,12 +21,13 @@ const { Scripts } = require('./scripts');
 const { lazyConnectSink, rejectingSink, subscriberSink } = require('./sinks');
 const { endUnused, handleNotice, isHandledWhileClosing } = require('./status');
 const { Subscriber } = require('./subscriber');
+const { interruptTracking, servesCache } = require('./tracking');
 const { Watches } = require('./watches');
 
 /** @typedef {import('./blocking').BlockingRedirect} BlockingRedirect */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
 /** @typedef {import('./inline-transaction').InlineTransaction} InlineTransaction */
-/** @typedef {import('./connection-state').Tracking} Tracking */
+/** @typedef {import('./tracking').Tracking} Tracking */
 /** @typedef {import('../types').Notice} Notice */
 
 /**
@@ -60,7 +61,7 @@ class Core {
   #isQuitting = false;
   #isReferenced = true;
   /** The main connection is down. During `quit()`, the status does not show that. */
-  #isConnectionLost = false;
+  #isConnectionLost = true;
   #skipRetryDelay = false;
   #lastWriteMayBeOnAux = false;
   /** @type {Error | undefined} */
@@ -255,6 +256,7 @@ class Core {
   /** @param {Tracking | undefined} tracking */
   setTracking(tracking) {
     this.#tracking = tracking;
+    this.#updateSink();
   }
 
   /** @param {InlineTransaction | undefined} transaction */
@@ -336,6 +338,8 @@ class Core {
     this.subscriber.closedByApplication();
     this.#redirect = undefined;
     this.#transaction = undefined;
+    interruptTracking(this);
+    this.#isConnectionLost = true;
     this.#isQuitting = false;
     this.#isClosing = false;
   }
@@ -407,7 +411,8 @@ class Core {
     if (options.monitor) return rejectingSink(this, 'monitoring');
     if (!options.enableOfflineQueue && !this.isConnected) return rejectingSink(this, 'offline');
     if (this.subscriber.isSubscriberMode) return subscriberSink(this);
-    return withMiddleware(this, this.#transaction ?? this.#redirect ?? this.#connection);
+    const sink = this.#redirect ?? this.#connection;
+    return withMiddleware(this, this.#transaction ?? this.#tracking?.wrap(sink) ?? sink);
   }
 
   /** @returns {Connection} */
@@ -431,6 +436,12 @@ class Core {
 
   /** @param {Notice} notice from the main connection */
   #onNotice(notice) {
+    // A planned failover replaces a connection that was never lost. Only local caches have to know.
+    if (notice.kind === 'ready' && !this.#isConnectionLost && servesCache(this)) {
+      const { connection } = this;
+      this.#onNotice({ kind: 'disconnected', message: 'the client switched to another server' });
+      if (connection !== this.#connection) return;
+    }
     this.metrics.notice(notice);
     if (notice.kind === 'disconnected') this.#isConnectionLost = true;
     else if (notice.kind === 'ready') this.#isConnectionLost = false;
@@ -456,6 +467,9 @@ class Core {
         if (this.#node !== '') this.cursors.reconnected();
         this.#node = notice.message;
         break;
+      case 'disconnected':
+        interruptTracking(this);
+        break;
       case 'failover':
         this.#lastFailover = notice.failover;
         break;
@@ -463,6 +477,7 @@ class Core {
         this.#context?.emitDestroy();
         // After a panic in the addon, the client ends although the application has not closed it.
         this.beginClosing();
+        interruptTracking(this);
         this.#auxPool.close();
         break;
     }

@@ -6,8 +6,8 @@ const { channel } = require('node:diagnostics_channel');
 const { nextTick } = require('../clock');
 const { IDEMPOTENT, NO_RETRY } = require('../commands/delivery');
 const { defaultRetryDelay, retryDelay } = require('../options/retry-strategy');
-const { restoreTracking } = require('./connection-state');
 const { handleNativeRequest } = require('./native-callbacks');
+const { restoreTracking } = require('./tracking');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../types').Notice} Notice */
@@ -62,8 +62,8 @@ const HANDLERS = {
   ready(core, { message: node }) {
     core.scripts.forget();
     if (core.options.connectionName !== core.connection.name) sendConnectionName(core);
-    restoreTracking(core);
-    core.subscriber.connected();
+    // The server drops the invalidations for a client that has not subscribed yet.
+    core.subscriber.connected().then(() => restoreTracking(core));
     core.emit('node', node);
     emitStatus(core, 'connect');
     core.subscriber.postponed.resume();

@@ -19,6 +19,9 @@ const KINDS = /** @type {Kind[]} */ (Object.keys(UNSUBSCRIBE_COMMANDS));
 /** The types of push message that carry a published message. */
 const MESSAGE = /^[ps]?message$/;
 
+/** @param {unknown} part is null in the invalidation of all keys */
+const toMessageText = (part) => String(part ?? '');
+
 /** The subscriptions of a client. They are restored on each new connection. */
 class Subscriber {
   /**
@@ -197,7 +200,7 @@ class Subscriber {
     const rest = frame.slice(1);
     // As in ioredis, the pattern is a string in both events.
     const raw = event === 'pmessage' ? [String(rest[0]), ...rest.slice(1)] : rest;
-    if (core.client.listenerCount(event) > 0) core.emit(event, ...rest.map(String));
+    if (core.client.listenerCount(event) > 0) core.emit(event, ...rest.map(toMessageText));
     if (core.client.listenerCount(`${event}Buffer`) > 0) core.emit(`${event}Buffer`, ...raw);
     return true;
   }

@@ -1,0 +1,223 @@
+'use strict';
+
+// CLIENT TRACKING belongs to one connection, and with REDIRECT also to the connection of a second client, the
+// listener. Tracking is restored when either is replaced, so that a local cache keeps no stale value.
+
+const { setImmediate } = require('../clock');
+const { keyPositions } = require('../commands/key-positions');
+const { bytesOf } = require('../connection/encode');
+const { openClients } = require('../metrics/registry');
+const { coreOf } = require('./handle');
+
+/** @typedef {import('./core').Core} Core */
+/** @typedef {import('./sinks').CommandSink} CommandSink */
+/** @typedef {import('../connection/encode').Argument} Argument */
+
+const INVALIDATION_CHANNEL = '__redis__:invalidate';
+
+/**
+ * The tracking of all open clients.
+ * @type {Set<Tracking>}
+ */
+const active = new Set();
+
+/**
+ * The clients that have lost their connection, until a new one has their subscriptions.
+ * @type {WeakSet<Core>}
+ */
+const interrupted = new WeakSet();
+
+const ignore = () => undefined;
+
+/** @param {Argument | undefined} arg */
+const lower = (arg) => String(arg).toLowerCase();
+
+/** @param {Core} core @returns {string | undefined} the CLIENT ID of the main connection */
+const clientIdOf = ({ connection }) => connection.native.identity()?.[1];
+
+/** @param {...Core} clients @returns {boolean} false if that is unknown */
+function useDifferentServers(...clients) {
+  const [one, other] = clients.map(({ connection }) => connection.native.identity()?.[0]);
+  return Boolean(one && other && one !== other);
+}
+
+/** The CLIENT TRACKING ON command of a client. */
+class Tracking {
+  #core;
+  #args;
+  /** The position of the client ID after REDIRECT, or 0 without REDIRECT. */
+  #idAt;
+  /**
+   * The client that receives the invalidations, if it is in this process.
+   * @type {Core | undefined}
+   */
+  #listener;
+  /**
+   * The keys that were read while tracking was not in effect. It is undefined while tracking is in effect.
+   * @type {Map<string, Argument> | undefined}
+   */
+  #untracked;
+  #interruptions = 0;
+  /**
+   * The CLIENT CACHING command that applies to the next command.
+   * @type {Parameters<CommandSink['request']> | undefined}
+   */
+  #caching;
+
+  /**
+   * @param {Core} core
+   * @param {Argument[]} args
+   */
+  constructor(core, args) {
+    this.#core = core;
+    this.#args = args;
+    this.#idAt = args.findIndex((arg) => lower(arg) === 'redirect') + 1;
+    const hasId = (/** @type {Core} */ other) =>
+      clientIdOf(other) === String(args[this.#idAt]) && !useDifferentServers(core, other);
+    this.#listener = this.#idAt === 0 ? core : openClients().map(coreOf).find(hasId);
+    if (interrupted.has(core)) this.interrupt();
+  }
+
+  /** @param {Core} core */
+  involves(core) {
+    return core === this.#core || core === this.#listener;
+  }
+
+  /** @param {Tracking} next @returns {boolean} whether it repeats a command that was already restored */
+  isRestoredAs(next) {
+    const [own, other] = [this, next].map((one) => one.#args.filter((_, at) => at !== one.#idAt).join(' '));
+    return this.#interruptions > 0 && own === other;
+  }
+
+  interrupt() {
+    this.#interruptions++;
+    this.#untracked ??= new Map();
+  }
+
+  /** Turns tracking on again, unless the client or its listener has yet to reconnect. */
+  async restore() {
+    const [core, listener, interruptions] = [this.#core, this.#listener, this.#interruptions];
+    if (this.#untracked === undefined || interrupted.has(core) || core.isClosing) return;
+    if (listener !== undefined && !listener.isClosing) {
+      const willFollow = core.options.role === 'master' && useDifferentServers(core, listener);
+      if (interrupted.has(listener) || willFollow) return;
+    }
+    const id = listener && this.#idAt > 0 && clientIdOf(listener);
+    const args = id ? this.#args.with(this.#idAt, id) : this.#args;
+    turnOff(core);
+    const error = await core.connection
+      .requestInternal('client', args, 0, core.deadline)
+      .then(ignore, (it) => it);
+    if (interruptions !== this.#interruptions) return;
+    if (error) core.emitError(error);
+    this.invalidateUntracked();
+  }
+
+  /** Invalidates the keys that the server knows nothing of, in the form that the server would use. */
+  invalidateUntracked() {
+    const keys = [...(this.#untracked?.values() ?? [])].map((key) => Buffer.from(key));
+    const listener = this.#listener;
+    this.#untracked = undefined;
+    if (listener === undefined || keys.length === 0) return;
+    const isResp3 = listener.options.protocol === 3;
+    const start = (isResp3 ? ['invalidate'] : ['message', INVALIDATION_CHANNEL]).map((word) =>
+      Buffer.from(word)
+    );
+    // The application first receives the values and stores them.
+    setImmediate(() => {
+      for (const key of keys) listener.connection.pushes.onFrame([...start, [key]]);
+    });
+  }
+
+  /**
+   * @param {CommandSink} sink
+   * @returns {CommandSink} a sink that sees the commands of the tracked client
+   */
+  wrap(sink) {
+    return {
+      request: (name, args, flags, timeout) => {
+        if (name === 'client' && lower(args[1]) === 'caching') this.#caching = [name, args, flags, timeout];
+        return this.#send(name, [args], () => sink.request(name, args, flags, timeout));
+      },
+      requestGroup: (name, commands, flags, timeout) =>
+        this.#send(name, commands, () => sink.requestGroup(name, commands, flags, timeout))
+    };
+  }
+
+  /**
+   * @param {string} name
+   * @param {Argument[][]} commands
+   * @param {() => Promise<any>} send
+   */
+  #send(name, commands, send) {
+    // A probe or SCRIPT LOAD may have used up CLIENT CACHING, so it is repeated directly before its command.
+    if (this.#caching !== undefined && name !== 'client' && name !== 'script') {
+      this.#core.activeConnection?.requestInternal(...this.#caching).catch(ignore);
+      this.#caching = undefined;
+    }
+    const reply = send();
+    reply.then(() => this.#onReply(commands), ignore);
+    return this.#core.reportUnhandled(reply);
+  }
+
+  /** @param {Argument[][]} commands */
+  #onReply(commands) {
+    if (this.#untracked === undefined || this.#listener?.isClosing !== false) return;
+    for (const args of commands)
+      for (const at of keyPositions(lower(args[0]), args)) this.#untracked.set(bytesOf(args[at]), args[at]);
+  }
+}
+
+/**
+ * Precedes CLIENT TRACKING ON, because the server rejects a prefix that the connection already has.
+ * @param {Core} core
+ */
+function turnOff({ connection, deadline }) {
+  connection.requestInternal('client', ['client', 'tracking', 'off'], 0, deadline).catch(ignore);
+}
+
+/**
+ * Records a CLIENT TRACKING command of the application, before it is sent.
+ * @param {Core} core
+ * @param {Argument[]} args
+ */
+function changeTracking(core, args) {
+  const { tracking: before } = core;
+  const tracking = lower(args[2]) === 'on' ? new Tracking(core, args) : undefined;
+  if (before !== undefined) {
+    active.delete(before);
+    before.invalidateUntracked();
+    // An application that was written for ioredis restores tracking itself.
+    if (tracking && before.isRestoredAs(tracking)) turnOff(core);
+  }
+  if (tracking) active.add(tracking);
+  core.setTracking(tracking);
+}
+
+/** @param {Core} core */
+const trackingsOf = (core) => [...active].filter((tracking) => tracking.involves(core));
+
+/** @param {Core} core @returns {boolean} whether a local cache depends on the connection of this client */
+const servesCache = (core) =>
+  trackingsOf(core).length > 0 || core.subscriber.desired.subscribe.has(bytesOf(INVALIDATION_CHANNEL));
+
+/** @param {Core} core a client whose connection is lost or closed */
+function interruptTracking(core) {
+  interrupted.add(core);
+  for (const tracking of trackingsOf(core)) tracking.interrupt();
+  if (core.isClosing && core.tracking) active.delete(core.tracking);
+}
+
+/** @param {Core} core a client whose new connection has its subscriptions */
+function restoreTracking(core) {
+  if (!core.isConnected) return;
+  interrupted.delete(core);
+  if (core.tracking) active.add(core.tracking);
+  for (const tracking of trackingsOf(core)) tracking.restore();
+}
+
+exports.Tracking = Tracking;
+exports.changeTracking = changeTracking;
+exports.interruptTracking = interruptTracking;
+exports.restoreTracking = restoreTracking;
+exports.servesCache = servesCache;
