@@ -669,7 +669,10 @@ declare namespace createHelpers {
     connect: [];
     /** The client is ready to send commands. */
     ready: [];
-    /** The connection was lost, or a connection attempt failed. */
+    /**
+     * The connection was lost, or a connection attempt failed. A client that uses `CLIENT TRACKING` or receives its
+     * invalidations also emits this event, and `lost`, in a planned failover.
+     */
     close: [];
     /** Reports the `host:port` of the connected node. Emitted before `connect`. */
     node: [address: string];
