@@ -13,6 +13,8 @@ const PROGRAMS = {
   'npm 10': ['npm@10.9.11', 'bin/npm-cli.js'],
   'npm 11': ['npm@11.19.1', 'bin/npm-cli.js'],
   'npm 12': ['npm@12.2.3', 'bin/npm-cli.js'],
+  'pnpm 9': ['pnpm@9.15.9', 'bin/pnpm.cjs'],
+  'pnpm 10': ['pnpm@10.34.10', 'bin/pnpm.cjs'],
   'pnpm 12': ['pnpm@12.30.1', 'bin/pnpm.mjs'],
   'yarn 1': ['yarn@1.22.22', 'bin/yarn.js'],
   'yarn 4': ['@yarnpkg/cli-dist@4.18.1', 'bin/yarn.js']

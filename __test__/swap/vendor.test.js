@@ -79,16 +79,6 @@ describe('redis-native swap --vendor', () => {
     'yarn.lock and a manifest in one line': {
       'yarn.lock': '',
       'package.json': `{"dependencies":{"${HELPERS}":"^0.8.15"}}`
-    },
-    'pnpm-lock.yaml': { 'pnpm-lock.yaml': '' },
-    'pnpm-lock.yaml and overrides': {
-      'pnpm-lock.yaml': '',
-      'pnpm-workspace.yaml':
-        'allowBuilds:\n    x: true\n# ours\noverrides:\n    a: "1"\n    b: "2"\npackages:\n  - .\n'
-    },
-    'pnpm-lock.yaml and a workspace file': {
-      'pnpm-lock.yaml': '',
-      'pnpm-workspace.yaml': 'allowBuilds:\n  x: true\n'
     }
   };
   for (const [what, files] of Object.entries(MANAGERS)) {
@@ -99,15 +89,14 @@ describe('redis-native swap --vendor', () => {
       git('init', '-q');
       git('add', '--all');
       git('-c', 'user.name=t', '-c', 'user.email=t@example.org', 'commit', '-qm', 'first');
-      assert.match(await swap(dir, '--vendor', tarball), /Now run: (?:npm|pnpm|yarn) install/);
+      assert.match(await swap(dir, '--vendor', tarball), /Now run: (?:npm|yarn) install/);
       const spec = `file:vendor/${path.basename(tarball)}`;
       const changed = filesOf(dir);
       assert.ok(changed[`vendor/${path.basename(tarball)}`] === fs.readFileSync(tarball, 'latin1'));
       const { dependencies, resolutions } = JSON.parse(changed['package.json']);
       assert.equal(dependencies[HELPERS], spec);
       assert.equal(resolutions?.[HELPERS], what.startsWith('yarn') ? spec : undefined);
-      const override = new RegExp(`^overrides:\\n +"${HELPERS}": "${spec}"$`, 'm');
-      assert.equal(override.test(changed['pnpm-workspace.yaml'] ?? ''), what.startsWith('pnpm'));
+      assert.equal(changed['pnpm-workspace.yaml'], undefined);
       await swap(dir, '--undo');
       assert.deepEqual(filesOf(dir), original);
       assert.ok(!fs.existsSync(path.join(dir, 'vendor')));

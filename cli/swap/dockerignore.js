@@ -1,8 +1,8 @@
 'use strict';
 
-// Keeps the tarball in the build context.
+// Keeps the files that an install needs in the build context.
 
-const EXCEPTION = '!vendor/*.tgz';
+/** @typedef {import('./needed-files').Needed} Needed */
 
 /**
  * Matches a path against a pattern of COPY or .dockerignore.
@@ -24,34 +24,41 @@ function matchesGlob(pattern, file) {
 /**
  * As in Docker, the last pattern that matches the file or its folder decides.
  * @param {string} text of a .dockerignore
- * @param {string} tarball its file name in vendor/
+ * @param {Needed} needed
  */
-function excludesTarball(text, tarball) {
+function excludes(text, { file, source }) {
   let isExcluded = false;
   for (const line of text.replace(/^\xEF\xBB\xBF/, '').split('\n')) {
     if (line.startsWith('#')) continue;
     const pattern = line.trim().replace(/^!?\s*(?:\.?\/)*|\/+$/g, '');
-    if (matchesGlob(pattern, 'vendor') || matchesGlob(pattern, `vendor/${tarball}`))
-      isExcluded = !line.trim().startsWith('!');
+    if (matchesGlob(pattern, source) || matchesGlob(pattern, file)) isExcluded = !line.trim().startsWith('!');
   }
   return isExcluded;
 }
 
+/** @param {Needed} needed @param {string} newline @returns {string} */
+const addedLines = ({ comment, exception }, newline) => (comment ? comment + newline : '') + exception;
+
 /**
  * @param {string} text of a .dockerignore
- * @param {string} tarball its file name in vendor/
- * @returns {string} the text, with an exception at its end if it excludes the tarball
+ * @param {Needed} needed
+ * @returns {string} the text, with an exception at its end if it excludes the file
  */
-function withException(text, tarball) {
-  if (!excludesTarball(text, tarball)) return text;
+function withException(text, needed) {
+  if (!excludes(text, needed)) return text;
   const newline = text.includes('\r\n') ? '\r\n' : '\n';
-  return text.endsWith('\n') ? text + EXCEPTION + newline : text + newline + EXCEPTION;
+  const lines = addedLines(needed, newline);
+  return text.endsWith('\n') ? text + lines + newline : text + newline + lines;
 }
 
 /**
  * @param {string} text of a .dockerignore
- * @returns {string} the text without the line that `withException` added
+ * @param {Needed} needed
+ * @returns {string} the text without the lines that `withException` added
  */
-const withoutException = (text) => text.replace(/\r?\n!vendor\/\*\.tgz(?=\r?\n|$)/, '');
+function withoutException(text, needed) {
+  const lines = addedLines(needed, '\n').replace(/[.*]/g, '\\$&').replaceAll('\n', '\\r?\\n');
+  return text.replace(new RegExp(`\\r?\\n${lines}(?=\\r?\\n|$)`), '');
+}
 
 module.exports = { matchesGlob, withException, withoutException };

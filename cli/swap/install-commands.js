@@ -40,7 +40,7 @@ function asInstall(manager, args) {
 /**
  * @param {string} script the body of the instruction
  * @param {string} workdir
- * @returns {{dir: string, namesPackages: boolean}[]} `namesPackages` is true for `npm install NAME`
+ * @returns {{dir: string, manager: string, namesPackages: boolean}[]} `namesPackages` is true for `npm install NAME`
  */
 function installsIn(script, workdir) {
   const installs = [];
@@ -60,7 +60,11 @@ function installsIn(script, workdir) {
     const manager = words[start].replace(PACKAGE_MANAGER, '$1');
     const install = asInstall(manager, wordsOf(args.replace(DIRECTORY_OPTION, '')));
     if (install)
-      installs.push({ ...install, dir: resolveInImage(dir, DIRECTORY_OPTION.exec(args)?.[1] ?? '.') });
+      installs.push({
+        ...install,
+        manager,
+        dir: resolveInImage(dir, DIRECTORY_OPTION.exec(args)?.[1] ?? '.')
+      });
   }
   return installs;
 }

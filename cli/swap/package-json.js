@@ -47,6 +47,9 @@ function readManifest(dir) {
   }
 }
 
+/** @param {string} file @returns {string} its text, which is empty if it does not exist */
+const readIfPresent = (file) => (fs.existsSync(file) ? fs.readFileSync(file, ENCODING) : '');
+
 /**
  * @param {Record<string, any>} sections by name
  * @returns {{section: string, range: string}[]}
@@ -124,20 +127,25 @@ function withDependency(text, section, spec) {
 /**
  * @param {string} text
  * @param {string} spec
- * @returns {string} the text with a new "resolutions" section at its end
+ * @returns {string} the text with the entry in an empty "resolutions" section, or in a new one at its end
  */
 function withNewResolutions(text, spec) {
   const wanted = { ...parse(text), resolutions: { [HELPERS]: spec } };
-  const [, line = '', indent = ''] = /^\{(\r?\n)([ \t]+)"/m.exec(text) ?? [];
+  const [, line = '', indent = ''] = /\{(\r?\n)([ \t]+)"/.exec(text) ?? [];
   const entry = `${line}${indent.repeat(2)}"${HELPERS}": ${quoted(spec)}${line}${indent}`;
   const section = `,${line}${indent}"resolutions": {${entry}}`;
-  return edited(text, wanted, [[/(\s*)\}(\s*)$/g, ([end]) => section + end]]) ?? text;
+  /** @type {Replacement[]} */
+  const replacements = [
+    [/("resolutions"\s*:\s*\{)\s*\}/g, ([, head]) => `${head}${entry}}`],
+    [/(\s*)\}(\s*)$/g, ([end]) => section + end]
+  ];
+  return edited(text, wanted, replacements) ?? text;
 }
 
 /**
  * @param {string} text of package.json
  * @param {string} [spec] undefined removes the entry
- * @returns {string} the text with the resolution that makes yarn use one copy for all packages
+ * @returns {string} the text with the resolution that makes yarn and older versions of pnpm use one copy for all packages
  */
 function withResolution(text, spec) {
   const manifest = parse(text);
@@ -189,6 +197,8 @@ module.exports = {
   helperDependencies,
   helperPins,
   parse,
+  quoted,
+  readIfPresent,
   readManifest,
   withDependency,
   withResolution

@@ -4,20 +4,23 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../shared/command-line-error');
-const { planVendorInImages, planVendorRemoval } = require('./build-files');
+const { checkDeletion, checkImages, planImages } = require('./build-files');
 const { checkHelpersVersion } = require('./helpers-version');
-const { ALIAS, HELPERS, LAST_RANGE, isSwapped } = require('./names');
-const { withOverride } = require('./override');
+const { ALIAS, HELPERS, LAST_RANGE, WORKSPACE_FILE, isSwapped } = require('./names');
+const { NEEDED_WORKSPACE, neededTarball } = require('./needed-files');
+const { hasOurOverride } = require('./override');
 const {
   ENCODING,
   helperDependencies,
   helperPins,
   parse,
+  readIfPresent,
   readManifest,
   withDependency,
   withResolution
 } = require('./package-json');
 const { packageManager } = require('./package-manager');
+const { planOverride } = require('./pnpm');
 const {
   addFile,
   hasOtherFiles,
@@ -115,24 +118,58 @@ function planChange(dir, { undo, spec, vendor }) {
     edits.push(editOf(dir, 'yarn.lock', (lock) => lock.replace(IN_YARN_LOCK, '')));
   }
   if (edits.length > 0 && manager === 'pnpm') {
-    edits.push(editOf(dir, 'pnpm-workspace.yaml', (text) => withOverride(text, override)));
+    const pnpm = planOverride(dir, edited, override);
+    edits[0].texts.push(pnpm.manifest);
+    edits.push(pnpm.workspace);
+    warnings.push(...pnpm.warnings);
     edits.push(editOf(dir, 'pnpm-lock.yaml', (lock) => lock.replace(IN_PNPM_LOCK, '')));
   }
   const kept = new Set(ranges.map((range) => vendored(dir, range)));
   const removed = entries.flatMap(({ range }) => vendored(dir, range) ?? []).filter((old) => !kept.has(old));
-  if (vendor) {
-    const images = planVendorInImages(dir, path.basename(vendor));
-    edits.push(...images.edits);
-    warnings.push(...images.warnings);
-  } else if (removed.length > 0 && !hasOtherFiles(dir, removed)) edits.push(...planVendorRemoval(dir));
+  const workspace = edits.find((edit) => path.basename(edit.file) === WORKSPACE_FILE);
+  const images =
+    vendor || edits.length > 0
+      ? planBuild(dir, { vendor, removed, workspace })
+      : { edits: [], warnings: undo ? [] : checkBuild(dir, ranges[0]) };
   return {
-    edits: edits.filter(({ texts }) => texts.at(-1) !== texts[0]),
-    warnings,
+    edits: [...edits, ...images.edits].filter(({ texts }) => texts.at(-1) !== texts[0]),
+    warnings: [...warnings, ...images.warnings],
     removed,
     added: vendor && isNew(dir, vendor) ? vendor : undefined,
     systems,
-    pins: helperPins(manifest).filter(({ section }) => !(manager === 'yarn' && section === 'resolutions'))
+    pins: helperPins(manifest).filter(({ section }) => !(manager && section === 'resolutions'))
   };
+}
+
+/**
+ * Plans the changes to the app's images.
+ * @param {string} dir of the app
+ * @param {{vendor?: string, removed: string[], workspace?: Edit}} changes to the app
+ * @returns {{edits: Edit[], warnings: string[]}}
+ */
+function planBuild(dir, { vendor, removed, workspace }) {
+  const settings = workspace?.texts.at(-1) ?? readIfPresent(path.join(dir, WORKSPACE_FILE));
+  /** @type {Parameters<typeof planImages>[1]} */
+  const files = { added: [], removed: [] };
+  if (vendor) files.added.push(neededTarball(path.basename(vendor)));
+  else if (removed.length > 0 && !hasOtherFiles(dir, removed))
+    files.removed.push(neededTarball(path.basename(removed[0])));
+  files[hasOurOverride(settings) ? 'added' : 'removed'].push(NEEDED_WORKSPACE);
+  const { edits, warnings } = planImages(dir, files);
+  if (workspace?.texts[0] && settings.trim() === '')
+    warnings.push(...checkDeletion(dir, WORKSPACE_FILE, edits));
+  return { edits, warnings };
+}
+
+/**
+ * @param {string} dir of an app that is already swapped
+ * @param {string} range of its dependency
+ * @returns {string[]} why its images cannot be built
+ */
+function checkBuild(dir, range) {
+  const needed = vendored(dir, range) ? [neededTarball(path.basename(range))] : [];
+  if (hasOurOverride(readIfPresent(path.join(dir, WORKSPACE_FILE)))) needed.push(NEEDED_WORKSPACE);
+  return checkImages(dir, needed);
 }
 
 /**
@@ -142,7 +179,7 @@ function planChange(dir, { undo, spec, vendor }) {
  */
 function editOf(dir, name, change) {
   const file = path.join(dir, name);
-  const text = fs.existsSync(file) ? fs.readFileSync(file, ENCODING) : '';
+  const text = readIfPresent(file);
   return { file, texts: [text, change(text)] };
 }
 

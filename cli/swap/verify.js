@@ -24,7 +24,7 @@ add an override to package.json:
   npm:  "overrides": { "${HELPERS}": "$${HELPERS}" }
   yarn: "resolutions": { "${HELPERS}": <the value in "dependencies"> }
   older pnpm: "pnpm": { "overrides": { "${HELPERS}": "$${HELPERS}" } }
-or, for pnpm 10 and newer, to pnpm-workspace.yaml:
+or, for pnpm 10.6 and newer, to pnpm-workspace.yaml:
   overrides: { "${HELPERS}": <the value in "dependencies"> }
 pnpm and yarn always need the override if another package, such as @jambonz/speech-utils, depends on the helpers.`;
 

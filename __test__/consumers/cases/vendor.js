@@ -29,6 +29,8 @@ const MANAGERS = {
   'npm 10': { files: {}, again: ['ci', '--omit=dev'] },
   'npm 11': { files: {}, again: ['ci', '--omit=dev'] },
   'npm 12': { files: {}, again: ['ci', '--omit=dev'] },
+  'pnpm 9': { files: {}, again: ['install', '--frozen-lockfile'] },
+  'pnpm 10': { files: {}, again: ['install', '--frozen-lockfile'] },
   'pnpm 12': { files: {}, again: ['install', '--frozen-lockfile'] },
   'yarn 1': { files: { 'yarn.lock': '' }, again: ['install', '--frozen-lockfile'] },
   'yarn 4': { files: { 'yarn.lock': '' }, again: ['install', '--immutable'] }

@@ -1,23 +1,26 @@
 'use strict';
 
-// Every install in an image needs vendor/ next to package.json. This module follows only where a Dockerfile puts
-// those two. Where the missing line is certain, it returns that line; it reports every other install.
+// An install in an image needs a file such as the tarball next to package.json. This module follows only where a
+// Dockerfile puts those two. Where the missing line is certain, it returns that line; it reports every other
+// install.
 
 const { posix } = require('node:path');
 const { assignVariables, expand, flagValue, parseInstructions, wordsOf } = require('./dockerfile');
 const { matchesGlob } = require('./dockerignore');
 const { installsIn, resolveInImage } = require('./install-commands');
 
+/** @typedef {import('./needed-files').Needed} Needed */
+
 /**
  * @typedef {object} Stage
  * @property {string} workdir
  * @property {Map<string, string>} variables
- * @property {string[]} files the paths of the app's manifests and of the tarball in this stage
+ * @property {string[]} files the paths of the app's manifests and of the needed file in this stage
  */
 
 /**
  * @typedef {object} App
- * @property {string} tarball its file name in vendor/
+ * @property {Needed} needed
  * @property {(folder: string) => boolean} hasPackageIn whether a subfolder of the app has its own package.json
  */
 
@@ -25,7 +28,6 @@ const { installsIn, resolveInImage } = require('./install-commands');
 const MANIFESTS = ['package.json', 'pnpm-lock.yaml'];
 /** Stands for the working directory of the base image, which the Dockerfile does not show. */
 const INHERITED_WORKDIR = '/$WORKDIR';
-const ADDED_LINE = /^COPY vendor \S*\/vendor\r?\n/m;
 
 /**
  * @param {string[]} files the absolute paths of the known files in the build context or in another stage
@@ -50,14 +52,15 @@ function copied(files, source, target) {
 }
 
 /**
+ * @param {string} source
  * @param {string} dir in which the install runs
  * @param {string} workdir
- * @returns {string | undefined} the instruction that copies vendor/ there, unless the path is uncertain
+ * @returns {string | undefined} the instruction that copies the source there, unless the path is uncertain
  */
-function copyInstruction(dir, workdir) {
-  const relative = posix.relative(workdir, posix.join(dir, 'vendor'));
-  const target = relative.startsWith('..') ? posix.join(dir, 'vendor') : `./${relative}`;
-  return /[$~]/.test(target) ? undefined : `COPY vendor ${target}`;
+function copyInstruction(source, dir, workdir) {
+  const relative = posix.relative(workdir, posix.join(dir, source));
+  const target = relative.startsWith('..') ? posix.join(dir, source) : `./${relative}`;
+  return /[$~]/.test(target) ? undefined : `COPY ${source} ${target}`;
 }
 
 class Build {
@@ -72,7 +75,7 @@ class Build {
   #stage = { workdir: INHERITED_WORKDIR, variables: new Map(), files: [] };
   #globalVariables = this.#stage.variables;
   #hasInstall = false;
-  /** @type {number | undefined} the first RUN that has a manifest but no tarball, and may install through a script */
+  /** @type {number | undefined} the first RUN that has a manifest but not the needed file, and may install through a script */
   #possibleInstall;
   #app;
 
@@ -117,7 +120,7 @@ class Build {
    */
   #filesIn(from) {
     if (from !== undefined) return this.#stages.get(from.toLowerCase())?.files ?? [];
-    return [...MANIFESTS, `vendor/${this.#app.tarball}`].map((file) => `/${file}`);
+    return [...MANIFESTS, this.#app.needed.file].map((file) => `/${file}`);
   }
 
   /**
@@ -134,15 +137,15 @@ class Build {
     for (const source of words.slice(0, -1)) {
       this.#stage.files.push(...copied(files, source, target));
       const folder = source.replace(/\/(?:package[^/]*|\*)?$/, '');
-      // The install of another package needs no tarball.
+      // The install of another package does not need the file.
       if (from === undefined && this.#app.hasPackageIn(folder))
-        this.#stage.files.push(this.#tarballIn(target));
+        this.#stage.files.push(this.#neededIn(target));
     }
   }
 
   /** @param {string} dir */
-  #tarballIn(dir) {
-    return posix.join(dir, 'vendor', this.#app.tarball);
+  #neededIn(dir) {
+    return posix.join(dir, this.#app.needed.file);
   }
 
   /**
@@ -166,16 +169,17 @@ class Build {
     const mounted = this.#mountedFiles(flags);
     const has = (/** @type {string} */ file) => files.includes(file) || mounted.includes(file);
     const hasManifest = (/** @type {string} */ dir) => MANIFESTS.some((name) => has(posix.join(dir, name)));
-    if (keyword === 'RUN' && hasManifest(workdir) && !has(this.#tarballIn(workdir)))
+    if (keyword === 'RUN' && hasManifest(workdir) && !has(this.#neededIn(workdir)))
       this.#possibleInstall ??= line;
-    for (const { dir, namesPackages } of installsIn(body, workdir)) {
+    for (const { dir, manager, namesPackages } of installsIn(body, workdir)) {
       if (namesPackages && !hasManifest(dir)) continue;
       this.#hasInstall = true;
-      if (has(this.#tarballIn(dir))) continue;
-      const instruction = hasManifest(dir) ? copyInstruction(dir, workdir) : undefined;
+      const { source, manager: onlyManager = manager } = this.#app.needed;
+      if (manager !== onlyManager || has(this.#neededIn(dir))) continue;
+      const instruction = hasManifest(dir) ? copyInstruction(source, dir, workdir) : undefined;
       if (instruction) {
         this.additions.push({ line, instruction });
-        files.push(this.#tarballIn(dir));
+        files.push(this.#neededIn(dir));
       } else if (!this.#app.hasPackageIn(posix.relative(workdir, dir))) this.uncertainLines.push(line);
     }
   }
@@ -184,30 +188,40 @@ class Build {
 /**
  * @param {string} text of a Dockerfile
  * @param {App} app
- * @returns {{versions: string[], uncertainLines: number[]}} the text after each added line, and the lines of the
- *   last version that the user has to check
+ * @returns {Pick<Build, 'additions' | 'uncertainLines'>}
  */
-function addVendorLines(text, app) {
+function findMissingCopies(text, app) {
   const { additions, uncertainLines } = new Build(text, app);
-  const newline = text.includes('\r\n') ? '\r\n' : '\n';
-  const lines = text.split(/(?<=\n)/);
-  const versions = additions.map(({ line, instruction }, added) => {
-    lines.splice(line - 1 + added, 0, instruction + newline);
-    return lines.join('');
-  });
-  const shifted = uncertainLines.map((line) => line + additions.filter((added) => added.line <= line).length);
-  return { versions, uncertainLines: [...new Set(shifted)] };
+  return { additions, uncertainLines: [...new Set(uncertainLines)] };
 }
 
 /**
- * Removes the added lines, which would fail the build once vendor/ is gone.
  * @param {string} text of a Dockerfile
- * @returns {string[]} the text after each removed line
+ * @param {App} app
+ * @returns {string[]} the text after each added instruction
  */
-function removeVendorLines(text) {
-  if (!ADDED_LINE.test(text)) return [];
-  const shorter = text.replace(ADDED_LINE, '');
-  return [shorter, ...removeVendorLines(shorter)];
+function addCopyLines(text, app) {
+  const newline = text.includes('\r\n') ? '\r\n' : '\n';
+  const comment = app.needed.comment ? app.needed.comment + newline : '';
+  const lines = text.split(/(?<=\n)/);
+  return findMissingCopies(text, app).additions.map(({ line, instruction }, added) => {
+    lines.splice(line - 1 + added, 0, comment + instruction + newline);
+    return lines.join('');
+  });
 }
 
-module.exports = { addVendorLines, removeVendorLines };
+/**
+ * Removes the added instructions, which would fail the build once the file is gone.
+ * @param {string} text of a Dockerfile
+ * @param {Needed} needed
+ * @returns {string[]} the text after each removed instruction
+ */
+function removeCopyLines(text, needed) {
+  const { comment, source } = needed;
+  const added = new RegExp(`^${comment ? `${comment}\\r?\\n` : ''}COPY ${source} \\S*/${source}\\r?\\n`, 'm');
+  if (!added.test(text)) return [];
+  const shorter = text.replace(added, '');
+  return [shorter, ...removeCopyLines(shorter, needed)];
+}
+
+module.exports = { addCopyLines, findMissingCopies, removeCopyLines };
