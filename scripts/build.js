@@ -63,6 +63,9 @@ function currentStamp(profile) {
   return `${profile} ${process.platform}-${process.arch} ${hash.digest('hex')}\n`;
 }
 
+/** @returns {string | undefined} the profile of the last build, unless the addon came from elsewhere */
+const builtProfile = () => (fs.existsSync(STAMP) ? fs.readFileSync(STAMP, 'utf8').split(' ')[0] : undefined);
+
 /** @param {Profile} profile `quick`: any other will do, too */
 function isFresh(profile) {
   if (!fs.existsSync(path.join(ROOT, binaryName())) || !fs.existsSync(STAMP)) return false;
@@ -126,4 +129,4 @@ function runAsProgram(args) {
 
 if (require.main === module) runAsProgram(process.argv.slice(2));
 
-module.exports = { ensureBuilt, runAsProgram };
+module.exports = { builtProfile, ensureBuilt, runAsProgram };

@@ -68,6 +68,28 @@ jobs:
           docker run --rm --network host --volume "$PWD:/checkout:ro" node:24-alpine \
             node /checkout/__test__/consumers/smoke.js --vendor /checkout --redis 127.0.0.1:6379
 
+  oldest-rust:
+    name: the oldest Rust that the README names
+    permissions:
+      contents: read
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    env:
+      OLDEST_RUST: "1.88"
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 20
+      - run: |
+          rustup toolchain install "$OLDEST_RUST" --profile minimal
+          rustup default "$OLDEST_RUST"
+      - run: npm run pack:vendor
+      - run: docker run --detach --rm --network host redis:7
+      - run: node __test__/consumers/smoke.js --vendor . --redis 127.0.0.1:6379
+
   servers:
     name: npm test on ${{ matrix.server }}
     permissions:

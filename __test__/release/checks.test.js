@@ -1,0 +1,96 @@
+'use strict';
+
+// Applies everything that can stop a release or `npm run pack:vendor -- --linux` to the addon of this machine. Only
+// the cross builds themselves and their glibc version are left to the workflows.
+
+const assert = require('node:assert/strict');
+const { execFile, execFileSync } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
+const { describe, it } = require('node:test');
+const { promisify } = require('node:util');
+const { binaryName } = require('../../lib/connection/native/find-native');
+const { host } = require('../../lib/connection/native/host');
+const { PLATFORMS, platformNamed } = require('../../lib/connection/native/platforms');
+const { builtProfile } = require('../../scripts/build');
+const { projectWith, tryBinary } = require('../../scripts/cross/try-binary');
+const { check } = require('../../scripts/gates');
+const { ROOT } = require('../../scripts/lib');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { startServers } = require('../../scripts/trial/servers');
+const { version } = require('../../package.json');
+
+const ADDON = path.join(ROOT, binaryName());
+const read = (file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
+const shell = async (cwd, command) => (await promisify(execFile)('sh', ['-ec', command], { cwd })).stdout;
+
+/** @returns {Promise<string[]>} what the named checks find fault with in a file */
+async function failures(file, ...gates) {
+  const findings = (await check(file)).filter(({ gate }) => gates.includes(gate));
+  assert.equal(findings.length, gates.length);
+  return findings.filter(({ ok }) => !ok).map(({ gate, found, allowed }) => `${gate}: ${found} (${allowed})`);
+}
+
+describe('the addon', () => {
+  const isOptimized = !['quick', 'debug'].includes(builtProfile());
+  it('is within the size limit', {
+    skip: !isOptimized && 'not applicable: not a release build'
+  }, async () => {
+    assert.deepEqual(await failures(ADDON, 'bytes'), []);
+  });
+
+  // On musl, only the cross build leaves out libgcc_s.
+  const skip = host().libc !== 'glibc' && 'not applicable: not glibc';
+  it('needs no library except the C library', { skip }, async () => {
+    assert.deepEqual(await failures(ADDON, 'NEEDED'), []);
+  });
+
+  const isBuildMachine = host().abi === 'linux-x64-gnu';
+  it('passes the smoke test of build:all', {
+    skip: !isBuildMachine && 'not applicable: not Linux x64'
+  }, async (t) => {
+    const { options, stop } = await startServers();
+    t.after(stop);
+    assert.match(await tryBinary(platformNamed(host().abi), await projectWith([ADDON]), options), /x64/);
+  });
+});
+
+it('the workflow packs tarballs that pass the release checks', async () => {
+  const folder = temporaryFolder('release-checks-');
+  fs.symlinkSync(path.join(ROOT, 'scripts'), path.join(folder, 'scripts'));
+  fs.mkdirSync(path.join(folder, 'binaries'));
+  for (const { abi } of PLATFORMS) {
+    const content = abi === host().abi ? fs.readFileSync(ADDON) : 'a placeholder, which is quick to compress';
+    fs.writeFileSync(path.join(folder, `binaries/redis-native.${abi}.node`), content);
+  }
+  const commands = read('.github/workflows/artifacts.yml').match(/(?<=- run: )node scripts\/.*/g);
+  const output = await shell(folder, commands.join('\n')).catch(({ message, stdout }) =>
+    assert.fail(message + stdout)
+  );
+  // One for each platform, the main package, and the tarball for vendor/.
+  assert.equal(output.match(/^ +ok +bytes/gm).length, PLATFORMS.length + 2);
+});
+
+it('the changelog and the manifests allow a release', async () => {
+  const folder = temporaryFolder('release-version-');
+  const patterns = ['*package*.json', '*Cargo.*', 'CHANGELOG.md', 'scripts/*.js', 'lib/escape-*'];
+  const files = execFileSync('git', ['ls-files', ...patterns], { cwd: ROOT, encoding: 'utf8' });
+  for (const file of files.trim().split('\n')) fs.cpSync(path.join(ROOT, file), path.join(folder, file));
+  const isUnreleased = /^## .*unreleased$/im.test(read('CHANGELOG.md'));
+  const next = isUnreleased ? version.replace(/\d+$/, (patch) => String(Number(patch) + 1)) : version;
+  const notes = await shell(
+    folder,
+    `git init --quiet && git add --all
+     node scripts/set-version.js ${next}
+     node scripts/check-release.js v${next} --notes`
+  );
+  assert.notEqual(notes.trim(), '');
+});
+
+it('the pages and the nightly workflow name the oldest Rust that Cargo.toml allows', () => {
+  const [, oldest] = /^rust-version = "(.+)"/m.exec(read('Cargo.toml'));
+  const named = ['README.md', 'docs/installation.md', '.github/workflows/nightly.yml'].map(
+    (file) => /(?:Rust(?:\]\(\S+\))?|OLDEST_RUST:) "?(1\.\d+)/.exec(read(file))?.[1]
+  );
+  assert.deepEqual(named, [oldest, oldest, oldest]);
+});
