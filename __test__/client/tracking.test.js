@@ -102,6 +102,17 @@ describe('client tracking', () => {
     });
   }
 
+  it('accepts CLIENT CACHING before tracking is restored', async () => {
+    const { reader, load, isDropped } = await cacheOf(() => place.viaProxy({ protocol: 3 }), ['OPTIN']);
+    await assert.rejects(reader.client('CACHING', 'NO'), /OPTOUT/);
+    await Promise.all([nextEvent(reader, 'close'), place.proxy.setMode('refuse')]);
+    const [reply] = await Promise.all([reader.client('CACHING', 'YES'), place.proxy.setMode('pass')]);
+    assert.equal(reply, 'OK');
+    await load('k');
+    await change('k');
+    await isDropped('k');
+  });
+
   it('may be turned on again after a reconnection, as with ioredis', async () => {
     const mode = ['BCAST', 'PREFIX', 'k'];
     const { reader, load, isDropped } = await cacheOf(() => place.viaProxy({ protocol: 3 }), mode);

@@ -4,8 +4,10 @@
 // listener. Tracking is restored when either is replaced, so that a local cache keeps no stale value.
 
 const { setImmediate } = require('../clock');
+const { BYTES } = require('../commands/delivery');
 const { keyPositions } = require('../commands/key-positions');
 const { bytesOf } = require('../connection/encode');
+const { ReplyError } = require('../errors');
 const { openClients } = require('../metrics/registry');
 const { coreOf } = require('./handle');
 
@@ -136,8 +138,15 @@ class Tracking {
   wrap(sink) {
     return {
       request: (name, args, flags, timeout) => {
-        if (name === 'client' && lower(args[1]) === 'caching') this.#caching = [name, args, flags, timeout];
-        return this.#send(name, [args], () => sink.request(name, args, flags, timeout));
+        const send = () => sink.request(name, args, flags, timeout);
+        if (name !== 'client' || lower(args[1]) !== 'caching') return this.#send(name, [args], send);
+        this.#caching = [name, args, flags, timeout];
+        const reply = send().catch((error) => {
+          // The server rejects the command until tracking is restored. Keys that are read until then are invalidated.
+          if (this.#untracked === undefined || !(error instanceof ReplyError)) throw error;
+          return flags & BYTES ? Buffer.from('OK') : 'OK';
+        });
+        return this.#core.reportUnhandled(reply);
       },
       requestGroup: (name, commands, flags, timeout) =>
         this.#send(name, commands, () => sink.requestGroup(name, commands, flags, timeout))
