@@ -93,7 +93,7 @@ declare namespace createHelpers {
   export type StopMonitoring = (() => void) & Disposable;
 
   /**
-   * The client and 37 helper functions, which can be destructured.
+   * The client and the helper functions, which can be destructured.
    *
    * Unless its description says otherwise, a helper logs an error and resolves to `undefined`. A result of
    * `null` means that the value does not exist in Redis.

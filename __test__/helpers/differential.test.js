@@ -19,6 +19,16 @@ const REFUSED_USER = 'refused on >secret ~* &* +@connection +info +role +multi +
 const ids = new Set(DIFFERENCES.map(({ id }) => id));
 const shown = new Set(DIFFERENCES.filter(({ test }) => test).map(({ id }) => id));
 
+/** @returns {string[]} the names of the helpers of an implementation */
+function helpersOf(implementation) {
+  const { client, ...helpers } = implementation({ lazyConnect: true }, new RecordingLogger());
+  client.disconnect();
+  return Object.keys(helpers);
+}
+
+const [OURS, THEIRS] = [ours, rdh].map(helpersOf);
+const isOnlyOurs = (helper) => OURS.includes(helper) && !THEIRS.includes(helper);
+
 let server;
 let db;
 
@@ -84,7 +94,9 @@ function compareAll(name, cases, { options = {}, prepare = async () => {} } = {}
     after(() => {
       for (const { helpers } of Object.values(sides)) helpers.client.disconnect();
     });
-    for (const testCase of cases) compare(sides, testCase);
+    // A helper that only this package has cannot be compared.
+    for (const testCase of cases.filter(({ calls }) => calls.every(([helper]) => !isOnlyOurs(helper))))
+      compare(sides, testCase);
   });
 }
 
@@ -101,11 +113,9 @@ compareAll('a client that was closed', failing, {
 });
 
 describe('the test cases', () => {
-  it('cover every helper of realtimedb-helpers', async () => {
-    const side = makeSide(rdh, {});
-    side.helpers.client.disconnect();
-    const names = Object.keys(side.helpers).filter((name) => name !== 'client' && name !== 'monitorSet');
-    assert.deepEqual([...HELPERS].sort(), names.sort());
+  it('in support/cases/every-helper.js cover every helper of both packages', () => {
+    const missing = [...OURS, ...THEIRS].filter((name) => name !== 'monitorSet' && !HELPERS.has(name));
+    assert.deepEqual(missing, []);
   });
 
   it('cover every deliberate difference', () => {

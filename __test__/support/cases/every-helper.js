@@ -2,7 +2,7 @@
 
 const CALL_INFO = { callSid: 'sid', callId: 'cid', accountSid: 'acct', sipStatus: 100, callStatus: 'trying' };
 
-/** At least one call of each helper of realtimedb-helpers except monitorSet, with the key that it uses. */
+/** At least one call of each helper except monitorSet, with the key that it uses. */
 const CALLS = [
   ['k', 'retrieveKey', 'k'],
   ['k', 'addKey', 'k', 'SECRET'],
