@@ -192,6 +192,22 @@ describe('a client', () => {
     client.disconnect();
   });
 
+  it('emits the unhandled error of each other helper that rejects', async (t) => {
+    const { client, ...helpers } = createHelpers(options);
+    t.after(() => client.disconnect());
+    await client.mset('eph-gw-ip:10.0.0.1', 'text', 'queue:account:name', 'text');
+    const calls = [
+      () => helpers.createEphemeralGateway('10.0.0.1', 'carrier', 1n),
+      () => helpers.deleteEphemeralGateway('10.0.0.1', 'carrier'),
+      () => helpers.queryEphemeralGateways('10.0.0.1'),
+      () => helpers.listSortedSets('account')
+    ];
+    for (const call of calls) {
+      call();
+      assert.match((await once(client, 'error'))[0].message, /WRONGTYPE|BigInt/);
+    }
+  });
+
   it('does not emit errors that are handled', async () => {
     const client = new Redis(options);
     client.on('error', (error) => assert.fail(error));

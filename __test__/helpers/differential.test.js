@@ -112,6 +112,17 @@ compareAll('a client that was closed', failing, {
   }
 });
 
+// The cases compare stored values as text.
+it('createHash stores the bytes of a Buffer', async (t) => {
+  const bytes = Buffer.from([255, 0, 128]);
+  for (const [key, implementation] of Object.entries({ rdh, ours })) {
+    const { client, createHash } = makeSide(implementation).helpers;
+    t.after(() => client.disconnect());
+    await createHash(key, { bytes });
+    assert.deepEqual(await client.hgetBuffer(key, 'bytes'), bytes, key);
+  }
+});
+
 describe('the test cases', () => {
   it('in support/cases/every-helper.js cover every helper of both packages', () => {
     const missing = [...OURS, ...THEIRS].filter((name) => name !== 'monitorSet' && !HELPERS.has(name));

@@ -158,10 +158,11 @@ describe('round trips', () => {
     assert.equal((await listQueues('a')).length, 1500);
     assert.deepEqual(sizes(client), [1000, 500]);
   });
-  it('listCalls removes the expired calls with one command', async () => {
-    const { client, listCalls } = setup([callKeys('x', 300)], () => [null, {}]);
+  it('listCalls removes all expired calls', async () => {
+    const pages = ['x', 'y', 'z'].map((prefix) => callKeys(prefix, 800));
+    const { client, listCalls } = setup(pages, () => [null, {}]);
     assert.deepEqual(await listCalls('a'), []);
-    assert.deepEqual(client.removed, callKeys('x', 300));
+    assert.deepEqual(client.removed, pages.flat());
   });
 });
 
@@ -196,6 +197,17 @@ describe('a command that fails in a pipeline', () => {
     const { listCalls } = secondFails(callKeys('x', 3), (callSid) => ({ callSid }));
     assert.deepEqual(await listCalls('a'), [{ callSid: 'call:a:x0' }]);
   });
+  it('listCalls with a filter returns the calls before it, and logs that error', async () => {
+    const found = callKeys('x', 3);
+    const answer = (key, command) => {
+      if (key === found[1]) return [failure, undefined];
+      return [null, command === 'hmget' ? [key, 'inbound'] : { callSid: key, direction: 'inbound' }];
+    };
+    const { listCalls, logger } = setup([found], answer);
+    const calls = await listCalls({ accountSid: 'a', direction: 'inbound' });
+    assert.deepEqual(calls, [{ callSid: found[0], direction: 'inbound' }]);
+    assert.equal(logger.lines.error[0][0], failure);
+  });
   it('retrieveByPatternSortedSet returns the items that it has removed, and not those of another process', async () => {
     const { retrieveByPatternSortedSet, logger } = secondFails(['1', '2', '3', '4'], (one) =>
       Number(one !== '3')
@@ -203,6 +215,18 @@ describe('a command that fails in a pipeline', () => {
     assert.deepEqual(await retrieveByPatternSortedSet('z', '*'), ['1', '4']);
     assert.equal(logger.lines.error.length, 1);
   });
+  const notReplicated = Object.assign(new Error('not replicated'), { executed: 'yes', reply: 1 });
+  for (const [outcome, zrem, expected] of [
+    ['removes it', async () => 1, ['item']],
+    ['finds that another process has taken it', async () => 0, []],
+    ['removes it, but is not replicated', () => Promise.reject(notReplicated), ['item']]
+  ])
+    it(`retrieveByPatternSortedSet returns an item only if it has taken it: a second attempt ${outcome}`, async () => {
+      const lost = Object.assign(new Error('lost'), { executed: 'maybe' });
+      const { client, retrieveByPatternSortedSet } = setup([['1:item']], () => [lost, undefined]);
+      Object.assign(client, { zrem, zscore: async () => '1' });
+      assert.deepEqual(await retrieveByPatternSortedSet('z', '*'), expected);
+    });
   it('sortedSetPositionByPattern resolves to undefined', async () => {
     const { sortedSetPositionByPattern, logger } = secondFails(['1', '2'], () => 0);
     assert.equal(await sortedSetPositionByPattern('z', '*'), undefined);

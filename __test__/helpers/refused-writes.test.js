@@ -77,3 +77,20 @@ for (const [code, refuseWrites] of Object.entries(REFUSALS)) {
     }
   });
 }
+
+// Another process may have registered the gateway again by the time that the server accepts writes.
+it('the removal of an expired gateway is not sent long after the query', async (t) => {
+  const server = await startRedis();
+  const { client, queryEphemeralGateways } = ours({ host: server.host, port: server.port });
+  t.after(() => {
+    client.disconnect();
+    return server.stop();
+  });
+  await client.hset('eph-gw-ip:10.0.0.1', 'expired', 1);
+  await server.cli('CONFIG', 'SET', 'min-replicas-to-write', 1);
+  assert.deepEqual(await queryEphemeralGateways('10.0.0.1'), []);
+  await assert.rejects(client.withOptions({ deadline: 1000 }).set('k', 'v'));
+  await server.cli('CONFIG', 'SET', 'min-replicas-to-write', 0);
+  await client.set('k', 'v');
+  assert.equal(await client.hlen('eph-gw-ip:10.0.0.1'), 1);
+});
