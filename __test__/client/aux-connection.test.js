@@ -4,8 +4,10 @@ const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const net = require('node:net');
 const { afterEach, beforeEach, describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { pollUntil } = require('../support/poll-until');
 
 let server;
 let admin;
@@ -84,4 +86,58 @@ it('commands stop waiting for the blocking command once an auxiliary connection 
   await once(client, 'warning');
   await admin.config('SET', 'maxclients', 10);
   assert.deepEqual(await Promise.all(replies), [['jobs', 'job'], 1]);
+});
+
+it('a blocking command that falls back to the main connection does not undo a later SELECT', async () => {
+  await admin.rpush('jobs', 'job');
+  await OBSTACLES['the server does not reply']();
+  // With this option, a blocking command takes an auxiliary connection.
+  client.options.blockingTimeout = 60_000;
+  const replies = await Promise.all([client.blpop('jobs', 0), client.select(1)]);
+  assert.deepEqual(replies, [['jobs', 'job'], 'OK']);
+  assert.equal(await client.get('k'), null);
+});
+
+describe('when an auxiliary connection is lost and cannot be replaced', () => {
+  it('commands use the database that was selected on it', async () => {
+    client.blpop('jobs', 0);
+    await client.select(1);
+    const id = await client.client('ID');
+    await OBSTACLES['maxclients is reached']();
+    await Promise.all([once(client, 'warning'), admin.client('KILL', 'ID', id)]);
+    await Promise.all([client.set('k', 'in 1'), admin.rpush('jobs', 'job')]);
+    assert.equal(await admin.get('k'), 'v');
+    await admin.select(1);
+    assert.equal(await admin.get('k'), 'in 1');
+  });
+
+  it('commands keep their order, and only an idempotent one in flight is sent again', async () => {
+    client.blpop('jobs', 0);
+    const id = await client.client('ID');
+    await admin.client('PAUSE', 60_000, 'WRITE');
+    const counted = assert.rejects(client.incr('n'), { executed: 'maybe' });
+    const first = client.set('k', 'first');
+    await pollUntil(async () => /cmd=incr/.test(await admin.client('LIST', 'ID', id)));
+    const warned = once(client, 'warning');
+    // This write is issued while the client gives up the connection.
+    const second = warned.then(() => client.set('k', 'second'));
+    await OBSTACLES['maxclients is reached']();
+    await admin.client('KILL', 'ID', id);
+    await admin.client('UNPAUSE');
+    await warned;
+    await admin.rpush('jobs', 'job');
+    await Promise.all([counted, first, second]);
+    assert.deepEqual(await admin.mget('k', 'n'), ['second', null]);
+  });
+});
+
+it('with enableOfflineQueue: false, commands wait while only the auxiliary connection reconnects', async (t) => {
+  const strict = client.duplicate({ enableOfflineQueue: false, lazyConnect: true });
+  t.after(() => strict.disconnect());
+  await strict.connect();
+  strict.blpop('jobs', 0).catch(() => {});
+  const id = await strict.client('ID');
+  await admin.multi().client('KILL', 'ID', id).client('PAUSE', 200, 'ALL').exec();
+  await sleep(50);
+  assert.equal(await strict.get('k'), 'v');
 });

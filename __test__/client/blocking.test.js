@@ -40,6 +40,14 @@ describe('a blocking command', () => {
     assert.equal(await hasty.blpop('queue', 1.2), null);
   });
 
+  it('takes its timeout from the first argument of BLMPOP and BZMPOP', async (t) => {
+    if ((await server.cli('COMMAND', 'INFO', 'blmpop'))[0] === null)
+      return t.skip('not applicable before Redis 7');
+    const hasty = client.withOptions({ deadline: 500 });
+    const replies = [hasty.blmpop(0.7, 1, 'queue', 'LEFT'), hasty.bzmpop(0.7, 1, 'sorted', 'MIN')];
+    assert.deepEqual(await Promise.all(replies), [null, null]);
+  });
+
   it('takes its timeout from the BLOCK option of XREAD, not from a key or group of that name', async () => {
     await client.xgroup('CREATE', 'block', 'block', '$', 'MKSTREAM');
     const hasty = client.withOptions({ deadline: 1000 });
@@ -78,6 +86,30 @@ describe('a blocking command', () => {
     assert.equal(await bounded.blpop('queue', 0), null);
     await pollUntil(() => blocked(0));
     bounded.disconnect();
+  });
+
+  it('with a timeout of its own waits for that and blockingTimeoutGrace, not for blockingTimeout', async (t) => {
+    const bounded = client.duplicate({
+      blockingTimeout: 1,
+      blockingTimeoutGrace: 50,
+      commandDeadline: 2 ** 30
+    });
+    t.after(() => bounded.disconnect());
+    await bounded.ping();
+    const job = bounded.blpop('queue', 60);
+    await pollUntil(() => blocked(1));
+    await server.cli('RPUSH', 'queue', 'job');
+    assert.deepEqual(await job, ['queue', 'job']);
+    await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
+    t.after(() => server.cli('CLIENT', 'UNPAUSE'));
+    assert.equal(await bounded.blpop('queue', 0.01), null);
+  });
+
+  it('does not drop a popped element if blockingTimeout expires while it waits for replicas', async (t) => {
+    const bounded = client.duplicate({ blockingTimeout: 1000, waitReplicas: 1, waitTimeout: 60_000 });
+    t.after(() => bounded.disconnect());
+    await Promise.all([bounded.ping(), server.cli('RPUSH', 'queue', 'job')]);
+    await assert.rejects(bounded.blpop('queue', 0), { reply: ['queue', 'job'] });
   });
 
   it('is rejected and unblocked on the server when the client closes', async () => {

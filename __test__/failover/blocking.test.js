@@ -8,26 +8,39 @@ const { it } = require('node:test');
 const { clientFor, clusterFor } = require('../chaos/test-kit');
 const { pollUntil } = require('../support/poll-until');
 
-it('writes before and after the end of a blocking command are replayed in call order', async (t) => {
+/**
+ * Writes twice to a promoted replica that the Sentinels then abandon, so that the client replays both writes on
+ * the old master. On two connections, the second write would overtake the first, which is long.
+ */
+async function assertReplayedInOrder(t, { before = () => {}, between }) {
   const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000 });
-  const { master, name } = cluster;
+  const { master, name, replicas } = cluster;
   const [leader] = cluster.sentinels;
-  const [promoted] = cluster.replicas;
   const { client } = clientFor(t, cluster);
   await client.ping();
-  const entry = client.xread('BLOCK', 0, 'STREAMS', 'stream', 0);
+  const started = before(client);
   await client.ping();
   // The leader cannot announce the promotion while it is stopped.
   const followed = once(client, 'node').then(() => leader.pause());
   await Promise.all([followed, leader.cli('SENTINEL', 'FAILOVER', name)]);
   const over = once(client, 'failover');
-  // On two connections, a short write would overtake this one.
   await client.set('k', 'old'.repeat(1e6));
-  await promoted.cli('XADD', 'stream', '1-1', 'field', 'value');
-  await entry;
+  await between({ client, promoted: replicas[0], started });
   await client.set('k', 'new');
   leader.kill();
   await over;
   await pollUntil(async () => /cmdstat_set:calls=2,/.test(await master.cli('INFO', 'commandstats')));
   assert.equal(await master.cli('GETRANGE', 'k', 0, 2), 'new');
-});
+}
+
+const block = (client) => client.xread('BLOCK', 0, 'STREAMS', 'stream', 0);
+
+it('writes before and after the start of a blocking command are replayed in call order', (t) =>
+  assertReplayedInOrder(t, { between: ({ client }) => void block(client).catch(() => {}) }));
+
+it('writes before and after the end of a blocking command are replayed in call order', (t) =>
+  assertReplayedInOrder(t, {
+    before: block,
+    between: ({ promoted, started }) =>
+      Promise.all([started, promoted.cli('XADD', 'stream', '1-1', 'f', 'v')])
+  }));

@@ -110,6 +110,7 @@ describe('blocking commands', () => {
       return [replies, await c.select(99).catch((error) => error.message)];
     },
     'reject an invalid timeout': (c) => c.blpop('l', 'soon'),
+    'reject a negative timeout': (c) => c.blpop('l', -1e6),
     'are rejected by CLIENT UNBLOCK ... ERROR': (c, stage) =>
       meanwhile(stage, c.blpop('l', 0), async () => {
         const list = await stage.server.cli('CLIENT', 'LIST');

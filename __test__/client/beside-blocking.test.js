@@ -1,0 +1,96 @@
+'use strict';
+
+// While a command blocks, other commands use a second connection. The app must not notice that.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { afterEach, beforeEach, describe, it } = require('node:test');
+const { runChild } = require('../support/child');
+const { clientMaker } = require('../support/client-maker');
+const { withServer } = require('../support/one-server');
+const { pollUntil } = require('../support/poll-until');
+
+describe('beside a blocking command', () => {
+  let server;
+  let address;
+  const { create, disconnectAll } = clientMaker();
+  withServer((own) => {
+    ({ server, options: address } = own);
+  });
+  beforeEach(() => server.cli('FLUSHALL'));
+  afterEach(() => {
+    disconnectAll();
+    return server.cli('CLIENT', 'UNPAUSE');
+  });
+
+  async function connected(options) {
+    const client = create({ ...address, ...options });
+    await once(client, 'ready');
+    return client;
+  }
+
+  /** Starts a command that blocks until the client closes. */
+  const block = (client) => void client.blpop('none', 0).catch(() => {});
+
+  it('a read follows a write from before the blocking command', async () => {
+    const client = await connected();
+    await server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
+    const written = client.set('k', 'v');
+    block(client);
+    const read = client.get('k');
+    // A read that overtakes the write is executed before that of a client that connects later.
+    await (await connected()).get('k');
+    await server.cli('CLIENT', 'UNPAUSE');
+    assert.deepEqual(await Promise.all([written, read]), ['OK', 'v']);
+  });
+
+  it('a write is followed by a read from after the blocking command', async () => {
+    const client = await connected();
+    const id = await client.client('ID');
+    const entry = client.xread('BLOCK', 0, 'STREAMS', 'none', '$');
+    await client.ping();
+    await server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
+    const written = client.set('k', 'v');
+    await pollUntil(() => server.cli('CLIENT', 'UNBLOCK', id));
+    await entry;
+    const read = client.get('k');
+    await server.cli('CLIENT', 'UNPAUSE');
+    assert.deepEqual(await Promise.all([written, read]), ['OK', 'v']);
+  });
+
+  it('an earlier WATCH protects a transaction', async () => {
+    const client = await connected();
+    await client.watch('k');
+    await server.cli('SET', 'k', 'theirs');
+    block(client);
+    assert.equal(await client.multi().set('k', 'mine').exec(), null);
+  });
+
+  it('CLIENT TRACKING reports changes of the keys that were read', async () => {
+    const client = await connected({ protocol: 3 });
+    await client.client('TRACKING', 'ON');
+    block(client);
+    await client.get('k');
+    const [push] = await Promise.all([once(client, 'push'), server.cli('SET', 'k', 'v')]);
+    assert.deepEqual(push, ['invalidate', ['k']]);
+  });
+
+  it('a RESP3 subscriber can subscribe to more channels', async () => {
+    const client = await connected({ protocol: 3 });
+    await client.subscribe('first');
+    block(client);
+    assert.equal(await client.subscribe('second'), 2);
+  });
+
+  it('a write arrives although the process exits in the same tick', async () => {
+    const script = `
+      const client = new Redis(options);
+      client.blpop('none', 0);
+      client.ping().then(() => {
+        client.set('k', 'v');
+        process.exit(0);
+      });`;
+    assert.equal((await runChild(script, address)).code, 0);
+    assert.equal(await server.cli('GET', 'k'), 'v');
+  });
+});
