@@ -15,9 +15,7 @@ const { EXIT_FLUSH_TIMEOUT_MS } = require('./durations');
 /** @typedef {import('./connection').Connection} Connection */
 
 const CONNECTIONS = Symbol.for('@jambonz/redis-native/exit');
-/**
- * Marks a listener that handles the connections of every version. Those of ac96df0 and 938bfc3 do not.
- */
+/** Marks a listener that handles the connections of every version. A listener without it is replaced. */
 const HANDLES_ALL_VERSIONS = Symbol.for('@jambonz/redis-native/exit/all-versions');
 
 /** @returns {any} */
@@ -58,8 +56,8 @@ function forgetAtExit(connection) {
 }
 
 /**
- * Flushes a connection of the build 938bfc3, which has no `settleBeforeExit`. The field names are that
- * build's.
+ * Flushes a connection of an older copy of the package that has no `settleBeforeExit`. The field names are
+ * those of that copy.
  * @param {any} connection
  * @param {number} deadline a time of `performance.now()`
  */
