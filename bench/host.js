@@ -72,4 +72,4 @@ function reportHost() {
   };
 }
 
-module.exports = { REPEAT_ABOVE, measureRound, reportHost };
+module.exports = { measureRound, reportHost };

@@ -5,7 +5,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { measuredVersion } = require('../scripts/published-figures');
 const { findRedis } = require('../scripts/servers/redis-binary');
 const { CLIENTS, versionOf } = require('./clients');
-const { REPEAT_ABOVE, reportHost } = require('./host');
+const { reportHost } = require('./host');
 const { quantile } = require('./stats');
 
 const PROBE_MS = 200;
@@ -48,8 +48,7 @@ function describeLoad(busy) {
     );
   const { withheld, most, repeated } = reportHost();
   sentences.push(`CPU steal was ${withheld} % (at most ${most} %)`);
-  if (repeated > 0) sentences.push(`${repeated} rounds were repeated because it exceeded ${REPEAT_ABOVE} %`);
-  return { sentences: `${sentences.join('. ')}.`, isQuiet: usual <= QUIET && withheld <= QUIET };
+  return { sentences: `${sentences.join('. ')}.`, repeated, isQuiet: usual <= QUIET && withheld <= QUIET };
 }
 
 async function describeVersions() {

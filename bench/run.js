@@ -115,21 +115,20 @@ class Run {
   }
 
   /**
-   * Prints a table, and adds it to the page, with a remark if other processes disturbed one of its cases.
+   * Prints a table, with a remark if other processes disturbed one of its cases, and adds it to the page.
    * @param {string} title
    * @param {Row[]} rows
    * @param {string} [caption]
+   * @param {string[]} [details] the headings of the columns that only the terminal shows
    */
-  show(title, rows, caption) {
+  show(title, rows, caption, details = []) {
     if (rows.length === 0) return;
     say(terminalTable(caption ? `${title}. ${caption}` : title, rows));
-    this.page.push(`### ${title}`, ...(caption ? [caption] : []), markdownTable(rows));
+    const published = rows.map((row) => row.filter(([heading]) => !details.includes(heading)));
+    this.page.push(`### ${title}`, ...(caption ? [caption] : []), markdownTable(published));
     const busy = Math.max(...this.busy.slice(this.#shown));
     this.#shown = this.busy.length;
-    if (busy <= QUIET) return;
-    const remark = `Before one of these cases, other processes used ${busy} % of the CPU.`;
-    say(`  ${remark}`);
-    this.page.push(remark);
+    if (busy > QUIET) say(`  Before one of these cases, other processes used ${busy} % of the CPU.`);
   }
 }
 

@@ -102,14 +102,14 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   it('of the helpers in the README', async () => {
-    const lines = await outputOfCode(readmeExamples[0], env);
+    const lines = await outputOfCode(readmeExamples[1], env);
     assert.match(lines, /^redis connected to \S+:\d+\n(?:.*\n)*^hello 60$/m);
   });
 
   it('of Sentinels in the README', async (t) => {
     const cluster = await startCluster({ replicas: 0, sentinels: 1, quorum: 1 });
     t.after(() => cluster.stop());
-    const code = readmeExamples[1].replace('26379', String(cluster.sentinels[0].port));
+    const code = readmeExamples[0].replace('26379', String(cluster.sentinels[0].port));
     assert.equal(await outputOfCode(code, {}), '1\n');
   });
 

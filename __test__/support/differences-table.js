@@ -10,10 +10,8 @@ const cell = (text) => text.replaceAll('|', '\\|');
  * @param {Difference[]} differences
  */
 function table(other, differences) {
-  const rows = differences.map(
-    ({ id, theirs, ours, why }) => `| ${[`\`${id}\``, theirs, ours, why].map(cell).join(' | ')} |`
-  );
-  return [`| id | ${other} | this package | why |`, '| --- | --- | --- | --- |', ...rows].join('\n');
+  const rows = differences.map(({ theirs, ours, why }) => `| ${[theirs, ours, why].map(cell).join(' | ')} |`);
+  return [`| ${other} | this package | why |`, '| --- | --- | --- |', ...rows].join('\n');
 }
 
 module.exports = { table };

@@ -8,13 +8,13 @@ const { table } = require('./differences-table');
 const DIFFERENCES = [
   {
     id: 'addKeyNx-atomic',
-    theirs: '`SET NX`, then an `EXPIRE` that is not awaited',
+    theirs: '`addKeyNx` sends `SET NX`, then `EXPIRE`',
     ours: 'one `SET NX EX`; with a malformed or negative expiry it logs an error, stores nothing and returns `undefined`',
     why: 'a crash in between left a key without expiry (with `regbot-token`, no trunk was registered again)'
   },
   {
     id: 'decrKeyIfExists-atomic',
-    theirs: '`EXISTS`, then `DECR`',
+    theirs: '`decrKeyIfExists` sends `EXISTS`, then `DECR`',
     ours: 'one script',
     why: 'a counter that expired in between came back as -1 without an expiry',
     test: 'helpers/atomic.test.js'
@@ -28,73 +28,73 @@ const DIFFERENCES = [
   {
     id: 'createHash-claim',
     theirs:
-      'sets only fields that do not exist yet; with an expiry, renews it and resolves `true` even if nothing was set',
+      '`createHash` sets only fields that do not exist yet; with an expiry, it resolves `true` even if nothing was set',
     ours: '`true` only for the caller that created the hash; an existing hash keeps its fields and gets the new expiry',
     why: 'two writers could both get `true` and mix their fields'
   },
   {
     id: 'createHash-expiry',
-    theirs: 'with a malformed expiry, resolves `false` and leaves a hash that never expires',
+    theirs: 'with a malformed expiry, `createHash` resolves `false` and leaves a hash that never expires',
     ours: 'rejects with the Redis error and stores nothing',
     why: 'a call that seemed to fail left a hash behind'
   },
   {
     id: 'retrieveFromSortedSet-atomic',
-    theirs: '`ZRANGE`, then `ZREM`',
+    theirs: '`retrieveFromSortedSet` sends `ZRANGE`, then `ZREM`',
     ours: '`ZPOPMIN`',
     why: 'two processes that dequeued at the same time got the same caller'
   },
   {
     id: 'retrieveByPatternSortedSet-own',
-    theirs: 'returns the items that it found',
+    theirs: '`retrieveByPatternSortedSet` returns the items that it found',
     ours: 'returns the items that it removed itself',
-    why: 'two processes that dequeued at the same time got the same caller',
+    why: 'as above',
     test: 'helpers/atomic.test.js'
   },
   {
     id: 'listCalls-expired',
-    theirs: 'an expired call is listed as `{}`, and its entry stays',
+    theirs: '`listCalls` lists an expired call as `{}`',
     ours: 'an expired call is left out, and its entry is removed',
     why: 'the cleanup code in realtimedb-helpers is unreachable'
   },
   {
     id: 'queryEphemeralGateways-reads',
-    theirs: 'rejects if it cannot remove an expired entry',
+    theirs: '`queryEphemeralGateways` rejects if it cannot remove an expired entry',
     ours: 'logs that, and returns the other entries',
     why: 'a full disk or a read-only server made the lookup fail',
     test: 'helpers/refused-writes.test.js'
   },
   {
     id: 'scan-no-duplicates',
-    theirs: 'may list an element twice',
+    theirs: 'helpers that scan may list an element twice',
     ours: 'lists it once',
     why: '`SCAN` may return duplicates',
     test: 'helpers/pages.test.js'
   },
   {
     id: 'scan-errors-once',
-    theirs:
-      '`listQueues`, `listConferences`, `listSortedSets`: a failed scan is logged twice, once as a TypeError',
+    theirs: 'a failed scan is logged twice',
     ours: 'logged once',
-    why: 'same result, fewer log lines'
+    why: 'the second line was a `TypeError`'
   },
   {
     id: 'purgeCalls-lock',
-    theirs: 'deletes the lock even if another process holds it; after an error keeps it for up to 60 s',
+    theirs:
+      '`purgeCalls` deletes its lock even if another process holds it, and after an error keeps it for up to 60 s',
     ours: 'always releases its own lock, and no other',
     why: 'a slow purge released the lock of the next one'
   },
   {
     id: 'monitorSet-survives',
-    theirs: 'a failed first read ends the monitoring; a later failure is an unhandled rejection',
+    theirs: 'a failed first read ends `monitorSet`; a later failure is an unhandled rejection',
     ours: 'both are logged, and monitoring continues',
     why: 'a feature-server that started during an outage had no SBCs until its restart',
     test: 'helpers/monitor-set.test.js'
   },
   {
     id: 'monitorSet-stop',
-    theirs: 'resolves to `undefined` and cannot be stopped',
-    ours: 'resolves to a function that stops it, which also works with `using`',
+    theirs: '`monitorSet` cannot be stopped',
+    ours: 'resolves to a function that stops it',
     why: 'the process could not exit by itself',
     test: 'helpers/monitor-set.test.js'
   },
@@ -112,7 +112,7 @@ const DIFFERENCES = [
   },
   {
     id: 'log-repeats',
-    theirs: 'logs every failed connection attempt (11 in the first 3 s of an outage), but not the recovery',
+    theirs: 'logs every failed connection attempt, but not the recovery',
     ours: 'logs the first error, a count every ten seconds, and the recovery',
     why: 'repeated lines hid the cause',
     test: 'metrics/log-lines.test.js'
@@ -126,14 +126,14 @@ const DIFFERENCES = [
   },
   {
     id: 'environment-checked',
-    theirs: 'connects to `NaN` or `" host"`, or fails later',
+    theirs: 'with a malformed variable, connects to `NaN` or `" host"`',
     ours: 'throws a `ConfigurationError` that names the variable and what to do',
     why: 'typos are found at startup',
     test: 'options/environment.test.js'
   },
   {
     id: 'environment-sentinel-list',
-    theirs: 'a space after a comma, or `[::1]:26379`, makes an entry unusable',
+    theirs: 'a space after a comma, or `[::1]:26379`, makes an entry in the list of Sentinels unusable',
     ours: 'both work',
     why: 'Helm charts and operators write both forms',
     test: 'options/environment.test.js'
@@ -148,7 +148,7 @@ const DIFFERENCES = [
   {
     id: 'environment-sentinel-tls',
     theirs: 'with Sentinels, uses plain text although TLS is enabled',
-    ours: 'TLS to the data nodes and to the Sentinels (`JAMBONES_REDIS_SENTINEL_TLS=0`: only to the data nodes)',
+    ours: '[uses TLS](#if-tls-is-enabled-with-sentinels)',
     why: 'passwords went over the network in plain text',
     test: 'options/environment-tls.test.js'
   }

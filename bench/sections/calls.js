@@ -118,7 +118,8 @@ async function calls(run) {
   run.show(
     'Phone calls',
     rows,
-    `${perSecond} calls per second, with a prompt of ${kilobytes} kB. CPU is per call, latency per helper. Ratios are relative to realtimedb-helpers.`
+    `${perSecond} calls per second, with a prompt of ${kilobytes} kB. CPU is per call, latency per helper.`,
+    ['main CPU ratio', 'master CPU ratio']
   );
 }
 

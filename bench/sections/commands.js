@@ -121,11 +121,12 @@ async function commands(run) {
       run.ratios[`${id} main-thread CPU saved`] = seen.ratio(BASELINE, OWN, 'mainCpu');
     }
   }
-  run.show(
-    'Commands',
-    measured.map(ownRow),
-    'Figures of this package on a standalone Redis. "vs fastest" is relative to the other client with the most operations per second in that case.'
-  );
+  run.show('Commands', measured.map(ownRow), undefined, [
+    'main CPU µs',
+    'process CPU µs',
+    'p50 µs',
+    'p99 µs'
+  ]);
   if (measured.length > 0) run.readme.push(summary(measured));
   charts(run, measured);
   const settings = chosen.map(({ id, label, module, settings }) => [
@@ -133,7 +134,7 @@ async function commands(run) {
     ['version', id === LIMIT ? '' : versionOf(module)],
     ['settings', settings]
   ]);
-  if (plain) run.show('Clients', settings);
+  if (plain) say(terminalTable('Clients', settings));
   if (run.wants('background', 'asked')) await background(run, plain ?? (await open()));
 }
 

@@ -77,13 +77,9 @@ async function helpers(run) {
   // Timers have a resolution of 1 ms, so the proxy adds the whole round trip to the replies.
   const proxy = await startDelayProxy(target, 1);
   const far = await run.open(LIBRARIES, { target: { host: proxy.host, port: proxy.port }, isLibrary: true });
-  run.show(
-    'Helpers',
-    await concurrent(run, seeder, near),
-    'Figures of this package on a standalone Redis. Ratios are relative to realtimedb-helpers.'
-  );
+  run.show('Helpers', await concurrent(run, seeder, near), undefined, ['main CPU µs', 'server busy %']);
   const rows = [...(await single(run, seeder, near)), ...(await single(run, seeder, far, true))];
-  run.show('Helpers that scan many keys', rows);
+  run.show('Helpers that scan many keys', rows, undefined, ['speed-up', 'main CPU ms']);
   proxy.stop();
   await seeder.quit();
 }

@@ -24,24 +24,23 @@ async function measureAll(flags) {
   const versions = await describeVersions();
   const where = `Measured on ${date}: ${describeMachine()}. ${versions}.`;
   const how = `Each figure is the median of at least ${flags.rounds} interleaved rounds of ${flags.slice} ms or more.`;
-  say(`${where}\n${how}`);
+  say(`${where}\n${how}\nRatios without another name are relative to realtimedb-helpers.`);
   const sections = flags.growth
     ? []
     : [calls, writes, waitReplicas, commands, observers, helpers, memory, loading];
   if (flags.growth || flags.only) sections.push(growth, extremes);
   for (const section of sections) await section(run).finally(() => run.clear());
 
-  const { sentences, isQuiet } = describeLoad(run.busy);
+  const { sentences, repeated, isQuiet } = describeLoad(run.busy);
   const entry = { date, versions, ratios: run.ratios };
-  say(`\n${sentences}\n`);
+  say(`\n${sentences} Rounds that were repeated because of CPU steal: ${repeated}.\n`);
   if (run.page.length === 0) run.failures.push(`--only ${flags.only?.source} matches no id`);
   if (flags.check) run.failures.push(...findLosses(entry, flags.history));
   for (const failure of run.failures) say(`FAILED: ${failure}`);
   if (run.failures.length > 0) return 1;
   if (!flags.write) return 0;
 
-  const took = `The run took ${Math.round(process.uptime())} s.`;
-  writeSection(`${FOLDER}/README.md`, 'bench', [where, `${how} ${took} ${sentences}`, ...run.page]);
+  writeSection(`${FOLDER}/README.md`, 'bench', [where, `${how} ${sentences}`, ...run.page]);
   for (const [name, svg] of Object.entries(run.charts)) fs.writeFileSync(path.join(ROOT, FOLDER, name), svg);
   if (run.readme.length > 0)
     writeSection('README.md', 'bench', [run.readme.map((item) => `- ${item}`).join('\n')]);

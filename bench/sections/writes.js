@@ -51,11 +51,7 @@ async function writes(run) {
       ]);
     }
     await run.clear();
-    run.show(
-      `Writes: ${setup.label}`,
-      rows,
-      'Figures of this package, per write. Ratios are relative to realtimedb-helpers.'
-    );
+    run.show(`Writes: ${setup.label}`, rows, undefined, ['main CPU µs', 'master CPU µs', 'p99 µs']);
   }
 }
 

@@ -73,36 +73,44 @@ const README_FAULTS = {
   planned: '`SENTINEL FAILOVER`'
 };
 
-/** The median of the runs, and the highest value if that differs. @param {Row} row @param {Column} column */
-function cell({ client, outcomes }, { of, format, ownOnly }) {
+/** @param {Row} row @param {Column} column @param {boolean} withHighest adds the highest value if that differs */
+function cell({ client, outcomes }, { of, format, ownOnly }, withHighest) {
   if (outcomes.length === 0) return 'no result';
   if (ownOnly && client !== 'native') return '-';
   const values = outcomes.map(of);
   const [middle, highest] = [median(values) ?? Infinity, Math.max(...values)].map(format);
-  return middle === highest ? middle : `${middle} (${highest})`;
+  return withHighest && middle !== highest ? `${middle} (${highest})` : middle;
 }
 
 /** @param {Row} row */
 const titleOf = ({ fault, settings }) => (settings === 'defaults' ? `${fault}, on Redis' defaults` : fault);
 
-/** @param {Row[]} rows @param {string[]} columns @param {(row: Row) => string} [title] */
-function table(rows, columns, title = titleOf) {
+/**
+ * A column that is 0 in every run becomes a sentence below the table.
+ * @param {Row[]} rows
+ * @param {string[]} all the names of the columns
+ * @param {{title?: (row: Row) => string, withHighest?: boolean}} [style]
+ * @returns {string[]} paragraphs
+ */
+function table(rows, all, { title = titleOf, withHighest = true } = {}) {
+  const zeros = all.filter((name) =>
+    rows.every((row) => ['0', '-'].includes(cell(row, COLUMNS[name], true)))
+  );
+  const columns = all.filter((name) => !zeros.includes(name));
   const lines = rows.map((row, i) => [
     i > 0 && title(row) === title(rows[i - 1]) ? '' : title(row),
     NAMES[row.client],
-    ...columns.map((name) => cell(row, COLUMNS[name]))
+    ...columns.map((name) => cell(row, COLUMNS[name], withHighest))
   ]);
   const rule = ['---', '---', ...columns.map(() => '---:')];
-  return [['fault', 'client', ...columns], rule, ...lines]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n');
+  const text = [['fault', 'client', ...columns], rule, ...lines].map((cells) => `| ${cells.join(' | ')} |`);
+  const names = zeros.map((name) => `"${name}"`).join(', ');
+  return [text.join('\n'), ...(names ? [`Not shown, because 0 in every run: ${names}.`] : [])];
 }
 
-/** @param {number} runs */
-const describeCells = (runs) =>
-  runs === 1
-    ? 'Each figure is from one run.'
-    : `Each figure is the median of ${runs} runs, followed by the highest value if that differs.`;
+/** @param {number} runs @param {string} [more] */
+const describeCells = (runs, more = '') =>
+  runs === 1 ? 'Each figure is from one run.' : `Each figure is the median of ${runs} runs${more}.`;
 
 /** @param {Results} results */
 function describeRun({ server: { flavour, version, tls }, runs }) {
@@ -113,7 +121,7 @@ function describeRun({ server: { flavour, version, tls }, runs }) {
     `${flavour}-server ${version}, this package ${measuredVersion()}, ` +
     `ioredis ${versionOf('ioredis')} and ${versionOf('ioredis-6')}, node-redis ${versionOf('redis')}, redis-py ${REDIS_PY}. ` +
     `Unless a row says otherwise, the servers have the documented settings, ${tls ? 'with' : 'but without'} TLS. ` +
-    describeCells(runs)
+    describeCells(runs, ', followed by the highest value if that differs')
   );
 }
 
@@ -135,17 +143,18 @@ function writePages(results) {
   const page = 'docs/failover/README.md';
   const fleet = rows.filter(({ id }) => faultById(id).fleet);
   const faults = rows.filter((row) => !fleet.includes(row));
+  const splitVotes = rows.reduce((sum, row) => sum + row.splitVotes, 0);
   writeSection(page, 'chaos', [
     describeRun(results),
-    table(faults, FAULT_COLUMNS),
-    `Runs that were repeated after a split vote: ${rows.reduce((sum, row) => sum + row.splitVotes, 0)}.`,
+    ...table(faults, FAULT_COLUMNS),
+    ...(splitVotes > 0 ? [`Runs that were repeated after a split vote: ${splitVotes}.`] : []),
     ...remarks(results, faults)
   ]);
-  writeSection(page, 'fleet', [table(fleet, FLEET_COLUMNS), ...remarks(results, fleet)]);
+  writeSection(page, 'fleet', [...table(fleet, FLEET_COLUMNS), ...remarks(results, fleet)]);
   const main = rows.filter(({ id, client }) => id in README_FAULTS && client !== 'node-redis');
   writeSection('README.md', 'chaos', [
-    table(main, MAIN_COLUMNS, ({ id }) => README_FAULTS[id]),
     describeCells(runs),
+    ...table(main, MAIN_COLUMNS, { title: ({ id }) => README_FAULTS[id], withHighest: false }),
     ...remarks(results, main)
   ]);
 }
