@@ -17,7 +17,12 @@ const FAMILIES = ['keys', 'sets', 'hashes', 'lists', 'calls'];
 const REFUSED_USER = 'refused on >secret ~* &* +@connection +info +role +multi +exec +discard';
 
 const ids = new Set(DIFFERENCES.map(({ id }) => id));
-const shown = new Set(DIFFERENCES.filter(({ test }) => test).map(({ id }) => id));
+/** The differences that have a test. Every case checks the two that concern the log. */
+const shown = new Set([
+  'no-values-in-logs',
+  'log-texts',
+  ...DIFFERENCES.filter(({ test }) => test).map(({ id }) => id)
+]);
 
 /** @returns {string[]} the names of the helpers of an implementation */
 function helpersOf(implementation) {
@@ -54,7 +59,6 @@ const makeSide = (implementation, options) => {
 function expectedFrom(theirs, differs) {
   if (!differs) return theirs;
   assert.ok(ids.has(differs.id), `${differs.id} is not in the table of differences`);
-  shown.add(differs.id);
   const change = typeof differs.ours === 'function' ? differs.ours(theirs) : differs.ours;
   const expected = { ...theirs, ...change };
   assert.notDeepEqual(expected, theirs, `${differs.id} makes no difference here any more`);
@@ -64,13 +68,11 @@ function expectedFrom(theirs, differs) {
 /** The errors of ioredis contain command arguments, so only the log of this client is checked for secrets. */
 function assertNoValues(logger) {
   if (!onIoredis) assert.doesNotMatch(logger.text(), /SECRET/);
-  shown.add('no-values-in-logs');
 }
 
 function assertOwnNames(logger, calls) {
   const names = new Set(calls.map(([name]) => name));
   for (const [, text] of logger.lines.error) assert.ok(names.has(text.split(':')[0]), text);
-  shown.add('log-texts');
 }
 
 function compare(sides, testCase) {
@@ -84,6 +86,7 @@ function compare(sides, testCase) {
 }
 
 function compareAll(name, cases, { options = {}, prepare = async () => {} } = {}) {
+  for (const { differs } of cases) if (differs) shown.add(differs.id);
   describe(name, () => {
     const sides = {};
     before(async () => {
