@@ -10,7 +10,7 @@ pub enum Gate {
     Provisional,
     /// Writes are held for a short time.
     Reads,
-    /// Writes wait for the next master, as they would for a connection.
+    /// Writes wait for the next master, or for the confirmation of this one, as they would for a connection.
     Replaced,
     /// No request is sent for a moment, because the node refuses all commands.
     Refusing,

@@ -183,8 +183,9 @@ impl Machine {
         });
         let awaits_sentinels =
             !self.pending_sentinels.is_empty() || self.view.awaits_first_answer();
-        let is_early =
-            self.provisional.as_ref().is_some_and(|it| now < it.since + self.policy.hold);
+        // The longer an unconfirmed master takes writes, the more of them are too old for a replay.
+        let is_overdue =
+            self.provisional.as_ref().is_some_and(|it| now >= it.since + self.policy.hold);
         let checks_address =
             connection.address_check.is_some_and(|AddressCheck { generation, until }| {
                 now < until && self.dials.iter().any(|dial| dial.generation == generation)
@@ -193,11 +194,11 @@ impl Machine {
             (checks_address, Gate::CheckingAddress),
             (connection.is_demoted, Gate::Closed),
             (connection.resume_at.is_some(), Gate::Refusing),
-            (self.is_replaced(now, &connection.node), Gate::Replaced),
+            (is_overdue || self.is_replaced(now, &connection.node), Gate::Replaced),
             (holds_for_failover, Gate::Reads),
             (awaits_sentinels && now < connection.await_sentinels_until, Gate::Reads),
             (connection.silence.holds_writes(), Gate::Reads),
-            (is_early, Gate::Provisional),
+            (self.provisional.is_some(), Gate::Provisional),
         ];
         table.into_iter().find_map(|(applies, gate)| applies.then_some(gate)).unwrap_or(Gate::Open)
     }

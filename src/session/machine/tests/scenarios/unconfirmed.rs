@@ -113,17 +113,16 @@ fn an_abandoned_promotion_may_still_be_announced() {
 }
 
 #[test]
-fn the_promoted_node_stays_in_use_if_the_old_master_is_unreachable() {
+fn an_unconfirmed_node_takes_no_writes_after_the_hold_limit_if_the_old_master_is_unreachable() {
     let (mut harness, _) = Harness::following();
     harness.input(reports(1, refused()));
     the_others_name_the_old_master(&mut harness);
     let dead = harness.dialled(1).expect("the Sentinels report the old master");
     harness.input(Input::DialFailed(dead, Error::timed_out("dial")));
+    assert!(!harness.holds());
     harness.wait(20_000);
     assert!(
-        harness.uses(2)
-            && !harness.holds()
-            && harness.machine.status == FailoverStatus::Provisional
+        harness.uses(2) && harness.holds() && harness.machine.status == FailoverStatus::Provisional
     );
     harness.event(0, SentinelEvent::Promoting(node(3)));
     harness.finds(3, Role::Master); // The new leader chose another replica.
