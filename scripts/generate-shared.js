@@ -33,9 +33,9 @@ function object(comment, name, numbers) {
 function shared() {
   const flags = numbersIn('src/dispatcher/flags.rs');
   // JavaScript sends none of the flags from this one on.
-  const { TRIAL_WRITE } = Object.fromEntries(flags);
-  if (!TRIAL_WRITE) throw new Error('src/dispatcher/flags.rs has no flag TRIAL_WRITE');
-  const sent = flags.filter(([, value]) => value < TRIAL_WRITE);
+  const { PASSES } = Object.fromEntries(flags);
+  if (!PASSES) throw new Error('src/dispatcher/flags.rs has no flag PASSES');
+  const sent = flags.filter(([, value]) => value < PASSES);
   const outbox = 'src/outbox/mod.rs';
   const [, failures] = mustMatch(read(outbox), /pub mod failure \{([\s\S]*?)\n\}/, outbox);
   return [

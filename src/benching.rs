@@ -4,7 +4,7 @@ pub use crate::dispatcher::Batch;
 pub use crate::resp::{Decoder, Progress, Tape, token};
 
 use crate::address::Address;
-use crate::config::QueueLimits;
+use crate::config::{Config, Endpoint};
 use crate::connection::{Connection, Replication, Stream};
 use crate::dispatcher::{CompletedRequests, Dispatcher, Flags, Flushed, Request};
 use std::io;
@@ -23,7 +23,8 @@ pub struct Queue {
 impl Queue {
     /// Creates a queue without a connection, in which submitted requests wait.
     pub fn offline() -> Self {
-        Self { dispatcher: Dispatcher::new(QueueLimits::NONE, 0), rejected: Tape::default() }
+        let config = Config::for_tests(Endpoint::Unix("bench".into()));
+        Self { dispatcher: Dispatcher::new(&config), rejected: Tape::default() }
     }
 
     /// Creates a queue whose requests are written to `stream`. It must be called inside a runtime.

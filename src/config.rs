@@ -194,7 +194,7 @@ impl Config {
     }
 
     /// A configuration with defaults for everything but the endpoint.
-    #[cfg(test)]
+    #[cfg(any(test, feature = "bench"))]
     pub(crate) fn for_tests(endpoint: Endpoint) -> Self {
         Self {
             endpoint,

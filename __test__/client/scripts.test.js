@@ -109,6 +109,19 @@ describe('a read-only script that is called while a WATCH is in flight', () => {
 });
 
 describe('scripts and a failover', () => {
+  it('keep their place among the commands that wait for a server that lacks them', async (t) => {
+    const server = await startRedis();
+    const client = new Redis({ host: server.host, port: server.port, scripts }).on('error', () => undefined);
+    t.after(() => client.disconnect() ?? server.stop());
+    await client.count('n', 1);
+    const closed = nextEvent(client, 'close');
+    server.kill();
+    await closed;
+    const replies = Promise.all([client.count('n', 5), client.get('n')]);
+    await server.restart();
+    assert.deepEqual(await replies, [5, '5']);
+  });
+
   it('are loaded on the new master on first use', async (t) => {
     const cluster = await clusterFor(t);
     const { client } = clientFor(t, cluster, { scripts });

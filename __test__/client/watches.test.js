@@ -118,6 +118,38 @@ describe('WATCH', () => {
     assert.equal(await client.multi().set('b', 'mine').exec(), null);
   });
 
+  it('protects its transaction while an older WATCH of the same key meets another transaction', async () => {
+    await client.watch('stock');
+    await client.multi().rpush('orders', 1).exec();
+    await other.set('stock', 5);
+    await Promise.all([client.multi().incr('hits').exec(), client.watch('stock')]);
+    await other.set('stock', 0);
+    assert.equal(await client.multi().rpush('orders', 2).exec(), null);
+  });
+
+  it('keeps later commands behind a transaction that waits for the result of another', async () => {
+    await client.watch('k');
+    await Promise.all([
+      client.multi().rpush('l', 1).exec(),
+      client.multi().rpush('l', 2).exec(),
+      client.multi().set('k', 'v').rpush('l', 3).exec(),
+      client.rpush('l', 4)
+    ]);
+    assert.deepEqual(await client.lrange('l', 0, -1), ['1', '2', '3', '4']);
+  });
+
+  it('aborts its transaction if another one had to wait while the key was not watched', async (t) => {
+    t.after(() => server.cli('CONFIG', 'SET', 'min-replicas-to-write', 0));
+    await client.watch('k');
+    await client.multi().set('first', 1).exec();
+    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', 1);
+    await assert.rejects(client.withOptions({ deadline: 1 }).set('refused', 1));
+    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', 0);
+    // The client sends one write at a time until the server accepts one, so the next WATCH follows late.
+    assert.deepEqual(await client.multi().set('second', 1).exec(), [[null, 'OK']]);
+    assert.equal(await client.multi().set('k', 'mine').exec(), null);
+  });
+
   it('of one caller does not block the transactions of others', async () => {
     const meddled = addOne('a', () => other.incr('a'));
     const free = (async () => {

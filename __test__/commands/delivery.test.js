@@ -124,6 +124,36 @@ test('options that make a write conditional prevent its retry', () => {
   assert.ok(!repeatable('set', 'k', 'v', Buffer.from('NX')));
 });
 
+test('the flags tell which arguments are keys, unless a command may access others', () => {
+  const { KEYLESS, NAMES_KEYS, ONE_KEY } = delivery;
+  for (const [expected, lines] of [
+    [ONE_KEY | NAMES_KEYS, ['get k', 'zadd k 0 m', 'json.get k']],
+    [
+      NAMES_KEYS,
+      ['mget a b', 'zunion 2 a b', 'georadius a 0 0 1 m STORE b', 'xread STREAMS s 0', 'OBJECT freq k']
+    ],
+    [KEYLESS, ['ping', 'info', 'client id', 'publish c m']],
+    [
+      0,
+      [
+        'keys *',
+        'dbsize',
+        'flushall',
+        'sort_ro k BY w*',
+        'eval_ro s 1 k',
+        'select 1',
+        'ft.search i q',
+        'new k'
+      ]
+    ]
+  ]) {
+    for (const args of lines.map((line) => line.split(' '))) {
+      const flags = delivery.deliveryFlags(args[0].toLowerCase(), args);
+      assert.equal(flags & (KEYLESS | NAMES_KEYS | ONE_KEY), expected, args.join(' '));
+    }
+  }
+});
+
 test('read-only subcommands are retried and not held', () => {
   for (const line of [
     'xread STREAMS s 0',
@@ -138,7 +168,8 @@ test('read-only subcommands are retried and not held', () => {
     'function list'
   ]) {
     const [name, ...args] = line.split(' ');
-    assert.equal(delivery.deliveryFlags(name, [name, ...args]), delivery.IDEMPOTENT, line);
+    const keyFlags = delivery.NAMES_KEYS | delivery.KEYLESS;
+    assert.equal(delivery.deliveryFlags(name, [name, ...args]) & ~keyFlags, delivery.IDEMPOTENT, line);
   }
   for (const line of [
     'xread STREAMS s $',

@@ -116,16 +116,38 @@ describe('an error reply that means that the command was not executed', () => {
     assert.equal(await client.get('k'), 'newer');
   });
 
-  it('causes a conflict if the EXEC of a held transaction has ended a later WATCH', async () => {
+  it('keeps WATCH behind a held transaction, whose EXEC would end it', async () => {
     const client = connect();
     await demandReplicas(5);
     const held = client.multi().set('other', 'value').exec();
     await pollUntil(() => client.health().refused > 0);
-    await client.watch('watched');
+    const watched = client.watch('watched');
     await demandReplicas(0);
-    await held;
+    await Promise.all([held, watched]);
     await server.cli('SET', 'watched', 'theirs');
     assert.equal(await client.multi().set('watched', 'ours').exec(), null);
+  });
+
+  it('does not delay a read that has only another argument than its key in common with the write', async () => {
+    await demandReplicas(1);
+    const client = connect();
+    const write = client.multi().zadd('a', 0, 'b').del('c').exec();
+    await pollUntil(() => client.health().refused > 0);
+    const reads = await client.pipeline().zrange('b', 0, -1).get('d').get('e').hscan('f', 0).ping().exec();
+    assert.ok(reads.every(([error]) => error === null));
+    await demandReplicas(0);
+    assert.equal((await write)[0][1], 1);
+  });
+
+  it('is named when a command that waits behind it reaches its deadline', async () => {
+    await demandReplicas(1);
+    const client = connect();
+    client.set('k', 'v').catch(() => undefined);
+    await pollUntil(() => client.health().refused > 0);
+    await assert.rejects(client.withOptions({ deadline: 100 }).get('k'), {
+      code: 'ERR_REDIS_DEADLINE',
+      message: /^GET was not sent: still waiting after \d+ ms \(the server has refused an earlier command\)$/
+    });
   });
 
   it('causes retries in the original order if several writes get it', async () => {

@@ -11,8 +11,8 @@ const { pollUntil } = require('../support/poll-until');
 
 const CALL_INTERVAL_MS = 20;
 
-function helpersFor(t, { sentinels, name }) {
-  const helpers = createHelpers({ sentinels: sentinels.map(({ host, port }) => ({ host, port })), name });
+function helpersFor(t, { clientOptions }, options) {
+  const helpers = createHelpers({ ...clientOptions, ...options });
   t.after(() => helpers.client.disconnect());
   return helpers;
 }
@@ -52,6 +52,23 @@ describe('counters in a failover', { concurrency: true }, () => {
         results.map(({ value }) => value),
         results.map((_, index) => index + 1)
       );
+    });
+  }
+
+  const safeguards = {
+    'min-replicas-to-write': [['min-replicas-to-write 1'], {}],
+    waitReplicas: [[], { waitReplicas: 1, waitTimeout: 10_000 }]
+  };
+  for (const [title, [args, options]] of Object.entries(safeguards)) {
+    it(`scripts and other writes keep their order, and none fails, in a planned failover with ${title}`, async (t) => {
+      const cluster = await clusterFor(t, { args, downAfter: 10_000, failoverTimeout: 30_000 });
+      const { client, incrKey, decrKeyIfExists, deleteKey } = helpersFor(t, cluster, options);
+      await client.ping();
+      // The first script writes nothing, so a master that refuses writes executes it.
+      const call = () =>
+        Promise.all([decrKeyIfExists('n'), incrKey('n'), decrKeyIfExists('n'), deleteKey('n')]);
+      for (const { value } of await callThrough(client, call, () => cluster.failover()))
+        assert.deepEqual(value, [0, 1, 0, true]);
     });
   }
 

@@ -73,8 +73,8 @@ class BlockingRedirect {
   }
 
   /** @type {Connection['requestGroup']} */
-  requestGroup(name, commands, flags, timeout) {
-    return this.connection().requestGroup(name, commands, flags, timeout);
+  requestGroup(...group) {
+    return this.connection().requestGroup(...group);
   }
 
   /** @returns {Connection} the connection for the next non-blocking command */

@@ -1,6 +1,6 @@
 'use strict';
 
-const { CURSOR_AT, IDEMPOTENT } = require('../commands/delivery');
+const { CURSOR_AT, IDEMPOTENT, KEYLESS } = require('../commands/delivery');
 
 /** The number of remembered cursors is limited, because some scans are never finished. */
 const MAX_CURSORS = 10_000;
@@ -70,8 +70,9 @@ class Cursors {
       if (!isKnown && cursor !== '0' && this.own.size > 0) await processAtSend;
       if (pages.length === 0 && this.stale.has(`${scanId} ${cursor}`)) cursor = '0';
       const reply = await send(args.with(at, cursor));
+      const isWholeScan = cursor === '0' && String(reply[0]) === '0';
       // The connection was replaced in the meantime, so it is unknown which process has replied.
-      if ((await processAtSend) !== (await this.identify())) {
+      if (!isWholeScan && (await processAtSend) !== (await this.identify())) {
         cursor = '0';
         pages = [];
         continue;
@@ -100,7 +101,7 @@ class Cursors {
     const { reconnectCount } = this;
     const { deadline, sink } = this.core;
     const info = await sink
-      .request('info', ['info', 'server'], IDEMPOTENT, deadline)
+      .request('info', ['info', 'server'], IDEMPOTENT | KEYLESS, deadline)
       // If the ACL denies INFO, each connection may lead to another process.
       .catch(() => '');
     const isSameConnection = reconnectCount === this.reconnectCount;

@@ -35,8 +35,8 @@ function withoutRetryOfWrites(sink) {
   return {
     allowedCommands: sink.allowedCommands,
     request: (name, args, flags, timeout) => sink.request(name, args, adjustFlags(flags), timeout),
-    requestGroup: (name, commands, flags, timeout) =>
-      sink.requestGroup(name, commands, adjustFlags(flags), timeout)
+    requestGroup: (name, commands, flags, ...rest) =>
+      sink.requestGroup(name, commands, adjustFlags(flags), ...rest)
   };
 }
 

@@ -5,6 +5,8 @@
 const {
   BYTES,
   IDEMPOTENT,
+  NAMES_KEYS,
+  ONE_KEY,
   REPLAYABLE,
   TRANSACTION,
   WRITE,
@@ -160,8 +162,7 @@ function requestTransaction(client, queue, unsafe) {
     const { commands, flags, asBytes } = toTransactionRequest(queue, unsafe);
     const { core, retry, commandFlags, deadline, isHelper } = stateOf(client);
     const requestFlags = withRetry(asBytes ? flags | BYTES : flags, retry) | commandFlags;
-    const execute = () => core.sink.requestGroup('exec', commands, requestFlags, deadline);
-    return core.watches.execute(commands, execute, isHelper);
+    return core.watches.execute({ commands, flags: requestFlags, deadline, isHelper });
   } catch (error) {
     return Promise.reject(error);
   }
@@ -193,7 +194,7 @@ const wantsBytes = (queue) => queue.some(({ asBytes }) => asBytes);
 function toTransactionRequest(queue, unsafe) {
   /** @type {import('../connection/encode').Argument[][]} */
   const commands = [];
-  let flags = TRANSACTION | REPLAYABLE;
+  let flags = TRANSACTION | REPLAYABLE | ONE_KEY | NAMES_KEYS;
   if (unsafe === undefined || !queue.some((queued) => unsafe.has(queued))) flags |= IDEMPOTENT;
   /**
    * @type {Set<string> | undefined} the digests of the scripts that the transaction has already sent with
@@ -207,6 +208,8 @@ function toTransactionRequest(queue, unsafe) {
       const commandFlags = script ? script.flags : flagsInTransaction(name, args);
       if (!(commandFlags & IDEMPOTENT)) flags &= ~IDEMPOTENT;
       if (!(commandFlags & REPLAYABLE)) flags &= ~REPLAYABLE;
+      if (!(commandFlags & NAMES_KEYS)) flags &= ~(NAMES_KEYS | ONE_KEY);
+      if (!(commandFlags & ONE_KEY) && args.length > 2) flags &= ~ONE_KEY;
       if (commandFlags & WRITE) flags |= WRITE;
     }
     if (script && !sentScripts?.has(script.sha)) {

@@ -4,7 +4,7 @@ const table = require('../commands/command-table');
 const { CURSOR_AT, IDEMPOTENT, replyFlags, withRetry } = require('../commands/delivery');
 const { ReplyError, withCommandName } = require('../errors');
 const { replyTransformer } = require('./callbacks');
-const { sendCommand } = require('./routes');
+const { routeOf, sendCommand } = require('./routes');
 const { stateOf } = require('./handle');
 
 /** The replies of a group are decoded in one event loop iteration, so its size is limited. */
@@ -70,7 +70,7 @@ async function sendReadGroup(client, reads, unsafe) {
   const [{ name, asBytes }] = reads;
   try {
     const { core, retry, commandFlags, deadline } = stateOf(client);
-    const flags = withRetry(unsafe?.has(reads[0]) ? 0 : IDEMPOTENT, retry);
+    const flags = withRetry(routeOf(name).flags & ~(unsafe?.has(reads[0]) ? IDEMPOTENT : 0), retry);
     const replies = await core.sink.requestGroup(
       name,
       reads.map(({ args }) => args),

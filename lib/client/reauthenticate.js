@@ -4,7 +4,7 @@
 // send AUTH when the password has changed. The addon does the same for Sentinels (src/sentinel/peer.rs).
 
 const { performance, setTimeout } = require('../clock');
-const { IDEMPOTENT, RENEWS_LOGIN, SUBSCRIPTION } = require('../commands/delivery');
+const { IDEMPOTENT, KEYLESS, RENEWS_LOGIN, SUBSCRIPTION } = require('../commands/delivery');
 const { NODE, SENTINEL, loginAs } = require('../connection/native/login');
 const { ReplyError } = require('../errors');
 
@@ -117,7 +117,8 @@ function needsAuth({ status }, connection, password) {
 async function authenticate(core, connection, password) {
   const { username } = loginAs(core.options, NODE, password);
   const args = username === undefined ? ['auth', password] : ['auth', username, password];
-  const send = () => connection.requestInternal('auth', args, IDEMPOTENT | RENEWS_LOGIN, NO_DEADLINE_MS);
+  const send = () =>
+    connection.requestInternal('auth', args, IDEMPOTENT | KEYLESS | RENEWS_LOGIN, NO_DEADLINE_MS);
   const mayBeSubscriber = connection === core.connection && core.options.protocol === 2;
   awaitingReply.add(connection);
   try {

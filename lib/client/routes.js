@@ -249,4 +249,4 @@ function flagsInTransaction(name, args) {
   );
 }
 
-module.exports = { flagsInTransaction, send, sendCommand };
+module.exports = { flagsInTransaction, routeOf, send, sendCommand };

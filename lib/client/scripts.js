@@ -4,7 +4,7 @@ const { createHash } = require('node:crypto');
 const { performance } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const table = require('../commands/command-table');
-const { SCRIPT, IDEMPOTENT, USER_TIMEOUT, WRITE } = require('../commands/delivery');
+const { IDEMPOTENT, KEYLESS, LOADS_SCRIPT, SCRIPT, USER_TIMEOUT, WRITE } = require('../commands/delivery');
 const { ReplyError } = require('../errors');
 const { ConfigurationError } = require('../options/configuration-error');
 const { Pipeline } = require('./pipeline');
@@ -60,10 +60,11 @@ class Script {
 class Scripts {
   constructor() {
     /**
-     * The digests of the scripts that were loaded on the current connection.
-     * @type {Set<string>}
+     * The digests of the scripts that each connection has loaded. The addon loads them again when it
+     * reconnects.
+     * @type {WeakMap<object, Set<string>>}
      */
-    this.loaded = new Set();
+    this.loaded = new WeakMap();
     /**
      * The prototype for this client's pipelines. It is created with the first script.
      * @type {Methods | undefined}
@@ -71,15 +72,10 @@ class Scripts {
     this.pipelineMethods = undefined;
   }
 
-  /** Forgets which scripts are loaded, because a new connection may lead to another server. */
-  forget() {
-    this.loaded.clear();
-  }
-
   /**
    * Sends EVALSHA, preceded by SCRIPT LOAD in the same batch if necessary. If the script were loaded only
-   * after an error, later commands could overtake it. If the server still lacks the script, after a failover
-   * or SCRIPT FLUSH, EVAL follows.
+   * after an error, later commands could overtake it. If the server still lacks the script, after SCRIPT
+   * FLUSH, EVAL follows.
    * @param {Redis} client
    * @param {Script} script
    * @param {import('../connection/encode').Argument[]} evalsha
@@ -110,11 +106,13 @@ class Scripts {
    * @param {Script} script
    */
   load(client, { sha, lua }) {
-    if (this.loaded.has(sha)) return;
-    this.loaded.add(sha);
-    const { deadline, sink } = coreOf(client);
-    const loading = sink.request('script', ['script', 'load', lua], IDEMPOTENT, deadline);
-    loading.catch(() => this.loaded.delete(sha));
+    const { connection, deadline, redirect, sink } = coreOf(client);
+    const target = redirect?.connection() ?? connection;
+    const loaded = this.loaded.get(target) ?? new Set();
+    if (loaded.has(sha)) return;
+    this.loaded.set(target, loaded.add(sha));
+    const flags = IDEMPOTENT | KEYLESS | LOADS_SCRIPT;
+    sink.request('script', ['script', 'load', lua], flags, deadline).catch(() => loaded.delete(sha));
   }
 }
 

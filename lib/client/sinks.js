@@ -12,8 +12,7 @@ const { RedisError, closedError } = require('../errors');
 /**
  * @typedef {object} CommandSink
  * @property {(name: string, args: Argument[], flags: number, timeout: number) => Promise<any>} request
- * @property {(name: string, commands: Argument[][], flags: number, timeout: number) => Promise<any[]>}
- *   requestGroup
+ * @property {import('../connection/connection').Connection['requestGroup']} requestGroup
  * @property {Set<string>} [allowedCommands] the commands that still run their handlers; without this
  *   property, all do
  */

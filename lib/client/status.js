@@ -4,7 +4,7 @@
 
 const { channel } = require('node:diagnostics_channel');
 const { nextTick } = require('../clock');
-const { IDEMPOTENT, NO_RETRY } = require('../commands/delivery');
+const { IDEMPOTENT, KEYLESS, NO_RETRY } = require('../commands/delivery');
 const { defaultRetryDelay, retryDelay } = require('../options/retry-strategy');
 const { handleNativeRequest } = require('./native-callbacks');
 const { restoreTracking } = require('./tracking');
@@ -60,7 +60,6 @@ const HANDLERS = {
     emitStatus(core, 'connecting');
   },
   ready(core, { message: node }) {
-    core.scripts.forget();
     if (core.options.connectionName !== core.connection.name) sendConnectionName(core);
     // The server drops the invalidations for a client that has not subscribed yet.
     core.subscriber.connected().then(() => restoreTracking(core));
@@ -119,7 +118,9 @@ function emitReadyAfter(core, roundTrips) {
   const isIdle = connection.pending.size === 0 && connection.pushes.isEmpty;
   if (roundTrips > 0 && !isClosing && isIdle && connection.native.supportsPing()) {
     const next = () => emitReadyAfter(core, roundTrips - 1);
-    connection.requestInternal('ping', ['ping'], IDEMPOTENT | NO_RETRY, deadline, 1, next).catch(next);
+    connection
+      .requestInternal('ping', ['ping'], IDEMPOTENT | KEYLESS | NO_RETRY, deadline, 1, next)
+      .catch(next);
     return;
   }
   // `ready` gets its own event loop iteration. Code that awaits `connect` can then listen for it, and code

@@ -1,14 +1,25 @@
 'use strict';
 
 const { clearTimeout, performance, setTimeout } = require('../clock');
-const { WATCH, IDEMPOTENT, UNWATCH } = require('../commands/delivery');
+const { IDEMPOTENT, INTERRUPTS_WATCH, UNWATCH, WATCH, WRITE } = require('../commands/delivery');
 const { keyPositions } = require('../commands/key-positions');
+const { EMPTY_TRANSACTION, flagsOfEmpty } = require('../connection/backlog');
 const { bytesOf } = require('../connection/encode');
 const { MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../connection/durations');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../connection/encode').Argument} Argument */
-/** @typedef {() => Promise<any[]>} Send */
+/**
+ * @typedef {object} Transaction
+ * @property {Argument[][]} commands from MULTI to EXEC
+ * @property {number} flags
+ * @property {number} deadline
+ * @property {boolean} isHelper no WATCH may affect the transaction of a helper function
+ */
+/**
+ * Whether watched keys were unchanged at each EXEC so far. It is a promise while the reply to one is missing.
+ * @typedef {{isUnchanged: boolean | Promise<boolean>}} Verdict
+ */
 
 /** A caller may need this many round trips between WATCH and EXEC. */
 const ROUND_TRIPS_BEFORE_EXEC = 10;
@@ -37,11 +48,8 @@ class WatchedKey {
     this.keyGroup = '';
     /** A transaction without this key followed the last WATCH, and may have come from the same caller. */
     this.maybeConsumed = false;
-    /**
-     * The key was watched again after a transaction. The result of that transaction tells whether the key had
-     * changed.
-     */
-    this.isRewatched = false;
+    /** @type {Verdict['isUnchanged']} */
+    this.isUnchanged = true;
     /**
      * This is set when the key may have changed. It resolves when no caller that read the old value is left.
      * @type {Promise<void> | undefined}
@@ -53,9 +61,35 @@ class WatchedKey {
 }
 
 /**
+ * Adds the result of one more EXEC to a verdict.
+ * @param {Verdict} verdict
+ * @param {Promise<boolean>} isUnchanged
+ */
+function addResult(verdict, isUnchanged) {
+  const both = allUnchanged([verdict, { isUnchanged }]);
+  verdict.isUnchanged = both;
+  Promise.resolve(both).then((result) => {
+    if (verdict.isUnchanged === both) verdict.isUnchanged = result;
+  });
+}
+
+/**
+ * @param {Verdict[]} verdicts
+ * @returns {Verdict['isUnchanged']}
+ */
+function allUnchanged(verdicts) {
+  const open = verdicts.map(({ isUnchanged }) => isUnchanged).filter((result) => result !== true);
+  if (open.length === 0 || open.includes(false)) return open.length === 0;
+  return Promise.all(open).then((results) => !results.includes(false));
+}
+
+/**
  * Implements WATCH for callers that share a connection. EXEC clears all watches of the connection, so the
  * keys that other callers still need are watched again after each EXEC. If several callers have watched the
  * same key, the first transaction with that key succeeds and the others conflict.
+ *
+ * Every command is queued when its caller asks for it, and none is sent twice. So the order of calls is kept,
+ * and only a helper's transaction can come between a WATCH and the next transaction of the application.
  */
 class Watches {
   /** @param {Core} core */
@@ -66,24 +100,30 @@ class Watches {
      * @type {Map<string, WatchedKey>}
      */
     this.keys = new Map();
-    this.watchedSinceExec = false;
     /**
-     * Resolves when the last transaction has its result.
-     * @type {Promise<unknown> | undefined}
+     * The verdict on the keys that were watched since the last transaction of the application, if any were. As
+     * in ioredis, they protect the next one, whichever keys it uses.
+     * @type {Verdict | undefined}
      */
-    this.runningExec = undefined;
+    this.sinceExec = undefined;
+    /** The server may still watch keys, even if no caller needs them. */
+    this.isServerWatching = false;
     /**
      * Other callers wait this many milliseconds for a caller that has watched the same key and sends no
      * transaction.
      */
     this.timeout = MIN_WATCH_TIMEOUT_MS;
-    /** The connection that carried the WATCH was closed. */
-    this.isLost = false;
   }
 
-  /** Makes the next transaction conflict, because it will be sent on another connection than its WATCH. */
+  /** Makes the waiting callers conflict, because their transactions will be sent on another connection. */
   lose() {
-    this.isLost = this.isActive;
+    this.markChanged([...this.keys.values()]);
+  }
+
+  /** @param {WatchedKey[]} entries */
+  markChanged(entries) {
+    if (entries.length > 0 && this.sinceExec) this.sinceExec.isUnchanged = false;
+    for (const entry of entries) this.invalidate(entry);
   }
 
   /** While keys are watched, transactions must stay on the same connection. */
@@ -107,7 +147,8 @@ class Watches {
       entry.maybeConsumed = false;
       return entry;
     });
-    this.watchedSinceExec = true;
+    this.sinceExec ??= { isUnchanged: true };
+    this.isServerWatching = true;
     try {
       const reply = await this.core.sink.request('watch', ['watch', ...keys], WATCH | flags, deadline);
       const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
@@ -129,57 +170,68 @@ class Watches {
     // UNWATCH can be attributed to a caller only if all callers have watched the same keys.
     if (open.every(({ keyGroup }) => keyGroup === open[0].keyGroup))
       for (const entry of open) this.releaseWatch(entry);
-    this.watchedSinceExec = false;
-    if (!this.isActive) this.isLost = false;
+    this.sinceExec = undefined;
     this.rewatch();
     return reply;
   }
 
   /**
-   * @param {Argument[][]} commands the commands of a transaction
-   * @param {Send} send
-   * @param {boolean} isHelper true for a transaction of a helper function, which no WATCH may affect
+   * @param {Transaction} transaction
    * @returns {Promise<any[]>} the replies; the last one is null if a key has changed
    */
-  execute(commands, send, isHelper) {
-    return this.isActive ? this.executeAfterRunning(commands, send, isHelper) : send();
-  }
-
-  /** @type {Watches['execute']} */
-  async executeAfterRunning(commands, send, isHelper) {
+  execute(transaction) {
+    const { commands, flags, deadline, isHelper } = transaction;
+    if (!this.isServerWatching && !this.isActive && (isHelper || this.sinceExec === undefined))
+      return this.core.sink.requestGroup('exec', commands, flags, deadline);
     // A watch expires some time after a transaction that would have cleared it in ioredis.
     const recently = performance.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
     for (const [name, { maybeConsumed, invalidated, watchTimes }] of this.keys)
       if (maybeConsumed && !invalidated && watchTimes[watchTimes.length - 1] < recently)
         this.keys.delete(name);
-    const used = () => (isHelper ? [] : this.watchedKeysOf(commands));
-    // The result of the running transaction decides whether a transaction with the same keys conflicts.
-    while (this.runningExec !== undefined && used().some((entry) => entry.isRewatched && !entry.invalidated))
-      await this.runningExec;
-    return this.executeWith(used(), send, isHelper);
+    const used = this.watchedKeysOf(commands);
+    const isConditional = !isHelper && (used.length > 0 || this.sinceExec !== undefined);
+    const replies = isConditional
+      ? this.sendConditional(transaction, used)
+      : this.sendPlain(transaction, used);
+    if (!isHelper) for (const entry of this.keys.values()) entry.maybeConsumed = true;
+    return replies;
   }
 
   /**
+   * Sends a transaction that no WATCH may abort. An empty one before it takes the result of the watches.
+   * @param {Transaction} transaction
+   * @param {WatchedKey[]} used the watched keys that the transaction may change while they are not watched
+   */
+  sendPlain({ commands, flags, deadline }, used) {
+    const { sink } = this.core;
+    const check = sink.requestGroup('exec', EMPTY_TRANSACTION, flagsOfEmpty(flags), deadline);
+    const replies = sink.requestGroup('exec', commands, flags | INTERRUPTS_WATCH, deadline);
+    if (flags & WRITE) this.markChanged(used);
+    this.restoreAfter(check);
+    return replies;
+  }
+
+  /**
+   * Sends a transaction that depends on watched keys. If one of them has changed before an earlier EXEC, the
+   * transaction is sent without its commands.
+   * @param {Transaction} transaction
    * @param {WatchedKey[]} used the watched keys that the transaction uses
-   * @param {Send} send
-   * @param {boolean} isHelper
    * @returns {Promise<any[]>}
    */
-  async executeWith(used, send, isHelper) {
-    const isConditional = used.length > 0 || (this.watchedSinceExec && !isHelper);
+  async sendConditional({ commands, flags, deadline }, used) {
+    const isUnchanged =
+      used.every(({ invalidated }) => invalidated === undefined) &&
+      allUnchanged(this.sinceExec ? [...used, this.sinceExec] : used);
+    this.sinceExec = undefined;
     // The transaction is sent first, because the sink may change to another connection once nothing is
     // watched.
-    const reply = this.sendUnlessInvalidated(used, send);
+    const condition = isUnchanged === true ? undefined : Promise.resolve(isUnchanged);
+    const reply = this.core.sink.requestGroup('exec', commands, flags, deadline, condition);
     for (const entry of used) this.releaseWatch(entry);
-    if (!isHelper) {
-      this.watchedSinceExec = false;
-      for (const entry of this.keys.values()) entry.maybeConsumed = true;
-    }
-    if (reply !== undefined) {
-      const replies = await this.markRunning(this.awaitVerdict(reply));
+    this.restoreAfter(reply);
+    if (isUnchanged === true || (await isUnchanged)) {
+      const replies = await reply;
       if (replies.at(-1) !== null) return replies;
-      // Another caller's WATCH has aborted a transaction that depends on no key, so it is sent again.
-      if (!isConditional) return this.executeWith([], send, isHelper);
     }
     // The conflict is reported only when all callers that read the old value have sent their transactions.
     // Otherwise this caller's next attempt could not be distinguished from theirs.
@@ -190,48 +242,39 @@ class Watches {
   }
 
   /**
-   * @param {WatchedKey[]} used
-   * @param {Send} send
-   * @returns {Promise<any[]> | undefined} undefined if one of the keys is known to have changed
+   * Watches the remaining keys again after an EXEC, and invalidates them unless that EXEC succeeds. The server
+   * does not report which key has changed.
+   * @param {Promise<any[]>} reply
    */
-  sendUnlessInvalidated(used, send) {
-    if (used.some(({ invalidated }) => invalidated !== undefined)) return undefined;
-    if (!this.isLost) return send();
-    this.isLost = false;
-    return Promise.resolve([null]);
-  }
-
-  /**
-   * Sets `runningExec` until the transaction has a result.
-   * @param {Promise<any[]>} result
-   */
-  markRunning(result) {
-    const ignore = () => undefined;
-    const running = result.then(ignore, ignore);
-    this.runningExec = running;
-    running.then(() => {
-      if (this.runningExec === running) this.runningExec = undefined;
-    });
-    return result;
-  }
-
-  /**
-   * Watches the remaining keys again, and invalidates them if the server has aborted the transaction.
-   * @param {ReturnType<Send>} reply
-   */
-  async awaitVerdict(reply) {
+  restoreAfter(reply) {
     const others = this.rewatch();
-    const replies = await reply;
-    if (replies.at(-1) !== null) return replies;
-    // Keys that are known to have changed must not abort new transactions. UNWATCH is skipped if another key
-    // has been watched in the meantime.
-    const hasNoNewKeys = [...this.keys.values()].every(
-      (entry) => entry.invalidated || others.includes(entry)
+    const conclude = (/** @type {boolean} */ isUnchanged) => {
+      if (!isUnchanged) this.giveUp(others);
+      return isUnchanged;
+    };
+    const isUnchanged = reply.then(
+      (replies) => conclude(Array.isArray(replies.at(-1))),
+      () => {
+        // The EXEC may not have been sent.
+        this.isServerWatching = true;
+        return conclude(false);
+      }
     );
-    if (hasNoNewKeys && !this.watchedSinceExec) this.send('unwatch', [], IDEMPOTENT | UNWATCH);
-    // The server does not report which key has changed.
-    for (const entry of others) this.invalidate(entry);
-    return replies;
+    for (const verdict of this.sinceExec ? [...others, this.sinceExec] : others)
+      addResult(verdict, isUnchanged);
+  }
+
+  /**
+   * Invalidates keys that may have changed. They must not abort new transactions, so the server stops watching
+   * them, unless it watches other keys too.
+   * @param {WatchedKey[]} entries
+   */
+  giveUp(entries) {
+    for (const entry of entries) this.invalidate(entry);
+    const isNeeded = this.sinceExec || [...this.keys.values()].some(({ invalidated }) => !invalidated);
+    if (isNeeded || !this.isServerWatching) return;
+    this.isServerWatching = false;
+    this.send(['unwatch'], IDEMPOTENT | UNWATCH);
   }
 
   /**
@@ -240,21 +283,19 @@ class Watches {
    */
   rewatch() {
     const others = [...this.keys.values()].filter(({ invalidated }) => invalidated === undefined);
-    for (const entry of others) entry.isRewatched = true;
-    const keys = others.map(({ key }) => key);
-    if (keys.length > 0) this.send('watch', keys, WATCH);
+    this.isServerWatching = others.length > 0;
+    if (others.length > 0) this.send(['watch', ...others.map(({ key }) => key)], WATCH | INTERRUPTS_WATCH);
     return others;
   }
 
   /**
-   * @param {string} name
-   * @param {Argument[]} keys
+   * @param {[string, ...Argument[]]} command
    * @param {number} flags
    */
-  send(name, keys, flags) {
+  send(command, flags) {
     const { deadline, sink } = this.core;
     // The command is sent as a group, so that an inline transaction does not collect it.
-    sink.requestGroup(name, [[name, ...keys]], flags, deadline).catch(() => undefined);
+    sink.requestGroup(command[0], [command], flags, deadline).catch(() => undefined);
   }
 
   /**
@@ -301,6 +342,7 @@ class Watches {
         entry.endInvalidation = () => {
           clearTimeout(timer);
           entry.invalidated = undefined;
+          entry.isUnchanged = true;
           resolve();
         };
       });

@@ -6,14 +6,19 @@
 
 const { FLAGS } = require('../connection/native/shared');
 const table = require('./command-table');
+const { keyLayout } = require('./key-positions');
 const { UNSAFE_WITH } = require('./unsafe-arguments');
-const { readerOf } = require('./read-only');
+const { keyOfSubcommand, readerOf } = require('./read-only');
 
 /** The longest deadline of a request, in milliseconds: 49 days. */
 const MAX_DEADLINE_MS = 2 ** 32 - 1;
 
 const { BYTES, SCRIPT, IDEMPOTENT, ADMIN, NO_DATA, NO_RETRY, OBJECT, REPLAYABLE, UNWATCH, WATCH, WRITE } =
   FLAGS;
+const { KEYLESS, NAMES_KEYS, ONE_KEY } = FLAGS;
+
+/** The flags that tell the addon which arguments are keys. It needs them to let reads pass waiting writes. */
+const KEY_FLAGS = { first: ONE_KEY | NAMES_KEYS, several: NAMES_KEYS, unknown: 0 };
 
 /**
  * These writes have the same effect and the same reply if they run twice in a row. Only a reported number of
@@ -100,7 +105,15 @@ const CURSOR_AT = { scan: 1, hscan: 2, sscan: 2, zscan: 2 };
 /** @param {string} name lower case @returns {CommandInfo} */
 function commandInfo(name) {
   const unsafeWith = Object.hasOwn(UNSAFE_WITH, name) ? UNSAFE_WITH[name] : undefined;
-  return { flags: classify(name), unsafeWith, reads: readerOf(name) };
+  const flags = classify(name);
+  // A script may access keys that it does not declare.
+  return { flags: flags & SCRIPT ? flags : flags | keyFlags(name), unsafeWith, reads: readerOf(name) };
+}
+
+/** @param {string} name */
+function keyFlags(name) {
+  if (name !== 'select' && (STATUS_COMMANDS.has(name) || name.endsWith('publish'))) return KEYLESS;
+  return KEY_FLAGS[keyLayout(name)];
 }
 
 /** @param {string} name */
@@ -126,7 +139,10 @@ const deliveryFlags = (name, args) => flagsForArguments(commandInfo(name), args)
  * @param {Arguments} args
  */
 function flagsForArguments({ flags, unsafeWith, reads }, args) {
-  if (reads?.(args)) return IDEMPOTENT;
+  if (reads?.(args)) {
+    const hasKeys = flags & NAMES_KEYS || keyOfSubcommand(String(args[0]).toLowerCase(), args).length > 0;
+    return IDEMPOTENT | (hasKeys ? NAMES_KEYS : KEYLESS);
+  }
   if (flags & SCRIPT && REPLAYABLE_SCRIPTS.has(args[1])) return flags | REPLAYABLE;
   return unsafeWith?.(args) ? flags & ~(IDEMPOTENT | REPLAYABLE) : flags;
 }

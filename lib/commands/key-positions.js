@@ -138,4 +138,17 @@ function keysOfTable(name, args) {
   return positions;
 }
 
-module.exports = { keyPositions, streamOption };
+/**
+ * @param {string} name
+ * @returns {'first' | 'several' | 'unknown'} which arguments are the keys that the command accesses
+ */
+function keyLayout(name) {
+  // SORT accesses all keys that match a pattern.
+  if (name.startsWith('sort')) return 'unknown';
+  if (COUNTED_KEYS.has(name) || KEYS_AFTER_WORDS.has(name)) return 'several';
+  const [first, last] = rowOf(name);
+  if (first === 0) return 'unknown';
+  return first === 1 && last === 1 ? 'first' : 'several';
+}
+
+module.exports = { keyLayout, keyPositions, streamOption };

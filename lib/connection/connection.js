@@ -1,5 +1,6 @@
 'use strict';
 
+const { Backlog } = require('./backlog');
 const { Batch, CLOSED_BATCH } = require('./batch');
 const { clearTimeout, nextTick, performance, setTimeout } = require('../clock');
 const { IDEMPOTENT } = require('../commands/delivery');
@@ -42,6 +43,8 @@ class Connection {
   constructor(options, onNotice, onUnhandled, metrics) {
     this.pending = new PendingTable();
     this.batch = new Batch((error) => this.abort(error));
+    /** @type {Backlog | undefined} */
+    this.backlog = undefined;
     /** With `waitReplicas`, the second half of a batch would wait for the WAIT of the first. */
     this.splitsBatches = !options.waitReplicas;
     this.onNotice = onNotice;
@@ -156,6 +159,7 @@ class Connection {
   settleBeforeExit(deadline) {
     const { batch, native, pending } = this;
     const settle = () => {
+      this.backlog?.release(Infinity);
       batch.flush();
       if (pending.size > 0) native.settleBeforeExit(Math.max(0, Math.round(deadline - performance.now())));
     };
@@ -215,7 +219,7 @@ class Connection {
     }
     const id = this.pending.add(pending);
     try {
-      this.batch.addOne(id, args, flags, timeout, replies);
+      (this.backlog ?? this.batch).addOne(id, args, flags, timeout, replies);
     } catch (error) {
       this.reject(this.pending.take(id), error);
     }
@@ -242,13 +246,16 @@ class Connection {
    * @param {import('./encode').Argument[][]} commands
    * @param {number} flags
    * @param {number} timeout
+   * @param {Promise<boolean>} [condition] a transaction and all later requests wait for this promise. If it
+   *   resolves to false, the transaction is sent without its commands
    * @returns {Promise<any[]>}
    */
-  requestGroup(name, commands, flags, timeout) {
+  requestGroup(name, commands, flags, timeout, condition) {
     const promise = new Promise(capture);
     const { length } = commands;
     const spelling = length === 1 ? commands[0][0] : name;
     const pending = newPending(this, name, spelling, length, flags, this.isObserved ? commands : undefined);
+    pending.condition = condition;
     this.submit(pending, commands, flags, timeout);
     return promise;
   }
@@ -260,7 +267,11 @@ class Connection {
   submit(pending, commands, flags, timeout) {
     const id = this.pending.add(pending);
     try {
-      this.batch.add(id, commands, flags, timeout);
+      if (pending.condition === undefined) (this.backlog ?? this.batch).add(id, commands, flags, timeout);
+      else {
+        this.backlog ??= new Backlog(this);
+        this.backlog.addConditional(pending.condition, id, commands, flags, timeout);
+      }
     } catch (error) {
       this.reject(this.pending.take(id), error);
     }
@@ -272,7 +283,8 @@ class Connection {
   }
 
   /**
-   * Resolves when all earlier requests have their replies.
+   * Resolves when all earlier requests have their replies. The command has no flag for its keys, so it
+   * passes no request.
    * @param {number} timeout
    */
   waitForPending(timeout, flags = 0) {

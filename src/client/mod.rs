@@ -80,12 +80,9 @@ pub struct Entry {
 impl Client {
     /// Creates a client that sends its inputs to `session`.
     pub fn new(config: &Config, session: UnboundedSender<Input>) -> Self {
-        let mut dispatcher = Dispatcher::new(config.queue, config.database);
-        dispatcher.follows_master = config.follows_master();
-        dispatcher.replica_wait = config.replica_wait;
         Self {
             inbox: Mutex::default(),
-            dispatcher: Mutex::new(dispatcher),
+            dispatcher: Mutex::new(Dispatcher::new(config)),
             outbox: Outbox::default(),
             protocol: config.protocol,
             shapes: ShapeTable::default(),
@@ -119,6 +116,11 @@ impl Client {
     /// Returns the monotonic milliseconds since the client was created.
     pub fn now(&self) -> u64 {
         millis(self.started.elapsed())
+    }
+
+    #[cfg(test)]
+    pub fn advance_clock(&mut self, millis: Millis) {
+        self.started -= Duration::from_millis(millis);
     }
 
     /// Locks the inbox. Lock it before the dispatcher, never while the dispatcher is locked.

@@ -190,7 +190,7 @@ impl Client {
             inbox.refresh_expected(&dispatcher);
         }
         let is_polling = dispatcher.poll_replicas(now);
-        if dispatcher.send_trial_write(now) || is_polling || has_expired || !tape.is_empty() {
+        if dispatcher.schedule_trial(now) || is_polling || has_expired || !tape.is_empty() {
             flush_or_wait(&mut dispatcher);
         }
         self.outbox.push(&mut tape);

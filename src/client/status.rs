@@ -21,6 +21,12 @@ impl ExecutionStatus {
     /// Checks whether an error reply means that nothing was executed.
     pub fn note_error(&mut self, request: &Expected, missing: u32, text: &[u8]) {
         let flags = request.flags;
+        if flags.contains(Flags::INTERNAL) {
+            let is_marker =
+                flags.contains(Flags::AWAITS_REPLICAS) && missing == request.replies && missing > 1;
+            self.is_marker_denied |= is_marker && text.starts_with(b"NOPERM ");
+            return;
+        }
         let transaction = flags.contains(Flags::TRANSACTION);
         if !transaction && missing != request.replies && flags.contains(Flags::WRITE) {
             // The first command of the group was executed.

@@ -71,6 +71,8 @@ pub struct Replication {
     pub offset: Option<u64>,
     /// The number of online replicas, if the node is a master.
     pub replicas: Option<u32>,
+    /// The node refuses writes, because it has `min-replicas-to-write` and no good replica.
+    pub refuses_writes: bool,
     pub history: Option<History>,
 }
 
@@ -133,6 +135,7 @@ impl Replication {
             replicas: u32::try_from(info.matches(",state=online").count())
                 .ok()
                 .filter(|_| role == Role::Master),
+            refuses_writes: role == Role::Master && number("min_slaves_good_slaves") == Some(0),
             history: field("master_replid").map(|id| History { current: id.into(), before }),
         }
     }

@@ -131,6 +131,14 @@ impl Connection {
         self.round_trip.store(millis(time).min(MAX_ROUND_TRIP_MS), Ordering::Relaxed);
     }
 
+    /// Records that a request got its reply within this time. The server may have been busy during the first one.
+    pub fn limit_round_trip(&self, millis: u64) {
+        if millis < self.round_trip() {
+            self.round_trip.store(millis, Ordering::Relaxed);
+        }
+    }
+
+    /// The shortest time in which the server has replied.
     pub fn round_trip(&self) -> u64 {
         self.round_trip.load(Ordering::Relaxed)
     }

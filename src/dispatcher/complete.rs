@@ -1,9 +1,7 @@
 //! Completes the requests whose replies have arrived.
 
-use super::refused::Overtaking;
 use super::{
-    CompletedRequests, Dispatcher, Expected, FailoverStatus, Flags, Note, ProbeReply, Refusal,
-    Request, WritesRefused,
+    CompletedRequests, Dispatcher, Expected, FailoverStatus, Flags, Note, ProbeReply, Request,
 };
 use crate::resp::Tape;
 use crate::time::Millis;
@@ -48,8 +46,12 @@ impl Dispatcher {
             return ReplyOutcome::InSync;
         };
         let now = connection.last_received();
+        if let Some(last) = self.queue.sent().get(completed.count.wrapping_sub(1))
+            && (last.replies == 0 || !last.flags.contains(Flags::INTERNAL))
+        {
+            connection.limit_round_trip(now.saturating_sub(last.submitted));
+        }
         self.detect_demotion(completed);
-        self.note_accepted_writes(completed);
         let was_silent = self.end_hold_for_silence();
         let is_direct = self.delivers_directly(completed);
         let is_plain = is_direct && self.complete_plain(completed, now);
@@ -67,18 +69,15 @@ impl Dispatcher {
     ) -> bool {
         let mut replies =
             if is_direct { Vec::new() } else { tape.split_at(&completed.starts) }.into_iter();
-        let mut released = !is_direct;
-        let (mut refused, mut stale_reads) = (Vec::new(), Vec::new());
-        let (mut overtaking, mut has_select) = (Overtaking::default(), None);
-        let mut is_refusing = self.active.as_ref().is_some_and(|it| it.writes_refused.is_some());
+        let mut released = !is_direct || self.refusals.holds_writes();
         let mut notes = completed.notes.drain(..).peekable();
         let mut probes = completed.probes.drain(..).peekable();
         for index in 0..completed.count {
-            let (Some(mut request), Some(active)) = (self.queue.pop_completed(), &mut self.active)
+            let (Some(request), Some(active)) = (self.queue.pop_completed(), &mut self.active)
             else {
                 break;
             };
-            let reply = replies.next();
+            let mut reply = replies.next();
             let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
             let probe_reply = probes.next_if(|probe| probe.index == index);
             let is_denied = probe_reply.as_ref().is_some_and(|reply| reply.replication.is_denied);
@@ -88,23 +87,14 @@ impl Dispatcher {
             self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
             let sequence = request.sequence;
             if let Some(Note::Refused(kind, text)) = note {
-                if refused.is_empty() {
-                    self.mark_stale_reads(&request);
-                }
-                self.note_refusal(&mut request, kind, text, now);
-                refused.push(request);
-                is_refusing = true;
-                continue;
-            }
-            if self.repeats_stale_read(&mut request, &mut has_select) {
-                stale_reads.push(request);
+                self.on_refused(request, (kind, text), now, tape);
                 continue;
             }
             let has_failed = matches!(note, Some(Note::Failed));
-            if is_refusing {
-                overtaking.record(&request, has_failed);
-            }
-            released |= self.apply_to_connection(&mut request, note.as_ref(), tape);
+            released |= self.apply_to_connection(&request, note.as_ref(), tape);
+            let Some(request) = self.on_executed(request, &mut reply, has_failed, now, tape) else {
+                continue;
+            };
             if !request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
                 if let Some(reply) = reply {
                     self.withhold(request, reply, has_failed);
@@ -117,27 +107,19 @@ impl Dispatcher {
                 released |= self.note_replicas(&replication);
             }
         }
-        self.handle_refused(refused, stale_reads, &overtaking, tape);
+        self.queue_retries(tape);
         if !is_direct {
             self.release(now, tape);
         }
         released
     }
 
-    /// Records that the server has refused `request`, and whether it refuses all writes.
-    fn note_refusal(&mut self, request: &mut Request, kind: Refusal, text: Box<str>, now: Millis) {
-        if let (Some(active), Refusal::NoReplicas | Refusal::ReadOnly) = (&mut self.active, kind) {
-            active.writes_refused.get_or_insert_with(|| WritesRefused::new(&text));
-            active.refusing_since.get_or_insert(now);
-        }
-        request.flags.remove(Flags::TRIAL_WRITE | Flags::STALE);
-        request.refusal = Some(text);
-    }
-
     /// The fast path: completes requests whose replies need no handling. Returns false if these are not such requests.
     fn complete_plain(&mut self, completed: &CompletedRequests, now: Millis) -> bool {
-        let accepts_writes = self.active.as_ref().is_some_and(|it| it.writes_refused.is_none());
-        if !accepts_writes || !completed.notes.is_empty() || !completed.probes.is_empty() {
+        if self.refusals.holds_writes()
+            || !completed.notes.is_empty()
+            || !completed.probes.is_empty()
+        {
             return false;
         }
         let mut writes = 0;
@@ -154,16 +136,11 @@ impl Dispatcher {
     /// Applies the effect of an executed request on the connection. Returns true if held requests may now be sent.
     fn apply_to_connection(
         &mut self,
-        request: &mut Request,
+        request: &Request,
         note: Option<&Note>,
         tape: &mut Tape,
     ) -> bool {
         let Some(active) = &mut self.active else { return false };
-        let is_trial_write = request.flags.contains(Flags::TRIAL_WRITE);
-        if is_trial_write {
-            request.flags.remove(Flags::TRIAL_WRITE);
-            (active.writes_refused, active.refusing_since) = (None, None);
-        }
         match note {
             Some(Note::Selected) => {
                 self.database = request.database().unwrap_or(self.database);
@@ -173,19 +150,24 @@ impl Dispatcher {
                 self.on_wait_reply(reply, *is_marker_denied, tape);
                 true
             }
-            _ => is_trial_write,
+            Some(Note::Loaded) => {
+                self.scripts.keep(request);
+                false
+            }
+            _ => false,
         }
     }
 
     /// True in normal operation, when the replies go to JavaScript as they are.
     fn delivers_directly(&self, completed: &CompletedRequests) -> bool {
-        let is_special = |request: &Request| request.flags.intersects(Flags::REPLAY | Flags::STALE);
+        let is_replay = |request: &Request| request.flags.contains(Flags::REPLAY);
         !self.withholds_replies()
             && self.queue.withheld().is_empty()
             && self.failover != FailoverStatus::Provisional
             && self.replica_wait.is_none()
+            && !self.refusals.has_outstanding_replies()
             && !completed.notes.iter().any(|(_, note)| matches!(note, Note::Refused(..)))
-            && !self.queue.sent().iter().take(completed.count).any(is_special)
+            && !self.queue.sent().iter().take(completed.count).any(is_replay)
     }
 
     fn reply_outcome(&mut self, released: bool) -> ReplyOutcome {

@@ -1,28 +1,11 @@
 //! The methods by which the session inspects the dispatcher, stops a connection, and rejects waiting requests.
 
-use super::{Dispatcher, FailoverStatus, Flags, Gate, Queue, Request, Retired};
+use super::{Dispatcher, FailoverStatus, Flags, Gate, Queue, Retired};
 use crate::connection::Connection;
 use crate::outbox::failure;
 use crate::resp::Tape;
 use crate::time::Millis;
 use std::sync::Arc;
-
-/// Redis counts its good replicas this often (`hz 10`), so an earlier probe would get the same reply.
-const TRIAL_WRITE_INTERVAL_MS: Millis = 100;
-
-/// The node rejects writes with `NOREPLICAS` or `READONLY`. Writes wait, while other commands are sent (`dependent_reads.rs`).
-#[derive(Debug)]
-pub struct WritesRefused {
-    /// The server's error, which a write gets if it reaches its deadline before it is sent.
-    pub refusal: Box<str>,
-    next_try: u64,
-}
-
-impl WritesRefused {
-    pub fn new(refusal: &str) -> Self {
-        Self { refusal: refusal.into(), next_try: 0 }
-    }
-}
 
 /// The [`failure`] codes with which waiting requests are rejected.
 #[derive(Debug, Clone, Copy)]
@@ -127,23 +110,6 @@ impl Dispatcher {
         } else {
             Idle::No
         }
-    }
-
-    /// If the node rejects writes, marks the oldest write to be sent as a trial. When the node accepts it, the other
-    /// writes follow. Returns true if there is something to send.
-    pub fn send_trial_write(&mut self, now: u64) -> bool {
-        let Some(active) = &mut self.active else { return false };
-        let Some(writes_refused) = &mut active.writes_refused else { return false };
-        let is_trial_write = |request: &Request| request.flags.contains(Flags::TRIAL_WRITE);
-        if now < writes_refused.next_try || self.queue.sent().iter().any(is_trial_write) {
-            return false;
-        }
-        writes_refused.next_try = now + TRIAL_WRITE_INTERVAL_MS;
-        match self.queue.waiting_mut(0).find(|request| request.flags.contains(Flags::WRITE)) {
-            Some(oldest) => oldest.flags.insert(Flags::TRIAL_WRITE),
-            None => active.writes_refused = None,
-        }
-        true
     }
 
     /// Stops holding writes for a master that may only be busy or lack replicas, because the client or the process ends.

@@ -5,7 +5,7 @@
 //! or busy. The time starts again when the connection is lost or restored.
 
 use super::resend::push_refusal;
-use super::{Dispatcher, Flags, Gate, HeldWrites, Request};
+use super::{Dispatcher, Flags, Hold, Request};
 use crate::outbox::failure;
 use crate::resp::Tape;
 
@@ -31,10 +31,8 @@ impl Dispatcher {
             self.deadlines.was_connected = !self.deadlines.was_connected;
             self.deadlines.changed_at = now;
         }
-        self.reject_writes_before_reads(now, tape);
+        self.expire_refused(now, tape);
         let has_expired = now >= self.deadlines.next && self.reject_overdue(now, tape);
-        // Writes may have left the queue.
-        self.held_writes = HeldWrites::default();
         self.release(now, tape);
         has_expired
     }
@@ -53,7 +51,7 @@ impl Dispatcher {
 
     /// True while commands wait for a connected server, and not for a connection or for another master.
     fn is_connected(&self) -> bool {
-        self.active.is_some() && (self.gate < Gate::Replaced || self.gate == Gate::Refusing)
+        self.active.is_some() && !self.gate.hold().is_some_and(Hold::awaits_connection)
     }
 
     /// When a request expires if the state of the connection stays as it is.
@@ -65,22 +63,13 @@ impl Dispatcher {
             return request.deadline;
         }
         let last = request.deadline.saturating_add(self.limits.extra_reply_wait);
-        let more = match self.refusal_of(request) {
+        let more = match self.refusals.error_of(request) {
             _ if !self.is_connected() => self.limits.extra_connection_wait,
             Some(_) => 0,
             None => return last,
         };
         let later = self.deadlines.changed_at.saturating_sub(request.submitted);
         last.min(request.deadline.saturating_add(later + more))
-    }
-
-    /// The error with which the server has refused this request, or refuses all writes.
-    fn refusal_of<'a>(&'a self, request: &'a Request) -> Option<&'a str> {
-        let of_all = || {
-            let writes_refused = self.active.as_ref()?.writes_refused.as_ref()?;
-            request.flags.contains(Flags::WRITE).then_some(&*writes_refused.refusal)
-        };
-        request.refusal.as_deref().or_else(of_all)
     }
 
     /// Rejects requests. `overdue` has one entry for each request in the queue.
@@ -95,46 +84,59 @@ impl Dispatcher {
         let (withheld, unanswered) = overdue.split_at(self.queue.withheld().len());
         let mut withheld = withheld.iter();
         for request in self.queue.remove_withheld(|_| withheld.next() == Some(&true)) {
-            if let Some((code, message)) = deadline_failure(&request, true, now, &self.cause) {
-                request.fail(code, &message, tape);
+            if !request.flags.has_no_caller() {
+                let message = no_reply(&request, now, &self.cause);
+                request.fail(failure::DEADLINE_SENT, &message, tape);
             }
         }
         let (sent, waiting) = unanswered.split_at(self.queue.sent().len());
         for (request, _) in self.queue.sent_mut().zip(sent).filter(|(_, overdue)| **overdue) {
             // An earlier refusal does not apply, because this attempt may have been executed.
-            fail_at_deadline(request, true, now, &self.cause, tape);
+            if !request.flags.has_no_caller() {
+                let message = no_reply(request, now, &self.cause);
+                tape.push_failure(request.id, failure::DEADLINE_SENT, &message);
+            }
             request.flags.insert(Flags::EXPIRED);
             request.flags.remove(Flags::REPLAY);
         }
-        for (request, _) in
-            self.queue.waiting().iter().zip(waiting).filter(|(_, overdue)| **overdue)
-        {
-            match self.refusal_of(request) {
-                Some(refusal) if request.attempts == 0 && !request.flags.has_no_caller() => {
-                    push_refusal(request, refusal, tape);
-                }
-                _ => fail_at_deadline(request, request.attempts > 0, now, &self.cause, tape),
+        let (admission, mut has_watch) = (self.admission(), false);
+        for (request, overdue) in self.queue.waiting().iter().zip(waiting) {
+            if *overdue && !request.flags.has_no_caller() {
+                has_watch |= request.flags.contains(Flags::WATCH);
+                self.fail_unsent(request, self.why_waiting(&admission, request), now, tape);
             }
         }
         let mut waiting = waiting.iter();
         self.queue.retain_waiting(|_| waiting.next() != Some(&true));
+        if has_watch {
+            self.invalidate_watches(tape);
+        }
+    }
+
+    /// Rejects a request that waits because of `hold`.
+    fn fail_unsent(&self, request: &Request, hold: Option<Hold>, now: u64, tape: &mut Tape) {
+        if request.attempts > 0 {
+            let message = no_reply(request, now, &self.cause);
+            return tape.push_failure(request.id, failure::DEADLINE_SENT, &message);
+        }
+        if let Some(refusal) = self.refusals.error_of(request) {
+            return push_refusal(request, refusal, tape);
+        }
+        let waited = now.saturating_sub(request.submitted);
+        let reason = hold.map_or("the server has not read the earlier commands", Hold::describe);
+        let message = if hold.is_some_and(Hold::awaits_connection) {
+            let cause = if self.cause.is_empty() { reason } else { &self.cause };
+            format!("no connection within {waited} ms ({cause})")
+        } else {
+            format!("still waiting after {waited} ms ({reason})")
+        };
+        tape.push_failure(request.id, failure::DEADLINE, &message);
     }
 }
 
-fn fail_at_deadline(request: &Request, sent: bool, now: u64, cause: &str, tape: &mut Tape) {
-    if let Some((code, message)) = deadline_failure(request, sent, now, cause) {
-        tape.push_failure(request.id, code, &message);
-    }
-}
-
-/// Returns the failure code and the message for the caller of an expired request, if it has one.
-fn deadline_failure(request: &Request, sent: bool, now: u64, cause: &str) -> Option<(u32, String)> {
-    if request.flags.has_no_caller() {
-        return None;
-    }
+/// The message for an expired request that was sent.
+fn no_reply(request: &Request, now: u64, cause: &str) -> String {
     let waited = now.saturating_sub(request.submitted);
-    let cause_text = if cause.is_empty() { "the server did not reply" } else { cause };
-    let (code, what) =
-        if sent { (failure::DEADLINE_SENT, "reply") } else { (failure::DEADLINE, "connection") };
-    Some((code, format!("no {what} within {waited} ms ({cause_text})")))
+    let cause = if cause.is_empty() { "the server did not reply" } else { cause };
+    format!("no reply within {waited} ms ({cause})")
 }

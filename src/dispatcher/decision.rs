@@ -61,9 +61,10 @@ pub struct Executed {
     /// Whether the next node has that execution.
     pub replicated: Replicated,
     pub reply: EarlierReply,
-    pub is_same_database: bool,
     /// A later write is not sent again, so a retry of this request would change their order.
     pub is_before_kept_write: bool,
+    /// The next node may have a later write, which a retry of this read would see.
+    pub is_before_possible_write: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,7 +87,8 @@ pub enum OnNextNode {
 
 impl Executed {
     pub fn decide(self) -> OnNextNode {
-        let Self { flags, replicated, reply, is_same_database, is_before_kept_write } = self;
+        let Self { flags, replicated, reply, is_before_kept_write, is_before_possible_write } =
+            self;
         let is_missing = replicated == Replicated::No;
         let retry =
             if flags.contains(Flags::WATCHED) { OnNextNode::Conflict } else { OnNextNode::Retry };
@@ -98,16 +100,18 @@ impl Executed {
             let is_retried = is_missing || flags.is_repeatable() || helper_retries;
             return if is_retried { retry } else { OnNextNode::MaybeExecuted };
         }
-        if flags.contains(Flags::SUBSCRIPTION) {
-            // JavaScript restores only the subscriptions whose reply it has received.
+        if flags.intersects(Flags::SUBSCRIPTION | Flags::SELECT) {
+            // JavaScript restores only the subscriptions whose reply it has received, and the retries before a `SELECT`
+            // need the earlier database.
             return OnNextNode::Retry;
         }
         let is_repeatable_read = flags.is_read() && flags.is_repeatable();
         if replicated == Replicated::Yes || !(is_repeatable_read || flags.changes_data()) {
             return OnNextNode::Deliver;
         }
-        let is_safe = is_missing || (flags.is_repeatable() && !is_before_kept_write);
-        if is_safe && is_same_database {
+        let is_reordered = is_before_kept_write || (flags.is_read() && is_before_possible_write);
+        let is_safe = is_missing || (flags.is_repeatable() && !is_reordered);
+        if is_safe {
             retry
         } else if flags.contains(Flags::AWAITS_REPLICAS) {
             OnNextNode::MaybeExecuted

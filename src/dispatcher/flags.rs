@@ -45,11 +45,21 @@ bitflags::bitflags! {
         const HELPER = 1 << 18;
         /// The request is held like a write, but changes no data (`PUBLISH` and `WAIT`).
         const NO_DATA = 1 << 19;
-        /// The write is sent to test whether the master accepts writes again. JavaScript cannot set this flag or the
-        /// following ones.
-        const TRIAL_WRITE = 1 << 26;
-        /// The read was sent after a write that the server then refused, so it must be sent again.
-        const STALE = 1 << 27;
+        /// The first argument of each command is its only key. Without this flag or one of the next two, the request
+        /// may access any key.
+        const ONE_KEY = 1 << 20;
+        /// All keys of the request are among its arguments.
+        const NAMES_KEYS = 1 << 21;
+        /// The request touches no data, and no other command depends on it.
+        const KEYLESS = 1 << 22;
+        /// The request is `SCRIPT LOAD`. New connections load the same script.
+        const LOADS_SCRIPT = 1 << 23;
+        /// The request is between an `EXEC` and the `WATCH` that restores the watches of other callers, or is that
+        /// `WATCH`. If it has to wait, a key could change unnoticed.
+        const INTERRUPTS_WATCH = 1 << 24;
+        /// The request may be sent although writes wait (`order.rs`). JavaScript cannot set this flag or the following
+        /// ones.
+        const PASSES = 1 << 27;
         /// The write is being replayed, so no caller waits for its reply.
         const REPLAY = 1 << 28;
         /// The request is a transaction under a `WATCH`.
@@ -67,7 +77,7 @@ impl Flags {
 
     /// Converts flags from JavaScript, and ignores the internal ones.
     pub fn from_js(bits: u32) -> Self {
-        Self::from_bits_truncate(bits & (Self::TRIAL_WRITE.bits() - 1))
+        Self::from_bits_truncate(bits & (Self::PASSES.bits() - 1))
     }
 
     /// The flags of an internal request.
@@ -90,6 +100,14 @@ impl Flags {
         let of_connection =
             Self::SELECT | Self::WATCH | Self::UNWATCH | Self::WATCHED | Self::SUBSCRIPTION;
         !self.intersects(Self::WRITE | Self::INTERNAL | of_connection)
+    }
+
+    /// True for a read whose keys show what it depends on. `EXEC` would end a `WATCH`, and a blocking command would
+    /// delay the requests that it passes.
+    pub fn may_pass(self) -> bool {
+        self.is_read()
+            && self.intersects(Self::ONE_KEY | Self::NAMES_KEYS | Self::KEYLESS)
+            && !self.intersects(Self::TRANSACTION | Self::BLOCKING)
     }
 
     /// True if no caller waits for the reply.

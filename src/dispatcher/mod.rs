@@ -1,17 +1,27 @@
 //! The dispatcher holds the requests of one client. It decides which may be sent, and which are retried after a refusal
 //! or a lost connection. It does no I/O except for writing requests to the socket.
 //!
-//! A request passes [`submit`] and then [`complete`]. [`withhold`] delays replies during a failover, [`resend`] handles
-//! refusals and changes of connection, and [`control`] has the methods that the session calls.
+//! The client calls [`Dispatcher::submit`] with each batch, [`Dispatcher::complete`] with each read of replies, and
+//! [`Dispatcher::expire`] at each tick, and [`Dispatcher::flush`] after any of them. The session calls
+//! [`Dispatcher::attach`] and [`Dispatcher::detach`] to change the connection, and sets the [`Gate`].
+//!
+//! | question | file |
+//! |---|---|
+//! | Why does a request wait? | [`hold`] |
+//! | May it pass a waiting write? | [`order`] |
+//! | Is it sent again after a refusal? | [`refused`] |
+//! | Is it sent again on the next connection? | [`decision`], which [`resend`] applies |
+//! | When is its reply delivered? | [`withhold`] |
 
 mod complete;
 mod control;
 mod deadline;
 mod decision;
-mod dependent_reads;
 mod execution;
 mod flags;
 mod gate;
+mod hold;
+mod order;
 mod oversized_reply;
 mod queue;
 mod refusal;
@@ -20,6 +30,7 @@ mod replay;
 mod replica_wait;
 mod request;
 mod resend;
+mod scripts;
 mod silence;
 mod submit;
 #[cfg(test)]
@@ -35,21 +46,22 @@ pub use queue::{Flushed, Queue};
 pub use refusal::{Refusal, is_exec_abort, refusal};
 pub use request::{Batch, CompletedRequests, Expected, Note, ProbeReply, Request};
 
-use crate::config::{QueueLimits, ReplicaWait};
+use crate::config::{Config, QueueLimits, ReplicaWait};
 use crate::connection::{Connection, Role};
 use crate::outbox::{Notice, ReplayCounts};
 use crate::replication::Tracker;
+use crate::time::{Millis, millis};
 use crate::trace::Trace;
-
-use crate::time::Millis;
-use control::WritesRefused;
 use deadline::Deadlines;
-use dependent_reads::HeldWrites;
 use execution::{Execution, ExecutionLog};
+use hold::Hold;
+use order::HeldRequests;
 use oversized_reply::OversizedReplySearch;
+use refused::Refusals;
 use replay::ReplayLog;
 use replica_wait::GroupCommit;
-
+use scripts::LoadedScripts;
+use silence::Silence;
 use std::sync::Arc;
 use watched_keys::WatchedKeys;
 
@@ -82,11 +94,8 @@ struct ActiveConnection {
     is_full: bool,
     /// The connection uses another database than the application. Nothing is sent until `SELECT` has succeeded.
     needs_select: bool,
-    writes_refused: Option<WritesRefused>,
-    /// When the node began to refuse writes. It stays set while no write waits, until a write succeeds.
-    refusing_since: Option<Millis>,
-    /// From this sequence on, non-idempotent writes wait for the next reply (`silence.rs`).
-    held_for_silence: Option<u64>,
+    /// Set while writes wait for the next reply.
+    silence: Option<Silence>,
     /// The role that the node has reported last.
     role: Role,
 }
@@ -116,6 +125,8 @@ pub struct Dispatcher {
     /// The node has become a replica, and the session has not handled that yet.
     pub was_demoted: bool,
     limits: QueueLimits,
+    /// The option `suspectAfter`.
+    suspect_after: Millis,
     watched: WatchedKeys,
     /// Set after the server closed a connection, possibly because of the reply to a command in flight.
     reply_search: Option<OversizedReplySearch>,
@@ -126,9 +137,11 @@ pub struct Dispatcher {
     /// When the previous connection last received data.
     last_reply: Millis,
     replay: ReplayLog,
-    pub replica_wait: Option<ReplicaWait>,
+    replica_wait: Option<ReplicaWait>,
     group_commit: GroupCommit,
-    held_writes: HeldWrites,
+    refusals: Refusals,
+    held: HeldRequests,
+    scripts: LoadedScripts,
     /// The configured database, or the one that the last `SELECT` chose.
     database: u32,
     sequence: u64,
@@ -140,11 +153,12 @@ pub struct Dispatcher {
     /// A warning that the client has not emitted yet.
     pub warning: Option<Notice>,
     pub trace: Option<Trace>,
+    traced_hold: Option<Hold>,
 }
 
 impl Dispatcher {
     /// Creates an empty dispatcher without a connection.
-    pub fn new(limits: QueueLimits, database: u32) -> Self {
+    pub fn new(config: &Config) -> Self {
         Self {
             queue: Queue::default(),
             active: None,
@@ -152,25 +166,29 @@ impl Dispatcher {
             gate: Gate::Open,
             was_paused: false,
             was_demoted: false,
-            limits,
+            limits: config.queue,
+            suspect_after: millis(config.timings.suspect),
             watched: WatchedKeys::default(),
             reply_search: None,
-            follows_master: false,
+            follows_master: config.follows_master(),
             failover: FailoverStatus::None,
             tracker: Tracker::default(),
             last_reply: 0,
             replay: ReplayLog::default(),
-            replica_wait: None,
+            replica_wait: config.replica_wait,
             group_commit: GroupCommit::default(),
-            held_writes: HeldWrites::default(),
-            database,
+            refusals: Refusals::default(),
+            held: HeldRequests::default(),
+            scripts: LoadedScripts::default(),
+            database: config.database,
             sequence: 0,
             deadlines: Deadlines::default(),
             closed: false,
             cause: "not connected yet".into(),
             counters: Counters::default(),
             warning: None,
-            trace: None,
+            trace: config.trace.then(Trace::new),
+            traced_hold: None,
         }
     }
 

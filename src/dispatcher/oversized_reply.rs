@@ -37,12 +37,17 @@ impl OversizedReplySearch {
         Self { server, is_limited: false, last: latest, last_alone, group }
     }
 
-    /// Returns how many requests may be in flight at once, and the last sequence that may be sent.
-    pub fn window(&self, queue: &Queue) -> (usize, u64) {
+    /// Returns how many requests may be in flight at once.
+    pub fn max_in_flight(&self, queue: &Queue) -> usize {
         match queue.sent().front().or_else(|| queue.waiting().front()) {
-            Some(first) if first.sequence <= self.last_alone => (1, self.last),
-            _ => (self.group, self.last),
+            Some(first) if first.sequence <= self.last_alone => 1,
+            _ => self.group,
         }
+    }
+
+    /// The last sequence that may be sent.
+    pub fn last(&self) -> u64 {
+        self.last
     }
 
     /// True once all candidates have completed.

@@ -1,7 +1,7 @@
 //! The requests of a client in the order of submission: first those whose reply is withheld, then those in
 //! flight, then those that wait to be sent.
 
-use super::{Batch, Request};
+use super::{Batch, Flags, Request};
 use crate::connection::Stream;
 use std::collections::VecDeque;
 use std::collections::vec_deque::IterMut;
@@ -32,6 +32,11 @@ pub struct Queue {
     unsent_tail: usize,
     waiting: VecDeque<Request>,
     waiting_bytes: usize,
+    revision: u64,
+}
+
+fn passes(request: &Request) -> bool {
+    request.flags.intersects(Flags::PASSES | Flags::INTERNAL)
 }
 
 impl Queue {
@@ -50,16 +55,47 @@ impl Queue {
     pub fn put_back(&mut self, requests: impl IntoIterator<Item = Request>) {
         requests.into_iter().for_each(|request| self.push(request));
         self.waiting.make_contiguous().sort_by_key(|request| request.sequence);
+        self.revision += 1;
     }
 
-    /// Moves the matching requests before the other waiting ones, and returns their number.
-    pub fn move_first(&mut self, mut matches: impl FnMut(&Request) -> bool) -> usize {
-        let others: VecDeque<Request>;
-        (self.waiting, others) =
-            std::mem::take(&mut self.waiting).into_iter().partition(|it| matches(it));
-        let count = self.waiting.len();
-        self.waiting.extend(others);
-        count
+    /// Changes when requests return to the waiting ones, or leave them without being sent.
+    pub fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    /// The index of the first waiting request that was submitted after `sequence`.
+    fn index_after(&self, sequence: u64) -> usize {
+        let is_earlier = |it: &Request| (1..=sequence).contains(&it.sequence);
+        self.waiting.iter().rposition(is_earlier).map_or(0, |index| index + 1)
+    }
+
+    /// Examines the waiting requests after `sequence`. Those that `may_pass` are marked, and move before all unmarked
+    /// ones. The time does not depend on the number of earlier requests that stay.
+    pub fn move_passing_first(
+        &mut self,
+        sequence: u64,
+        mut may_pass: impl FnMut(&Request) -> bool,
+    ) {
+        let mut passing = Vec::new();
+        for mut request in self.waiting.split_off(self.index_after(sequence)) {
+            let is_internal = request.flags.contains(Flags::INTERNAL);
+            request.flags.set(Flags::PASSES, is_internal || may_pass(&request));
+            if passes(&request) { passing.push(request) } else { self.waiting.push_back(request) }
+        }
+        if !passing.is_empty() {
+            let before = self.waiting.iter().take_while(|request| passes(request)).count();
+            passing.splice(..0, self.waiting.drain(..before));
+            passing.into_iter().rev().for_each(|request| self.waiting.push_front(request));
+        }
+    }
+
+    /// Marks the oldest waiting write as passing, unless another write is in flight.
+    pub fn let_one_write_pass(&mut self) {
+        if !self.sent.iter().any(Request::changes_data)
+            && let Some(write) = self.waiting.iter_mut().find(|request| request.changes_data())
+        {
+            write.flags.insert(Flags::PASSES);
+        }
     }
 
     /// Writes waiting requests until `may_send` rejects one, the socket is full, or `max_in_flight` is reached.
@@ -212,16 +248,18 @@ impl Queue {
 
     /// Removes the waiting requests for which `keep` returns false.
     pub fn retain_waiting(&mut self, mut keep: impl FnMut(&mut Request) -> bool) {
-        let bytes = &mut self.waiting_bytes;
+        let (before, bytes) = (self.waiting.len(), &mut self.waiting_bytes);
         self.waiting.retain_mut(|request| {
             let keep = keep(request);
             *bytes -= if keep { 0 } else { request.len() };
             keep
         });
+        self.revision += u64::from(self.waiting.len() < before);
     }
 
     pub fn take_waiting(&mut self) -> VecDeque<Request> {
         self.waiting_bytes = 0;
+        self.revision += 1;
         std::mem::take(&mut self.waiting)
     }
 
@@ -237,7 +275,9 @@ impl Queue {
         &self.waiting
     }
 
-    pub fn waiting_mut(&mut self, from: usize) -> impl Iterator<Item = &mut Request> {
+    /// The waiting requests that were submitted after `sequence`.
+    pub fn waiting_after(&mut self, sequence: u64) -> impl Iterator<Item = &mut Request> {
+        let from = self.index_after(sequence);
         self.waiting.range_mut(from..)
     }
 

@@ -1,105 +1,264 @@
-//! Retries requests that the server refused, unless a later request that it executed makes the retry unsafe.
+//! Retries the requests that the server has refused, without changing the order of calls.
+//!
+//! A refused request is sent again only after the replies to the requests in flight behind it have arrived. If one of
+//! those has taken effect and is not independent of it (`order.rs`), the caller gets the refusal, as with ioredis. A
+//! dependent read has no effect, so it is sent again too.
+//!
+//! While the server refuses all writes, the oldest one is sent from time to time as a trial, and the others wait.
 
+use super::order::{Earlier, Keys};
 use super::resend::{push_conflict, push_refusal};
-use super::{Dispatcher, Flags, Request};
+use super::{Dispatcher, Flags, Refusal, Request};
+use crate::outbox::failure;
+use crate::replication::Tracker;
 use crate::resp::Tape;
+use crate::time::Millis;
+use std::collections::HashMap;
 
-/// The sequences of the last executed requests that a refused one must not be retried after; 0 for none.
-#[derive(Debug, Default)]
-pub(super) struct Overtaking {
-    select: u64,
-    write: u64,
-    /// `WATCH`, `UNWATCH` or a transaction.
-    watch: u64,
+/// Other commands wait this long for refused writes, which then get the refusal. After a failover,
+/// `min-replicas-to-write` normally refuses writes for less time.
+const MAX_WAIT_MS: Millis = 2_000;
+/// Redis counts its good replicas this often (`hz 10`), so an earlier trial would get the same reply.
+const TRIAL_INTERVAL_MS: Millis = 100;
+/// A refusal is forgotten after this long without another one, so that a client that rarely writes returns to normal.
+const MAX_AGE_MS: Millis = 15_000;
+
+/// The node refuses all writes, with `NOREPLICAS` or `READONLY`.
+#[derive(Debug)]
+struct WritesRefused {
+    /// The server's last error, and the time of its first. The handshake shows a refusal without an error.
+    error: Option<(Box<str>, Millis)>,
+    /// When the server last showed that it refuses writes.
+    confirmed: Millis,
+    is_trial_due: bool,
 }
 
-impl Overtaking {
-    /// Records a request that the server has executed.
-    pub fn record(&mut self, request: &Request, has_failed: bool) {
-        let flags = request.flags;
-        if flags.contains(Flags::SELECT) {
-            self.select = request.sequence;
+/// Requests were refused while others were in flight behind them.
+#[derive(Debug, Default)]
+struct Outstanding {
+    since: Millis,
+    /// The sequence of the last request in flight, until its reply arrives.
+    last_in_flight: Option<u64>,
+    /// The requests that are to be sent again, and the last of their sequences.
+    retries: Earlier,
+    last_retry: u64,
+    /// The replies to the dependent reads, by sequence. They are right if the refused requests are never executed.
+    read_replies: HashMap<u64, Tape>,
+}
+
+/// The refusals of the current connection.
+#[derive(Debug, Default)]
+pub struct Refusals {
+    writes: Option<WritesRefused>,
+    outstanding: Option<Outstanding>,
+    /// The retries that one read of the socket has produced. They return to the queue together.
+    unqueued: Vec<Request>,
+}
+
+impl Refusals {
+    /// `refuses_writes`: the handshake has shown that the node refuses writes.
+    pub fn new(refuses_writes: bool, now: Millis) -> Self {
+        let writes = WritesRefused { error: None, confirmed: now, is_trial_due: true };
+        Self { writes: refuses_writes.then_some(writes), ..Self::default() }
+    }
+
+    pub fn holds_writes(&self) -> bool {
+        self.writes.is_some() || self.has_outstanding_replies()
+    }
+
+    pub fn has_outstanding_replies(&self) -> bool {
+        self.outstanding.is_some()
+    }
+
+    /// True if this waiting request must not be sent before the replies in flight have arrived.
+    pub fn awaits_replies(&self, request: &Request) -> bool {
+        self.outstanding.as_ref().is_some_and(|it| request.sequence <= it.last_retry)
+    }
+
+    /// The error with which the server has refused this request, or would refuse it.
+    pub fn error_of<'a>(&'a self, request: &'a Request) -> Option<&'a str> {
+        let of_writes = self.writes.as_ref().and_then(|writes| writes.error.as_ref());
+        let of_writes = of_writes.filter(|_| request.changes_data()).map(|(error, _)| &**error);
+        request.refusal.as_deref().or(of_writes)
+    }
+
+    /// Allows the next trial if its time has come. Returns true if that may release a write.
+    pub fn schedule_trial(&mut self, now: Millis) -> bool {
+        if self.writes.take_if(|it| now >= it.confirmed + MAX_AGE_MS).is_some() {
+            return true;
         }
-        // A script that only reads is executed although writes are refused.
-        if request.changes_data() && !flags.contains(Flags::SCRIPT) && !has_failed {
-            self.write = request.sequence;
+        let Some(writes) = self.writes.as_mut().filter(|it| !it.is_trial_due) else { return false };
+        writes.is_trial_due = now >= writes.confirmed + TRIAL_INTERVAL_MS;
+        writes.is_trial_due
+    }
+
+    pub fn is_trial_due(&self) -> bool {
+        self.outstanding.is_none() && self.writes.as_ref().is_some_and(|it| it.is_trial_due)
+    }
+
+    fn retry(&mut self, request: Request) {
+        if let Some(outstanding) = &mut self.outstanding {
+            outstanding.retries.add(&request);
+            outstanding.last_retry = outstanding.last_retry.max(request.sequence);
         }
-        if flags.intersects(Flags::AFFECTS_WATCH) {
-            self.watch = request.sequence;
-        }
+        self.unqueued.push(request);
     }
 }
 
 impl Dispatcher {
-    /// Handles the requests that were `refused` in one read, and those that still wait after an earlier refusal.
-    /// `stale_reads` were executed, but depend on a refused write.
-    pub(super) fn handle_refused(
+    /// Returns true if the time has come to send a refused write again.
+    pub fn schedule_trial(&mut self, now: Millis) -> bool {
+        self.refusals.schedule_trial(now)
+    }
+
+    /// Handles a request that the server has refused without executing it.
+    pub(super) fn on_refused(
         &mut self,
-        refused: Vec<Request>,
-        stale_reads: Vec<Request>,
-        overtaking: &Overtaking,
+        mut request: Request,
+        (kind, error): (Refusal, Box<str>),
+        now: Millis,
         tape: &mut Tape,
     ) {
-        if !stale_reads.is_empty() {
-            self.queue.put_back(stale_reads);
+        self.counters.refused += 1;
+        let refusals = &mut self.refusals;
+        if matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly) {
+            let since = refusals.writes.take().and_then(|it| it.error).map_or(now, |it| it.1);
+            let error = Some((error.clone(), since));
+            refusals.writes = Some(WritesRefused { error, confirmed: now, is_trial_due: false });
         }
-        if !refused.is_empty() {
-            self.resend_refused(refused, overtaking.select, tape);
+        let last = self.queue.sent().iter().rfind(|it| !it.flags.contains(Flags::INTERNAL));
+        let outstanding = refusals
+            .outstanding
+            .get_or_insert_with(|| Outstanding { since: now, ..Outstanding::default() });
+        outstanding.last_in_flight = last.map(|request| request.sequence);
+        request.refusal = Some(error);
+        if request.flags.contains(Flags::EXPIRED) {
+            return;
         }
-        if overtaking.write > 0 {
-            self.reject_overtaken(overtaking.write, tape);
-        }
-        // The `EXEC` of an earlier transaction would end a later `WATCH`, and a later `UNWATCH` has ended an earlier one.
-        let is_overtaken_transaction =
-            |it: &Request| it.sequence < overtaking.watch && it.flags.contains(Flags::TRANSACTION);
-        if overtaking.watch > 0
-            && self.queue.iter().skip(self.queue.withheld().len()).any(is_overtaken_transaction)
-        {
-            self.invalidate_watches(tape);
+        if request.flags.contains(Flags::WATCHED) {
+            // The server has dropped the WATCH together with the transaction that it refused.
+            push_conflict(&request, tape);
+        } else {
+            refusals.retry(request);
         }
     }
 
-    /// Requeues requests that the server rejected without executing them. `last_select` is the last `SELECT` that was
-    /// completed together with them.
-    fn resend_refused(&mut self, refused: Vec<Request>, last_select: u64, tape: &mut Tape) {
-        self.counters.refused += refused.len() as u64;
-        let mut sent = self.queue.sent().iter().rev();
-        let select = sent.find(|request| request.flags.contains(Flags::SELECT));
-        let last_select = select.map_or(last_select, |request| request.sequence);
-        let mut retries = Vec::new();
-        for request in refused {
-            if request.flags.contains(Flags::EXPIRED) {
-                continue;
+    /// Handles a request that the server has executed. Returns it, unless it is a read that must be sent again.
+    pub(super) fn on_executed(
+        &mut self,
+        request: Request,
+        reply: &mut Option<Tape>,
+        has_failed: bool,
+        now: Millis,
+        tape: &mut Tape,
+    ) -> Option<Request> {
+        let flags = request.flags;
+        let Some(outstanding) = &mut self.refusals.outstanding else {
+            if flags.changes_data() {
+                self.on_trial_accepted(&request, now);
             }
-            if request.flags.contains(Flags::WATCHED) {
-                // The server has dropped the WATCH together with the transaction that it refused.
-                push_conflict(&request, tape);
-            } else if request.sequence >= last_select {
-                retries.push(request);
-            } else if request.flags.has_no_caller() {
-                self.tracker.count_lost(u64::from(request.flags.contains(Flags::REPLAY)));
+            return Some(request);
+        };
+        outstanding.last_in_flight.take_if(|last| *last == request.sequence);
+        if flags.contains(Flags::INTERNAL) || outstanding.retries.lets_pass(&request) {
+            return Some(request);
+        }
+        if flags.is_read() {
+            if let Some(reply) = reply.take_if(|_| !flags.contains(Flags::EXPIRED)) {
+                outstanding.read_replies.insert(request.sequence, reply);
+                self.refusals.retry(request);
+                return None;
+            }
+        } else if !has_failed || flags.contains(Flags::SCRIPT) {
+            self.reject_refused(request.sequence, tape);
+        }
+        Some(request)
+    }
+
+    /// Ends the refusal of writes, unless the trial was a script that may have written nothing.
+    fn on_trial_accepted(&mut self, trial: &Request, now: Millis) {
+        let may_only_read = trial.flags.contains(Flags::SCRIPT) && trial.refusal.is_none();
+        // Without the time limit, a client that only runs scripts would send them one by one forever.
+        self.refusals.writes.take_if(|it| !may_only_read || now >= it.confirmed + MAX_WAIT_MS);
+        self.held.forget();
+    }
+
+    /// Requeues the retries after a read of the socket, and releases them if no reply is outstanding.
+    pub(super) fn queue_retries(&mut self, tape: &mut Tape) {
+        if !self.refusals.unqueued.is_empty() {
+            self.queue.put_back(std::mem::take(&mut self.refusals.unqueued));
+        }
+        if self.refusals.outstanding.take_if(|it| it.last_in_flight.is_none()).is_some() {
+            self.held.forget();
+            self.reject_awaited_writes(tape);
+        }
+    }
+
+    /// Stops waiting for a reply that takes long, such as that of a blocking command.
+    pub(super) fn expire_refused(&mut self, now: Millis, tape: &mut Tape) {
+        if self.refusals.outstanding.as_ref().is_some_and(|it| now >= it.since + MAX_WAIT_MS) {
+            self.reject_refused(u64::MAX, tape);
+        }
+    }
+
+    /// Gives the refused requests before `sequence` their refusal, and the reads that depend on them their reply.
+    fn reject_refused(&mut self, sequence: u64, tape: &mut Tape) {
+        let Some(outstanding) = self.refusals.outstanding.as_mut().filter(|it| it.last_retry > 0)
+        else {
+            return;
+        };
+        let mut replies = std::mem::take(&mut outstanding.read_replies);
+        (outstanding.retries, outstanding.last_retry) = (Earlier::default(), 0);
+        self.queue.put_back(std::mem::take(&mut self.refusals.unqueued));
+        for request in self.queue.take_waiting() {
+            if let Some(reply) = replies.remove(&request.sequence) {
+                self.withhold(request, reply, false);
+            } else if let Some(error) = &request.refusal
+                && request.sequence < sequence
+            {
+                give_up(&request, error, &self.tracker, tape);
             } else {
-                // A retry would run in the database of a later SELECT.
-                push_refusal(&request, request.refusal.as_deref().unwrap_or_default(), tape);
+                self.queue.push(request);
             }
         }
-        self.queue.put_back(retries);
     }
 
-    /// Rejects the refused writes that the executed write `sequence` has overtaken, because a retry could undo it.
-    fn reject_overtaken(&mut self, sequence: u64, tape: &mut Tape) {
-        let tracker = &self.tracker;
+    /// After a long refusal, rejects the writes that keep other commands than writes waiting.
+    fn reject_awaited_writes(&mut self, tape: &mut Tape) {
+        let Some(WritesRefused { error: Some((error, since)), confirmed, .. }) =
+            &self.refusals.writes
+        else {
+            return;
+        };
+        if *confirmed < since + MAX_WAIT_MS {
+            return;
+        }
+        let (mut awaited, mut is_rejected) = (Keys::default(), Vec::new());
+        for request in self.queue.waiting().iter().rev() {
+            if !request.changes_data() && !request.flags.contains(Flags::INTERNAL) {
+                awaited.add_dependencies(request);
+            }
+            let has_caller = !request.flags.has_no_caller();
+            is_rejected.push(request.changes_data() && has_caller && awaited.overlap(request));
+        }
         self.queue.retain_waiting(|request| {
-            let is_overtaken = request.sequence < sequence && request.changes_data();
-            let Some(refusal) = request.refusal.as_deref().filter(|_| is_overtaken) else {
-                return true;
-            };
-            if request.flags.contains(Flags::REPLAY) {
-                tracker.count_lost(1);
-            } else {
-                push_refusal(request, refusal, tape);
+            let is_rejected = is_rejected.pop() == Some(true);
+            if is_rejected {
+                give_up(request, error, &self.tracker, tape);
             }
-            false
+            !is_rejected
         });
+    }
+}
+
+/// Settles a request that is not sent again, because of this refusal.
+fn give_up(request: &Request, error: &str, tracker: &Tracker, tape: &mut Tape) {
+    if request.flags.contains(Flags::REPLAY) {
+        tracker.count_lost(1);
+    } else if request.attempts > 0 && request.changes_data() {
+        // The refusal would tell the caller that no earlier attempt was executed either.
+        tape.push_failure(request.id, failure::DEADLINE_SENT, error);
+    } else {
+        push_refusal(request, error, tape);
     }
 }

@@ -3,7 +3,7 @@
 //! that other clients keep.
 //!
 //! Pops, conditional writes such as locks, and the application's scripts are never replayed. They
-//! are held until the promotion is confirmed.
+//! are held until the promotion is confirmed, and so are all writes after `holdLimit`.
 
 use super::{Dispatcher, Execution, FailoverStatus, Flags, Gate, Request};
 use crate::replication::Replicated;
@@ -33,13 +33,19 @@ impl ReplayLog {
         self.writes.iter_mut()
     }
 
-    /// Whether a request may be sent to an unconfirmed master.
-    pub fn admits(&self, request: &Request) -> bool {
-        if request.changes_data() {
-            request.is_replayable() && self.bytes < MAX_REPLAY_BYTES
+    pub fn is_full(&self) -> bool {
+        self.bytes >= MAX_REPLAY_BYTES
+    }
+}
+
+impl Request {
+    /// Whether this request may be sent to an unconfirmed master.
+    pub(super) fn suits_provisional_master(&self, is_log_full: bool) -> bool {
+        if self.changes_data() {
+            self.is_replayable() && !is_log_full
         } else {
             // The client must stay open until it is known whether its writes need a replay.
-            !request.is("quit")
+            !self.is("quit")
         }
     }
 }
@@ -79,8 +85,8 @@ impl Dispatcher {
         now: Millis,
     ) -> bool {
         let has_failed = write.last_execution().is_some_and(|execution| execution.is_error);
-        if self.failover != FailoverStatus::Provisional || has_failed || !self.replay.admits(&write)
-        {
+        let is_replayable = write.suits_provisional_master(self.replay.is_full());
+        if self.failover != FailoverStatus::Provisional || has_failed || !is_replayable {
             return false;
         }
         if !write.flags.contains(Flags::REPLAY) {

@@ -75,7 +75,11 @@ impl Dispatcher {
             return 0;
         }
         let mut has_write = false;
-        for request in self.queue.iter() {
+        let holds_writes = self.hold_of_writes().is_some();
+        let is_sendable =
+            |it: &&Request| !holds_writes || it.flags.intersects(Flags::PASSES | Flags::INTERNAL);
+        let waiting = self.queue.waiting().iter().take_while(is_sendable);
+        for request in self.queue.withheld().iter().chain(self.queue.sent()).chain(waiting) {
             if has_write
                 && request.flags.intersects(Flags::BLOCKING | Flags::SUBSCRIPTION | Flags::ADMIN)
             {
@@ -124,7 +128,7 @@ impl Dispatcher {
     /// Returns when the last write that needs a `WAIT` now was submitted.
     fn last_to_confirm(&self) -> Option<Millis> {
         let last = if let Some(hold) = &self.group_commit.hold {
-            self.queue.iter().find(|request| hold.are_listed && request.awaits_replicas())
+            hold.are_listed.then(|| self.queue.iter().find(|request| request.awaits_replicas()))?
         } else {
             // A blocking pop has changed nothing until its reply arrives.
             let sent = self.queue.sent().iter().filter(|it| !it.flags.contains(Flags::BLOCKING));

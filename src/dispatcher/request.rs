@@ -161,6 +161,8 @@ pub enum Note {
     Refused(Refusal, Box<str>),
     /// A `SELECT` has succeeded.
     Selected,
+    /// A `SCRIPT LOAD` has succeeded.
+    Loaded,
     /// The reply is an error, or a transaction was not executed because of a `WATCH`.
     Failed,
     /// The reply to the internal `WAIT`, and whether the server has denied the command before it.

@@ -3,7 +3,7 @@
 use super::decision::{AfterLoss, EarlierReply, Executed, Interrupted, MAX_ATTEMPTS, OnNextNode};
 use super::replica_wait::GroupCommit;
 use super::{
-    ActiveConnection, Dispatcher, Execution, Flags, HeldWrites, OversizedReplySearch, Request,
+    ActiveConnection, Dispatcher, Execution, Flags, OversizedReplySearch, Refusals, Request,
     Retired,
 };
 use crate::connection::{Connection, Replication};
@@ -31,8 +31,11 @@ impl Dispatcher {
         self.queue_replays(now);
         self.drop_login_renewals(tape);
         self.retired = None;
-        self.held_writes = HeldWrites::default();
+        self.refusals = Refusals::new(replication.refuses_writes, now);
         self.cause.clear();
+        if let Some(load) = self.scripts.request(now) {
+            self.submit_internal(load);
+        }
         let needs_select = connection.database != self.database;
         if needs_select {
             self.queue_select();
@@ -44,9 +47,7 @@ impl Dispatcher {
             connection,
             is_full: false,
             needs_select,
-            writes_refused: None,
-            refusing_since: None,
-            held_for_silence: None,
+            silence: None,
             role: replication.role,
         });
         self.add_probes(0);
@@ -109,17 +110,14 @@ impl Dispatcher {
                 }
                 last_candidate = Some(request.sequence);
             }
-            request.flags.remove(Flags::TRIAL_WRITE | Flags::STALE);
             request.attempts += 1;
             let Request { flags, attempts, .. } = request;
             let facts = Interrupted { flags, attempts, may_have_run, is_failover };
             retries.extend(self.resolve_interrupted(request, facts, &connection, &message, tape));
         }
         self.invalidate_watches(tape);
-        self.queue.retain_waiting(|request| {
-            request.flags.remove(Flags::TRIAL_WRITE);
-            !request.flags.contains(Flags::INTERNAL)
-        });
+        self.refusals = Refusals::default();
+        self.queue.retain_waiting(|request| !request.flags.contains(Flags::INTERNAL));
         if let Some((last, identity)) = last_candidate.zip(by_server)
             && retries.iter().any(|request| request.flags.contains(Flags::IDEMPOTENT))
         {
@@ -188,7 +186,10 @@ impl Dispatcher {
     fn resolve_executed(&mut self, connection: &Connection, tape: &mut Tape) {
         let mut is_before_kept_write = false;
         let (mut withheld, mut retries) = (Vec::new(), Vec::new());
-        for mut request in self.queue.take_executed().into_iter().rev() {
+        let executed = self.queue.take_executed();
+        let mut is_before_possible_write =
+            self.queue.waiting().iter().any(|it| it.attempts > 0 && it.changes_data());
+        for mut request in executed.into_iter().rev() {
             let Some(replicated) = request.select_execution(&self.tracker) else { continue };
             let Some(execution) = request.last_execution() else { continue };
             let reply = match &execution.server {
@@ -196,9 +197,15 @@ impl Dispatcher {
                 Some(server) if !server.serves(connection) => EarlierReply::LostOnOtherServer,
                 _ => EarlierReply::LostOnSameServer,
             };
-            let (flags, is_same_database) = (request.flags, execution.database == self.database);
-            let facts =
-                Executed { flags, replicated, reply, is_same_database, is_before_kept_write };
+            let (flags, database) = (request.flags, execution.database);
+            let facts = Executed {
+                flags,
+                replicated,
+                reply,
+                is_before_kept_write,
+                is_before_possible_write,
+            };
+            is_before_possible_write |= flags.changes_data() && replicated != Replicated::No;
             let decision = facts.decide();
             self.trace_decision(&request, &facts, &decision);
             match decision {
@@ -214,6 +221,10 @@ impl Dispatcher {
                     withheld.push(request);
                 }
                 OnNextNode::Retry => {
+                    // The first retry decides the database. Each later `SELECT` is retried in its place.
+                    if !flags.contains(Flags::REPLAY) {
+                        self.database = database;
+                    }
                     self.counters.retried += 1;
                     request.attempts = request.attempts.max(1);
                     retries.push(request);

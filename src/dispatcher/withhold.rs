@@ -61,7 +61,7 @@ impl Dispatcher {
         }
         // The first replicas of a new master may take seconds.
         if !withholds && self.group_commit.holds_writes() {
-            for mut read in self.queue.remove_withheld(|request| request.flags.is_read()) {
+            for mut read in self.queue.remove_withheld(|request| request.flags.may_pass()) {
                 if let Some(reply) = read.last_execution_mut().and_then(|it| it.reply.as_mut()) {
                     tape.append(reply);
                 }
@@ -87,15 +87,15 @@ impl Dispatcher {
         }
     }
 
-    /// Adds probes to the waiting writes from index `from` on, which were submitted together.
-    pub(super) fn add_probes(&mut self, from: usize) {
+    /// Adds probes to the waiting writes after `sequence`, which were submitted together.
+    pub(super) fn add_probes(&mut self, sequence: u64) {
         let Some(active) = self.active.as_ref().filter(|_| self.follows_master) else { return };
         let needs_all =
             active.connection.round_trip() > DISTANT_ROUND_TRIP_MS || self.is_failing_over();
         let is_probed = |request: &&mut Request| {
             request.changes_data() && !request.flags.contains(Flags::BLOCKING)
         };
-        let mut writes = self.queue.waiting_mut(from).filter(is_probed).peekable();
+        let mut writes = self.queue.waiting_after(sequence).filter(is_probed).peekable();
         let mut has_non_idempotent = false;
         while let Some(write) = writes.next() {
             let is_idempotent = write.flags.contains(Flags::IDEMPOTENT);

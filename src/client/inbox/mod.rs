@@ -260,13 +260,7 @@ impl Inbox {
             self.completed.probes.push(ProbeReply { index, replication, arrived_separately });
         } else {
             match error.map(<[u8]>::trim_ascii_end) {
-                Some(text) if is_wait => {
-                    let is_marker =
-                        current.missing == current.expected.replies && current.missing > 1;
-                    current.status.is_marker_denied |= is_marker && text.starts_with(b"NOPERM ");
-                }
-                // The only other internal command is the `SELECT` of a new connection.
-                Some(text) if flags.contains(Flags::INTERNAL) => {
+                Some(text) if flags.contains(Flags::INTERNAL | Flags::SELECT) => {
                     return Err(ReadError::Database(String::from_utf8_lossy(text).into_owned()));
                 }
                 Some(text) => current.status.note_error(&current.expected, current.missing, text),
@@ -293,6 +287,8 @@ impl Inbox {
             Some(Note::Refused(kind, text))
         } else if has_failed {
             Some(Note::Failed)
+        } else if flags.contains(Flags::LOADS_SCRIPT) {
+            Some(Note::Loaded)
         } else {
             flags.contains(Flags::SELECT).then_some(Note::Selected)
         };

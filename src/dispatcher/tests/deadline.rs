@@ -1,7 +1,7 @@
 //! Tests of deadlines.
 
 use super::harness::{Harness, READ};
-use crate::config::QueueLimits;
+use crate::config::{Config, Endpoint, QueueLimits};
 use crate::dispatcher::{Batch, Dispatcher, Flags, Gate, Request};
 use crate::resp::Tape;
 
@@ -10,7 +10,8 @@ const DEADLINE: u64 = 15_000;
 /// Returns when a command without a connection is rejected, if deadlines are checked every 100 ms.
 fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
     let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
-    let mut dispatcher = Dispatcher::new(limits, 0);
+    let config = Config { queue: limits, ..Config::for_tests(Endpoint::Unix("none".into())) };
+    let mut dispatcher = Dispatcher::new(&config);
     let mut tape = Tape::default();
     let batch = Batch::new(b"*1\r\n$4\r\nping\r\n".to_vec());
     let request =

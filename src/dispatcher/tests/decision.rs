@@ -42,12 +42,13 @@ fn a_request_that_an_earlier_node_has_executed_or_may_have() {
         flags,
         replicated: No,
         reply,
-        is_same_database: true,
         is_before_kept_write: false,
+        is_before_possible_write: false,
     };
     let before_kept_write =
         |flags| Executed { is_before_kept_write: true, ..usual(flags, Withheld) };
-    let in_other_database = |flags| Executed { is_same_database: false, ..usual(flags, Withheld) };
+    let before_possible_write =
+        |flags| Executed { is_before_possible_write: true, ..usual(flags, Withheld) };
     // The columns: the next node lacks the execution; it may have it; it has it.
     for (facts, [missing, maybe, present]) in [
         (usual(INCR, LostOnOtherServer), [Retry, MaybeExecuted, MaybeExecuted]),
@@ -63,13 +64,13 @@ fn a_request_that_an_earlier_node_has_executed_or_may_have() {
         (usual(Flags::empty(), Withheld), [Deliver, Deliver, Deliver]),
         (usual(PUBLISH, Withheld), [Deliver, Deliver, Deliver]),
         (usual(CONFIG, Withheld), [Deliver, Deliver, Deliver]),
-        (usual(READ | Flags::SELECT, Withheld), [Deliver, Deliver, Deliver]),
+        (usual(READ | Flags::SELECT, Withheld), [Retry, Retry, Retry]),
         (usual(READ | Flags::UNWATCH, Withheld), [Deliver, Deliver, Deliver]),
         (usual(Flags::SUBSCRIPTION, Withheld), [Retry, Retry, Retry]),
         (before_kept_write(SET), [Retry, Deliver, Deliver]),
         (before_kept_write(READ), [Retry, Deliver, Deliver]),
-        (in_other_database(SET), [Deliver, Deliver, Deliver]),
-        (in_other_database(DURABLE), [MaybeExecuted, MaybeExecuted, Deliver]),
+        (before_possible_write(SET), [Retry, Retry, Deliver]),
+        (before_possible_write(READ), [Retry, Deliver, Deliver]),
     ] {
         let decisions =
             [No, Maybe, Unknown, Yes].map(|replicated| Executed { replicated, ..facts }.decide());

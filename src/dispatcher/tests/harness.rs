@@ -15,9 +15,9 @@ use std::sync::Arc;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc::unbounded_channel;
 
-pub const READ: Flags = Flags::IDEMPOTENT;
-pub const SET: Flags = Flags::WRITE.union(Flags::IDEMPOTENT).union(Flags::REPLAYABLE);
-pub const INCR: Flags = Flags::WRITE.union(Flags::REPLAYABLE);
+pub const READ: Flags = Flags::IDEMPOTENT.union(Flags::ONE_KEY);
+pub const SET: Flags = INCR.union(Flags::IDEMPOTENT);
+pub const INCR: Flags = Flags::WRITE.union(Flags::REPLAYABLE).union(Flags::ONE_KEY);
 pub const BLPOP: Flags = Flags::WRITE.union(Flags::BLOCKING).union(Flags::BLOCKING_POP);
 
 /// `INFO replication` of a master that was never promoted.
@@ -149,13 +149,18 @@ impl Harness {
         self.client.outbox.push(&mut tape);
     }
 
+    /// Moves the client's clock forward.
+    pub fn advance(&mut self, millis: Millis) {
+        self.client.advance_clock(millis);
+    }
+
     /// Runs the checks of a tick, `later` milliseconds from now.
     pub fn tick(&self, later: Millis) {
         let now = self.client.now() + later;
         self.update(|dispatcher, tape| {
             dispatcher.expire(now, tape);
             dispatcher.poll_replicas(now);
-            dispatcher.send_trial_write(now);
+            dispatcher.schedule_trial(now);
         });
     }
 
@@ -228,6 +233,7 @@ fn failure_name(code: u32) -> &'static str {
         failure::NOT_REPLICATED => "NOT_REPLICATED",
         failure::NO_REPLY => "NO_REPLY",
         failure::DEADLINE_SENT => "DEADLINE_SENT",
+        failure::QUEUE_FULL => "QUEUE_FULL",
         failure::CLOSED => "CLOSED",
         failure::CLOSED_IN_FLIGHT => "CLOSED_IN_FLIGHT",
         _ => "another failure",

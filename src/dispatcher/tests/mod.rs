@@ -2,8 +2,9 @@
 
 mod deadline;
 mod decision;
-mod dependent_reads;
 mod harness;
+mod hold;
+mod order;
 mod refusal;
 mod replica_wait;
 mod resend;

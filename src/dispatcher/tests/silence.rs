@@ -44,6 +44,15 @@ fn a_held_write_is_sent_when_the_client_closes() {
 }
 
 #[test]
+fn a_quick_reply_corrects_the_round_trip_of_a_slow_handshake() {
+    let mut harness = Harness::standalone();
+    harness.connection().set_round_trip(Duration::from_secs(2));
+    harness.submit(&[("get a", READ)]);
+    harness.reply(":1\r\n");
+    assert_eq!(harness.connection().round_trip(), harness.connection().last_received());
+}
+
+#[test]
 fn two_round_trips_and_a_blocking_command_are_not_silence() {
     for mut harness in [silent_for(50, ("get a", READ)), silent_for(5_000, ("blpop l 0", BLPOP))] {
         harness.submit(&[("incr n", INCR)]);

@@ -49,8 +49,7 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
     let (sender, receiver) = unbounded_channel();
     let machine = Machine::new(Policy::new(&config));
     let client = Arc::new(Client::new(&config, sender));
-    let trace = config.trace.then(Trace::new);
-    client.dispatcher().trace = trace;
+    let trace = client.dispatcher().trace;
     let driver = Driver {
         client,
         trace,

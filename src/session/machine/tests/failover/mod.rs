@@ -284,7 +284,7 @@ impl<'a> World<'a> {
         self.end_dials();
         if now.is_multiple_of(100) {
             self.client.update_and_flush(|dispatcher| {
-                dispatcher.send_trial_write(now);
+                dispatcher.schedule_trial(now);
             });
         }
         if self.machine.next_tick(now) == 0 || now.is_multiple_of(100) {

@@ -1,0 +1,182 @@
+//! Decides why a request waits. Sending, the queue limits, deadlines, error messages and the debug trace all use
+//! [`Admission::hold`].
+
+use super::{Dispatcher, Flags, Gate, OversizedReplySearch, Request, Silence};
+
+/// A reason why a request is not sent. A held request also holds all that are behind it in the queue.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Hold {
+    NoConnection,
+    /// The node is not the master any more, or is not known to be.
+    NextMaster,
+    Refusing,
+    /// A failover may have begun, or the master may have failed.
+    Failover,
+    Unconfirmed,
+    Select,
+    Refused,
+    FirstReplicas,
+    LongSilence,
+    ShortSilence,
+    Reconnecting,
+    ProcessPaused,
+    Withholding,
+    GroupCommit,
+    ReplySearch,
+}
+
+impl Hold {
+    /// Whether `queueMaxCommands` and `queueMaxBytes` apply. They do not while a healthy server only takes commands
+    /// more slowly than the application submits them.
+    pub fn counts_as_offline(self) -> bool {
+        !matches!(
+            self,
+            Self::ShortSilence
+                | Self::Reconnecting
+                | Self::ProcessPaused
+                | Self::Withholding
+                | Self::GroupCommit
+                | Self::ReplySearch
+        )
+    }
+
+    /// Whether the deadline for a connection applies, instead of the one for a connected server.
+    pub fn awaits_connection(self) -> bool {
+        matches!(self, Self::NoConnection | Self::NextMaster)
+    }
+
+    pub fn describe(self) -> &'static str {
+        match self {
+            Self::NoConnection => "there is no connection",
+            Self::NextMaster => "the client waits for the next master",
+            Self::Refusing => "the server refuses all commands",
+            Self::Failover => "writes wait because the master is silent or may be replaced",
+            Self::Unconfirmed => "the Sentinels have not confirmed the new master",
+            Self::Select => "the server has not confirmed the database",
+            Self::Refused => "the server has refused an earlier command",
+            Self::FirstReplicas => "writes wait until the master has enough replicas",
+            Self::LongSilence | Self::ShortSilence => {
+                "the server has not replied to an earlier command"
+            }
+            Self::Reconnecting => "the connection is being replaced",
+            Self::ProcessPaused => "the process was paused, and the Sentinels are being asked",
+            Self::Withholding => "an earlier write may have to be sent to another master",
+            Self::GroupCommit => "earlier writes wait for replicas",
+            Self::ReplySearch => "the client looks for the reply that closed the connection",
+        }
+    }
+}
+
+/// A copy of the state that decides whether requests are sent.
+#[derive(Debug, Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "the conditions overlap")]
+pub struct Admission {
+    gate: Gate,
+    is_connected: bool,
+    is_ending: bool,
+    needs_select: bool,
+    is_replay_log_full: bool,
+    /// Why writes wait while independent requests pass them.
+    writes: Option<Hold>,
+    silence: Option<Silence>,
+    was_paused: bool,
+    is_withholding: bool,
+    /// The last sequences that `waitReplicas` and the search for an oversized reply let be sent.
+    end_of_group: u64,
+    end_of_search: u64,
+}
+
+impl Admission {
+    /// True if nothing more is written to the socket, not even the rest of a request.
+    pub fn is_ending(&self) -> bool {
+        self.is_ending
+    }
+
+    /// Returns the first reason that applies to `request`, without regard to the requests before it.
+    pub fn hold(&self, request: &Request) -> Option<Hold> {
+        let Request { flags, sequence, .. } = *request;
+        let is_write = flags.contains(Flags::WRITE);
+        if !self.is_connected {
+            return Some(Hold::NoConnection);
+        }
+        if flags.contains(Flags::INTERNAL) {
+            return self.is_ending.then_some(Hold::Reconnecting);
+        }
+        let is_admitted = match self.gate {
+            Gate::Open => true,
+            Gate::Provisional => request.suits_provisional_master(self.is_replay_log_full),
+            Gate::Reads | Gate::Replaced => !is_write,
+            Gate::Refusing | Gate::Closed | Gate::CheckingAddress => false,
+        };
+        if !is_admitted {
+            self.gate.hold()
+        } else if self.needs_select {
+            Some(Hold::Select)
+        } else if self.writes.is_some() && !flags.contains(Flags::PASSES) {
+            self.writes
+        } else if let Some(silence) = self.silence.filter(|it| it.holds(request)) {
+            Some(if silence.is_long { Hold::LongSilence } else { Hold::ShortSilence })
+        } else if self.is_ending {
+            // A request that is not written to this connection can safely be sent on the next one.
+            Some(Hold::Reconnecting)
+        } else if self.was_paused && is_write {
+            Some(Hold::ProcessPaused)
+        } else if self.is_withholding {
+            // The reply would only be withheld, too.
+            Some(Hold::Withholding)
+        } else if sequence > self.end_of_group {
+            Some(Hold::GroupCommit)
+        } else {
+            (sequence > self.end_of_search).then_some(Hold::ReplySearch)
+        }
+    }
+}
+
+impl Gate {
+    /// The reason for the requests that this gate does not admit.
+    pub(super) fn hold(self) -> Option<Hold> {
+        match self {
+            Self::Open => None,
+            Self::Provisional => Some(Hold::Unconfirmed),
+            Self::Reads => Some(Hold::Failover),
+            Self::Refusing => Some(Hold::Refusing),
+            Self::Replaced | Self::Closed | Self::CheckingAddress => Some(Hold::NextMaster),
+        }
+    }
+}
+
+impl Dispatcher {
+    pub(super) fn admission(&self) -> Admission {
+        let active = self.active.as_ref();
+        Admission {
+            gate: self.gate,
+            is_connected: active.is_some(),
+            is_ending: self.retired.is_some()
+                || active.is_some_and(|it| it.connection.why_ended().is_some()),
+            needs_select: active.is_some_and(|it| it.needs_select),
+            is_replay_log_full: self.replay.is_full(),
+            writes: self.hold_of_writes(),
+            silence: active.and_then(|it| it.silence),
+            was_paused: self.was_paused,
+            is_withholding: !self.queue.withheld().is_empty() && self.withholds_replies(),
+            end_of_group: self.end_of_group(),
+            end_of_search: self.reply_search.as_ref().map_or(u64::MAX, OversizedReplySearch::last),
+        }
+    }
+
+    /// Why writes wait while independent requests pass them (`order.rs`).
+    pub(super) fn hold_of_writes(&self) -> Option<Hold> {
+        if self.group_commit.holds_writes() {
+            Some(Hold::FirstReplicas)
+        } else {
+            self.refusals.holds_writes().then_some(Hold::Refused)
+        }
+    }
+
+    /// Returns why `request` waits: for its own reason, or for that of the first waiting request.
+    pub(super) fn why_waiting(&self, admission: &Admission, request: &Request) -> Option<Hold> {
+        let passes = admission.writes.is_some() && request.flags.contains(Flags::PASSES);
+        let first = self.queue.waiting().front().filter(|_| !passes);
+        admission.hold(request).or_else(|| admission.hold(first?))
+    }
+}

@@ -1,0 +1,136 @@
+//! Keeps the order of calls while writes wait for a master that refuses them or has too few replicas.
+//!
+//! **A request may pass an earlier one only if it is known to be independent of it:** it is a plain read of other keys,
+//! or it touches no data. [`Earlier::lets_pass`] is that rule. It applies to waiting requests here, and in `refused.rs`
+//! to those that were already in flight behind a refused one.
+
+use super::{Dispatcher, Flags, Request};
+use std::collections::HashSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+/// Only this much of an argument is compared, because it may be a large value.
+const COMPARED_BYTES: usize = 256;
+
+/// The keys of several requests.
+#[derive(Debug, Default)]
+pub(super) struct Keys {
+    hashes: HashSet<u64>,
+    /// A request may access any key.
+    is_all: bool,
+}
+
+/// Hashes the keys of a request. Returns `None` if they are not known.
+fn key_hashes(request: &Request) -> Option<impl Iterator<Item = u64>> {
+    let last_key = match request.flags {
+        flags if flags.contains(Flags::ONE_KEY) => 1,
+        flags if flags.contains(Flags::NAMES_KEYS) => usize::MAX,
+        // The scripts of the helpers write only the keys that they declare. Those of libraries often do not.
+        flags if flags.contains(Flags::SCRIPT | Flags::HELPER) => usize::MAX,
+        flags if flags.contains(Flags::KEYLESS) => 0,
+        _ => return None,
+    };
+    let keys = request.words().filter(move |(position, _)| (1..=last_key).contains(position));
+    Some(keys.map(|(_, key)| {
+        let mut hasher = DefaultHasher::new();
+        (key.len(), &key[..key.len().min(COMPARED_BYTES)]).hash(&mut hasher);
+        hasher.finish()
+    }))
+}
+
+impl Keys {
+    fn add(&mut self, request: &Request) {
+        match key_hashes(request) {
+            Some(hashes) => self.hashes.extend(hashes),
+            None => self.is_all = true,
+        }
+    }
+
+    /// Adds the keys whose earlier writes `request` must wait for.
+    pub fn add_dependencies(&mut self, request: &Request) {
+        if request.flags.may_pass() { self.add(request) } else { self.is_all = true }
+    }
+
+    /// True if `request` may access one of these keys.
+    pub fn overlap(&self, request: &Request) -> bool {
+        if self.hashes.is_empty() && !self.is_all {
+            return false;
+        }
+        key_hashes(request)
+            .is_none_or(|mut keys| keys.any(|key| self.is_all || self.hashes.contains(&key)))
+    }
+}
+
+/// Summarizes requests that have not been executed, so that a later one is not compared with each of them.
+#[derive(Debug, Default)]
+pub struct Earlier {
+    has_any: bool,
+    written: Keys,
+    /// A request such as `SELECT`, `WATCH` or `BLPOP` affects all later ones.
+    changes_connection: bool,
+}
+
+impl Earlier {
+    pub fn add(&mut self, request: &Request) {
+        self.has_any = true;
+        if request.changes_data() {
+            self.written.add(request);
+        } else if !request.flags.is_read() && !request.flags.contains(Flags::KEYLESS) {
+            self.changes_connection = true;
+        }
+        self.changes_connection |= request.flags.contains(Flags::BLOCKING);
+    }
+
+    /// True if `later` has the same effect and the same reply before these requests as after them.
+    pub fn lets_pass(&self, later: &Request) -> bool {
+        !self.has_any
+            || (later.flags.may_pass() && !self.changes_connection && !self.written.overlap(later))
+    }
+}
+
+/// The waiting requests that keep their place. Each is examined once, unless the queue changes in another way than by
+/// a submission.
+#[derive(Debug, Default)]
+pub struct HeldRequests {
+    earlier: Earlier,
+    /// The sequence of the last examined request.
+    examined: u64,
+    /// The revision of the queue that was examined.
+    revision: Option<u64>,
+}
+
+impl HeldRequests {
+    /// Makes the next flush examine all waiting requests.
+    pub fn forget(&mut self) {
+        if self.revision.is_some() {
+            *self = Self::default();
+        }
+    }
+}
+
+impl Dispatcher {
+    /// Marks the waiting requests that may pass the held ones, and moves them to the front.
+    pub(super) fn move_independent_first(&mut self) {
+        let (held, revision) = (&mut self.held, Some(self.queue.revision()));
+        if held.revision != revision {
+            *held = HeldRequests { revision, ..HeldRequests::default() };
+            // The server may still refuse a write that is in flight.
+            let in_flight = self.queue.sent().iter().filter(|request| request.changes_data());
+            in_flight.for_each(|write| held.earlier.add(write));
+        }
+        let examined = std::mem::replace(&mut held.examined, self.sequence);
+        self.queue.move_passing_first(examined, |request| {
+            let must_wait = request.changes_data() || self.refusals.awaits_replies(request);
+            let passes = !must_wait && held.earlier.lets_pass(request);
+            if !passes {
+                held.earlier.add(request);
+            }
+            passes
+        });
+    }
+
+    /// True if a request that is submitted now could pass the held ones.
+    pub(super) fn would_pass(&mut self, request: &Request) -> bool {
+        self.move_independent_first();
+        !request.changes_data() && self.held.earlier.lets_pass(request)
+    }
+}

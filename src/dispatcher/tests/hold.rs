@@ -1,0 +1,35 @@
+//! Tests that the queue limits apply to exactly those requests that wait for more than a short stall.
+
+use super::harness::{Harness, INCR, READ, SET};
+use crate::dispatcher::Gate;
+
+/// A client that may queue one command.
+fn with_small_queue() -> Harness {
+    Harness::with(|dispatcher| dispatcher.limits.commands = 1, "role:master")
+}
+
+#[test]
+fn the_limits_apply_to_a_long_silence_but_not_to_a_short_one() {
+    for (silence, settled) in [(100, ""), (2_500, "incr b = QUEUE_FULL; get c = QUEUE_FULL")] {
+        let mut harness = with_small_queue();
+        harness.submit(&[("incr first", INCR)]);
+        let now = harness.connection().last_received() + silence;
+        harness.client.dispatcher().hold_writes_if_silent(now);
+        harness.submit(&[("incr a", INCR), ("incr b", INCR), ("get c", READ)]);
+        assert_eq!(harness.settled(), settled);
+    }
+}
+
+#[test]
+fn the_limits_do_not_apply_to_reads_that_are_sent() {
+    let mut harness = with_small_queue();
+    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
+    harness.submit(&[("get a", READ), ("get b", READ)]);
+    assert_eq!(harness.sent(), "get a; get b");
+    let mut harness = with_small_queue();
+    harness.submit(&[("set k v", SET)]);
+    harness.reply("-NOREPLICAS Not enough good replicas to write.\r\n");
+    harness.submit(&[("set a v", SET), ("get k", READ), ("get other", READ)]);
+    assert_eq!(harness.settled(), "set a v = QUEUE_FULL; get k = QUEUE_FULL");
+    assert_eq!(harness.sent(), "set k v; get other");
+}
