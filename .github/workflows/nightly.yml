@@ -112,6 +112,7 @@ jobs:
       matrix:
         check:
           - npm run chaos
+          - npm run order
           - npm run soak -- --minutes 10
           - npm run leaks
           - cargo check --locked --benches --manifest-path bench/core/Cargo.toml
