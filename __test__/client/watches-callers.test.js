@@ -166,6 +166,43 @@ describe('WATCH and EXEC in different functions', () => {
     watcher.disconnect();
   });
 
+  /** In each case, the watched key `n` changes, and the server has forgotten the WATCH afterwards. */
+  const CHANGES = {
+    'by a transaction of a helper': ({ incrKey }) => incrKey('n', 60),
+    'before a transaction of a helper': ({ incrKey }) => other.incr('n').then(() => incrKey('calls', 60))
+  };
+  for (const [when, change] of Object.entries(CHANGES))
+    for (const key of ['n', 'elsewhere'])
+      it(`a change of the watched key ${when} aborts a transaction on ${key}`, async (t) => {
+        const { client: watcher, ...helpers } = createHelpers({ host: server.host, port: server.port });
+        t.after(() => watcher.disconnect());
+        await watcher.watch('n');
+        assert.equal(await change(helpers), 1);
+        assert.equal(await watcher.multi().set(key, 'mine').exec(), null);
+      });
+
+  it('a WATCH survives the UNWATCH of a caller with another key', async () => {
+    await Promise.all([client.watch('n'), client.watch('theirs')]);
+    await client.unwatch();
+    await other.incr('n');
+    assert.equal(await client.multi().set('n', 'mine').exec(), null);
+  });
+
+  it("a change is not forgotten when the server discards another caller's invalid transaction", async () => {
+    await client.watch('n');
+    await other.incr('n');
+    await assert.rejects(client.multi().get('too', 'many').exec(), /EXECABORT/);
+    assert.equal(await client.multi().set('n', 'mine').exec(), null);
+  });
+
+  it('a change of a binary key is not forgotten after the transaction of another caller', async () => {
+    const key = Buffer.from([255, 0]);
+    await client.watch(key);
+    await other.incr(key);
+    await client.multi().set('elsewhere', 'theirs').exec();
+    assert.equal(await client.multi().set(key, 'mine').exec(), null);
+  });
+
   it('an abandoned WATCH does not abort transactions indefinitely', async () => {
     const results = [];
     const stop = others(async () => results.push(await client.multi().set('n', 1).exec()));
