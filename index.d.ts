@@ -340,9 +340,16 @@ declare namespace createHelpers {
     reconnectDelay?: number | undefined;
     /** Maximum delay between connection attempts. Range: 1 to 600000. Default: `2000`. */
     reconnectDelayMax?: number | undefined;
-    /** Maximum number of commands in the offline queue. Range: 0 to 2^31. Default: no limit. */
+    /**
+     * Maximum number of commands that wait for a connection, a failover, or a server that is silent or
+     * refuses writes. Further commands are rejected with `ERR_REDIS_QUEUE_FULL`. Range: 0 to 2^31. Default:
+     * no limit.
+     */
     queueMaxCommands?: number | undefined;
-    /** Maximum size of the offline queue in bytes. Range: 0 to 2^53 - 1. Default: `268435456`. */
+    /**
+     * Maximum size in bytes of the commands that `queueMaxCommands` counts. Range: 0 to 2^53 - 1. Default:
+     * `268435456`.
+     */
     queueMaxBytes?: number | undefined;
     /**
      * A write resolves only after this many replicas have acknowledged it (docs/reliability.md). Range: 0 to
@@ -429,8 +436,7 @@ declare namespace createHelpers {
     enableOfflineQueue?: boolean | undefined;
     /**
      * If false, the client also connects to a server that replies `BUSY`, so that it can send `SCRIPT KILL`.
-     * This needs `db: 0`, because such a server rejects `SELECT`. The client always waits for a server that
-     * is loading its data. Default: `true`.
+     * This needs `db: 0`, because such a server rejects `SELECT`. Default: `true`.
      */
     enableReadyCheck?: boolean | undefined;
     /**
@@ -476,10 +482,7 @@ declare namespace createHelpers {
     readOnly?: boolean | undefined;
     /** Creates the client in monitor mode, as `monitor()` does. Default: false. */
     monitor?: boolean | undefined;
-    /**
-     * Returns integers as strings. Otherwise, integers beyond 2^53 are returned as BigInt and never rounded.
-     * Default: `false`.
-     */
+    /** Returns integers as strings. Default: `false`. */
     stringNumbers?: boolean | undefined;
     /**
      * Error stacks show where the app called the command. This slows down every command. Default: `false`.

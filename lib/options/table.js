@@ -94,13 +94,14 @@ const OWN = {
     implicit: 'no limit',
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_QUEUE_MAX_COMMANDS',
-    description: 'Maximum number of commands in the offline queue.'
+    description:
+      'Maximum number of commands that wait for a connection, a failover, or a server that is silent or refuses writes. Further commands are rejected with `ERR_REDIS_QUEUE_FULL`.'
   },
   queueMaxBytes: {
     default: 256 * 1024 * 1024,
     range: [0, Number.MAX_SAFE_INTEGER],
     variable: 'JAMBONES_REDIS_QUEUE_MAX_BYTES',
-    description: 'Maximum size of the offline queue in bytes.'
+    description: 'Maximum size in bytes of the commands that `queueMaxCommands` counts.'
   },
   waitReplicas: {
     default: 0,
@@ -208,7 +209,7 @@ const SUPPORTED = {
   enableReadyCheck: {
     default: true,
     description:
-      'If false, the client also connects to a server that replies `BUSY`, so that it can send `SCRIPT KILL`. This needs `db: 0`, because such a server rejects `SELECT`. The client always waits for a server that is loading its data.'
+      'If false, the client also connects to a server that replies `BUSY`, so that it can send `SCRIPT KILL`. This needs `db: 0`, because such a server rejects `SELECT`.'
   },
   retryStrategy: {
     type: '((failures: number) => unknown) | null',
@@ -258,8 +259,7 @@ const SUPPORTED = {
   },
   stringNumbers: {
     default: false,
-    description:
-      'Returns integers as strings. Otherwise, integers beyond 2^53 are returned as BigInt and never rounded.'
+    description: 'Returns integers as strings.'
   },
   showFriendlyErrorStack: {
     default: false,

@@ -5,7 +5,7 @@
 
 /** The supported options, each with its description in Markdown. */
 const SUPPORTED = {
-  ca: 'CA certificates in PEM format, or a list of them. The default is the CAs that Node.js trusts, including those from `NODE_EXTRA_CA_CERTS`, `--use-system-ca` and `--use-openssl-ca`.',
+  ca: 'CA certificates in PEM format, or a list of them. The default is [the CAs that Node.js trusts](../SECURITY.md#tls).',
   cert: 'Client certificate and its chain in PEM format.',
   key: 'Private key in PEM format. If this is a list, the first key is used.',
   passphrase: 'Passphrase of the private key.',
@@ -19,8 +19,7 @@ const SUPPORTED = {
   secureProtocol: "`'TLS_method'` or `'TLSv1_2_method'`.",
   host: 'Overrides the client option `host`. Not allowed with Sentinels.',
   port: 'Overrides the client option `port`. Not allowed with Sentinels.',
-  files:
-    'Paths of PEM files as `{ca, cert, key}`. The files are read again for each new connection. This option is specific to this package.'
+  files: 'Paths of PEM files as `{ca, cert, key}`. The files are read again for each new connection.'
 };
 
 /** These options are accepted and have no effect, for the given reason. */
