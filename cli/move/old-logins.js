@@ -15,22 +15,30 @@ const { passwordHashesOf, refuseIf } = require('./servers');
 /** The user `default` exists only on the Sentinels of a migration, as an alias of `app`. */
 const APP_USERS = ['app', 'default'];
 const RECONNECT_TIMEOUT_MS = 3000;
-/** In this time every proxy logs in to a Sentinel, and a client that was rejected tries again. */
-const SENTINEL_WATCH_MS = 1000;
+/** In this time every proxy logs in to a Sentinel, a rejected client tries again, and a short-lived connection ends. */
+const WATCH_MS = 1000;
 const PAUSE_TIMEOUT_MS = 1000;
 const POLL_INTERVAL_MS = 10;
 /** More than the 128 entries that Redis keeps by default. */
 const LOG_ENTRIES = 1000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
-/** This package sends such commands on auxiliary connections, in addition to its main one. */
-const BLOCKING_OR_SUBSCRIBING = /^b[lrz]|^xread|subscribe$/;
 
 /** @param {Connection} connection */
 const hostOf = ({ addr }) => fromText(addr).host;
 
+/**
+ * @param {Connection[]} connections
+ * @param {Connection} connection
+ */
+const countOnHostOf = (connections, connection) =>
+  connections.filter((other) => hostOf(other) === hostOf(connection)).length;
+
 /** @param {Instance} instance */
 const appsAt = async ({ client }) =>
   (await connectionsOf(client)).filter(({ user, cmd }) => APP_USERS.includes(user) && cmd !== 'NULL');
+
+/** @param {Instance} node */
+const directAppsAt = async (node) => (await appsAt(node)).filter(({ name }) => name !== 'haproxy');
 
 /** @param {Instance} sentinel */
 const subscribersAt = async (sentinel) => (await appsAt(sentinel)).filter(({ flags }) => flags.includes('P'));
@@ -75,25 +83,26 @@ async function withoutOldPasswords({ client }, passwords, action) {
  * @param {Record<string, string>} test.passwords the new ones, by user
  * @param {() => Promise<Connection[]>} test.list the connections to test
  * @param {(connections: Connection[]) => Promise<unknown>} test.close
- * @param {number} [test.watchMs] how long to watch for failed logins at least
+ * @param {boolean} [test.endsAtRejection] whether to restore the old password as soon as a client needs it
  */
-async function testLogins(instance, { passwords, list, close, watchMs = 0 }) {
+async function testLogins(instance, { passwords, list, close, endsAtRejection = false }) {
   const earlierFailures = await failedLogins(instance);
   const closed = await list();
   const known = new Set(closed.map(({ id }) => id));
   /** @type {Set<string>} */
   const rejected = new Set();
-  let missing = closed;
+  let unproven = closed;
   await withoutOldPasswords(instance, passwords, async () => {
     await close(closed);
-    const end = performance.now() + watchMs;
+    const end = performance.now() + WATCH_MS;
     const isDecided = async () => {
       for (const addr of await failedLogins(instance)) {
         if (!earlierFailures.includes(addr)) rejected.add(fromText(addr).host);
       }
       const opened = (await list()).filter(({ id }) => !known.has(id));
-      missing = withoutCounterparts(closed, opened);
-      return performance.now() >= end && (rejected.size > 0 || missing.length === 0);
+      unproven = closed.filter((one) => countOnHostOf(opened, one) < countOnHostOf(closed, one));
+      if (performance.now() < end) return endsAtRejection && rejected.size > 0;
+      return rejected.size > 0 || unproven.length === 0;
     };
     await until(isDecided, RECONNECT_TIMEOUT_MS, POLL_INTERVAL_MS);
   });
@@ -102,26 +111,9 @@ async function testLogins(instance, { passwords, list, close, watchMs = 0 }) {
     [...rejected]
   );
   refuseIf(
-    'These did not log in again with the new password. Check them, and repeat this step.',
-    whoIs(missing)
+    'Not all of these logged in again, so it is not known whether they have the new password. The old one remains valid. Check them, and repeat this step.',
+    whoIs(unproven)
   );
-}
-
-/**
- * @param {Connection[]} connections
- * @param {Connection[]} others
- * @returns {Connection[]} the rest, after each of the others has taken the connection from its host with the closest age
- */
-function withoutCounterparts(connections, others) {
-  let rest = connections;
-  for (const other of others) {
-    const distance = (/** @type {Connection} */ { age }) => Math.abs(Number(age) - Number(other.age));
-    const [closest] = rest
-      .filter((one) => hostOf(one) === hostOf(other))
-      .sort((a, b) => distance(a) - distance(b));
-    rest = rest.filter((one) => one !== closest);
-  }
-  return rest;
 }
 
 /**
@@ -132,39 +124,62 @@ const kill = ({ client }, connections) =>
   Promise.all(connections.map(({ id }) => client.call('client', 'kill', 'id', id)));
 
 /**
- * Refuses if an app or a proxy cannot log in with the new passwords.
+ * Finds the connections of the clients that have passed the test at a Sentinel, because closing one could fail a write
+ * in flight. Each client of this package has one subscription there, and one connection to a node. If a host has more
+ * connections than subscriptions, only those count that send ROLE: this package does so after its writes and as its
+ * heartbeat, and ioredis never does on its own.
+ * @param {Instance[]} nodes
+ * @param {Connection[]} subscribers at that Sentinel
+ * @returns {Promise<Set<string>>} their addresses
+ */
+async function findTestedConnections(nodes, subscribers) {
+  const list = async () =>
+    (await Promise.all(nodes.map(directAppsAt))).flat().filter((one) => countOnHostOf(subscribers, one) > 0);
+  const all = await list();
+  const certain = all.filter((one) => countOnHostOf(all, one) === countOnHostOf(subscribers, one));
+  const found = new Map(certain.map((one) => [one.addr, one]));
+  const hasFoundAll = async () => {
+    for (const one of await list()) if (one.cmd === 'role') found.set(one.addr, one);
+    return all.every(({ addr }) => found.has(addr));
+  };
+  await until(hasFoundAll, WATCH_MS, POLL_INTERVAL_MS);
+  // If too many connections of a host send ROLE, none of them counts.
+  const candidates = [...found.values()].filter(({ addr }) => all.some((one) => one.addr === addr));
+  const tested = candidates.filter(
+    (one) => countOnHostOf(candidates, one) <= countOnHostOf(subscribers, one)
+  );
+  return new Set(tested.map(({ addr }) => addr));
+}
+
+/**
+ * Refuses unless every connected app and proxy logs in with the new passwords.
  * @param {import('../shared/deployment-folder').DeploymentFolder} folder
- * @param {Instance} master
+ * @param {Instance[]} nodes
  * @param {Instance[]} sentinels
  */
-async function refuseOldLogins(folder, master, [sentinel, otherSentinel]) {
+async function refuseOldLogins(folder, nodes, [sentinel]) {
   // This package subscribes to every Sentinel, and the proxies poll them. A test at one Sentinel affects no command.
   await testLogins(sentinel, {
     passwords: folder.passwords('sentinel'),
     list: () => subscribersAt(sentinel),
-    close: (connections) => kill(sentinel, connections),
-    watchMs: SENTINEL_WATCH_MS
+    close: (connections) => kill(sentinel, connections)
   });
-  // ioredis keeps no connection to a Sentinel, so it is tested at the master. On a host with both libraries, the
-  // connections of this package are those that are as old as a subscription.
-  const subscribers = await subscribersAt(otherSentinel);
-  const unsubscribed = async () =>
-    withoutCounterparts(
-      (await appsAt(master)).filter(
-        ({ name, cmd }) => name !== 'haproxy' && !BLOCKING_OR_SUBSCRIBING.test(cmd)
-      ),
-      subscribers
-    );
-  if ((await unsubscribed()).length === 0) return;
-  await testLogins(master, {
-    passwords: folder.passwords('redis'),
-    list: unsubscribed,
-    // ioredis resends commands that had no reply. The pause makes sure that none of those was executed.
-    async close(connections) {
-      await master.client.call('client', 'pause', PAUSE_TIMEOUT_MS, 'write');
-      await Promise.all([kill(master, connections), master.client.call('client', 'unpause')]);
-    }
-  });
+  // Every other connection is tested at its node. ioredis keeps no connection to a Sentinel.
+  const tested = await findTestedConnections(nodes, await subscribersAt(sentinel));
+  for (const node of nodes) {
+    const untested = async () => (await directAppsAt(node)).filter(({ addr }) => !tested.has(addr));
+    if ((await untested()).length === 0) continue;
+    await testLogins(node, {
+      passwords: folder.passwords('redis'),
+      list: untested,
+      endsAtRejection: true,
+      // ioredis resends commands that had no reply. The pause makes sure that none of those was executed.
+      async close(connections) {
+        await node.client.call('client', 'pause', PAUSE_TIMEOUT_MS, 'write');
+        await Promise.all([kill(node, connections), node.client.call('client', 'unpause')]);
+      }
+    });
+  }
 }
 
 module.exports = { refuseOldLogins };

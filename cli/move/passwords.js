@@ -50,7 +50,7 @@ function replaceInFolder({ servers }, { replacements }) {
     confPath(folder, 'sentinel'),
     `${folder}/server.env`
   ]);
-  // Only server.env and haproxy.cfg have to be installed. Folders that commit 938bfc3 wrote have neither.
+  // Only server.env and haproxy.cfg have to be installed. A folder without a proxy has neither.
   const proxyConf = 'proxy/haproxy.cfg';
   if (fs.existsSync(proxyConf) && replace(readFile(proxyConf)) !== readFile(proxyConf)) {
     writeFiles({ [INSTALL_PENDING_FILE]: '' });
@@ -164,7 +164,7 @@ async function removeOldPasswords(deployment) {
       './servers.sh install'
     ]);
   }
-  await refuseOldLogins(folder, master, sentinels);
+  await refuseOldLogins(folder, nodes, sentinels);
   await setPasswords(nodes, folder.passwords('redis'), ['resetpass']);
   await setPasswords(sentinels, folder.passwords('sentinel'), ['resetpass']);
   await saveConfiguration(nodes, sentinels);
