@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { AS_OPERATOR, ORIGINAL, OURS, Site, blocksOf, noProxy, notNightly } = require('./site');
+const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noProxy, notNightly } = require('./site');
 
 const OLD = 'JAMBONES_REDIS_HOST=10.0.0.11 JAMBONES_REDIS_PORT=6379';
 const NEW = '. ./app.env';
@@ -112,6 +112,7 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
   it('migrates to three servers with TLS, and replaces a crashed master', { skip: noProxy }, async (t) => {
     const site = await oneRedis(t, 'redis-7.0');
     const { apps, stopProxyClient } = await migrate(site);
+    await site.sh('cp -R . ~/after-step-7');
     await turnOnTls(site, apps);
     await play(site, '6.');
     await site.audit(NEW, 1);
@@ -119,19 +120,28 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
     await site.assertKept(proxied);
     assert.deepEqual(proxied.failed, ['closed', 'closed'], 'each failover closes the connection once');
 
-    // Commit 938bfc3 wrote fewer files, and did not record the steps in them.
+    // The first version of setup wrote fewer files, and did not record the steps in them.
     await site.sh(`rm -r proxy */server.env */prestop.sh; cp -R ~/after-step-1/10.* ~/after-step-1/app.env .
       for server in 10.*; do printf 'ACCOUNT=redis\\nVERSION=7.0\\n' > $server/server.sh; rm $server/server.env; done`);
     await site.sh(blocksOf('operations.md', 'Update the scripts')[0]);
     assert.match(await site.sh('cat app.env'), /ENABLE_JAMBONES_REDIS_TLS=1/);
 
     const master = await site.master();
+    const others = SERVERS.filter((host) => host !== master);
+    // The one Sentinel that remains cannot fail over.
+    await site.sh(`./servers.sh stop-sentinel ${others[0]}`);
     await site.wipe(master);
     assert.match(
       await site.sh(`./servers.sh install ${master}`, 1),
       /still report this server as the master/
     );
+    await site.sh(`./servers.sh start-sentinel ${others[0]}`);
     await site.until('redis-cli -p 6390 set after crash', /OK/);
+    // A backup from before step 8 gives a new server plain text, and leaves a working server alone.
+    assert.match(
+      await site.sh(`~/after-step-7/servers.sh install ${others[0]} ${master} ${others[1]}`, 1),
+      /:6480(?: is the master)?\. .* replicates in plain text, but .* expects TLS.* setup --update.* after it were not changed/
+    );
     await site.sh(blocksOf('operations.md', 'Replace a lost')[0].replace('10.0.0.12', master));
     await site.healthy();
     await site.sh(`${AS_OPERATOR} redis-native failover --dry-run --to ${master}`);

@@ -131,7 +131,7 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     await site.sh('cp app.env ~/old.env; cp -R . ~/before-passwords; redis-native move passwords');
     await refuses(
       '(cd ~/before-passwords; redis-native move passwords)',
-      /out of date: .* has other passwords/
+      /out of date: .* has other passwords.* The copy on the servers is out of date too/
     );
     await refuses(finish, /logged in with the old password/);
     await site.app(OURS, APP);
@@ -148,8 +148,20 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     await restarted.end();
     const original = site.spawn(`set -a; . ~/old.env; node $SITE/app.js ${ORIGINAL} outdated`);
     await original.ready();
+    // The subscriptions of the updated app become as old as the connection of the outdated one.
+    for (const host of ['10.0.0.11', '10.0.0.13', '10.0.0.14'])
+      await site.sh(`${CLI} -h ${host} -p 26379 client kill type pubsub`);
     await refuses(finish, /still has the old password/);
     await original.end();
+    // This client does not log in again, so nothing is known about its password.
+    const idle = site.spawn(`set -a; . ~/old.env; export REDISCLI_AUTH=$JAMBONES_REDIS_SENTINEL_PASSWORD
+      (echo ping; cat) | redis-cli --tls --cacert ca.crt -h 10.0.0.13 --user app`);
+    await idle.ready();
+    await refuses(
+      finish,
+      /not known whether they have the new password.* 10\.0\.0\.5 \(1 connection: port \d+/
+    );
+    await idle.end();
     await site.app(ORIGINAL, APP);
     await site.sh(`${finish}\n${finish}`);
     await isRefusedAsOutdated(site, '~/before-passwords');
@@ -163,12 +175,16 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     const [before] = (await serials()).split(' ');
     await site.sh(`cp -R . ~/before-renewal\n${block('Renew')}`);
     const fetchCommand = await isRefusedAsOutdated(site, '~/before-renewal');
-    await site.sh(`(cd ~/before-renewal; ${fetchCommand}; cd ../redis-current; ./servers.sh install)`);
+    await site.sh(`(cd ~/before-renewal; ${fetchCommand}; ${fetchCommand}
+      cd ../redis-current; ./servers.sh install)`);
     assert.ok(!(await serials()).includes(before));
 
     // Two copies have diverged, and the first one that is installed wins.
     await site.sh(`(cd ~/redis-current; redis-native setup --renew); ${block('Renew')}`);
-    assert.match(await site.sh('~/redis-current/servers.sh install', 1), /out of date/);
+    assert.match(
+      await site.sh('~/redis-current/servers.sh install', 1),
+      /out of date.* \.\.\/redis-current-2 /
+    );
 
     await site.sh(`rm -r ~/redis-deployment\n${block('If the folder is lost')}`);
     await site.sh('redis-native setup --renew');
@@ -210,6 +226,7 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
       ssh 10.0.0.13 sh /etc/jambonz-redis/server.sh hand-over
       ${sentinel} master mymaster`);
     assert.match(flags, /^OK (?!.*failover_in_progress).* flags master/);
+    await site.sh('ssh 10.0.0.13 systemctl restart redis-node');
     const master = await site.master();
     const replicas = SERVERS.filter((server) => server !== master);
     for (const [unit, reason] of [
@@ -222,6 +239,21 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
       await site.sh(`${LOGIN} timeout 0.5 redis-cli $CLI_OPTIONS -h ${master} set late write`, 124);
       await site.sh(`${CLI} -h ${master} client unpause`);
     }
+  });
+
+  it('promotes no replica that is stopping, until it has started again', { skip: noSite }, async (t) => {
+    const site = await setUp(t, 'redis-7.0');
+    await site.sh(`${CLI} -h 10.0.0.12 config set replica-priority 1; ${CLI} -h 10.0.0.12 config rewrite`);
+    const isPreferred = /name 10\.0\.0\.12:6379 (?:(?!name ).)*flags slave (?:(?!name ).)*slave-priority 1 /;
+    await site.until(`${CLI} -h 10.0.0.11 -p 26379 sentinel replicas mymaster`, isPreferred);
+    // The replica has run its stop script, but its process still runs.
+    await site.sh('ssh 10.0.0.12 sh /etc/jambonz-redis/server.sh hand-over');
+    assert.match(await site.sh('./servers.sh restart 10.0.0.11'), /Handed over to 10\.0\.0\.13 /);
+    await site.sh('./servers.sh restart 10.0.0.12');
+    await site.until(`${CLI} -h 10.0.0.13 -p 26379 sentinel replicas mymaster`, isPreferred);
+    await site.until(`${CLI} -h 10.0.0.12 role`, /^slave 10\.0\.0\.13 6379 connected/);
+    assert.match(await site.sh('./servers.sh restart 10.0.0.13'), /Handed over to 10\.0\.0\.12 /);
+    await site.audit(APP);
   });
 
   it('refuses an unsuitable server before it changes anything', { skip: noSite }, async (t) => {

@@ -11,7 +11,11 @@ const { ROOT } = require('../../scripts/lib');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
 
-const COMMITS = ['938bfc32900950871fe815c94301f7abaf96b92f', 'a6968264d7b8f502f7b8813d0755c64da53f0b37'];
+const COMMITS = [
+  '938bfc32900950871fe815c94301f7abaf96b92f',
+  'a6968264d7b8f502f7b8813d0755c64da53f0b37',
+  'cb5b646d3c482142d3757cde3c901c19051892d2'
+];
 const APP = '. ./app.env';
 const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
 
@@ -41,7 +45,7 @@ cd deployment
       await site.app(OURS, APP);
       // The operator's own value is kept.
       await site.sh(
-        'cli -h 10.0.0.13 config set repl-diskless-sync-delay 1; cli -h 10.0.0.13 config rewrite'
+        'cli -h 10.0.0.13 config set repl-diskless-sync-delay 3; cli -h 10.0.0.13 config rewrite'
       );
       const onEach = (command) => site.sh(`for host in ${SERVERS.join(' ')}; do ${command}; done`);
       const processIds = () => onEach('ssh $host cat /run/redis-node.pid /run/redis-watch.pid');
@@ -49,9 +53,9 @@ cd deployment
 
       const before = await processIds();
       await site.sh(block('Update the scripts'));
-      assert.deepEqual([await processIds(), await delays()], [before, '0 0 1']);
+      assert.deepEqual([await processIds(), await delays()], [before, '1 1 3']);
       await site.sh('./servers.sh restart 10.0.0.12');
-      assert.equal(await delays(), '0 0 1');
+      assert.equal(await delays(), '1 1 3');
 
       // A copy from before the update is accepted until it is out of date.
       await site.sh(`(cd ~/backup; ${block('Update the scripts')})\n${block('Change the passwords')}`);

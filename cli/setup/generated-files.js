@@ -101,6 +101,7 @@ function serverFiles(layout, server, ca) {
     'server.env': setLines(template('server.env'), settings, '='),
     'server.sh': template('server.sh'),
     'prestop.sh': template('prestop.sh'),
+    'verify.sh': template('verify.sh'),
     'redis/tls/ca.crt': ca,
     'sentinel/tls/ca.crt': ca,
     ...units

@@ -53,7 +53,7 @@ const currentFolder = () =>
 function regenerateFiles(folder) {
   const { servers, old } = folder;
   const first = servers[0].folder;
-  // In folders that commit 938bfc3 wrote, server.sh has the settings.
+  // In a folder without server.env, server.sh has the settings.
   const settings = readFile(
     fs.existsSync(`${first}/server.env`) ? `${first}/server.env` : `${first}/server.sh`
   );
@@ -73,7 +73,7 @@ function regenerateFiles(folder) {
 }
 
 /**
- * Commits 938bfc3 and a696826 did not write this setting. A value that the operator has set is kept.
+ * Sets the delay in a folder that has none, or 0; redis.conf says why. Any other value is kept.
  * @param {DeploymentFolder} folder
  */
 function addSyncDelay({ servers }) {
@@ -81,14 +81,23 @@ function addSyncDelay({ servers }) {
   const value = lineValue(template('redis.conf'), `${name} `);
   for (const { folder } of servers) {
     editFile(confPath(folder, 'redis'), (text) =>
-      setLines(text, { [name]: lineValue(text, `${name} `) ?? value })
+      setLines(text, { [name]: Number(lineValue(text, `${name} `)) || value })
     );
+  }
+}
+
+/** A folder that was copied through Windows may have CRLF line ends, which the shell takes as part of a value. */
+function convertLineEnds() {
+  for (const name of fs.readdirSync('.', { recursive: true, encoding: 'utf8' })) {
+    const isOwn = /(?:\.(?:conf|crt|env|key|yaml)|\b(?:proxies|revisions))$/.test(name);
+    if (isOwn && fs.readFileSync(name).includes('\r\n')) editFile(name, (text) => text);
   }
 }
 
 /** Regenerates the scripts, and records the state of the running servers. */
 async function refresh() {
   await withDeployment(async (deployment) => {
+    convertLineEnds();
     regenerateFiles(deployment.folder);
     addSyncDelay(deployment.folder);
     const problem = await deployment.updateFolder();

@@ -84,8 +84,11 @@ function writeFiles(files, folder = '.') {
   }
 }
 
-/** @param {string} name */
-const readFile = (name) => fs.readFileSync(name, 'utf8');
+/**
+ * @param {string} name
+ * @returns {string} with LF line ends
+ */
+const readFile = (name) => fs.readFileSync(name, 'utf8').replaceAll('\r\n', '\n');
 
 /**
  * Rewrites a file of the current folder, if it exists.

@@ -13,17 +13,20 @@ const { readFile } = require('./deployment-folder');
 /** @typedef {import('./deployment').Deployment} Deployment */
 /** @typedef {import('./deployment-folder').Server} Server */
 
+const ROTATION_ADVICE =
+  'Somebody has run redis-native move passwords in another copy, so use that copy. The copy on the servers is out of date too, until ./servers.sh install has been run there. Only then can you fetch it:';
+
 /**
  * @param {Deployment} deployment
  * @param {Server} server
- * @returns {Promise<{host: string, hasSamePasswords?: boolean, hasNewerCertificate?: boolean}>} only the host if
- *   the node cannot be reached
+ * @returns {Promise<{host: string, hasSamePasswords?: boolean, rejectsLogin?: boolean, hasNewerCertificate?: boolean}>}
+ *   only the host if the node cannot be reached
  */
 async function compareWith(deployment, server) {
   const { folder } = deployment;
   const { host } = server;
   const { instance, rejectsLogin } = await deployment.tryConnect(server);
-  if (!instance) return rejectsLogin ? { host, hasSamePasswords: false } : { host };
+  if (!instance) return rejectsLogin ? { host, hasSamePasswords: false, rejectsLogin } : { host };
   // The old passwords still work during a rotation, but the nodes already use the new ones with each other.
   const [, inUse] = await instance.client.call('config', 'get', 'masterauth');
   const own = folder.setting('redis', 'masterauth');
@@ -39,12 +42,24 @@ async function compareWith(deployment, server) {
 
 /**
  * @param {string} host
- * @param {string} what the server has
+ * @returns {string} a command that copies that server's copy of the folder into a new folder; servers.sh prints the same
  */
-const outdated = (host, what) =>
+function fetchCommand(host) {
+  let target = '../redis-current';
+  for (let number = 2; fs.existsSync(target); number++) target = `../redis-current-${number}`;
+  const copyKey = fs.existsSync('ca.key') ? ` && cp ca.key ${target}` : '';
+  return `  mkdir -p -m 700 ${target} && ssh ${host} sudo cat /etc/jambonz-redis/deployment.tar | tar -C ${target} -xf -${copyKey}`;
+}
+
+/**
+ * @param {string} host
+ * @param {string} what the server has
+ * @param {string} [advice] which ends before the command that fetches the folder
+ */
+const outdated = (host, what, advice = 'Use the current folder, or fetch it:') =>
   new CommandLineError(
-    `Nothing was changed on the servers. This copy of the deployment folder is out of date: ${host} has ${what}. Use the current folder, or fetch it:`,
-    `  mkdir -m 700 ../redis-current && ssh ${host} sudo cat /etc/jambonz-redis/deployment.tar | tar -C ../redis-current -xf - && cp ca.key ../redis-current`
+    `Nothing was changed on the servers. This copy of the deployment folder is out of date: ${host} has ${what}. ${advice}`,
+    fetchCommand(host)
   );
 
 /** @param {Deployment} deployment */
@@ -57,7 +72,8 @@ async function refuseOutdatedFolder(deployment) {
   // If another server agrees with the folder, the one that differs may itself be out of date.
   if (servers.some(({ hasSamePasswords }) => hasSamePasswords)) return;
   const changed = servers.find(({ hasSamePasswords }) => hasSamePasswords === false);
-  if (changed) throw outdated(changed.host, 'other passwords');
+  if (changed)
+    throw outdated(changed.host, 'other passwords', changed.rejectsLogin ? undefined : ROTATION_ADVICE);
 }
 
 module.exports = { refuseOutdatedFolder };

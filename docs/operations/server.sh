@@ -2,8 +2,9 @@
 # Manages the data node and the Sentinel of this server, with systemd or Docker Compose. Run it as root. Each action
 # can be repeated. A master hands over to a replica before it stops.
 #   check            checks that this server can be installed; installs nothing
-#   install          copies this folder to /etc/jambonz-redis and starts both. On an installed server it updates scripts,
-#                    units and certificates, and keeps the settings in redis.conf, sentinel.conf and compose.yaml
+#   install          copies this folder to /etc/jambonz-redis and starts both, and waits until the server has joined the
+#                    deployment. On an installed server it updates scripts, units and certificates. It keeps the settings
+#                    in redis.conf, sentinel.conf and compose.yaml, except those that keep the server from joining
 #   stop             stops both and keeps them from starting at boot; deletes nothing
 #   restart          restarts both with the installed version, or with the image in compose.yaml
 #   backup           saves both configuration files, because an older version cannot read those of a newer one
@@ -20,6 +21,10 @@ SYNC_TIMEOUT_SECONDS=300
 # servers.sh recognises these exit codes.
 OUTDATED=3
 OTHER_DEPLOYMENT=4
+# verify.sh describes these.
+NOT_JOINED=5
+UNCONFIRMED=6
+MISCONFIGURED=7
 action=${1:-}
 
 fail() { # MESSAGE [EXIT_CODE]
@@ -59,7 +64,7 @@ control() { # start|stop|restart|disable|is-running redis|sentinel
 state_of() { if control is-running "$1"; then echo running; else echo stopped; fi; }
 
 report_failure() {
-  [ "$1" != 0 ] && [ "$1" != $OUTDATED ] || return 0
+  [ "$1" != 0 ] && [ "$1" != $OUTDATED ] && [ "$1" != $UNCONFIRMED ] || return 0
   if is_installed && cd $FOLDER; then
     echo "The data node is $(state_of redis), and the Sentinel is $(state_of sentinel)." >&2
   else
@@ -114,11 +119,15 @@ query() { # HOST PORT OPTION... COMMAND...
 query_node() { query 127.0.0.1 "$TLS_PORT" --tls --cacert "$CA_FILE" "$@"; }
 is_master() { [ "$(query_node ROLE | head -n 1)" = master ]; }
 
-hand_over() {
+run_script() { # FILE [VARIABLE=VALUE...]
+  script=$(cat "$1")
+  shift
   tool "CLI=$CLI" "CLI_OPTIONS=--user operator --tls --cacert $CA_FILE" "NODE=127.0.0.1:$TLS_PORT" \
     "SENTINELS=$OTHER_SENTINELS" "LOCAL_SENTINEL=127.0.0.1:$(setting sentinel/sentinel.conf tls-port)" \
-    MASTER_NAME=mymaster sh -c "$(cat prestop.sh)" </dev/null
+    MASTER_NAME=mymaster "$@" sh -c "$script" </dev/null
 }
+
+hand_over() { run_script prestop.sh; }
 
 # With systemd, redis-node.service hands over whenever it stops.
 hand_over_container() {
@@ -161,20 +170,26 @@ accepts_password() {
   case "$rule " in *" >$REDISCLI_AUTH "* | *" #$hash "*) ;; *) return 1 ;; esac
 }
 
+# A server that was installed from an older copy, or restored from an image, has older passwords than the folder.
+has_newer_passwords() {
+  change=$(grep -s ' new passwords ' revisions | tail -n 1)
+  [ -n "$change" ] && ! grep -qsxF "$change" $FOLDER/revisions
+}
+
 # The file "revisions" has a line for each change of passwords, certificates or addresses. Before the first, it is missing.
 check_folder() {
   is_installed || return 0
   # After a change of the CA, ca.crt has the old and the new certificate.
-  grep -v '^-' $FOLDER/redis/tls/ca.crt | grep -qxFf redis/tls/ca.crt ||
-    refuse "$FOLDER belongs to another deployment. Stop that deployment, and move its folder away." $OTHER_DEPLOYMENT
+  grep -v '^-' $FOLDER/redis/tls/ca.crt | tr -d '\r' | grep -qxFf redis/tls/ca.crt ||
+    refuse "$FOLDER belongs to another deployment: its CA is not in the ca.crt of this folder. Use the folder of that deployment. If that deployment is no longer in use, see \"Remove a server's installation\" in operations.md." $OTHER_DEPLOYMENT
   if [ -s $FOLDER/revisions ]; then
-    revision=$(tail -n 1 $FOLDER/revisions)
+    revision=$(tail -n 1 $FOLDER/revisions | tr -d '\r')
     grep -qsxF "$revision" revisions || refuse_outdated "it lacks this server's revision \"$revision\"."
   elif has_older_certificate; then
-    # The scripts of commit a696826 renewed certificates without a revision.
+    # A renewal with an earlier version of redis-native leaves no revision.
     refuse_outdated "this server has a newer certificate."
   fi
-  accepts_password || refuse_outdated "this server has other passwords."
+  accepts_password || has_newer_passwords || refuse_outdated "this server has other passwords."
 }
 
 check() {
@@ -228,6 +243,14 @@ report_of() { # SENTINEL
   [ -z "$address" ] || echo "$state $address"
 }
 
+follow_master() { # FOLDER HOST PORT
+  sed -i '/^replicaof /d' "$1/redis/redis.conf"
+  sed -i "s/^\(sentinel monitor mymaster\) [^ ]* [^ ]*/\1 $2 $3/" "$1/sentinel/sentinel.conf"
+  [ "$2 $3" = "$(own_address)" ] || echo "replicaof $2 $3" >>"$1/redis/redis.conf"
+}
+
+own_address() { echo "$(setting redis/redis.conf replica-announce-ip) $(setting redis/redis.conf replica-announce-port)"; }
+
 # A failover may have happened since the files were written, so a new server follows the running Sentinels.
 use_current_master() { # FOLDER
   reports=$(for sentinel in $(echo "$OTHER_SENTINELS" | tr ',' ' '); do report_of "$sentinel"; done)
@@ -235,14 +258,12 @@ use_current_master() { # FOLDER
   read -r _ replicas host port <<END
 $(echo "$reports" | sort -n | tail -n 1)
 END
-  sed -i '/^replicaof /d' "$1/redis/redis.conf"
-  sed -i "s/^\(sentinel monitor mymaster\) [^ ]* [^ ]*/\1 $host $port/" "$1/sentinel/sentinel.conf"
-  if [ "$host $port" = "$(setting redis/redis.conf replica-announce-ip) $(setting redis/redis.conf replica-announce-port)" ]; then
+  follow_master "$1" "$host" "$port"
+  if [ "$host $port" = "$(own_address)" ]; then
     [ "$replicas" = 0 ] ||
       fail "The Sentinels still report this server as the master, and an empty master would erase its replicas. Wait for the failover, or start one with SENTINEL FAILOVER."
     return
   fi
-  echo "replicaof $host $port" >>"$1/redis/redis.conf"
   tls_options=
   if [ "$(setting redis/redis.conf tls-replication)" = yes ]; then tls_options="--tls --cacert $CA_FILE"; fi
   # Valkey reports its own version after that of Redis.
@@ -279,16 +300,64 @@ reload_certificates() {
   rm reload-pending
 }
 
-# Gives an installed node a setting that its redis.conf lacks. A node that is stopped reads it at its start.
-add_setting() { # NAME VALUE
-  [ -n "$2" ] && [ -z "$(setting redis/redis.conf "$1")" ] || return 0
-  query_node CONFIG SET "$1" "$2" >/dev/null
-  printf '\n%s %s\n' "$1" "$2" >>redis/redis.conf
+# Gives an installed node the folder's delay if it has none or 0. A node that is stopped reads it at its start.
+update_sync_delay() {
+  name=repl-diskless-sync-delay
+  delay=$(setting "$SOURCE/redis/redis.conf" $name) installed_delay=$(setting redis/redis.conf $name)
+  [ -n "$delay" ] && [ "${installed_delay:-0}" = 0 ] && [ "$delay" != "$installed_delay" ] || return 0
+  query_node CONFIG SET $name "$delay" >/dev/null
+  take_lines redis $name
+}
+
+# Replaces lines of an installed configuration file with those of the folder.
+take_lines() { # redis|sentinel PATTERN
+  file=$1/$1.conf
+  cp -p "$file" "$file.new"
+  { grep -vE "^($2) " "$file" && { grep -E "^($2) " "$SOURCE/$file" || true; }; } >"$file.new"
+  mv "$file.new" "$file"
+}
+
+verify() {
+  tls=$(setting redis/redis.conf tls-replication)
+  run_script verify.sh "HOST=$(setting "$SOURCE/redis/redis.conf" replica-announce-ip)" "TLS=${tls:-no}" \
+    "NODE_ADDRESS=$(setting redis/redis.conf replica-announce-ip):$(setting redis/redis.conf replica-announce-port)" \
+    "SENTINEL_ADDRESS=$(setting sentinel/sentinel.conf 'sentinel announce-ip'):$(setting sentinel/sentinel.conf 'sentinel announce-port')"
+}
+
+# Gives a server that has not joined the addresses and passwords of the folder, and the current master. It keeps its data.
+repair() { # MASTER_HOST MASTER_PORT MASTER_USES_TLS
+  [ "$(setting "$SOURCE/redis/redis.conf" tls-replication)" = "$3" ] ||
+    fail "This copy of the deployment folder is from before the last redis-native move tls. Use the current folder, or run redis-native setup --update in this one." $NOT_JOINED
+  echo "Repairing redis.conf and sentinel.conf with the settings of the folder."
+  control stop redis
+  control stop sentinel
+  if ! accepts_password; then
+    take_lines redis 'user (default|app|replication|sentinel|operator)'
+    take_lines sentinel 'user (default|app|peer|operator)|sentinel (auth|sentinel)-pass'
+  fi
+  take_lines redis 'port|tls-replication|replica-announce-(ip|port)|masterauth'
+  take_lines sentinel 'port|tls-replication|sentinel (announce-(ip|port)|known-[a-z]+)'
+  follow_master . "$1" "$2"
+  start_both
+}
+
+verify_or_repair() {
+  result=0
+  master=$(verify) || result=$?
+  [ -n "$master" ] || exit $result
+  [ $result = $MISCONFIGURED ] || [ "$(setting redis/redis.conf masterauth)" != "$(setting "$SOURCE/redis/redis.conf" masterauth)" ] ||
+    exit $result
+  # shellcheck disable=SC2086 # three words
+  repair $master
+  verify >/dev/null && exit
+  result=$?
+  [ $result = $UNCONFIRMED ] || result=$NOT_JOINED
+  exit $result
 }
 
 install_server() {
   check
-  sync_delay=$(setting redis/redis.conf repl-diskless-sync-delay)
+  SOURCE=$PWD
   install -d -m 755 $FOLDER
   if is_installed; then
     update_certificates
@@ -301,7 +370,7 @@ install_server() {
     fi
     install_configuration
   fi
-  for file in server.sh server.env prestop.sh deployment.tar revisions; do
+  for file in server.sh server.env prestop.sh verify.sh deployment.tar revisions; do
     [ ! -f $file ] || cmp -s $file $FOLDER/$file || install -m 600 $file $FOLDER
   done
   if ! uses_compose; then
@@ -310,9 +379,10 @@ install_server() {
   fi
   cd $FOLDER
   load_settings
-  add_setting repl-diskless-sync-delay "$sync_delay"
+  update_sync_delay
   start_both
   [ ! -f reload-pending ] || reload_certificates
+  verify_or_repair
 }
 
 # --- restart and restore -----------------------------------------------------------------------------------
@@ -387,7 +457,11 @@ load_settings() {
 
 [ "$(id -u)" = 0 ] || fail "Run this as root."
 case $action in
-check | check-folder | install) cd "$(dirname "$0")" ;;
+check | check-folder | install)
+  cd "$(dirname "$0")"
+  # A folder that was copied through Windows may have CRLF line ends.
+  grep -rlI --null "$(printf '\r$')" . | xargs -0 -r sed -i 's/\r$//'
+  ;;
 *) cd $FOLDER ;;
 esac
 load_settings

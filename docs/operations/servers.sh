@@ -12,6 +12,8 @@ Without a SERVER, install also updates the proxies.'
 # Exit codes of server.sh.
 OUTDATED=3
 OTHER_DEPLOYMENT=4
+NOT_JOINED=5
+UNCONFIRMED=6
 
 fail() {
   echo "$*" >&2
@@ -39,6 +41,16 @@ upload_server() { # SERVER ACTION
   tar -cf - -C "./$1" . -C "$temporary" deployment.tar | run_uploaded "$1" server.sh "$2"
 }
 
+fetch_command() { # SERVER
+  target=../redis-current number=1
+  while [ -e $target ]; do
+    number=$((number + 1))
+    target=../redis-current-$number
+  done
+  printf %s "mkdir -p -m 700 $target && ssh $1 sudo cat /etc/jambonz-redis/deployment.tar | tar -C $target -xf -"
+  [ ! -f ca.key ] || printf %s " && cp ca.key $target"
+}
+
 # An outdated copy of this folder would install old passwords and certificates. A new server or a proxy cannot detect
 # that, so every server that can be reached checks the folder before any host is changed.
 check_folder() {
@@ -49,7 +61,7 @@ check_folder() {
     upload_server "$server" check-folder || status=$?
     case $status in
     "$OUTDATED") fail "Use the current folder, or fetch it from $server:
-  mkdir -m 700 ../redis-current && ssh $server sudo cat /etc/jambonz-redis/deployment.tar | tar -C ../redis-current -xf - && cp ca.key ../redis-current" ;;
+  $(fetch_command "$server")" ;;
     "$OTHER_DEPLOYMENT") fail "$action failed on $server." ;;
     esac
   done
@@ -76,12 +88,35 @@ on_each() { # ACTION HOST...
   shift
   for host; do
     echo "$host: $step"
-    perform "$step" "$host" && continue
-    failures="$failures
-$step failed on $host."
-    # A second server must not stop while one is down. Other actions continue, so that the remaining servers start.
-    case $step in restart | restore) fail "$step failed on $host. The servers after it were not changed." ;; esac
+    status=0
+    perform "$step" "$host" || status=$?
+    case $step:$status in
+    *:0) ;;
+    "install:$UNCONFIRMED") unconfirmed="$unconfirmed $host" ;;
+    # A second server must not be changed while one is out of service.
+    restart:* | restore:* | "install:$NOT_JOINED") fail "$failures
+$step failed on $host. The servers after it were not changed." ;;
+    # Other actions continue, so that the remaining servers start.
+    *) add_failure "$step" "$host" ;;
+    esac
   done
+}
+
+add_failure() { # ACTION HOST
+  failures="$failures
+$1 failed on $2."
+}
+
+# A server whose master starts later can only be checked at the end.
+# shellcheck disable=SC2086 # a list of names
+install_servers() { # SERVER...
+  unconfirmed=
+  on_each install "$@"
+  set -- $unconfirmed
+  unconfirmed=
+  [ $# = 0 ] || echo "These servers depend on others, and are checked again: $*"
+  on_each install "$@"
+  for host in $unconfirmed; do add_failure install "$host"; done
 }
 
 find_master() {
@@ -127,7 +162,7 @@ case $action in check | install | proxy) check_folder ;; esac
 # shellcheck disable=SC2046,SC2048,SC2086 # lists of names
 case $action in
 install)
-  on_each install ${*:-$SERVERS}
+  install_servers ${*:-$SERVERS}
   if [ $# = 0 ]; then
     on_each proxy $(proxy_hosts)
     # While this file exists, redis-native refuses steps that need every host to be up to date.
