@@ -54,7 +54,11 @@ const FAULTS = {
     between(['REPLICAOF', server.host, server.port], ['REPLICAOF', 'NO', 'ONE'])(server, ms),
   async LOADING(server, ms) {
     await server.cli('CONFIG', 'SET', 'key-load-delay', Math.ceil((1000 * ms) / BALLAST_KEYS));
-    await server.cli('DEBUG', 'RELOAD');
+    // Together with a stall, this may take longer than `cli` waits.
+    await server.cli('DEBUG', 'RELOAD').catch((error) => {
+      if (!error.message.startsWith('no reply')) throw error;
+    });
+    await pollUntil(async () => /^loading:0/m.test(await server.cli('INFO', 'persistence')));
   },
   async stall(server, ms) {
     server.pause();
@@ -115,7 +119,7 @@ async function startStandalone({ roundTrip, waitReplicas, faults }, random) {
   await server.cli('EVAL', FILL, 0);
   const replica = waitReplicas ? await startRedis({ replicaOf: server }) : undefined;
   if (replica) await pollUntil(async () => /state=online/.test(await server.cli('INFO', 'replication')));
-  const proxy = roundTrip > 0 ? await startDelayProxy(server, roundTrip) : undefined;
+  const proxy = roundTrip > 0 ? await startDelayProxy(server, roundTrip, { delaysClose: true }) : undefined;
   const { host, port } = proxy ?? server;
   return {
     options: { host, port },
@@ -130,7 +134,9 @@ async function startWithSentinels({ roundTrip, failover, faults }, random) {
   const args = failover === 'planned' ? [] : ['min-replicas-to-write 1'];
   const cluster = await startCluster({ args, downAfter: 10_000, failoverTimeout: 60_000 });
   const distant = roundTrip > 0 ? cluster.nodes : [];
-  const proxies = await Promise.all(distant.map((node) => startDelayProxy(node, roundTrip)));
+  const proxies = await Promise.all(
+    distant.map((node) => startDelayProxy(node, roundTrip, { delaysClose: true }))
+  );
   cluster.proxies.push(...proxies);
   const natMap = Object.fromEntries(
     distant.map(({ host, port }, i) => [`${host}:${port}`, { host, port: proxies[i].port }])

@@ -8,8 +8,9 @@ const net = require('node:net');
  * When either side closes, delayed bytes are dropped, like the unsent output of a server that crashed.
  * @param {{host: string, port: number}} target
  * @param {number} ms
+ * @param {{delaysClose?: boolean}} [options] `delaysClose` delivers those bytes first, as after an orderly close
  */
-async function startDelayProxy({ host, port }, ms) {
+async function startDelayProxy({ host, port }, ms, { delaysClose = false } = {}) {
   /** @type {Set<net.Socket>} */
   const clients = new Set();
   const listener = net.createServer({ noDelay: true }, (client) => {
@@ -21,7 +22,9 @@ async function startDelayProxy({ host, port }, ms) {
       client.destroy();
       server.destroy();
     };
-    for (const socket of [client, server]) socket.on('error', close).on('close', close);
+    const closeServerSide = delaysClose ? () => setTimeout(() => client.end(close), ms + 1) : close;
+    client.on('error', close).on('close', close);
+    server.on('error', () => undefined).on('close', closeServerSide);
   });
   await once(listener.listen(0, host), 'listening');
   return {
