@@ -3,7 +3,7 @@
 //! that other clients keep.
 //!
 //! Pops, conditional writes such as locks, and the application's scripts are never replayed. They
-//! are held until the promotion is confirmed, and so are all writes after `holdLimit`.
+//! are held until the promotion is confirmed, and so are all writes if the confirmation is overdue.
 
 use super::{Dispatcher, Execution, FailoverStatus, Flags, Gate, Request};
 use crate::replication::Replicated;

@@ -183,9 +183,6 @@ impl Machine {
         });
         let awaits_sentinels =
             !self.pending_sentinels.is_empty() || self.view.awaits_first_answer();
-        // The longer an unconfirmed master takes writes, the more of them are too old for a replay.
-        let is_overdue =
-            self.provisional.as_ref().is_some_and(|it| now >= it.since + self.policy.hold);
         let checks_address =
             connection.address_check.is_some_and(|AddressCheck { generation, until }| {
                 now < until && self.dials.iter().any(|dial| dial.generation == generation)
@@ -194,7 +191,10 @@ impl Machine {
             (checks_address, Gate::CheckingAddress),
             (connection.is_demoted, Gate::Closed),
             (connection.resume_at.is_some(), Gate::Refusing),
-            (is_overdue || self.is_replaced(now, &connection.node), Gate::Replaced),
+            (
+                self.is_confirmation_overdue(now) || self.is_replaced(now, &connection.node),
+                Gate::Replaced,
+            ),
             (holds_for_failover, Gate::Reads),
             (awaits_sentinels && now < connection.await_sentinels_until, Gate::Reads),
             (connection.silence.holds_writes(), Gate::Reads),

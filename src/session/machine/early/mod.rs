@@ -11,6 +11,8 @@ use crate::time::{Millis, poll_delay};
 
 /// The leader sees a promotion within a second, and then informs the other Sentinels.
 const CONFIRMATION_TIMEOUT_MS: Millis = 2_000;
+/// An unconfirmed master gets writes for this long. They are lost if they become too old for a replay.
+const MAX_UNCONFIRMED_MS: Millis = 3_000;
 /// Sentinels update their state this often (`hz 10`), so an earlier query would get the same reply.
 const MIN_QUERY_INTERVAL_MS: Millis = 100;
 
@@ -31,6 +33,11 @@ impl Machine {
     /// The promotion whose announcement is expected.
     pub(super) fn expected(&self) -> Option<&Provisional> {
         self.provisional.as_ref().filter(|provisional| provisional.is_expected)
+    }
+
+    pub(super) fn is_confirmation_overdue(&self, now: Millis) -> bool {
+        let limit = || self.timeout_with_rtt(MAX_UNCONFIRMED_MS);
+        self.provisional.as_ref().is_some_and(|provisional| now >= provisional.since + limit())
     }
 
     /// Starts using the selected replica, which has reported the master role.

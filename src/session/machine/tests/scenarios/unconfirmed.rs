@@ -113,7 +113,7 @@ fn an_abandoned_promotion_may_still_be_announced() {
 }
 
 #[test]
-fn an_unconfirmed_node_takes_no_writes_after_the_hold_limit_if_the_old_master_is_unreachable() {
+fn an_unconfirmed_node_takes_writes_only_for_a_short_time_if_the_old_master_is_unreachable() {
     let (mut harness, _) = Harness::following();
     harness.input(reports(1, refused()));
     the_others_name_the_old_master(&mut harness);
