@@ -147,6 +147,17 @@ describe('WATCH', () => {
     await server.cli('CONFIG', 'SET', 'min-replicas-to-write', 0);
     // The client sends one write at a time until the server accepts one, so the next WATCH follows late.
     assert.deepEqual(await client.multi().set('second', 1).exec(), [[null, 'OK']]);
+    const conflict = client.multi().set('k', 'mine').exec();
+    // The server may still watch the key, and that must not abort the next transaction.
+    const later = Promise.all([client.set('k', 'changed'), client.multi().set('third', 1).exec()]);
+    assert.equal(await conflict, null);
+    assert.deepEqual(await later, ['OK', [[null, 'OK']]]);
+  });
+
+  it('aborts its transaction after a large one, during which the server does not watch the key', async () => {
+    await client.watch('k');
+    await client.multi().set('first', 1).exec();
+    await client.multi().set('large', 'x'.repeat(100_000)).exec();
     assert.equal(await client.multi().set('k', 'mine').exec(), null);
   });
 

@@ -6,6 +6,7 @@ const { keyPositions } = require('../commands/key-positions');
 const { EMPTY_TRANSACTION, flagsOfEmpty } = require('../connection/backlog');
 const { bytesOf } = require('../connection/encode');
 const { MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../connection/durations');
+const { ExecResults } = require('./exec-results');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../connection/encode').Argument} Argument */
@@ -15,10 +16,6 @@ const { MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../connection
  * @property {number} flags
  * @property {number} deadline
  * @property {boolean} isHelper no WATCH may affect the transaction of a helper function
- */
-/**
- * Whether watched keys were unchanged at each EXEC so far. It is a promise while the reply to one is missing.
- * @typedef {{isUnchanged: boolean | Promise<boolean>}} Verdict
  */
 
 /** A caller may need this many round trips between WATCH and EXEC. */
@@ -30,15 +27,21 @@ const CONSUMED_WATCH_TIMEOUTS = 3;
  * that every watch from before the invalidation is dropped when the timeout ends.
  */
 const STALE_WATCH_FRACTION = 0.9;
+/** The server runs commands of other clients while it reads a larger transaction, and no key is watched then. */
+const MAX_UNWATCHED_LENGTH = 4096;
 
 /**
  * A key that callers have watched without having sent their transactions yet. Callers cannot be told apart,
  * so only the times of their WATCH commands are recorded.
  */
 class WatchedKey {
-  /** @param {Argument} key */
-  constructor(key) {
+  /**
+   * @param {Argument} key
+   * @param {number} since the number of EXEC commands before the first WATCH of the key
+   */
+  constructor(key, since) {
     this.key = key;
+    this.since = since;
     /**
      * The time of each outstanding WATCH.
      * @type {number[]}
@@ -48,8 +51,6 @@ class WatchedKey {
     this.keyGroup = '';
     /** A transaction without this key followed the last WATCH, and may have come from the same caller. */
     this.maybeConsumed = false;
-    /** @type {Verdict['isUnchanged']} */
-    this.isUnchanged = true;
     /**
      * This is set when the key may have changed. It resolves when no caller that read the old value is left.
      * @type {Promise<void> | undefined}
@@ -58,29 +59,6 @@ class WatchedKey {
     /** @type {() => void} */
     this.endInvalidation = () => undefined;
   }
-}
-
-/**
- * Adds the result of one more EXEC to a verdict.
- * @param {Verdict} verdict
- * @param {Promise<boolean>} isUnchanged
- */
-function addResult(verdict, isUnchanged) {
-  const both = allUnchanged([verdict, { isUnchanged }]);
-  verdict.isUnchanged = both;
-  Promise.resolve(both).then((result) => {
-    if (verdict.isUnchanged === both) verdict.isUnchanged = result;
-  });
-}
-
-/**
- * @param {Verdict[]} verdicts
- * @returns {Verdict['isUnchanged']}
- */
-function allUnchanged(verdicts) {
-  const open = verdicts.map(({ isUnchanged }) => isUnchanged).filter((result) => result !== true);
-  if (open.length === 0 || open.includes(false)) return open.length === 0;
-  return Promise.all(open).then((results) => !results.includes(false));
 }
 
 /**
@@ -101,13 +79,17 @@ class Watches {
      */
     this.keys = new Map();
     /**
-     * The verdict on the keys that were watched since the last transaction of the application, if any were. As
-     * in ioredis, they protect the next one, whichever keys it uses.
-     * @type {Verdict | undefined}
+     * The number of EXEC commands before the first WATCH since the last transaction of the application, or -1
+     * if a key has changed. As in ioredis, that WATCH protects the next transaction, whichever keys it uses.
+     * @type {number | undefined}
      */
-    this.sinceExec = undefined;
-    /** The server may still watch keys, even if no caller needs them. */
-    this.isServerWatching = false;
+    this.openSince = undefined;
+    this.results = new ExecResults();
+    /**
+     * Identifies the last WATCH, unless the server is known to watch no key.
+     * @type {object | undefined}
+     */
+    this.serverWatch = undefined;
     /**
      * Other callers wait this many milliseconds for a caller that has watched the same key and sends no
      * transaction.
@@ -122,7 +104,7 @@ class Watches {
 
   /** @param {WatchedKey[]} entries */
   markChanged(entries) {
-    if (entries.length > 0 && this.sinceExec) this.sinceExec.isUnchanged = false;
+    if (entries.length > 0 && this.openSince !== undefined) this.openSince = -1;
     for (const entry of entries) this.invalidate(entry);
   }
 
@@ -140,15 +122,15 @@ class Watches {
     const start = performance.now();
     const names = keys.map(bytesOf);
     const watched = names.map((name, i) => {
-      const entry = this.keys.get(name) ?? new WatchedKey(keys[i]);
+      const entry = this.keys.get(name) ?? new WatchedKey(keys[i], this.results.count);
       this.keys.set(name, entry);
       entry.watchTimes.push(start);
       entry.keyGroup = names.join();
       entry.maybeConsumed = false;
       return entry;
     });
-    this.sinceExec ??= { isUnchanged: true };
-    this.isServerWatching = true;
+    this.openSince ??= this.results.count;
+    this.serverWatch = {};
     try {
       const reply = await this.core.sink.request('watch', ['watch', ...keys], WATCH | flags, deadline);
       const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
@@ -170,7 +152,8 @@ class Watches {
     // UNWATCH can be attributed to a caller only if all callers have watched the same keys.
     if (open.every(({ keyGroup }) => keyGroup === open[0].keyGroup))
       for (const entry of open) this.releaseWatch(entry);
-    this.sinceExec = undefined;
+    this.openSince = undefined;
+    this.serverWatch = undefined;
     this.rewatch();
     return reply;
   }
@@ -181,7 +164,7 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
-    if (!this.isServerWatching && !this.isActive && (isHelper || this.sinceExec === undefined))
+    if (!this.serverWatch && !this.isActive && (isHelper || this.openSince === undefined))
       return this.core.sink.requestGroup('exec', commands, flags, deadline);
     // A watch expires some time after a transaction that would have cleared it in ioredis.
     const recently = performance.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
@@ -189,7 +172,7 @@ class Watches {
       if (maybeConsumed && !invalidated && watchTimes[watchTimes.length - 1] < recently)
         this.keys.delete(name);
     const used = this.watchedKeysOf(commands);
-    const isConditional = !isHelper && (used.length > 0 || this.sinceExec !== undefined);
+    const isConditional = !isHelper && (used.length > 0 || this.openSince !== undefined);
     const replies = isConditional
       ? this.sendConditional(transaction, used)
       : this.sendPlain(transaction, used);
@@ -205,8 +188,12 @@ class Watches {
   sendPlain({ commands, flags, deadline }, used) {
     const { sink } = this.core;
     const check = sink.requestGroup('exec', EMPTY_TRANSACTION, flagsOfEmpty(flags), deadline);
+    // The addon reports a conflict without sending the empty transaction if it doubts the watches.
+    this.clearServerWatch(INTERRUPTS_WATCH);
     const replies = sink.requestGroup('exec', commands, flags | INTERRUPTS_WATCH, deadline);
-    if (flags & WRITE) this.markChanged(used);
+    const length = commands.flat().reduce((sum, argument) => sum + argument.length, 0);
+    if (length > MAX_UNWATCHED_LENGTH) this.markChanged([...this.keys.values()]);
+    else if (flags & WRITE) this.markChanged(used);
     this.restoreAfter(check);
     return replies;
   }
@@ -219,20 +206,17 @@ class Watches {
    * @returns {Promise<any[]>}
    */
   async sendConditional({ commands, flags, deadline }, used) {
-    const isUnchanged =
-      used.every(({ invalidated }) => invalidated === undefined) &&
-      allUnchanged(this.sinceExec ? [...used, this.sinceExec] : used);
-    this.sinceExec = undefined;
+    const since = used.reduce((first, entry) => Math.min(first, entry.since), this.openSince ?? Infinity);
+    const isUnchanged = used.every(({ invalidated }) => !invalidated) && this.results.areUnchanged(since);
+    this.openSince = undefined;
     // The transaction is sent first, because the sink may change to another connection once nothing is
     // watched.
     const condition = isUnchanged === true ? undefined : Promise.resolve(isUnchanged);
     const reply = this.core.sink.requestGroup('exec', commands, flags, deadline, condition);
     for (const entry of used) this.releaseWatch(entry);
     this.restoreAfter(reply);
-    if (isUnchanged === true || (await isUnchanged)) {
-      const replies = await reply;
-      if (replies.at(-1) !== null) return replies;
-    }
+    const replies = await reply;
+    if (replies.at(-1) !== null && (await isUnchanged)) return replies;
     // The conflict is reported only when all callers that read the old value have sent their transactions.
     // Otherwise this caller's next attempt could not be distinguished from theirs.
     const othersHaveSent = Promise.all(used.map((entry) => entry.invalidated));
@@ -247,21 +231,20 @@ class Watches {
    * @param {Promise<any[]>} reply
    */
   restoreAfter(reply) {
+    const { serverWatch } = this;
     const others = this.rewatch();
     const conclude = (/** @type {boolean} */ isUnchanged) => {
       if (!isUnchanged) this.giveUp(others);
+      // Only this reply proves that the server has run the EXEC.
+      else if (this.serverWatch === serverWatch) this.serverWatch = undefined;
       return isUnchanged;
     };
-    const isUnchanged = reply.then(
-      (replies) => conclude(Array.isArray(replies.at(-1))),
-      () => {
-        // The EXEC may not have been sent.
-        this.isServerWatching = true;
-        return conclude(false);
-      }
+    this.results.add(
+      reply.then(
+        (replies) => conclude(Array.isArray(replies.at(-1))),
+        () => conclude(false)
+      )
     );
-    for (const verdict of this.sinceExec ? [...others, this.sinceExec] : others)
-      addResult(verdict, isUnchanged);
   }
 
   /**
@@ -271,10 +254,13 @@ class Watches {
    */
   giveUp(entries) {
     for (const entry of entries) this.invalidate(entry);
-    const isNeeded = this.sinceExec || [...this.keys.values()].some(({ invalidated }) => !invalidated);
-    if (isNeeded || !this.isServerWatching) return;
-    this.isServerWatching = false;
-    this.send(['unwatch'], IDEMPOTENT | UNWATCH);
+    const isNeeded = this.openSince !== undefined || [...this.keys.values()].some((it) => !it.invalidated);
+    if (this.serverWatch && !isNeeded) this.clearServerWatch();
+  }
+
+  clearServerWatch(flags = 0) {
+    this.serverWatch = undefined;
+    this.send(['unwatch'], IDEMPOTENT | UNWATCH | flags);
   }
 
   /**
@@ -283,7 +269,7 @@ class Watches {
    */
   rewatch() {
     const others = [...this.keys.values()].filter(({ invalidated }) => invalidated === undefined);
-    this.isServerWatching = others.length > 0;
+    if (others.length > 0) this.serverWatch = {};
     if (others.length > 0) this.send(['watch', ...others.map(({ key }) => key)], WATCH | INTERRUPTS_WATCH);
     return others;
   }
@@ -342,7 +328,6 @@ class Watches {
         entry.endInvalidation = () => {
           clearTimeout(timer);
           entry.invalidated = undefined;
-          entry.isUnchanged = true;
           resolve();
         };
       });

@@ -1,5 +1,6 @@
 'use strict';
 
+const { performance } = require('../clock');
 const { IDEMPOTENT, NO_DATA, TRANSACTION, WRITE } = require('../commands/delivery');
 
 /** @typedef {import('./batch').Batch} Batch */
@@ -15,6 +16,15 @@ const EMPTY_TRANSACTION = [['multi'], ['exec']];
 const flagsOfEmpty = (flags) => TRANSACTION | NO_DATA | (flags & (WRITE | IDEMPOTENT));
 
 /**
+ * @param {number} timeout
+ * @returns {() => number} returns what is left of the timeout
+ */
+function countDown(timeout) {
+  const end = performance.now() + timeout;
+  return () => Math.min(timeout, Math.max(1, Math.ceil(end - performance.now())));
+}
+
+/**
  * Takes the place of a connection's batch while a transaction waits for its condition, so that later requests
  * stay behind that transaction.
  */
@@ -27,13 +37,19 @@ class Backlog {
   }
 
   /** @type {Batch['add']} */
-  add(id, ...request) {
-    this.entries.push({ id, addTo: (batch) => batch.add(id, ...request), isDecided: true });
+  add(id, commands, flags, timeout) {
+    const left = countDown(timeout);
+    this.entries.push({ id, addTo: (batch) => batch.add(id, commands, flags, left()), isDecided: true });
   }
 
   /** @type {Batch['addOne']} */
-  addOne(id, ...request) {
-    this.entries.push({ id, addTo: (batch) => batch.addOne(id, ...request), isDecided: true });
+  addOne(id, command, flags, timeout, replies) {
+    const left = countDown(timeout);
+    this.entries.push({
+      id,
+      addTo: (batch) => batch.addOne(id, command, flags, left(), replies),
+      isDecided: true
+    });
   }
 
   /**
@@ -43,11 +59,12 @@ class Backlog {
    */
   addConditional(condition, ...[id, commands, flags, timeout]) {
     const pending = /** @type {import('./pending').Pending} */ (this.connection.pending.get(id));
+    const left = countDown(timeout);
     let isMet = false;
     const addTo = (/** @type {Batch} */ batch) => {
-      if (isMet) return batch.add(id, commands, flags, timeout);
+      if (isMet) return batch.add(id, commands, flags, left());
       pending.replies = EMPTY_TRANSACTION.length;
-      batch.add(id, EMPTY_TRANSACTION, flagsOfEmpty(flags), timeout);
+      batch.add(id, EMPTY_TRANSACTION, flagsOfEmpty(flags), left());
     };
     const entry = { id, addTo, isDecided: false };
     this.entries.push(entry);
