@@ -140,8 +140,10 @@ const deliveryFlags = (name, args) => flagsForArguments(commandInfo(name), args)
  */
 function flagsForArguments({ flags, unsafeWith, reads }, args) {
   if (reads?.(args)) {
-    const hasKeys = flags & NAMES_KEYS || keyOfSubcommand(String(args[0]).toLowerCase(), args).length > 0;
-    return IDEMPOTENT | (hasKeys ? NAMES_KEYS : KEYLESS);
+    const name = String(args[0]).toLowerCase();
+    if (flags & NAMES_KEYS || keyOfSubcommand(name, args).length > 0) return IDEMPOTENT | NAMES_KEYS;
+    // Functions and scripts are data that a waiting command may change.
+    return name === 'function' || name === 'script' ? IDEMPOTENT : IDEMPOTENT | KEYLESS;
   }
   if (flags & SCRIPT && REPLAYABLE_SCRIPTS.has(args[1])) return flags | REPLAYABLE;
   return unsafeWith?.(args) ? flags & ~(IDEMPOTENT | REPLAYABLE) : flags;

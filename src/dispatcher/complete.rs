@@ -87,6 +87,8 @@ impl Dispatcher {
             self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
             let sequence = request.sequence;
             if let Some(Note::Refused(kind, text)) = note {
+                // The callers of earlier requests get their replies first.
+                self.release(now, tape);
                 self.on_refused(request, (kind, text), now, tape);
                 continue;
             }

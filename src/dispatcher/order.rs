@@ -19,13 +19,19 @@ pub(super) struct Keys {
     is_all: bool,
 }
 
+/// True for a script that declares keys. Redis requires it to declare all that it accesses.
+fn declares_keys(request: &Request) -> bool {
+    ["eval", "evalsha", "fcall"].iter().any(|name| request.is(name))
+        && request.words().nth(2).is_some_and(|(_, count)| count != b"0")
+}
+
 /// Hashes the keys of a request. Returns `None` if they are not known.
 fn key_hashes(request: &Request) -> Option<impl Iterator<Item = u64>> {
     let last_key = match request.flags {
         flags if flags.contains(Flags::ONE_KEY) => 1,
         flags if flags.contains(Flags::NAMES_KEYS) => usize::MAX,
-        // The scripts of the helpers write only the keys that they declare. Those of libraries often do not.
-        flags if flags.contains(Flags::SCRIPT | Flags::HELPER) => usize::MAX,
+        // Some scripts take further keys as ordinary arguments.
+        _ if request.changes_data() && declares_keys(request) => usize::MAX,
         flags if flags.contains(Flags::KEYLESS) => 0,
         _ => return None,
     };

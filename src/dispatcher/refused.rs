@@ -96,6 +96,13 @@ impl Refusals {
         self.outstanding.is_none() && self.writes.as_ref().is_some_and(|it| it.is_trial_due)
     }
 
+    /// The server's error, if it has refused writes for longer than other commands wait.
+    fn long_refusal(&self) -> Option<&str> {
+        let writes = self.writes.as_ref()?;
+        let (error, since) = writes.error.as_ref()?;
+        (writes.confirmed >= since + MAX_WAIT_MS).then_some(error)
+    }
+
     fn retry(&mut self, request: Request) {
         if let Some(outstanding) = &mut self.outstanding {
             outstanding.retries.add(&request);
@@ -131,15 +138,17 @@ impl Dispatcher {
             .outstanding
             .get_or_insert_with(|| Outstanding { since: now, ..Outstanding::default() });
         outstanding.last_in_flight = last.map(|request| request.sequence);
-        request.refusal = Some(error);
         if request.flags.contains(Flags::EXPIRED) {
             return;
         }
-        if request.flags.contains(Flags::WATCHED) {
-            // The server has dropped the WATCH together with the transaction that it refused.
-            push_conflict(&request, tape);
-        } else {
+        // The server has dropped the WATCH together with the transaction, so only the caller can retry that.
+        if !request.flags.contains(Flags::WATCHED) {
+            request.refusal = Some(error);
             refusals.retry(request);
+        } else if refusals.long_refusal().is_some() {
+            push_refusal(&request, &error, tape);
+        } else {
+            push_conflict(&request, tape);
         }
     }
 
@@ -225,14 +234,7 @@ impl Dispatcher {
 
     /// After a long refusal, rejects the writes that keep other commands than writes waiting.
     fn reject_awaited_writes(&mut self, tape: &mut Tape) {
-        let Some(WritesRefused { error: Some((error, since)), confirmed, .. }) =
-            &self.refusals.writes
-        else {
-            return;
-        };
-        if *confirmed < since + MAX_WAIT_MS {
-            return;
-        }
+        let Some(error) = self.refusals.long_refusal() else { return };
         let (mut awaited, mut is_rejected) = (Keys::default(), Vec::new());
         for request in self.queue.waiting().iter().rev() {
             if !request.changes_data() && !request.flags.contains(Flags::INTERNAL) {

@@ -108,9 +108,14 @@ impl<'a> World<'a> {
                 }
             }
             14 => self.client.send_heartbeat(),
-            _ => self.client.expire(),
+            _ => self.tick(),
         }
         self.settle();
+    }
+
+    fn tick(&mut self) {
+        self.client.advance_clock(100);
+        self.client.expire();
     }
 
     fn submit(&mut self) {
@@ -273,7 +278,7 @@ impl<'a> World<'a> {
             if self.current.is_none() {
                 self.connect(None);
             }
-            self.client.expire();
+            self.tick();
             self.flush();
             self.serve(usize::MAX, false);
             if let Some((_, server)) = &mut self.current {

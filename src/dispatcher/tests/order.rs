@@ -67,11 +67,12 @@ fn only_independent_reads_go_ahead_of_held_writes() {
 #[test]
 fn a_read_passes_only_what_is_known_to_leave_its_key_and_the_connection_alone() {
     for (earlier, passes) in [
-        (("eval script 1 a", EVAL | Flags::HELPER), true),
+        (("eval script 1 a", EVAL), true),
         (("publish other message", Flags::WRITE | Flags::NO_DATA | Flags::KEYLESS), true),
         (("keys *", KEYS), true),
-        (("eval script 1 other", EVAL | Flags::HELPER), false),
-        (("eval script 1 a", EVAL), false),
+        (("eval script 1 a other", EVAL), false),
+        (("eval script 0 a", EVAL), false),
+        (("unknown script 1 a", EVAL), false),
         (("flushall", Flags::WRITE), false),
         (("watch version", Flags::WATCH), false),
     ] {
@@ -202,4 +203,22 @@ fn a_refusal_is_forgotten_if_no_write_meets_it_for_long() {
     harness.tick(15_000);
     harness.submit(&[("set a v", SET), ("set b v", SET)]);
     assert_eq!(harness.sent(), "set a v; set b v");
+}
+
+#[test]
+fn a_refused_transaction_under_a_watch_is_a_conflict_only_during_a_short_refusal() {
+    for (millis, result) in [(100, "Nil"), (2_000, "NOREPLICAS")] {
+        let mut harness = Harness::standalone();
+        harness.submit(&[("set a v", SET), ("eval script 0", EVAL)]);
+        harness.reply(&format!("{REFUSED}:0\r\n"));
+        harness.settled();
+        harness.advance(millis);
+        harness.tick(0);
+        harness.submit(&[
+            ("watch k", Flags::WATCH),
+            ("multi; set k v; exec", SET | Flags::TRANSACTION),
+        ]);
+        harness.reply(&format!("+OK\r\n+OK\r\n{REFUSED}-EXECABORT Transaction discarded\r\n"));
+        assert_eq!(harness.settled(), format!("watch k = OK; multi; set k v; exec = {result}"));
+    }
 }
