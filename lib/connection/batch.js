@@ -32,7 +32,7 @@ const encoder = new Encoder(arena);
 let batchCount = 0;
 /** Smaller requests cannot contain an argument that is too large for Redis. */
 const SIZE_CHECK_BYTES = 256 * 1024 * 1024;
-/** With fewer commands in flight, splitting a batch costs more than it gains. */
+/** With fewer commands in flight, or into more than two parts, splitting a batch costs more than it gains. */
 const MIN_IN_FLIGHT_TO_SPLIT = 48;
 /** Longer arguments are passed to the addon directly, without a copy into a buffer. */
 const LARGE_ARGUMENT_LENGTH = 16 * 1024;
@@ -199,6 +199,7 @@ class Batch {
       this.flushThreshold = Infinity;
       return this.flush();
     }
+    // The addon fetches the commands of reply callbacks when the callback returns, which saves one call.
     if (this.scheduled || entries[AUTO_FETCH_INDEX] === this.number) return;
     this.scheduled = true;
     // The callback runs after the current microtasks, so their commands join the same batch.
