@@ -13,6 +13,7 @@ const { ROOT } = require('../../scripts/lib');
 const { packWithBinary } = require('../../scripts/pack');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { condaServer } = require('../../scripts/servers/conda-forge');
+const { complaints } = require('../support/examine');
 
 const OURS = '@jambonz/redis-native';
 const ORIGINAL = require.resolve('@jambonz/realtimedb-helpers');
@@ -90,9 +91,14 @@ class Site {
     }
   }
 
-  /** Waits until doctor reports no warning. */
-  healthy() {
-    return this.until('set -a; . ./app.env; redis-native doctor', /^(?!.*WARNING).*would survive/);
+  /** Waits until doctor reports no problem, except those that only measure the speed of this machine. */
+  async healthy() {
+    for (const end = Date.now() + 60_000; ; await sleep(1000)) {
+      const report = JSON.parse(await this.sh('(set -a; . ./app.env; redis-native doctor --json) || true'));
+      const problems = complaints(report);
+      if (problems.length === 0 || Date.now() > end)
+        return assert.deepEqual([problems, report.survives], [[], true]);
+    }
   }
 
   /** @returns {Promise<string>} the master's host */
