@@ -1064,9 +1064,7 @@ declare namespace createHelpers {
     /**
      * The options of the client. A new address or new credentials apply to the next connection.
      *
-     * Do not log this object: `password`, `sentinelPassword`, `url`, `tls` and `sentinelTLS` hold secrets.
-     * `console.log` and `JSON.stringify` leave them out, but a copy contains them, as in ioredis, and loggers
-     * such as pino make copies. Log single fields instead, such as `host`, `port`, `db`, `name` and `sentinels`.
+     * Do not log this object or a copy of it, because it has the passwords. SECURITY.md lists the safe fields.
      */
     readonly options: CurrentOptions;
 
@@ -1478,7 +1476,7 @@ declare namespace createHelpers {
     | 'ERR_REDIS_AUTH'
     /** The client never reports this code, because a scan continues on the next server automatically. */
     | 'ERR_REDIS_CURSOR_LOST'
-    /** `maxRetriesPerRequest` connection attempts failed while the command was queued. */
+    /** More connection attempts failed than `maxRetriesPerRequest` allows, while the command was queued. */
     | 'ERR_REDIS_MAX_RETRIES'
     /** The write was executed, but fewer than `waitReplicas` replicas acknowledged it in time. */
     | 'ERR_REDIS_NOT_REPLICATED';
@@ -1486,7 +1484,7 @@ declare namespace createHelpers {
   /** The client aborted the command, for example because the client was closed. */
   export class AbortError extends CommandError {}
 
-  /** `maxRetriesPerRequest` connection attempts failed while the command was queued. */
+  /** More connection attempts failed than `maxRetriesPerRequest` allows, while the command was queued. */
   export class MaxRetriesPerRequestError extends AbortError {}
 
   /** The connection to a node or to the Sentinels failed. */

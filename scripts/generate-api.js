@@ -31,13 +31,32 @@ const INTRODUCTIONS = /** @type {Record<string, string>} */ ({
 const LEFT_OUT = ['commands', 'names of ioredis'];
 /** These declarations open their chapters. */
 const FIRST = ['Helpers', 'RedisOptions', 'Redis'];
-/** The members of these declarations are described on another page, or cannot be used. */
-const WITHOUT_MEMBERS = ['RedisOptions', 'TlsOptions', 'Cluster'];
+/** The members of these declarations are described on another page. */
+const WITHOUT_MEMBERS = ['RedisOptions'];
+/** Other pages describe these declarations, so they get no section. */
+const WITHOUT_SECTION = ['ClientOptions', 'TlsOptions', 'Cluster'];
+/**
+ * The page only names these members, because the documentation of ioredis and Node.js describes them.
+ * @type {Record<string, RegExp>}
+ */
+const AS_IN_IOREDIS = {
+  Redis:
+    /^(?:createClient|status|isCluster|mode|autoPipelineQueueSize|manuallyClosing|end|[hsz]?scanStream|pipeline|multi|exec|monitor|sendCommand|\w+BuiltinCommands?|call)$/,
+  RedisEvents: /^(?:wait|connecting|connect|ready|reconnecting|end|select|[ps]?message|monitor(?:ing)?)$/,
+  Command: /./,
+  ScanStream: /./,
+  Pipeline: /./,
+  ConnectionError: /^(?!code$)/
+};
+/** The page only names these declarations, for the same reason. */
+const TYPES_OF_IOREDIS = ['ScanStreamOptions', 'InnerTransaction', 'QueuedCommand', 'Outcome', 'print'];
 /** Error constructors, event methods, Buffer variants, static aliases and overloads that only add a callback. */
 const OMITTED_MEMBERS =
   /^constructor\((?:message|variable)|^(?:on|once|off)\b|^\w+Buffer|^static readonly|callback: Callback<\w+>\]\)/;
 
 const code = (/** @type {string} */ text) => `\`${text}\``;
+
+const asInIoredis = (/** @type {string[]} */ names) => `As in ioredis: ${names.map(code).join(', ')}.`;
 
 /** Formats a list item with the code on its first line and the description below. @type {(code: string, doc: string) => string} */
 const item = (code, doc) => `- ${code}${doc && `<br>${doc.replace(/\n+/g, ' ')}`}`;
@@ -57,16 +76,19 @@ function overloads(members) {
   return [...byName.values()];
 }
 
-/** @param {Member[]} members @returns {string[]} */
-function memberList(members) {
+/** @param {Member[]} members @param {RegExp} [onlyNamed] matches the members to name @returns {string[]} */
+function memberList(members, onlyNamed) {
   const shown = members.filter(({ signature }) => !OMITTED_MEMBERS.test(signature));
-  if (shown.length === 0) return [];
-  const items = overloads(shown).map((same) => {
+  const named = new Set(shown.map(memberName).filter((name) => onlyNamed?.test(name)));
+  const items = overloads(shown.filter((member) => !named.has(memberName(member)))).map((same) => {
     const signatures = same.map(({ signature }) => code(signature)).join('<br>');
     const docs = same.map(({ doc }) => doc).filter(Boolean);
     return item(signatures, docs.join(' '));
   });
-  return [...items, ''];
+  return [
+    ...(named.size > 0 ? [asInIoredis([...named]), ''] : []),
+    ...(items.length > 0 ? [...items, ''] : [])
+  ];
 }
 
 /** @param {string} language @param {string} text @returns {string[]} */
@@ -75,7 +97,9 @@ const fence = (language, text) => (text ? [`\`\`\`${language}`, text, '```', '']
 /** @param {Declaration[]} declarations of one name @returns {string[]} */
 function section(declarations) {
   const [{ name }] = declarations;
-  const functions = declarations.filter(({ head }) => /^(?:function|const) /.test(head));
+  const functions = declarations.filter(
+    ({ head }) => /^(?:function|const) /.test(head) && !AS_IN_IOREDIS[name]
+  );
   const members = WITHOUT_MEMBERS.includes(name)
     ? []
     : declarations.flatMap((declaration) => declaration.members);
@@ -85,7 +109,7 @@ function section(declarations) {
     ...fence('ts', functions.map(({ head }) => head).join('\n')),
     ...declarations.flatMap(({ doc }) => (doc ? [doc, ''] : [])),
     ...declarations.flatMap(({ example }) => fence('js', example)),
-    ...memberList(members)
+    ...memberList(members, AS_IN_IOREDIS[name])
   ];
 }
 
@@ -112,7 +136,9 @@ function shortTypes(declarations) {
 /** @param {Declaration[]} declarations @returns {string[]} one section for each name */
 function sections(declarations) {
   // Codes are described in docs/troubleshooting.md.
-  const shown = declarations.filter(({ name }) => !name.endsWith('Code'));
+  const shown = declarations.filter(
+    ({ name }) => !name.endsWith('Code') && ![...TYPES_OF_IOREDIS, ...WITHOUT_SECTION].includes(name)
+  );
   const long = shown.filter((declaration) => !isShort(declaration) || FIRST.includes(declaration.name));
   const names = new Set(long.map(({ name }) => name));
   // An interface with the name of a class only extends that class.
@@ -126,12 +152,28 @@ function sections(declarations) {
 
 /** @typedef {{title: string, introduction: string, declarations: Declaration[]}} Chapter */
 
+/**
+ * Describes only the exports that have an example, because the module exists for compatibility.
+ * @param {string} title
+ * @param {Declaration[]} declarations
+ * @returns {Chapter}
+ */
+function utilsChapter(title, declarations) {
+  const others = declarations.filter(({ example }) => !example).map(({ name }) => code(name));
+  return {
+    title,
+    introduction: `This module exists for apps that require it from realtimedb-helpers. \`lib/utils.d.ts\` also describes ${others.join(', ')}.`,
+    declarations: declarations.filter(({ example }) => example)
+  };
+}
+
 /** @param {string} file @param {Declaration[]} declarations @returns {Chapter[]} */
 function chapters(file, declarations) {
   const module = SOURCES[/** @type {keyof typeof SOURCES} */ (file)];
   const shown = declarations.filter(
     ({ chapter = '', isExported }) => !LEFT_OUT.includes(chapter) && (isExported || !chapter)
   );
+  if (file === 'lib/utils.d.ts') return [utilsChapter(module, shown)];
   return [...new Set(shown.map(({ chapter }) => chapter))].map((name) => ({
     title: name ? `${name[0].toUpperCase()}${name.slice(1)}` : module,
     introduction: INTRODUCTIONS[name ?? ''] ?? '',
@@ -139,20 +181,21 @@ function chapters(file, declarations) {
   }));
 }
 
-/** @param {string} title @returns {string} the anchor that a heading gets */
-const anchor = (title) =>
-  title
-    .toLowerCase()
-    .replace(/[^\w -]/g, '')
-    .replaceAll(' ', '-');
-
 /**
  * Throws if a chapter or declaration that this script names has been renamed.
  * @param {Declaration[]} declarations
  */
 function checkNames(declarations) {
   const known = new Set(declarations.flatMap(({ name, chapter }) => [name, chapter]));
-  const named = [...Object.keys(INTRODUCTIONS), ...LEFT_OUT, ...FIRST, ...WITHOUT_MEMBERS];
+  const named = [
+    ...Object.keys(INTRODUCTIONS),
+    ...LEFT_OUT,
+    ...FIRST,
+    ...WITHOUT_MEMBERS,
+    ...WITHOUT_SECTION,
+    ...Object.keys(AS_IN_IOREDIS),
+    ...TYPES_OF_IOREDIS
+  ];
   const missing = named.find((name) => !known.has(name));
   if (missing) throw new Error(`The type declarations have no chapter or declaration "${missing}"`);
 }
@@ -175,7 +218,7 @@ function otherTypes(page, declarations) {
       const [name] = /\w+(?:<\w+>)?(?= =)/.exec(type.head) ?? [type.name];
       return item(code(isSpelledOut ? `${name} = ${typeOf(type)}` : type.name), type.doc);
     });
-  return ['## Other types', '', ...items, ''];
+  return ['## Other types', '', asInIoredis(TYPES_OF_IOREDIS), '', ...items, ''];
 }
 
 /** @returns {string} */
@@ -190,7 +233,6 @@ function apiPage() {
     ...(introduction ? [introduction, ''] : []),
     ...sections(declarations)
   ]);
-  const titles = [...all.map(({ title }) => title), 'Other types'];
   return [
     '<!-- Generated by `node scripts/generate-api.js` from the type declarations. -->',
     '# API reference',
@@ -199,7 +241,7 @@ function apiPage() {
     '`new Redis()`, unless the example creates its own. The examples run inside an `async` function. A comment after `console.log`',
     'shows the output. Durations are in milliseconds unless stated otherwise.',
     '',
-    ...titles.map((title) => `- [${title}](#${anchor(title)})`),
+    'Members that work as in ioredis are only named. `index.d.ts` describes them, and [compatibility](compatibility.md) lists the differences.',
     '',
     ...body,
     ...otherTypes(body.join('\n'), Object.values(read).flat())
