@@ -18,6 +18,7 @@ const LINE_WIDTH = 110;
 const POWERS = { [2 ** 31]: '2^31', [2 ** 31 - 1]: '2^31 - 1', [2 ** 53 - 1]: '2^53 - 1' };
 
 const code = (/** @type {unknown} */ text) => `\`${text}\``;
+const names = (/** @type {object} */ options) => Object.keys(options).map(code).join(', ');
 
 /** @param {Option} option @returns {string | undefined} */
 function defaultOf({ default: value, implicit }) {
@@ -93,18 +94,16 @@ function optionsPage() {
     ...groupedTable(IGNORED, 'reason'),
     '## Unsupported options',
     '',
-    'These options throw a `ConfigurationError`.',
+    `These options throw a \`ConfigurationError\` that gives the reason or an alternative: ${names(REJECTED)}.`,
     '',
-    ...groupedTable(REJECTED, 'reason'),
     '## Options in `tls` and `sentinelTLS`',
     '',
     ...groupedTable(tls.SUPPORTED, 'description'),
     "These options of Node's `tls.connect` are ignored:",
     '',
     ...groupedTable(tls.IGNORED, 'reason'),
-    'These options throw a `ConfigurationError`:',
-    '',
-    ...groupedTable(tls.REJECTED, 'reason')
+    `These options throw a \`ConfigurationError\` that gives the reason or an alternative: ${names(tls.REJECTED)}.`,
+    ''
   ].join('\n');
 }
 

@@ -5,7 +5,15 @@ const net = require('node:net');
 const { ProxyConnection } = require('./chaos-connection');
 const { freePort } = require('./free-ports');
 
-/** @typedef {'pass' | 'delay' | 'swallow' | 'cut-before-reply' | 'refuse'} Mode */
+/**
+ * - `pass` forwards everything.
+ * - `delay` adds latency in each direction.
+ * - `swallow` holds all bytes with the connections open, and delivers them when the mode changes, as after a partition.
+ * - `cut-before-reply` lets the server execute a command, then drops the reply and closes the connection. It does not
+ *   work with TLS. Handshake and heartbeat commands are never cut, so that a client can reconnect.
+ * - `refuse` closes all connections and refuses new ones.
+ * @typedef {'pass' | 'delay' | 'swallow' | 'cut-before-reply' | 'refuse'} Mode
+ */
 
 const MODES = new Set(['pass', 'delay', 'swallow', 'cut-before-reply', 'refuse']);
 const HOST = '127.0.0.1';
