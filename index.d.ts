@@ -570,7 +570,7 @@ declare namespace createHelpers {
   // biome-ignore lint/suspicious/noExplicitAny: see above
   type Unchecked = any;
 
-  /** The options as functions take them: `RedisOptions`, with the exact types of these members. */
+  /** The options as functions take them: `RedisOptions`, with the exact types of some members. */
   export interface ClientOptions extends RedisOptions {
     url?: string | null | undefined;
     port?: number | string | undefined;
