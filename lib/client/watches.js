@@ -269,8 +269,9 @@ class Watches {
    */
   rewatch() {
     const others = [...this.keys.values()].filter(({ invalidated }) => invalidated === undefined);
-    if (others.length > 0) this.serverWatch = {};
-    if (others.length > 0) this.send(['watch', ...others.map(({ key }) => key)], WATCH | INTERRUPTS_WATCH);
+    if (others.length === 0) return others;
+    this.serverWatch = {};
+    this.send(['watch', ...others.map(({ key }) => key)], WATCH | INTERRUPTS_WATCH);
     return others;
   }
 
