@@ -15,7 +15,7 @@ import type { ConnectionOptions } from 'node:tls';
  * await client.quit();
  *
  * @param opts Client options or a URL. If this is `undefined`, `null` or `{}`, the options come from the
- *   `JAMBONES_REDIS_*` environment variables. Otherwise only the call lifetimes come from the environment.
+ *   `JAMBONES_REDIS_*` environment variables. Otherwise the variables for the connection are ignored.
  * @param logger A pino logger, or an object with any of the methods `debug`, `info` and `error`.
  * @param ignored Has no effect. Some apps pass a tracer here.
  * @throws ConfigurationError if an option or an environment variable is missing or invalid.
@@ -288,9 +288,9 @@ declare namespace createHelpers {
      */
     url?: Unchecked;
     /**
-     * Total time that a command may wait for a connection and for its reply. Without this option, a command
-     * waits 60 s for a connection or a new master, 15 s while the server rejects it temporarily, and
-     * `answerDeadline` for the reply. Range: 1 to 2^31.
+     * Total time that a command may wait for a connection and for its reply, unless you set a longer
+     * `answerDeadline`. Without this option, a command waits 60 s for a connection or a new master, 15 s
+     * while the server rejects it temporarily, and `answerDeadline` for the reply. Range: 1 to 2^31.
      */
     commandDeadline?: number | undefined;
     /**

@@ -27,7 +27,7 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
     description:
-      'Total time that a command may wait for a connection and for its reply. Without this option, a command waits 60 s for a connection or a new master, 15 s while the server rejects it temporarily, and `answerDeadline` for the reply.'
+      'Total time that a command may wait for a connection and for its reply, unless you set a longer `answerDeadline`. Without this option, a command waits 60 s for a connection or a new master, 15 s while the server rejects it temporarily, and `answerDeadline` for the reply.'
   },
   answerDeadline: {
     implicit: 'ten minutes',
