@@ -38,19 +38,22 @@ async function startWaiting({ connection }) {
  */
 async function stopWaiting({ cluster }, workloads) {
   try {
-    const ledgers = await Promise.all(workloads.map((workload) => workload.stop(SETTLE_MS)));
+    // This waits for a master. A client that is stopped earlier would report only a part of its stall.
     const { node } = await finalState(cluster);
+    const ledgers = await Promise.all(workloads.map((workload) => workload.stop(SETTLE_MS)));
     const outcomes = await Promise.all(
       ledgers.map(async (ledger, index) => {
         const list = await readList(node, `waiting:${index}`);
         return judge(ledger, { list, state: {} }, 0);
       })
     );
+    // The stall of a client that has run out of retries ends with a rejection, not with a reply.
+    const patient = outcomes.filter(
+      ({ failed }) => !Object.keys(failed).some((code) => /max retries/.test(code))
+    );
     return {
       'lost by others': Math.min(...outcomes.map(({ lost }) => lost)),
-      'longest write of others (ms)': Math.round(
-        Math.min(...outcomes.map(({ longestStall }) => longestStall))
-      )
+      'longest write of others (ms)': Math.round(Math.min(...patient.map(({ longestStall }) => longestStall)))
     };
   } finally {
     await Promise.all(workloads.map((workload) => workload.end()));
