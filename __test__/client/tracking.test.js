@@ -125,6 +125,100 @@ describe('client tracking', () => {
     await isDropped('k');
   });
 
+  describe('after several commands', () => {
+    const prefix = (...names) => ['ON', 'BCAST', ...names.flatMap((name) => ['PREFIX', name])];
+    const KEYS = ['a', 'b', 'c'];
+    /** Each program has the commands of an application, and the keys that are tracked after them. */
+    const PROGRAMS = [
+      [[prefix('a'), prefix('b')], 'ab'],
+      [[prefix('a', 'b'), prefix('c')], 'abc'],
+      [[prefix('a'), prefix()], 'abc'],
+      [[prefix('a'), ['OFF'], prefix('b')], 'b'],
+      [[prefix('a'), ['OFF']], ''],
+      [[prefix('a'), ['ON', 'OPTIN']], 'a'],
+      [[prefix('a'), prefix('ab', 'c'), prefix('b')], 'ab'],
+      [[prefix('a'), prefix('a', 'b')], 'a'],
+      [[prefix('a'), ['SOMETIMES'], ['OFF', 'NOW']], 'a'],
+      [[['ON', 'PREFIX', 'a']], '']
+    ];
+    const SENDERS = {
+      async 'one by one'(client, commands) {
+        const replies = [];
+        for (const args of commands)
+          replies.push(await client.client('TRACKING', ...args).catch(() => 'error'));
+        return replies;
+      },
+      async 'in a pipeline'(client, commands) {
+        const results = await client.pipeline(commands.map((args) => ['client', 'TRACKING', ...args])).exec();
+        return results.map(([error, reply]) => (error ? 'error' : reply));
+      }
+    };
+
+    /** Loses the connection, and resolves to the result of `onReady`, which is called at `ready`. */
+    async function reconnect(client, onReady = () => {}) {
+      const id = await client.client('ID');
+      const ready = new Promise((resolve) => client.once('ready', () => resolve(onReady())));
+      await place.server.cli('CLIENT', 'KILL', 'ID', id);
+      return ready;
+    }
+
+    /** Changes all keys, and returns those that are invalidated. */
+    async function trackedKeys(reader, listener = reader) {
+      const keys = new Set();
+      listener.on('message', (_, key) => keys.add(key)).on('push', (_, [key]) => keys.add(key));
+      await reader.ping();
+      for (const key of KEYS) await change(key);
+      await listener.ping();
+      return [...keys].sort().join('');
+    }
+
+    for (const [way, send] of Object.entries(SENDERS)) {
+      it(`restores what the server has accepted ${way}`, async () => {
+        for (const [commands, tracked] of PROGRAMS) {
+          const client = direct({ protocol: 3 }).on('error', assert.fail);
+          await send(client, commands);
+          assert.equal(await trackedKeys(client), tracked, `before: ${commands}`);
+          await reconnect(client);
+          assert.equal(await trackedKeys(client), tracked, `after: ${commands}`);
+        }
+      });
+
+      it(`accepts the same commands at each ready, ${way}`, async () => {
+        for (const [commands, tracked] of PROGRAMS) {
+          const client = direct({ protocol: 3 }).on('error', assert.fail);
+          const replies = await send(client, commands);
+          for (const time of ['first', 'second']) {
+            assert.deepEqual(await reconnect(client, () => send(client, commands)), replies, `${commands}`);
+            assert.equal(await trackedKeys(client), tracked, `${time}: ${commands}`);
+          }
+        }
+      });
+    }
+
+    it('keeps the other prefixes if one is sent again, even in a rejected command', async () => {
+      for (const again of [prefix('a'), [...prefix('a'), 'REDIRECT', 2 ** 40], [...prefix('a'), 'WRONG']]) {
+        const client = direct({ protocol: 3 }).on('error', assert.fail);
+        await client.client('TRACKING', ...prefix('a', 'b'));
+        await reconnect(client, () => client.client('TRACKING', ...again).catch(() => {}));
+        assert.equal(await trackedKeys(client), 'ab', `${again}`);
+      }
+    });
+
+    it('restores all prefixes for the latest listener', async () => {
+      const { reader, listener: former } = await cacheOf(direct, ['BCAST', 'PREFIX', 'a']);
+      const listener = place.viaProxy();
+      const id = await listener.client('ID');
+      await listener.subscribe(CHANNEL);
+      await reader.client('TRACKING', ...prefix('b'), 'REDIRECT', id);
+      former.disconnect();
+      const reconnected = nextEvent(listener, 'close').then(() => nextEvent(listener, 'ready'));
+      place.proxy.dropConnections();
+      await reconnected;
+      await listener.ping();
+      assert.equal(await trackedKeys(reader, listener), 'ab');
+    });
+  });
+
   it('leaves no stale value after a planned failover, which other clients do not report as close', async (t) => {
     const cluster = await clusterFor(t, { replicas: 1 });
     const connect = (options) => clientFor(t, cluster, options).client;

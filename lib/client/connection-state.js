@@ -80,8 +80,7 @@ function runClientCommand(core, { deadline }, _, args, flags) {
   if (subcommand === 'reply')
     return core.reportUnhandled(Promise.reject(unsupportedCommand('CLIENT REPLY', CLIENT_REPLY_ADVICE)));
   if (subcommand !== 'tracking') return core.sink.request('client', args, flags, deadline);
-  changeTracking(core, args);
-  return sendStateChange(core, 'client', args, flags, deadline);
+  return changeTracking(core, args, () => sendStateChange(core, 'client', args, flags, deadline));
 }
 
 /**

@@ -226,7 +226,7 @@ class Core {
     return this.#transaction;
   }
 
-  /** The CLIENT TRACKING command that is in effect. */
+  /** Exists while CLIENT TRACKING is in effect, or is being turned on. */
   get tracking() {
     return this.#tracking;
   }

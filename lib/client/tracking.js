@@ -10,12 +10,14 @@ const { bytesOf } = require('../connection/encode');
 const { ReplyError } = require('../errors');
 const { openClients } = require('../metrics/registry');
 const { coreOf } = require('./handle');
+const { TrackingCommand, TrackingCommands } = require('./tracking-commands');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
 /** @typedef {import('../connection/encode').Argument} Argument */
 
 const INVALIDATION_CHANNEL = '__redis__:invalidate';
+const TURN_OFF = ['client', 'tracking', 'off'];
 
 /**
  * The tracking of all open clients.
@@ -43,17 +45,21 @@ function useDifferentServers(...clients) {
   return Boolean(one && other && one !== other);
 }
 
-/** The CLIENT TRACKING ON command of a client. */
+/**
+ * @param {Core} core
+ * @param {string | undefined} redirectId
+ * @returns {Core | undefined} the client that receives the invalidations, if it is in this thread
+ */
+function findListener(core, redirectId) {
+  const hasId = (/** @type {Core} */ other) =>
+    clientIdOf(other) === redirectId && !useDifferentServers(core, other);
+  return redirectId === undefined ? core : openClients().map(coreOf).find(hasId);
+}
+
+/** The tracking of a client. */
 class Tracking {
   #core;
-  #args;
-  /** The position of the client ID after REDIRECT, or 0 without REDIRECT. */
-  #idAt;
-  /**
-   * The client that receives the invalidations, if it is in this process.
-   * @type {Core | undefined}
-   */
-  #listener;
+  #commands = new TrackingCommands();
   /**
    * The keys that were read while tracking was not in effect. It is undefined while tracking is in effect.
    * @type {Map<string, Argument> | undefined}
@@ -66,29 +72,64 @@ class Tracking {
    */
   #caching;
 
-  /**
-   * @param {Core} core
-   * @param {Argument[]} args
-   */
-  constructor(core, args) {
+  /** @param {Core} core */
+  constructor(core) {
     this.#core = core;
-    this.#args = args;
-    this.#idAt = args.findIndex((arg) => lower(arg) === 'redirect') + 1;
-    const hasId = (/** @type {Core} */ other) =>
-      clientIdOf(other) === String(args[this.#idAt]) && !useDifferentServers(core, other);
-    this.#listener = this.#idAt === 0 ? core : openClients().map(coreOf).find(hasId);
     if (interrupted.has(core)) this.interrupt();
+  }
+
+  get #listener() {
+    return this.#commands.accepted.at(-1)?.listener;
   }
 
   /** @param {Core} core */
   involves(core) {
-    return core === this.#core || core === this.#listener;
+    return core === this.#core || this.#commands.all.some(({ listener }) => listener === core);
   }
 
-  /** @param {Tracking} next @returns {boolean} whether it repeats a command that was already restored */
-  isRestoredAs(next) {
-    const [own, other] = [this, next].map((one) => one.#args.filter((_, at) => at !== one.#idAt).join(' '));
-    return this.#interruptions > 0 && own === other;
+  /**
+   * Sends a CLIENT TRACKING command of the application, and records it if the server accepts it.
+   * @param {Argument[]} args
+   * @param {() => Promise<any>} send
+   */
+  async change(args, send) {
+    const commands = this.#commands;
+    const command = new TrackingCommand(args, this.#interruptions);
+    command.listener = findListener(this.#core, command.redirectId);
+    // An application that was written for ioredis restores tracking itself, and expects a connection without it.
+    const others = commands.othersIfRepeated(command);
+    commands.pending.add(command);
+    try {
+      if (others) this.#request(TURN_OFF);
+      const replied = send();
+      for (const other of others ?? []) this.#request(other);
+      const reply = await replied;
+      // The previous listener is told about the keys that it may have stale values of.
+      if (!command.isOn || command.listener !== this.#listener) this.#invalidateUntracked();
+      commands.accept(command);
+      return reply;
+    } catch (error) {
+      if (others) this.#untracked ??= new Map();
+      throw error;
+    } finally {
+      commands.pending.delete(command);
+      if (commands.all.length > 0) this.restore();
+      else this.#end();
+    }
+  }
+
+  #end() {
+    active.delete(this);
+    this.#core.setTracking(undefined);
+  }
+
+  /**
+   * @param {Argument[]} args a command of the client itself
+   * @returns {Promise<unknown>} resolves to its error, if any
+   */
+  #request(args) {
+    const { connection, deadline } = this.#core;
+    return connection.requestInternal('client', args, 0, deadline).then(ignore, (error) => error);
   }
 
   interrupt() {
@@ -96,31 +137,32 @@ class Tracking {
     this.#untracked ??= new Map();
   }
 
-  /** Turns tracking on again, unless the client or its listener has yet to reconnect. */
+  /** Turns tracking on again, unless the client or its listener has yet to reconnect, or a change is pending. */
   async restore() {
     const [core, listener, interruptions] = [this.#core, this.#listener, this.#interruptions];
     if (this.#untracked === undefined || interrupted.has(core) || core.isClosing) return;
+    if (this.#commands.pending.size > 0) return;
     if (listener !== undefined && !listener.isClosing) {
       const willFollow = core.options.role === 'master' && useDifferentServers(core, listener);
       if (interrupted.has(listener) || willFollow) return;
     }
-    const id = listener && this.#idAt > 0 && clientIdOf(listener);
-    const args = id ? this.#args.with(this.#idAt, id) : this.#args;
-    turnOff(core);
-    const error = await core.connection
-      .requestInternal('client', args, 0, core.deadline)
-      .then(ignore, (it) => it);
+    const id = listener && this.#commands.accepted.at(-1)?.redirectId && clientIdOf(listener);
+    const commands = this.#commands.toRestore(id);
+    // The server rejects a prefix that the connection already has.
+    this.#request(TURN_OFF);
+    const error = (await Promise.all(commands.map((args) => this.#request(args)))).find(Boolean);
     if (interruptions !== this.#interruptions) return;
     if (error) core.emitError(error);
-    this.invalidateUntracked();
+    this.#invalidateUntracked();
+    this.#untracked = undefined;
   }
 
   /** Invalidates the keys that the server knows nothing of, in the form that the server would use. */
-  invalidateUntracked() {
+  #invalidateUntracked() {
     const keys = [...(this.#untracked?.values() ?? [])].map((key) => Buffer.from(key));
     const listener = this.#listener;
-    this.#untracked = undefined;
     if (listener === undefined || keys.length === 0) return;
+    this.#untracked?.clear();
     const start = (listener.usesResp2 ? ['message', INVALIDATION_CHANNEL] : ['invalidate']).map((word) =>
       Buffer.from(word)
     );
@@ -177,29 +219,16 @@ class Tracking {
 }
 
 /**
- * Precedes CLIENT TRACKING ON, because the server rejects a prefix that the connection already has.
- * @param {Core} core
- */
-function turnOff({ connection, deadline }) {
-  connection.requestInternal('client', ['client', 'tracking', 'off'], 0, deadline).catch(ignore);
-}
-
-/**
- * Records a CLIENT TRACKING command of the application, before it is sent.
+ * Runs a CLIENT TRACKING command of the application.
  * @param {Core} core
  * @param {Argument[]} args
+ * @param {() => Promise<any>} send
  */
-function changeTracking(core, args) {
-  const { tracking: before } = core;
-  const tracking = lower(args[2]) === 'on' ? new Tracking(core, args) : undefined;
-  if (before !== undefined) {
-    active.delete(before);
-    before.invalidateUntracked();
-    // An application that was written for ioredis restores tracking itself.
-    if (tracking && before.isRestoredAs(tracking)) turnOff(core);
-  }
-  if (tracking) active.add(tracking);
+function changeTracking(core, args, send) {
+  const tracking = core.tracking ?? new Tracking(core);
+  active.add(tracking);
   core.setTracking(tracking);
+  return core.reportUnhandled(tracking.change(args, send));
 }
 
 /** @param {Core} core */
