@@ -109,6 +109,47 @@ it('a blocking command that falls back to the main connection has its whole time
   assert.equal(await worker.withOptions({ deadline: 1000 }).blpop('jobs', 1), null);
 });
 
+describe('blockingTimeout is one timeout', () => {
+  const LIMIT = 1000;
+  const COMMANDS = [
+    ['blpop', 'jobs', 0],
+    ['blpop', 'jobs', LIMIT / 1000],
+    ['xread', 'BLOCK', LIMIT, 'STREAMS', 'stream', '$']
+  ];
+
+  /** Runs each command on a client of its own, after `obstruct` has received all clients. */
+  async function assertOneTimeout(t, obstruct) {
+    const workers = COMMANDS.map(() => client.duplicate({ blockingTimeout: LIMIT, connectTimeout: 60_000 }));
+    t.after(() => workers.map((worker) => worker.disconnect()));
+    await Promise.all(workers.map((worker) => once(worker, 'ready')));
+    const closed = [];
+    for (const worker of workers) worker.on('close', () => closed.push(worker)).on('error', () => {});
+    await obstruct(workers);
+    const start = performance.now();
+    const run = async (command, i) => {
+      assert.equal(await workers[i].call(...command), null);
+      const waited = performance.now() - start;
+      assert.ok(waited > LIMIT * 0.9 && waited < LIMIT * 1.7, `${command}: ${waited} ms`);
+    };
+    await Promise.all(COMMANDS.map(run));
+    assert.equal(closed.length, 0);
+  }
+
+  it('on a server that hangs', (t) =>
+    assertOneTimeout(t, () => server.pause()).finally(() => server.resume()));
+
+  it('if only the main connection works', (t) =>
+    assertOneTimeout(t, (workers) => {
+      for (const { options } of workers) options.port = mute.address().port;
+    }));
+
+  it('behind a slow command', (t) =>
+    assertOneTimeout(t, async (workers) => {
+      await admin.client('PAUSE', LIMIT * 0.8, 'WRITE');
+      for (const worker of workers) worker.incr('n');
+    }));
+});
+
 it('commands stay on their auxiliary connection while a second blocking command has the main one', async () => {
   const first = client.blpop('first', 0);
   await client.ping();

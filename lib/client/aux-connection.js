@@ -87,6 +87,13 @@ class AuxConnection extends Connection {
      */
     this.blockingReply = undefined;
     /**
+     * The time limit of that command, if it has one.
+     * @type {import('./blocking').TimeLimit | undefined}
+     */
+    this.limit = undefined;
+    /** The main connection has not replied since that time limit began. */
+    this.isMainSilent = false;
+    /**
      * Closes the connection after its idle timeout.
      * @type {NodeJS.Timeout | undefined}
      */
@@ -102,6 +109,21 @@ class AuxConnection extends Connection {
   /** @returns {Request[]} the requests that wait in JavaScript, which the addon's counters lack */
   get waitingRequests() {
     return [...this.returned, ...this.held];
+  }
+
+  /**
+   * If this connection is not ready when the time is up, the command still tries the main one, but only if the
+   * server has replied there in the meantime.
+   * @param {import('./blocking').TimeLimit | undefined} limit
+   */
+  setTimeLimit(limit) {
+    this.limit = limit;
+    this.isMainSilent = limit !== undefined && this.state === 'new' && this.core.isConnected;
+    if (limit === undefined || !this.isMainSilent) return;
+    const onReply = () => {
+      if (this.limit === limit) this.isMainSilent = false;
+    };
+    this.core.connection.waitForPending(limit.ms, USER_TIMEOUT).then(onReply, () => undefined);
   }
 
   /**
@@ -123,7 +145,7 @@ class AuxConnection extends Connection {
     // The clock is read only once for each batch, to save time.
     if (this.batch.size === 0) this.now = performance.now();
     /** @type {Request} */
-    const request = { pending, commands, flags, timeout, database, since: this.now };
+    const request = { pending, commands, flags, timeout, database, since: this.limit?.start ?? this.now };
     pending.request = request;
     if (state === 'open' || state === 'closed') return super.submit(pending, commands, flags, timeout);
     this.held.add(request);
@@ -131,14 +153,14 @@ class AuxConnection extends Connection {
     updateReference(this);
     const limit =
       flags & USER_TIMEOUT
-        ? timeout
+        ? Math.max(1, timeout - (this.now - request.since))
         : Math.max(timeout, core.options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply);
     request.timer = setTimeout(() => this.expire(request), Math.min(limit, MAX_TIMER_MS)).unref();
   }
 
   /** @param {Request} request a held request that has reached its deadline */
   expire(request) {
-    if (this.blockingReply && this.core.isConnected) return this.fallBackToMain();
+    if (this.blockingReply && this.core.isConnected && !this.isMainSilent) return this.fallBackToMain();
     this.held.delete(request);
     this.metrics.expiredBeforeAddon();
     const cause = 'a blocking command occupies the connection, and a second connection could not be opened';
@@ -154,6 +176,7 @@ class AuxConnection extends Connection {
     this.held.clear();
     for (const request of requests) {
       clearTimeout(request.timer);
+      if (this.limit) request.commands = [this.limit.args()];
       // The server starts the timeout of a blocking command when the command arrives.
       if (request.flags & BLOCKING && this.core.isConnected) continue;
       request.timeout = Math.max(1, Math.ceil(request.timeout - (now - request.since)));

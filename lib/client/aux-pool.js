@@ -49,17 +49,18 @@ class AuxPool {
    * Runs a command on a dedicated connection, after all earlier commands of the client have their replies.
    * @template T
    * @param {(aux: AuxConnection) => Promise<T>} send
-   * @param {{limit?: number, database?: number}} [options] `limit` is a timeout of the application, in
-   *   milliseconds
+   * @param {{timeLimit?: import('./blocking').TimeLimit, limit?: number, database?: number}} [options]
+   *   `limit` is a timeout of the application for the earlier commands, in milliseconds
    * @returns {Promise<T>}
    */
-  async run(send, { limit, database = this.core.database } = {}) {
+  async run(send, { timeLimit, limit = timeLimit?.ms, database = this.core.database } = {}) {
     const { connection, deadline, activeConnection } = this.core;
     const aux = this.acquire(database);
     try {
       const flags = limit === undefined ? 0 : USER_TIMEOUT;
       const earlier =
         activeConnection?.hasPendingRequests && activeConnection.waitForPending(limit ?? deadline, flags);
+      aux.setTimeLimit(timeLimit);
       aux.blockingReply = earlier ? earlier.then(() => send(aux)) : send(aux);
       const reply = await aux.blockingReply;
       this.release(aux);
@@ -77,6 +78,7 @@ class AuxPool {
   /** @param {AuxConnection} aux a connection without pending commands */
   release(aux) {
     aux.blockingReply = undefined;
+    aux.setTimeLimit(undefined);
     const isUsable = ['new', 'open'].includes(aux.state) && aux.failures === 0 && !this.core.isClosing;
     const hasCurrentDatabase = !aux.hasSelected && aux.database === this.core.database;
     if (!isUsable || !aux.isReusable || !hasCurrentDatabase || this.idle.length >= MAX_IDLE_CONNECTIONS)

@@ -1,5 +1,6 @@
 'use strict';
 
+const { performance } = require('../clock');
 const { BLOCKING, MAX_DEADLINE_MS, USER_TIMEOUT, BLOCKING_POP } = require('../commands/delivery');
 const { streamOption } = require('../commands/key-positions');
 const { CommandError } = require('../errors');
@@ -28,6 +29,40 @@ function blockingTimeoutOf(name, args) {
   if (!name.startsWith('xread')) return Number(String(args.at(TIMEOUT_POSITION[name] ?? -1))) * 1000;
   const at = streamOption(args, 'block');
   return at === undefined ? undefined : Number(String(args[at]));
+}
+
+/**
+ * The time that `blockingTimeout` allows one command, from its call.
+ * @typedef {object} TimeLimit
+ * @property {number} start a time of `performance.now()`
+ * @property {number} ms
+ * @property {() => Argument[]} args returns the command as it is to be sent now
+ */
+
+/** A command keeps its own timeout if it has waited less than this before it is sent. */
+const MIN_DEDUCTED_MS = 100;
+/** Older servers round a shorter timeout down to 0, which means no limit. */
+const MIN_SERVER_TIMEOUT_MS = 10;
+
+/**
+ * If a command waits before it is sent, the server is asked to block for less. Cutting the wait for the reply
+ * instead would lose an element that the server has just popped.
+ * @param {string} name
+ * @param {Argument[]} args
+ * @param {number} timeout the command's own timeout
+ * @param {number} ms
+ * @returns {TimeLimit}
+ */
+function startTimeLimit(name, args, timeout, ms) {
+  const start = performance.now();
+  const currentArgs = () => {
+    const waited = performance.now() - start;
+    if (waited < MIN_DEDUCTED_MS || !(timeout >= 0)) return args;
+    const left = Math.max(Math.ceil(Math.min(timeout || ms, ms) - waited), MIN_SERVER_TIMEOUT_MS);
+    const at = name.startsWith('xread') ? streamOption(args, 'block') : undefined;
+    return at ? args.with(at, `${left}`) : args.with(TIMEOUT_POSITION[name] ?? -1, `${left / 1000}`);
+  };
+  return { start, ms, args: currentArgs };
 }
 
 /**
@@ -172,15 +207,16 @@ function runBlocking(core, handle, name, args, flags) {
   const deadline = blockingDeadline(core, handle, timeout);
   const isBounded = (core.options.blockingTimeout ?? 0) > 0;
   const blockingFlags = flagsForRole(core, flags) | BLOCKING | BLOCKING_POP | (isBounded ? USER_TIMEOUT : 0);
+  const timeLimit = isBounded ? startTimeLimit(name, args, timeout, deadline) : undefined;
   const send = (/** @type {Connection} */ connection) =>
-    connection.request(name, args, blockingFlags, deadline);
+    connection.request(name, timeLimit?.args() ?? args, blockingFlags, deadline);
   // With `blockingTimeout`, the connection is closed when the time is up, so it must not be the main one. An
   // idle auxiliary connection is preferred if it is connected, because other commands can then stay where
   // they are.
   const hasIdleAux = () => Boolean(core.auxPool.idle.at(-1)?.node);
   if (!isBounded && canBlockMain(core) && !hasIdleAux())
     return core.reportUnhandled(sendBlocking(core, () => send(core.connection)));
-  const reply = core.auxPool.run(send, { limit: isBounded ? deadline : undefined }).catch((error) => {
+  const reply = core.auxPool.run(send, { timeLimit }).catch((error) => {
     const hasTimedOut = error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE';
     // An error with a reply has the popped item.
     if (isBounded && hasTimedOut && !('reply' in error)) return null;
