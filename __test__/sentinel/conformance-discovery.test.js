@@ -62,7 +62,6 @@ test('S3: one Sentinel hangs, the next refuses: the third one is enough', async 
   hung.pause();
   const sentinels = [hung, await nobody(), well];
   const { client, errors } = clientFor(t, cluster, { sentinels, lazyConnect: true });
-  // It rejects if the first attempt fails, even if a later one would succeed.
   await client.connect();
   assert.equal(await client.set('key', 'value'), 'OK');
   assert.deepEqual(errors, []);
@@ -79,7 +78,7 @@ test('S4: when all Sentinels fail, the client emits an error and keeps retrying'
   const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
   const door = await silent(t, cluster.sentinels[0]);
   const options = { sentinels: [door, await nobody()], lazyConnect: true, commandDeadline: 1_000 };
-  const { client } = clientFor(t, cluster, options);
+  const { client } = clientFor(t, cluster, { ...options, connectTimeout: 2_000 });
   await assert.rejects(client.connect(), UNREACHABLE);
   await assert.rejects(client.get('key'), {
     code: 'ERR_REDIS_DEADLINE',

@@ -31,14 +31,20 @@ const sentinelAccess = ({ sentinelUsername, sentinelPassword, sentinelTLS, natMa
   nodeAccess({ username: sentinelUsername, password: sentinelPassword, tls: sentinelTLS, natMap, family });
 
 /**
- * Like `connect()`, but rejects instead of waiting while the node loads its dataset.
+ * Like `connect()`, but rejects instead of waiting for Sentinels, or while the node loads its dataset.
  * @param {any} client
  */
 const connectNow = (client) =>
   new Promise((resolve, reject) => {
+    /** @type {Error | undefined} */
+    let lastError;
     client.on('warning', (/** @type {any} */ { code, message }) => {
       if (code === 'REDIS_NODE_LOADING') reject(new ConnectionError(message, 'ERR_REDIS_HANDSHAKE'));
     });
+    client.on('error', (/** @type {Error} */ error) => {
+      lastError = error;
+    });
+    client.on('reconnecting', () => lastError && reject(lastError));
     client.connect().then(resolve, reject);
   });
 

@@ -12,6 +12,7 @@ const { copyOptions } = require('../options/inherited');
 const { hideSecrets } = require('../options/secrets');
 const { addIoredisMembers } = require('./ioredis-members');
 const { addCommandMethods } = require('./command-methods');
+const { waitUntilReady } = require('./connect');
 const { Core } = require('./core');
 const { ClientHandle, coreOf, setState } = require('./handle');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
@@ -43,8 +44,7 @@ class Redis extends ClientHandle {
   }
 
   /**
-   * Resolves when the client is ready. Rejects if the next connection attempt fails, but the client keeps
-   * retrying.
+   * Resolves when the client is ready. The client keeps retrying after a rejection.
    * @param {(error?: unknown) => void} [callback]
    * @returns {Promise<void>}
    */
@@ -56,7 +56,7 @@ class Redis extends ClientHandle {
     }
     const isClosed = core.isClosing;
     if (isClosed) core.reset();
-    const attempt = waitForNextAttempt(core);
+    const attempt = waitUntilReady(core);
     if (core.status === 'reconnecting' && !isClosed) core.retryNow();
     else core.open();
     core.connection.keepAliveUntil(attempt);
@@ -201,32 +201,6 @@ class Redis extends ClientHandle {
  * @returns {Redis}
  */
 const createBaseClient = (options) => new Redis(options);
-
-/**
- * Resolves when the client is ready, and rejects if its next connection attempt fails.
- * @param {Core} core
- * @returns {Promise<void>}
- */
-function waitForNextAttempt(core) {
-  const events = ['connecting', 'ready', 'reconnecting', 'end'];
-  const { client, lastError: earlierError } = core;
-  let hasStarted = false;
-  return new Promise((resolve, reject) => {
-    const onStatus = () => {
-      if (core.status === 'connecting') {
-        hasStarted = true;
-        return;
-      }
-      // Before the attempt has started, `reconnecting` belongs to the previous one.
-      if (core.status === 'reconnecting' && !hasStarted) return;
-      for (const event of events) client.off(event, onStatus);
-      if (core.status === 'ready') resolve();
-      else if (core.lastError !== earlierError) reject(core.lastError);
-      else reject(closedError());
-    };
-    for (const event of events) client.on(event, onStatus);
-  });
-}
 
 /**
  * @param {Redis} client
