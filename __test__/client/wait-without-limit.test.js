@@ -55,7 +55,7 @@ describe('maxRetriesPerRequest: null', () => {
     const clients = [
       ...others,
       connect({ ...waiting.options }),
-      connect({ ...usual.options, ...NO_LIMIT }),
+      connect(Object.assign(connect().options, NO_LIMIT)),
       ...[-1, Number.POSITIVE_INFINITY].map((maxRetriesPerRequest) => connect({ maxRetriesPerRequest }))
     ];
     const replies = Promise.all(clients.map((client) => client.ping()));
@@ -68,8 +68,17 @@ describe('maxRetriesPerRequest: null', () => {
     const client = connect();
     const duplicate = client.duplicate().on('error', () => {});
     t.after(() => duplicate.disconnect());
-    const clients = [client, duplicate, connect(client.options), connect({ ...client.options })];
-    for (const { options } of clients) assert.equal(options.maxRetriesPerRequest, null);
+    const copies = [
+      client.options,
+      { ...duplicate.options },
+      Object.fromEntries(Object.entries(client.options)),
+      JSON.parse(JSON.stringify(client.options))
+    ];
+    const inherited = new createHelpers.Redis(Object.create(client.options)).on('error', () => {});
+    t.after(() => inherited.disconnect());
+    const clients = [client, duplicate, inherited, ...copies.map(connect)];
+    for (const { options } of clients) assert.equal({ ...options }.maxRetriesPerRequest, null);
+    assert.equal(connect({ ...client.options, maxRetriesPerRequest: 3 }).options.maxRetriesPerRequest, 3);
     await Promise.all(clients.map((one) => assert.rejects(one.ping(), LATE)));
   });
 

@@ -2,24 +2,31 @@
 
 // Five options have no fixed value unless the application sets them: for example, `sentinelTimeout` then
 // grows with the round-trip time, and the number of queued commands is unlimited. Applications still expect
-// to read a value from `client.options`. The values are not enumerable, so neither the addon nor a copy of
-// the options mistakes them for settings of the application.
+// to read a value from `client.options`. Neither the addon nor a copy of the options may mistake these values
+// for settings of the application. So four are not enumerable, and `maxRetriesPerRequest` has a marker.
 
 const IMPLICIT_DEFAULTS = {
   answerDeadline: 600_000,
   heartbeatInterval: 5000,
-  // Some packages check that there is no limit.
-  maxRetriesPerRequest: null,
   queueMaxCommands: 100_000,
   sentinelTimeout: 400
 };
 
+/**
+ * Marks a `maxRetriesPerRequest: null` that the application has not set. BullMQ requires that value in a copy
+ * of the options that goes to ioredis. The marker is a string, because many ways to copy omit symbols.
+ */
+const IMPLICIT_RETRIES = 'hasImplicitMaxRetries';
+
 /** The largest deadline, 24 days, stands for no deadline. */
 const NO_DEADLINE_MS = 2 ** 31;
 
+/** @param {unknown} value */
+const ordinaryProperty = (value) => ({ value, configurable: true, enumerable: true, writable: true });
+
 /**
  * @param {string} name
- * @param {number | null} value
+ * @param {number} value
  * @returns {PropertyDescriptor} an accessor that becomes an ordinary property when a value is assigned
  */
 const implicitProperty = (name, value) => ({
@@ -27,14 +34,20 @@ const implicitProperty = (name, value) => ({
   enumerable: false,
   get: () => value,
   set(assigned) {
-    Object.defineProperty(this, name, {
-      value: assigned,
-      configurable: true,
-      enumerable: true,
-      writable: true
-    });
+    Object.defineProperty(this, name, ordinaryProperty(assigned));
   }
 });
+
+/** @type {PropertyDescriptor} */
+const RETRIES_PROPERTY = {
+  configurable: true,
+  enumerable: true,
+  get: () => null,
+  set(assigned) {
+    Object.defineProperty(this, 'maxRetriesPerRequest', ordinaryProperty(assigned));
+    Object.defineProperty(this, IMPLICIT_RETRIES, ordinaryProperty(false));
+  }
+};
 
 const PROPERTIES = Object.entries(IMPLICIT_DEFAULTS).map(([name, value]) => ({
   name,
@@ -51,6 +64,18 @@ function addImplicitDefaults(options) {
   for (const { name, property } of PROPERTIES) {
     if (options[name] === undefined) Object.defineProperty(options, name, property);
   }
+  if (options.maxRetriesPerRequest !== undefined) return;
+  Object.defineProperty(options, 'maxRetriesPerRequest', RETRIES_PROPERTY);
+  options[IMPLICIT_RETRIES] = true;
+}
+
+/**
+ * @param {Record<string, any>} copy options that may come from another client
+ * @returns {Record<string, any>} those that the application has set
+ */
+function withoutImplicitDefaults({ [IMPLICIT_RETRIES]: isImplicit, ...options }) {
+  if (isImplicit && options.maxRetriesPerRequest === null) delete options.maxRetriesPerRequest;
+  return options;
 }
 
 /**
@@ -60,4 +85,11 @@ function addImplicitDefaults(options) {
 const waitsWithoutLimit = ({ answerDeadline, commandDeadline }) =>
   answerDeadline === NO_DEADLINE_MS && commandDeadline === undefined;
 
-module.exports = { IMPLICIT_DEFAULTS, NO_DEADLINE_MS, addImplicitDefaults, waitsWithoutLimit };
+module.exports = {
+  IMPLICIT_DEFAULTS,
+  IMPLICIT_RETRIES,
+  NO_DEADLINE_MS,
+  addImplicitDefaults,
+  waitsWithoutLimit,
+  withoutImplicitDefaults
+};

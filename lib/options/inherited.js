@@ -1,5 +1,6 @@
 'use strict';
 
+const { IMPLICIT_RETRIES, withoutImplicitDefaults } = require('./implicit-defaults');
 const { CLIENT } = require('./table');
 const { hiddenSecretsOf } = require('./secrets');
 
@@ -21,7 +22,8 @@ function entriesWithInherited(object, isWanted) {
 }
 
 /** @param {string} name */
-const isOptionName = (name) => CLIENT.taken.has(name) || CLIENT.refused.has(name);
+const isOptionName = (name) =>
+  CLIENT.taken.has(name) || CLIENT.refused.has(name) || name === IMPLICIT_RETRIES;
 
 /**
  * Copies the options that an application has passed into a plain object.
@@ -29,7 +31,8 @@ const isOptionName = (name) => CLIENT.taken.has(name) || CLIENT.refused.has(name
  * @returns {Record<string, any>}
  */
 function copyOptions(given) {
-  return { ...hiddenSecretsOf(given), ...Object.fromEntries(entriesWithInherited(given, isOptionName)) };
+  const visible = Object.fromEntries(entriesWithInherited(given, isOptionName));
+  return withoutImplicitDefaults({ ...hiddenSecretsOf(given), ...visible });
 }
 
 module.exports = { copyOptions, entriesWithInherited };
