@@ -393,7 +393,7 @@ declare namespace createHelpers {
     /** Database number. Range: 0 to 2^31. Default: `0`. */
     db?: number | undefined;
     /** Enables TLS for the data nodes. Takes these options (docs/options.md), or `{}` for the defaults. */
-    tls?: TlsOptions | undefined;
+    tls?: (Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>) | undefined;
     /** Name of the main connection in `CLIENT LIST`. A name that the server rejects is ignored. */
     connectionName?: string | undefined;
     /** If true, the client does not send `CLIENT SETINFO`. Default: `false`. */
@@ -463,9 +463,8 @@ declare namespace createHelpers {
     /**
      * A blocking pop or read resolves to null after at most this time if its own timeout is 0, or if it is
      * called while there is no connection. Otherwise it resolves to null after its own timeout plus
-     * `blockingTimeoutGrace`. It takes longer if it waits for earlier commands or for a connection of its
-     * own. Without this option, a command with a nonzero timeout is rejected after that timeout plus the
-     * deadline.
+     * `blockingTimeoutGrace`. The wait for earlier commands and for a connection counts. Without this option,
+     * a command with a nonzero timeout is rejected after that timeout plus the deadline.
      */
     blockingTimeout?: number | undefined;
     /**
@@ -503,7 +502,7 @@ declare namespace createHelpers {
     /** Like `password`, for the Sentinels. */
     sentinelPassword?: Unchecked;
     /** Like `tls`, for the Sentinels. */
-    sentinelTLS?: TlsOptions | undefined;
+    sentinelTLS?: (Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>) | undefined;
     /** Alias of `sentinelTimeout`. */
     sentinelCommandTimeout?: number | undefined;
     /**
@@ -580,6 +579,8 @@ declare namespace createHelpers {
     url?: string;
     port?: number;
     keyPrefix?: string;
+    tls?: TlsOptions | undefined;
+    sentinelTLS?: TlsOptions | undefined;
     role?: Unchecked;
     sentinels?: Array<Address & { family?: number }>;
     retryStrategy?: ((failures: number) => Unchecked) | null | undefined;
@@ -1054,8 +1055,8 @@ declare namespace createHelpers {
 
     /**
      * Connects, and resolves when the client is ready. Rejects if the next attempt fails, although the client
-     * keeps trying by default. Also rejects if the client is already connecting or connected. After closing,
-     * wait for `end` first.
+     * keeps trying by default. It waits up to `connectTimeout` for a Sentinel that knows the master. Also rejects
+     * if the client is already connecting or connected. After closing, wait for `end` first.
      */
     connect(callback?: Callback<undefined>): Promise<void>;
     /** Authenticates the connection. Later connections use the same credentials. */

@@ -94,7 +94,7 @@ function optionsPage() {
     ...groupedTable(IGNORED, 'reason'),
     '## Unsupported options',
     '',
-    `These options throw a \`ConfigurationError\` that gives the reason or an alternative, unless their value is falsy or an empty array: ${names(REJECTED)}.`,
+    `These options throw a \`ConfigurationError\` that gives the reason or an alternative, unless their value is falsy or an empty array: ${names(REJECTED)}. Without Sentinels and a replica role, \`preferredSlaves\` only causes a warning.`,
     '',
     '## Options in `tls` and `sentinelTLS`',
     '',

@@ -12,6 +12,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 
 const ROOT = path.join(__dirname, '../..');
+const SENTINELS = { name: 'main', sentinels: [{ host: 'sentinel.test', port: 26379 }] };
 
 /** Returns the options that a version of ioredis declares or has defaults for. */
 function optionsOf(name) {
@@ -75,7 +76,7 @@ describe('unsupported and unknown options', () => {
 
   it('throw with the reason', () => {
     throws({ Connector: class {} }, /option Connector is not supported: sockets/);
-    throws({ preferredSlaves: () => null }, /option preferredSlaves is not supported/);
+    throws({ ...SENTINELS, role: 'slave', preferredSlaves: () => null }, /preferredSlaves is not supported/);
     throws({ himportFieldsets: [{}] }, /himportFieldsets/);
   });
 
@@ -110,6 +111,30 @@ describe('unsupported and unknown options', () => {
       assert.doesNotThrow(() => new Redis({ lazyConnect: true, tls: { files: { [part]: null } } }), part);
   });
 
+  it('cause only a warning if other options leave them without effect', async () => {
+    const preferredSlaves = [{ ip: '10.0.0.1', port: '6379' }];
+    const unused = [
+      [{ ...SENTINELS, preferredSlaves }, /preferredSlaves/],
+      [{ ...SENTINELS, port: Number.NaN }, /port is NaN/],
+      [{ ...SENTINELS, port: 'tcp://10.0.0.1:6379' }, /port is 'tcp:/],
+      [{ ...SENTINELS, host: 'redis://:secret@redis.test' }, /host contains/],
+      [{ path: '/redis.test/socket', port: 0 }, /port is 0/]
+    ];
+    for (const [options, message] of unused) {
+      const warned = nextEvent(process, 'warning');
+      const client = new Redis({ lazyConnect: true, ...options }).duplicate();
+      const warning = await warned;
+      assert.equal(warning.code, 'REDIS_OPTION_IGNORED');
+      assert.match(warning.message, message);
+      assert.doesNotMatch(warning.message, /secret/);
+      assert.deepEqual([client.options.host, client.options.port], ['localhost', 6379]);
+    }
+    new Redis({ lazyConnect: true, role: 'slave', preferredSlaves });
+    throws({ port: Number.NaN }, /port is NaN/);
+    const master = new Redis({ lazyConnect: true, ...SENTINELS, preferredSlaves });
+    assert.throws(() => master.replica(), /preferredSlaves is not supported/);
+  });
+
   it('cause a warning if ioredis would ignore their value', async () => {
     const [first, second] = await warningsOf(
       () => new Redis({ lazyConnect: true, retryStrategy: 5, commandTimeout: -1 })
@@ -118,6 +143,32 @@ describe('unsupported and unknown options', () => {
     const messages = [first, second].map(({ message }) => message).sort();
     assert.match(messages[0], /option commandTimeout is -1, .*; the option is ignored/);
     assert.match(messages[1], /option retryStrategy is 'number', but a function/);
+  });
+});
+
+describe('whitespace around a host', () => {
+  const optionsFor = (...args) => new Redis(...args, { lazyConnect: true }).options;
+
+  it('is ignored in every form of an address', () => {
+    const forms = [[{ host: ' a.test\n' }], [6379, ' a.test '], [' a.test:6379 '], [' redis://a.test ']];
+    for (const args of forms) assert.equal(optionsFor(...args).host, 'a.test');
+    const sentinels = [{ host: ' a.test', port: ' 1 ' }, ' b.test:2 ', { host: ' [::1] ', port: 3 }];
+    assert.deepEqual(optionsFor({ name: 'main', sentinels }).sentinels, [
+      { host: 'a.test', port: 1 },
+      { host: 'b.test', port: 2 },
+      { host: '::1', port: 3 }
+    ]);
+  });
+
+  it('is ignored after the last comma of a list of Sentinels', () => {
+    const split = (list) =>
+      optionsFor({ name: 'main', sentinels: list.split(',').map((host) => ({ host })) });
+    assert.deepEqual(split('a.test, ').sentinels, split('a.test,').sentinels);
+  });
+
+  it('does not make a blank host or a list valid', () => {
+    for (const host of [' ', 'a.test b.test'])
+      assert.throws(() => optionsFor({ host }), { code: 'ERR_REDIS_CONFIGURATION' });
   });
 });
 

@@ -93,7 +93,7 @@ const CLIENT_DIFFERENCES = [
   {
     id: 'internals-hidden',
     theirs: '`connector`, `stream`, `condition`, `commandQueue` and `offlineQueue` are accessible',
-    ours: 'they do not exist; use `health()`',
+    ours: 'they do not exist; use `health()`, whose `node` replaces `stream.remoteAddress`',
     why: 'the addon owns the connections'
   },
   {

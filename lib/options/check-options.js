@@ -119,4 +119,4 @@ function editDistance(a, b) {
   return last[b.length];
 }
 
-module.exports = { checkOptions, checkTlsFiles, editDistance };
+module.exports = { checkOptions, checkTlsFiles, editDistance, isUnset };

@@ -51,8 +51,10 @@ function fromObject(given) {
   return options;
 }
 
-/** @param {string} text any form of an address that ioredis accepts */
-function fromString(text) {
+/** @param {string} given any form of an address that ioredis accepts */
+function fromString(given) {
+  // Whitespace at the end may belong to a path, or to a password in the query.
+  const text = given.includes('/') ? given.trimStart() : given.trim();
   if (text.startsWith('//')) return fromUrl(`redis:${text}`);
   if (text.startsWith('unix://')) return fromSocketPath(text.slice('unix://'.length));
   if (text.includes('://')) return fromUrl(text);

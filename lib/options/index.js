@@ -1,10 +1,10 @@
 'use strict';
 
-const { checkOptions } = require('./check-options');
+const { checkOptions, isUnset } = require('./check-options');
 const { parseArguments } = require('./connection-string');
 const { withoutEmptyValues } = require('./empty-values');
 const { IMPLICIT_DEFAULTS, addImplicitDefaults } = require('./implicit-defaults');
-const { readOrIgnore } = require('./lenient-option');
+const { readOrIgnore, warnOnce } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
 const { ACCEPTED, IGNORED } = require('./table');
 const {
@@ -89,13 +89,13 @@ function readOptions(args) {
   // A default strategy comes from `duplicate()`. It is recreated, because the new client may have other
   // delays.
   if (isDefaultStrategy(given.retryStrategy)) delete given.retryStrategy;
-  checkOptions(given);
+  checkSupport(given);
   const options = /** @type {any} */ ({ ...DEFAULTS, ...given });
   // `origins` has the variables that the options come from, for error messages.
   const { origins } = args.find((arg) => arg?.origins) ?? {};
   if (origins) Object.defineProperty(options, 'origins', { value: origins });
-  if (options.path === undefined) options.host = readHost('host', options.host);
   options.sentinels = readSentinels(options);
+  readAddress(options);
   if (options.sentinels) options.heartbeatInterval ??= SENTINEL_HEARTBEAT_MS;
   // ioredis needs this to use TLS with a copy of the options.
   if (options.sentinels && options.tls) options.enableTLSForSentinelMode = true;
@@ -108,6 +108,33 @@ function readOptions(args) {
   readChoices(options);
   addImplicitDefaults(options);
   return options;
+}
+
+/**
+ * Checks the names of the options. `preferredSlaves` is an error only where ioredis would use it.
+ * @param {Record<string, any>} given
+ */
+function checkSupport(given) {
+  const { preferredSlaves, ...others } = given;
+  const choosesReplica = given.sentinels && (given.role ?? 'master') !== 'master';
+  checkOptions(choosesReplica ? given : others);
+  if (isUnset(preferredSlaves)) return;
+  const message = "option preferredSlaves has no effect without sentinels and role: 'slave', and is ignored";
+  warnOnce(message, 'REDIS_OPTION_IGNORED');
+}
+
+/**
+ * Beside `sentinels` or `path`, `host` and `port` have no effect, so an invalid value causes only a warning.
+ * @param {any} options
+ */
+function readAddress(options) {
+  const isUsed = !options.sentinels && options.path === undefined;
+  const read = (
+    /** @type {'host' | 'port'} */ option,
+    /** @type {(name: string, value: any) => any} */ how
+  ) => (isUsed ? how(option, options[option]) : (readOrIgnore(options, option, how) ?? DEFAULTS[option]));
+  options.host = read('host', readHost);
+  options.port = read('port', (name, value) => readRange(name, value, 1, 65_535));
 }
 
 /**
@@ -190,8 +217,9 @@ function readSentinels({ sentinels, name }) {
   }
   return sentinels.map((sentinel, i) => {
     const { host, port } = typeof sentinel === 'string' ? parseArguments([sentinel]) : (sentinel ?? {});
+    const isBlank = !host || (typeof host === 'string' && host.trim() === '');
     return {
-      host: readHost(`sentinels[${i}].host`, host || '127.0.0.1'),
+      host: readHost(`sentinels[${i}].host`, isBlank ? '127.0.0.1' : host),
       port: readRange(`sentinels[${i}].port`, port || 26379, 1, 65_535)
     };
   });

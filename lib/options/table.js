@@ -157,7 +157,7 @@ const SUPPORTED = {
   },
   db: { default: 0, range: [0, 2 ** 31], description: 'Database number.' },
   tls: {
-    type: 'TlsOptions',
+    type: "(Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>)",
     description:
       'Enables TLS for the data nodes. Takes [these options](#options-in-tls-and-sentineltls), or `{}` for the defaults.'
   },
@@ -242,7 +242,7 @@ const SUPPORTED = {
   blockingTimeout: {
     type: 'number',
     description:
-      'A blocking pop or read resolves to null after at most this time if its own timeout is 0, or if it is called while there is no connection. Otherwise it resolves to null after its own timeout plus `blockingTimeoutGrace`. It takes longer if it waits for earlier commands or for a connection of its own. Without this option, a command with a nonzero timeout is rejected after that timeout plus the deadline.'
+      'A blocking pop or read resolves to null after at most this time if its own timeout is 0, or if it is called while there is no connection. Otherwise it resolves to null after its own timeout plus `blockingTimeoutGrace`. The wait for earlier commands and for a connection counts. Without this option, a command with a nonzero timeout is rejected after that timeout plus the deadline.'
   },
   blockingTimeoutGrace: {
     type: 'number',
@@ -295,7 +295,7 @@ const SUPPORTED = {
     description: 'Like `password`, for the Sentinels.'
   },
   sentinelTLS: {
-    type: 'TlsOptions',
+    type: "(Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>)",
     description: 'Like `tls`, for the Sentinels.'
   },
   sentinelCommandTimeout: { type: 'number', description: 'Alias of `sentinelTimeout`.' },

@@ -126,16 +126,16 @@ function readLimit(option, value) {
  * @returns {string}
  */
 function readHost(option, value) {
-  if (typeof value !== 'string' || value === '')
-    throw invalidOption(option, value, 'a host name or an IP address is expected');
+  const text = typeof value === 'string' ? value.trim() : '';
+  if (text === '') throw invalidOption(option, value, 'a host name or an IP address is expected');
   // The value is not quoted, because it may be part of a URL with a password.
-  if (/[@\s]/.test(value)) {
+  if (/[@\s]/.test(text)) {
     throw new ConfigurationError(
       `option ${option}`,
       'contains whitespace or an @; a host name is expected, or a URL such as redis://user:password@host:port'
     );
   }
-  const host = value.replace(/^\[(.*)\]$/, '$1');
+  const host = text.replace(/^\[(.*)\]$/, '$1');
   // Node.js also converts names such as redis.münchen.example to ASCII before it resolves them.
   return /\P{ASCII}/u.test(host) ? domainToASCII(host) || host : host;
 }

@@ -20,6 +20,10 @@ new Redis({
 new Redis({ hots: 'localhost' });
 // @ts-expect-error neither `early` nor `announced`
 new Redis({ followPromotion: 'late' });
+// @ts-expect-error the key must be awaited
+new Redis({ tls: { key: Promise.resolve('key') } });
+// @ts-expect-error the key must be awaited
+new Redis({ sentinelTLS: { key: Promise.resolve('key') } });
 // @ts-expect-error certificates are PEM
 new Redis({ tls: { pfx: 'p' } });
 

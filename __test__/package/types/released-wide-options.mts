@@ -38,6 +38,7 @@ export const port: number = typeof options.port === 'string' ? Number(options.po
 export const family: 0 | 4 | 6 | 'IPv4' | 'IPv6' | undefined = options.family;
 export const urls: Array<string | undefined> = [fromVariables.url, options.url];
 export const keyOf = (tls: TlsOptions): string | Buffer | undefined => tls.key;
+export const ownKey: string | undefined = client.options.tls?.key;
 export const hosts = options.sentinels?.map(({ host }) => host?.split('.').map((part) => part.length));
 export const prefixes = options.keyPrefix?.split(':').map((part) => part.length);
 export const copy: RedisOptions = { ...options, db: 1 };
