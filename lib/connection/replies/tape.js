@@ -3,6 +3,7 @@
 const { ReplyError } = require('../../errors');
 const { TOKENS } = require('../native/shared');
 const { shapeOf, toObject } = require('./hash-object');
+const { TextCursor } = require('./text-cursor');
 const { setField } = require('../../set-field');
 
 const {
@@ -48,15 +49,11 @@ class NativeFailure {
   }
 }
 
-/** @typedef {{chunks: any[], index: number, chunk: any, at: number}} Cursor */
-
 /**
  * A placeholder for chunks that a batch does not have. No token refers to it.
  * @type {any[]}
  */
 const NO_CHUNKS = [];
-/** @type {Cursor} */
-const EMPTY_CURSOR = { chunks: NO_CHUNKS, index: 0, chunk: '', at: 0 };
 
 /**
  * Reads replies from the addon's tape, which has tokens in a typed array and strings in a few large chunks.
@@ -80,15 +77,12 @@ class TapeReader {
     this.end = 0;
     this.notices = 0;
     this.depth = 0;
-    // Most strings are in the first ASCII chunk, so its position is kept in plain fields instead of a cursor
-    // object.
-    this.text = '';
-    this.textAt = 0;
-    /** @type {string[]} */
-    this.moreTexts = NO_CHUNKS;
-    this.nextText = 0;
-    this.wide = EMPTY_CURSOR;
-    this.bytes = EMPTY_CURSOR;
+    this.narrow = new TextCursor(1);
+    this.wide = new TextCursor(2);
+    /** @type {Buffer[]} */
+    this.bytes = NO_CHUNKS;
+    this.bytesChunk = 0;
+    this.bytesAt = 0;
     /**
      * Large values arrive separately instead of in a chunk.
      * @type {Array<string | Buffer>}
@@ -104,18 +98,17 @@ class TapeReader {
     this.at = HEADER_WORDS;
     this.end = HEADER_WORDS + this.memory[0];
     this.notices = this.memory[1];
-    this.textAt = 0;
-    if (typeof texts === 'string') this.text = texts;
+    if (typeof texts === 'string') this.narrow.load(texts);
     else if (texts) this.loadChunks(texts);
   }
 
   /** @param {Exclude<import('../../types').Texts, string | null | undefined>} texts */
   loadChunks([narrow, wide, bytes, large, overflow]) {
-    this.moreTexts = narrow;
-    this.text = narrow.length > 0 ? narrow[0] : '';
-    this.nextText = 1;
-    this.wide = { chunks: wide, index: 1, chunk: wide[0], at: 0 };
-    this.bytes = { chunks: bytes, index: 1, chunk: bytes[0], at: 0 };
+    this.narrow.load(narrow);
+    this.wide.load(wide);
+    this.bytes = bytes;
+    this.bytesChunk = 0;
+    this.bytesAt = 0;
     this.large = large;
     this.nextLarge = 0;
     if (!overflow) return;
@@ -126,10 +119,9 @@ class TapeReader {
 
   /** Releases the memory of the strings before the next batch. */
   release() {
-    this.text = '';
-    this.moreTexts = NO_CHUNKS;
-    this.wide = EMPTY_CURSOR;
-    this.bytes = EMPTY_CURSOR;
+    this.narrow.load();
+    this.wide.load();
+    this.bytes = NO_CHUNKS;
     this.large = NO_CHUNKS;
     this.words = this.memory;
   }
@@ -148,7 +140,7 @@ class TapeReader {
     const kind = word & KIND_MASK;
     let payload = word >>> KIND_BITS;
     if (payload === PAYLOAD_ESCAPE) payload = this.words[this.at++];
-    if (kind === NARROW) return this.narrow(payload);
+    if (kind === NARROW) return this.narrow.take(payload);
     if (kind === OK) return 'OK';
     if (kind === INTEGER) return payload;
     if (kind === NIL) return null;
@@ -165,7 +157,7 @@ class TapeReader {
       case ARRAY:
         return this.array(payload);
       case WIDE:
-        return this.wideText(payload);
+        return this.wide.take(payload);
       case INTEGER64:
         return this.integer64();
       case LARGE:
@@ -206,46 +198,21 @@ class TapeReader {
     return object;
   }
 
-  /** @param {number} length */
-  narrow(length) {
-    if (length === 0) return '';
-    const { text } = this;
-    // The string fills the whole chunk.
-    if (length === text.length && this.textAt === 0) {
-      this.textAt = length;
-      return text;
-    }
-    if (this.textAt === text.length) return this.nextChunk(length);
-    const start = this.textAt;
-    this.textAt = start + length;
-    return text.substring(start, this.textAt);
-  }
-
-  /**
-   * @param {number} length
-   * @returns {string}
-   */
-  nextChunk(length) {
-    this.text = this.moreTexts[this.nextText++];
-    this.textAt = 0;
-    return this.narrow(length);
-  }
-
-  /** @param {number} length */
-  wideText(length) {
-    return length === 0 ? '' : take(this.wide, length, (chunk, from, to) => chunk.substring(from, to));
-  }
-
   /**
    * @param {number} length
    * @returns {Buffer}
    */
   rawBytes(length) {
     if (length === 0) return Buffer.alloc(0);
+    if (this.bytesAt === this.bytes[this.bytesChunk].length) {
+      this.bytesChunk++;
+      this.bytesAt = 0;
+    }
+    const chunk = this.bytes[this.bytesChunk];
+    const start = this.bytesAt;
+    this.bytesAt += length;
     // The value is copied unless it fills the chunk, because a view would keep the whole chunk in memory.
-    return take(this.bytes, length, (chunk, from, to) =>
-      to - from === chunk.length ? chunk : Buffer.from(chunk.subarray(from, to))
-    );
+    return length === chunk.length ? chunk : Buffer.from(chunk.subarray(start, this.bytesAt));
   }
 
   integer64() {
@@ -289,21 +256,6 @@ class TapeReader {
   finishMap(flat) {
     return flat;
   }
-}
-
-/**
- * @param {Cursor} cursor
- * @param {number} length
- * @param {(chunk: any, from: number, to: number) => any} slice
- */
-function take(cursor, length, slice) {
-  if (cursor.at === cursor.chunk.length) {
-    cursor.chunk = cursor.chunks[cursor.index++];
-    cursor.at = 0;
-  }
-  const from = cursor.at;
-  cursor.at += length;
-  return slice(cursor.chunk, from, cursor.at);
 }
 
 /**
