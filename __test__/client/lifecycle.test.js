@@ -93,6 +93,16 @@ describe('the lifecycle of a client', () => {
     await assert.rejects(popped, { code: 'ERR_REDIS_CLOSED' });
   });
 
+  it('quit() does not take the heartbeats of a second connection for progress', {
+    timeout: 30_000
+  }, async () => {
+    const client = connected({ heartbeatInterval: 100 });
+    const blocked = assert.rejects(client.blpop('none', 0), { code: 'ERR_REDIS_CLOSED' });
+    await client.set('beside', 1);
+    assert.equal(await client.quit(), 'OK');
+    await blocked;
+  });
+
   it('quit() keeps reconnecting for queued commands, and emits ready', async () => {
     const own = await startRedis();
     const asked = new EventEmitter();

@@ -27,24 +27,40 @@ async function quitGracefully(core) {
 }
 
 /**
- * Waits until `reply` has settled or the server has been silent for CLOSE_TIMEOUT_MS. The first connection
- * attempt is always awaited.
+ * Waits until `reply` has settled, or until the application's commands have made no progress for
+ * CLOSE_TIMEOUT_MS. The first connection attempt is always awaited.
  * @param {Core} core
  * @param {Promise<unknown>} reply
  */
 async function waitWhileProgressing(core, reply) {
   const yes = () => true;
   const settled = reply.then(yes, yes);
-  const progress = () =>
-    [core.node, ...core.connections.map(({ native }) => native.health().receivedBytes)].join();
   for (;;) {
-    const before = progress();
+    const { node } = core;
+    const checks = core.connections.map(watchProgress);
     // The timer must not keep the process alive after the connection has ended.
     const timeout = new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref());
     if (await Promise.race([settled, timeout])) return;
     const isFirstAttempt = core.node === '' && core.lastError === undefined;
-    if (progress() === before && !isFirstAttempt) return;
+    if (!isFirstAttempt && core.node === node && !checks.some((hasProgressed) => hasProgressed())) return;
   }
+}
+
+/**
+ * Received data is progress only if commands wait for it. An idle connection gets the replies to heartbeats
+ * without end, and a blocking command gets refusals, for which it has no deadline.
+ * @param {import('../connection/connection').Connection} connection
+ * @returns {() => boolean} tells whether the connection has made progress since this call
+ */
+function watchProgress(connection) {
+  const { hasPendingRequests, native } = connection;
+  const before = native.health();
+  return () => {
+    const { receivedBytes, refused, oldest } = native.health();
+    const isOnlyRefused = oldest === 0 && refused > before.refused;
+    const isAwaited = hasPendingRequests || connection.hasPendingRequests;
+    return isAwaited && receivedBytes > before.receivedBytes && !isOnlyRefused;
+  };
 }
 
 module.exports = { quitGracefully };
