@@ -315,7 +315,7 @@ class Connection {
     const isNewConnection = reader.notices > 0 && this.notices.some(({ kind }) => kind === 'ready');
     if (isNewConnection) this.pushes.pause();
     try {
-      while (reader.hasMore) this.readReply(reader.nextId());
+      while (reader.hasMore) this.readReply(reader.nextId(), isNewConnection);
     } catch (error) {
       this.rejectAllAsInternal(/** @type {Error} */ (error));
     }
@@ -372,8 +372,11 @@ class Connection {
     this.reader.at = this.reader.end;
   }
 
-  /** @param {number} id */
-  readReply(id) {
+  /**
+   * @param {number} id
+   * @param {boolean} isNewConnection
+   */
+  readReply(id, isNewConnection) {
     const { reader } = this;
     const pending = this.pending.get(id);
     const value = reader.value();
@@ -386,7 +389,9 @@ class Connection {
     // The entry is removed only after decoding, so that `rejectAllAsInternal` still finds it if decoding
     // fails.
     this.pending.take(id);
-    if (this.pushes.isBusy) this.pushes.push(() => this.settle(pending, values ?? value));
+    // The errors of a lost connection precede `ready`, which tells applications that the errors are over.
+    const mustWait = this.pushes.isBusy && !(isNewConnection && value instanceof NativeFailure);
+    if (mustWait) this.pushes.push(() => this.settle(pending, values ?? value));
     else this.settle(pending, values ?? value);
   }
 

@@ -8,6 +8,7 @@ use crate::connection::{Connection, Replication, same_server};
 use crate::contain::contain_task;
 use crate::dispatcher::Dispatcher;
 use crate::error::Error;
+use crate::outbox::Notice;
 use crate::session::actions::Purpose;
 use crate::session::connect::connect;
 use crate::session::drain::Drain;
@@ -30,6 +31,8 @@ pub(super) struct Replacing {
     next: Generation,
     reason: String,
     task: JoinHandle<()>,
+    /// Tells the application of the next connection, after the errors of the previous one.
+    ready: Option<Notice>,
 }
 
 impl Driver {
@@ -100,7 +103,7 @@ impl Driver {
             }
             client.send_input(Input::Drained);
         });
-        self.replacing = Some(Replacing { next, reason, task });
+        self.replacing = Some(Replacing { next, reason, task, ready: None });
     }
 
     fn prepare_drain(&mut self) {
@@ -111,8 +114,19 @@ impl Driver {
     }
 
     pub(super) fn attach_after_drain(&mut self) {
-        if let Some(Replacing { next, reason, .. }) = self.replacing.take() {
+        if let Some(Replacing { next, reason, ready, .. }) = self.replacing.take() {
             self.attach(next, &reason);
+            if let Some(ready) = ready {
+                self.client.outbox.notify(ready);
+            }
+        }
+    }
+
+    /// Notifies the application of the next connection once it is attached.
+    pub(super) fn notify_ready(&mut self, ready: Notice) {
+        match &mut self.replacing {
+            Some(replacing) => replacing.ready = Some(ready),
+            None => self.client.outbox.notify(ready),
         }
     }
 

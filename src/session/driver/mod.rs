@@ -179,6 +179,7 @@ impl Driver {
                 self.reports.failover = Some(report);
                 self.report();
             }
+            Action::Notify(ready @ Notice::Ready(_)) => self.notify_ready(ready),
             Action::Notify(notice) => self.client.outbox.notify(notice),
             Action::End => self.end(),
         }
