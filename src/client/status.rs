@@ -28,8 +28,8 @@ impl ExecutionStatus {
             return;
         }
         let transaction = flags.contains(Flags::TRANSACTION);
-        if !transaction && missing != request.replies && flags.contains(Flags::WRITE) {
-            // The first command of the group was executed.
+        if !transaction && missing > 1 && flags.contains(Flags::WRITE) {
+            // This is the marker before the application's `WAIT`, and only the reply to that counts.
             return;
         }
         if let Some(kind) = refusal(text, flags.contains(Flags::SCRIPT) && !transaction) {
