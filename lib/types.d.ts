@@ -49,6 +49,7 @@ export interface Native {
   expire(): void;
   submit(count: number): void;
   submitLarge(parts: (string | Uint8Array)[]): void;
+  decide(id: number, isUnchanged: boolean): boolean;
   drain(): Texts;
   fieldsOfShape(number: number): string[];
   takeNotices(): Notice[];

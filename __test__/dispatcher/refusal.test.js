@@ -8,6 +8,7 @@ const { after, afterEach, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientMaker } = require('../support/client-maker');
 const { pollUntil } = require('../support/poll-until');
+const { answering, startServer } = require('../support/scripted-server');
 
 describe('an error reply that means that the command was not executed', () => {
   const { create, disconnectAll } = clientMaker();
@@ -126,6 +127,53 @@ describe('an error reply that means that the command was not executed', () => {
     const refused = assert.rejects(client.set('k', 'older'), { code: 'NOREPLICAS' });
     await Promise.all([refused, client.config('SET', 'min-replicas-to-write', 0), client.set('k', 'newer')]);
     assert.equal(await client.get('k'), 'newer');
+  });
+
+  it('is returned if a later AUTH was executed, because the retry would have another user', async () => {
+    await server.cli('ACL', 'SETUSER', 'other', 'on', '>secret', '~*', '+@all');
+    const client = connect();
+    await client.ping();
+    await demandReplicas(5);
+    const refused = assert.rejects(client.set('k', 'v'), { code: 'NOREPLICAS' });
+    const loggedIn = client.auth('other', 'secret');
+    await pollUntil(() => client.health().refused > 0);
+    await demandReplicas(0);
+    await Promise.all([refused, loggedIn]);
+    assert.equal(await client.get('k'), null);
+  });
+
+  it('does not delay a transaction of independent reads', async () => {
+    await demandReplicas(1);
+    const client = connect();
+    const write = client.set('k', 'v');
+    await pollUntil(() => client.health().refused > 0);
+    assert.deepEqual((await client.multi().get('other').ping().exec()).flat(), [null, null, null, 'PONG']);
+    await demandReplicas(0);
+    assert.equal(await write, 'OK');
+  });
+
+  it('does not decide the result of wait() if it refuses the marker before it', async () => {
+    await server.cli('ACL', 'SETUSER', 'no-channels', 'on', '>secret', '~*', 'resetchannels', '+@all');
+    const client = connect({ username: 'no-channels', password: 'secret', commandDeadline: 1000 });
+    await Promise.all([client.blpop('jobs', 0.2), client.set('k', 'v')]);
+    await demandReplicas(1);
+    assert.equal(await client.wait(1, 100), 0);
+  });
+
+  it('gives one result to a SUBSCRIBE of several channels', async (t) => {
+    // Redis accepts SUBSCRIBE while it loads its data, but other servers need not.
+    const refusing = await startServer(
+      answering(([name, key]) => (name === 'subscribe' ? new Error('LOADING the data') : Number(key) || null))
+    );
+    t.after(() => refusing.stop());
+    const client = create({ port: refusing.port });
+    await client.ping();
+    const subscribed = assert.rejects(client.withOptions({ deadline: 300 }).subscribe('a', 'b'), {
+      code: 'LOADING'
+    });
+    const keys = Array.from({ length: 30 }, (_, i) => i + 1);
+    assert.deepEqual(await Promise.all(keys.map((key) => client.incr(key))), keys);
+    await subscribed;
   });
 
   it('keeps WATCH behind a held transaction, whose EXEC would end it', async () => {

@@ -96,4 +96,4 @@ function asSentinel({ master, about = {}, replicas = [], sentinels = [] }) {
   });
 }
 
-module.exports = { asSentinel, startServer };
+module.exports = { answering, asSentinel, startServer };

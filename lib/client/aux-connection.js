@@ -20,9 +20,12 @@ const { DEFAULT_DEADLINES_MS } = require('../options');
 
 /**
  * A request holds everything that is needed to send it later, or on another connection.
- * @typedef {{pending: import('../connection/pending').Pending, commands:
- *   import('../connection/encode').Argument[][], flags: number, timeout: number, since: number, database:
- *   number, timer?: NodeJS.Timeout}} Request
+ * @typedef {object} Request
+ * @property {import('../connection/pending').Pending} pending
+ * @property {import('../connection/connection').Group} group
+ * @property {number} since when its timeout began
+ * @property {number} database
+ * @property {NodeJS.Timeout} [timer]
  */
 
 /** A request fails with one of these codes when no connection could be made for it. */
@@ -131,23 +134,24 @@ class AuxConnection extends Connection {
    * @type {Connection['request']}
    */
   request(name, args, flags, timeout) {
-    return this.requestGroup(name, [args], flags, timeout);
+    return this.requestGroup({ name, commands: [args], flags, timeout });
   }
 
   /**
    * @override
    * @type {Connection['submit']}
    */
-  submit(pending, commands, flags, timeout) {
+  submit(pending, group) {
     const { core, state } = this;
+    const { flags, timeout } = group;
     const { database } = this.hasSelected ? core : this;
     if (flags & SELECT) this.hasSelected = true;
     // The clock is read only once for each batch, to save time.
     if (this.batch.size === 0) this.now = performance.now();
     /** @type {Request} */
-    const request = { pending, commands, flags, timeout, database, since: this.limit?.start ?? this.now };
+    const request = { pending, group, database, since: this.limit?.start ?? this.now };
     pending.request = request;
-    if (state === 'open' || state === 'closed') return super.submit(pending, commands, flags, timeout);
+    if (state === 'open' || state === 'closed') return super.submit(pending, group);
     this.held.add(request);
     if (state === 'failed') return this.moveRequestsToMain();
     updateReference(this);
@@ -176,10 +180,11 @@ class AuxConnection extends Connection {
     this.held.clear();
     for (const request of requests) {
       clearTimeout(request.timer);
-      if (this.limit) request.commands = [this.limit.args()];
+      if (this.limit) request.group = { ...request.group, commands: [this.limit.args()] };
       // The server starts the timeout of a blocking command when the command arrives.
-      if (request.flags & BLOCKING && this.core.isConnected) continue;
-      request.timeout = Math.max(1, Math.ceil(request.timeout - (now - request.since)));
+      if (request.group.flags & BLOCKING && this.core.isConnected) continue;
+      const timeout = Math.max(1, Math.ceil(request.group.timeout - (now - request.since)));
+      request.group = { ...request.group, timeout };
       request.since = now;
     }
     return requests;
@@ -191,7 +196,7 @@ class AuxConnection extends Connection {
    */
   submitHeld(state) {
     this.state = state;
-    for (const one of this.takeRequests()) super.submit(one.pending, one.commands, one.flags, one.timeout);
+    for (const one of this.takeRequests()) super.submit(one.pending, one.group);
   }
 
   /**
@@ -210,7 +215,7 @@ class AuxConnection extends Connection {
     };
     for (const one of this.takeRequests()) {
       select(one.database);
-      connection.submit(one.pending, one.commands, one.flags, one.timeout);
+      connection.submit(one.pending, one.group);
     }
     select(current);
   }
@@ -234,12 +239,13 @@ class AuxConnection extends Connection {
    */
   fail(pending, error) {
     const { request } = pending;
+    const { flags } = request.group;
     const isConnectFailure = CONNECT_FAILURES.has(error.code);
     if (isConnectFailure && this.core.connection.native.health().node) this.fallBackToMain();
     const isReturned = this.state === 'failing' && (isConnectFailure || error.code === 'ERR_REDIS_CLOSED');
-    const canResend = () => error.executed === 'no' || (request.flags & (IDEMPOTENT | BLOCKING_POP)) !== 0;
+    const canResend = () => error.executed === 'no' || (flags & (IDEMPOTENT | BLOCKING_POP)) !== 0;
     // The token of a waiting AUTH may be older than the one that the main connection has.
-    if (isReturned && canResend() && !('reply' in error) && !(request.flags & RENEWS_LOGIN))
+    if (isReturned && canResend() && !('reply' in error) && !(flags & RENEWS_LOGIN))
       this.returned.push(request);
     else super.fail(pending, error, this.core.isClosing ? this.core.connection.ended : this.ended);
   }

@@ -109,8 +109,8 @@ class BlockingRedirect {
   }
 
   /** @type {Connection['requestGroup']} */
-  requestGroup(...group) {
-    return this.connection().requestGroup(...group);
+  requestGroup(group) {
+    return this.connection().requestGroup(group);
   }
 
   /** @returns {Connection} the connection for the next non-blocking command */

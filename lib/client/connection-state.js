@@ -3,7 +3,14 @@
 // SELECT, AUTH and CLIENT TRACKING change the state of a connection. The client restores that state after a
 // reconnect.
 
-const { BYTES, MAX_DEADLINE_MS, IDEMPOTENT, SELECT, USER_TIMEOUT } = require('../commands/delivery');
+const {
+  BYTES,
+  CHANGES_USER,
+  MAX_DEADLINE_MS,
+  IDEMPOTENT,
+  SELECT,
+  USER_TIMEOUT
+} = require('../commands/delivery');
 const { RedisError } = require('../errors');
 const { changeTracking } = require('./tracking');
 
@@ -61,7 +68,7 @@ async function authenticate(core, { deadline }, _, args, flags) {
     core,
     'auth',
     args,
-    IDEMPOTENT | (flags & (BYTES | USER_TIMEOUT)),
+    IDEMPOTENT | CHANGES_USER | (flags & (BYTES | USER_TIMEOUT)),
     deadline
   );
   const [username, password] = args.length > 2 ? args.slice(1, 3).map(asText) : [undefined, asText(args[1])];

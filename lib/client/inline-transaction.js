@@ -61,8 +61,8 @@ class InlineTransaction {
    * Groups, such as other transactions, are sent at once.
    * @type {CommandSink['requestGroup']}
    */
-  requestGroup(...group) {
-    return (this.core.redirect ?? this.core.connection).requestGroup(...group);
+  requestGroup(group) {
+    return (this.core.redirect ?? this.core.connection).requestGroup(group);
   }
 }
 

@@ -43,8 +43,7 @@ function withFlagsForRole(core, sink) {
   return {
     allowedCommands: sink.allowedCommands,
     request: (name, args, flags, timeout) => sink.request(name, args, flagsForRole(core, flags), timeout),
-    requestGroup: (name, commands, flags, ...rest) =>
-      sink.requestGroup(name, commands, flagsForRole(core, flags), ...rest)
+    requestGroup: (group) => sink.requestGroup({ ...group, flags: flagsForRole(core, group.flags) })
   };
 }
 
@@ -89,7 +88,7 @@ function withReconnectOnError(core, sink) {
   };
   return {
     allowedCommands: sink.allowedCommands,
-    requestGroup: (...commands) => sink.requestGroup(...commands),
+    requestGroup: (group) => sink.requestGroup(group),
     request: (...command) => core.reportUnhandled(request(...command))
   };
 }

@@ -5,6 +5,7 @@
 const {
   BYTES,
   IDEMPOTENT,
+  KEYLESS,
   NAMES_KEYS,
   ONE_KEY,
   REPLAYABLE,
@@ -208,7 +209,7 @@ function toTransactionRequest(queue, unsafe) {
       const commandFlags = script ? script.flags : flagsInTransaction(name, args);
       if (!(commandFlags & IDEMPOTENT)) flags &= ~IDEMPOTENT;
       if (!(commandFlags & REPLAYABLE)) flags &= ~REPLAYABLE;
-      if (!(commandFlags & NAMES_KEYS)) flags &= ~(NAMES_KEYS | ONE_KEY);
+      if (!(commandFlags & (NAMES_KEYS | KEYLESS))) flags &= ~(NAMES_KEYS | ONE_KEY);
       if (!(commandFlags & ONE_KEY) && args.length > 2) flags &= ~ONE_KEY;
       if (commandFlags & WRITE) flags |= WRITE;
     }

@@ -71,12 +71,12 @@ async function sendReadGroup(client, reads, unsafe) {
   try {
     const { core, retry, commandFlags, deadline } = stateOf(client);
     const flags = withRetry(routeOf(name).flags & ~(unsafe?.has(reads[0]) ? IDEMPOTENT : 0), retry);
-    const replies = await core.sink.requestGroup(
+    const replies = await core.sink.requestGroup({
       name,
-      reads.map(({ args }) => args),
-      flags | replyFlags(name, asBytes) | commandFlags,
-      deadline
-    );
+      commands: reads.map(({ args }) => args),
+      flags: flags | replyFlags(name, asBytes) | commandFlags,
+      timeout: deadline
+    });
     return replies.map((reply, i) =>
       reply instanceof ReplyError
         ? [withCommandName(reply, /** @type {string} */ (reads[i].args[0]))]

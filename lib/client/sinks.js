@@ -51,7 +51,7 @@ function rejectingSink(core, reason, when = Promise.resolve()) {
   };
   return {
     request: (name) => reject(name, 1),
-    requestGroup: (name, commands) => reject(name, commands.length),
+    requestGroup: ({ name, commands }) => reject(name, commands.length),
     allowedCommands: QUIT
   };
 }
@@ -67,7 +67,7 @@ function lazyConnectSink(core) {
   };
   return {
     request: (...one) => opened().request(...one),
-    requestGroup: (...all) => opened().requestGroup(...all)
+    requestGroup: (group) => opened().requestGroup(group)
   };
 }
 

@@ -189,8 +189,7 @@ class Tracking {
         });
         return this.#core.reportUnhandled(reply);
       },
-      requestGroup: (name, commands, flags, timeout) =>
-        this.#send(name, commands, () => sink.requestGroup(name, commands, flags, timeout))
+      requestGroup: (group) => this.#send(group.name, group.commands, () => sink.requestGroup(group))
     };
   }
 

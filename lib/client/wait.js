@@ -1,5 +1,6 @@
 'use strict';
 
+const { performance } = require('../clock');
 const { BLOCKING } = require('../commands/delivery');
 const { CommandError, ReplyError, withCommandName } = require('../errors');
 const { blockingDeadline, canBlockMain, sendBlocking } = require('./blocking');
@@ -28,13 +29,25 @@ const KEY_MARKER = [
  * @type {import('./routes').Handler}
  */
 async function waitForReplicas(core, handle, name, args, flags) {
+  const timeout = Number(String(args[args.length - 1]));
   // `blockingTimeout` does not apply, because WAIT has no null reply that could stand for a timeout.
-  const deadline = blockingDeadline(core, handle, Number(String(args[args.length - 1])), {});
+  const deadline = blockingDeadline(core, handle, timeout, {});
   const { node } = core;
-  const sendWait = async (/** @type {Connection} */ connection, /** @type {string[][]} */ marker) =>
-    marker.length === 0
-      ? [await connection.request(name, args, flags | BLOCKING, deadline)]
-      : connection.requestGroup(name, [...marker, args], flags | BLOCKING, deadline);
+  /** @type {number | undefined} */
+  let start;
+  // If a marker fails, WAIT is sent again with the rest of its timeout.
+  const nextCommand = () => {
+    const now = performance.now();
+    start ??= now;
+    if (start === now || !(timeout > 0)) return args;
+    return args.with(-1, String(Math.max(1, Math.ceil(start + timeout - now))));
+  };
+  const sendWait = async (/** @type {Connection} */ connection, /** @type {string[][]} */ marker) => {
+    const commands = [...marker, nextCommand()];
+    return marker.length === 0
+      ? [await connection.request(name, commands[0], flags | BLOCKING, deadline)]
+      : connection.requestGroup({ name, commands, flags: flags | BLOCKING, timeout: deadline });
+  };
   const waitAfter = (/** @type {string[][]} */ marker) =>
     canBlockMain(core)
       ? sendBlocking(core, () => sendWait(core.connection, core.auxPool.hasConnected ? marker : []))
@@ -42,12 +55,14 @@ async function waitForReplicas(core, handle, name, args, flags) {
           const auxReplies = await sendWait(aux, marker);
           return aux.node === node || node === '' ? auxReplies : [undefined];
         });
-  const isDenied = (/** @type {any[]} */ [first]) => first?.code === 'NOPERM';
   let replies = await waitAfter(MESSAGE_MARKER);
-  if (isDenied(replies)) replies = await waitAfter(KEY_MARKER);
-  // Without a marker, WAIT uses the connection that has most likely carried the writes, and it delays other
-  // commands.
-  if (isDenied(replies)) replies = await sendWait(core.activeConnection ?? core.connection, []);
+  if (replies[0]?.code === 'NOPERM') {
+    replies = await waitAfter(KEY_MARKER);
+    // Without a marker, WAIT uses the connection that has most likely carried the writes, and it delays other
+    // commands.
+    if (replies[0] instanceof ReplyError)
+      replies = await sendWait(core.activeConnection ?? core.connection, []);
+  }
   const reply = replies[replies.length - 1];
   if (reply instanceof ReplyError) throw withCommandName(reply, name);
   if (reply !== undefined && (node === '' || core.node === node)) return reply;

@@ -1,12 +1,22 @@
 'use strict';
 
 const { clearTimeout, performance, setTimeout } = require('../clock');
-const { IDEMPOTENT, INTERRUPTS_WATCH, UNWATCH, WATCH } = require('../commands/delivery');
+const {
+  IDEMPOTENT,
+  INTERRUPTS_WATCH,
+  NAMES_KEYS,
+  NO_DATA,
+  TRANSACTION,
+  UNWATCH,
+  USER_TIMEOUT,
+  WATCH,
+  WRITE
+} = require('../commands/delivery');
 const { keyPositions } = require('../commands/key-positions');
-const { EMPTY_TRANSACTION, flagsOfEmpty } = require('../connection/backlog');
 const { bytesOf } = require('../connection/encode');
 const { MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../connection/durations');
 const { ExecResults } = require('./exec-results');
+const { WatchClock } = require('./watch-clock');
 
 /** @typedef {import('./core').Core} Core */
 /** @typedef {import('../connection/encode').Argument} Argument */
@@ -29,6 +39,19 @@ const CONSUMED_WATCH_TIMEOUTS = 3;
 const STALE_WATCH_FRACTION = 0.9;
 /** The server runs commands of other clients while it reads a larger transaction, and no key is watched then. */
 const MAX_UNWATCHED_LENGTH = 4096;
+
+/**
+ * @param {number} flags of a request
+ * @param {number} timeout
+ * @returns {import('../connection/connection').Group} an empty transaction that is held whenever that request
+ *   is. It clears the watches of the connection, and its reply tells whether a watched key has changed
+ */
+const emptyTransaction = (flags, timeout) => ({
+  name: 'exec',
+  commands: [['multi'], ['exec']],
+  flags: TRANSACTION | NO_DATA | (flags & (WRITE | IDEMPOTENT | USER_TIMEOUT)),
+  timeout
+});
 
 /**
  * A key that callers have watched without having sent their transactions yet. Callers cannot be told apart,
@@ -68,6 +91,10 @@ class WatchedKey {
  *
  * Every command is queued when its caller asks for it, and none is sent twice. So the order of calls is kept,
  * and only a helper's transaction can come between a WATCH and the next transaction of the application.
+ *
+ * A transaction waits in the addon for the results of the EXEC commands since its WATCH. A later WATCH may pass
+ * it, so that reads need not wait. While a transaction waits, each EXEC and UNWATCH is therefore followed by a
+ * request to which the addon can add keys (src/dispatcher/watched_keys.rs).
  */
 class Watches {
   /** @param {Core} core */
@@ -85,6 +112,7 @@ class Watches {
      */
     this.openSince = undefined;
     this.results = new ExecResults();
+    this.clock = new WatchClock();
     /**
      * Identifies the last WATCH, unless the server is known to watch no key.
      * @type {object | undefined}
@@ -121,18 +149,26 @@ class Watches {
   async watch(keys, flags, deadline) {
     const start = performance.now();
     const names = keys.map(bytesOf);
+    const since = this.results.beforeNextWatch;
     const watched = names.map((name, i) => {
-      const entry = this.keys.get(name) ?? new WatchedKey(keys[i], this.results.count);
+      const entry = this.keys.get(name) ?? new WatchedKey(keys[i], since);
       this.keys.set(name, entry);
-      entry.watchTimes.push(start);
+      entry.watchTimes.push(this.clock.now());
       entry.keyGroup = names.join();
       entry.maybeConsumed = false;
       return entry;
     });
-    this.openSince ??= this.results.count;
+    this.openSince ??= since;
     this.serverWatch = {};
     try {
-      const reply = await this.core.sink.request('watch', ['watch', ...keys], WATCH | flags, deadline);
+      const request = this.core.sink.request(
+        'watch',
+        ['watch', ...keys],
+        WATCH | NAMES_KEYS | flags,
+        deadline
+      );
+      this.clock.observe(request);
+      const reply = await request;
       const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
       this.timeout = Math.max(MIN_WATCH_TIMEOUT_MS, ROUND_TRIPS_BEFORE_EXEC * roundTrip);
       return reply;
@@ -147,14 +183,20 @@ class Watches {
    * @param {number} deadline
    */
   unwatch(flags, deadline) {
-    const reply = this.core.sink.request('unwatch', ['unwatch'], IDEMPOTENT | UNWATCH | flags, deadline);
+    const { sink } = this.core;
+    // A WATCH that passes this command must not lose a change.
+    const check =
+      this.results.isAwaited && sink.requestGroup(emptyTransaction(IDEMPOTENT, this.core.deadline));
+    const unwatchFlags = IDEMPOTENT | UNWATCH | (check ? INTERRUPTS_WATCH : 0) | flags;
+    const reply = sink.request('unwatch', ['unwatch'], unwatchFlags, deadline);
     const open = [...this.keys.values()].filter(({ maybeConsumed }) => !maybeConsumed);
     // UNWATCH can be attributed to a caller only if all callers have watched the same keys.
     if (open.every(({ keyGroup }) => keyGroup === open[0].keyGroup))
       for (const entry of open) this.releaseWatch(entry);
     this.openSince = undefined;
     this.serverWatch = undefined;
-    this.rewatch();
+    if (check) this.restoreAfter(check);
+    else this.rewatch().isWatched.then((isWatched) => isWatched || this.lose());
     return reply;
   }
 
@@ -165,9 +207,9 @@ class Watches {
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
     if (!this.serverWatch && !this.isActive && (isHelper || this.openSince === undefined))
-      return this.core.sink.requestGroup('exec', commands, flags, deadline);
+      return this.core.sink.requestGroup({ name: 'exec', commands, flags, timeout: deadline });
     // A watch expires some time after a transaction that would have cleared it in ioredis.
-    const recently = performance.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
+    const recently = this.clock.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
     for (const [name, { maybeConsumed, invalidated, watchTimes }] of this.keys)
       if (maybeConsumed && !invalidated && watchTimes[watchTimes.length - 1] < recently)
         this.keys.delete(name);
@@ -187,10 +229,15 @@ class Watches {
    */
   sendPlain({ commands, flags, deadline }, used) {
     const { sink } = this.core;
-    const check = sink.requestGroup('exec', EMPTY_TRANSACTION, flagsOfEmpty(flags), deadline);
+    const check = sink.requestGroup(emptyTransaction(flags, deadline));
     // The addon reports a conflict without sending the empty transaction if it doubts the watches.
     this.clearServerWatch(INTERRUPTS_WATCH);
-    const replies = sink.requestGroup('exec', commands, flags | INTERRUPTS_WATCH, deadline);
+    const replies = sink.requestGroup({
+      name: 'exec',
+      commands,
+      flags: flags | INTERRUPTS_WATCH,
+      timeout: deadline
+    });
     const length = commands.flat().reduce((sum, argument) => sum + argument.length, 0);
     this.markChanged(length > MAX_UNWATCHED_LENGTH ? [...this.keys.values()] : used);
     this.restoreAfter(check);
@@ -208,14 +255,18 @@ class Watches {
     const since = used.reduce((first, entry) => Math.min(first, entry.since), this.openSince ?? Infinity);
     const isUnchanged = used.every(({ invalidated }) => !invalidated) && this.results.areUnchanged(since);
     this.openSince = undefined;
+    const condition = typeof isUnchanged === 'boolean' ? undefined : isUnchanged;
     // The transaction is sent first, because the sink may change to another connection once nothing is
     // watched.
-    const condition = isUnchanged === true ? undefined : Promise.resolve(isUnchanged);
-    const reply = this.core.sink.requestGroup('exec', commands, flags, deadline, condition);
+    const reply = this.core.sink.requestGroup(
+      isUnchanged
+        ? { name: 'exec', commands, flags, timeout: deadline, condition }
+        : emptyTransaction(flags, deadline)
+    );
     for (const entry of used) this.releaseWatch(entry);
     this.restoreAfter(reply);
     const replies = await reply;
-    if (replies.at(-1) !== null && (await isUnchanged)) return replies;
+    if (replies.at(-1) !== null && (condition?.isMet ?? isUnchanged)) return replies;
     // The conflict is reported only when all callers that read the old value have sent their transactions.
     // Otherwise this caller's next attempt could not be distinguished from theirs.
     const othersHaveSent = Promise.all(used.map((entry) => entry.invalidated));
@@ -225,25 +276,24 @@ class Watches {
   }
 
   /**
-   * Watches the remaining keys again after an EXEC, and invalidates them unless that EXEC succeeds. The server
-   * does not report which key has changed.
+   * Watches the remaining keys again after an EXEC, and invalidates them unless both succeed. The server does
+   * not report which key has changed.
    * @param {Promise<any[]>} reply
    */
   restoreAfter(reply) {
     const { serverWatch } = this;
-    const others = this.rewatch();
-    const conclude = (/** @type {boolean} */ isUnchanged) => {
-      if (!isUnchanged) this.giveUp(others);
-      // Only this reply proves that the server has run the EXEC.
-      else if (this.serverWatch === serverWatch) this.serverWatch = undefined;
-      return isUnchanged;
-    };
-    this.results.add(
-      reply.then(
-        (replies) => conclude(Array.isArray(replies.at(-1))),
-        () => conclude(false)
-      )
+    const { others, isWatched } = this.rewatch();
+    const isOnlyForLaterKeys = others.length === 0 && this.results.isAwaited;
+    this.clock.observe(reply);
+    const isUnchanged = reply.then(
+      (replies) => Array.isArray(replies.at(-1)) && isWatched,
+      () => false
     );
+    this.results.add(isUnchanged, (result) => {
+      // Only this reply proves that the server has run the EXEC.
+      if (result && this.serverWatch === serverWatch) this.serverWatch = undefined;
+      if (!result || isOnlyForLaterKeys) this.giveUp(others);
+    });
   }
 
   /**
@@ -254,7 +304,7 @@ class Watches {
   giveUp(entries) {
     for (const entry of entries) this.invalidate(entry);
     const isNeeded = this.openSince !== undefined || [...this.keys.values()].some((it) => !it.invalidated);
-    if (this.serverWatch && !isNeeded) this.clearServerWatch();
+    if (this.serverWatch && !isNeeded && !this.results.isAwaited) this.clearServerWatch();
   }
 
   clearServerWatch(flags = 0) {
@@ -264,24 +314,30 @@ class Watches {
 
   /**
    * Sends WATCH for the keys that callers still need.
-   * @returns {WatchedKey[]}
+   * @returns {{others: WatchedKey[], isWatched: Promise<boolean>}}
    */
   rewatch() {
     const others = [...this.keys.values()].filter(({ invalidated }) => invalidated === undefined);
-    if (others.length === 0) return others;
+    const keys = others.map(({ key }) => key);
+    if (keys.length === 0 && !this.results.isAwaited) return { others, isWatched: Promise.resolve(true) };
     this.serverWatch = {};
-    this.send(['watch', ...others.map(({ key }) => key)], WATCH | INTERRUPTS_WATCH);
-    return others;
+    // WATCH needs a key. UNWATCH has no effect here, and the addon replaces it if it adds keys.
+    const isWatched = this.send(keys.length > 0 ? ['watch', ...keys] : ['unwatch'], WATCH | INTERRUPTS_WATCH);
+    return { others, isWatched };
   }
 
   /**
    * @param {[string, ...Argument[]]} command
    * @param {number} flags
+   * @returns {Promise<boolean>} whether the command has succeeded
    */
   send(command, flags) {
     const { deadline, sink } = this.core;
     // The command is sent as a group, so that an inline transaction does not collect it.
-    sink.requestGroup(command[0], [command], flags, deadline).catch(() => undefined);
+    return sink.requestGroup({ name: command[0], commands: [command], flags, timeout: deadline }).then(
+      () => true,
+      () => false
+    );
   }
 
   /**
@@ -314,7 +370,7 @@ class Watches {
     const name = bytesOf(entry.key);
     // The entry has expired, and a new one may have replaced it.
     if (this.keys.get(name) !== entry) return;
-    const recently = performance.now() - STALE_WATCH_FRACTION * this.timeout;
+    const recently = this.clock.now() - STALE_WATCH_FRACTION * this.timeout;
     entry.watchTimes = entry.watchTimes.filter((since) => since > recently);
     if (entry.watchTimes.length === 0) {
       this.keys.delete(name);

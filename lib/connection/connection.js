@@ -1,9 +1,8 @@
 'use strict';
 
-const { Backlog } = require('./backlog');
 const { Batch, CLOSED_BATCH } = require('./batch');
 const { clearTimeout, nextTick, performance, setTimeout } = require('../clock');
-const { IDEMPOTENT } = require('../commands/delivery');
+const { IDEMPOTENT, UNDECIDED } = require('../commands/delivery');
 const { RedisError, ReplyError, closedError, withCommandName } = require('../errors');
 const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
@@ -26,7 +25,19 @@ const tape = new Uint32Array(16 * 1024);
 /** The request ID that marks push messages on the tape. `src/client/inbox/push.rs` writes it. */
 const PUSH_MESSAGE_ID = 2 ** 32 - 1;
 
+/** An empty transaction has a reply to MULTI and one to EXEC. */
+const EMPTY_TRANSACTION_REPLIES = 2;
+
 /** @typedef {import('./pending').Pending} Pending */
+/**
+ * Commands that are sent as one request. A wrapper passes the whole record on, so that it cannot lose a part.
+ * @typedef {object} Group
+ * @property {string} name
+ * @property {import('./encode').Argument[][]} commands
+ * @property {number} flags
+ * @property {number} timeout
+ * @property {import('./condition').Condition} [condition] what a transaction waits for
+ */
 
 /**
  * Wraps one client of the addon, and settles the promises of its requests. The addon replaces the socket when
@@ -44,8 +55,6 @@ class Connection {
   constructor(options, onNotice, onUnhandled, metrics, main) {
     this.pending = new PendingTable();
     this.batch = new Batch((error) => this.abort(error));
-    /** @type {Backlog | undefined} */
-    this.backlog = undefined;
     /** With `waitReplicas`, the second half of a batch would wait for the WAIT of the first. */
     this.splitsBatches = !options.waitReplicas;
     this.onNotice = onNotice;
@@ -156,7 +165,6 @@ class Connection {
   settleBeforeExit(deadline) {
     const { batch, native, pending } = this;
     const settle = () => {
-      this.backlog?.release(Infinity);
       batch.flush();
       if (pending.size > 0) native.settleBeforeExit(Math.max(0, Math.round(deadline - performance.now())));
     };
@@ -216,7 +224,7 @@ class Connection {
     }
     const id = this.pending.add(pending);
     try {
-      (this.backlog ?? this.batch).addOne(id, args, flags, timeout, replies);
+      this.batch.addOne(id, args, flags, timeout, replies);
     } catch (error) {
       this.reject(this.pending.take(id), error);
     }
@@ -234,47 +242,48 @@ class Connection {
 
   /**
    * Sends commands as one request, and resolves to all their replies, including error replies.
-   * @param {string} name
-   * @param {import('./encode').Argument[][]} commands
-   * @param {number} flags
-   * @param {number} timeout
-   * @param {Promise<boolean>} [condition] a transaction and all later requests wait for this promise. If it
-   *   resolves to false, the transaction is sent without its commands
+   * @param {Group} group
    * @returns {Promise<any[]>}
    */
-  requestGroup(name, commands, flags, timeout, condition) {
+  requestGroup(group) {
     const promise = new Promise(capture);
+    const { name, commands, flags } = group;
     const { length } = commands;
     const spelling = length === 1 ? commands[0][0] : name;
-    const pending = newPending(
-      this,
-      name,
-      spelling,
-      length,
-      flags,
-      this.metrics.isObserved ? commands : undefined
-    );
-    pending.condition = condition;
-    this.submit(pending, commands, flags, timeout);
+    const observed = this.metrics.isObserved ? commands : undefined;
+    this.submit(newPending(this, name, spelling, length, flags, observed), group);
     return promise;
   }
 
   /**
-   * @type {(pending: Pending, commands: import('./encode').Argument[][], flags: number, timeout: number) =>
-   *   void}
+   * @param {Pending} pending
+   * @param {Group} group
    */
-  submit(pending, commands, flags, timeout) {
+  submit(pending, { commands, flags, timeout, condition }) {
     const id = this.pending.add(pending);
     try {
-      if (pending.condition === undefined) (this.backlog ?? this.batch).add(id, commands, flags, timeout);
-      else {
-        this.backlog ??= new Backlog(this);
-        this.backlog.addConditional(pending.condition, id, commands, flags, timeout);
-      }
+      this.batch.add(id, commands, condition === undefined ? flags : flags | UNDECIDED, timeout);
     } catch (error) {
       this.reject(this.pending.take(id), error);
     }
+    condition?.whenDecided((isMet) => this.decide(id, pending, isMet));
     if (!this.isReferenced) updateReference(this);
+  }
+
+  /**
+   * Lets the addon send a transaction that has waited for its condition, unless it has failed meanwhile.
+   * @param {number} id
+   * @param {Pending} pending
+   * @param {boolean} isMet
+   */
+  decide(id, pending, isMet) {
+    if (this.pending.get(id) !== pending) return;
+    this.batch.flush();
+    try {
+      if (this.native.decide(id, isMet)) pending.replies = EMPTY_TRANSACTION_REPLIES;
+    } catch (error) {
+      this.abort(/** @type {Error} */ (error));
+    }
   }
 
   get hasPendingRequests() {

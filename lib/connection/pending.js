@@ -18,7 +18,6 @@ const LIB_FOLDER = path.join(ROOT, 'lib') + path.sep;
  *   is set
  * @property {boolean} isInternal true for the client's own requests, which are left out of metrics and traces
  * @property {import('../metrics/trace').OnSettled | undefined} onSettled called before the promise is settled
- * @property {Promise<boolean> | undefined} condition what a transaction waits for before it is sent
  * @property {unknown} [request] what an auxiliary connection needs to move the request to the main one
  */
 
@@ -119,7 +118,6 @@ function newPending(connection, name, spelling, replies, flags, observed) {
     replies,
     origin: showFriendlyErrorStack ? new Error() : undefined,
     isInternal: isSendingInternal,
-    condition: undefined,
     // This comes last, because a tracing subscriber may send a command, which overwrites `captured`.
     onSettled:
       observed && !isSendingInternal ? observe(metrics, name, observed, (flags & BLOCKING) !== 0) : undefined

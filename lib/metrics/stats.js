@@ -14,7 +14,9 @@ function statsOf({ auxPool, connections: all, metrics, number, options, status }
     healths.reduce((n, one) => n + one[what], 0);
   const held = [...auxPool.all].flatMap((aux) => aux.waitingRequests);
   const now = performance.now();
-  const ages = held.filter(({ flags }) => !(flags & BLOCKING)).map(({ since }) => Math.floor(now - since));
+  const ages = held
+    .filter(({ group }) => !(group.flags & BLOCKING))
+    .map(({ since }) => Math.floor(now - since));
   const oldest = [...ages, ...healths.map((one) => one.oldest)].reduce((a, b) => Math.max(a, b));
   const totals = metrics.totals(healths);
   const { errors, connections, failovers, latency, submitted } = metrics;

@@ -168,6 +168,12 @@ impl NativeClient {
         self.exchange.submit_large(env, &parts)
     }
 
+    /// Releases a transaction that was submitted as undecided. Returns true if it is sent without its commands.
+    #[napi(catch_unwind)]
+    pub fn decide(&self, id: u32, is_unchanged: bool) -> bool {
+        self.session.client.decide(id, is_unchanged)
+    }
+
     /// Returns everything that is ready; see [`Exchange::drain`].
     #[napi(catch_unwind)]
     pub fn drain<'env>(&self, env: &'env Env) -> Result<Option<Unknown<'env>>> {

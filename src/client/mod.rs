@@ -180,6 +180,16 @@ impl Client {
         self.outbox.push(&mut rejected);
     }
 
+    /// Releases an undecided transaction. Returns true if it is sent without its commands.
+    pub fn decide(&self, id: u32, is_unchanged: bool) -> bool {
+        let mut tape = Tape::default();
+        let mut dispatcher = self.dispatcher();
+        let is_emptied = dispatcher.decide(id, is_unchanged, &mut tape);
+        flush_or_wait(&mut dispatcher);
+        self.outbox.push(&mut tape);
+        is_emptied
+    }
+
     /// Reads on the calling thread what has arrived. The runtime continues if there is more than JavaScript should
     /// process at once, and at the end of the connection.
     pub fn receive(&self) {
@@ -240,6 +250,9 @@ impl Client {
     /// Returns false at the timeout, and at once if there is no connection.
     pub fn settle_before_exit(&self, limit: Duration) -> bool {
         let until = Instant::now() + limit;
+        let mut conflicts = Tape::default();
+        self.dispatcher().drop_undecided(&mut conflicts);
+        self.outbox.push(&mut conflicts);
         loop {
             // The event loop has ended, so nobody waits for replies.
             self.outbox.discard_if_full();

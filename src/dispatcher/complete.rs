@@ -106,7 +106,7 @@ impl Dispatcher {
             }
             if let Some(ProbeReply { replication, arrived_separately, .. }) = probe_reply {
                 self.on_probe(sequence, &replication, arrived_separately);
-                released |= self.note_replicas(&replication);
+                released |= self.first_replicas.on_probe(&replication);
             }
         }
         self.queue_retries(tape);

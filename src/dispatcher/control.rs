@@ -1,5 +1,6 @@
 //! The methods by which the session inspects the dispatcher, stops a connection, and rejects waiting requests.
 
+use super::resend::push_conflict;
 use super::{Dispatcher, FailoverStatus, Flags, Gate, Queue, Retired};
 use crate::connection::Connection;
 use crate::outbox::failure;
@@ -114,10 +115,26 @@ impl Dispatcher {
 
     /// Stops holding writes for a master that may only be busy or lack replicas, because the client or the process ends.
     pub fn release_before_end(&mut self) {
-        self.group_commit.end_hold();
+        self.first_replicas.end_hold();
         if self.gate < Gate::Replaced {
             self.gate = Gate::Open;
         }
+    }
+
+    /// Applies JavaScript's decision about a transaction. See [`WatchedKeys::decide`](super::WatchedKeys::decide).
+    pub fn decide(&mut self, id: u32, is_unchanged: bool, tape: &mut Tape) -> bool {
+        self.watched.decide(&mut self.queue, id, is_unchanged, tape)
+    }
+
+    /// Ends the undecided transactions as conflicts, because the process exits and JavaScript decides no more.
+    pub fn drop_undecided(&mut self, tape: &mut Tape) {
+        self.queue.retain_waiting(|request| {
+            let is_undecided = request.flags.contains(Flags::UNDECIDED);
+            if is_undecided {
+                push_conflict(request, tape);
+            }
+            !is_undecided
+        });
     }
 
     /// Rejects all requests that are not in flight, because the client cannot connect.

@@ -104,9 +104,8 @@ impl Executed {
             let is_retried = is_missing || flags.is_repeatable() || helper_retries;
             return if is_retried { retry } else { OnNextNode::MaybeExecuted };
         }
-        if flags.intersects(Flags::SUBSCRIPTION | Flags::SELECT) {
-            // JavaScript restores only the subscriptions whose reply it has received, and the retries before a `SELECT`
-            // need the earlier database.
+        if flags.intersects(Flags::CHANGES_STATE) {
+            // The new connection lacks this change, and the retries before it need the earlier state.
             return OnNextNode::Retry;
         }
         let is_repeatable_read = flags.is_read() && flags.is_repeatable();

@@ -57,7 +57,11 @@ bitflags::bitflags! {
         /// The request is between an `EXEC` and the `WATCH` that restores the watches of other callers, or is that
         /// `WATCH`. If it has to wait, a key could change unnoticed.
         const INTERRUPTS_WATCH = 1 << 24;
-        /// The request may be sent although writes wait (`order.rs`). JavaScript cannot set this flag or the following
+        /// The request is a transaction that waits until JavaScript knows the results of earlier ones.
+        const UNDECIDED = 1 << 25;
+        /// The request is the application's `AUTH`, which changes the user of later commands.
+        const CHANGES_USER = 1 << 26;
+        /// The request may be sent although earlier ones wait (`order.rs`). JavaScript cannot set this flag or the following
         /// ones.
         const PASSES = 1 << 27;
         /// The write is being replayed, so no caller waits for its reply.
@@ -74,6 +78,17 @@ bitflags::bitflags! {
 impl Flags {
     /// The flags of requests that begin or end a `WATCH`.
     pub const AFFECTS_WATCH: Self = Self::WATCH.union(Self::UNWATCH).union(Self::TRANSACTION);
+
+    /// The flags of requests that need a certain state of the connection's watches, or leave one for later requests.
+    pub const USES_WATCH: Self = Self::WATCH
+        .union(Self::UNWATCH)
+        .union(Self::WATCHED)
+        .union(Self::INTERRUPTS_WATCH)
+        .union(Self::UNDECIDED);
+
+    /// The flags of requests whose effect on the connection is restored only after the caller has got the reply.
+    pub const CHANGES_STATE: Self =
+        Self::SELECT.union(Self::SUBSCRIPTION).union(Self::CHANGES_USER);
 
     /// Converts flags from JavaScript, and ignores the internal ones.
     pub fn from_js(bits: u32) -> Self {
@@ -97,17 +112,14 @@ impl Flags {
 
     /// True if the request changes neither data nor its connection.
     pub fn is_read(self) -> bool {
-        let of_connection =
-            Self::SELECT | Self::WATCH | Self::UNWATCH | Self::WATCHED | Self::SUBSCRIPTION;
-        !self.intersects(Self::WRITE | Self::INTERNAL | of_connection)
+        !self.intersects(Self::WRITE | Self::INTERNAL | Self::CHANGES_STATE | Self::USES_WATCH)
     }
 
-    /// True for a read whose keys show what it depends on. `EXEC` would end a `WATCH`, and a blocking command would
-    /// delay the requests that it passes.
+    /// True for a read whose keys show what it depends on. A blocking command would delay the requests that it passes.
     pub fn may_pass(self) -> bool {
         self.is_read()
             && self.intersects(Self::ONE_KEY | Self::NAMES_KEYS | Self::KEYLESS)
-            && !self.intersects(Self::TRANSACTION | Self::BLOCKING)
+            && !self.contains(Self::BLOCKING)
     }
 
     /// True if no caller waits for the reply.

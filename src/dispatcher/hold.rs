@@ -23,6 +23,8 @@ pub enum Hold {
     Withholding,
     GroupCommit,
     ReplySearch,
+    /// A watched transaction needs the result of an earlier `EXEC`.
+    EarlierExec,
 }
 
 impl Hold {
@@ -37,6 +39,7 @@ impl Hold {
                 | Self::Withholding
                 | Self::GroupCommit
                 | Self::ReplySearch
+                | Self::EarlierExec
         )
     }
 
@@ -63,6 +66,7 @@ impl Hold {
             Self::Withholding => "an earlier write may have to be sent to another master",
             Self::GroupCommit => "earlier writes wait for replicas",
             Self::ReplySearch => "the client looks for the reply that closed the connection",
+            Self::EarlierExec => "a watched transaction waits for the result of an earlier one",
         }
     }
 }
@@ -81,6 +85,7 @@ pub struct Admission {
     silence: Option<Silence>,
     was_paused: bool,
     is_withholding: bool,
+    has_undecided: bool,
     /// The last sequences that `waitReplicas` and the search for an oversized reply let be sent.
     end_of_group: u64,
     end_of_search: u64,
@@ -129,8 +134,10 @@ impl Admission {
             Some(Hold::Withholding)
         } else if sequence > self.end_of_group {
             Some(Hold::GroupCommit)
+        } else if sequence > self.end_of_search {
+            Some(Hold::ReplySearch)
         } else {
-            (sequence > self.end_of_search).then_some(Hold::ReplySearch)
+            (self.has_undecided && !flags.contains(Flags::PASSES)).then_some(Hold::EarlierExec)
         }
     }
 }
@@ -162,6 +169,7 @@ impl Dispatcher {
             silence: active.and_then(|it| it.silence),
             was_paused: self.was_paused,
             is_withholding: !self.queue.withheld().is_empty() && self.withholds_replies(),
+            has_undecided: self.queue.has_undecided(),
             end_of_group: self.end_of_group(),
             end_of_search: self.reply_search.as_ref().map_or(u64::MAX, OversizedReplySearch::last),
         }
@@ -169,16 +177,21 @@ impl Dispatcher {
 
     /// Why writes wait while independent requests pass them (`order.rs`).
     pub(super) fn hold_of_writes(&self) -> Option<Hold> {
-        if self.group_commit.holds_writes() {
+        if self.first_replicas.holds_writes() {
             Some(Hold::FirstReplicas)
         } else {
             self.refusals.holds_writes().then_some(Hold::Refused)
         }
     }
 
+    /// True while only the requests with [`Flags::PASSES`] are sent.
+    pub(super) fn sends_only_passing(&self) -> bool {
+        self.hold_of_writes().is_some() || self.queue.has_undecided()
+    }
+
     /// Returns why `request` waits: for its own reason, or for that of the first waiting request.
     pub(super) fn why_waiting(&self, admission: &Admission, request: &Request) -> Option<Hold> {
-        let passes = admission.writes.is_some() && request.flags.contains(Flags::PASSES);
+        let passes = self.sends_only_passing() && request.flags.contains(Flags::PASSES);
         let first = self.queue.waiting().front().filter(|_| !passes);
         admission.hold(request).or_else(|| admission.hold(first?))
     }

@@ -18,6 +18,7 @@ mod control;
 mod deadline;
 mod decision;
 mod execution;
+mod first_replicas;
 mod flags;
 mod gate;
 mod hold;
@@ -54,6 +55,7 @@ use crate::time::{Millis, millis};
 use crate::trace::Trace;
 use deadline::Deadlines;
 use execution::{Execution, ExecutionLog};
+use first_replicas::FirstReplicas;
 use hold::Hold;
 use order::HeldRequests;
 use oversized_reply::OversizedReplySearch;
@@ -139,6 +141,7 @@ pub struct Dispatcher {
     replay: ReplayLog,
     replica_wait: Option<ReplicaWait>,
     group_commit: GroupCommit,
+    first_replicas: FirstReplicas,
     refusals: Refusals,
     held: HeldRequests,
     scripts: LoadedScripts,
@@ -177,6 +180,7 @@ impl Dispatcher {
             replay: ReplayLog::default(),
             replica_wait: config.replica_wait,
             group_commit: GroupCommit::default(),
+            first_replicas: FirstReplicas::default(),
             refusals: Refusals::default(),
             held: HeldRequests::default(),
             scripts: LoadedScripts::default(),

@@ -1,10 +1,11 @@
-//! Keeps the order of calls while writes wait for a master that refuses them or has too few replicas.
+//! Keeps the order of calls while some requests wait for long: writes for a master that refuses them or has too few
+//! replicas, and watched transactions for the results of earlier ones.
 //!
 //! **A request may pass an earlier one only if it is known to be independent of it:** it is a plain read of other keys,
 //! or it touches no data. [`Earlier::lets_pass`] is that rule. It applies to waiting requests here, and in `refused.rs`
 //! to those that were already in flight behind a refused one.
 
-use super::{Dispatcher, Flags, Request};
+use super::{Dispatcher, Flags, Hold, Request};
 use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -71,25 +72,50 @@ impl Keys {
 pub struct Earlier {
     has_any: bool,
     written: Keys,
-    /// A request such as `SELECT`, `WATCH` or `BLPOP` affects all later ones.
+    /// The keys that are written outside transactions.
+    written_alone: Keys,
+    /// A request such as `SELECT`, `BLPOP` or the application's `WATCH` affects all later ones.
     changes_connection: bool,
+    /// An `EXEC` before these requests would end a watch that they need.
+    uses_watch: bool,
+    /// Whether the first request that ends or begins a watch is an undecided transaction.
+    is_first_undecided: Option<bool>,
 }
 
 impl Earlier {
     pub fn add(&mut self, request: &Request) {
+        let flags = request.flags;
         self.has_any = true;
+        self.uses_watch |= flags.intersects(Flags::USES_WATCH);
+        if flags.intersects(Flags::AFFECTS_WATCH) {
+            self.is_first_undecided.get_or_insert_with(|| flags.contains(Flags::UNDECIDED));
+        }
+        let leaves_reads_alone = Flags::KEYLESS | Flags::TRANSACTION | Flags::INTERRUPTS_WATCH;
         if request.changes_data() {
             self.written.add(request);
-        } else if !request.flags.is_read() && !request.flags.contains(Flags::KEYLESS) {
+            if !flags.contains(Flags::TRANSACTION) {
+                self.written_alone.add(request);
+            }
+        } else if !flags.is_read() && !flags.intersects(leaves_reads_alone) {
             self.changes_connection = true;
         }
-        self.changes_connection |= request.flags.contains(Flags::BLOCKING);
+        self.changes_connection |= flags.contains(Flags::BLOCKING);
     }
 
     /// True if `later` has the same effect and the same reply before these requests as after them.
     pub fn lets_pass(&self, later: &Request) -> bool {
-        !self.has_any
-            || (later.flags.may_pass() && !self.changes_connection && !self.written.overlap(later))
+        let ends_watch = self.uses_watch && later.flags.contains(Flags::TRANSACTION);
+        let is_barred = self.changes_connection || ends_watch;
+        !self.has_any || (later.flags.may_pass() && !is_barred && !self.written.overlap(later))
+    }
+
+    /// True if `later` is a `WATCH` of the application that may begin before these requests, so that the reads behind
+    /// it need not wait. Its keys are watched again after each of these transactions (`watched_keys.rs`).
+    fn lets_watch_pass(&self, later: &Request) -> bool {
+        later.flags & (Flags::WATCH | Flags::INTERRUPTS_WATCH) == Flags::WATCH
+            && self.is_first_undecided == Some(true)
+            && !self.changes_connection
+            && !self.written_alone.overlap(later)
     }
 }
 
@@ -100,14 +126,14 @@ pub struct HeldRequests {
     earlier: Earlier,
     /// The sequence of the last examined request.
     examined: u64,
-    /// The revision of the queue that was examined.
-    revision: Option<u64>,
+    /// The revision of the queue that was examined, and why writes were held then.
+    examined_for: Option<(u64, Option<Hold>)>,
 }
 
 impl HeldRequests {
     /// Makes the next flush examine all waiting requests.
     pub fn forget(&mut self) {
-        if self.revision.is_some() {
+        if self.examined_for.is_some() {
             *self = Self::default();
         }
     }
@@ -116,16 +142,24 @@ impl HeldRequests {
 impl Dispatcher {
     /// Marks the waiting requests that may pass the held ones, and moves them to the front.
     pub(super) fn move_independent_first(&mut self) {
-        let (held, revision) = (&mut self.held, Some(self.queue.revision()));
-        if held.revision != revision {
-            *held = HeldRequests { revision, ..HeldRequests::default() };
+        let writes = self.hold_of_writes();
+        let (held, examined_for) = (&mut self.held, Some((self.queue.revision(), writes)));
+        if held.examined_for != examined_for {
+            *held = HeldRequests { examined_for, ..HeldRequests::default() };
             // The server may still refuse a write that is in flight.
-            let in_flight = self.queue.sent().iter().filter(|request| request.changes_data());
+            let in_flight =
+                self.queue.sent().iter().filter(|it| writes.is_some() && it.changes_data());
             in_flight.for_each(|write| held.earlier.add(write));
         }
         let examined = std::mem::replace(&mut held.examined, self.sequence);
         self.queue.move_passing_first(examined, |request| {
-            let must_wait = request.changes_data() || self.refusals.awaits_replies(request);
+            if held.earlier.lets_watch_pass(request) {
+                self.watched.note_early(request);
+                return true;
+            }
+            let must_wait = (writes.is_some() && request.changes_data())
+                || request.flags.contains(Flags::UNDECIDED)
+                || self.refusals.awaits_replies(request);
             let passes = !must_wait && held.earlier.lets_pass(request);
             if !passes {
                 held.earlier.add(request);

@@ -32,6 +32,8 @@ pub struct Queue {
     unsent_tail: usize,
     waiting: VecDeque<Request>,
     waiting_bytes: usize,
+    /// The number of waiting requests with [`Flags::UNDECIDED`].
+    undecided: usize,
     revision: u64,
 }
 
@@ -42,10 +44,11 @@ fn passes(request: &Request) -> bool {
 impl Queue {
     pub fn push(&mut self, request: Request) {
         self.waiting_bytes += request.len();
+        self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
         self.waiting.push_back(request);
     }
 
-    /// Adds a request before all waiting ones.
+    /// Adds an internal request before all waiting ones.
     pub fn push_first(&mut self, request: Request) {
         self.waiting_bytes += request.len();
         self.waiting.push_front(request);
@@ -58,7 +61,7 @@ impl Queue {
         self.revision += 1;
     }
 
-    /// Changes when requests return to the waiting ones, or leave them without being sent.
+    /// Changes when requests return to the waiting ones, leave them without being sent, or are decided.
     pub fn revision(&self) -> u64 {
         self.revision
     }
@@ -89,10 +92,11 @@ impl Queue {
         }
     }
 
-    /// Marks the oldest waiting write as passing, unless another write is in flight.
+    /// Marks the oldest waiting write as passing, unless it is undecided or another write is in flight.
     pub fn let_one_write_pass(&mut self) {
         if !self.sent.iter().any(Request::changes_data)
             && let Some(write) = self.waiting.iter_mut().find(|request| request.changes_data())
+            && !write.flags.contains(Flags::UNDECIDED)
         {
             write.flags.insert(Flags::PASSES);
         }
@@ -246,21 +250,29 @@ impl Queue {
         (sent, whole)
     }
 
-    /// Removes the waiting requests for which `keep` returns false.
+    /// Removes the waiting requests for which `keep` returns false. It may change those that stay.
     pub fn retain_waiting(&mut self, mut keep: impl FnMut(&mut Request) -> bool) {
-        let (before, bytes) = (self.waiting.len(), &mut self.waiting_bytes);
+        let before = (self.waiting.len(), self.undecided);
+        (self.waiting_bytes, self.undecided) = (0, 0);
         self.waiting.retain_mut(|request| {
             let keep = keep(request);
-            *bytes -= if keep { 0 } else { request.len() };
+            if keep {
+                self.waiting_bytes += request.len();
+                self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
+            }
             keep
         });
-        self.revision += u64::from(self.waiting.len() < before);
+        self.revision += u64::from((self.waiting.len(), self.undecided) != before);
     }
 
     pub fn take_waiting(&mut self) -> VecDeque<Request> {
-        self.waiting_bytes = 0;
+        (self.waiting_bytes, self.undecided) = (0, 0);
         self.revision += 1;
         std::mem::take(&mut self.waiting)
+    }
+
+    pub fn has_undecided(&self) -> bool {
+        self.undecided > 0
     }
 
     pub fn sent(&self) -> &VecDeque<Request> {

@@ -15,8 +15,7 @@ use crate::resp::Tape;
 use crate::time::Millis;
 use std::collections::HashMap;
 
-/// Other commands wait this long for refused writes, which then get the refusal. After a failover,
-/// `min-replicas-to-write` normally refuses writes for less time.
+/// Other commands wait this long for refused writes, which then get the refusal.
 const MAX_WAIT_MS: Millis = 2_000;
 /// Redis counts its good replicas this often (`hz 10`), so an earlier trial would get the same reply.
 const TRIAL_INTERVAL_MS: Millis = 100;
@@ -26,8 +25,10 @@ const MAX_AGE_MS: Millis = 15_000;
 /// The node refuses all writes, normally with `NOREPLICAS` or `READONLY`.
 #[derive(Debug)]
 struct WritesRefused {
-    /// The server's last error, and the time of its first. The handshake shows a refusal without an error.
-    error: Option<(Box<str>, Millis)>,
+    /// The server's last error. The handshake shows a refusal without an error.
+    error: Option<Box<str>>,
+    /// From this time on, other commands do not wait for the refused writes. The first error sets it at the latest.
+    lasting_from: Option<Millis>,
     /// When the server last showed that it refuses writes.
     confirmed: Millis,
     is_trial_due: bool,
@@ -53,13 +54,17 @@ pub struct Refusals {
     outstanding: Option<Outstanding>,
     /// The retries that one read of the socket has produced. They return to the queue together.
     unqueued: Vec<Request>,
+    /// Until this time, the node is a new master, which is expected to lack replicas (`first_replicas.rs`).
+    new_until: Millis,
 }
 
 impl Refusals {
     /// `refuses_writes`: the handshake has shown that the node refuses writes.
-    pub fn new(refuses_writes: bool, now: Millis) -> Self {
-        let writes = WritesRefused { error: None, confirmed: now, is_trial_due: true };
-        Self { writes: refuses_writes.then_some(writes), ..Self::default() }
+    pub fn new(refuses_writes: bool, new_until: Millis, now: Millis) -> Self {
+        let lasting_from = (now < new_until).then_some(new_until);
+        let writes =
+            WritesRefused { error: None, lasting_from, confirmed: now, is_trial_due: true };
+        Self { writes: refuses_writes.then_some(writes), new_until, ..Self::default() }
     }
 
     pub fn holds_writes(&self) -> bool {
@@ -77,9 +82,8 @@ impl Refusals {
 
     /// The error with which the server has refused this request, or would refuse it.
     pub fn error_of<'a>(&'a self, request: &'a Request) -> Option<&'a str> {
-        let of_writes = self.writes.as_ref().and_then(|writes| writes.error.as_ref());
-        let of_writes = of_writes.filter(|_| request.changes_data()).map(|(error, _)| &**error);
-        request.refusal.as_deref().or(of_writes)
+        let of_writes = self.writes.as_ref().and_then(|writes| writes.error.as_deref());
+        request.refusal.as_deref().or_else(|| of_writes.filter(|_| request.changes_data()))
     }
 
     /// Allows the next trial if its time has come. Returns true if that may release a write.
@@ -99,8 +103,17 @@ impl Refusals {
     /// The server's error, if it has refused writes for longer than other commands wait.
     fn long_refusal(&self) -> Option<&str> {
         let writes = self.writes.as_ref()?;
-        let (error, since) = writes.error.as_ref()?;
-        (writes.confirmed >= since + MAX_WAIT_MS).then_some(error)
+        (writes.confirmed >= writes.lasting_from?).then_some(writes.error.as_deref()?)
+    }
+
+    /// Records that the server has refused a write.
+    fn refuse_writes(&mut self, kind: Refusal, error: Box<str>, now: Millis) {
+        let expected_until = if kind == Refusal::NoReplicas { self.new_until } else { 0 };
+        let lasting_from = self.writes.take().and_then(|writes| writes.lasting_from);
+        let lasting_from = lasting_from.or_else(|| Some(expected_until.max(now + MAX_WAIT_MS)));
+        let error = Some(error);
+        self.writes =
+            Some(WritesRefused { error, lasting_from, confirmed: now, is_trial_due: false });
     }
 
     fn retry(&mut self, request: Request) {
@@ -130,10 +143,15 @@ impl Dispatcher {
         let refusals = &mut self.refusals;
         // A caller repeats a watched transaction without a deadline, so each kind of its refusals must be timed.
         let is_watched = request.flags.contains(Flags::WATCHED);
-        if is_watched || matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly) {
-            let since = refusals.writes.take().and_then(|it| it.error).map_or(now, |it| it.1);
-            let error = Some((error.clone(), since));
-            refusals.writes = Some(WritesRefused { error, confirmed: now, is_trial_due: false });
+        let is_write = matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly);
+        if is_write || is_watched {
+            refusals.refuse_writes(kind, error.clone(), now);
+        }
+        // Whatever its caller has declared, this request writes, and so waits for the next trial.
+        if is_write {
+            request.flags.remove(Flags::NO_DATA | Flags::ADMIN);
+            request.flags.insert(Flags::WRITE);
+            request.flags.set(Flags::AWAITS_REPLICAS, self.replica_wait.is_some());
         }
         let last = self.queue.sent().iter().rfind(|it| !it.flags.contains(Flags::INTERNAL));
         let outstanding = refusals

@@ -2,18 +2,14 @@
 //!
 //! One `WAIT` covers all writes before it (group commit). `WAIT` blocks its connection, so later requests stay in the
 //! client meanwhile, and form the next group.
-//!
-//! A new master has no replica at first. Writes then wait unsent, because a `WAIT` would fail after their execution.
 
 use super::{Dispatcher, Flags, Request};
 use crate::config::ReplicaWait;
-use crate::connection::{Probe, Replication};
 use crate::outbox::{Notice, failure};
+use crate::replication::ProbeNeed;
 use crate::resp::{Reply, Tape};
 use crate::time::Millis;
 
-/// Writes wait this long for the first replicas of a new master. By default, Redis delays a full sync by five seconds.
-const MAX_HOLD_MS: Millis = 10_000;
 const MARKER_NAME: &str = "redis-native:offset";
 
 /// The commands before `WAIT`. From Redis 7.2 on, `WAIT` waits only for the last command of its connection that was
@@ -30,14 +26,6 @@ enum Marker {
     None,
 }
 
-/// Writes are held until the node has enough replicas.
-#[derive(Debug)]
-struct Hold {
-    until: Millis,
-    /// The node lists enough replicas. They may still be loading its data, so a `WAIT` must confirm them.
-    are_listed: bool,
-}
-
 /// The state of `waitReplicas` on the current connection.
 #[derive(Debug, Default)]
 pub struct GroupCommit {
@@ -46,22 +34,6 @@ pub struct GroupCommit {
     /// The node has refused `WAIT` because it is a replica now.
     is_refused: bool,
     marker: Marker,
-    hold: Option<Hold>,
-}
-
-impl GroupCommit {
-    pub fn new(holds_writes: bool, now: Millis) -> Self {
-        let hold = holds_writes.then_some(Hold { until: now + MAX_HOLD_MS, are_listed: false });
-        Self { hold, ..Self::default() }
-    }
-
-    pub fn holds_writes(&self) -> bool {
-        self.hold.is_some()
-    }
-
-    pub fn end_hold(&mut self) {
-        self.hold = None;
-    }
 }
 
 impl Dispatcher {
@@ -75,9 +47,9 @@ impl Dispatcher {
             return 0;
         }
         let mut has_write = false;
-        let holds_writes = self.hold_of_writes().is_some();
+        let only_passing = self.sends_only_passing();
         let is_sendable =
-            |it: &&Request| !holds_writes || it.flags.intersects(Flags::PASSES | Flags::INTERNAL);
+            |it: &&Request| !only_passing || it.flags.intersects(Flags::PASSES | Flags::INTERNAL);
         let waiting = self.queue.waiting().iter().take_while(is_sendable);
         for request in self.queue.withheld().iter().chain(self.queue.sent()).chain(waiting) {
             if has_write
@@ -90,45 +62,43 @@ impl Dispatcher {
         u64::MAX
     }
 
-    /// Whether writes wait for the replicas of the next node. A node that was never promoted, and is the first one of
-    /// this client, is not about to get any.
-    pub(super) fn awaits_first_replicas(&self, next: &Replication) -> bool {
-        let was_promoted = next.history.as_ref().is_some_and(|history| history.before.is_some());
-        let lacks_replicas =
-            self.replica_wait.is_some_and(|it| next.replicas.unwrap_or(0) < it.replicas);
-        lacks_replicas && !next.role.is_replica() && (was_promoted || self.tracker.has_node())
-    }
-
     /// Asks the node for its replicas while writes wait for them. Returns true if there may be something to send.
     pub fn poll_replicas(&mut self, now: Millis) -> bool {
-        let (Some(hold), Some(active)) = (&mut self.group_commit.hold, &self.active) else {
+        let Some(active) = self.active.as_ref().filter(|_| self.first_replicas.holds_writes())
+        else {
             return false;
         };
+        self.first_replicas.expire(now);
         let is_polling = self.queue.iter().any(|request| request.replies == 0);
-        if now >= hold.until {
-            self.group_commit.end_hold();
-        } else if !is_polling && self.queue.iter().any(Request::awaits_replicas) {
-            match active.connection.allowed(&[Probe::Role, Probe::Info]) {
-                Some(probe) => self.submit_internal(Request::probe(probe, now)),
-                None => hold.are_listed = true,
-            }
+        if !is_polling
+            && self.queue.iter().any(Request::changes_data)
+            && let Some(probe) = self.first_replicas.poll(&active.connection)
+        {
+            self.submit_internal(Request::probe(probe, now));
         }
         true
     }
 
-    /// Applies the reply to a probe. Returns true if a `WAIT` may now be sent.
-    pub(super) fn note_replicas(&mut self, reply: &Replication) -> bool {
-        let (Some(wait), Some(hold)) = (self.replica_wait, &mut self.group_commit.hold) else {
+    /// Queues a probe directly behind a blocking pop, so that a failover can tell whether the next master has the pop.
+    /// Returns whether it did.
+    pub(super) fn probe_after_blocking(&mut self) -> bool {
+        let needs_offset = Flags::BLOCKING | Flags::AWAITS_REPLICAS;
+        let pop = self.queue.sent().back().filter(|last| last.flags.contains(needs_offset));
+        let (Some(&Request { submitted, .. }), Some(active)) = (pop, &self.active) else {
             return false;
         };
-        hold.are_listed = reply.replicas.is_some_and(|count| count >= wait.replicas);
-        hold.are_listed
+        if self.queue.waiting().front().is_some_and(|first| first.replies == 0) {
+            return false;
+        }
+        let probe = self.tracker.probe_for(&active.connection, ProbeNeed::Required, submitted);
+        probe.map(|probe| self.submit_internal(Request::probe(probe, submitted))).is_some()
     }
 
     /// Returns when the last write that needs a `WAIT` now was submitted.
     fn last_to_confirm(&self) -> Option<Millis> {
-        let last = if let Some(hold) = &self.group_commit.hold {
-            hold.are_listed.then(|| self.queue.iter().find(|request| request.awaits_replicas()))?
+        let last = if self.first_replicas.holds_writes() {
+            let are_listed = self.first_replicas.awaits_confirmation();
+            are_listed.then(|| self.queue.iter().find(|request| request.awaits_replicas()))?
         } else {
             // A blocking pop has changed nothing until its reply arrives.
             let sent = self.queue.sent().iter().filter(|it| !it.flags.contains(Flags::BLOCKING));
@@ -182,7 +152,7 @@ impl Dispatcher {
             Reply::Integer(count) if *count >= i64::from(replicas) => {
                 // Without its marker, the `WAIT` may not cover the writes, so another one follows.
                 if !is_marker_denied {
-                    self.group_commit.end_hold();
+                    self.first_replicas.end_hold();
                     let executions =
                         self.queue.withheld_mut().filter_map(Request::last_execution_mut);
                     executions.for_each(|execution| execution.is_replicated = true);
@@ -190,8 +160,8 @@ impl Dispatcher {
                 return;
             }
             Reply::Integer(count) => {
-                if let Some(hold) = &mut self.group_commit.hold {
-                    hold.are_listed = false;
+                if self.first_replicas.holds_writes() {
+                    self.first_replicas.on_unconfirmed();
                     return;
                 }
                 format!("{count} of {replicas} replicas have it after {timeout} ms")
@@ -204,7 +174,7 @@ impl Dispatcher {
             Reply::Error(text) => format!("WAIT failed: {text}"),
             _ => "the reply to WAIT is not a number".to_owned(),
         };
-        self.group_commit.end_hold();
+        self.first_replicas.end_hold();
         for request in self.queue.remove_withheld(Request::awaits_replicas) {
             request.fail(failure::NOT_REPLICATED, &cause, tape);
         }

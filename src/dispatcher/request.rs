@@ -94,6 +94,16 @@ impl Request {
         self.words().next().is_some_and(|(_, word)| word.eq_ignore_ascii_case(name.as_bytes()))
     }
 
+    /// Replaces the commands of a request that has not been sent.
+    pub fn set_commands(&mut self, bytes: Vec<u8>) {
+        (self.range, self.batch) = (0..bytes.len(), bytes.into());
+    }
+
+    /// The number of values that JavaScript reads. The confirmations of a subscription give one result.
+    pub fn results(&self) -> u32 {
+        if self.flags.contains(Flags::SUBSCRIPTION) { 1 } else { self.replies }
+    }
+
     /// True if the server executes either all of the request or none of it.
     pub fn is_executed_whole(&self) -> bool {
         self.replies == 1 || self.flags.contains(Flags::TRANSACTION)

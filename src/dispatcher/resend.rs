@@ -1,6 +1,7 @@
 //! Changes the connection, and applies the rules of `decision.rs` to the requests that the previous one has left.
 
 use super::decision::{AfterLoss, EarlierReply, Executed, Interrupted, MAX_ATTEMPTS, OnNextNode};
+use super::first_replicas::NodeChange;
 use super::replica_wait::GroupCommit;
 use super::{
     ActiveConnection, Dispatcher, Execution, Flags, OversizedReplySearch, Refusals, Request,
@@ -14,6 +15,7 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 const LOST_BEFORE_REPLY: &str = "the connection was lost before the reply";
+const MAY_BE_LOST: &str = "the previous master has replied, but the new one may lack the write";
 
 impl Dispatcher {
     /// Makes `connection` the current connection; the previous one must be detached. The gate stays as it is, because this
@@ -25,13 +27,16 @@ impl Dispatcher {
         tape: &mut Tape,
     ) {
         let now = connection.last_received();
-        self.group_commit = GroupCommit::new(self.awaits_first_replicas(replication), now);
+        let before = self.tracker.has_node().then(|| self.tracker.position().branch);
         self.tracker.change_node(&connection, replication, self.last_reply);
+        let change = NodeChange::between(before, self.tracker.position().branch, replication);
+        self.first_replicas.on_connection(change, replication, self.replica_wait, now);
+        self.group_commit = GroupCommit::default();
         self.resolve_executed(&connection, tape);
         self.queue_replays(now);
         self.drop_login_renewals(tape);
         self.retired = None;
-        self.refusals = Refusals::new(replication.refuses_writes, now);
+        self.refusals = Refusals::new(replication.refuses_writes, self.first_replicas.until(), now);
         self.cause.clear();
         if let Some(load) = self.scripts.request(now) {
             self.submit_internal(load);
@@ -130,7 +135,7 @@ impl Dispatcher {
 
     /// The server no longer watches the keys, so each transaction that depends on them ends as a conflict.
     pub(super) fn invalidate_watches(&mut self, tape: &mut Tape) {
-        self.watched.invalidate();
+        self.watched.invalidate(self.sequence);
         self.queue.retain_waiting(|request| {
             let is_watched = request.flags.contains(Flags::WATCHED);
             if is_watched {
@@ -231,7 +236,9 @@ impl Dispatcher {
                 }
                 OnNextNode::Conflict => push_conflict(&request, tape),
                 OnNextNode::MaybeExecuted => {
-                    self.reject_maybe_executed(request, LOST_BEFORE_REPLY, tape);
+                    let has_reply = reply == EarlierReply::Withheld;
+                    let message = if has_reply { MAY_BE_LOST } else { LOST_BEFORE_REPLY };
+                    self.reject_maybe_executed(request, message, tape);
                 }
             }
         }
@@ -251,8 +258,7 @@ impl Dispatcher {
 /// Settles a request with the error by which the server refused it.
 pub(super) fn push_refusal(request: &Request, refusal: &str, tape: &mut Tape) {
     tape.push_id(request.id);
-    // JavaScript reads one value for each reply.
-    for _ in 0..request.replies {
+    for _ in 0..request.results() {
         tape.push_token(token::ERROR, 0);
         tape.push_text(refusal.as_bytes());
     }
@@ -261,7 +267,7 @@ pub(super) fn push_refusal(request: &Request, refusal: &str, tape: &mut Tape) {
 /// Settles a transaction as Redis does when a watched key was changed: `EXEC` returns nil.
 pub(super) fn push_conflict(request: &Request, tape: &mut Tape) {
     tape.push_id(request.id);
-    for _ in 0..request.replies {
+    for _ in 0..request.results() {
         tape.push_token(token::NIL, 0);
     }
 }

@@ -9,11 +9,15 @@ use crate::resp::Tape;
 impl Dispatcher {
     /// Adds the requests of a batch, or rejects them on `tape`.
     pub fn submit(&mut self, batch: impl IntoIterator<Item = Request>, tape: &mut Tape) {
-        let (before, mut admission) = (self.sequence, None);
+        let (before, was_empty, mut admission) = (self.sequence, self.queue.is_empty(), None);
         for request in batch {
             self.accept(request, &mut admission, tape);
         }
         self.add_probes(before);
+        // The replicas may have arrived while the client had no reason to ask.
+        if was_empty && let Some(first) = self.queue.waiting().front() {
+            self.poll_replicas(first.submitted);
+        }
     }
 
     /// `admission` is computed when the first request of the batch needs it.
@@ -79,7 +83,7 @@ impl Dispatcher {
         request: &mut Request,
         admission: &mut Option<Admission>,
     ) -> Option<Hold> {
-        if self.hold_of_writes().is_some() && self.would_pass(request) {
+        if self.sends_only_passing() && self.would_pass(request) {
             request.flags.insert(Flags::PASSES);
         }
         let admission = admission.get_or_insert_with(|| self.admission());
@@ -96,19 +100,18 @@ impl Dispatcher {
     /// Writes all requests that may be sent, as far as the socket accepts them.
     pub fn flush(&mut self) -> Flushed {
         let flushed = self.send_waiting();
-        if self.queue_wait() { self.send_waiting() } else { flushed }
+        if self.probe_after_blocking() | self.queue_wait() { self.send_waiting() } else { flushed }
     }
 
     fn send_waiting(&mut self) -> Flushed {
         self.reply_search.take_if(|reply_search| reply_search.is_over(&self.queue));
-        match self.hold_of_writes() {
-            None => self.held.forget(),
-            Some(hold) => {
-                self.move_independent_first();
-                if hold == Hold::Refused && self.refusals.is_trial_due() {
-                    self.queue.let_one_write_pass();
-                }
+        if self.sends_only_passing() {
+            self.move_independent_first();
+            if self.hold_of_writes() == Some(Hold::Refused) && self.refusals.is_trial_due() {
+                self.queue.let_one_write_pass();
             }
+        } else {
+            self.held.forget();
         }
         let admission = self.admission();
         let max_in_flight =
@@ -121,7 +124,7 @@ impl Dispatcher {
         }
         let is_interrupted = |first: &Request| first.flags.contains(Flags::INTERRUPTS_WATCH);
         if self.queue.waiting().front().is_some_and(is_interrupted) {
-            self.watched.invalidate();
+            self.watched.invalidate(self.sequence);
         }
         self.trace_hold(&admission);
         flushed

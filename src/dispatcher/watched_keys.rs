@@ -1,12 +1,25 @@
 //! `WATCH` belongs to a connection. After the connection is lost, a watched key may have changed unnoticed.
+//!
+//! Callers share the connection, and each `EXEC` ends the watches of all. So JavaScript sends a `WATCH` of the remaining
+//! keys after each `EXEC` (`lib/client/watches.js`). The next transaction is *undecided* until the result of that `EXEC`
+//! shows whether its keys have changed before.
 
-use super::Flags;
+use super::resend::push_conflict;
+use super::{Flags, Queue, Request};
+use crate::resp::Tape;
+
+/// Ends the watches of the connection, and its reply shows whether a watched key has changed.
+const EMPTY_TRANSACTION: &[u8] = b"*1\r\n$5\r\nmulti\r\n*1\r\n$4\r\nexec\r\n";
 
 /// Whether the next transaction is under a `WATCH`, and whether that `WATCH` was lost.
 #[derive(Debug, Default)]
 pub struct WatchedKeys {
     active: bool,
     lost: bool,
+    /// The undecided transactions up to this sequence were waiting while keys were not watched.
+    last_interrupted: u64,
+    /// The keys of each `WATCH` that has passed undecided transactions, with its sequence.
+    early: Vec<(u64, Vec<u8>)>,
 }
 
 impl WatchedKeys {
@@ -14,14 +27,13 @@ impl WatchedKeys {
     pub fn admit(&mut self, flags: &mut Flags) -> bool {
         if flags.contains(Flags::WATCH) {
             self.active = true;
-        } else if flags.contains(Flags::UNWATCH) {
-            *self = Self::default();
-        } else if flags.contains(Flags::TRANSACTION) {
-            let before = std::mem::take(self);
-            if before.active {
-                flags.insert(Flags::WATCHED);
+        } else if flags.intersects(Flags::UNWATCH | Flags::TRANSACTION) {
+            let (was_active, was_lost) = (self.active, self.lost);
+            (self.active, self.lost) = (false, false);
+            if flags.contains(Flags::TRANSACTION) {
+                flags.set(Flags::WATCHED, was_active);
+                return !was_lost;
             }
-            return !before.lost;
         }
         true
     }
@@ -30,7 +42,72 @@ impl WatchedKeys {
         self.active
     }
 
-    pub fn invalidate(&mut self) {
+    /// Makes the next submitted transaction conflict, and the undecided ones up to `sequence`.
+    pub fn invalidate(&mut self, sequence: u64) {
         self.lost |= self.active;
+        self.last_interrupted = sequence;
     }
+
+    /// Records that this `WATCH` is sent before earlier transactions.
+    pub fn note_early(&mut self, watch: &Request) {
+        self.early.extend(watch.words().skip(1).map(|(_, key)| (watch.sequence, key.to_vec())));
+    }
+
+    /// Releases the undecided transaction `id`, if it still waits. Unless its keys are unchanged, it loses its
+    /// commands. Returns true in that case, because it then gets two replies.
+    pub fn decide(
+        &mut self,
+        queue: &mut Queue,
+        id: u32,
+        is_unchanged: bool,
+        tape: &mut Tape,
+    ) -> bool {
+        let (mut is_released, mut is_emptied) = (false, false);
+        queue.retain_waiting(|request| {
+            if request.flags.contains(Flags::UNDECIDED) {
+                is_released = request.id == id;
+            }
+            if !is_released {
+                return true;
+            }
+            if request.flags.contains(Flags::UNDECIDED) {
+                if request.sequence <= self.last_interrupted {
+                    push_conflict(request, tape);
+                    return false;
+                }
+                request.flags.remove(Flags::UNDECIDED);
+                is_emptied = !is_unchanged;
+                if is_emptied {
+                    make_empty(request);
+                }
+            } else if request.flags.contains(Flags::WATCH | Flags::INTERRUPTS_WATCH) {
+                self.add_early_keys(request);
+            }
+            true
+        });
+        if !queue.has_undecided() {
+            self.early = Vec::new();
+        }
+        is_emptied
+    }
+
+    /// Extends the `WATCH` after an `EXEC` by the keys of later callers. If JavaScript had no key to watch, it has
+    /// submitted `UNWATCH` in its place.
+    fn add_early_keys(&mut self, rewatch: &mut Request) {
+        self.early.retain(|(sequence, _)| *sequence > rewatch.sequence);
+        if self.early.is_empty() {
+            return;
+        }
+        let own = rewatch.words().skip(1).map(|(_, key)| key);
+        let keys: Vec<_> = own.chain(self.early.iter().map(|(_, key)| key.as_slice())).collect();
+        rewatch.set_commands(redis::cmd("watch").arg(keys).get_packed_command());
+    }
+}
+
+fn make_empty(transaction: &mut Request) {
+    transaction.set_commands(EMPTY_TRANSACTION.to_vec());
+    transaction.replies = 2;
+    transaction.probe = None;
+    transaction.flags.remove(Flags::AWAITS_REPLICAS);
+    transaction.flags.insert(Flags::NO_DATA);
 }

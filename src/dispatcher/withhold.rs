@@ -60,7 +60,7 @@ impl Dispatcher {
             }
         }
         // The first replicas of a new master may take seconds.
-        if !withholds && self.group_commit.holds_writes() {
+        if !withholds && self.first_replicas.holds_writes() {
             for mut read in self.queue.remove_withheld(|request| request.flags.may_pass()) {
                 if let Some(reply) = read.last_execution_mut().and_then(|it| it.reply.as_mut()) {
                     tape.append(reply);

@@ -4,7 +4,7 @@
 // replicas need a full resynchronization and `repl-diskless-sync-delay` has its default.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { SAFE, UNPLANNED, nothingFails, nothingLost, onlyMaybeExecuted } = require('../targets');
+const { SAFE, UNPLANNED, nothingFails, nothingLost } = require('../targets');
 const { kill } = require('./master-lost');
 const { planned } = require('./planned');
 
@@ -14,11 +14,8 @@ const { planned } = require('./planned');
 const WAIT = { options: { waitReplicas: 1 } };
 const MINIMUM = { cluster: { args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10'] } };
 
-const SYNC_DELAY = 'repl-diskless-sync-delay (ms)';
 const REFUSAL = 'new master without a replica (ms)';
-/** After this time, refused writes fail if a read waits for them: see "Refused writes" in docs/reliability.md. */
-const READS_WAIT_MS = 2_000;
-/** The hold before the promotion, and the interval between two trials of a refused write. */
+/** The hold before the promotion, and the interval at which the client asks for the replicas. */
 const MARGIN_MS = 500;
 const POLL_MS = 50;
 
@@ -35,13 +32,6 @@ async function measureRefusal({ cluster, promotions, faultAt, limit }) {
   }
   return null;
 }
-
-/** @type {Check} a replica that needs a full synchronization waits for this delay before it gets its snapshot */
-const failsOnlyWithLongSyncDelay = {
-  text: `no command fails, except with NOREPLICAS if repl-diskless-sync-delay is above ${READS_WAIT_MS} ms`,
-  holds: ({ failed, extras }) =>
-    Object.keys(failed).every((code) => code === 'NOREPLICAS' && Number(extras[SYNC_DELAY]) > READS_WAIT_MS)
-};
 
 /** @type {Check} */
 const waitsOnlyForRedis = {
@@ -65,15 +55,10 @@ const faults = [
     id: 'planned-min-replicas',
     title: 'a planned failover, with min-replicas-to-write 1',
     async inject(stage) {
-      const [, seconds] = await stage.cluster.master.cli('CONFIG', 'GET', 'repl-diskless-sync-delay');
       const [injected, refusal] = await Promise.all([planned.inject(stage), measureRefusal(stage)]);
-      return { ...injected, extras: { [SYNC_DELAY]: 1000 * Number(seconds), [REFUSAL]: refusal } };
+      return { ...injected, extras: { [REFUSAL]: refusal } };
     },
-    targets: [
-      failsOnlyWithLongSyncDelay,
-      waitsOnlyForRedis,
-      ...SAFE.filter((check) => check !== onlyMaybeExecuted)
-    ]
+    targets: [nothingFails, waitsOnlyForRedis, ...SAFE]
   },
   {
     ...kill,

@@ -2,6 +2,7 @@
 
 mod deadline;
 mod decision;
+mod first_replicas;
 mod harness;
 mod hold;
 mod order;

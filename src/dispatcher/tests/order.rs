@@ -55,13 +55,14 @@ fn only_independent_reads_go_ahead_of_held_writes() {
         ("mget other k", MGET),
         ("get later", READ),
         ("keys *", KEYS),
+        ("multi; get other; get k; exec", READ | Flags::TRANSACTION),
         ("multi; get other; exec", READ | Flags::TRANSACTION),
         ("get set", READ),
         ("lrange v 1 2", READ),
         ("ping", PING),
         ("xread other", READ | Flags::BLOCKING),
     ]);
-    assert_eq!(harness.sent(), "get later; get set; lrange v 1 2; ping");
+    assert_eq!(harness.sent(), "get later; multi; get other; exec; get set; lrange v 1 2; ping");
 }
 
 #[test]
@@ -102,8 +103,8 @@ fn a_refused_request_waits_for_the_replies_in_flight() {
 #[test]
 fn a_request_that_takes_effect_rejects_the_refused_ones_before_it() {
     let select = ("select 1", KEYS | Flags::SELECT);
-    for later in [("set other v", SET), ("eval script 0", EVAL), ("watch k", Flags::WATCH), select]
-    {
+    let (watch, auth) = (("watch k", Flags::WATCH), ("auth other", KEYS | Flags::CHANGES_USER));
+    for later in [("set other v", SET), ("eval script 0", EVAL), watch, select, auth] {
         let mut harness = Harness::standalone();
         harness.submit(&[("set k v", SET), ("get k", READ), later]);
         harness.sent();
@@ -129,8 +130,7 @@ fn a_blocking_command_keeps_a_refused_write_and_its_reads_waiting_for_two_second
 
 #[test]
 fn a_master_without_good_replicas_gets_one_write_at_a_time_until_it_accepts_one() {
-    let mut harness = Harness::standalone();
-    harness.connect(1, "other", &format!("{}min_slaves_good_slaves:0\r\n", master(0)));
+    let mut harness = Harness::with(|_| {}, &format!("{}min_slaves_good_slaves:0\r\n", master(0)));
     harness.submit(&[("eval reads 0", EVAL), ("set a v", SET), ("set b v", SET), ("set c v", SET)]);
     for next in ["eval reads 0", "set a v", "set b v; set c v"] {
         assert_eq!(harness.sent(), next);
@@ -161,7 +161,7 @@ fn a_select_waits_only_behind_a_held_request() {
     let mut harness = Harness::waiting_for_replicas();
     harness.connect(1, "other", "role:master");
     harness.submit(&[select, ("set k v", SET), ("get other", READ)]);
-    assert_eq!(harness.sent(), "select 1; get other");
+    assert_eq!(harness.sent(), "role; select 1; get other");
 }
 
 #[test]
@@ -220,5 +220,30 @@ fn a_refused_transaction_under_a_watch_is_a_conflict_only_during_a_short_refusal
         ]);
         harness.reply(&format!("+OK\r\n+OK\r\n{REFUSED}-EXECABORT Transaction discarded\r\n"));
         assert_eq!(harness.settled(), format!("watch k = OK; multi; set k v; exec = {result}"));
+    }
+}
+
+#[test]
+fn a_transaction_of_reads_does_not_end_the_watch_of_a_waiting_transaction() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("watch w", Flags::WATCH), ("set k v", SET)]);
+    harness.reply(&format!("+OK\r\n{REFUSED}"));
+    harness.sent();
+    harness.submit(&[
+        ("multi; set w v; exec", SET | Flags::TRANSACTION),
+        ("multi; get other; exec", READ | Flags::TRANSACTION),
+    ]);
+    assert_eq!(harness.sent(), "");
+}
+
+#[test]
+fn a_refused_request_waits_for_the_next_trial_even_if_it_was_declared_as_a_read() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("eval writes 1 k", Flags::SCRIPT | Flags::IDEMPOTENT)]);
+    for _ in 0..3 {
+        assert_eq!(harness.sent(), "eval writes 1 k");
+        harness.reply(REFUSED);
+        assert_eq!(harness.sent(), "");
+        harness.tick(100);
     }
 }

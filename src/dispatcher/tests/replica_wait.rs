@@ -1,9 +1,9 @@
 //! Tests of `waitReplicas`.
 
-use super::harness::{BLPOP, Harness, INCR, READ, SET, master, promoted, role};
+use super::harness::{BLPOP, Harness, INCR, READ, SET, bulk, master, promoted, role};
 use crate::config::ReplicaWait;
 use crate::connection::Probe;
-use crate::dispatcher::Flags;
+use crate::dispatcher::{Dispatcher, Flags};
 use crate::resp::Tape;
 
 const WAIT: &str = "spublish redis-native:offset; wait 1 700";
@@ -16,8 +16,8 @@ fn after_failover() -> Harness {
     let mut harness = Harness::waiting_for_replicas();
     harness.connect(1, "other", "role:master");
     harness.submit(&[("incr n", INCR), ("get other", READ)]);
-    assert_eq!(harness.sent(), "get other");
-    harness.reply(":5\r\n");
+    assert_eq!(harness.sent(), "role; get other");
+    harness.reply(&format!("{}:5\r\n", role(0, 0)));
     assert_eq!(harness.settled(), "get other = 5");
     harness
 }
@@ -124,7 +124,7 @@ fn a_first_connection_holds_writes_only_on_a_promoted_master_with_too_few_replic
     {
         let mut harness = Harness::with(|it| it.replica_wait = ReplicaWait::new(1, 700), &info);
         harness.submit(&[("set k v", SET)]);
-        assert_eq!(harness.sent().is_empty(), is_held, "{info}");
+        assert_eq!(!harness.sent().contains("set"), is_held, "{info}");
     }
 }
 
@@ -201,7 +201,8 @@ fn only_plain_reads_go_ahead_of_a_write_that_waits_for_the_first_replicas() {
         (("unwatch", READ | Flags::UNWATCH), ""),
         (("xread s", READ | Flags::BLOCKING), ""),
         (("subscribe c", Flags::SUBSCRIPTION), ""),
-        (("multi; get a; exec", READ | Flags::TRANSACTION), "get k"),
+        (("multi; get n; exec", READ | Flags::TRANSACTION), "get k"),
+        (("multi; get a; exec", READ | Flags::TRANSACTION), "multi; get a; exec; get k"),
     ] {
         let mut harness = after_failover();
         harness.submit(&[command, ("get k", READ)]);
@@ -218,4 +219,25 @@ fn an_executed_write_that_waits_for_the_first_replicas_does_not_delay_reads() {
     harness.submit(&[("get other", READ)]);
     harness.reply(":5\r\n");
     assert_eq!(harness.settled(), "get other = 5");
+}
+
+#[test]
+fn a_blocking_pop_that_the_next_master_has_is_delivered() {
+    for (next_offset, result) in [(130, ""), (110, "blpop l 0 = MAYBE_EXECUTED with reply")] {
+        let configure = |dispatcher: &mut Dispatcher| {
+            dispatcher.follows_master = true;
+            dispatcher.replica_wait = ReplicaWait::new(1, 700);
+        };
+        let mut harness = Harness::with(configure, &master(100));
+        harness.submit(&[("blpop l 0", BLPOP)]);
+        assert_eq!(harness.sent(), "blpop l 0; info replication");
+        harness.reply(&format!(":1\r\n{}", bulk(&master(120))));
+        let next = format!("{}slave0:ip=a,state=online\r\n", promoted(next_offset));
+        harness.connect(1, "other", &next);
+        assert_eq!(harness.settled(), result);
+        if result.is_empty() {
+            harness.reply(CONFIRMED);
+            assert_eq!(harness.settled(), "blpop l 0 = 1");
+        }
+    }
 }

@@ -11,7 +11,7 @@ fn admit(watch: &mut WatchedKeys, mut flags: Flags) -> (bool, bool) {
 fn a_lost_connection_fails_the_next_transaction_and_only_that() {
     let mut watch = WatchedKeys::default();
     admit(&mut watch, Flags::WATCH);
-    watch.invalidate();
+    watch.invalidate(0);
     assert_eq!(admit(&mut watch, Flags::TRANSACTION), (false, true));
     assert_eq!(admit(&mut watch, Flags::TRANSACTION), (true, false));
 }
@@ -19,10 +19,10 @@ fn a_lost_connection_fails_the_next_transaction_and_only_that() {
 #[test]
 fn without_a_watch_a_lost_connection_does_not_matter() {
     let mut watch = WatchedKeys::default();
-    watch.invalidate();
+    watch.invalidate(0);
     assert_eq!(admit(&mut watch, Flags::TRANSACTION), (true, false));
     admit(&mut watch, Flags::WATCH);
     admit(&mut watch, Flags::UNWATCH);
-    watch.invalidate();
+    watch.invalidate(0);
     assert_eq!(admit(&mut watch, Flags::TRANSACTION), (true, false));
 }

@@ -1,0 +1,146 @@
+'use strict';
+
+// When several callers watch keys, each transaction waits for the result of the one before it.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { createHelpers } = require('../..');
+const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { openClient } = require('../chaos/test-kit');
+
+const OK = [[null, 'OK']];
+
+/** Starts a server, and connects the helpers to it with this round trip. */
+async function setUp(t, { roundTrip = 10, ...options } = {}) {
+  const server = await startRedis();
+  const proxy = await startDelayProxy(server, roundTrip);
+  const helpers = createHelpers({ host: proxy.host, port: proxy.port, ...options });
+  t.after(() => helpers.client.disconnect() ?? proxy.stop() ?? server.stop());
+  helpers.client.on('error', () => {});
+  return { server, ...helpers };
+}
+
+/** Lets callers watch a key each and send their transactions. `open` has those without a result. */
+async function sendTransactions(client, count) {
+  const keys = Array.from({ length: count }, (_, i) => `k${i}`);
+  await Promise.all(keys.map((key) => client.watch(key)));
+  const open = new Set(keys);
+  const write = (key) =>
+    client
+      .multi()
+      .set(key, 'mine')
+      .exec()
+      .finally(() => open.delete(key));
+  return { open, results: Promise.all(keys.map(write)) };
+}
+
+describe('while watched transactions wait for each other', { concurrency: true }, () => {
+  it('a read of another key passes them, and a read of their key does not', async (t) => {
+    const { client, incrKey } = await setUp(t);
+    const { open, results } = await sendTransactions(client, 40);
+    incrKey('calls', 60);
+    client.unwatch();
+    const dependent = client.get('k39');
+    await client.get('other');
+    assert.ok(open.size > 20, `${open.size} are left`);
+    assert.equal(await dependent, 'mine');
+    assert.deepEqual(await results, Array(40).fill(OK));
+  });
+
+  it("another caller's WATCH delays no read", async (t) => {
+    const { client } = await setUp(t);
+    const { open } = await sendTransactions(client, 40);
+    await Promise.all([client.watch('late'), client.watch('k39'), client.get('other')]);
+    assert.ok(open.size > 20, `${open.size} are left`);
+    assert.deepEqual(await client.multi().set('late', 'mine').exec(), OK);
+  });
+
+  const BEHIND_THEM = {
+    nothing: () => {},
+    "a helper's transaction": ({ incrKey }) => incrKey('calls', 60),
+    UNWATCH: ({ client }) => client.unwatch()
+  };
+  for (const [what, send] of Object.entries(BEHIND_THEM))
+    it(`a WATCH that has passed them and ${what} detects a change at any time`, async (t) => {
+      const changeWhenLeft = async (left) => {
+        const helpers = await setUp(t, { roundTrip: 40 });
+        const { client, server } = helpers;
+        const { open, results } = await sendTransactions(client, 5);
+        send(helpers);
+        client.watch('version');
+        await client.get('data');
+        while (open.size > left) await sleep(1);
+        await server.cli('INCR', 'version');
+        await results;
+        return client.multi().set('data', 'mine').exec();
+      };
+      assert.deepEqual(await Promise.all([4, 3, 2, 1, 0].map(changeWhenLeft)), Array(5).fill(null));
+    });
+
+  it('a WATCH does not conflict with an earlier write of its key that waits too', async (t) => {
+    const { client } = await setUp(t);
+    const { results } = await sendTransactions(client, 5);
+    client.set('late', 'first');
+    await client.watch('late');
+    assert.deepEqual(await client.multi().set('late', 'second').exec(), OK);
+    assert.deepEqual(await results, Array(5).fill(OK));
+  });
+
+  it('the time that a caller waits behind them does not expire its WATCH', async (t) => {
+    const { client, server } = await setUp(t);
+    await client.watch('slow');
+    const { results } = await sendTransactions(client, 150);
+    await Promise.all([results, client.set('behind them', 1)]);
+    await server.cli('SET', 'slow', 'theirs');
+    // The next EXEC meets the change, and the client then drops the watches that have expired.
+    await client.watch('last');
+    assert.equal(await client.multi().set('last', 1).exec(), null);
+    assert.equal(await client.multi().set('slow', 'mine').exec(), null);
+  });
+
+  it('a deadline holds', async (t) => {
+    const { client, server } = await setUp(t);
+    await client.ping();
+    const { results } = await sendTransactions(client, 5);
+    server.pause();
+    const late = client.withOptions({ deadline: 100 });
+    await assert.rejects(late.set('other', 1), { code: 'ERR_REDIS_DEADLINE', executed: 'no' });
+    server.resume();
+    assert.deepEqual(await results, Array(5).fill(OK));
+  });
+
+  it('the queue limit holds without a connection', async (t) => {
+    const { client, server } = await setUp(t, { queueMaxCommands: 20 });
+    await Promise.all(['a', 'b', 'c'].map((key) => client.watch(key)));
+    await Promise.all([once(client, 'close'), server.stop()]);
+    for (const key of ['a', 'b', 'c']) client.multi().set(key, 1).exec();
+    const writes = Array.from({ length: 30 }, () => client.set('other', 1));
+    await assert.rejects(writes.at(-1), { code: 'ERR_REDIS_QUEUE_FULL' });
+  });
+});
+
+it('a transaction conflicts if the server has not watched its key again after another EXEC', async (t) => {
+  const server = await startRedis();
+  t.after(() => server.stop());
+  await server.cli('ACL', 'SETUSER', 'app', 'on', '>secret', '~*', '+@all');
+  const { client } = openClient(t, { port: server.port, username: 'app', password: 'secret' });
+  await Promise.all([client.watch('a'), client.watch('b')]);
+  await server.cli('ACL', 'SETUSER', 'app', '-watch');
+  assert.deepEqual(await client.multi().set('a', 1).exec(), OK);
+  await server.cli('SET', 'b', 'theirs');
+  assert.equal(await client.multi().set('b', 'mine').exec(), null);
+});
+
+it('with CLIENT TRACKING, a transaction that returns null has not been executed', async (t) => {
+  const { client } = await setUp(t, { protocol: 3, roundTrip: 0 });
+  await client.client('TRACKING', 'ON');
+  const increment = async () => {
+    do await client.watch('n');
+    while (!(await client.multi().incr('n').exec()));
+  };
+  await Promise.all(Array.from({ length: 8 }, increment));
+  assert.equal(await client.get('n'), '8');
+});

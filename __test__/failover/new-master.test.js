@@ -1,0 +1,54 @@
+'use strict';
+
+// What an application sees between the promotion of a new master and the end of the failover.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { clientFor, clusterFor } = require('../chaos/test-kit');
+const { runChild } = require('../support/child');
+
+describe('a new master', { concurrency: true }, () => {
+  it('that lacks replicas for more than two seconds fails no command, and serves reads', async (t) => {
+    const cluster = await clusterFor(t, { args: ['min-replicas-to-write 1'], downAfter: 10_000 });
+    const [promoted, other] = cluster.replicas;
+    const { client } = clientFor(t, cluster);
+    await client.ping();
+    other.pause();
+    await promoted.cli('CONFIG', 'SET', 'replica-priority', 1);
+    await Promise.all([once(client, 'failover'), cluster.failover()]);
+    let isWritten = false;
+    const calls = Promise.all([
+      client.incr('n').finally(() => {
+        isWritten = true;
+      }),
+      client.publish('channel', 'message'),
+      client.get('n')
+    ]);
+    await sleep(3000);
+    assert.deepEqual(await client.multi().get('other').exec(), [[null, null]]);
+    assert.equal(isWritten, false);
+    other.resume();
+    assert.deepEqual(await calls, [1, 0, '1']);
+  });
+
+  it('is announced with ready only after the errors of the lost connection', async (t) => {
+    const cluster = await clusterFor(t);
+    const script = `
+      const client = new Redis(options);
+      client.on('error', ({ code }) => code === 'ERR_REDIS_MAYBE_EXECUTED' && console.log('error'));
+      client.on('ready', () => console.log('ready'));
+      client.blpop('none', 0.2).then(() => {
+        process.kill(${cluster.master.pid}, 'SIGSTOP');
+        client.incr('n');
+        client.once('failover', () => client.quit());
+      });`;
+    // The writes of other clients make it unknown whether the new master has the command.
+    const { client: other } = clientFor(t, cluster);
+    const timer = setInterval(() => other.set('k', 'v').catch(() => {}), 1);
+    t.after(() => clearInterval(timer));
+    const { stdout } = await runChild(script, cluster.clientOptions);
+    assert.deepEqual(stdout.trim().split('\n'), ['ready', 'error', 'ready']);
+  });
+});
