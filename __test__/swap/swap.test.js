@@ -166,6 +166,10 @@ describe('redis-native swap', () => {
     const undone = await runCommand(['swap', dir, '--undo', '--yes']);
     assert.match(inOneLine(undone.stdout), /"resolutions" also has .*Remove this entry/);
     assert.doesNotMatch(undone.stdout, /"overrides"/);
+    assert.match(
+      inOneLine(undone.stdout),
+      /cannot use TLS with Sentinels.* proxy .*JAMBONES_REDIS_PORT=6390/
+    );
   });
 
   it('does not mistake a branch named redis-native for this package', async () => {

@@ -47,6 +47,10 @@ const OPTIONS = /** @type {const} */ ({
 
 const OVERRIDE_CONFLICT = 'If the two differ, npm fails with EOVERRIDE, and pnpm and yarn use the override.';
 
+const NO_TLS_WITH_SENTINELS =
+  `${HELPERS} cannot use TLS with Sentinels, so it never connects to a deployment that accepts only TLS, as those of redis-native setup do. ` +
+  "There, first run ./servers.sh proxy for the app's host, and replace the app's Redis variables with JAMBONES_REDIS_HOST=127.0.0.1 and JAMBONES_REDIS_PORT=6390.";
+
 /**
  * Reports versions that are pinned for the whole tree. These were written by hand, so they are not changed.
  * @param {string} dir
@@ -149,6 +153,7 @@ async function run(values, positionals) {
   printPins(dir, plan.pins, values);
   printPlan(dir, plan);
   if (!values.undo) printEffects(dir, plan.systems);
+  else if (plan.edits.length > 0) say(NO_TLS_WITH_SENTINELS);
   for (const warning of plan.warnings) warn(warning);
   if (plan.edits.length === 0 && !plan.added) return reportUnchanged(dir, values.undo);
   if (values['dry-run']) return 0;
