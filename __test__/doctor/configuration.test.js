@@ -99,6 +99,25 @@ describe("doctor's reading of the configuration", () => {
     ]);
   });
 
+  it('reads each value as the client does, however it is spelt', () => {
+    const read = (env) => ({ ...readConfiguration(env).facts, variables: undefined });
+    const plain = {
+      JAMBONES_REDIS_SENTINELS: 'a:1,b:2',
+      JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm',
+      JAMBONES_REDIS_WAIT_REPLICAS: '0'
+    };
+    assert.equal(read(plain).waitReplicas, 0);
+    for (const spell of [(value) => `"${value}"`, (value) => ` ${value} # comment`]) {
+      const spelt = Object.entries(plain).map(([name, value]) => [name, spell(value)]);
+      assert.deepEqual(read(Object.fromEntries(spelt)), read(plain));
+    }
+    // Docker and systemd leave the quotation marks of an empty value in place.
+    for (const base of [plain, { JAMBONES_REDIS_HOST: 'a' }])
+      for (const [name, { secret }] of Object.entries(VARIABLES))
+        if (!secret && !(name in base))
+          assert.deepEqual(readConfiguration({ ...base, [name]: '""' }).facts, readConfiguration(base).facts);
+  });
+
   it('reports variables that are ignored in this mode', () => {
     const { facts } = readConfiguration({
       JAMBONES_REDIS_SENTINELS: 'a',

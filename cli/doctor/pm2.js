@@ -5,6 +5,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
+const { serversIn } = require('../shared/configuration');
 const { ifReadable, parentOf, processIds, sharesNamespace } = require('../shared/processes');
 const { locate } = require('./running-app/file-system');
 const {
@@ -52,9 +53,8 @@ function readSavedApp(pid) {
  * @returns {boolean} whether they name one of the examined servers
  */
 function usesDeployment(variables, { sentinels, nodes }) {
-  const { JAMBONES_REDIS_HOST: host = '', JAMBONES_REDIS_PORT: port = '6379' } = variables;
-  const listed = (variables.JAMBONES_REDIS_SENTINELS ?? '').split(',').map((entry) => entry.trim());
-  const addresses = [host, `${host}:${port}`, ...listed, ...listed.map((entry) => `${entry}:26379`)];
+  // While an app moves to Sentinels, it may have both kinds of variables.
+  const addresses = [...serversIn(variables), ...serversIn({ ...variables, JAMBONES_REDIS_SENTINELS: '' })];
   return [...sentinels, ...nodes].some(({ address }) => addresses.includes(address));
 }
 

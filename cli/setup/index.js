@@ -4,6 +4,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { toText } = require('../shared/address');
 const { CommandLineError } = require('../shared/command-line-error');
+const { setVariables } = require('../shared/configuration');
 const { writeFiles } = require('../shared/deployment-folder');
 const { describeOld, oldOptions } = require('../shared/old-redis');
 const { say } = require('../terminal/say');
@@ -76,7 +77,7 @@ async function create({ from, compose, memory, out = 'redis-deployment' }, posit
       `${folder} exists, and nothing is overwritten. Name another folder with --out.`
     );
   }
-  const oldRedis = from ?? (process.env.JAMBONES_REDIS_HOST ? toText(oldOptions()) : undefined);
+  const oldRedis = from ?? (setVariables(process.env).JAMBONES_REDIS_HOST ? toText(oldOptions()) : undefined);
   const address = oldRedis === undefined ? undefined : oldAddressOf(oldRedis);
   const servers = serversOf(typed, address);
   const request = { servers, compose, memory, old: address && (await describeOld(address, memory)) };

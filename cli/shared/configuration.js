@@ -9,7 +9,9 @@ const {
 } = require('../../lib/options/environment');
 const { cleanValue, readFlag, quoteMasked, normalizeNames } = require('../../lib/options/environment/read');
 const { CERT_FILE, KEY_FILE } = require('../../lib/options/environment/tls');
+const { TUNING } = require('../../lib/options/environment/tuning');
 const { VARIABLES, unknownVariables } = require('../../lib/helpers/variables');
+const { toText } = require('./address');
 
 /** @typedef {Record<string, string | undefined>} Environment */
 
@@ -53,6 +55,18 @@ function readAll(env, read) {
 const maskedValue = (variable, value) =>
   variable.endsWith('_FILE') ? maskedPath(cleanValue(value)) : quoteMasked(value).slice(1, -1);
 
+/**
+ * @param {Environment} given
+ * @returns {Record<string, string>} the variables that the client regards as set, with their values as given
+ */
+function setVariables(given) {
+  const isSet = (/** @type {[string, string | undefined]} */ [name, value = '']) =>
+    (VARIABLES[name]?.secret ? value : cleanValue(value)) !== '';
+  return /** @type {Record<string, string>} */ (
+    Object.fromEntries(Object.entries(normalizeNames(given)).filter(isSet))
+  );
+}
+
 /** @param {Environment} env */
 function maskedVariables(env) {
   return Object.fromEntries(
@@ -78,8 +92,26 @@ function unusedVariables(env, mode) {
  */
 function usableOptions(env) {
   const options = optionsFromEnvironment(env);
-  withVariableErrors(() => new Redis(options, { lazyConnect: true })).disconnect();
+  const client = withVariableErrors(() => new Redis(options, { lazyConnect: true }));
+  client.disconnect();
+  // Tuning variables are strings until the constructor has read them.
+  const parsed = /** @type {Record<string, unknown>} */ (client.options);
+  for (const name of Object.values(TUNING))
+    if (typeof options[name] === 'string') options[name] = parsed[name] ?? options[name];
   return options;
+}
+
+/**
+ * Reads only the addresses, so it needs none of the files that the other variables name.
+ * @param {Environment} given
+ * @returns {string[]} the Sentinels, or else the standalone Redis; none if they are unset or invalid
+ */
+function serversIn(given) {
+  const { JAMBONES_REDIS_SENTINELS, JAMBONES_REDIS_HOST, JAMBONES_REDIS_PORT } = setVariables(given);
+  if (!JAMBONES_REDIS_SENTINELS && !JAMBONES_REDIS_HOST) return [];
+  const env = { ...PLACEHOLDERS, JAMBONES_REDIS_SENTINELS, JAMBONES_REDIS_HOST, JAMBONES_REDIS_PORT };
+  const { value, problems } = readAll(env, optionsFromEnvironment);
+  return problems.length > 0 ? [] : (value.sentinels ?? [value]).map(toText);
 }
 
 /**
@@ -93,20 +125,22 @@ function readConfiguration(given) {
   const connection = readAll(env, usableOptions);
   const lifetimes = readAll(env, callLifetimes);
   const options = connection.problems.length > 0 ? undefined : connection.value;
-  const mode = env.JAMBONES_REDIS_SENTINELS ? 'sentinel' : 'standalone';
+  const set = setVariables(env);
+  // A list that is only whitespace is an error, not a standalone Redis.
+  const mode = set.JAMBONES_REDIS_SENTINELS || connection.value?.sentinels ? 'sentinel' : 'standalone';
   const facts = /** @type {import('./types').ConfigurationFacts} */ ({
     mode,
-    variables: maskedVariables(env),
+    variables: maskedVariables(set),
     problems: [...connection.problems, ...lifetimes.problems],
     unknown: unknownVariables(env),
-    unused: unusedVariables(env, mode),
+    unused: unusedVariables(set, mode),
     sentinels: options?.sentinels ?? [],
     masterName: options?.name,
     waitReplicas: options?.waitReplicas,
     node: mode === 'standalone' && options ? { host: options.host, port: options.port } : undefined,
     tls: Boolean(readFlag(env, 'ENABLE_JAMBONES_REDIS_TLS')),
     sentinelTls: Boolean(options?.sentinelTLS),
-    tlsFiles: Object.keys(env).some((name) => /^JAMBONES_REDIS_TLS_/.test(name) && env[name]),
+    tlsFiles: Object.keys(set).some((name) => name.startsWith('JAMBONES_REDIS_TLS_')),
     extraCaCerts: Boolean(env.NODE_EXTRA_CA_CERTS),
     password: Boolean(options?.password),
     sentinelPassword: Boolean(options?.sentinelPassword)
@@ -114,4 +148,4 @@ function readConfiguration(given) {
   return { facts, options };
 }
 
-module.exports = { readConfiguration };
+module.exports = { readConfiguration, serversIn, setVariables };

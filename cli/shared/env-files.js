@@ -3,6 +3,8 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const util = require('node:util');
+const { normalizeNames } = require('../../lib/options/environment/read');
+const { serversIn } = require('./configuration');
 
 /** The file with the apps' variables, in the folder that `setup` writes. */
 const APP_ENV = 'app.env';
@@ -32,10 +34,10 @@ function withAppCredentials(env) {
   } catch {
     return undefined;
   }
-  const file = readEnvFile(APP_ENV);
-  if (file.JAMBONES_REDIS_SENTINELS !== env.JAMBONES_REDIS_SENTINELS) return undefined;
+  const file = normalizeNames(readEnvFile(APP_ENV));
+  if (serversIn(file).join() !== serversIn(env).join()) return undefined;
   return Object.fromEntries([
-    ...Object.entries(env).filter(([name]) => !CREDENTIALS.test(name)),
+    ...Object.entries(normalizeNames(env)).filter(([name]) => !CREDENTIALS.test(name)),
     ...Object.entries(file).filter(([name]) => CREDENTIALS.test(name))
   ]);
 }

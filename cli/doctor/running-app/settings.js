@@ -3,7 +3,7 @@
 // Reconstructs the Redis settings of a running Node.js process.
 
 const fs = require('node:fs');
-const { normalizeNames } = require('../../../lib/options/environment/read');
+const { setVariables } = require('../../shared/configuration');
 const { readEnvFile } = require('../../shared/env-files');
 const { commandLineOf, environmentOf, ifReadable, parentOf, startTimeOf } = require('../../shared/processes');
 const { locate } = require('./file-system');
@@ -30,8 +30,8 @@ const isRedisVariable = (name) => /JAMBON\w*_(?:R|ER|MAX_CALL)|REDIS/i.test(name
  */
 function connectionVariables(env) {
   const entries = Object.entries(env).map(([name, value]) => [name, String(value)]);
-  const plain = Object.entries(normalizeNames(Object.fromEntries(entries)));
-  const relevant = plain.filter(([name, value]) => /^(?:ENABLE_)?JAMBONES_REDIS_/.test(name) && value);
+  const plain = Object.entries(setVariables(Object.fromEntries(entries)));
+  const relevant = plain.filter(([name]) => /^(?:ENABLE_)?JAMBONES_REDIS_/.test(name));
   return /** @type {Record<string, string>} */ (Object.fromEntries(relevant));
 }
 
