@@ -52,6 +52,18 @@ describe('redis-native setup', () => {
     );
   });
 
+  it('warns if the new nodes would have no memory limit', async (t) => {
+    const old = await startRedis({ args: ['maxmemory 0'] });
+    t.after(() => old.stop());
+    const args = [...THREE, '--from', `${old.host}:${old.port}`];
+    const { code, text } = await setup(args);
+    assert.match(text, /WARNING maxmemory 0 .* --memory/);
+    assert.equal(code, 0);
+    assert.doesNotMatch((await setup([...args, '--memory', '1gb'])).text, /WARNING/);
+    // An empty value names no old Redis.
+    assert.match((await setup(THREE, { JAMBONES_REDIS_HOST: '""' })).text, /doctor --failover/);
+  });
+
   it('rejects bad arguments, and writes nothing', async () => {
     for (const [args, reason, env] of [
       [['a', 'b'], /Name three servers/],

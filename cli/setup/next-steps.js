@@ -13,6 +13,9 @@ const { CA_FILE } = require('./files');
 const DOCTOR = '(set -a; . ./app.env; redis-native doctor)';
 const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env; redis-native';
 
+const NO_MEMORY_LIMIT =
+  "maxmemory 0 lets the new nodes grow until the kernel kills them. To set a limit, delete the folder, and run setup again with --memory and at most half of a server's memory.";
+
 const PROXY_TEXT =
   'Install the proxy on each host with drachtio, mediajam or scripts that use redis-cli. Point those clients to 127.0.0.1:6390, without a password';
 const PROXY_COMMAND = './servers.sh proxy HOST...';
@@ -47,7 +50,7 @@ const migrationSteps = (ports) => [
   ['Add the new users to the old Redis:', 'redis-native move users'],
   ['Start its replicas and the Sentinels, over ssh:', './servers.sh install'],
   [
-    `${PROXY_TEXT}. Give each app the variables of app.env. doctor lists the clients that are left:`,
+    `${PROXY_TEXT}. Give each app the variables of app.env. doctor lists the clients that are left, and reports a FAILURE until step 5:`,
     PROXY_COMMAND,
     DOCTOR
   ],
@@ -76,6 +79,7 @@ function printNextSteps({ servers, old, memory }, folder) {
     const settings = Object.entries({ ...old.settings, ...(memory && { maxmemory: memory }) });
     const kept = [`${old.flavour} ${old.version}`, ...settings.map((pair) => pair.join(' ')), ...old.modules];
     say(`The new nodes replace ${toText(old)}, with ${kept.join(', ')}.`);
+    if (!memory && old.settings.maxmemory === '0') say(NO_MEMORY_LIMIT, 'WARNING  ');
   }
   if (servers.some((server) => server.folder !== server.host)) {
     say(
