@@ -68,7 +68,12 @@ async function migrate(site, flag = '') {
   await refuses(step('6.')[0], forgotten);
   await refuses('redis-native move users --back', /These use the new users/);
   ours = await replace(site, ours, OURS, NEW);
-  await site.until(DOCTOR, /Next: redis-native move lock/);
+  const ready = await site.until(
+    `export JAMBONES_REDIS_PASSWORD=old; ${DOCTOR}`,
+    /Next: redis-native move lock/
+  );
+  assert.match(ready, /would not survive.* FAILURE migration in progress/);
+  assert.doesNotMatch(ready, /JAMBONES_REDIS_PASSWORD|FAILURE.*FAILURE/);
   await play(site, '5.');
   // A client with the old variables keeps its connection after NOAUTH, and must not block the next steps.
   const rejected = site.spawn('(echo ping; cat) | redis-cli -h 10.0.0.11');
@@ -149,6 +154,10 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
     await site.sh(blocksOf('operations.md', 'Replace a lost')[0].replace('10.0.0.12', master));
     await site.healthy();
     await site.sh(`${AS_OPERATOR} redis-native failover --dry-run --to ${master}`);
+
+    // As MIGRATION.md says, realtimedb-helpers reaches this deployment through the proxy.
+    const undone = await site.app(ORIGINAL, 'JAMBONES_REDIS_HOST=127.0.0.1 JAMBONES_REDIS_PORT=6390');
+    assert.match((await undone.end()).text, /"written":[1-9].*"failed":\[\]/);
   });
 
   it('says to start the old Redis again if it was stopped too early', { skip: noProxy }, async (t) => {

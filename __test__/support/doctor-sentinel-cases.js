@@ -150,6 +150,18 @@ const SENTINEL_CASES = {
     },
     ['replica-lost', 'warning', /not replicating.*disk.*masterauth/]
   ],
+  "a replica does not reply to the Sentinels' INFO": [
+    (f) => {
+      for (const one of f.sentinels) one.replicas[1].infoAge = 31_000;
+    },
+    ['replica-lost', 'warning', /does not reply to the Sentinels' INFO/]
+  ],
+  'only the replicas have tls-replication': [
+    (f) => {
+      for (const node of f.nodes) node.promotion = { renamed: [], tlsReplication: node.role === 'replica' };
+    },
+    ['cannot-rejoin', 'failure', /10\.0\.0\.1:6379 could not replicate .* tls-replication/]
+  ],
   'a replica has priority 0': [
     (f) => {
       for (const one of f.sentinels) one.replicas[1].priority = 0;

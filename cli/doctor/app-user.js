@@ -6,6 +6,7 @@ const { fromText } = require('../shared/address');
 const { withAppCredentials } = require('../shared/env-files');
 const { collect } = require('../shared/collect');
 const { tryCommandsOf } = require('../shared/collect/command-test');
+const { readConfiguration } = require('../shared/configuration');
 const { dial, nodeAccess } = require('../shared/dial');
 
 /** These names come from the templates in docs/operations. */
@@ -36,9 +37,10 @@ async function askAcl(master, options) {
  * @type {typeof collect}
  */
 async function collectForApps(env, tell, pid) {
-  if (pid || env.JAMBONES_REDIS_SENTINEL_USERNAME !== OPERATOR) return collect(env, tell, pid);
+  const given = readConfiguration(env).options;
+  if (pid || !given?.sentinels || given.username !== OPERATOR) return collect(env, tell, pid);
   const ofApps = withAppCredentials(env);
-  const { facts, options } = await collect(ofApps ?? env, tell);
+  const { facts, options } = await collect(ofApps ?? env, tell, undefined, given);
   const master = facts.nodes.find(({ role }) => role === 'master');
   facts.configuration.appsUser = ofApps ? 'login' : master && (await askAcl(master, options));
   return { facts, options };

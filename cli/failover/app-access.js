@@ -3,6 +3,7 @@
 // Checks that the clients of the current master can also use each replica that may be promoted.
 
 const { fromText } = require('../shared/address');
+const { readUser } = require('../shared/collect/acl');
 const { tryCommandsOf } = require('../shared/collect/command-test');
 const { readConfiguration } = require('../shared/configuration');
 const { dial, nodeAccess } = require('../shared/dial');
@@ -15,11 +16,8 @@ const { connectionsOf } = require('../shared/migration');
 const APP_USER = 'app';
 
 /**
- * @typedef {object} AclUser
- * @property {boolean} isEnabled false also if the user does not exist
- * @property {boolean} acceptsAnyPassword
- * @property {string[]} passwordHashes
- * @property {string[]} [denied] what jambonz needs and the user may not use; unknown before Redis 7.0
+ * `denied` lists what jambonz needs and the user may not use. It is unknown before Redis 7.0.
+ * @typedef {import('../shared/collect/acl').AclUser & {denied?: string[]}} AclUser
  */
 
 /**
@@ -28,19 +26,13 @@ const APP_USER = 'app';
  * @param {any} options of the app
  * @returns {Promise<AclUser>} rejects if this connection may not run ACL GETUSER
  */
-async function readUser({ client }, name, options) {
-  const fields = await client.call('acl', 'getuser', name);
-  const field = (/** @type {string} */ key) => (fields ? fields[fields.indexOf(key) + 1] : []);
+async function examineUser({ client }, name, options) {
+  const user = await readUser(client, name);
   const rights = await tryCommandsOf(client, name, options).catch(() => undefined);
   const denied = [...(rights?.denied ?? [])];
   if (rights?.keysDenied) denied.push('some keys');
   if (rights?.databaseDenied) denied.push('the database');
-  return {
-    isEnabled: field('flags').includes('on'),
-    acceptsAnyPassword: field('flags').includes('nopass'),
-    passwordHashes: field('passwords'),
-    denied: rights && denied
-  };
+  return { ...user, denied: rights && denied };
 }
 
 /**
@@ -73,7 +65,7 @@ async function aclProblems(master, candidates, options) {
   const names = new Set([APP_USER, ...connections.map(({ user }) => user)]);
   const problems = [...names].map(async (name) => {
     const [atMaster, ...atReplicas] = await Promise.all(
-      [master, ...candidates].map((node) => readUser(node, name, options).catch(() => undefined))
+      [master, ...candidates].map((node) => examineUser(node, name, options).catch(() => undefined))
     );
     if (!atMaster?.isEnabled) return [];
     return atReplicas.flatMap((atReplica, i) => {

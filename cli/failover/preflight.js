@@ -1,10 +1,9 @@
 'use strict';
 
-// The checks before a failover. None of them changes anything.
+// What a planned failover needs in addition to doctor's checks. Nothing here changes a server.
 
 const { randomUUID } = require('node:crypto');
 const { fromText } = require('../shared/address');
-const { counted } = require('../shared/finding');
 const { candidateFor } = require('../shared/server-state');
 const { FAILOVER_NEAR } = require('../shared/checks/connection-errors');
 const { roleOf } = require('../shared/instance');
@@ -178,18 +177,6 @@ async function laggingReplicas(topology, { distantRttMs }, to) {
 }
 
 /**
- * @param {Plan} plan
- * @returns {string[]}
- */
-function tooFewReplicas({ minReplicas, replicas }) {
-  // The old master becomes a replica last, when the clients already use the new master.
-  if (minReplicas < replicas.length) return [];
-  return [
-    `min-replicas-to-write is ${minReplicas}: with ${counted(replicas.length, 'replica')}, the new master would reject writes until the old master replicates from it. Lower the setting on all nodes for the failover (CONFIG SET min-replicas-to-write).`
-  ];
-}
-
-/**
  * @param {Topology} topology
  * @param {Plan} plan
  * @param {any} options of the app
@@ -200,7 +187,6 @@ async function readinessProblems(topology, plan, options, to) {
   const denied = (await Promise.all(topology.sentinels.map(deniedBySentinel))).flat();
   if (denied.length > 0) return denied;
   return [
-    ...tooFewReplicas(plan),
     ...(await appAccessProblems(topology.master, topology.candidates(to), options)),
     ...(await laggingReplicas(topology, plan, to))
   ];

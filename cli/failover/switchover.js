@@ -103,7 +103,9 @@ async function waitForAgreement(topology, selected, minReplicas, extraMs) {
   if (!agreed) throw new Error(`the Sentinels do not confirm that ${selected.address} is the master`);
   // A timeout here loses no write: the old master rejects writes from clients that return to it.
   await until(async () => {
-    const { min_slaves_good_slaves: goodReplicas = 0 } = await replicationOf(selected);
+    // INFO lacks the field if this node has no min-replicas-to-write.
+    const { role, min_slaves_good_slaves: goodReplicas = role ? minReplicas : 0 } =
+      await replicationOf(selected);
     return Number(goodReplicas) >= minReplicas && areAllSelected(await topology.listedMasters());
   }, COMPLETION_TIMEOUT_MS + extraMs);
 }

@@ -95,7 +95,7 @@ function usableOptions(env) {
   const client = withVariableErrors(() => new Redis(options, { lazyConnect: true }));
   client.disconnect();
   // Tuning variables are strings until the constructor has read them.
-  const parsed = /** @type {Record<string, unknown>} */ (client.options);
+  const parsed = /** @type {Record<string, any>} */ (client.options);
   for (const name of Object.values(TUNING))
     if (typeof options[name] === 'string') options[name] = parsed[name] ?? options[name];
   return options;

@@ -12,6 +12,8 @@ const FAILOVER_FLAGS = new Set(['failover_in_progress', 'force_failover', 'coord
 
 /** Sentinels send a PING each second. */
 const MAX_PING_AGE_MS = 2000;
+/** Sentinels send INFO every ten seconds, and do not promote a replica that has missed three. */
+const MAX_INFO_AGE_MS = 30_000;
 
 /**
  * @param {Pick<MonitoredInstance, 'flags'>} instance
@@ -39,6 +41,9 @@ const signsOfFailover = ({ flags }) =>
 const isFailoverNear = (sentinels) =>
   sentinels.some(({ master }) => master !== undefined && signsOfFailover(master).length > 0);
 
+/** @param {ReplicaFacts} replica */
+const lacksInfo = ({ infoAge = 0 }) => infoAge > MAX_INFO_AGE_MS;
+
 /**
  * @param {SentinelFacts} sentinel
  * @returns {(replica: ReplicaFacts) => boolean} tests whether this Sentinel could promote a replica
@@ -46,7 +51,8 @@ const isFailoverNear = (sentinels) =>
 function candidateFor({ master }) {
   // If the master is down, the link of each replica is down, and replicas can still be promoted.
   const needsLink = !master || !isLost(master);
-  return (replica) => !isLost(replica) && replica.priority > 0 && (replica.link === 'ok' || !needsLink);
+  return (replica) =>
+    !isLost(replica) && !lacksInfo(replica) && replica.priority > 0 && (replica.link === 'ok' || !needsLink);
 }
 
 /**
@@ -70,6 +76,13 @@ function isReachedBySentinels(sentinels, address) {
   return seen.length > 0 && seen.every(isResponding);
 }
 
+/**
+ * @param {import('./types').NodeFacts} master
+ * @returns {number | undefined} undefined if INFO and ROLE are denied
+ */
+const onlineReplicas = ({ replicas, replicasInRole }) =>
+  replicas?.filter(({ state }) => state === 'online').length ?? replicasInRole;
+
 /** @param {Partial<import('./types').NodeFacts>} node */
 const isNearMaxClients = ({ clients = 0, maxClients = 0 }) => maxClients > 0 && clients > maxClients * 0.8;
 
@@ -88,5 +101,7 @@ module.exports = {
   isFailoverNear,
   isLost,
   isReachedBySentinels,
+  lacksInfo,
+  onlineReplicas,
   signsOfFailover
 };

@@ -93,6 +93,8 @@ export interface SentinelFacts {
   quorumCheck?: { ok: boolean; message: string };
   /** PSUBSCRIBE is allowed; where it is denied the client polls. */
   subscribed?: boolean;
+  /** What the ACL denies the other Sentinels when they ask for a vote. */
+  votesDenied?: Denial[];
   /** Commands that the ACL denied. */
   denied: string[];
 }
@@ -114,6 +116,31 @@ export interface ReplicaFacts extends MonitoredInstance {
   address: string;
   priority: number;
   link: string;
+  /** The time since the replica last replied to INFO. */
+  infoAge?: number;
+}
+
+/** Commands that the ACL denies another user. */
+export interface Denial {
+  user: string;
+  commands: string[];
+}
+
+/** What decides whether a node can change its role. A field is undefined if doctor could not read it. */
+export interface PromotionFacts {
+  /** Commands of a promotion that have another name. */
+  renamed: string[];
+  /** Commands of a promotion that have no name. */
+  removed: string[];
+  /** Whether the node has executed SLAVEOF since it started. Collected only if a command is renamed. */
+  hasChangedRole?: boolean;
+  /** Commands of a promotion that the ACL denies the Sentinels. */
+  denied?: Denial[];
+  /** The nodes that could not log in to this one as its replicas. */
+  refuses?: { address: string; reason: string }[];
+  tlsReplication?: boolean;
+  /** `min-replicas-to-write`, which an operator may read even if the apps may not. */
+  minReplicas?: number;
 }
 
 export interface NodeFacts {
@@ -142,6 +169,11 @@ export interface NodeFacts {
   syncing?: boolean;
   cluster?: boolean;
   minReplicas?: number;
+  /** Whether `min-replicas-to-write` is in effect, which INFO shows without its value. */
+  needsReplicas?: boolean;
+  promotion?: PromotionFacts;
+  /** On a replica: commands that the apps need, and that are denied or unknown. */
+  unavailable?: string[];
   maxmemory?: number;
   usedMemory?: number;
   policy?: string;

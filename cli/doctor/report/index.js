@@ -113,6 +113,8 @@ function verdictText({ works, survives }, findings) {
   if (!works) return 'jambonz does not work with this Redis.';
   if (findings.some(({ id }) => id === 'proxy'))
     return 'jambonz works with this Redis. To check failover, run doctor with the Sentinel variables.';
+  if (survives === null && findings.some(({ id }) => id === 'commands-renamed'))
+    return 'jambonz works with this Redis, but doctor cannot tell whether it would survive a failover.';
   if (survives === null)
     return 'jambonz works with this Redis. Without Sentinels, Redis is a single point of failure.';
   return `jambonz works with this Redis, ${survives ? 'and would survive' : 'but would not survive'} a failover.`;
@@ -150,11 +152,13 @@ function toText({ findings, variables, verdict, pid }, colours, { verbose } = {}
   const examined = findings.find(({ id }) => id === 'configuration');
   if (examined)
     lines.push(paragraph(`Examined: ${examined.text}${pid ? `, as used by process ${pid}` : ''}.`));
+  const unchecked = findings.find(({ id }) => id === 'failover-unchecked');
+  if (unchecked && verdict.survives) lines.push(paragraph(unchecked.text));
   if (problems.length > 0) lines.push('', ...linesOf(problems, colours));
   lines.push(...migrationHint(verdict, findings).map((text) => paragraph(text)));
   const rest = findings.filter((finding) => !isProblem(finding));
   if (verbose) return [...lines, ...details(rest, variables, colours)].join('\n');
-  const passed = rest.filter(({ level }) => level === 'ok').length;
+  const passed = rest.filter((finding) => finding.level === 'ok' && finding !== unchecked).length;
   if (passed > 0) lines.push('', `${counted(passed, 'check')} passed; --verbose lists them.`);
   return lines.join('\n');
 }

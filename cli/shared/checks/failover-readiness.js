@@ -3,7 +3,7 @@
 const { fromText, isLoopback } = require('../address');
 const { consequenceIf, counted, findingsAbout } = require('../finding');
 const { isSentinel, majorityOf, majorityText } = require('./majority');
-const { candidateFor, isFailoverNear, isLost } = require('../server-state');
+const { candidateFor, isFailoverNear, isLost, lacksInfo } = require('../server-state');
 const { FAILOVER_NEAR, resetAdvice } = require('./connection-errors');
 
 const { advisory, ok, warning, failoverFailure } = findingsAbout('failover');
@@ -187,6 +187,11 @@ function obstacle(replica, { nodes, sentinels }) {
   }
   if (isLost(replica))
     return ['is down', `Start the replica. ${resetAdvice('it', isFailoverNear(sentinels))}`];
+  if (lacksInfo(replica))
+    return [
+      "does not reply to the Sentinels' INFO",
+      "Allow INFO for the Sentinels' user, and do not rename it."
+    ];
   if (replica.priority === 0)
     return [
       'has replica-priority 0',

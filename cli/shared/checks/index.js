@@ -8,6 +8,7 @@ const { checkPm2, withBlindSpots } = require('./local-apps');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
 const { checkNodes } = require('./nodes');
+const { checkPromotion } = require('./promotion');
 const { checkSentinels } = require('./sentinels');
 const { checkFailoverReadiness } = require('./failover-readiness');
 const { checkClient, checkClocks, checkRoundTrips, checkWaitReplicas } = require('./client');
@@ -18,15 +19,17 @@ const { checkOtherCertificates, checkTls } = require('./tls');
 
 /**
  * @param {Facts} facts
+ * @param {string} [to] the replica that a planned failover promotes
  * @returns {Finding[]} the findings, which depend only on the facts
  */
-function runChecks(facts) {
+function runChecks(facts, to) {
   const findings = [
     ...checkConfiguration(facts),
     ...checkPm2(facts),
     ...checkSentinels(facts),
     ...checkAgreement(facts),
     ...checkFailoverReadiness(facts),
+    ...checkPromotion(facts, to),
     ...checkFixedAddressClients(facts),
     ...checkAccess(facts),
     ...checkTls(facts),
@@ -57,14 +60,14 @@ function exitCode(findings) {
  * @param {Facts} facts
  * @param {Finding[]} findings
  * @returns {{works: boolean | null, survives: boolean | null}} both are null if doctor could not see the app's
- *   settings,
- *   and `survives` is null without Sentinels
+ *   settings, and `survives` is null without Sentinels or if it depends on their `rename-command`
  */
 function verdict({ configuration, app }, findings) {
   if (app && app.blindSpots.length > 0) return { works: null, survives: null };
   const works = !findings.some(({ concerns }) => concerns === 'work');
   const survives = works && !findings.some(({ concerns }) => concerns === 'failover');
-  return { works, survives: configuration.mode === 'sentinel' ? survives : null };
+  const isInDoubt = survives && findings.some(({ id }) => id === 'commands-renamed');
+  return { works, survives: configuration.mode === 'sentinel' && !isInDoubt ? survives : null };
 }
 
 module.exports = { exitCode, runChecks, verdict };

@@ -15,13 +15,13 @@ const { warning, appFailure, failoverFailure } = findingsAbout('failover');
  */
 
 /**
- * @param {{works: boolean | null, survives: boolean | null}} verdict
+ * @param {{works: boolean | null}} verdict
  * @param {Finding[]} findings
  * @returns {string[]} a link to the migration guide, if a standalone Redis works
  */
-function migrationHint({ works, survives }, findings) {
-  if (!works || survives !== null || findings.some(({ id }) => id === 'move-unfinished' || id === 'proxy'))
-    return [];
+function migrationHint({ works }, findings) {
+  const has = (/** @type {string} */ wanted) => findings.some(({ id }) => id === wanted);
+  if (!works || !has('standalone') || has('move-unfinished')) return [];
   const directClients = findings.filter(({ id }) => id === 'client-direct').map(({ text }) => `${text}.`);
   return ['', `To migrate from one Redis to three without downtime, see ${PAGE}`, ...directClients];
 }
@@ -142,10 +142,12 @@ function withMigration(facts, findings) {
   const master = facts.nodes.find(({ move }) => move);
   if (!master?.move) return findings;
   const { state, next, blocks, explains = [] } = stageOf(facts, master, master.move);
+  // The operator's shell has the old variables, which `setup` and `move` need.
+  const expected = master.move.from && !facts.app ? [...explains, 'unused-variables'] : explains;
   const [text, advice] = [`migration in progress: ${state}`, `Next: ${next}. See ${PAGE}`];
   return [
     blocks ? failoverFailure('move-unfinished', text, advice) : warning('move-unfinished', text, advice),
-    ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
+    ...findings.map((finding) => consequenceIf(expected.includes(finding.id), finding))
   ];
 }
 

@@ -149,6 +149,28 @@ async function tryCommands(client, options) {
 }
 
 /**
+ * Finds the commands that a replica denies or does not know. They are queued in a transaction that is discarded.
+ * @param {any} client
+ * @returns {Promise<string[]>}
+ */
+async function queueCommands(client) {
+  const commands = everyCommand(`jambonz:doctor:${randomUUID()}`);
+  // The last command is incomplete, which aborts the transaction.
+  const errors = await client
+    .multi([...commands, ['get']])
+    .exec()
+    .then(
+      () => [],
+      (/** @type {any} */ error) => error.previousErrors ?? []
+    );
+  /** @type {Outcome[]} */
+  const outcomes = errors
+    .filter((/** @type {Error} */ { message }) => /^(?:NOPERM|ERR unknown command)/.test(message))
+    .map((/** @type {any} */ error) => ({ name: error.command?.name ?? 'multi', error }));
+  return namesIn(outcomes);
+}
+
+/**
  * Tests the permissions of another user with ACL DRYRUN, which needs Redis 7.0.
  * @param {any} client
  * @param {string} user
@@ -182,4 +204,4 @@ function factsOf(outcomes) {
   };
 }
 
-module.exports = { tryCommands, tryCommandsOf };
+module.exports = { queueCommands, tryCommands, tryCommandsOf };

@@ -9,6 +9,7 @@ const { TIMEOUT_MS } = require('../dial');
 const { collectGroup } = require('./sentinel-group');
 const { nodesInUse } = require('../local-sockets');
 const { collectNode } = require('./node');
+const { collectPromotion } = require('./promotion');
 const { collectTls } = require('./tls');
 
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
@@ -90,10 +91,11 @@ async function findTlsServers({ sentinels, nodes }, options) {
  * @param {Record<string, string | undefined>} env
  * @param {(step: string) => void} [onProgress] receives a description of each step
  * @param {string} [pid] of the app whose environment this is
+ * @param {any} [operator] options with credentials that may read more than those in `env`
  * @returns {Promise<{facts: import('../types').Facts, options: any}>} the options contain secrets, and the facts
  *   do not
  */
-async function collect(env, onProgress = () => {}, pid = undefined) {
+async function collect(env, onProgress = () => {}, pid = undefined, operator = undefined) {
   const { facts: configuration, options } = readConfiguration(env);
   /** @type {import('../types').Facts} */
   const facts = { configuration, sentinels: [], nodes: [], tls: [], speaksTls: [] };
@@ -117,6 +119,7 @@ async function collect(env, onProgress = () => {}, pid = undefined) {
       options
     );
   refreshLinkStatus(facts);
+  await collectPromotion(facts, operator ?? options);
   facts.speaksTls = await findTlsServers(facts, options);
   onProgress('connecting as an app does');
   const longest = Math.max(...[...facts.sentinels, ...facts.nodes].map(({ rtt = 0 }) => rtt));

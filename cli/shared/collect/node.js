@@ -3,7 +3,7 @@
 const { fromText, toText } = require('../address');
 const { addressOf, parseFields, parseInfo, roleIn, toObject } = require('../replies');
 const { isNearMaxClients } = require('../server-state');
-const { tryCommands } = require('./command-test');
+const { queueCommands, tryCommands } = require('./command-test');
 const { ask, dial, nodeAccess, roundTrip, tally } = require('../dial');
 const { infoWhileLoading } = require('./loading');
 const { collectMigration, oldRedisAt } = require('./migration');
@@ -41,6 +41,7 @@ function factsOfInfo(info) {
     link: info.master_link_status,
     offset: toNumber(info.slave_repl_offset ?? info.master_repl_offset),
     replicas: info.role === 'master' ? replicasIn(info) : undefined,
+    needsReplicas: info.role ? 'min_slaves_good_slaves' in info : undefined,
     loading: toBoolean(info.loading),
     loadingLeft: toNumber(info.loading_eta_seconds),
     loadedPercent: toNumber(info.loading_loaded_perc),
@@ -168,6 +169,7 @@ async function examine(client, options, canWrite) {
     syncDelay:
       config['repl-diskless-sync'] === 'yes' ? toNumber(config['repl-diskless-sync-delay']) : undefined,
     ...tried,
+    unavailable: !canWrite && role === 'slave' ? await queueCommands(client) : undefined,
     deniedAtParting: isTried ? await deniedClientCommands(client) : undefined,
     holders: isNearMaxClients(factsOfInfo(info)) ? await countClients(client, unseen) : undefined,
     proxyConnections: role === 'master' ? await countProxyConnections(client) : undefined,

@@ -117,7 +117,8 @@ async function groupFacts(client, name, denied) {
       flags: flagsOf(replica),
       silence: lastPingAge(replica),
       priority: Number(replica['slave-priority']),
-      link: replica['master-link-status']
+      link: replica['master-link-status'],
+      infoAge: replica.runid ? Number(replica['info-refresh']) : undefined
     }))
   };
 }
