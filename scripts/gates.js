@@ -1,15 +1,12 @@
 'use strict';
 
-const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { promisify } = require('node:util');
 const { GLIBC_FLOOR } = require('./cross/compile');
 const { PLATFORMS } = require('../lib/connection/native/platforms');
+const { readDependencies } = require('./elf');
 const { fail, readArguments, refuse, say } = require('./lib');
 const { version } = require('../package.json');
-
-const run = promisify(execFile);
 
 const USAGE = `usage: node scripts/gates.js FILE.node|PACKAGE.tgz ...
   Runs the release checks: size, glibc version and shared libraries.`;
@@ -50,24 +47,17 @@ function compareVersions(a, b) {
   return left.map((part, i) => part - (right[i] ?? 0)).find((difference) => difference !== 0) ?? 0;
 }
 
-/** @param {string} text from `readelf -V` @returns {string | undefined} the newest glibc that a symbol asks for */
-function newestGlibc(text) {
-  const versions = [...text.matchAll(/\bGLIBC_([\d.]+)\b/g)].map(([, version]) => version);
-  return versions.sort(compareVersions).at(-1);
-}
-
 /**
  * @param {string} file
  * @param {'glibc' | 'musl'} libc
- * @returns {Promise<Finding[]>}
+ * @returns {Finding[]}
  */
-async function elfGates(file, libc) {
-  const readelf = async (/** @type {string} */ flag) =>
-    (await run('readelf', ['-W', flag, file], { maxBuffer: Number.POSITIVE_INFINITY })).stdout;
-  const needed = [...(await readelf('-d')).matchAll(/\(NEEDED\).*\[(.+)\]/g)].map(([, name]) => name);
+function elfGates(file, libc) {
+  const { libraries: needed, versions } = readDependencies(file);
   const unexpected = needed.filter((name) => !NEEDED[libc].test(name));
   const found = { gate: 'NEEDED', found: needed.join(' '), allowed: `the parts of ${libc}` };
-  const newest = newestGlibc(await readelf('-V'));
+  const glibcVersions = versions.flatMap((name) => /^GLIBC_([\d.]+)$/.exec(name)?.[1] ?? []);
+  const newest = glibcVersions.sort(compareVersions).at(-1);
   const floor = libc === 'glibc' ? GLIBC_FLOOR : undefined;
   return [
     { ...found, ok: unexpected.length === 0 },
@@ -96,7 +86,7 @@ async function check(file) {
   if (file.endsWith('.tgz')) return [sizeGate(file, limitOf(path.basename(file)))];
   const gates = [sizeGate(file, BINARY_LIMIT), faultGate(file)];
   if (file.includes('.darwin-')) return gates;
-  return [...gates, ...(await elfGates(file, file.includes('-musl.') ? 'musl' : 'glibc'))];
+  return [...gates, ...elfGates(file, file.includes('-musl.') ? 'musl' : 'glibc')];
 }
 
 /** @param {string} file @returns {Promise<boolean>} whether it passes; what was found is printed */
