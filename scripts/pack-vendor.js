@@ -6,19 +6,29 @@ const { execFileSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');
-const { PLATFORMS } = require('../lib/connection/native/platforms');
+const { PLATFORMS, platformNamed } = require('../lib/connection/native/platforms');
 const { binaryName } = require('../lib/connection/native/find-native');
 const { host } = require('../lib/connection/native/host');
-const { ensureBuilt } = require('./build');
+const { builtProfile, ensureBuilt } = require('./build');
+const { carryOut } = require('./cross/carry-out');
+const { addonPath } = require('./cross/compile');
+const { LINUX, describePlan, makePlan } = require('./cross/plan');
 const { vendoredManifest } = require('./manifest');
 const { packTogether } = require('./pack');
-const { ensureDependencies, fail, readArguments, refuse, ROOT, run, say } = require('./lib');
+const { ensureDependencies, fail, readArguments, refuse, ROOT, say } = require('./lib');
+
+/** The platform of jambonz's images. */
+const ALPINE = 'linux-x64-musl';
 
 const USAGE = `usage: npm run pack:vendor [-- options] [DESTINATION]
   Builds a tarball with the addon for this platform, and prints how to install it in an app.
-  --linux            include all Linux platforms, also Alpine (runs npm run build:all)
-  --binaries FOLDER  include the prebuilt addons in FOLDER`;
+  --alpine           also build for jambonz's Alpine images (${ALPINE})
+  --platform NAME    also build for this platform; may be repeated:
+                     ${PLATFORMS.map(({ abi }) => abi).join(', ')}
+  --linux            also build for all Linux platforms
+  --binaries FOLDER  build nothing, and pack the addons in FOLDER`;
 
+/** @typedef {import('../lib/connection/native/platforms').Platform} Platform */
 /** @typedef {Record<string, string>} Binaries files by platform */
 
 /** @returns {string} the commit, or nothing where there is no repository */
@@ -57,20 +67,31 @@ function binariesIn(folder) {
   return Object.fromEntries(files.filter(([, file]) => fs.existsSync(file)));
 }
 
-/** @returns {Promise<Binaries>} */
-async function builtForLinux() {
-  const { code } = await run(process.execPath, [path.join(__dirname, 'build-all.js')]);
-  if (code !== 0) throw new Error('npm run build:all failed');
-  const linux = PLATFORMS.filter(({ os }) => os === 'linux');
-  return Object.fromEntries(
-    linux.map(({ abi }) => [abi, path.join(ROOT, 'npm', abi, `redis-native.${abi}.node`)])
-  );
+/** @param {{quick?: boolean}} [how] @returns {Promise<Binaries>} */
+async function builtHere(how) {
+  await ensureBuilt(how);
+  return { [host().abi]: path.join(ROOT, binaryName()) };
 }
 
-/** @returns {Promise<Binaries>} */
-async function builtHere() {
-  await ensureBuilt();
-  return { [host().abi]: path.join(ROOT, binaryName()) };
+/**
+ * Builds the addons of these platforms, and adds this machine's own, so that the app also runs where it is developed.
+ * The addon of the demo is sufficient for that; a release build of it would almost double the time.
+ * @param {Platform[]} platforms
+ * @returns {Promise<{binaries: Binaries, warning?: string}>}
+ */
+async function builtFor(platforms) {
+  const plan = await makePlan(platforms);
+  const { abi } = host();
+  const addsOwn = !platforms.some((platform) => platform.abi === abi);
+  const quick = addsOwn && builtProfile() === 'quick';
+  const warning = quick
+    ? `The addon for ${abi} is a quick build for development. To optimize it too, run npm run build first.`
+    : undefined;
+  say(describePlan(plan, addsOwn ? [`${abi} for this machine, unless it is up to date`] : []));
+  if (warning) say(warning);
+  await carryOut(plan);
+  const others = Object.fromEntries(platforms.map((platform) => [platform.abi, addonPath(platform)]));
+  return { binaries: { ...others, ...(addsOwn && (await builtHere({ quick }))) }, warning };
 }
 
 /** Quotes a word for a POSIX shell, if necessary. @param {string} word */
@@ -85,24 +106,48 @@ function installCommands(tarball) {
   };
 }
 
-async function main() {
+function readFlags() {
   const { values, positionals } = readArguments(USAGE, {
-    options: { linux: { type: 'boolean' }, binaries: { type: 'string' } },
+    options: {
+      alpine: { type: 'boolean' },
+      platform: { type: 'string', multiple: true },
+      linux: { type: 'boolean' },
+      binaries: { type: 'string' }
+    },
     allowPositionals: true
   });
-  await ensureDependencies(['esbuild']);
-  const binaries = values.binaries
-    ? binariesIn(values.binaries)
-    : await (values.linux ? builtForLinux : builtHere)();
-  const systems = Object.keys(binaries);
-  if (systems.length === 0)
-    return refuse(USAGE, `${values.binaries} contains no redis-native.PLATFORM.node file.`);
-  const destination = path.resolve(positionals[0] ?? ROOT);
+  const names = [...(values.alpine ? [ALPINE] : []), ...(values.platform ?? [])];
+  const unknown = names.find((name) => !PLATFORMS.some(({ abi }) => abi === name));
+  if (unknown !== undefined) refuse(USAGE, `--platform: unknown platform "${unknown}"`);
+  if (values.binaries && names.length > 0)
+    refuse(USAGE, '--binaries cannot be combined with --alpine or --platform');
+  const platforms = [...new Set([...(values.linux ? LINUX : []), ...names.map(platformNamed)])];
+  return { platforms, folder: values.binaries, destination: path.resolve(positionals[0] ?? ROOT) };
+}
+
+/**
+ * @param {ReturnType<typeof readFlags>} flags
+ * @returns {Promise<{binaries: Binaries, warning?: string}>}
+ */
+async function collect({ platforms, folder }) {
+  if (folder) return { binaries: binariesIn(folder) };
+  return platforms.length > 0 ? builtFor(platforms) : { binaries: await builtHere() };
+}
+
+async function main() {
+  const flags = readFlags();
+  const { folder, destination } = flags;
+  // Before the long build, so that a wrong destination fails at once.
   fs.mkdirSync(destination, { recursive: true });
+  const { binaries, warning } = await collect(flags);
+  const systems = Object.keys(binaries);
+  if (systems.length === 0) return refuse(USAGE, `${folder} contains no redis-native.PLATFORM.node file.`);
+  await ensureDependencies(['esbuild']);
   const tarball = await packVendor(binaries, destination);
   say(`${tarball}\nIt runs on ${systems.join(', ')}.`);
-  if (!systems.some((abi) => abi.endsWith('-musl')))
-    say("For Alpine images, which jambonz's Dockerfiles use, run: npm run pack:vendor -- --linux");
+  if (warning) say(warning);
+  if (!systems.includes(ALPINE))
+    say("For jambonz's Alpine images (x64), run: npm run pack:vendor -- --alpine");
   const { install, swap } = installCommands(tarball);
   say(`\nTo add it to an app as @jambonz/redis-native, run this in the app's folder:\n\n  ${install}`);
   say(

@@ -68,6 +68,62 @@ jobs:
           docker run --rm --network host --volume "$PWD:/checkout:ro" node:24-alpine \
             node /checkout/__test__/consumers/smoke.js --vendor /checkout --redis 127.0.0.1:6379
 
+  alpine:
+    name: the Alpine tarball, built on ${{ matrix.runner }}
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, ubuntu-24.04]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - if: runner.os == 'macOS'
+        run: brew install redis && redis-server --save '' --daemonize yes
+      - if: runner.os == 'Linux'
+        run: sudo apt-get update && sudo apt-get install --yes musl && docker run --detach --rm --network host redis:7
+      - run: rustup target add x86_64-unknown-linux-musl
+      - run: npm run pack:vendor -- --alpine
+      - name: Use the tarball on the machine that built it
+        run: node __test__/consumers/smoke.js --vendor . --redis 127.0.0.1:6379
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: alpine-${{ matrix.runner }}
+          path: "*.tgz"
+          if-no-files-found: error
+
+  # The macOS runners have no Docker.
+  alpine-image:
+    name: the tarball from ${{ matrix.builder }} works on Alpine
+    needs: alpine
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        builder: [macos-15, ubuntu-24.04]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: alpine-${{ matrix.builder }}
+          path: vendor
+      - run: |
+          docker run --detach --rm --network host redis:7
+          docker run --rm --network host --volume "$PWD:/checkout:ro" node:24-alpine \
+            node /checkout/__test__/consumers/smoke.js --vendor /checkout/vendor --redis 127.0.0.1:6379
+
   oldest-rust:
     name: the oldest Rust that the README names
     permissions:

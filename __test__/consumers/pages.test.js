@@ -50,8 +50,8 @@ const ELSEWHERE = [
   ...SLOW_CASES.map(({ block }) => block),
   // The job `docker` of the nightly workflow takes this block from the page.
   commandsWith('docs/installation.md', 'docker run'),
-  // The job `oldest-rust` of the nightly workflow.
-  'npm run pack:vendor\n',
+  // The job `alpine` of the nightly workflow.
+  'npm run pack:vendor -- --alpine\n',
   // project/demo.test.js runs the demo. The second line runs tests.
   commandsWith('README.md', 'npm run demo')
 ];

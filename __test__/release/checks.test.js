@@ -1,6 +1,6 @@
 'use strict';
 
-// Applies everything that can stop a release or `npm run pack:vendor -- --linux` to the addon of this machine. Only
+// Applies everything that can stop a release or `npm run pack:vendor -- --alpine` to the addon of this machine. Only
 // the cross builds themselves and their glibc version are left to the workflows.
 
 const assert = require('node:assert/strict');

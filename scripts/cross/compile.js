@@ -21,12 +21,17 @@ const MUSL_FLAGS = '-C target-feature=-crt-static -C link-self-contained=no';
 
 /**
  * @param {Platform} platform
- * @param {'debian' | 'installed'} rust
+ * @param {import('./toolchain').Rust} rust
  * @returns {NodeJS.ProcessEnv}
  */
 function settings({ libc, triple }, rust) {
   if (libc !== 'musl') return {};
-  const flags = { [`CARGO_TARGET_${triple.toUpperCase().replaceAll('-', '_')}_RUSTFLAGS`]: MUSL_FLAGS };
+  const { RUSTFLAGS } = process.env;
+  // If RUSTFLAGS is set, cargo ignores the flags of the target.
+  const flags =
+    RUSTFLAGS === undefined
+      ? { [`CARGO_TARGET_${triple.toUpperCase().replaceAll('-', '_')}_RUSTFLAGS`]: MUSL_FLAGS }
+      : { RUSTFLAGS: `${RUSTFLAGS} ${MUSL_FLAGS}` };
   if (rust !== 'debian') return flags;
   // Debian has no standard library for musl, so cargo builds it. That is a nightly feature.
   return { ...flags, RUSTC_BOOTSTRAP: '1', CARGO_UNSTABLE_BUILD_STD: 'std,panic_unwind' };
@@ -35,7 +40,7 @@ function settings({ libc, triple }, rust) {
 /**
  * @param {Platform} platform
  * @param {NodeJS.ProcessEnv} env from `toolchain()`
- * @param {'debian' | 'installed'} rust
+ * @param {import('./toolchain').Rust} rust
  */
 async function compile(platform, env, rust) {
   const { os, libc, triple } = platform;
@@ -48,17 +53,20 @@ async function compile(platform, env, rust) {
   if (code !== 0) throw new Error(`cargo failed with exit code ${code}`);
 }
 
+/** @param {Platform} platform @returns {string} the path of its addon in the folder of its package */
+const addonPath = ({ abi }) => path.join(ROOT, 'npm', abi, `redis-native.${abi}.node`);
+
 /**
  * Copies the addon into the folder of its platform package.
  * @param {Platform} platform
  * @returns {string} its path there
  */
-function place({ abi, os, triple }) {
-  const library = os === 'darwin' ? 'libredis_native.dylib' : 'libredis_native.so';
-  const file = path.join(ROOT, 'npm', abi, `redis-native.${abi}.node`);
-  fs.copyFileSync(path.join(TARGET, triple, 'release', library), `${file}.new`);
+function place(platform) {
+  const library = platform.os === 'darwin' ? 'libredis_native.dylib' : 'libredis_native.so';
+  const file = addonPath(platform);
+  fs.copyFileSync(path.join(TARGET, platform.triple, 'release', library), `${file}.new`);
   fs.renameSync(`${file}.new`, file);
   return file;
 }
 
-module.exports = { GLIBC_FLOOR, compile, place };
+module.exports = { GLIBC_FLOOR, addonPath, compile, place };

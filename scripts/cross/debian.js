@@ -33,6 +33,14 @@ async function mirrors() {
   return { main, security };
 }
 
+/** @returns {Promise<boolean>} whether this machine can download and run Debian's x64 programs */
+async function isDebianX64() {
+  if (process.platform !== 'linux' || process.arch !== 'x64') return false;
+  const system = await fs.readFile('/etc/os-release', 'utf8').catch(() => '');
+  // A derivative qualifies if it uses Debian's own mirrors.
+  return /^ID="?debian"?$/m.test(system) || mirrors().then(Boolean, () => false);
+}
+
 /**
  * A configuration of apt that leaves the machine's own alone.
  * @param {string} folder
@@ -84,4 +92,4 @@ function unpacked(name, release, packages) {
   });
 }
 
-module.exports = { unpacked };
+module.exports = { isDebianX64, unpacked };

@@ -1,18 +1,25 @@
 'use strict';
 
-// The compilers of `npm run build:all`, from Debian and PyPI, kept in the cache.
+// The compilers of a cross build: this machine's Rust or Debian's, and zig from PyPI.
 
 const { execFile } = require('node:child_process');
 const fs = require('node:fs/promises');
 const path = require('node:path');
 const { promisify } = require('node:util');
+const { host } = require('../../lib/connection/native/host');
+const { ROOT } = require('../lib');
 const { cached } = require('../servers/cache');
-const { unpacked } = require('./debian');
+const { isDebianX64, unpacked } = require('./debian');
+const { pip } = require('./pip');
+
+/** @typedef {import('../../lib/connection/native/platforms').Platform} Platform */
+/** @typedef {'debian' | 'installed'} Rust `installed` is this machine's own */
 
 const run = promisify(execFile);
 
 /** zig links against any glibc from 2.17 on and brings musl; cargo-zigbuild makes it Rust's linker. */
-const WHEELS = ['ziglang==0.17.1', 'cargo-zigbuild==0.24.0'];
+const ZIG = '0.17.1';
+const ZIGBUILD = '0.24.0';
 
 /**
  * Debian's Rust that it builds web browsers with: current, with a standard library for arm64, and with the
@@ -38,21 +45,64 @@ async function rustc() {
 
 /** @returns {Promise<string[]>} the folders of `zig` and `cargo-zigbuild`, for PATH */
 async function zig() {
-  const home = await cached(`python-${WHEELS.join('-').replaceAll('==', '-')}`, async (staging) => {
-    await run('python3', ['-m', 'pip', 'install', '--quiet', '--no-deps', '--target', staging, ...WHEELS]);
+  const home = await cached(`python-ziglang-${ZIG}-cargo-zigbuild-${ZIGBUILD}`, async (staging) => {
+    // cargo-zigbuild has no wheel for musl.
+    const compiles = host().libc === 'musl';
+    const wheels = [`ziglang==${ZIG}`, ...(compiles ? [] : [`cargo-zigbuild==${ZIGBUILD}`])];
+    await pip('install', '--target', staging, ...wheels);
+    if (compiles)
+      await run('cargo', ['install', '--locked', '--root', staging, `cargo-zigbuild@${ZIGBUILD}`]);
   });
   return [path.join(home, 'ziglang'), path.join(home, 'bin')];
 }
 
+/** @param {Platform} platform @returns {Promise<boolean>} whether this machine's Rust has its standard library */
+async function hasTarget({ triple }) {
+  const args = ['--print', 'target-libdir', '--target', triple];
+  const { stdout } = await run(process.env.RUSTC || 'rustc', args, { cwd: ROOT });
+  return (await fs.readdir(stdout.trim())).some((name) => name.startsWith('libstd-'));
+}
+
 /**
- * @param {{rust: 'debian' | 'installed'}} choice `installed`: the machine's own Rust, which must have the targets
+ * Prefers this machine's Rust, because Debian's is a large download and has to compile the standard library for musl.
+ * @param {Platform[]} platforms
+ * @param {Rust} [wanted]
+ * @returns {Promise<{rust: Rust, advice?: string}>} advice: how to make this machine's Rust sufficient
+ * @throws {Error} if no Rust on this machine can build the platforms
+ */
+async function chooseRust(platforms, wanted) {
+  if (wanted === 'debian' && needsZig(platforms)) return { rust: wanted };
+  const missing = [];
+  for (const platform of platforms)
+    if (!(await hasTarget(platform).catch(() => false))) missing.push(platform);
+  if (missing.length === 0) return { rust: 'installed' };
+  const command = `rustup target add ${missing.map(({ triple }) => triple).join(' ')}`;
+  if (wanted === undefined && (await isDebianX64())) return { rust: 'debian', advice: command };
+  const names = missing.map(({ abi }) => abi).join(', ');
+  throw new Error(
+    `This machine's Rust has no target for ${names}. With Rust from https://rustup.rs, run:\n\n  ${command}`
+  );
+}
+
+/** @param {Platform[]} platforms */
+const needsZig = (platforms) => platforms.some(({ os }) => os === 'linux');
+
+/** @param {Platform[]} platforms @param {Rust} rust @returns {string[]} what `toolchain()` downloads */
+const toolchainDownloads = (platforms, rust) => [
+  ...(needsZig(platforms) ? ['the linker zig from PyPI, and cargo-zigbuild (0.4 GB on disk)'] : []),
+  ...(rust === 'debian' ? ["Debian's Rust (1.1 GB on disk)"] : [])
+];
+
+/**
+ * @param {Platform[]} platforms
+ * @param {Rust} rust
  * @returns {Promise<NodeJS.ProcessEnv>} the environment in which cargo finds everything
  */
-async function toolchain({ rust }) {
-  if (process.platform === 'darwin') return process.env;
+async function toolchain(platforms, rust) {
+  if (!needsZig(platforms)) return process.env;
   const folders = await zig();
   const env = { ...process.env, PATH: [...folders, process.env.PATH].join(path.delimiter) };
   return rust === 'debian' ? { ...env, RUSTC: await rustc() } : env;
 }
 
-module.exports = { toolchain };
+module.exports = { chooseRust, toolchain, toolchainDownloads };

@@ -8,7 +8,7 @@ const { vendoredManifest } = require('../manifest');
 const { stageRoot } = require('../pack');
 const { temporaryFolder } = require('../servers/child-registry');
 const { judge } = require('../trial/result');
-const { nodeFor } = require('./node');
+const { runtimeFor } = require('./node');
 
 /** An emulated processor needs some seconds to start Node; a hang must not need an operator. */
 const TRIAL_LIMIT_MS = 3 * 60_000;
@@ -34,13 +34,15 @@ async function projectWith(binaries) {
  * @returns {Promise<string>} where it ran
  */
 async function tryBinary(platform, project, servers) {
-  const [program, ...args] = await nodeFor(platform);
+  const runtime = await runtimeFor(platform);
+  if (!runtime) throw new Error(`this machine cannot run Node.js for ${platform.abi}`);
+  const [program, ...args] = await runtime.command();
   const { stdout } = await promisify(execFile)(program, [...args, 'trial.js', JSON.stringify(servers)], {
     cwd: project,
     timeout: TRIAL_LIMIT_MS
   });
   const { arch, libc, where } = judge(stdout);
-  if (arch !== platform.cpu || !libc.startsWith(String(platform.libc)))
+  if (arch !== platform.cpu || !libc.startsWith(platform.libc ?? platform.os))
     throw new Error(`the smoke test ran on the wrong platform: ${where}`);
   return where;
 }
