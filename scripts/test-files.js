@@ -85,4 +85,14 @@ const SAME_EVERYWHERE = [
 /** @param {string} file */
 const dependsOnNodeVersion = (file) => !SAME_EVERYWHERE.some((pattern) => pattern.test(file));
 
-module.exports = { concurrencyOf, dependsOnNodeVersion, quickFiles, testFilesIn };
+/** The tests of the command-line tool and of the release scripts. */
+const TOOLS = /^__test__\/(?:doctor|release|setup|swap)\//;
+
+/**
+ * Divides the JavaScript tests in two. `cli` also has the packages and the pages.
+ * @param {string} file
+ * @returns {'client' | 'cli'}
+ */
+const partOf = (file) => (dependsOnNodeVersion(file) && !TOOLS.test(file) ? 'client' : 'cli');
+
+module.exports = { concurrencyOf, dependsOnNodeVersion, partOf, quickFiles, testFilesIn };

@@ -4,7 +4,7 @@ const { findRedis } = require('./servers/redis-binary');
 const { ensureBuilt } = require('./build');
 const { ensureDependencies, fail, readArguments, readPattern, refuse, say, since } = require('./lib');
 const { VERSIONS, latestOf } = require('./other-node');
-const { dependsOnNodeVersion, quickFiles, testFilesIn } = require('./test-files');
+const { dependsOnNodeVersion, partOf, quickFiles, testFilesIn } = require('./test-files');
 const { describeCounts, failSkipsInCi, oneCheck, total } = require('./test-results');
 const { lintSteps, nodeStep, rustSteps } = require('./test-steps');
 
@@ -14,7 +14,7 @@ const majorOf = (version) => version.split('.')[0];
 const USAGE = `usage: npm test [-- [options] [test file or folder ...]]
   --quick         run a subset that takes about a minute, and needs no download except Redis
   --name PATTERN  run only the tests whose name matches this regular expression
-  --only PART     run only one part: js, rust or lint
+  --only PART     run only one part: js, rust or lint; or half of js: client, or cli with the packages and pages
   --also VERSION  also run the JavaScript tests on this major version of Node.js: ${VERSIONS.map(majorOf).join(', ')}
 With a file, a folder, --quick or --name, only JavaScript tests run, and the addon is built with little optimization.
 With CI=true, a test fails if its prerequisite is missing. Otherwise it is skipped.`;
@@ -33,16 +33,18 @@ function readFlags() {
   const places = [...(quick ? quickFiles() : []), ...positionals];
   const isSubset = places.length > 0 || pattern !== undefined;
   const only = values.only ?? (isSubset ? 'js' : undefined);
-  if (only !== undefined && !['js', 'rust', 'lint'].includes(only))
-    return refuse(USAGE, `--only must be js, rust or lint, not "${only}"`);
+  if (only !== undefined && !['js', 'rust', 'lint', 'client', 'cli'].includes(only))
+    return refuse(USAGE, `--only must be js, rust, lint, client or cli, not "${only}"`);
   if (isSubset && only !== 'js')
     return refuse(USAGE, `--only ${only} cannot be combined with a file, a folder, --quick or --name`);
   const other = also === undefined ? undefined : latestOf(also);
   if (also !== undefined && other === undefined)
     return refuse(USAGE, `--also must be one of the major versions below, not "${also}"`);
+  const files = [...new Set((places.length > 0 ? places : ['__test__']).flatMap(testFilesIn))];
+  const isHalf = only === 'client' || only === 'cli';
   return {
-    parts: only ? [only] : ['rust', 'lint', 'js'],
-    files: [...new Set((places.length > 0 ? places : ['__test__']).flatMap(testFilesIn))],
+    parts: only ? [isHalf ? 'js' : only] : ['rust', 'lint', 'js'],
+    files: isHalf ? files.filter((file) => partOf(file) === only) : files,
     pattern,
     isSubset,
     needsPackages: !quick || positionals.length > 0,

@@ -11,9 +11,25 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 
+# Together, the jobs run all of .ci/run.
 jobs:
-  test:
-    name: npm test on Node.js ${{ matrix.node }}
+  lint:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/test.yml
+    with:
+      node: 24
+      part: lint
+
+  rust:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/test.yml
+    with:
+      node: 24
+      part: rust
+
+  client:
     permissions:
       contents: read
     strategy:
@@ -23,3 +39,13 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       node: ${{ matrix.node }}
+      part: client
+
+  cli:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/test.yml
+    with:
+      # The oldest version. The nightly workflow runs these tests on 24.
+      node: 20
+      part: cli

@@ -1,4 +1,4 @@
-# Runs .ci/run. The migration tests need root and network namespaces, and the monitoring tests need Debian's packages.
+# Runs .ci/run, or a part of it. The migration tests need root and network namespaces, and the monitoring tests need Debian's packages.
 name: test
 
 on:
@@ -8,6 +8,10 @@ on:
         description: The major version of Node.js
         type: number
         required: true
+      part:
+        description: A value for `npm test -- --only`. Without it, everything runs, and nothing is cached.
+        type: string
+        default: ""
       server:
         description: A server of scripts/servers/conda-forge.js
         type: string
@@ -24,6 +28,9 @@ jobs:
       image: rust:1.96-bookworm
       options: --privileged --init
     timeout-minutes: 75
+    env:
+      # Incremental builds would only make the cache larger.
+      CARGO_INCREMENTAL: 0
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -37,9 +44,23 @@ jobs:
           git config --system --add safe.directory "$PWD"
           rustup component add clippy rustfmt
           .ci/prepare
+      # After .ci/prepare, which installs zstd: a cache is found only with the compression that it was saved with.
+      - if: inputs.part != ''
+        uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          # scripts/build.js keeps the addon only if a hash of its sources matches.
+          path: |
+            /usr/local/cargo/registry
+            ~/.cache/jambonz-redis-native
+            ~/.npm
+            target
+            redis-native.*.node
+          key: ${{ inputs.part }}-${{ hashFiles('.github/workflows/test.yml', 'Cargo.lock') }}-${{ hashFiles('src/**', 'Cargo.toml', 'package-lock.json', 'scripts/**') }}
+          restore-keys: ${{ inputs.part }}-${{ hashFiles('.github/workflows/test.yml', 'Cargo.lock') }}-
       - env:
           NODE_MAJOR: ${{ inputs.node }}
+          PART: ${{ inputs.part }}
           SERVER: ${{ inputs.server }}
         run: |
           found=$(node scripts/servers/redis-binary.js "$SERVER")
-          REDIS_SERVER_BIN="${found#* }" .ci/run --also "$NODE_MAJOR"
+          REDIS_SERVER_BIN="${found#* }" .ci/run --also "$NODE_MAJOR" ${PART:+--only "$PART"}

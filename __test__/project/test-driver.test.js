@@ -9,6 +9,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { ROOT } = require('../../scripts/lib');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { partOf, testFilesIn } = require('../../scripts/test-files');
 
 /** Runs the driver on a folder with one test file. */
 function runDriver(code, { flags = [], CI = '' } = {}) {
@@ -28,6 +29,14 @@ function npmTest(code, options) {
   const { status, stdout } = runDriver(code, options);
   return [status, stdout.trim().split('\n').at(-1)];
 }
+
+it('the jobs of the workflow ci run every part of npm test, and the client on each version of Node.js', () => {
+  const workflow = fs.readFileSync(path.join(ROOT, '.github/workflows/ci.yml'), 'utf8');
+  const parts = new Set(['lint', 'rust', ...testFilesIn('__test__').map(partOf)]);
+  assert.deepEqual(new Set(workflow.match(/(?<= part: ).+/g)), parts);
+  assert.match(workflow, /node: \$\{\{ matrix\.node \}\}\n +part: client/);
+  for (const file of testFilesIn('__test__/client')) assert.equal(partOf(file), 'client', file);
+});
 
 describe('npm test', () => {
   const SKIPS = `
