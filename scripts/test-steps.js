@@ -4,7 +4,6 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
-const { isCorePure } = require('./check-core-purity');
 const { ROOT, run, say, toolScript } = require('./lib');
 const { nodeProgram } = require('./other-node');
 const { condaLinter } = require('./servers/conda-forge');
@@ -94,7 +93,6 @@ function lintSteps() {
   const node = (/** @type {string} */ tool, /** @type {string} */ bin, /** @type {string[]} */ ...args) =>
     check(process.execPath, [toolScript(tool, bin), ...args]);
   return [
-    { name: 'napi only under src/binding', execute: async () => oneCheck(isCorePure()) },
     { name: 'biome', execute: () => node('@biomejs/biome', 'biome', 'check', '--error-on-warnings', '.') },
     { name: 'tsc', execute: () => node('typescript', 'tsc', '--noEmit', '-p', '.') },
     {

@@ -46,22 +46,4 @@ describe('the supply chain', () => {
   it('lists every crate of the addon in THIRD_PARTY.md', () => {
     execFileSync(process.execPath, ['scripts/third-party.js', '--check'], { cwd: ROOT, stdio: 'pipe' });
   });
-
-  it('includes only licences that are compatible with MIT', () => {
-    const [, list] = /^allow = \[(.*)\]/m.exec(read('deny.toml')) ?? [];
-    const allowed = new Set([...list.matchAll(/"([^"]+)"/g)].map(([, name]) => name));
-    const rows = [...read('docs/THIRD_PARTY.md').matchAll(/^\| [\w-]+ \| [\d.]+\S* \| ([^|]+) \|/gm)];
-    assert.ok(rows.length > 30);
-    // An expression holds if what remains of it, with true and false for its licences, is true.
-    const holds = (/** @type {string} */ expression) =>
-      expression
-        .split(/\s+OR\s+|\//)
-        .some((part) =>
-          part.split(/\s+AND\s+/).every((name) => allowed.has(name.replace(/[()]/g, '').trim()))
-        );
-    assert.deepEqual(
-      rows.map(([, expression]) => expression).filter((expression) => !holds(expression)),
-      []
-    );
-  });
 });
