@@ -289,112 +289,96 @@ declare namespace createHelpers {
      */
     url?: Unchecked;
     /**
-     * Total time that a non-blocking command may wait for a connection and its reply. A longer
-     * `answerDeadline` extends the wait for the reply, and a scan can take longer. By default, a command
-     * waits 60 s for a connection or a new master, and up to 15 s while the server refuses it. Range: 1 to
-     * 2^31.
+     * Time after which a command fails. Without it, a command waits 60 s for a connection, 15 s while the
+     * server refuses it, and ten minutes for a reply. Blocking commands and scans can take longer. Range: 1
+     * to 2^31.
      */
     commandDeadline?: number | undefined;
     /**
-     * Time that a non-blocking command may wait for the reply of a connected server, which may be paused or
-     * busy. A value below `commandDeadline` is raised to it. Without `commandDeadline`, the minimum is 15 s,
-     * and an `answerDeadline` that you set also applies to the wait for a connection. Range: 1 to 2^31.
-     * Default: `commandDeadline`, or else ten minutes.
+     * Gives a paused or busy server more time to reply. It is never below `commandDeadline`. Without
+     * `commandDeadline`, a value that you set also limits the wait for a connection, and is at least 15 s.
+     * Range: 1 to 2^31. Default: `commandDeadline`, or else ten minutes.
      */
     answerDeadline?: number | undefined;
     /**
-     * Selects the commands that are retried after a lost connection (docs/reliability.md): `'idempotent'`,
-     * `'always'` or `'never'`. A command that is not retried is rejected with `ERR_REDIS_MAYBE_EXECUTED`.
-     * Subscriptions and blocking commands may be retried despite `'never'`. Default: `idempotent`.
+     * Which commands are retried after a lost connection (docs/reliability.md): `'idempotent'`, `'always'` or
+     * `'never'`. Subscriptions and blocking commands can be retried despite `'never'`. Default: `idempotent`.
      */
     retry?: Retry | undefined;
     /**
-     * `'early'` uses a promoted replica as soon as it reports the master role, with these guarantees
-     * (docs/reliability.md). `'announced'` waits for the Sentinels to announce it, about a second longer; in
-     * a planned failover, writes that the old master acknowledges in that time are lost. Default: `early`.
+     * `'early'` uses a promoted replica at once. `'announced'` waits about a second longer for the Sentinels,
+     * so a planned failover loses that second's writes (docs/reliability.md). Default: `early`.
      */
     followPromotion?: 'early' | 'announced' | undefined;
     /**
-     * Maximum time that writes wait for each step in the promotion of a selected replica. Then they continue
-     * on the old master, unless the Sentinels have replaced it. Range: 0 to 60000. Default: `3000`.
+     * How long writes wait for each step of a promotion. If it stalls, they continue on the old master.
+     * Range: 0 to 60000. Default: `3000`.
      */
     holdLimit?: number | undefined;
     /**
-     * Interval between checks of the node. Without Sentinels, an idle client sends no checks unless this
-     * option is set. Range: 20 to 600000. Default: 500 with Sentinels, otherwise 5000.
+     * Interval between checks of the node. Without Sentinels, set it to check an idle connection too. Range:
+     * 20 to 600000. Default: 500 with Sentinels, otherwise 5000.
      */
     heartbeatInterval?: number | undefined;
     /**
-     * If non-blocking commands are in flight and no data arrives for this long, the client checks whether the
-     * node is alive. Range: 50 to 600000. Default: `1000`.
+     * After this long without an awaited reply, the client checks whether the node is alive. Blocking
+     * commands do not count. Range: 50 to 600000. Default: `1000`.
      */
     suspectAfter?: number | undefined;
     /**
-     * Timeout for connecting to a Sentinel and for each of its replies. Without this option, the client skips
-     * a Sentinel that leaves a query unanswered for 400 ms plus four round trips, and closes that connection
-     * after 10 s. Range: 10 to 60000.
+     * Timeout for a Sentinel's connection and replies. By default, the client skips a Sentinel after 400 ms
+     * plus four round trips, and disconnects after 10 s. Range: 10 to 60000.
      */
     sentinelTimeout?: number | undefined;
     /**
-     * Delay before the second connection attempt; the first is normally immediate. Each further delay is
-     * longer by this amount. Range: 1 to 60000. Default: `50`.
+     * The delay between connection attempts starts at zero, and grows by this amount. Range: 1 to 60000.
+     * Default: `50`.
      */
     reconnectDelay?: number | undefined;
-    /** Limit up to which the delays of `reconnectDelay` grow. Range: 1 to 600000. Default: `2000`. */
+    /** Longest delay between connection attempts. Range: 1 to 600000. Default: `2000`. */
     reconnectDelayMax?: number | undefined;
     /**
-     * Maximum number of commands that the client holds back while it is disconnected, during a failover, or
-     * while a server stays silent (docs/reliability.md) or refuses writes. Further commands are rejected with
-     * `ERR_REDIS_QUEUE_FULL`. A transaction counts as one command, and so can consecutive reads in a
-     * pipeline. With blocking commands, the client may hold more. Range: 0 to 2^31. Default: no limit.
+     * How many commands can wait while Redis is unreachable, failing over, silent (docs/reliability.md) or
+     * refusing writes. Further ones fail with `ERR_REDIS_QUEUE_FULL`. A transaction or a run of pipelined
+     * reads can count as one. With blocking commands, more can wait. Range: 0 to 2^31. Default: no limit.
      */
     queueMaxCommands?: number | undefined;
-    /**
-     * Maximum size in bytes of the commands that `queueMaxCommands` counts. Range: 0 to 2^53 - 1. Default:
-     * `268435456`.
-     */
+    /** Like `queueMaxCommands`, in bytes. Range: 0 to 2^53 - 1. Default: `268435456`. */
     queueMaxBytes?: number | undefined;
     /**
-     * A write resolves only after this many replicas have acknowledged it (docs/reliability.md). Range: 0 to
-     * 100. Default: `0`.
+     * A write resolves only after this many replicas have it (docs/reliability.md). Range: 0 to 100. Default:
+     * `0`.
      */
     waitReplicas?: number | undefined;
-    /**
-     * Time that the server waits for `waitReplicas` replicas to confirm a write. Then the write is rejected
-     * with `ERR_REDIS_NOT_REPLICATED`. Range: 1 to 60000. Default: `1000`.
-     */
+    /** How long a write waits for `waitReplicas`. Range: 1 to 60000. Default: `1000`. */
     waitTimeout?: number | undefined;
     /**
-     * Interval between calls of a password function, so that open connections can use a new password. With 0,
-     * only new connections call it. Range: 0 to 2^31 - 1. Default: 10 s, or 1 s for a password file.
+     * Interval between calls of a password function. With 0, only new connections call it. Range: 0 to 2^31 -
+     * 1. Default: 10 s, or 1 s for a password file.
      */
     passwordRefreshInterval?: number | undefined;
     /**
-     * Non-blocking commands that take longer are reported in warnings and in `stats().slow`, for up to 100
-     * combinations of command and key prefix. A transaction counts as one command, and so can consecutive
-     * reads in a pipeline. 0 disables the check. Range: 0 to 2^31. Default: `0`.
+     * Slower non-blocking commands cause a warning, and appear in `stats().slow` (docs/api.md). 0 disables
+     * this. Range: 0 to 2^31. Default: `0`.
      */
     slowCommand?: number | undefined;
     /** Host name or IP address. Default: `localhost`. */
     host?: string | undefined;
     /** TCP port. Range: 1 to 65535. Default: `6379`. */
     port?: Unchecked;
-    /** Path of a Unix domain socket, used instead of `host` and `port`, and without TLS. */
+    /** Unix domain socket, used instead of `host` and `port`, and without TLS. */
     path?: string | undefined;
-    /** IP version to use: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either. Default: `0`. */
+    /** IP version: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either. Default: `0`. */
     family?: Unchecked;
     /** ACL user for the data nodes. */
     username?: string | undefined;
-    /**
-     * Password for the data nodes: a string, or a function (sync or async) called for each new connection and
-     * every `passwordRefreshInterval`.
-     */
+    /** Password for the data nodes: a string, or a function (docs/configuration.md), which can be async. */
     password?: Unchecked;
     /** Database number. Range: 0 to 2^31. Default: `0`. */
     db?: number | undefined;
     /** Enables TLS for the data nodes. Takes these options (docs/options.md), or `{}` for the defaults. */
     tls?: (Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>) | undefined;
-    /** Name of the main connection in `CLIENT LIST`. A name that the server rejects is ignored. */
+    /** Name in `CLIENT LIST`. An invalid name is ignored. */
     connectionName?: string | undefined;
     /** If true, the client does not send `CLIENT SETINFO`. Default: `false`. */
     disableClientInfo?: boolean | undefined;
@@ -404,14 +388,14 @@ declare namespace createHelpers {
      */
     clientInfoTag?: string | undefined;
     /**
-     * Timeout for one connection attempt to a data node, including the TLS and Redis handshakes. 0 disables
-     * it. Range: 0 to 2^31. Default: `10000`.
+     * Timeout for connecting to a data node, including TLS and authentication. 0 disables it. Range: 0 to
+     * 2^31. Default: `10000`.
      */
     connectTimeout?: number | undefined;
     /**
      * Idle time before TCP keepalive probes to a data node start. Ten failed probes, one second apart, close
-     * the connection. 0 means 5 s, because a worker or subscriber can be idle for hours. Range: 0 to 2^31.
-     * Default: `0`.
+     * the connection. 0 means 5 s, because a subscriber can be idle for hours. Range: 0 to 2^31. Default:
+     * `0`.
      */
     keepAlive?: number | undefined;
     /** Sets `TCP_NODELAY`. Default: `true`. */
@@ -427,33 +411,29 @@ declare namespace createHelpers {
     keyPrefix?: Unchecked;
     /** If true, the client connects at the first command or `connect()`. Default: `false`. */
     lazyConnect?: boolean | undefined;
-    /**
-     * If false, a command is rejected with `ERR_REDIS_OFFLINE` while there is no connection. Default: `true`.
-     */
+    /** If false, commands fail with `ERR_REDIS_OFFLINE` while there is no connection. Default: `true`. */
     enableOfflineQueue?: boolean | undefined;
     /**
-     * If false, the client also connects to a server that replies `BUSY`, so that it can send `SCRIPT KILL`.
-     * This needs `db: 0`, because such a server rejects `SELECT`. Default: `true`.
+     * If false, the client can send `SCRIPT KILL` to a `BUSY` server. This needs `db: 0`, because such a
+     * server rejects `SELECT`. Default: `true`.
      */
     enableReadyCheck?: boolean | undefined;
     /**
-     * Function that receives the number of consecutive failures, and returns the delay before the main
-     * connection's next attempt. Any result other than a number closes the client, and so does
-     * `retryStrategy: null`. With Sentinels, a failover ends the delay early. Default: see `reconnectDelay`.
+     * Function from the number of consecutive failures to the next delay. A result other than a number closes
+     * the client, as does `retryStrategy: null`. A Sentinel failover ends the delay early. Default: see
+     * `reconnectDelay`.
      */
     retryStrategy?: ((failures: number) => unknown) | null | undefined;
     /**
-     * If set to N, queued commands are rejected with `MaxRetriesPerRequestError` after every N + 1
-     * consecutive connection failures. A lost connection counts as one. With `null`, commands wait
-     * indefinitely for a connection and their replies, unless you set a deadline. The queue limits still
-     * apply. Default: no limit (ioredis: 20).
+     * With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection
+     * failures, including a lost connection. With `null`, commands wait indefinitely for a connection and a
+     * reply. The queue limits, and deadlines that you set, still apply. Default: no limit (ioredis: 20).
      */
     maxRetriesPerRequest?: number | null | undefined;
     /**
-     * Function that receives an error reply. The result `true` or 1 reconnects; 2 also retries a command
-     * outside a transaction. The function sees a refusal such as `READONLY` only after the client has stopped
-     * retrying, and is not called for subscriptions, `AUTH`, `SELECT`, or blocking commands outside a
-     * transaction.
+     * Function that receives an error reply. `true` or 1 reconnects; 2 also retries a command outside a
+     * transaction. It sees a refusal such as `READONLY` only after the client's retries. It is not called for
+     * subscriptions, `AUTH`, `SELECT`, or blocking commands outside a transaction.
      */
     reconnectOnError?: ((error: ReplyError) => boolean | 0 | 1 | 2) | null | undefined;
     /** `false` means `retry: 'never'`. Default: `true`. */
@@ -461,16 +441,12 @@ declare namespace createHelpers {
     /** If false, subscriptions are not restored after a reconnection. Default: `true`. */
     autoResubscribe?: boolean | undefined;
     /**
-     * A blocking pop or read resolves to null after at most this time if its own timeout is 0, or if it is
-     * called while there is no connection. Otherwise it resolves to null after its own timeout plus
-     * `blockingTimeoutGrace`. The wait for earlier commands and for a connection counts. Without this option,
-     * a command with a nonzero timeout is rejected after that timeout plus the deadline.
+     * A blocking pop or read with timeout 0 resolves to null at most this long after the call. So does one
+     * that is called without a connection. Others do so after their timeout plus `blockingTimeoutGrace`.
+     * Without this option, a command fails after its nonzero timeout plus the deadline.
      */
     blockingTimeout?: number | undefined;
-    /**
-     * Time that a blocking command waits for a reply after its own timeout. Applies only with
-     * `blockingTimeout`. Default: 100.
-     */
+    /** Extra time for a reply, with `blockingTimeout`. Default: 100. */
     blockingTimeoutGrace?: number | undefined;
     /**
      * The client sends `READONLY` on connecting. Without Sentinels, it neither warns about a replica nor
@@ -481,20 +457,17 @@ declare namespace createHelpers {
     monitor?: boolean | undefined;
     /** Returns integers as strings. Default: `false`. */
     stringNumbers?: boolean | undefined;
-    /**
-     * The stacks of most errors show where the app called the command. This slows down every command.
-     * Default: `false`.
-     */
+    /** Most error stacks show the calling code. This slows down every command. Default: `false`. */
     showFriendlyErrorStack?: boolean | undefined;
     /** Lua scripts by name, each passed to `defineCommand()`. */
     scripts?: Record<string, ScriptDefinition> | undefined;
-    /** List of Sentinels as `{host, port}`. The default port is 26379. The client discovers the others. */
+    /** Sentinels as `{host, port}`, with the default port 26379. The client discovers the others. */
     sentinels?: Array<{ host?: string; port?: Unchecked; family?: number }> | null | undefined;
     /** Master group, as named in `sentinel monitor`. Required with `sentinels`. */
     name?: string | undefined;
     /**
-     * `'master'`, or `'slave'` (also `'replica'`, `'slave-master'`) to read from a replica, or from the
-     * master if the Sentinels report no healthy one. Default: `master`.
+     * `'slave'` (also `'replica'`, `'slave-master'`) reads from a replica, or from the master if none is
+     * healthy. Default: `master`.
      */
     role?: 'master' | 'replica' | 'slave' | 'slave-master' | undefined;
     /** ACL user for the Sentinels. */
@@ -506,15 +479,15 @@ declare namespace createHelpers {
     /** Alias of `sentinelTimeout`. */
     sentinelCommandTimeout?: number | undefined;
     /**
-     * Works like `retryStrategy`, also if set to `null`, but applies when no Sentinel replies or none knows
-     * the master group. Default: see `reconnectDelay`.
+     * Like `retryStrategy`, while no Sentinel replies or knows the master group. Default: see
+     * `reconnectDelay`.
      */
     sentinelRetryStrategy?: ((failures: number) => unknown) | null | undefined;
     /** If false, the client uses only the configured Sentinels. Default: `true`. */
     updateSentinels?: boolean | undefined;
     /**
-     * Maps announced addresses (`host:port`) to reachable addresses: an object, or a synchronous function
-     * whose results are cached. The variable takes comma-separated `ANNOUNCED:PORT=REACHABLE:PORT` pairs.
+     * Maps announced addresses (`host:port`) to reachable ones: an object, or a synchronous function whose
+     * results are cached. The variable takes comma-separated `ANNOUNCED:PORT=REACHABLE:PORT` pairs.
      */
     natMap?: Record<string, Address> | ((announced: string) => Address | null | undefined) | undefined;
     /**
@@ -1063,9 +1036,9 @@ declare namespace createHelpers {
     auth(password: string, callback?: Callback<'OK'>): Promise<'OK'>;
     auth(username: string, password: string, callback?: Callback<'OK'>): Promise<'OK'>;
     /**
-     * Waits for pending commands, then closes like `disconnect()`. The wait can end early, for example when the connection is lost, at the command deadline, or after two to four seconds in which the client receives nothing, not even a message or a
-     * heartbeat reply. If commands are pending, it also waits for the first connection attempt. A second call
-     * rejects.
+     * Waits for pending commands, then closes like `disconnect()`. The wait can end early: when the connection is
+     * lost, at the command deadline, or after two to four seconds in which the commands make no progress.
+     * Pending commands also get the first connection attempt. A second call rejects.
      */
     quit(callback?: Callback<'OK'>): Promise<'OK'>;
     /**

@@ -62,7 +62,7 @@ function groupedTable(options, heading) {
 
 /** @returns {string} */
 function optionsPage() {
-  const cells = (/** @type {Option} */ option) => [defaultOf(option) ?? 'not set', describe(option)];
+  const cells = (/** @type {Option} */ option) => [defaultOf(option) ?? 'none', describe(option)];
   const tuning = EFFECTIVE.filter(([, { variable }]) => variable);
   const others = EFFECTIVE.filter(([, { variable }]) => !variable);
   return [
@@ -70,12 +70,16 @@ function optionsPage() {
     '# Options of `new Redis(...)`',
     '',
     'The client accepts most options of ioredis 5.11 and 6, and adds its own. Durations are in milliseconds.',
-    '`null` and `undefined` mean that an option is not set, unless its description says otherwise. An unknown option causes the warning',
-    '`REDIS_UNKNOWN_OPTION`, but a slightly misspelt one inside `tls` throws. Most invalid values cause a `ConfigurationError` or the warning `REDIS_OPTION_IGNORED`.',
+    '`null` and `undefined` leave an option unset, except where noted. An unknown option causes a warning, but a typo inside `tls` throws.',
+    'Most invalid values cause a `ConfigurationError` or a warning.',
     '',
     '## Tuning options',
     '',
-    'The variables apply wherever the client reads its [configuration from the environment](configuration.md).',
+    'Most apps need [few of these](production.md#recommended-settings). The variables apply to [the helpers](configuration.md).',
+    '',
+    '```js',
+    'const client = new Redis({ commandDeadline: 5000 }); // fail after 5 s',
+    '```',
     '',
     ...table(
       ['option', 'environment variable', 'default', 'description'],
@@ -94,7 +98,7 @@ function optionsPage() {
     ...groupedTable(IGNORED, 'reason'),
     '## Unsupported options',
     '',
-    `These options throw a \`ConfigurationError\` that gives the reason or an alternative, unless their value is falsy or an empty array: ${names(REJECTED)}. Without Sentinels and a replica role, \`preferredSlaves\` only causes a warning.`,
+    `These options throw a \`ConfigurationError\` with the reason, unless they are falsy or \`[]\`: ${names(REJECTED)}. Without Sentinels and a replica role, \`preferredSlaves\` only causes a warning.`,
     '',
     '## Options in `tls` and `sentinelTLS`',
     '',
@@ -102,7 +106,7 @@ function optionsPage() {
     "These options of Node's `tls.connect` are ignored:",
     '',
     ...groupedTable(tls.IGNORED, 'reason'),
-    `These options throw a \`ConfigurationError\` that gives the reason or an alternative, unless their value is falsy, an empty array, or Node's default for \`ciphers\` or \`ecdhCurve\`: ${names(tls.REJECTED)}.`,
+    `These options throw a \`ConfigurationError\` with the reason, unless they are falsy, \`[]\`, or Node's default for \`ciphers\` or \`ecdhCurve\`: ${names(tls.REJECTED)}.`,
     ''
   ].join('\n');
 }

@@ -27,108 +27,105 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
     description:
-      'Total time that a non-blocking command may wait for a connection and its reply. A longer `answerDeadline` extends the wait for the reply, and a scan can take longer. By default, a command waits 60 s for a connection or a new master, and up to 15 s while the server refuses it.'
+      'Time after which a command fails. Without it, a command waits 60 s for a connection, 15 s while the server refuses it, and ten minutes for a reply. Blocking commands and scans can take longer.'
   },
   answerDeadline: {
     implicit: '`commandDeadline`, or else ten minutes',
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
     description:
-      'Time that a non-blocking command may wait for the reply of a connected server, which may be paused or busy. A value below `commandDeadline` is raised to it. Without `commandDeadline`, the minimum is 15 s, and an `answerDeadline` that you set also applies to the wait for a connection.'
+      'Gives a paused or busy server more time to reply. It is never below `commandDeadline`. Without `commandDeadline`, a value that you set also limits the wait for a connection, and is at least 15 s.'
   },
   retry: {
     type: 'Retry',
     default: 'idempotent',
     variable: 'JAMBONES_REDIS_RETRY',
     description:
-      "Selects the commands that are [retried after a lost connection](reliability.md#retries-after-a-lost-connection): `'idempotent'`, `'always'` or `'never'`. A command that is not retried is rejected with `ERR_REDIS_MAYBE_EXECUTED`. Subscriptions and blocking commands may be retried despite `'never'`."
+      "Which commands are [retried after a lost connection](reliability.md#retries-after-a-lost-connection): `'idempotent'`, `'always'` or `'never'`. Subscriptions and blocking commands can be retried despite `'never'`."
   },
   followPromotion: {
     type: "'early' | 'announced'",
     default: 'early',
     variable: 'JAMBONES_REDIS_FOLLOW_PROMOTION',
     description:
-      "`'early'` uses a promoted replica as soon as it reports the master role, with [these guarantees](reliability.md#writes-in-a-failover). `'announced'` waits for the Sentinels to announce it, about a second longer; in a planned failover, writes that the old master acknowledges in that time are lost."
+      "`'early'` uses a promoted replica at once. `'announced'` waits about a second longer for the Sentinels, so a planned failover [loses that second's writes](reliability.md#writes-in-a-failover)."
   },
   holdLimit: {
     default: 3000,
     range: [0, 60_000],
     variable: 'JAMBONES_REDIS_HOLD_LIMIT',
     description:
-      'Maximum time that writes wait for each step in the promotion of a selected replica. Then they continue on the old master, unless the Sentinels have replaced it.'
+      'How long writes wait for each step of a promotion. If it stalls, they continue on the old master.'
   },
   heartbeatInterval: {
     implicit: '500 with Sentinels, otherwise 5000',
     range: [20, 600_000],
     variable: 'JAMBONES_REDIS_HEARTBEAT_INTERVAL',
     description:
-      'Interval between checks of the node. Without Sentinels, an idle client sends no checks unless this option is set.'
+      'Interval between checks of the node. Without Sentinels, set it to check an idle connection too.'
   },
   suspectAfter: {
     default: 1000,
     range: [50, 600_000],
     variable: 'JAMBONES_REDIS_SUSPECT_AFTER',
     description:
-      'If non-blocking commands are in flight and no data arrives for this long, the client checks whether the node is alive.'
+      'After this long without an awaited reply, the client checks whether the node is alive. Blocking commands do not count.'
   },
   sentinelTimeout: {
     range: [10, 60_000],
     variable: 'JAMBONES_REDIS_SENTINEL_TIMEOUT',
     description:
-      'Timeout for connecting to a Sentinel and for each of its replies. Without this option, the client skips a Sentinel that leaves a query unanswered for 400 ms plus four round trips, and closes that connection after 10 s.'
+      "Timeout for a Sentinel's connection and replies. By default, the client skips a Sentinel after 400 ms plus four round trips, and disconnects after 10 s."
   },
   reconnectDelay: {
     default: 50,
     range: [1, 60_000],
     variable: 'JAMBONES_REDIS_RECONNECT_DELAY',
-    description:
-      'Delay before the second connection attempt; the first is normally immediate. Each further delay is longer by this amount.'
+    description: 'The delay between connection attempts starts at zero, and grows by this amount.'
   },
   reconnectDelayMax: {
     default: 2000,
     range: [1, 600_000],
     variable: 'JAMBONES_REDIS_RECONNECT_DELAY_MAX',
-    description: 'Limit up to which the delays of `reconnectDelay` grow.'
+    description: 'Longest delay between connection attempts.'
   },
   queueMaxCommands: {
     implicit: 'no limit',
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_QUEUE_MAX_COMMANDS',
     description:
-      'Maximum number of commands that the client holds back while it is disconnected, during a failover, or while a server [stays silent](reliability.md#a-silent-server) or refuses writes. Further commands are rejected with `ERR_REDIS_QUEUE_FULL`. A transaction counts as one command, and so can consecutive reads in a pipeline. With blocking commands, the client may hold more.'
+      'How many commands can wait while Redis is unreachable, failing over, [silent](reliability.md#a-silent-server) or refusing writes. Further ones fail with `ERR_REDIS_QUEUE_FULL`. A transaction or a run of pipelined reads can count as one. With blocking commands, more can wait.'
   },
   queueMaxBytes: {
     default: 256 * 1024 * 1024,
     range: [0, Number.MAX_SAFE_INTEGER],
     variable: 'JAMBONES_REDIS_QUEUE_MAX_BYTES',
-    description: 'Maximum size in bytes of the commands that `queueMaxCommands` counts.'
+    description: 'Like `queueMaxCommands`, in bytes.'
   },
   waitReplicas: {
     default: 0,
     range: [0, 100],
     variable: 'JAMBONES_REDIS_WAIT_REPLICAS',
     description:
-      'A write resolves only after this many replicas have [acknowledged it](reliability.md#waiting-for-replicas).'
+      'A write resolves only after this many replicas [have it](reliability.md#waiting-for-replicas).'
   },
   waitTimeout: {
     default: 1000,
     range: [1, 60_000],
     variable: 'JAMBONES_REDIS_WAIT_TIMEOUT',
-    description:
-      'Time that the server waits for `waitReplicas` replicas to confirm a write. Then the write is rejected with `ERR_REDIS_NOT_REPLICATED`.'
+    description: 'How long a write waits for `waitReplicas`.'
   },
   passwordRefreshInterval: {
     implicit: '10 s, or 1 s for a password file',
     range: [0, 2 ** 31 - 1],
-    description:
-      'Interval between calls of a password function, so that open connections can use a new password. With 0, only new connections call it.'
+    description: 'Interval between calls of a password function. With 0, only new connections call it.'
   },
   slowCommand: {
     default: 0,
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_SLOW_COMMAND',
     description:
-      'Non-blocking commands that take longer are reported in warnings and in `stats().slow`, for up to 100 combinations of command and key prefix. A transaction counts as one command, and so can consecutive reads in a pipeline. 0 disables the check.'
+      'Slower non-blocking commands cause a warning, and appear in [`stats().slow`](api.md#stats). 0 disables this.'
   }
 };
 
@@ -141,19 +138,19 @@ const SUPPORTED = {
   port: { type: 'Unchecked', default: 6379, range: [1, 65_535], description: 'TCP port.' },
   path: {
     type: 'string',
-    description: 'Path of a Unix domain socket, used instead of `host` and `port`, and without TLS.'
+    description: 'Unix domain socket, used instead of `host` and `port`, and without TLS.'
   },
   family: {
     type: 'Unchecked',
     default: 0,
     variable: 'JAMBONES_REDIS_FAMILY',
-    description: "IP version to use: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either."
+    description: "IP version: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either."
   },
   username: { type: 'string', description: 'ACL user for the data nodes.' },
   password: {
     type: 'Unchecked',
     description:
-      'Password for the data nodes: a string, or a function (sync or async) called for each new connection and every `passwordRefreshInterval`.'
+      'Password for the data nodes: a string, or a [function](configuration.md#short-lived-tokens), which can be async.'
   },
   db: { default: 0, range: [0, 2 ** 31], description: 'Database number.' },
   tls: {
@@ -164,7 +161,7 @@ const SUPPORTED = {
   connectionName: {
     type: 'string',
     variable: 'JAMBONES_REDIS_CONNECTION_NAME',
-    description: 'Name of the main connection in `CLIENT LIST`. A name that the server rejects is ignored.'
+    description: 'Name in `CLIENT LIST`. An invalid name is ignored.'
   },
   disableClientInfo: { default: false, description: 'If true, the client does not send `CLIENT SETINFO`.' },
   clientInfoTag: {
@@ -176,15 +173,14 @@ const SUPPORTED = {
     default: 10_000,
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_CONNECT_TIMEOUT',
-    description:
-      'Timeout for one connection attempt to a data node, including the TLS and Redis handshakes. 0 disables it.'
+    description: 'Timeout for connecting to a data node, including TLS and authentication. 0 disables it.'
   },
   keepAlive: {
     default: 0,
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_KEEP_ALIVE',
     description:
-      'Idle time before TCP keepalive probes to a data node start. Ten failed probes, one second apart, close the connection. 0 means 5 s, because a worker or subscriber can be idle for hours.'
+      'Idle time before TCP keepalive probes to a data node start. Ten failed probes, one second apart, close the connection. 0 means 5 s, because a subscriber can be idle for hours.'
   },
   noDelay: { default: true, description: 'Sets `TCP_NODELAY`.' },
   socketTimeout: {
@@ -207,29 +203,29 @@ const SUPPORTED = {
   },
   enableOfflineQueue: {
     default: true,
-    description: 'If false, a command is rejected with `ERR_REDIS_OFFLINE` while there is no connection.'
+    description: 'If false, commands fail with `ERR_REDIS_OFFLINE` while there is no connection.'
   },
   enableReadyCheck: {
     default: true,
     description:
-      'If false, the client also connects to a server that replies `BUSY`, so that it can send `SCRIPT KILL`. This needs `db: 0`, because such a server rejects `SELECT`.'
+      'If false, the client can send `SCRIPT KILL` to a `BUSY` server. This needs `db: 0`, because such a server rejects `SELECT`.'
   },
   retryStrategy: {
     type: '((failures: number) => unknown) | null',
     implicit: 'see `reconnectDelay`',
     description:
-      "Function that receives the number of consecutive failures, and returns the delay before the main connection's next attempt. Any result other than a number closes the client, and so does `retryStrategy: null`. With Sentinels, a failover ends the delay early."
+      'Function from the number of consecutive failures to the next delay. A result other than a number closes the client, as does `retryStrategy: null`. A Sentinel failover ends the delay early.'
   },
   maxRetriesPerRequest: {
     type: 'number | null',
     implicit: 'no limit (ioredis: 20)',
     description:
-      'If set to N, queued commands are rejected with `MaxRetriesPerRequestError` after every N + 1 consecutive connection failures. A lost connection counts as one. With `null`, commands wait indefinitely for a connection and their replies, unless you set a deadline. The queue limits still apply.'
+      'With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection failures, including a lost connection. With `null`, commands wait indefinitely for a connection and a reply. The queue limits, and deadlines that you set, still apply.'
   },
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
     description:
-      'Function that receives an error reply. The result `true` or 1 reconnects; 2 also retries a command outside a transaction. The function sees a refusal such as `READONLY` only after the client has stopped retrying, and is not called for subscriptions, `AUTH`, `SELECT`, or blocking commands outside a transaction.'
+      "Function that receives an error reply. `true` or 1 reconnects; 2 also retries a command outside a transaction. It sees a refusal such as `READONLY` only after the client's retries. It is not called for subscriptions, `AUTH`, `SELECT`, or blocking commands outside a transaction."
   },
   autoResendUnfulfilledCommands: {
     default: true,
@@ -242,13 +238,12 @@ const SUPPORTED = {
   blockingTimeout: {
     type: 'number',
     description:
-      'A blocking pop or read resolves to null after at most this time if its own timeout is 0, or if it is called while there is no connection. Otherwise it resolves to null after its own timeout plus `blockingTimeoutGrace`. The wait for earlier commands and for a connection counts. Without this option, a command with a nonzero timeout is rejected after that timeout plus the deadline.'
+      'A blocking pop or read with timeout 0 resolves to null at most this long after the call. So does one that is called without a connection. Others do so after their timeout plus `blockingTimeoutGrace`. Without this option, a command fails after its nonzero timeout plus the deadline.'
   },
   blockingTimeoutGrace: {
     type: 'number',
     implicit: '100',
-    description:
-      'Time that a blocking command waits for a reply after its own timeout. Applies only with `blockingTimeout`.'
+    description: 'Extra time for a reply, with `blockingTimeout`.'
   },
   readOnly: {
     default: false,
@@ -266,8 +261,7 @@ const SUPPORTED = {
   },
   showFriendlyErrorStack: {
     default: false,
-    description:
-      'The stacks of most errors show where the app called the command. This slows down every command.'
+    description: 'Most error stacks show the calling code. This slows down every command.'
   },
   scripts: {
     type: 'Record<string, ScriptDefinition>',
@@ -276,8 +270,7 @@ const SUPPORTED = {
   },
   sentinels: {
     type: 'Array<{ host?: string; port?: Unchecked; family?: number }> | null',
-    description:
-      'List of Sentinels as `{host, port}`. The default port is 26379. The client discovers the others.'
+    description: 'Sentinels as `{host, port}`, with the default port 26379. The client discovers the others.'
   },
   name: {
     type: 'string',
@@ -287,7 +280,7 @@ const SUPPORTED = {
     type: "'master' | 'replica' | 'slave' | 'slave-master'",
     default: 'master',
     description:
-      "`'master'`, or `'slave'` (also `'replica'`, `'slave-master'`) to read from a replica, or from the master if the Sentinels report no healthy one."
+      "`'slave'` (also `'replica'`, `'slave-master'`) reads from a replica, or from the master if none is healthy."
   },
   sentinelUsername: { type: 'string', description: 'ACL user for the Sentinels.' },
   sentinelPassword: {
@@ -302,8 +295,7 @@ const SUPPORTED = {
   sentinelRetryStrategy: {
     type: '((failures: number) => unknown) | null',
     implicit: 'see `reconnectDelay`',
-    description:
-      'Works like `retryStrategy`, also if set to `null`, but applies when no Sentinel replies or none knows the master group.'
+    description: 'Like `retryStrategy`, while no Sentinel replies or knows the master group.'
   },
   updateSentinels: {
     default: true,
@@ -314,7 +306,7 @@ const SUPPORTED = {
     type: 'Record<string, Address> | ((announced: string) => Address | null | undefined)',
     variable: 'JAMBONES_REDIS_NAT_MAP',
     description:
-      'Maps announced addresses (`host:port`) to reachable addresses: an object, or a synchronous function whose results are cached. The variable takes comma-separated `ANNOUNCED:PORT=REACHABLE:PORT` pairs.'
+      'Maps announced addresses (`host:port`) to reachable ones: an object, or a synchronous function whose results are cached. The variable takes comma-separated `ANNOUNCED:PORT=REACHABLE:PORT` pairs.'
   },
   protocol: {
     type: '2 | 3',

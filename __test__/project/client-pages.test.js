@@ -1,0 +1,174 @@
+'use strict';
+
+// Runs the examples of the pages about the client, and checks the advice of docs/production.md.
+// consumers/pages.test.js runs the shell commands of that page.
+
+const assert = require('node:assert/strict');
+const { execFile } = require('node:child_process');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const { promisify } = require('node:util');
+const { Redis } = require('../..');
+const { ROOT } = require('../../scripts/lib');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { textOf } = require('../consumers/pages');
+const { runList } = require('../support/run-list');
+
+const PAGES = ['production', 'reliability', 'compatibility', 'options'].map((name) => `docs/${name}.md`);
+const EXAMPLES = PAGES.flatMap((page) =>
+  Array.from(textOf(page).matchAll(/^```js\n(.+?)^```/gms), ([, code]) => code)
+);
+const PRODUCTION = textOf('docs/production.md');
+const AsyncFunction = (async () => undefined).constructor;
+
+const { itRuns, listed, markAsRun } = runList();
+
+/**
+ * Defines the test of an example. Its `run` takes the variables of the example, and an expression to return.
+ * @param {string} title
+ * @param {string} part of the example
+ */
+function example(title, part, test) {
+  const code = EXAMPLES.find((text) => text.includes(part));
+  const run = (variables, result = '') => {
+    markAsRun(code);
+    const body = `${code}\nreturn ${result};`;
+    return new AsyncFunction(...Object.keys(variables), body)(...Object.values(variables));
+  };
+  itRuns(title, [code], (t) => test(t, run));
+}
+
+function connect(t, options) {
+  const client = new Redis(options).on('error', () => undefined);
+  t.after(() => client.disconnect());
+  return client;
+}
+
+async function standalone(t, options) {
+  const server = await startRedis();
+  t.after(() => server.stop());
+  return { server, client: connect(t, { host: server.host, port: server.port, ...options }) };
+}
+
+async function replicated(t) {
+  const cluster = await startCluster({ replicas: 1, sentinels: 1, quorum: 1 });
+  t.after(() => cluster.stop());
+  const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
+  return { cluster, client: connect(t, { sentinels, name: 'mymaster' }) };
+}
+
+/** Makes the server close the connection while `command` waits for its reply. */
+async function interrupted({ server, client }, command) {
+  await client.ping();
+  await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
+  const result = command();
+  while (!/blocked_clients:1/.test(await server.cli('INFO', 'clients')));
+  await server.cli('CLIENT', 'KILL', 'TYPE', 'normal');
+  await server.cli('CLIENT', 'UNPAUSE');
+  return result;
+}
+
+describe('the example', () => {
+  example('that handles errors', 'countCall', async (t, run) => {
+    const warnings = [];
+    const countCall = await run({ console: { warn: (line) => warnings.push(line) } }, 'countCall');
+    const { server, client } = await standalone(t);
+    assert.equal(await countCall(client, 'calls'), 1);
+    await client.rpush('list', 'item');
+    await assert.rejects(countCall(client, 'list'), { code: 'WRONGTYPE' });
+    const alone = connect(t, { host: server.host, port: server.port, waitReplicas: 1, waitTimeout: 20 });
+    assert.equal(await countCall(alone, 'calls'), 2);
+    assert.equal(await interrupted({ server, client }, () => countCall(client, 'calls')), undefined);
+    await Promise.all([new Promise((resolve) => client.once('close', resolve)), server.stop()]);
+    assert.equal(await countCall(client.withOptions({ deadline: 50 }), 'calls'), undefined);
+    assert.deepEqual(warnings, [
+      'calls: ERR_REDIS_MAYBE_EXECUTED, executed: maybe',
+      'calls: ERR_REDIS_DEADLINE, executed: no'
+    ]);
+  });
+
+  example('that retries an INCR', "retry: 'always'", async (t, run) => {
+    const { server, client } = await standalone(t);
+    await interrupted({ server, client }, () => run({ client }));
+    assert.equal(await client.get('visits'), '1');
+  });
+
+  example('that reports lost writes', "on('failover'", async (t, run) => {
+    const { cluster, client } = await replicated(t);
+    const lines = [];
+    await run({ client, console: { log: (line) => lines.push(line) } });
+    await client.ping();
+    await Promise.all([
+      once(client, 'failover'),
+      cluster.sentinels[0].cli('SENTINEL', 'FAILOVER', 'mymaster')
+    ]);
+    assert.deepEqual(lines, ['0 writes may be lost']);
+  });
+
+  example('that waits for a replica', 'waitReplicas: 1', async (t, run) => {
+    const { cluster, client } = await replicated(t);
+    await run({ client });
+    assert.equal(await cluster.replicas[0].cli('GET', 'order:42'), 'paid');
+  });
+
+  example('of a blocking command', 'blpop', async (t, run) => {
+    const { client } = await standalone(t);
+    const lines = [];
+    await run({ client, console: { log: (line) => lines.push(line) } });
+    assert.deepEqual(lines, [['jobs', 'first']]);
+  });
+
+  example('of a deadline', 'commandDeadline: 5000', async (t, run) => {
+    const { server } = await standalone(t);
+    const Local = Redis.bind(null, server.port, server.host);
+    const client = await run({ Redis: Local }, 'client');
+    t.after(() => client.disconnect());
+    assert.deepEqual([client.options.commandDeadline, await client.ping()], [5000, 'PONG']);
+  });
+});
+
+it('every example of these pages is run by a test', () => {
+  assert.deepEqual(listed, new Set(EXAMPLES));
+});
+
+it('a script that is refused inside a transaction is not retried', async (t) => {
+  const { server, client } = await standalone(t);
+  await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '1');
+  const [[error]] = await client.multi().eval("return redis.call('incr', KEYS[1])", 1, 'calls').exec();
+  assert.match(error.message, /NOREPLICAS/);
+  assert.equal(client.health().refused, 0);
+});
+
+describe('docs/production.md', () => {
+  it('recommends variables that the helpers apply without a complaint', async (t) => {
+    const { server } = await standalone(t);
+    const variables = Array.from(PRODUCTION.matchAll(/^\| `(JAMBONES_\w+)=(\w+)`/gm), (match) =>
+      match.slice(1)
+    );
+    const program = `
+      const { client } = require('.')({}, { error: console.error });
+      const { slowCommand, commandDeadline, waitReplicas } = client.options;
+      client.ping().then(() => client.quit()).then(() => console.log(slowCommand, commandDeadline, waitReplicas));`;
+    const address = { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) };
+    const env = { ...process.env, ...address, ...Object.fromEntries(variables), FORCE_COLOR: '0' };
+    const output = await promisify(execFile)(process.execPath, ['-e', program], { cwd: ROOT, env });
+    assert.deepEqual([output.stdout, output.stderr], [`100 ${24 * 60 * 60 * 1000} 1\n`, '']);
+  });
+
+  it('recommends the server settings of the templates', () => {
+    const lines = ['redis', 'sentinel'].flatMap((name) => textOf(`docs/operations/${name}.conf`).split('\n'));
+    const settings = Array.from(PRODUCTION.matchAll(/^\| `([a-z-]+ [^`]+)`/gm), ([, setting]) => setting);
+    assert.ok(settings.length > 5);
+    for (const setting of settings) assert.ok(lines.includes(setting), setting);
+  });
+
+  it('names existing alerts, and tells to page someone for the critical ones', () => {
+    const rules = textOf('docs/monitoring/alerts.yml').matchAll(/alert: (\w+).*?severity: (\w+)/gs);
+    const severities = new Map(Array.from(rules, (match) => match.slice(1)));
+    const namesIn = (text) => text.match(/(?<=`)Redis[A-Z]\w+/g).sort();
+    for (const name of namesIn(PRODUCTION)) assert.ok(severities.has(name), name);
+    const critical = [...severities.keys()].filter((name) => severities.get(name) === 'critical');
+    assert.deepEqual(namesIn(/Page someone.+/.exec(PRODUCTION)[0]), critical.sort());
+  });
+});
