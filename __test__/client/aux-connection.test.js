@@ -211,7 +211,7 @@ it('a write is not sent twice if its connection is ready just as the client give
   });
   await pollUntil(async () => /cmd=incr/.test(await admin.client('LIST', 'ID', id)));
   // No server can time this: the addon connects and sends the write between two statements of the client.
-  const { aux } = stateOf(client).core.redirect;
+  const aux = stateOf(client).core.router.active;
   const health = aux.native.health();
   aux.native.health = () => ({ ...health, node: null });
   aux.fallBackToMain();

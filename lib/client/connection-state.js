@@ -3,39 +3,14 @@
 // SELECT, AUTH and CLIENT TRACKING change the state of a connection. The client restores that state after a
 // reconnect.
 
-const {
-  BYTES,
-  CHANGES_USER,
-  MAX_DEADLINE_MS,
-  IDEMPOTENT,
-  SELECT,
-  USER_TIMEOUT
-} = require('../commands/delivery');
+const { BYTES, CHANGES_USER, IDEMPOTENT, SELECT, USER_TIMEOUT } = require('../commands/delivery');
 const { RedisError } = require('../errors');
 const { changeTracking } = require('./tracking');
 
-/** @typedef {import('./core').Core} Core */
 /** @typedef {import('./routes').Handler} Handler */
 /** @typedef {import('../connection/encode').Argument} Argument */
 
 const CLIENT_REPLY_ADVICE = 'this client needs a reply to every command';
-
-/**
- * Sends a command that changes the state of the connection. During a blocking command, it goes to both the
- * main and the auxiliary connection.
- * @param {Core} core
- * @param {string} name
- * @param {Argument[]} args
- * @param {number} flags
- * @param {number} deadline
- */
-function sendStateChange(core, name, args, flags, deadline) {
-  const { connection, redirect } = core;
-  if (redirect === undefined) return connection.request(name, args, flags, deadline);
-  // The reply arrives only after that of the blocking command, so there is no deadline.
-  connection.requestInternal(name, args, flags, MAX_DEADLINE_MS).catch(() => undefined);
-  return redirect.connection().request(name, args, flags, deadline);
-}
 
 /**
  * Runs SELECT. The addon repeats it after each reconnect, and new auxiliary connections use the database at
@@ -43,17 +18,17 @@ function sendStateChange(core, name, args, flags, deadline) {
  * @type {Handler}
  */
 async function selectDatabase(core, { deadline }, _, args, flags) {
-  const { database: before } = core;
+  const { database: before } = core.router;
   const chosen = Number(String(args[1]));
-  const replied = sendStateChange(core, 'select', args, flags | SELECT, deadline);
-  if (!Number.isNaN(chosen)) core.setDatabase(chosen);
+  const replied = core.router.changeState('select', args, flags | SELECT, deadline);
+  if (!Number.isNaN(chosen)) core.router.setDatabase(chosen);
   try {
     const reply = await replied;
     if (chosen !== before) core.emit('select', chosen);
     return reply;
   } catch (error) {
     // A later SELECT takes precedence.
-    if (core.database === chosen) core.setDatabase(before);
+    if (core.router.database === chosen) core.router.setDatabase(before);
     throw error;
   }
 }
@@ -64,8 +39,7 @@ async function selectDatabase(core, { deadline }, _, args, flags) {
  * @type {Handler}
  */
 async function authenticate(core, { deadline }, _, args, flags) {
-  const reply = await sendStateChange(
-    core,
+  const reply = await core.router.changeState(
     'auth',
     args,
     IDEMPOTENT | CHANGES_USER | (flags & (BYTES | USER_TIMEOUT)),
@@ -74,7 +48,7 @@ async function authenticate(core, { deadline }, _, args, flags) {
   const [username, password] = args.length > 2 ? args.slice(1, 3).map(asText) : [undefined, asText(args[1])];
   core.options.username = username;
   core.options.password = password;
-  core.auxPool.retireAll();
+  core.router.retireAuxiliary();
   return reply;
 }
 
@@ -87,7 +61,7 @@ function runClientCommand(core, { deadline }, _, args, flags) {
   if (subcommand === 'reply')
     return core.reportUnhandled(Promise.reject(unsupportedCommand('CLIENT REPLY', CLIENT_REPLY_ADVICE)));
   if (subcommand !== 'tracking') return core.sink.request('client', args, flags, deadline);
-  return changeTracking(core, args, () => sendStateChange(core, 'client', args, flags, deadline));
+  return changeTracking(core, args, () => core.router.changeState('client', args, flags, deadline));
 }
 
 /**

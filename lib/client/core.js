@@ -2,8 +2,6 @@
 
 const { AsyncResource } = require('node:async_hooks');
 const { nextTick } = require('../clock');
-const { Connection } = require('../connection/connection');
-const { flushAtExit, forgetAtExit } = require('../connection/exit');
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
 const { reportUnhandled } = require('../connection/unhandled');
@@ -12,11 +10,12 @@ const { escapeControlChars } = require('../escape-control-chars');
 const { ClientMetrics } = require('../metrics/client-metrics');
 const { register } = require('../metrics/registry');
 const { DEFAULT_DEADLINES_MS } = require('../options');
-const { AuxPool } = require('./aux-pool');
 const { Cursors } = require('./cursors');
 const { applyOptionChanges } = require('./live-options');
 const { withMiddleware } = require('./middleware');
 const { startMonitoring } = require('./monitor');
+const { handleNativeRequest } = require('./native-callbacks');
+const { Router } = require('./router');
 const { Scripts } = require('./scripts');
 const { lazyConnectSink, rejectingSink, subscriberSink } = require('./sinks');
 const { endUnused, handleNotice, isHandledWhileClosing } = require('./status');
@@ -24,7 +23,6 @@ const { Subscriber } = require('./subscriber');
 const { interruptTracking, servesCache } = require('./tracking');
 const { Watches } = require('./watches');
 
-/** @typedef {import('./blocking').BlockingRedirect} BlockingRedirect */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
 /** @typedef {import('./inline-transaction').InlineTransaction} InlineTransaction */
 /** @typedef {import('./tracking').Tracking} Tracking */
@@ -50,17 +48,13 @@ class Core {
    * @type {Set<string>}
    */
   #warnedOnce = new Set();
-  #connection;
   /** @type {CommandSink} */
   #sink;
-  #auxPool;
   #watches;
-  #database;
   #node = '';
   #isClosing = false;
   #isQuitting = false;
   #isDisconnectCalled = false;
-  #isReferenced = true;
   /** The main connection is down. During `quit()`, the status does not show that. */
   #isConnectionLost = true;
   #skipRetryDelay = false;
@@ -68,8 +62,6 @@ class Core {
   #lastError;
   /** @type {import('../..').FailoverReport | undefined} */
   #lastFailover;
-  /** @type {BlockingRedirect | undefined} */
-  #redirect;
   /** @type {InlineTransaction | undefined} */
   #transaction;
   /** @type {Tracking | undefined} */
@@ -123,9 +115,8 @@ class Core {
     this.cursors = new Cursors(this);
     /** @readonly */
     this.scripts = new Scripts();
-    this.#database = options.db;
-    this.#connection = this.#createConnection();
-    this.#auxPool = new AuxPool(this);
+    /** @readonly */
+    this.router = this.#createRouter();
     this.#watches = new Watches(this);
     this.#sink = this.#chooseSink();
     applyOptionChanges(this, () => this.#updateSink());
@@ -138,35 +129,16 @@ class Core {
 
   /** The main connection. */
   get connection() {
-    return this.#connection;
-  }
-
-  /** The connection that takes non-blocking commands, or undefined if it would have to be opened first. */
-  get activeConnection() {
-    return this.#redirect === undefined ? this.#connection : this.#redirect.aux;
-  }
-
-  /** The main connection uses RESP2, because of the option `protocol` or because its server has rejected RESP3. */
-  get usesResp2() {
-    return this.options.protocol === 2 || this.#connection.native.usesResp2();
+    return this.router.main;
   }
 
   /** The main connection, followed by the auxiliary ones. */
   get connections() {
-    return [this.#connection, ...this.#auxPool.all];
-  }
-
-  get auxPool() {
-    return this.#auxPool;
+    return this.router.all;
   }
 
   get watches() {
     return this.#watches;
-  }
-
-  /** The selected database. */
-  get database() {
-    return this.#database;
   }
 
   /**
@@ -216,11 +188,6 @@ class Core {
     return this.#lastFailover;
   }
 
-  /** Takes other commands while a blocking command occupies the main connection. */
-  get redirect() {
-    return this.#redirect;
-  }
-
   /** Collects the commands after `multi({ pipeline: false })`. */
   get transaction() {
     return this.#transaction;
@@ -240,22 +207,6 @@ class Core {
     this.#updateSink();
   }
 
-  /**
-   * Sets the database for connections that are opened from now on.
-   * @param {number} database
-   */
-  setDatabase(database) {
-    if (database === this.#database) return;
-    this.#database = database;
-    this.#auxPool.retireAll();
-  }
-
-  /** @param {boolean} isReferenced whether the client keeps the process alive while it is idle */
-  setReferenced(isReferenced) {
-    this.#isReferenced = isReferenced;
-    this.#connection.setReferenced(isReferenced);
-  }
-
   /** @param {Tracking | undefined} tracking */
   setTracking(tracking) {
     this.#tracking = tracking;
@@ -268,41 +219,28 @@ class Core {
     this.#updateSink();
   }
 
-  /** @param {BlockingRedirect} redirect */
-  beginRedirect(redirect) {
-    this.#redirect = redirect;
-    this.#updateSink();
-  }
-
-  endRedirect() {
-    this.#redirect = undefined;
-    this.#updateSink();
-  }
-
   /** Starts to connect. */
   open() {
     // As in ioredis, a lazy client uses the options that it has now, which may have changed since its
     // creation.
     if (this.options.lazyConnect && this.status === 'wait') {
-      this.#database = this.options.db;
-      this.#connection = this.#createConnection();
+      this.router.rereadOptions();
     }
     this.#context = new AsyncResource('REDIS', { requireManualDestroy: true });
     this.setStatus('connecting');
-    flushAtExit(this.#connection);
-    this.#connection.open();
+    this.router.open();
   }
 
   /** Makes the next connection attempt without a delay. */
   retryNow() {
     this.#skipRetryDelay = true;
-    this.#connection.native.retryIn(0);
+    this.router.main.native.retryIn(0);
   }
 
   /** Replaces the socket of the main connection. Later commands go to the new socket. */
   reconnect() {
-    if (this.isConnected) this.#connection.batch.flush();
-    this.#connection.native.reconnect();
+    if (this.isConnected) this.router.main.batch.flush();
+    this.router.main.native.reconnect();
     // The status changes only when the addon has reported the disconnection.
     if (!this.options.enableOfflineQueue && !this.#isClosing) this.#sink = rejectingSink(this, 'offline');
   }
@@ -324,22 +262,14 @@ class Core {
     if (!isGivingUp) this.#isDisconnectCalled = true;
     this.beginClosing();
     if (this.status === 'wait') return endUnused(this);
-    this.#auxPool.finish();
-    // The addon may have connected in the meantime, and would execute commands that are reported as rejected.
-    if (!isConnected) this.#connection.rejectUnsentBatch();
-    if (isConnected && this.#redirect === undefined) this.#connection.finish();
-    else this.#connection.close();
+    this.router.close(isConnected);
   }
 
   /** Prepares a closed client for `open()`. As in ioredis, it keeps its database and its subscriptions. */
   reset() {
-    this.#auxPool.close();
-    this.metrics.addClosed(this.#connection.native.health());
-    this.#connection = this.#createConnection();
-    this.#auxPool = new AuxPool(this);
+    this.router.reset();
     this.#watches = new Watches(this);
     this.subscriber.closedByApplication();
-    this.#redirect = undefined;
     this.#transaction = undefined;
     interruptTracking(this);
     this.#isConnectionLost = true;
@@ -411,31 +341,36 @@ class Core {
     if (this.status === 'wait') return lazyConnectSink(this);
     // Reject only after the `end` event, as ioredis does, so that the caller can call `connect()` in its
     // error handler.
-    if (this.#isClosing) return rejectingSink(this, 'closed', this.#connection.ended);
+    if (this.#isClosing) return rejectingSink(this, 'closed', this.router.main.ended);
     if (options.monitor) return rejectingSink(this, 'monitoring');
     if (!options.enableOfflineQueue && !this.isConnected) return rejectingSink(this, 'offline');
     if (this.subscriber.isSubscriberMode) return subscriberSink(this);
-    const sink = this.#redirect ?? this.#connection;
+    const { sink } = this.router;
     return withMiddleware(this, this.#transaction ?? this.#tracking?.wrap(sink) ?? sink);
   }
 
-  /** @returns {Connection} */
-  #createConnection() {
-    const { metrics, options, database } = this;
-    const onNotice = (/** @type {Notice} */ notice) => {
-      if (notice.kind === 'ended') forgetAtExit(connection);
-      // `connect()` may have replaced the connection while it was closing.
-      if (connection === this.#connection) this.#onNotice(notice);
-    };
-    // The options are inherited, so that the connection sees values that are assigned later.
-    const withDatabase =
-      database === options.db ? options : Object.assign(Object.create(options), { db: database });
-    const connection = new Connection(withDatabase, onNotice, this.onUnhandled, metrics);
-    connection.setReferenced(this.#isReferenced);
-    connection.pushes.onFrame = (frame) => {
-      if (!this.subscriber.deliver(frame)) this.emit('push', ...toText(frame));
-    };
-    return connection;
+  /** @returns {Router} */
+  #createRouter() {
+    return new Router({
+      options: this.options,
+      deadline: this.deadline,
+      metrics: this.metrics,
+      warn: (code, message) => this.warn(code, message),
+      node: () => this.node,
+      isConnected: () => this.isConnected,
+      isClosing: () => this.isClosing,
+      isWatching: () => this.#watches.isActive,
+      hasConnectionState: () =>
+        this.#watches.isActive || this.#tracking !== undefined || this.subscriber.size > 0,
+      onWatchesLost: () => this.#watches.lose(),
+      onUnhandled: this.onUnhandled,
+      onNativeRequest: (request, connection) => handleNativeRequest(this, request, connection),
+      onNotice: (notice) => this.#onNotice(notice),
+      onPush: (frame) => {
+        if (!this.subscriber.deliver(frame)) this.emit('push', ...toText(frame));
+      },
+      onSinkChange: () => this.#updateSink()
+    });
   }
 
   /** @param {Notice} notice from the main connection */
@@ -444,7 +379,7 @@ class Core {
     if (notice.kind === 'ready' && !this.#isConnectionLost && servesCache(this)) {
       const { connection } = this;
       this.#onNotice({ kind: 'disconnected', message: 'the client switched to another server' });
-      if (connection !== this.#connection) return;
+      if (connection !== this.router.main) return;
     }
     this.metrics.notice(notice);
     if (notice.kind === 'disconnected') this.#isConnectionLost = true;
@@ -482,7 +417,7 @@ class Core {
         // After a panic in the addon, the client ends although the application has not closed it.
         this.beginClosing();
         interruptTracking(this);
-        this.#auxPool.close();
+        this.router.mainEnded();
         break;
     }
   }

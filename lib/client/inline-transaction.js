@@ -62,7 +62,7 @@ class InlineTransaction {
    * @type {CommandSink['requestGroup']}
    */
   requestGroup(group) {
-    return (this.core.redirect ?? this.core.connection).requestGroup(group);
+    return this.core.router.sink.requestGroup(group);
   }
 }
 
@@ -76,9 +76,11 @@ function beginTransaction(core, pipeline) {
   if (core.status === 'wait') core.open();
   const { deadline, sink } = core;
   if (sink.allowedCommands !== undefined) return sink.request('multi', ['multi'], 0, deadline);
-  const connection = core.redirect?.connection() ?? core.connection;
   // If the server does not reply, `exec()` reports the error.
-  const started = connection.waitForPending(deadline).catch(() => undefined);
+  const started = core.router
+    .next()
+    .waitForPending(deadline)
+    .catch(() => undefined);
   core.setTransaction(new InlineTransaction(core, pipeline, started));
   return started.then(() => 'OK');
 }

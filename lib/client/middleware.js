@@ -69,7 +69,7 @@ function applyReconnectOnError(core, error) {
 function withReconnectOnError(core, sink) {
   /** @type {CommandSink['request']} */
   const request = async (name, args, flags, timeout) => {
-    const { database } = core;
+    const { database } = core.router;
     const hasDeadline = flags & USER_TIMEOUT || !waitsWithoutLimit(core.options);
     const end = performance.now() + (hasDeadline ? timeout : NO_DEADLINE_MS);
     let send = () => sink.request(name, args, flags, timeout);
@@ -82,7 +82,7 @@ function withReconnectOnError(core, sink) {
         // The command is resent on an auxiliary connection, because the main one may have selected another
         // database by now.
         send = () =>
-          core.auxPool.run((aux) => aux.request(name, args, flags, left), { limit: left, database });
+          core.router.runAlone((aux) => aux.request(name, args, flags, left), { limit: left, database });
       }
     }
   };

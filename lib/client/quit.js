@@ -12,8 +12,8 @@ const { CLOSE_TIMEOUT_MS } = require('../connection/durations');
  * @returns {Promise<'OK'>}
  */
 async function quitGracefully(core) {
-  const { connection, deadline, auxPool } = core;
-  const auxReplies = auxPool.pendingReplies();
+  const { connection, deadline, router } = core;
+  const auxReplies = router.auxiliaryReplies();
   if (core.status === 'ready' || connection.hasPendingRequests || auxReplies.length > 0) {
     const sendQuit = () => connection.request('quit', ['quit'], withRetry(WRITE | ADMIN, 'never'), deadline);
     // QUIT waits for the auxiliary connections, because their commands may fall back to the main one.

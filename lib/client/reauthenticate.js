@@ -121,7 +121,7 @@ async function authenticate(core, connection, password) {
   const args = username === undefined ? ['auth', password] : ['auth', username, password];
   const send = () =>
     connection.requestInternal('auth', args, IDEMPOTENT | KEYLESS | RENEWS_LOGIN, NO_DEADLINE_MS);
-  const mayBeSubscriber = connection === core.connection && core.usesResp2;
+  const mayBeSubscriber = connection === core.connection && core.router.usesResp2;
   awaitingReply.add(connection);
   try {
     await (mayBeSubscriber ? outsideSubscriberMode(core, args, send) : send());

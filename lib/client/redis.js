@@ -143,13 +143,13 @@ class Redis extends ClientHandle {
 
   /** Lets the process exit while the client is idle. Pending commands still keep the process alive. */
   unref() {
-    coreOf(this).setReferenced(false);
+    coreOf(this).router.setReferenced(false);
     return this;
   }
 
   /** Reverses `unref()`. */
   ref() {
-    coreOf(this).setReferenced(true);
+    coreOf(this).router.setReferenced(true);
     return this;
   }
 

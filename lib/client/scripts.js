@@ -106,8 +106,8 @@ class Scripts {
    * @param {Script} script
    */
   load(client, { sha, lua }) {
-    const { connection, deadline, redirect, sink } = coreOf(client);
-    const target = redirect?.connection() ?? connection;
+    const { deadline, router, sink } = coreOf(client);
+    const target = router.next();
     const loaded = this.loaded.get(target) ?? new Set();
     if (loaded.has(sha)) return;
     this.loaded.set(target, loaded.add(sha));

@@ -185,7 +185,7 @@ function emitReconnecting(core, delay) {
  */
 function emitClose(core) {
   core.setStatus('reconnecting');
-  core.auxPool.queueInAddon();
+  core.router.mainLost();
   core.emit('close');
 }
 

@@ -52,7 +52,7 @@ class Subscriber {
 
   /** In RESP2, a connection with subscriptions accepts no other commands. */
   get isSubscriberMode() {
-    return this.size > 0 && this.core.usesResp2;
+    return this.size > 0 && this.core.router.usesResp2;
   }
 
   get size() {

@@ -163,8 +163,8 @@ class Tracking {
     const listener = this.#listener;
     if (listener === undefined || keys.length === 0) return;
     this.#untracked?.clear();
-    const start = (listener.usesResp2 ? ['message', INVALIDATION_CHANNEL] : ['invalidate']).map((word) =>
-      Buffer.from(word)
+    const start = (listener.router.usesResp2 ? ['message', INVALIDATION_CHANNEL] : ['invalidate']).map(
+      (word) => Buffer.from(word)
     );
     // The application first receives the values and stores them.
     setImmediate(() => {
@@ -201,7 +201,7 @@ class Tracking {
   #send(name, commands, send) {
     // A probe or SCRIPT LOAD may have used up CLIENT CACHING, so it is repeated directly before its command.
     if (this.#caching !== undefined && name !== 'client' && name !== 'script') {
-      this.#core.activeConnection?.requestInternal(...this.#caching).catch(ignore);
+      this.#core.router.active?.requestInternal(...this.#caching).catch(ignore);
       this.#caching = undefined;
     }
     const reply = send();

@@ -3,7 +3,7 @@
 const { performance } = require('../clock');
 const { BLOCKING } = require('../commands/delivery');
 const { CommandError, ReplyError, withCommandName } = require('../errors');
-const { blockingDeadline, canBlockMain, sendBlocking } = require('./blocking');
+const { blockingDeadline } = require('./blocking');
 
 /** @typedef {import('../connection/connection').Connection} Connection */
 
@@ -49,19 +49,19 @@ async function waitForReplicas(core, handle, name, args, flags) {
       : connection.requestGroup({ name, commands, flags: flags | BLOCKING, timeout: deadline });
   };
   const waitAfter = (/** @type {string[][]} */ marker) =>
-    canBlockMain(core)
-      ? sendBlocking(core, () => sendWait(core.connection, core.auxPool.hasConnected ? marker : []))
-      : core.auxPool.run(async (aux) => {
-          const auxReplies = await sendWait(aux, marker);
-          return aux.node === node || node === '' ? auxReplies : [undefined];
-        });
+    core.router.runWait(
+      (main, hasAllWrites) => sendWait(main, hasAllWrites ? [] : marker),
+      async (aux) => {
+        const auxReplies = await sendWait(aux, marker);
+        return aux.node === node || node === '' ? auxReplies : [undefined];
+      }
+    );
   let replies = await waitAfter(MESSAGE_MARKER);
   if (replies[0]?.code === 'NOPERM') {
     replies = await waitAfter(KEY_MARKER);
     // Without a marker, WAIT uses the connection that has most likely carried the writes, and it delays other
     // commands.
-    if (replies[0] instanceof ReplyError)
-      replies = await sendWait(core.activeConnection ?? core.connection, []);
+    if (replies[0] instanceof ReplyError) replies = await sendWait(core.router.lastUsed, []);
   }
   const reply = replies[replies.length - 1];
   if (reply instanceof ReplyError) throw withCommandName(reply, name);

@@ -201,7 +201,7 @@ class ClientMetrics {
       attributes: {
         ...this.target,
         'db.operation.name': operation.toUpperCase(),
-        'db.namespace': String(this.core.database),
+        'db.namespace': String(this.core.router.database),
         // OpenTelemetry sets a batch size only for two or more commands.
         ...(inTransaction.length > 1 && { 'db.operation.batch.size': inTransaction.length })
       }
@@ -213,7 +213,8 @@ class ClientMetrics {
    * @param {Argument[]} command the command name, followed by its arguments
    */
   ioredisContextOf(command) {
-    const { options, database } = this.core;
+    const { options } = this.core;
+    const { database } = this.core.router;
     const [serverAddress, serverPort] = splitNode(this.node ?? `${options.host}:${options.port}`);
     const name = String(command[0]).toLowerCase();
     const keys = keyPositions(name, command);

@@ -7,12 +7,13 @@ const { BLOCKING } = require('../commands/delivery');
  * Returns the counters of a client. Durations are in seconds.
  * @param {import('../client/core').Core} client
  */
-function statsOf({ auxPool, connections: all, metrics, number, options, status }) {
+function statsOf({ metrics, number, options, router, status }) {
+  const { all, auxiliary } = router;
   const healths = all.map(({ native }) => native.health());
   const [health] = healths;
   const sum = (/** @type {'inFlight' | 'waiting' | 'waitingBytes'} */ what) =>
     healths.reduce((n, one) => n + one[what], 0);
-  const held = [...auxPool.all].flatMap((aux) => aux.waitingRequests);
+  const held = auxiliary.flatMap((aux) => aux.waitingRequests);
   const now = performance.now();
   const ages = held
     .filter(({ group }) => !(group.flags & BLOCKING))
