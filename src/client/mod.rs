@@ -104,8 +104,7 @@ impl Client {
     /// yet.
     pub fn count_writes_with(&self, main: &Self) {
         let clock_offset = millis(self.started.saturating_duration_since(main.started));
-        let tracker = main.dispatcher().tracker.for_auxiliary(clock_offset);
-        self.dispatcher().tracker = tracker;
+        self.dispatcher().count_writes_with(&main.dispatcher(), clock_offset);
     }
 
     /// True for a connection in `MONITOR`.

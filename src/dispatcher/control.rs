@@ -1,7 +1,6 @@
 //! The methods by which the session inspects the dispatcher, stops a connection, and rejects waiting requests.
 
-use super::resend::push_conflict;
-use super::{Dispatcher, FailoverStatus, Flags, Gate, Queue, Retired};
+use super::{Dispatcher, FailoverStatus, Failure, Flags, Gate, Queue, Request, Retired};
 use crate::connection::Connection;
 use crate::outbox::failure;
 use crate::resp::Tape;
@@ -128,26 +127,20 @@ impl Dispatcher {
 
     /// Ends the undecided transactions as conflicts, because the process exits and JavaScript decides no more.
     pub fn drop_undecided(&mut self, tape: &mut Tape) {
-        self.queue.retain_waiting(|request| {
-            let is_undecided = request.flags.contains(Flags::UNDECIDED);
-            if is_undecided {
-                push_conflict(request, tape);
-            }
-            !is_undecided
-        });
+        self.queue.conflict_waiting(Flags::UNDECIDED, tape);
     }
 
     /// Rejects all requests that are not in flight, because the client cannot connect.
     pub fn fail_waiting(&mut self, codes: FailureCodes, message: &str, tape: &mut Tape) {
-        let withheld = self.queue.remove_withheld(|_| true);
-        for request in withheld.into_iter().chain(self.queue.take_waiting()) {
+        let failure_of = |request: &Request| {
             let was_sent = request.attempts > 0 || request.history.is_some();
-            if request.flags.contains(Flags::REPLAY) {
-                self.tracker.count_lost(1);
-            } else if !request.flags.has_no_caller() {
-                request.fail(if was_sent { codes.sent } else { codes.unsent }, message, tape);
-            }
-        }
+            Some(Failure::ErrorWithReply(
+                if was_sent { codes.sent } else { codes.unsent },
+                message.into(),
+            ))
+        };
+        self.queue.fail_withheld(tape, failure_of);
+        self.queue.fail_waiting(tape, |request| failure_of(request));
     }
 
     /// Rejects the remaining requests and all later ones.
@@ -158,9 +151,11 @@ impl Dispatcher {
         self.active = None;
         let message = "Connection is closed.";
         for request in self.queue.take_sent().0 {
-            if !request.flags.has_no_caller() {
-                tape.push_failure(request.id, failure::CLOSED_IN_FLIGHT, message);
-            }
+            self.queue.fail(
+                request,
+                &Failure::Error(failure::CLOSED_IN_FLIGHT, message.into()),
+                tape,
+            );
         }
         let codes = FailureCodes { unsent: failure::CLOSED, sent: failure::CLOSED_IN_FLIGHT };
         self.fail_waiting(codes, message, tape);

@@ -4,8 +4,7 @@
 //! that deadline, a command waits longer for a connection, and longer still for a connected server, which may be paused
 //! or busy. The time starts again when the connection is lost or restored.
 
-use super::resend::push_refusal;
-use super::{Dispatcher, Flags, Hold, Request};
+use super::{Dispatcher, Failure, Flags, Hold, Request};
 use crate::outbox::failure;
 use crate::resp::Tape;
 
@@ -74,55 +73,60 @@ impl Dispatcher {
 
     /// Rejects requests. `overdue` has one entry for each request in the queue.
     fn reject(&mut self, overdue: &[bool], now: u64, tape: &mut Tape) {
-        for (request, _) in self.queue.iter().zip(overdue).filter(|(_, overdue)| **overdue) {
-            if request.flags.contains(Flags::REPLAY) {
-                self.tracker.count_lost(1);
-            } else {
-                self.counters.expired += 1;
-            }
-        }
-        let (withheld, unanswered) = overdue.split_at(self.queue.withheld().len());
-        let mut withheld = withheld.iter();
-        for request in self.queue.remove_withheld(|_| withheld.next() == Some(&true)) {
-            if !request.flags.has_no_caller() {
-                let message = no_reply(&request, now, &self.cause);
-                request.fail(failure::DEADLINE_SENT, &message, tape);
-            }
-        }
-        let (sent, waiting) = unanswered.split_at(self.queue.sent().len());
-        for (request, _) in self.queue.sent_mut().zip(sent).filter(|(_, overdue)| **overdue) {
-            // An earlier refusal does not apply, because this attempt may have been executed.
-            if !request.flags.has_no_caller() {
-                let message = no_reply(request, now, &self.cause);
-                tape.push_failure(request.id, failure::DEADLINE_SENT, &message);
-            }
-            request.flags.insert(Flags::EXPIRED);
-            request.flags.remove(Flags::REPLAY);
-        }
-        let (admission, mut has_watch) = (self.admission(), false);
-        for (request, overdue) in self.queue.waiting().iter().zip(waiting) {
-            if *overdue && !request.flags.has_no_caller() {
-                has_watch |= request.flags.contains(Flags::WATCH);
-                self.fail_unsent(request, self.why_waiting(&admission, request), now, tape);
-            }
-        }
-        let mut waiting = waiting.iter();
-        self.queue.retain_waiting(|_| waiting.next() != Some(&true));
+        let expired = self
+            .queue
+            .iter()
+            .zip(overdue)
+            .filter(|(request, overdue)| **overdue && !request.flags.contains(Flags::REPLAY));
+        self.counters.expired += expired.count() as u64;
+        let admission = self.admission();
+        let waiting = self
+            .queue
+            .waiting()
+            .iter()
+            .zip(&overdue[self.queue.len() - self.queue.waiting().len()..]);
+        let has_watch = waiting
+            .clone()
+            .any(|(request, overdue)| *overdue && request.flags.contains(Flags::WATCH));
+        let unsent: Vec<_> = waiting
+            .map(|(request, overdue)| {
+                overdue.then(|| {
+                    self.failure_of_unsent(request, self.why_waiting(&admission, request), now)
+                })
+            })
+            .collect();
+        let (mut overdue, cause) = (overdue.iter(), &self.cause);
+        let mut message_of = |request: &Request| {
+            (overdue.next() == Some(&true)).then(|| no_reply(request, now, cause).into())
+        };
+        self.queue.fail_withheld(tape, |request| {
+            Some(Failure::ErrorWithReply(failure::DEADLINE_SENT, message_of(request)?))
+        });
+        // An earlier refusal does not apply, because this attempt may have been executed.
+        self.queue.fail_sent(tape, |request| {
+            Some(Failure::Error(failure::DEADLINE_SENT, message_of(request)?))
+        });
+        let mut unsent = unsent.into_iter();
+        self.queue.fail_waiting(tape, |_| unsent.next().flatten());
         if has_watch {
             self.invalidate_watches(tape);
         }
     }
 
-    /// Rejects a request that waits because of `hold`.
-    fn fail_unsent(&self, request: &Request, hold: Option<Hold>, now: u64, tape: &mut Tape) {
-        let refusal = self.refusals.error_of(request);
+    /// What a request gets that waits because of `hold`.
+    fn failure_of_unsent(
+        &self,
+        request: &Request,
+        hold: Option<Hold>,
+        now: u64,
+    ) -> Failure<'static> {
+        let refusal = self.refusals.error_of(request).map(str::to_owned);
         if request.attempts > 0 {
-            let message =
-                refusal.map_or_else(|| no_reply(request, now, &self.cause), str::to_owned);
-            return tape.push_failure(request.id, failure::DEADLINE_SENT, &message);
+            let message = refusal.unwrap_or_else(|| no_reply(request, now, &self.cause));
+            return Failure::Error(failure::DEADLINE_SENT, message.into());
         }
         if let Some(refusal) = refusal {
-            return push_refusal(request, refusal, tape);
+            return Failure::Refusal(refusal.into());
         }
         let waited = now.saturating_sub(request.submitted);
         let reason = hold.map_or("the server has not read the earlier commands", Hold::describe);
@@ -132,7 +136,7 @@ impl Dispatcher {
         } else {
             format!("still waiting after {waited} ms ({reason})")
         };
-        tape.push_failure(request.id, failure::DEADLINE, &message);
+        Failure::Error(failure::DEADLINE, message.into())
     }
 }
 

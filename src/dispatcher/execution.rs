@@ -71,15 +71,6 @@ impl Request {
         executions.last().map(replicated)
     }
 
-    /// Rejects the request. If a node has replied to a write, the error carries the reply, which may be a popped item.
-    pub(super) fn fail(mut self, code: u32, message: &str, tape: &mut Tape) {
-        let reply = self.last_execution_mut().and_then(|execution| execution.reply.take());
-        match reply.filter(|_| self.changes_data()) {
-            Some(reply) => tape.push_failure_with_reply(code, message, reply, self.replies),
-            None => tape.push_failure(self.id, code, message),
-        }
-    }
-
     /// True for a write under `waitReplicas` that no `WAIT` has confirmed, unless it has failed.
     pub(super) fn awaits_replicas(&self) -> bool {
         self.flags.contains(Flags::AWAITS_REPLICAS)

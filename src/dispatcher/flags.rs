@@ -70,7 +70,7 @@ bitflags::bitflags! {
         const WATCHED = 1 << 29;
         /// The Rust core itself sends the request, so the reply does not go to JavaScript.
         const INTERNAL = 1 << 30;
-        /// The promise was rejected at its deadline, but the reply will still arrive.
+        /// The request has failed, normally at its deadline, but the reply will still arrive.
         const EXPIRED = 1 << 31;
     }
 }

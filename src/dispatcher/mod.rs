@@ -18,6 +18,7 @@ mod control;
 mod deadline;
 mod decision;
 mod execution;
+mod failure;
 mod first_replicas;
 mod flags;
 mod gate;
@@ -55,6 +56,7 @@ use crate::time::{Millis, millis};
 use crate::trace::Trace;
 use deadline::Deadlines;
 use execution::{Execution, ExecutionLog};
+use failure::Failure;
 use first_replicas::FirstReplicas;
 use hold::Hold;
 use order::HeldRequests;
@@ -162,8 +164,9 @@ pub struct Dispatcher {
 impl Dispatcher {
     /// Creates an empty dispatcher without a connection.
     pub fn new(config: &Config) -> Self {
+        let tracker = Tracker::default();
         Self {
-            queue: Queue::default(),
+            queue: Queue::new(tracker.lost_writes()),
             active: None,
             retired: None,
             gate: Gate::Open,
@@ -175,7 +178,7 @@ impl Dispatcher {
             reply_search: None,
             follows_master: config.follows_master(),
             failover: FailoverStatus::None,
-            tracker: Tracker::default(),
+            tracker,
             last_reply: 0,
             replay: ReplayLog::default(),
             replica_wait: config.replica_wait,
@@ -194,6 +197,13 @@ impl Dispatcher {
             trace: config.trace.then(Trace::new),
             traced_hold: None,
         }
+    }
+
+    /// Makes this dispatcher of an auxiliary connection count its possibly lost writes together with `main`. It must
+    /// have no requests yet.
+    pub fn count_writes_with(&mut self, main: &Self, clock_offset: Millis) {
+        self.tracker = main.tracker.for_auxiliary(clock_offset);
+        self.queue = Queue::new(self.tracker.lost_writes());
     }
 
     /// Returns the totals. The possibly lost writes include those of the auxiliary connections.

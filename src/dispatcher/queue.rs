@@ -1,8 +1,10 @@
 //! The requests of a client in the order of submission: first those whose reply is withheld, then those in
 //! flight, then those that wait to be sent.
 
-use super::{Batch, Flags, Request};
+use super::{Batch, Failure, Flags, Request};
 use crate::connection::Stream;
+use crate::replication::LostWrites;
+use crate::resp::Tape;
 use std::collections::VecDeque;
 use std::collections::vec_deque::IterMut;
 use std::io::{ErrorKind, IoSlice};
@@ -35,6 +37,7 @@ pub struct Queue {
     /// The number of waiting requests with [`Flags::UNDECIDED`].
     undecided: usize,
     revision: u64,
+    lost: LostWrites,
 }
 
 fn passes(request: &Request) -> bool {
@@ -42,6 +45,67 @@ fn passes(request: &Request) -> bool {
 }
 
 impl Queue {
+    /// Creates a queue that counts its failed replays in `lost`.
+    pub fn new(lost: LostWrites) -> Self {
+        Self { lost, ..Self::default() }
+    }
+
+    /// Fails a request that is not in the queue.
+    pub fn fail(&self, mut request: Request, failure: &Failure<'_>, tape: &mut Tape) {
+        failure.settle(&mut request, &self.lost, tape);
+    }
+
+    /// Fails and removes the requests whose reply is withheld, if `failure_of` returns a failure.
+    pub fn fail_withheld<'a>(
+        &mut self,
+        tape: &mut Tape,
+        mut failure_of: impl FnMut(&Request) -> Option<Failure<'a>>,
+    ) {
+        self.withheld.retain_mut(|request| {
+            failure_of(request).map(|failure| failure.settle(request, &self.lost, tape)).is_none()
+        });
+    }
+
+    /// The same for requests in flight. They stay until their replies arrive.
+    pub fn fail_sent<'a>(
+        &mut self,
+        tape: &mut Tape,
+        mut failure_of: impl FnMut(&Request) -> Option<Failure<'a>>,
+    ) {
+        for request in &mut self.sent {
+            if let Some(failure) = failure_of(request) {
+                failure.settle(request, &self.lost, tape);
+            }
+        }
+    }
+
+    /// The same for waiting requests. `failure_of` may change those that stay.
+    pub fn fail_waiting<'a>(
+        &mut self,
+        tape: &mut Tape,
+        mut failure_of: impl FnMut(&mut Request) -> Option<Failure<'a>>,
+    ) {
+        let before = (self.waiting.len(), self.undecided);
+        (self.waiting_bytes, self.undecided) = (0, 0);
+        self.waiting.retain_mut(|request| {
+            if let Some(failure) = failure_of(request) {
+                failure.settle(request, &self.lost, tape);
+                return false;
+            }
+            self.waiting_bytes += request.len();
+            self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
+            true
+        });
+        self.revision += u64::from((self.waiting.len(), self.undecided) != before);
+    }
+
+    /// Ends the waiting transactions with this flag as conflicts.
+    pub fn conflict_waiting(&mut self, flag: Flags, tape: &mut Tape) {
+        self.fail_waiting(tape, |request| {
+            request.flags.contains(flag).then_some(Failure::Conflict)
+        });
+    }
+
     pub fn push(&mut self, request: Request) {
         self.waiting_bytes += request.len();
         self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
@@ -250,19 +314,13 @@ impl Queue {
         (sent, whole)
     }
 
-    /// Removes the waiting requests for which `keep` returns false. It may change those that stay.
-    pub fn retain_waiting(&mut self, mut keep: impl FnMut(&mut Request) -> bool) {
-        let before = (self.waiting.len(), self.undecided);
-        (self.waiting_bytes, self.undecided) = (0, 0);
-        self.waiting.retain_mut(|request| {
-            let keep = keep(request);
-            if keep {
-                self.waiting_bytes += request.len();
-                self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
+    /// Removes the waiting internal requests, which belong to one connection.
+    pub fn drop_internal(&mut self) {
+        for request in self.take_waiting() {
+            if !request.flags.contains(Flags::INTERNAL) {
+                self.push(request);
             }
-            keep
-        });
-        self.revision += u64::from((self.waiting.len(), self.undecided) != before);
+        }
     }
 
     pub fn take_waiting(&mut self) -> VecDeque<Request> {
@@ -277,10 +335,6 @@ impl Queue {
 
     pub fn sent(&self) -> &VecDeque<Request> {
         &self.sent
-    }
-
-    pub fn sent_mut(&mut self) -> impl Iterator<Item = &mut Request> {
-        self.sent.iter_mut()
     }
 
     pub fn waiting(&self) -> &VecDeque<Request> {

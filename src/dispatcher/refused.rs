@@ -7,10 +7,8 @@
 //! While the server refuses all writes, the oldest one is sent from time to time as a trial, and the others wait.
 
 use super::order::{Earlier, Keys};
-use super::resend::{push_conflict, push_refusal};
-use super::{Dispatcher, Flags, Refusal, Request};
+use super::{Dispatcher, Failure, Flags, Refusal, Request};
 use crate::outbox::failure;
-use crate::replication::Tracker;
 use crate::resp::Tape;
 use crate::time::Millis;
 use std::collections::HashMap;
@@ -166,9 +164,9 @@ impl Dispatcher {
             request.refusal = Some(error);
             refusals.retry(request);
         } else if refusals.long_refusal().is_some() {
-            push_refusal(&request, &error, tape);
+            self.queue.fail(request, &Failure::Refusal((*error).into()), tape);
         } else {
-            push_conflict(&request, tape);
+            self.queue.fail(request, &Failure::Conflict, tape);
         }
     }
 
@@ -239,13 +237,12 @@ impl Dispatcher {
         let mut replies = std::mem::take(&mut outstanding.read_replies);
         (outstanding.retries, outstanding.last_retry) = (Earlier::default(), 0);
         self.queue.put_back(std::mem::take(&mut self.refusals.unqueued));
-        for request in self.queue.take_waiting() {
+        for mut request in self.queue.take_waiting() {
             if let Some(reply) = replies.remove(&request.sequence) {
                 self.withhold(request, reply, false);
-            } else if let Some(error) = &request.refusal
-                && request.sequence < sequence
-            {
-                give_up(&request, error, &self.tracker, tape);
+            } else if let Some(error) = request.refusal.take_if(|_| request.sequence < sequence) {
+                let failure = failure_after(&request, &error);
+                self.queue.fail(request, &failure, tape);
             } else {
                 self.queue.push(request);
             }
@@ -263,24 +260,18 @@ impl Dispatcher {
             let has_caller = !request.flags.has_no_caller();
             is_rejected.push(request.changes_data() && has_caller && awaited.overlap(request));
         }
-        self.queue.retain_waiting(|request| {
-            let is_rejected = is_rejected.pop() == Some(true);
-            if is_rejected {
-                give_up(request, error, &self.tracker, tape);
-            }
-            !is_rejected
+        self.queue.fail_waiting(tape, |request| {
+            (is_rejected.pop() == Some(true)).then(|| failure_after(request, error))
         });
     }
 }
 
-/// Settles a request that is not sent again, because of this refusal.
-fn give_up(request: &Request, error: &str, tracker: &Tracker, tape: &mut Tape) {
-    if request.flags.contains(Flags::REPLAY) {
-        tracker.count_lost(1);
-    } else if request.attempts > 0 && request.changes_data() {
+/// What a request gets that is not sent again, because of this refusal.
+fn failure_after<'a>(request: &Request, error: &'a str) -> Failure<'a> {
+    if request.attempts > 0 && request.changes_data() {
         // The refusal would tell the caller that no earlier attempt was executed either.
-        tape.push_failure(request.id, failure::DEADLINE_SENT, error);
+        Failure::Error(failure::DEADLINE_SENT, error.into())
     } else {
-        push_refusal(request, error, tape);
+        Failure::Refusal(error.into())
     }
 }

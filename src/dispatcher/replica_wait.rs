@@ -3,7 +3,7 @@
 //! One `WAIT` covers all writes before it (group commit). `WAIT` blocks its connection, so later requests stay in the
 //! client meanwhile, and form the next group.
 
-use super::{Dispatcher, Flags, Request};
+use super::{Dispatcher, Failure, Flags, Request};
 use crate::config::ReplicaWait;
 use crate::outbox::{Notice, failure};
 use crate::replication::ProbeNeed;
@@ -175,9 +175,9 @@ impl Dispatcher {
             _ => "the reply to WAIT is not a number".to_owned(),
         };
         self.first_replicas.end_hold();
-        for request in self.queue.remove_withheld(Request::awaits_replicas) {
-            request.fail(failure::NOT_REPLICATED, &cause, tape);
-        }
+        let failure = Failure::ErrorWithReply(failure::NOT_REPLICATED, cause.as_str().into());
+        self.queue
+            .fail_withheld(tape, |request| request.awaits_replicas().then(|| failure.clone()));
     }
 
     fn use_next_marker(&mut self) {

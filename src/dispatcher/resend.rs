@@ -4,13 +4,13 @@ use super::decision::{AfterLoss, EarlierReply, Executed, Interrupted, MAX_ATTEMP
 use super::first_replicas::NodeChange;
 use super::replica_wait::GroupCommit;
 use super::{
-    ActiveConnection, Dispatcher, Execution, Flags, OversizedReplySearch, Refusals, Request,
-    Retired,
+    ActiveConnection, Dispatcher, Execution, Failure, Flags, OversizedReplySearch, Refusals,
+    Request, Retired,
 };
 use crate::connection::{Connection, Replication};
 use crate::outbox::failure;
 use crate::replication::Replicated;
-use crate::resp::{Tape, token};
+use crate::resp::Tape;
 use std::fmt::Debug;
 use std::sync::Arc;
 
@@ -61,12 +61,9 @@ impl Dispatcher {
 
     /// The token of such a request may have been withdrawn, or would replace the newer one of the handshake.
     fn drop_login_renewals(&mut self, tape: &mut Tape) {
-        self.queue.retain_waiting(|request| {
-            let is_renewal = request.flags.contains(Flags::RENEWS_LOGIN);
-            if is_renewal {
-                tape.push_failure(request.id, failure::CLOSED, "the connection was replaced");
-            }
-            !is_renewal
+        let failure = Failure::Error(failure::CLOSED, "the connection was replaced".into());
+        self.queue.fail_waiting(tape, |request| {
+            request.flags.contains(Flags::RENEWS_LOGIN).then(|| failure.clone())
         });
     }
 
@@ -110,7 +107,11 @@ impl Dispatcher {
                 let reply_search = self.reply_search.as_ref().filter(|_| is_alone);
                 if reply_search.is_some_and(|it| it.is_cause(&request, MAX_ATTEMPTS)) {
                     let message = "the server closed the connection instead of replying";
-                    tape.push_failure(request.id, failure::NO_REPLY, message);
+                    self.queue.fail(
+                        request,
+                        &Failure::Error(failure::NO_REPLY, message.into()),
+                        tape,
+                    );
                     continue;
                 }
                 last_candidate = Some(request.sequence);
@@ -122,7 +123,7 @@ impl Dispatcher {
         }
         self.invalidate_watches(tape);
         self.refusals = Refusals::default();
-        self.queue.retain_waiting(|request| !request.flags.contains(Flags::INTERNAL));
+        self.queue.drop_internal();
         if let Some((last, identity)) = last_candidate.zip(by_server)
             && retries.iter().any(|request| request.flags.contains(Flags::IDEMPOTENT))
         {
@@ -136,13 +137,7 @@ impl Dispatcher {
     /// The server no longer watches the keys, so each transaction that depends on them ends as a conflict.
     pub(super) fn invalidate_watches(&mut self, tape: &mut Tape) {
         self.watched.invalidate(self.sequence);
-        self.queue.retain_waiting(|request| {
-            let is_watched = request.flags.contains(Flags::WATCHED);
-            if is_watched {
-                push_conflict(request, tape);
-            }
-            !is_watched
-        });
+        self.queue.conflict_waiting(Flags::WATCHED, tape);
     }
 
     /// Handles a request that was in flight on the lost `connection`. Returns the request if it may still be retried.
@@ -167,7 +162,7 @@ impl Dispatcher {
                     .add_execution(Execution { server: Some(connection.server_id()), ..execution });
                 return Some(request);
             }
-            AfterLoss::Conflict => push_conflict(&request, tape),
+            AfterLoss::Conflict => self.queue.fail(request, &Failure::Conflict, tape),
             AfterLoss::MaybeExecuted => self.reject_maybe_executed(request, message, tape),
             AfterLoss::TooManyAttempts => {
                 let message = format!("{message}, for the {MAX_ATTEMPTS}th time");
@@ -178,12 +173,12 @@ impl Dispatcher {
     }
 
     fn reject_maybe_executed(&mut self, request: Request, message: &str, tape: &mut Tape) {
-        if request.flags.contains(Flags::REPLAY) {
-            self.tracker.count_lost(1);
-        } else {
-            self.counters.maybe_executed += 1;
-            request.fail(failure::MAYBE_EXECUTED, message, tape);
-        }
+        self.counters.maybe_executed += u64::from(!request.flags.has_no_caller());
+        self.queue.fail(
+            request,
+            &Failure::ErrorWithReply(failure::MAYBE_EXECUTED, message.into()),
+            tape,
+        );
     }
 
     /// Decides about each unsettled request that an earlier connection has executed, or may have, now that the data of
@@ -234,7 +229,7 @@ impl Dispatcher {
                     request.attempts = request.attempts.max(1);
                     retries.push(request);
                 }
-                OnNextNode::Conflict => push_conflict(&request, tape),
+                OnNextNode::Conflict => self.queue.fail(request, &Failure::Conflict, tape),
                 OnNextNode::MaybeExecuted => {
                     let has_reply = reply == EarlierReply::Withheld;
                     let message = if has_reply { MAY_BE_LOST } else { LOST_BEFORE_REPLY };
@@ -252,22 +247,5 @@ impl Dispatcher {
         if let Some(trace) = self.trace {
             trace.print(format_args!("request {}: {facts:?} -> {decision:?}", request.sequence));
         }
-    }
-}
-
-/// Settles a request with the error by which the server refused it.
-pub(super) fn push_refusal(request: &Request, refusal: &str, tape: &mut Tape) {
-    tape.push_id(request.id);
-    for _ in 0..request.results() {
-        tape.push_token(token::ERROR, 0);
-        tape.push_text(refusal.as_bytes());
-    }
-}
-
-/// Settles a transaction as Redis does when a watched key was changed: `EXEC` returns nil.
-pub(super) fn push_conflict(request: &Request, tape: &mut Tape) {
-    tape.push_id(request.id);
-    for _ in 0..request.results() {
-        tape.push_token(token::NIL, 0);
     }
 }

@@ -1,8 +1,7 @@
 //! Accepts or rejects submitted requests, and sends those that are not held.
 
 use super::hold::{Admission, Hold};
-use super::resend::push_conflict;
-use super::{Dispatcher, Flags, Flushed, Request};
+use super::{Dispatcher, Failure, Flags, Flushed, Request};
 use crate::outbox::failure;
 use crate::resp::Tape;
 
@@ -25,8 +24,11 @@ impl Dispatcher {
         self.counters.submitted += 1;
         self.counters.submitted_bytes += request.len() as u64;
         if self.closed {
-            tape.push_failure(request.id, failure::CLOSED, "Connection is closed.");
-            return;
+            return self.queue.fail(
+                request,
+                &Failure::Error(failure::CLOSED, "Connection is closed.".into()),
+                tape,
+            );
         }
         if self.replica_wait.is_some() && request.changes_data() {
             request.flags.insert(Flags::AWAITS_REPLICAS);
@@ -34,13 +36,11 @@ impl Dispatcher {
         request.sequence = self.sequence + 1;
         if let Some((code, why)) = self.overflow(&mut request, admission) {
             self.counters.overflowed += 1;
-            tape.push_failure(request.id, code, &why);
-            return;
+            return self.queue.fail(request, &Failure::Error(code, why.into()), tape);
         }
         if request.flags.intersects(Flags::AFFECTS_WATCH) && !self.watched.admit(&mut request.flags)
         {
-            push_conflict(&request, tape);
-            return;
+            return self.queue.fail(request, &Failure::Conflict, tape);
         }
         self.deadlines.next = self.deadlines.next.min(request.deadline);
         self.refusals.schedule_trial(request.submitted);

@@ -4,8 +4,7 @@
 //! keys after each `EXEC` (`lib/client/watches.js`). The next transaction is *undecided* until the result of that `EXEC`
 //! shows whether its keys have changed before.
 
-use super::resend::push_conflict;
-use super::{Flags, Queue, Request};
+use super::{Failure, Flags, Queue, Request};
 use crate::resp::Tape;
 
 /// Ends the watches of the connection, and its reply shows whether a watched key has changed.
@@ -63,17 +62,16 @@ impl WatchedKeys {
         tape: &mut Tape,
     ) -> bool {
         let (mut is_released, mut is_emptied) = (false, false);
-        queue.retain_waiting(|request| {
+        queue.fail_waiting(tape, |request| {
             if request.flags.contains(Flags::UNDECIDED) {
                 is_released = request.id == id;
             }
             if !is_released {
-                return true;
+                return None;
             }
             if request.flags.contains(Flags::UNDECIDED) {
                 if request.sequence <= self.last_interrupted {
-                    push_conflict(request, tape);
-                    return false;
+                    return Some(Failure::Conflict);
                 }
                 request.flags.remove(Flags::UNDECIDED);
                 is_emptied = !is_unchanged;
@@ -83,7 +81,7 @@ impl WatchedKeys {
             } else if request.flags.contains(Flags::WATCH | Flags::INTERRUPTS_WATCH) {
                 self.add_early_keys(request);
             }
-            true
+            None
         });
         if !queue.has_undecided() {
             self.early = Vec::new();

@@ -36,6 +36,16 @@ pub enum ProbeNeed {
     Required,
 }
 
+/// Counts the possibly lost writes of a client.
+#[derive(Debug, Default)]
+pub struct LostWrites(Arc<Mutex<ClientWrites>>);
+
+impl LostWrites {
+    pub fn add(&self, count: u64) {
+        self.0.locked().lost += count;
+    }
+}
+
 /// The replication state of one connection of a client.
 #[derive(Debug, Default)]
 pub struct Tracker {
@@ -76,6 +86,10 @@ impl Tracker {
     /// The total of possibly lost writes, on all connections of the client.
     pub fn lost(&self) -> u64 {
         self.writes.locked().lost
+    }
+
+    pub fn lost_writes(&self) -> LostWrites {
+        LostWrites(Arc::clone(&self.writes))
     }
 
     pub fn count_lost(&self, count: u64) {

@@ -1,0 +1,59 @@
+//! The one way to settle a request without its reply.
+
+use super::{Flags, Request};
+use crate::replication::LostWrites;
+use crate::resp::{Tape, token};
+use std::borrow::Cow;
+
+/// What the caller of a failed request gets.
+#[derive(Debug, Clone)]
+pub enum Failure<'a> {
+    /// An error with a code of [`crate::outbox::failure`], and its cause.
+    Error(u32, Cow<'a, str>),
+    /// The same. If a node has replied to a write, the error carries the reply, which may be a popped item.
+    ErrorWithReply(u32, Cow<'a, str>),
+    /// The error reply with which the server has refused the request.
+    Refusal(Cow<'a, str>),
+    /// `EXEC` returns nil, as if a watched key had changed.
+    Conflict,
+}
+
+impl Failure<'_> {
+    /// Settles `request`, which has no caller afterwards. A replayed write has none before, and counts as lost.
+    pub(super) fn settle(&self, request: &mut Request, lost: &LostWrites, tape: &mut Tape) {
+        if request.flags.contains(Flags::REPLAY) {
+            lost.add(1);
+        } else if !request.flags.has_no_caller() {
+            self.write(request, tape);
+        }
+        request.flags.insert(Flags::EXPIRED);
+        request.flags.remove(Flags::REPLAY);
+    }
+
+    fn write(&self, request: &mut Request, tape: &mut Tape) {
+        match self {
+            Self::Error(code, cause) => tape.push_failure(request.id, *code, cause),
+            Self::ErrorWithReply(code, cause) => {
+                let reply =
+                    request.last_execution_mut().and_then(|execution| execution.reply.take());
+                match reply.filter(|_| request.changes_data()) {
+                    Some(reply) => {
+                        tape.push_failure_with_reply(*code, cause, reply, request.replies)
+                    }
+                    None => tape.push_failure(request.id, *code, cause),
+                }
+            }
+            Self::Refusal(error) => {
+                tape.push_id(request.id);
+                for _ in 0..request.results() {
+                    tape.push_token(token::ERROR, 0);
+                    tape.push_text(error.as_bytes());
+                }
+            }
+            Self::Conflict => {
+                tape.push_id(request.id);
+                (0..request.results()).for_each(|_| tape.push_token(token::NIL, 0));
+            }
+        }
+    }
+}
