@@ -6,7 +6,7 @@ pub use crate::resp::{Decoder, Progress, Tape, token};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::connection::{Connection, Replication, Stream};
-use crate::dispatcher::{CompletedRequests, Dispatcher, Flags, Flushed, Request};
+use crate::dispatcher::{CompletedRequests, Dispatcher, Flags, Flushed, Request, Settings};
 use std::io;
 use std::sync::Arc;
 use tokio::net::UnixStream;
@@ -24,7 +24,10 @@ impl Queue {
     /// Creates a queue without a connection, in which submitted requests wait.
     pub fn offline() -> Self {
         let config = Config::for_tests(Endpoint::Unix("bench".into()));
-        Self { dispatcher: Dispatcher::new(&config), rejected: Tape::default() }
+        Self {
+            dispatcher: Dispatcher::new(Settings::new(&config), 0, None),
+            rejected: Tape::default(),
+        }
     }
 
     /// Creates a queue whose requests are written to `stream`. It must be called inside a runtime.

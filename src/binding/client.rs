@@ -233,8 +233,7 @@ impl NativeClient {
     /// Whether a failover is in progress, so that writes may have to be sent to another master.
     #[napi(catch_unwind)]
     pub fn is_failing_over(&self) -> bool {
-        let dispatcher = self.session.client.dispatcher();
-        dispatcher.is_failing_over() || dispatcher.is_replaying()
+        self.session.client.dispatcher().is_failing_over()
     }
 
     /// False if the server of the current connection rejects `PING`, or closes the connection when it receives one.

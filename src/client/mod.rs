@@ -19,13 +19,15 @@ pub use tasks::read_replies;
 use crate::config::{Config, ProtocolMode};
 use crate::connection::{Connection, LoopRegistration};
 use crate::dispatcher::{
-    Batch, CompletedRequests, Dispatcher, Flags, Flushed, ReplyOutcome, Request,
+    Batch, CompletedRequests, Directive, Dispatcher, Flags, Flushed, ReplyOutcome, Request,
+    Settings,
 };
 use crate::faults::Faults;
 use crate::outbox::Outbox;
 use crate::resp::{ShapeTable, Tape};
 use crate::sync::Lock;
 use crate::time::{Millis, millis};
+use crate::trace::Trace;
 use end::PREMATURE_REPLY;
 use inbox::Inbox;
 use session_api::ReadingPauses;
@@ -46,6 +48,7 @@ pub struct Client {
     pub protocol: ProtocolMode,
     /// Lists of hash fields that JavaScript knows by number.
     pub shapes: ShapeTable,
+    pub trace: Option<Trace>,
     /// Panics that a test requests.
     pub faults: Faults,
     /// False without Sentinels and `heartbeatInterval`: an idle client then sends nothing.
@@ -80,9 +83,20 @@ pub struct Entry {
 impl Client {
     /// Creates a client that sends its inputs to `session`.
     pub fn new(config: &Config, session: UnboundedSender<Input>) -> Self {
+        Self::with_settings(config, Settings::new(config), session)
+    }
+
+    /// The same, with other settings of the dispatcher than those of `config`.
+    pub fn with_settings(
+        config: &Config,
+        settings: Settings,
+        session: UnboundedSender<Input>,
+    ) -> Self {
+        let trace = config.trace.then(Trace::new);
         Self {
+            trace,
             inbox: Mutex::default(),
-            dispatcher: Mutex::new(Dispatcher::new(config)),
+            dispatcher: Mutex::new(Dispatcher::new(settings, config.database, trace)),
             outbox: Outbox::default(),
             protocol: config.protocol,
             shapes: ShapeTable::default(),
@@ -228,7 +242,7 @@ impl Client {
                 dispatcher.detach(PREMATURE_REPLY, tape);
             }
         }
-        if let Some(warning) = dispatcher.warning.take() {
+        if let Some(warning) = dispatcher.take_warning() {
             self.outbox.notify(warning);
         }
         self.outbox.push(tape);
@@ -276,7 +290,7 @@ impl Client {
             }
             if Instant::now() >= until {
                 // Sends held writes, as ioredis would have done: the server may only be busy.
-                self.update_and_flush(Dispatcher::release_before_end);
+                self.direct(Directive::Ending);
                 return false;
             }
             // The runtime's thread does the work.

@@ -3,7 +3,9 @@
 
 use super::{Client, Inbox, Input, flush_or_wait};
 use crate::connection::{Connection, Probe, Replication, Role};
-use crate::dispatcher::{Counters, Dispatcher, FailureCodes, Flags, Idle, Refusal, Request};
+use crate::dispatcher::{
+    Counters, Directive, Dispatcher, FailureCodes, Flags, Idle, Refusal, Request,
+};
 use crate::resp::Tape;
 use crate::time::Millis;
 use std::sync::Arc;
@@ -74,7 +76,7 @@ impl Client {
     /// After a process pause, the first thread that runs holds writes until the Sentinels have replied.
     pub fn detect_process_pause(&self, now: Millis) {
         if now.saturating_sub(self.last_alive.load(Ordering::Relaxed)) > PROCESS_PAUSE_MS {
-            self.dispatcher().was_paused = true;
+            self.direct(Directive::Paused);
             self.last_alive.store(now, Ordering::Relaxed);
             self.send_input(Input::ProcessResumed);
         }
@@ -118,6 +120,15 @@ impl Client {
         self.outbox.push(&mut tape);
     }
 
+    pub fn direct(&self, directive: Directive) {
+        let now = self.now();
+        if directive.needs_flush() {
+            self.update_and_flush(|dispatcher| dispatcher.apply(directive, now));
+        } else {
+            self.dispatcher().apply(directive, now);
+        }
+    }
+
     /// Applies `change` to the dispatcher, then delivers the replies and sends the requests that it has released.
     pub fn update_and_flush(&self, change: impl FnOnce(&mut Dispatcher)) {
         let mut dispatcher = self.dispatcher();
@@ -138,8 +149,7 @@ impl Client {
             // A connection with subscriptions cannot use ROLE.
             let probes = [Probe::Role, Probe::Info, Probe::Ping];
             let probes = if self.is_subscribed(dispatcher) { &probes[2..] } else { &probes };
-            let is_heartbeat = |request: &Request| request.replies == 0;
-            if !dispatcher.queue().iter().any(is_heartbeat)
+            if !dispatcher.queue().has_lone_probe()
                 && let Some(probe) =
                     dispatcher.connection().and_then(|connection| connection.allowed(probes))
             {
@@ -190,16 +200,20 @@ impl Client {
     pub fn expire(&self) {
         let now = self.now();
         self.catch_up();
+        self.tick(now);
+    }
+
+    /// Runs the dispatcher's tick. The caller must have read the replies that have arrived.
+    pub fn tick(&self, now: Millis) {
         let mut tape = Tape::default();
         // With both locks held, no reply is between the inbox and the dispatcher.
         let mut inbox = self.inbox();
         let mut dispatcher = self.dispatcher();
-        let has_expired = dispatcher.expire(now, &mut tape);
-        if has_expired {
+        let tick = dispatcher.tick(now, &mut tape);
+        if tick.has_expired {
             inbox.refresh_expected(&dispatcher);
         }
-        let is_polling = dispatcher.poll_replicas(now);
-        if dispatcher.schedule_trial(now) || is_polling || has_expired || !tape.is_empty() {
+        if tick.needs_flush {
             flush_or_wait(&mut dispatcher);
         }
         self.outbox.push(&mut tape);
@@ -218,7 +232,7 @@ impl Client {
         let mut dispatcher = self.dispatcher();
         // A server that is only busy still executes these writes, as with ioredis.
         if dispatcher.end_hold_for_silence() {
-            dispatcher.release_before_end();
+            dispatcher.apply(Directive::Ending, self.now());
             dispatcher.flush_if_open();
         }
         if let Some(connection) = dispatcher.connection() {
@@ -288,7 +302,7 @@ impl Client {
     /// Returns the current connection if a non-idempotent command is in flight.
     pub fn connection_to_drain(&self) -> Option<Arc<Connection>> {
         let dispatcher = self.dispatcher();
-        dispatcher.connection().filter(|_| dispatcher.has_non_idempotent()).cloned()
+        dispatcher.connection().filter(|_| dispatcher.queue().has_non_idempotent()).cloned()
     }
 
     /// True if replacing the connection would lose a subscription, a `WATCH`, or the result of a non-idempotent
@@ -296,7 +310,7 @@ impl Client {
     pub fn has_connection_state(&self) -> bool {
         let dispatcher = self.dispatcher();
         self.is_subscribed(&dispatcher)
-            || dispatcher.has_non_idempotent()
+            || dispatcher.queue().has_non_idempotent()
             || dispatcher.is_watching()
     }
 
@@ -312,7 +326,7 @@ impl Client {
         let connection = dispatcher
             .connection()
             .filter(|connection| !connection.is_reading_paused() && !self.outbox.is_full());
-        let since = connection.zip(dispatcher.in_flight_since());
+        let since = connection.zip(dispatcher.queue().in_flight_since());
         since.map_or(0, |(connection, since)| {
             self.now().saturating_sub(since.max(connection.last_received()))
         })
@@ -331,7 +345,7 @@ impl Client {
             {
                 0
             }
-            Some(connection) => match dispatcher.in_flight_since() {
+            Some(connection) => match dispatcher.queue().in_flight_since() {
                 Some(since) => {
                     now.saturating_sub(since.max(connection.last_moved()) + connection.round_trip())
                 }

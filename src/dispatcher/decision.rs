@@ -1,4 +1,4 @@
-//! The rules that decide whether a request is sent again. They are pure functions, which `resend.rs` applies, and
+//! The rules that decide whether a request is sent again. They are pure functions, which `reconnect.rs` applies, and
 //! `tests/decision.rs` lists their cases. `NODE_DEBUG=redis-native` prints each decision.
 
 use super::Flags;

@@ -7,12 +7,15 @@ use crate::resp::Tape;
 
 /// A node has executed a request, or may have.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent of each other")]
 pub struct Execution {
     pub position: Position,
     pub database: u32,
     /// The reply, with the id of the request, until it is delivered.
     pub reply: Option<Tape>,
-    /// The reply is an error, or a blocking command has timed out. Either way, there is nothing to replicate.
+    /// The reply is an error, or a transaction was not executed because of a `WATCH`.
+    pub has_failed: bool,
+    /// The request has failed, or a blocking pop has timed out. Either way, there is nothing to replicate.
     pub is_error: bool,
     /// The server that was sent the request, if the connection was lost before the reply.
     pub server: Option<ServerId>,
@@ -27,11 +30,19 @@ impl Execution {
             position,
             database,
             reply: None,
+            has_failed: false,
             is_error: false,
             server: None,
             is_replicated: false,
             is_counted_as_lost: false,
         }
+    }
+
+    /// Adds the reply that `request` has got.
+    pub fn with_reply(self, request: &Request, reply: Tape, has_failed: bool) -> Self {
+        let is_error =
+            has_failed || (request.flags.contains(Flags::BLOCKING_POP) && reply.is_nil_reply());
+        Self { reply: Some(reply), has_failed, is_error, ..self }
     }
 }
 

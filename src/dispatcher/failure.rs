@@ -38,7 +38,7 @@ impl Failure<'_> {
                     request.last_execution_mut().and_then(|execution| execution.reply.take());
                 match reply.filter(|_| request.changes_data()) {
                     Some(reply) => {
-                        tape.push_failure_with_reply(*code, cause, reply, request.replies)
+                        tape.push_failure_with_reply(*code, cause, reply, request.replies);
                     }
                     None => tape.push_failure(request.id, *code, cause),
                 }

@@ -3,6 +3,7 @@
 //! If writes need replicas, because of `min-replicas-to-write` or `waitReplicas`, they wait unsent until the master has
 //! enough. Otherwise the master would refuse them, or `WAIT` would fail after their execution.
 
+use super::{Queue, Request};
 use crate::config::ReplicaWait;
 use crate::connection::{Connection, Probe, Replication};
 use crate::time::Millis;
@@ -97,13 +98,24 @@ impl FirstReplicas {
         self.awaited = None;
     }
 
-    /// Ends the hold if its time is over.
-    pub fn expire(&mut self, now: Millis) {
+    /// Ends the hold if its time is over, or asks the node for its replicas if writes wait for them. Returns true if
+    /// there may be something to send.
+    pub fn poll(&mut self, queue: &mut Queue, connection: &Connection, now: Millis) -> bool {
+        if !self.holds_writes() {
+            return false;
+        }
         self.awaited.take_if(|_| now >= self.until);
+        if !queue.has_lone_probe()
+            && queue.iter().any(Request::changes_data)
+            && let Some(probe) = self.choose_probe(connection)
+        {
+            queue.push_first(Request::probe(probe, now));
+        }
+        true
     }
 
     /// Returns the probe that asks for the replicas. If the ACL allows none, they are assumed to be there.
-    pub fn poll(&mut self, connection: &Connection) -> Option<Probe> {
+    fn choose_probe(&mut self, connection: &Connection) -> Option<Probe> {
         let probes: &[Probe] = match self.awaited? {
             Awaited::GoodReplica => &[Probe::Info],
             Awaited::Listing | Awaited::Confirmation => &[Probe::Role, Probe::Info],

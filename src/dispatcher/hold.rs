@@ -1,7 +1,7 @@
 //! Decides why a request waits. Sending, the queue limits, deadlines, error messages and the debug trace all use
 //! [`Admission::hold`].
 
-use super::{Dispatcher, Flags, Gate, OversizedReplySearch, Request, Silence};
+use super::{Flags, Gate, Request, Silence};
 
 /// A reason why a request is not sent. A held request also holds all that are behind it in the queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -75,26 +75,29 @@ impl Hold {
 #[derive(Debug, Clone, Copy)]
 #[expect(clippy::struct_excessive_bools, reason = "the conditions overlap")]
 pub struct Admission {
-    gate: Gate,
-    is_connected: bool,
-    is_ending: bool,
-    needs_select: bool,
-    is_replay_log_full: bool,
+    pub gate: Gate,
+    pub is_connected: bool,
+    /// Nothing more is written to the socket, not even the rest of a request.
+    pub is_ending: bool,
+    pub needs_select: bool,
+    pub is_replay_log_full: bool,
     /// Why writes wait while independent requests pass them.
-    writes: Option<Hold>,
-    silence: Option<Silence>,
-    was_paused: bool,
-    is_withholding: bool,
-    has_undecided: bool,
+    pub writes: Option<Hold>,
+    pub silence: Option<Silence>,
+    pub was_paused: bool,
+    pub is_withholding: bool,
+    pub has_undecided: bool,
     /// The last sequences that `waitReplicas` and the search for an oversized reply let be sent.
-    end_of_group: u64,
-    end_of_search: u64,
+    pub end_of_group: u64,
+    pub end_of_search: u64,
 }
 
 impl Admission {
-    /// True if nothing more is written to the socket, not even the rest of a request.
-    pub fn is_ending(&self) -> bool {
-        self.is_ending
+    /// Returns why `request` waits: for its own reason, or for `first`, that of the first waiting request.
+    pub fn why_waiting(&self, request: &Request, first: Option<Hold>) -> Option<Hold> {
+        let passes =
+            (self.writes.is_some() || self.has_undecided) && request.flags.contains(Flags::PASSES);
+        self.hold(request).or_else(|| first.filter(|_| !passes))
     }
 
     /// Returns the first reason that applies to `request`, without regard to the requests before it.
@@ -152,47 +155,5 @@ impl Gate {
             Self::Refusing => Some(Hold::Refusing),
             Self::Replaced | Self::Closed | Self::CheckingAddress => Some(Hold::NextMaster),
         }
-    }
-}
-
-impl Dispatcher {
-    pub(super) fn admission(&self) -> Admission {
-        let active = self.active.as_ref();
-        Admission {
-            gate: self.gate,
-            is_connected: active.is_some(),
-            is_ending: self.retired.is_some()
-                || active.is_some_and(|it| it.connection.why_ended().is_some()),
-            needs_select: active.is_some_and(|it| it.needs_select),
-            is_replay_log_full: self.replay.is_full(),
-            writes: self.hold_of_writes(),
-            silence: active.and_then(|it| it.silence),
-            was_paused: self.was_paused,
-            is_withholding: !self.queue.withheld().is_empty() && self.withholds_replies(),
-            has_undecided: self.queue.has_undecided(),
-            end_of_group: self.end_of_group(),
-            end_of_search: self.reply_search.as_ref().map_or(u64::MAX, OversizedReplySearch::last),
-        }
-    }
-
-    /// Why writes wait while independent requests pass them (`order.rs`).
-    pub(super) fn hold_of_writes(&self) -> Option<Hold> {
-        if self.first_replicas.holds_writes() {
-            Some(Hold::FirstReplicas)
-        } else {
-            self.refusals.holds_writes().then_some(Hold::Refused)
-        }
-    }
-
-    /// True while only the requests with [`Flags::PASSES`] are sent.
-    pub(super) fn sends_only_passing(&self) -> bool {
-        self.hold_of_writes().is_some() || self.queue.has_undecided()
-    }
-
-    /// Returns why `request` waits: for its own reason, or for that of the first waiting request.
-    pub(super) fn why_waiting(&self, admission: &Admission, request: &Request) -> Option<Hold> {
-        let passes = self.sends_only_passing() && request.flags.contains(Flags::PASSES);
-        let first = self.queue.waiting().front().filter(|_| !passes);
-        admission.hold(request).or_else(|| admission.hold(first?))
     }
 }

@@ -1,201 +1,166 @@
 //! The dispatcher holds the requests of one client. It decides which may be sent, and which are retried after a refusal
 //! or a lost connection. It does no I/O except for writing requests to the socket.
 //!
-//! The client calls [`Dispatcher::submit`] with each batch, [`Dispatcher::complete`] with each read of replies, and
-//! [`Dispatcher::expire`] at each tick, and [`Dispatcher::flush`] after any of them. The session calls
-//! [`Dispatcher::attach`] and [`Dispatcher::detach`] to change the connection, and sets the [`Gate`].
+//! The client calls [`Dispatcher::submit`] with each batch, [`Dispatcher::complete`] with each read of replies,
+//! [`Dispatcher::tick`] at intervals, and [`Dispatcher::flush`] after any of them. The session changes the connection
+//! ([`reconnect`]), and gives [`Directive`]s.
+//!
+//! Only this file and [`reconnect`] have methods of the dispatcher. Each other file has a type that owns its state, a
+//! plain record, or functions that get what they may change as arguments.
 //!
 //! | question | file |
 //! |---|---|
 //! | Why does a request wait? | [`hold`] |
-//! | May it pass a waiting write? | [`order`] |
+//! | May it pass a waiting request? | [`order`] |
 //! | Is it sent again after a refusal? | [`refused`] |
-//! | Is it sent again on the next connection? | [`decision`], which [`resend`] applies |
+//! | Is it sent again on the next connection? | [`decision`], which [`reconnect`] applies |
 //! | When is its reply delivered? | [`withhold`] |
+//! | What does its caller get if it fails? | [`mod@failure`] |
 
-mod complete;
-mod control;
 mod deadline;
 mod decision;
+mod diagnostics;
+mod directive;
 mod execution;
 mod failure;
 mod first_replicas;
 mod flags;
 mod gate;
+mod gather;
 mod hold;
+mod link;
+mod node_status;
 mod order;
 mod oversized_reply;
+mod probes;
 mod queue;
+mod reconnect;
 mod refusal;
 mod refused;
 mod replay;
 mod replica_wait;
 mod request;
-mod resend;
-mod scripts;
+mod restore;
+mod settings;
 mod silence;
-mod submit;
 #[cfg(test)]
 mod tests;
 mod watched_keys;
 mod withhold;
 
-pub use complete::ReplyOutcome;
-pub use control::{FailureCodes, Idle};
+pub use diagnostics::Counters;
+pub use directive::{Directive, Retired};
 pub use flags::Flags;
 pub use gate::{FailoverStatus, Gate};
 pub use queue::{Flushed, Queue};
+pub use reconnect::FailureCodes;
 pub use refusal::{Refusal, is_exec_abort, refusal};
 pub use request::{Batch, CompletedRequests, Expected, Note, ProbeReply, Request};
+pub use settings::Settings;
 
-use crate::config::{Config, QueueLimits, ReplicaWait};
-use crate::connection::{Connection, Role};
-use crate::outbox::{Notice, ReplayCounts};
+use crate::connection::{Connection, Replication};
+use crate::outbox::Notice;
+use crate::outbox::failure::{CLOSED, OFFLINE, QUEUE_FULL};
 use crate::replication::Tracker;
-use crate::time::{Millis, millis};
+use crate::resp::Tape;
+use crate::time::Millis;
 use crate::trace::Trace;
-use deadline::Deadlines;
+use deadline::{Conditions, Deadlines};
+use diagnostics::Tracer;
 use execution::{Execution, ExecutionLog};
 use failure::Failure;
 use first_replicas::FirstReplicas;
-use hold::Hold;
+use hold::{Admission, Hold};
+use link::Link;
+use node_status::NodeStatus;
 use order::HeldRequests;
 use oversized_reply::OversizedReplySearch;
 use refused::Refusals;
 use replay::ReplayLog;
-use replica_wait::GroupCommit;
-use scripts::LoadedScripts;
+use restore::Restore;
 use silence::Silence;
+use std::collections::VecDeque;
 use std::sync::Arc;
 use watched_keys::WatchedKeys;
 
-/// Totals since the client was created.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct Counters {
-    pub submitted: u64,
-    pub submitted_bytes: u64,
-    /// Requests that got a reply.
-    pub answered: u64,
-    /// Requests sent again after a connection was lost.
-    pub retried: u64,
-    /// Requests rejected because they may have been executed.
-    pub maybe_executed: u64,
-    /// Requests rejected at their deadline.
-    pub expired: u64,
-    /// Requests that were rejected because the queue was full.
-    pub overflowed: u64,
-    /// Requests that the server refused without executing them.
-    pub refused: u64,
-    /// Acknowledged writes that the next node did not have.
-    pub replays: ReplayCounts,
-}
-
-/// The current connection, and the conditions that keep requests from being sent on it.
-#[derive(Debug)]
-struct ActiveConnection {
-    connection: Arc<Connection>,
-    /// The socket's send buffer is full.
-    is_full: bool,
-    /// The connection uses another database than the application. Nothing is sent until `SELECT` has succeeded.
-    needs_select: bool,
-    /// Set while writes wait for the next reply.
-    silence: Option<Silence>,
-    /// The role that the node has reported last.
-    role: Role,
-}
-
-/// What is known about the commands in flight on a connection that is being replaced.
+/// The state of a connection after replies were matched with their requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Retired {
-    /// The application has asked for a new connection.
-    Reconnecting,
-    /// Another node replaces this one. It is not known whether the commands were executed.
-    Replaced,
-    /// The server has executed none of the commands, and never will.
-    NothingRan,
+pub enum ReplyOutcome {
+    /// The connection can still be used, or is no longer the current one.
+    InSync,
+    /// The connection can still be used, and requests that waited for these replies may be sent.
+    Released,
+    /// The server has replied to a command that was only sent in part, so the connection must be closed. The server
+    /// would take the next bytes for the rest of that command, or ignore them.
+    Premature,
+}
+
+/// Whether the session may sleep instead of checking deadlines at each tick.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Idle {
+    /// A command may reach its deadline at any time.
+    No,
+    /// Only blocking commands are in flight. The value is the earliest deadline.
+    Blocked(Millis),
+    /// The queue is empty.
+    Full,
+}
+
+/// What the client has to do after a tick.
+#[derive(Debug, Clone, Copy)]
+pub struct Tick {
+    /// Requests have expired, so the flags of those in flight may have changed.
+    pub has_expired: bool,
+    pub needs_flush: bool,
 }
 
 /// The requests of one client. Both threads use it under the client's mutex.
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent of each other")]
 pub struct Dispatcher {
+    settings: Settings,
     queue: Queue,
-    active: Option<ActiveConnection>,
-    /// Set when another connection is about to replace the current one. Nothing more is sent then.
-    retired: Option<Retired>,
-    pub gate: Gate,
-    /// The process was paused, and the session has not handled that yet.
-    pub was_paused: bool,
-    /// The node has become a replica, and the session has not handled that yet.
-    pub was_demoted: bool,
-    limits: QueueLimits,
-    /// The option `suspectAfter`.
-    suspect_after: Millis,
+    link: Option<Link>,
+    node: NodeStatus,
+    held: HeldRequests,
+    deadlines: Deadlines,
     watched: WatchedKeys,
+    restore: Restore,
+    tracker: Tracker,
+    replay: ReplayLog,
+    first_replicas: FirstReplicas,
     /// Set after the server closed a connection, possibly because of the reply to a command in flight.
     reply_search: Option<OversizedReplySearch>,
-    /// The client writes to a master that Sentinels may replace.
-    pub follows_master: bool,
-    failover: FailoverStatus,
-    pub tracker: Tracker,
     /// When the previous connection last received data.
     last_reply: Millis,
-    replay: ReplayLog,
-    replica_wait: Option<ReplicaWait>,
-    group_commit: GroupCommit,
-    first_replicas: FirstReplicas,
-    refusals: Refusals,
-    held: HeldRequests,
-    scripts: LoadedScripts,
-    /// The configured database, or the one that the last `SELECT` chose.
-    database: u32,
-    sequence: u64,
-    deadlines: Deadlines,
     closed: bool,
-    /// Why there is no connection. The errors of expired commands include it.
-    pub cause: String,
     counters: Counters,
     /// A warning that the client has not emitted yet.
-    pub warning: Option<Notice>,
-    pub trace: Option<Trace>,
-    traced_hold: Option<Hold>,
+    warning: Option<Notice>,
+    tracer: Option<Tracer>,
 }
 
 impl Dispatcher {
     /// Creates an empty dispatcher without a connection.
-    pub fn new(config: &Config) -> Self {
+    pub fn new(settings: Settings, database: u32, trace: Option<Trace>) -> Self {
         let tracker = Tracker::default();
         Self {
+            settings,
             queue: Queue::new(tracker.lost_writes()),
-            active: None,
-            retired: None,
-            gate: Gate::Open,
-            was_paused: false,
-            was_demoted: false,
-            limits: config.queue,
-            suspect_after: millis(config.timings.suspect),
-            watched: WatchedKeys::default(),
-            reply_search: None,
-            follows_master: config.follows_master(),
-            failover: FailoverStatus::None,
-            tracker,
-            last_reply: 0,
-            replay: ReplayLog::default(),
-            replica_wait: config.replica_wait,
-            group_commit: GroupCommit::default(),
-            first_replicas: FirstReplicas::default(),
-            refusals: Refusals::default(),
+            link: None,
+            node: NodeStatus::default(),
             held: HeldRequests::default(),
-            scripts: LoadedScripts::default(),
-            database: config.database,
-            sequence: 0,
             deadlines: Deadlines::default(),
+            watched: WatchedKeys::default(),
+            restore: Restore::new(database),
+            tracker,
+            replay: ReplayLog::default(),
+            first_replicas: FirstReplicas::default(),
+            reply_search: None,
+            last_reply: 0,
             closed: false,
-            cause: "not connected yet".into(),
             counters: Counters::default(),
             warning: None,
-            trace: config.trace.then(Trace::new),
-            traced_hold: None,
+            tracer: trace.map(Tracer::new),
         }
     }
 
@@ -206,9 +171,613 @@ impl Dispatcher {
         self.queue = Queue::new(self.tracker.lost_writes());
     }
 
+    // Submitting and sending.
+
+    /// Adds the requests of a batch, or rejects them on `tape`.
+    pub fn submit(&mut self, batch: impl IntoIterator<Item = Request>, tape: &mut Tape) {
+        let (before, was_empty, mut admission) =
+            (self.queue.sequence(), self.queue.is_empty(), None);
+        for request in batch {
+            self.accept(request, &mut admission, tape);
+        }
+        self.add_probes(before);
+        // The replicas may have arrived while the client had no reason to ask.
+        if was_empty && let Some(first) = self.queue.waiting().front() {
+            self.poll_replicas(first.submitted);
+        }
+    }
+
+    /// `admission` is computed when the first request of the batch needs it.
+    fn accept(&mut self, mut request: Request, admission: &mut Option<Admission>, tape: &mut Tape) {
+        self.counters.submitted += 1;
+        self.counters.submitted_bytes += request.len() as u64;
+        if self.closed {
+            return self.queue.fail(
+                request,
+                &Failure::Error(CLOSED, "Connection is closed.".into()),
+                tape,
+            );
+        }
+        if self.settings.replica_wait.is_some() && request.changes_data() {
+            request.flags.insert(Flags::AWAITS_REPLICAS);
+        }
+        request.sequence = self.queue.sequence() + 1;
+        if let Some(failure) = self.overflow(&mut request, admission) {
+            self.counters.overflowed += 1;
+            return self.queue.fail(request, &failure, tape);
+        }
+        if request.flags.intersects(Flags::AFFECTS_WATCH) && !self.watched.admit(&mut request.flags)
+        {
+            return self.queue.fail(request, &Failure::Conflict, tape);
+        }
+        self.deadlines.add(&request);
+        self.schedule_trial(request.submitted);
+        if request.flags.contains(Flags::BLOCKING)
+            && self.offline_hold(&mut request, admission).is_none()
+            && let Some(link) = self.link.as_ref().filter(|_| self.settings.follows_master)
+        {
+            probes::add_before_blocking(
+                &mut self.queue,
+                &mut self.tracker,
+                link.connection(),
+                request.submitted,
+            );
+        }
+        self.queue.submit(request);
+    }
+
+    /// Returns the failure if the limits of the offline queue reject this request.
+    fn overflow(
+        &mut self,
+        request: &mut Request,
+        admission: &mut Option<Admission>,
+    ) -> Option<Failure<'static>> {
+        if !self.settings.limits.offline && self.link.is_none() {
+            let message = format!(
+                "no connection and enableOfflineQueue is false ({})",
+                self.node.cause_or("")
+            );
+            return Some(Failure::Error(OFFLINE, message.into()));
+        }
+        let (option, limit) = self.settings.exceeded_limit(&self.queue, request)?;
+        // JavaScript closes the client when `QUIT` settles, which would reject the requests before it.
+        let hold = self.offline_hold(request, admission).filter(|_| !request.is("quit"))?;
+        let cause = self.node.cause_or(hold.describe());
+        let message = format!("the offline queue is full (`{option}` is {limit}) ({cause})");
+        Some(Failure::Error(QUEUE_FULL, message.into()))
+    }
+
+    /// Returns why a new request would wait, if that counts as offline.
+    fn offline_hold(
+        &mut self,
+        request: &mut Request,
+        admission: &mut Option<Admission>,
+    ) -> Option<Hold> {
+        if self.sends_only_passing() {
+            self.move_independent_first();
+            request.flags.set(Flags::PASSES, self.held.would_pass(request));
+        }
+        let admission = admission.get_or_insert_with(|| self.admission());
+        let first = self.queue.waiting().front().and_then(|first| admission.hold(first));
+        let hold = admission.why_waiting(request, first);
+        request.flags.remove(Flags::PASSES);
+        hold.filter(|hold| hold.counts_as_offline())
+    }
+
+    /// Adds probes to the waiting writes after `sequence`, which were submitted together.
+    fn add_probes(&mut self, sequence: u64) {
+        if let Some(link) = self.link.as_ref().filter(|_| self.settings.follows_master) {
+            let is_failing_over = self.node.is_failing_over();
+            probes::add_to_writes(
+                &mut self.queue,
+                sequence,
+                &mut self.tracker,
+                link.connection(),
+                is_failing_over,
+            );
+        }
+    }
+
+    /// Adds an internal request before all waiting ones.
+    pub fn submit_internal(&mut self, request: Request) {
+        self.queue.push_first(request);
+    }
+
+    /// Applies JavaScript's decision about a transaction. See [`WatchedKeys::decide`].
+    pub fn decide(&mut self, id: u32, is_unchanged: bool, tape: &mut Tape) -> bool {
+        self.watched.decide(&mut self.queue, id, is_unchanged, tape)
+    }
+
+    /// Ends the undecided transactions as conflicts, because the process exits and JavaScript decides no more.
+    pub fn drop_undecided(&mut self, tape: &mut Tape) {
+        self.queue.conflict_waiting(Flags::UNDECIDED, tape);
+    }
+
+    /// Holds the non-idempotent writes that are submitted from now on, if the server is silent. The caller must have
+    /// read the replies that have arrived.
+    pub fn hold_writes_if_silent(&mut self, now: Millis) {
+        if let Some(link) = &mut self.link {
+            link.check_silence(&self.queue, self.settings.suspect_after, now);
+        }
+    }
+
+    /// Lets the writes be sent that were held for that reason. Returns true if there may be any.
+    pub fn end_hold_for_silence(&mut self) -> bool {
+        self.link.as_mut().is_some_and(Link::end_silence)
+    }
+
+    /// Writes all requests that may be sent, as far as the socket accepts them.
+    pub fn flush(&mut self) -> Flushed {
+        let flushed = self.send_waiting();
+        let (Some(wait), Some(link)) = (self.settings.replica_wait, &mut self.link) else {
+            return flushed;
+        };
+        let connection = Arc::clone(link.connection());
+        let has_probe = probes::add_after_blocking(&mut self.queue, &mut self.tracker, &connection);
+        let has_wait =
+            link.group_commit.queue_wait(wait, &mut self.queue, &self.first_replicas, &connection);
+        if has_probe || has_wait { self.send_waiting() } else { flushed }
+    }
+
+    /// Like [`Dispatcher::flush`], but does nothing while the socket is full. A task continues when it is writable
+    /// again.
+    pub fn flush_if_open(&mut self) -> Flushed {
+        if self.link.as_ref().is_some_and(Link::is_full) {
+            Flushed::Everything
+        } else {
+            self.flush()
+        }
+    }
+
+    fn send_waiting(&mut self) -> Flushed {
+        self.reply_search.take_if(|reply_search| reply_search.is_over(&self.queue));
+        if self.sends_only_passing() {
+            self.move_independent_first();
+            if self.hold_of_writes() == Some(Hold::Refused)
+                && self.refusals().is_some_and(Refusals::is_trial_due)
+            {
+                self.queue.let_one_write_pass();
+            }
+        } else {
+            self.held.forget();
+        }
+        let admission = self.admission();
+        let max_in_flight =
+            self.reply_search.as_ref().map_or(usize::MAX, |it| it.max_in_flight(&self.queue));
+        let send = |link: &mut Link| link.send(&mut self.queue, &admission, max_in_flight);
+        let flushed = self.link.as_mut().map_or(Flushed::Everything, send);
+        self.watched.check_interruption(&self.queue);
+        if let Some(tracer) = &mut self.tracer {
+            tracer.hold(self.queue.waiting().front().and_then(|first| admission.hold(first)));
+        }
+        flushed
+    }
+
+    fn move_independent_first(&mut self) {
+        let (writes, refusals) =
+            (self.hold_of_writes(), self.link.as_ref().map(|link| &link.refusals));
+        self.held.move_independent_first(&mut self.queue, writes, refusals, &mut self.watched);
+    }
+
+    fn admission(&self) -> Admission {
+        let link = self.link.as_ref();
+        let grouping = link.filter(|_| self.settings.replica_wait.is_some());
+        Admission {
+            gate: self.node.gate(),
+            is_connected: link.is_some(),
+            is_ending: link.is_some_and(Link::is_ending),
+            needs_select: link.is_some_and(Link::needs_select),
+            is_replay_log_full: self.replay.is_full(),
+            writes: self.hold_of_writes(),
+            silence: link.and_then(Link::silence),
+            was_paused: self.node.was_paused(),
+            is_withholding: !self.queue.withheld().is_empty() && self.withholds_replies(),
+            has_undecided: self.queue.has_undecided(),
+            end_of_group: grouping.map_or(u64::MAX, |link| {
+                link.group_commit.end_of_group(&self.queue, self.sends_only_passing())
+            }),
+            end_of_search: self.reply_search.as_ref().map_or(u64::MAX, OversizedReplySearch::last),
+        }
+    }
+
+    /// Why writes wait while independent requests pass them (`order.rs`).
+    fn hold_of_writes(&self) -> Option<Hold> {
+        if self.first_replicas.holds_writes() {
+            Some(Hold::FirstReplicas)
+        } else {
+            self.refusals().is_some_and(Refusals::holds_writes).then_some(Hold::Refused)
+        }
+    }
+
+    /// True while only the requests with [`Flags::PASSES`] are sent.
+    fn sends_only_passing(&self) -> bool {
+        self.hold_of_writes().is_some() || self.queue.has_undecided()
+    }
+
+    fn refusals(&self) -> Option<&Refusals> {
+        self.link.as_ref().map(|link| &link.refusals)
+    }
+
+    // Replies.
+
+    /// Copies what the inbox needs to know about the requests in flight, from index `from` on.
+    pub fn expected(&self, generation: u64, from: usize, into: &mut VecDeque<Expected>) {
+        if !self.uses(generation) || from >= self.queue.sent().len() {
+            return;
+        }
+        into.extend(self.queue.sent().range(from..).map(|request| Expected {
+            id: request.id,
+            flags: request.flags,
+            replies: request.replies,
+            is_probed: request.probe.is_some(),
+        }));
+    }
+
+    /// Removes completed requests, and requeues refused ones in their order. `tape` has the replies. It is emptied if
+    /// the connection is no longer the current one.
+    pub fn complete(
+        &mut self,
+        generation: u64,
+        completed: &mut CompletedRequests,
+        tape: &mut Tape,
+    ) -> ReplyOutcome {
+        let Some(connection) = self.connection().filter(|it| it.generation == generation) else {
+            tape.clear(0);
+            return ReplyOutcome::InSync;
+        };
+        let now = connection.last_received();
+        if let Some(last) = self.queue.sent().get(completed.count.wrapping_sub(1))
+            && (last.replies == 0 || !last.flags.contains(Flags::INTERNAL))
+        {
+            connection.limit_round_trip(now.saturating_sub(last.submitted));
+        }
+        let follows_master = self.settings.follows_master;
+        if self
+            .link
+            .as_mut()
+            .is_some_and(|link| !follows_master && link.note_roles(&completed.probes))
+        {
+            self.node.on_demoted();
+        }
+        let was_silent = self.end_hold_for_silence();
+        let is_direct = self.delivers_directly(completed);
+        let is_plain = is_direct && self.complete_plain(completed, now);
+        let released = !is_plain && self.complete_each(completed, is_direct, now, tape);
+        if self.queue.take_premature_reply() {
+            ReplyOutcome::Premature
+        } else if released || was_silent || self.reply_search.is_some() {
+            ReplyOutcome::Released
+        } else {
+            ReplyOutcome::InSync
+        }
+    }
+
+    /// True in normal operation, when the replies go to JavaScript as they are.
+    fn delivers_directly(&self, completed: &CompletedRequests) -> bool {
+        let is_replay = |request: &Request| request.flags.contains(Flags::REPLAY);
+        !self.withholds_replies()
+            && self.queue.withheld().is_empty()
+            && !self.node.is_provisional()
+            && self.settings.replica_wait.is_none()
+            && !self.refusals().is_some_and(Refusals::has_outstanding_replies)
+            && !completed.notes.iter().any(|(_, note)| matches!(note, Note::Refused(..)))
+            && !self.queue.sent().iter().take(completed.count).any(is_replay)
+    }
+
+    /// The fast path: completes requests whose replies need no handling. Returns false if these are not such requests.
+    fn complete_plain(&mut self, completed: &CompletedRequests, now: Millis) -> bool {
+        if self.refusals().is_some_and(Refusals::holds_writes)
+            || !completed.notes.is_empty()
+            || !completed.probes.is_empty()
+        {
+            return false;
+        }
+        let mut writes = 0;
+        for request in self.queue.drain_completed(completed.count) {
+            self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
+            writes += u64::from(request.changes_data() && !request.flags.has_no_caller());
+        }
+        if self.settings.follows_master && writes > 0 {
+            self.tracker.acknowledge(self.tracker.position(), writes, now);
+        }
+        true
+    }
+
+    /// Completes requests one by one. Returns true if held requests may now be sent.
+    fn complete_each(
+        &mut self,
+        completed: &mut CompletedRequests,
+        is_direct: bool,
+        now: Millis,
+        tape: &mut Tape,
+    ) -> bool {
+        let mut replies =
+            if is_direct { Vec::new() } else { tape.split_at(&completed.starts) }.into_iter();
+        let mut released = !is_direct || self.refusals().is_some_and(Refusals::holds_writes);
+        let mut notes = completed.notes.drain(..).peekable();
+        let mut probes = completed.probes.drain(..).peekable();
+        for index in 0..completed.count {
+            let Some(request) = self.queue.pop_completed() else { break };
+            let reply = replies.next();
+            let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
+            let probe_reply = probes.next_if(|probe| probe.index == index);
+            let is_denied = probe_reply.as_ref().is_some_and(|reply| reply.replication.is_denied);
+            if let Some((probe, connection)) =
+                request.probe.filter(|_| is_denied).zip(self.connection())
+            {
+                connection.deny(probe);
+            }
+            self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
+            if let Some(Note::Refused(kind, text)) = note {
+                self.on_refused(request, (kind, text), now, tape);
+                continue;
+            }
+            let (sequence, has_failed) = (request.sequence, matches!(note, Some(Note::Failed)));
+            released |= note.is_some_and(|note| self.apply_note(&request, &note, tape));
+            let execution = reply.map(|reply| {
+                Execution::new(self.tracker.position(), self.restore.database())
+                    .with_reply(&request, reply, has_failed)
+            });
+            if self.on_executed(request, execution, now, tape)
+                && let Some(reply) = probe_reply
+            {
+                let newest_first =
+                    self.queue.withheld_mut().rev().chain(self.replay.writes_mut().rev());
+                probes::apply_reply(&reply, sequence, &mut self.tracker, newest_first);
+                released |= self.first_replicas.on_probe(&reply.replication);
+            }
+        }
+        if let Some(link) = &mut self.link {
+            link.refusals.queue_retries(&mut self.queue, tape);
+        }
+        if !is_direct {
+            self.release(now, tape);
+        }
+        released
+    }
+
+    fn on_refused(
+        &mut self,
+        mut request: Request,
+        refusal: (Refusal, Box<str>),
+        now: Millis,
+        tape: &mut Tape,
+    ) {
+        // The callers of earlier requests get their replies first.
+        self.release(now, tape);
+        self.counters.refused += 1;
+        if refusal.0.is_of_writes() {
+            request.mark_as_write(self.settings.replica_wait.is_some());
+        }
+        if let Some(link) = &mut self.link {
+            link.refusals.on_refused(request, refusal, &self.queue, now, tape);
+        }
+    }
+
+    /// Withholds the reply to an executed request, unless there is no `execution` because JavaScript gets the reply
+    /// directly. Returns false if the request is a read that must be sent again.
+    fn on_executed(
+        &mut self,
+        request: Request,
+        mut execution: Option<Execution>,
+        now: Millis,
+        tape: &mut Tape,
+    ) -> bool {
+        let check = |link: &mut Link| {
+            link.refusals.on_executed(request, &mut execution, &mut self.queue, now, tape)
+        };
+        let Some(mut request) = self.link.as_mut().and_then(check) else { return false };
+        if !request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
+            if let Some(execution) = execution {
+                request.add_execution(execution);
+                self.queue.push_withheld(request);
+            } else if self.settings.follows_master && request.changes_data() {
+                self.tracker.acknowledge(self.tracker.position(), 1, now);
+            }
+        }
+        true
+    }
+
+    /// Applies the effect of an executed request on the connection. Returns true if held requests may now be sent.
+    fn apply_note(&mut self, request: &Request, note: &Note, tape: &mut Tape) -> bool {
+        let Some(link) = &mut self.link else { return false };
+        match note {
+            Note::Selected => {
+                self.restore.on_selected(request);
+                link.on_selected()
+            }
+            Note::Wait { reply, is_marker_denied } => {
+                if *is_marker_denied {
+                    self.warning = link.group_commit.use_next_marker();
+                }
+                let (queue, first_replicas) = (&mut self.queue, &mut self.first_replicas);
+                link.group_commit.on_wait_reply(
+                    (reply, !is_marker_denied),
+                    &self.settings,
+                    queue,
+                    first_replicas,
+                    tape,
+                );
+                true
+            }
+            Note::Loaded => {
+                self.restore.on_loaded(request);
+                false
+            }
+            Note::Refused(..) | Note::Failed => false,
+        }
+    }
+
+    /// Delivers the withheld replies that need not wait any longer.
+    pub fn release(&mut self, now: Millis, tape: &mut Tape) {
+        if self.node.may_be_stale() {
+            return;
+        }
+        let withholds = self.withholds_replies();
+        withhold::release(&mut self.queue, withholds, tape, |write, reply| {
+            if self.settings.follows_master {
+                self.replay.acknowledge(
+                    write,
+                    reply,
+                    self.node.is_provisional(),
+                    &self.tracker,
+                    now,
+                );
+            }
+        });
+        // The first replicas of a new master may take seconds.
+        if !withholds && self.first_replicas.holds_writes() {
+            withhold::release_reads(&mut self.queue, tape);
+        }
+    }
+
+    /// True while the current node may be about to lose its recent writes.
+    fn withholds_replies(&self) -> bool {
+        let Some(link) = &self.link else { return true };
+        let is_replaced = matches!(link.retired(), Some(Retired::Replaced | Retired::NothingRan));
+        self.node.may_be_stale()
+            || (self.settings.follows_master && (self.node.holds_writes() || is_replaced))
+    }
+
+    pub fn take_warning(&mut self) -> Option<Notice> {
+        self.warning.take()
+    }
+
+    // The session's directives and ticks.
+
+    pub fn apply(&mut self, directive: Directive, now: Millis) {
+        match directive {
+            Directive::Failover(FailoverStatus::None | FailoverStatus::Promoting) => {
+                self.replay.confirm(&self.tracker, now);
+            }
+            Directive::Abandon => self.replay.abandon(),
+            Directive::Retire(retired) => {
+                self.link.iter_mut().for_each(|link| link.retire(retired));
+            }
+            Directive::ReplyLimit(is_limited) => {
+                self.reply_search =
+                    self.reply_search.take().and_then(|it| it.with_limit(is_limited));
+            }
+            Directive::Ending => self.first_replicas.end_hold(),
+            _ => {}
+        }
+        self.node.apply(directive);
+    }
+
+    /// Records the replication ids of another node, which may connect the next master with the current one.
+    pub fn learn(&self, replication: &Replication) {
+        self.tracker.learn(replication);
+    }
+
+    /// Rejects the requests that are past their deadline, and ends or checks the holds that depend on time.
+    pub fn tick(&mut self, now: Millis, tape: &mut Tape) -> Tick {
+        let awaits_master = self.node.gate().hold().is_some_and(Hold::awaits_connection);
+        self.deadlines.note_connected(self.link.is_some() && !awaits_master, now);
+        if let Some(link) = &mut self.link {
+            link.refusals.expire(&mut self.queue, now, tape);
+        }
+        let has_expired = now >= self.deadlines.next() && self.reject_overdue(now, tape);
+        self.release(now, tape);
+        let (is_polling, is_trial_due) = (self.poll_replicas(now), self.schedule_trial(now));
+        Tick {
+            has_expired,
+            needs_flush: has_expired || is_polling || is_trial_due || !tape.is_empty(),
+        }
+    }
+
+    fn reject_overdue(&mut self, now: Millis, tape: &mut Tape) -> bool {
+        let conditions = Conditions {
+            limits: &self.settings.limits,
+            admission: &self.admission(),
+            node: &self.node,
+            refusals: self.link.as_ref().map(|link| &link.refusals),
+        };
+        let expired = self.deadlines.expire(&mut self.queue, conditions, now, tape);
+        if expired.has_watch {
+            self.watched.lose(&mut self.queue, tape);
+        }
+        expired.has_any
+    }
+
+    fn poll_replicas(&mut self, now: Millis) -> bool {
+        self.link
+            .as_ref()
+            .is_some_and(|link| self.first_replicas.poll(&mut self.queue, link.connection(), now))
+    }
+
+    fn schedule_trial(&mut self, now: Millis) -> bool {
+        self.link.as_mut().is_some_and(|link| link.refusals.schedule_trial(now))
+    }
+
+    // What the client and the session read.
+
+    pub fn queue(&self) -> &Queue {
+        &self.queue
+    }
+
+    pub fn connection(&self) -> Option<&Arc<Connection>> {
+        self.link.as_ref().map(Link::connection)
+    }
+
+    /// Whether the connection with this generation is the current one.
+    pub fn uses(&self, generation: u64) -> bool {
+        self.connection().is_some_and(|connection| connection.generation == generation)
+    }
+
+    /// True while another connection is about to replace this one.
+    pub fn is_retired(&self) -> bool {
+        self.link.as_ref().is_some_and(|link| link.retired().is_some())
+    }
+
+    /// The database that new connections select.
+    pub fn database(&self) -> u32 {
+        self.restore.database()
+    }
+
+    /// True while the next transaction is under a `WATCH`.
+    pub fn is_watching(&self) -> bool {
+        self.watched.is_active()
+    }
+
+    /// True while writes may have to be sent to another master, or are being replayed there.
+    pub fn is_failing_over(&self) -> bool {
+        self.node.is_failing_over() || self.queue.is_replaying()
+    }
+
+    /// True if writes may have to be replayed before this client ends.
+    pub fn may_replay(&self) -> bool {
+        !self.replay.is_empty() && self.node.gate() != Gate::Open
+    }
+
+    /// True if a probe would make the count of lost writes more exact.
+    pub fn awaits_offset(&self) -> bool {
+        self.tracker.awaits_offset()
+    }
+
+    /// True if the client looks for an oversized reply, and `next` leads to the server that closed the connection.
+    pub fn is_searching_at(&self, next: &Connection) -> bool {
+        self.reply_search.as_ref().is_some_and(|search| search.is_at(next))
+    }
+
+    pub fn idle(&self) -> Idle {
+        if self.queue.is_empty() {
+            Idle::Full
+        } else if self.queue.waiting().is_empty()
+            && self.queue.in_flight_since().is_none()
+            && self.connection().is_some_and(|connection| connection.is_acknowledged())
+        {
+            Idle::Blocked(self.deadlines.next())
+        } else {
+            Idle::No
+        }
+    }
+
     /// Returns the totals. The possibly lost writes include those of the auxiliary connections.
     pub fn counters(&self) -> Counters {
-        let replays = ReplayCounts { lost: self.tracker.lost(), ..self.counters.replays };
-        Counters { replays, ..self.counters }
+        Counters {
+            expired: self.deadlines.expired(),
+            replays: self.replay.counts(&self.tracker),
+            ..self.counters
+        }
     }
 }

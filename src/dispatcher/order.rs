@@ -5,7 +5,8 @@
 //! or it touches no data. [`Earlier::lets_pass`] is that rule. It applies to waiting requests here, and in `refused.rs`
 //! to those that were already in flight behind a refused one.
 
-use super::{Dispatcher, Flags, Hold, Request};
+use super::refused::Refusals;
+use super::{Flags, Hold, Queue, Request, WatchedKeys};
 use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -137,40 +138,42 @@ impl HeldRequests {
             *self = Self::default();
         }
     }
-}
 
-impl Dispatcher {
-    /// Marks the waiting requests that may pass the held ones, and moves them to the front.
-    pub(super) fn move_independent_first(&mut self) {
-        let writes = self.hold_of_writes();
-        let (held, examined_for) = (&mut self.held, Some((self.queue.revision(), writes)));
-        if held.examined_for != examined_for {
-            *held = HeldRequests { examined_for, ..HeldRequests::default() };
+    /// Marks the waiting requests that may pass the held ones, and moves them to the front. `writes` is the reason why
+    /// writes are held.
+    pub fn move_independent_first(
+        &mut self,
+        queue: &mut Queue,
+        writes: Option<Hold>,
+        refusals: Option<&Refusals>,
+        watched: &mut WatchedKeys,
+    ) {
+        let examined_for = Some((queue.revision(), writes));
+        if self.examined_for != examined_for {
+            *self = Self { examined_for, ..Self::default() };
             // The server may still refuse a write that is in flight.
-            let in_flight =
-                self.queue.sent().iter().filter(|it| writes.is_some() && it.changes_data());
-            in_flight.for_each(|write| held.earlier.add(write));
+            let in_flight = queue.sent().iter().filter(|it| writes.is_some() && it.changes_data());
+            in_flight.for_each(|write| self.earlier.add(write));
         }
-        let examined = std::mem::replace(&mut held.examined, self.sequence);
-        self.queue.move_passing_first(examined, |request| {
-            if held.earlier.lets_watch_pass(request) {
-                self.watched.note_early(request);
+        let examined = std::mem::replace(&mut self.examined, queue.sequence());
+        queue.move_passing_first(examined, |request| {
+            if self.earlier.lets_watch_pass(request) {
+                watched.note_early(request);
                 return true;
             }
             let must_wait = (writes.is_some() && request.changes_data())
                 || request.flags.contains(Flags::UNDECIDED)
-                || self.refusals.awaits_replies(request);
-            let passes = !must_wait && held.earlier.lets_pass(request);
+                || refusals.is_some_and(|refusals| refusals.awaits_replies(request));
+            let passes = !must_wait && self.earlier.lets_pass(request);
             if !passes {
-                held.earlier.add(request);
+                self.earlier.add(request);
             }
             passes
         });
     }
 
-    /// True if a request that is submitted now could pass the held ones.
-    pub(super) fn would_pass(&mut self, request: &Request) -> bool {
-        self.move_independent_first();
-        !request.changes_data() && self.held.earlier.lets_pass(request)
+    /// True if a request that is submitted now could pass the examined ones.
+    pub fn would_pass(&self, request: &Request) -> bool {
+        !request.changes_data() && self.earlier.lets_pass(request)
     }
 }

@@ -5,7 +5,7 @@
 //! again to the same server one by one, and the command that is alone when the connection is closed again is the cause.
 //! If there are many, they are sent in groups first, because one by one would take too long on a slow network.
 
-use super::{Dispatcher, Flags, Queue, Request};
+use super::{Flags, Queue, Request};
 use crate::connection::Connection;
 
 /// Up to this many requests are sent one by one from the start.
@@ -67,20 +67,14 @@ impl OversizedReplySearch {
         let was_in_flight = request.sequence <= self.last;
         was_in_flight && (self.is_limited || request.attempts + 1 >= max_attempts)
     }
-}
 
-impl Dispatcher {
-    /// True if a search is in progress, and `next` leads to the server that closed the previous connection.
-    pub fn is_searching_at(&self, next: &Connection) -> bool {
-        let server = next.identity().map(|identity| &identity.server);
-        self.reply_search.as_ref().is_some_and(|reply_search| server == Some(&reply_search.server))
+    /// True if `next` leads to the server that closed the previous connection.
+    pub fn is_at(&self, next: &Connection) -> bool {
+        next.identity().is_some_and(|identity| identity.server == self.server)
     }
 
     /// Records whether that server limits replies. If it does not, the search ends.
-    pub fn set_reply_limit(&mut self, is_limited: bool) {
-        self.reply_search.take_if(|_| !is_limited);
-        if let Some(reply_search) = &mut self.reply_search {
-            reply_search.is_limited = true;
-        }
+    pub fn with_limit(self, is_limited: bool) -> Option<Self> {
+        is_limited.then_some(Self { is_limited, ..self })
     }
 }

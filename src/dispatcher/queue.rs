@@ -1,19 +1,14 @@
 //! The requests of a client in the order of submission: first those whose reply is withheld, then those in
 //! flight, then those that wait to be sent.
 
-use super::{Batch, Failure, Flags, Request};
+use super::gather::{MAX_WRITE_SLICES, gather};
+use super::{Failure, Flags, Request};
 use crate::connection::Stream;
 use crate::replication::LostWrites;
 use crate::resp::Tape;
 use std::collections::VecDeque;
 use std::collections::vec_deque::IterMut;
 use std::io::{ErrorKind, IoSlice};
-use std::sync::Arc;
-
-/// The most slices in one `writev`. Linux accepts 1024, but a batch is usually one slice.
-const MAX_WRITE_SLICES: usize = 64;
-/// The most bytes in one `writev`. Socket buffers hold less, so collecting more would only cost time.
-const MAX_WRITE_BYTES: usize = 1024 * 1024;
 
 /// Whether everything that may be sent was sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,6 +31,8 @@ pub struct Queue {
     waiting_bytes: usize,
     /// The number of waiting requests with [`Flags::UNDECIDED`].
     undecided: usize,
+    /// The sequence of the last submitted request.
+    sequence: u64,
     revision: u64,
     lost: LostWrites,
 }
@@ -106,6 +103,17 @@ impl Queue {
         });
     }
 
+    /// Adds a request of the application, and gives it the next sequence.
+    pub fn submit(&mut self, mut request: Request) {
+        self.sequence += 1;
+        request.sequence = self.sequence;
+        self.push(request);
+    }
+
+    pub fn sequence(&self) -> u64 {
+        self.sequence
+    }
+
     pub fn push(&mut self, request: Request) {
         self.waiting_bytes += request.len();
         self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
@@ -128,6 +136,11 @@ impl Queue {
     /// Changes when requests return to the waiting ones, leave them without being sent, or are decided.
     pub fn revision(&self) -> u64 {
         self.revision
+    }
+
+    /// Changes the revision, so that all waiting requests are examined again.
+    pub fn revise(&mut self) {
+        self.revision += 1;
     }
 
     /// The index of the first waiting request that was submitted after `sequence`.
@@ -176,7 +189,7 @@ impl Queue {
         loop {
             let written = {
                 let mut slices = [IoSlice::new(&[]); MAX_WRITE_SLICES];
-                let count = self.gather(max_in_flight, &may_send, &mut slices);
+                let count = gather(self.unsent(max_in_flight, &may_send), &mut slices);
                 if count == 0 {
                     return if stream.has_unsent() {
                         Flushed::Blocked
@@ -198,41 +211,17 @@ impl Queue {
         }
     }
 
-    /// Collects the bytes to send next, and returns the number of slices. Adjacent requests of a batch share a slice.
-    fn gather<'a>(
-        &'a self,
+    /// The requests to write next, each with the number of its bytes that are written already.
+    fn unsent(
+        &self,
         max_in_flight: usize,
         may_send: impl Fn(&Request) -> bool,
-        slices: &mut [IoSlice<'a>; MAX_WRITE_SLICES],
-    ) -> usize {
-        let (mut count, mut total) = (0, 0);
-        // The batch of the last slice, and its range there.
-        let mut open: Option<(&'a Batch, usize, usize)> = None;
+    ) -> impl Iterator<Item = (&Request, usize)> {
         let tail = self.sent.back().filter(|_| self.unsent_tail > 0);
         let tail = tail.map(|it| (it, it.len() + it.probe_bytes().len() - self.unsent_tail));
         let waiting = self.waiting.iter().take(max_in_flight.saturating_sub(self.sent.len()));
-        let waiting = waiting.take_while(|request| may_send(request)).map(|request| (request, 0));
-        for (request, written) in tail.into_iter().chain(waiting) {
-            // A write and its probe are sent in the same system call.
-            if total >= MAX_WRITE_BYTES || count + 2 > MAX_WRITE_SLICES {
-                break;
-            }
-            let (batch, end) = (&request.batch, request.range.end);
-            let mut start = end.min(request.range.start + written);
-            total += end - start;
-            match open {
-                Some((last, from, to)) if to == start && Arc::ptr_eq(last, batch) => start = from,
-                _ => count += 1,
-            }
-            slices[count - 1] = IoSlice::new(&batch[start..end]);
-            open = Some((batch, start, end));
-            if let Some(probe) = request.probe {
-                slices[count] =
-                    IoSlice::new(&probe.bytes()[written.saturating_sub(request.len())..]);
-                (count, open) = (count + 1, None);
-            }
-        }
-        count
+        tail.into_iter()
+            .chain(waiting.take_while(move |request| may_send(request)).map(|request| (request, 0)))
     }
 
     /// Counts `written` more bytes as sent.
@@ -345,6 +334,37 @@ impl Queue {
     pub fn waiting_after(&mut self, sequence: u64) -> impl Iterator<Item = &mut Request> {
         let from = self.index_after(sequence);
         self.waiting.range_mut(from..)
+    }
+
+    /// True if a non-idempotent command is in flight.
+    pub fn has_non_idempotent(&self) -> bool {
+        let settled = Flags::IDEMPOTENT | Flags::EXPIRED;
+        self.sent.iter().any(|request| !request.flags.intersects(settled))
+    }
+
+    /// True if the application waits for a reply that is not queued behind a blocking command.
+    pub fn awaits_replies(&self) -> bool {
+        let flags = self.sent.iter().map(|request| request.flags);
+        flags
+            .take_while(|flags| !flags.contains(Flags::BLOCKING))
+            .any(|flags| !flags.has_no_caller())
+    }
+
+    /// When the oldest request in flight was submitted. Returns `None` if there is none, or if it is a blocking
+    /// command.
+    pub fn in_flight_since(&self) -> Option<u64> {
+        let oldest = self.sent.front()?;
+        (!oldest.flags.contains(Flags::BLOCKING)).then_some(oldest.submitted)
+    }
+
+    /// True while a replayed write has no reply.
+    pub fn is_replaying(&self) -> bool {
+        self.iter().any(|request| request.flags.contains(Flags::REPLAY))
+    }
+
+    /// True while a probe without a command, such as a heartbeat, has no reply.
+    pub fn has_lone_probe(&self) -> bool {
+        self.iter().any(|request| request.replies == 0)
     }
 
     /// The number of bytes that the socket has accepted after the oldest request in flight.

@@ -13,6 +13,13 @@ pub enum Refusal {
     NoReplicas,
 }
 
+impl Refusal {
+    /// True if the node refuses only writes.
+    pub fn is_of_writes(self) -> bool {
+        matches!(self, Self::NoReplicas | Self::ReadOnly)
+    }
+}
+
 /// The beginning of error replies by which Redis 5 to 8 and Valkey refuse a command without executing it.
 const REFUSAL_PREFIXES: [(&[u8], Refusal); 7] = [
     (b"READONLY You can't write against a read only ", Refusal::ReadOnly),

@@ -7,7 +7,7 @@
 //! While the server refuses all writes, the oldest one is sent from time to time as a trial, and the others wait.
 
 use super::order::{Earlier, Keys};
-use super::{Dispatcher, Failure, Flags, Refusal, Request};
+use super::{Execution, Failure, Flags, Queue, Refusal, Request};
 use crate::outbox::failure;
 use crate::resp::Tape;
 use crate::time::Millis;
@@ -41,8 +41,9 @@ struct Outstanding {
     /// The requests that are to be sent again, and the last of their sequences.
     retries: Earlier,
     last_retry: u64,
-    /// The replies to the dependent reads, by sequence. They are right if the refused requests are never executed.
-    read_replies: HashMap<u64, Tape>,
+    /// The executions of the dependent reads, by sequence. Their replies are right if the refused requests are never
+    /// executed.
+    reads: HashMap<u64, Execution>,
 }
 
 /// The refusals of the current connection.
@@ -78,10 +79,9 @@ impl Refusals {
         self.outstanding.as_ref().is_some_and(|it| request.sequence <= it.last_retry)
     }
 
-    /// The error with which the server has refused this request, or would refuse it.
-    pub fn error_of<'a>(&'a self, request: &'a Request) -> Option<&'a str> {
-        let of_writes = self.writes.as_ref().and_then(|writes| writes.error.as_deref());
-        request.refusal.as_deref().or_else(|| of_writes.filter(|_| request.changes_data()))
+    /// The error with which the server refuses writes.
+    pub fn error(&self) -> Option<&str> {
+        self.writes.as_ref()?.error.as_deref()
     }
 
     /// Allows the next trial if its time has come. Returns true if that may release a write.
@@ -121,38 +121,23 @@ impl Refusals {
         }
         self.unqueued.push(request);
     }
-}
-
-impl Dispatcher {
-    /// Returns true if the time has come to send a refused write again.
-    pub fn schedule_trial(&mut self, now: Millis) -> bool {
-        self.refusals.schedule_trial(now)
-    }
 
     /// Handles a request that the server has refused without executing it.
-    pub(super) fn on_refused(
+    pub fn on_refused(
         &mut self,
         mut request: Request,
         (kind, error): (Refusal, Box<str>),
+        queue: &Queue,
         now: Millis,
         tape: &mut Tape,
     ) {
-        self.counters.refused += 1;
-        let refusals = &mut self.refusals;
         // A caller repeats a watched transaction without a deadline, so each kind of its refusals must be timed.
         let is_watched = request.flags.contains(Flags::WATCHED);
-        let is_write = matches!(kind, Refusal::NoReplicas | Refusal::ReadOnly);
-        if is_write || is_watched {
-            refusals.refuse_writes(kind, error.clone(), now);
+        if is_watched || kind.is_of_writes() {
+            self.refuse_writes(kind, error.clone(), now);
         }
-        // Whatever its caller has declared, this request writes, and so waits for the next trial.
-        if is_write {
-            request.flags.remove(Flags::NO_DATA | Flags::ADMIN);
-            request.flags.insert(Flags::WRITE);
-            request.flags.set(Flags::AWAITS_REPLICAS, self.replica_wait.is_some());
-        }
-        let last = self.queue.sent().iter().rfind(|it| !it.flags.contains(Flags::INTERNAL));
-        let outstanding = refusals
+        let last = queue.sent().iter().rfind(|it| !it.flags.contains(Flags::INTERNAL));
+        let outstanding = self
             .outstanding
             .get_or_insert_with(|| Outstanding { since: now, ..Outstanding::default() });
         outstanding.last_in_flight = last.map(|request| request.sequence);
@@ -162,27 +147,29 @@ impl Dispatcher {
         // The server has dropped the WATCH together with the transaction, so only the caller can retry that.
         if !is_watched {
             request.refusal = Some(error);
-            refusals.retry(request);
-        } else if refusals.long_refusal().is_some() {
-            self.queue.fail(request, &Failure::Refusal((*error).into()), tape);
+            self.retry(request);
+        } else if self.long_refusal().is_some() {
+            queue.fail(request, &Failure::Refusal((*error).into()), tape);
         } else {
-            self.queue.fail(request, &Failure::Conflict, tape);
+            queue.fail(request, &Failure::Conflict, tape);
         }
     }
 
     /// Handles a request that the server has executed. Returns it, unless it is a read that must be sent again.
-    pub(super) fn on_executed(
+    /// `execution` is missing if the reply goes to JavaScript directly.
+    pub fn on_executed(
         &mut self,
         request: Request,
-        reply: &mut Option<Tape>,
-        has_failed: bool,
+        execution: &mut Option<Execution>,
+        queue: &mut Queue,
         now: Millis,
         tape: &mut Tape,
     ) -> Option<Request> {
         let flags = request.flags;
-        let Some(outstanding) = &mut self.refusals.outstanding else {
+        let Some(outstanding) = &mut self.outstanding else {
             if flags.changes_data() {
                 self.on_trial_accepted(&request, now);
+                queue.revise();
             }
             return Some(request);
         };
@@ -191,13 +178,15 @@ impl Dispatcher {
             return Some(request);
         }
         if flags.is_read() {
-            if let Some(reply) = reply.take_if(|_| !flags.contains(Flags::EXPIRED)) {
-                outstanding.read_replies.insert(request.sequence, reply);
-                self.refusals.retry(request);
+            if let Some(execution) = execution.take_if(|_| !flags.contains(Flags::EXPIRED)) {
+                outstanding.reads.insert(request.sequence, execution);
+                self.retry(request);
                 return None;
             }
-        } else if !has_failed || flags.contains(Flags::SCRIPT) {
-            self.reject_refused(request.sequence, tape);
+        } else if flags.contains(Flags::SCRIPT)
+            || execution.as_ref().is_none_or(|it| !it.has_failed)
+        {
+            self.reject_before(request.sequence, queue, tape);
         }
         Some(request)
     }
@@ -206,61 +195,60 @@ impl Dispatcher {
     fn on_trial_accepted(&mut self, trial: &Request, now: Millis) {
         let may_only_read = trial.flags.contains(Flags::SCRIPT) && trial.refusal.is_none();
         // Without the time limit, a client that only runs scripts would send them one by one forever.
-        self.refusals.writes.take_if(|it| !may_only_read || now >= it.confirmed + MAX_WAIT_MS);
-        self.held.forget();
+        self.writes.take_if(|it| !may_only_read || now >= it.confirmed + MAX_WAIT_MS);
     }
 
     /// Requeues the retries after a read of the socket, and releases them if no reply is outstanding.
-    pub(super) fn queue_retries(&mut self, tape: &mut Tape) {
-        if !self.refusals.unqueued.is_empty() {
-            self.queue.put_back(std::mem::take(&mut self.refusals.unqueued));
+    pub fn queue_retries(&mut self, queue: &mut Queue, tape: &mut Tape) {
+        if !self.unqueued.is_empty() {
+            queue.put_back(std::mem::take(&mut self.unqueued));
         }
-        if self.refusals.outstanding.take_if(|it| it.last_in_flight.is_none()).is_some() {
-            self.held.forget();
-            self.reject_awaited_writes(tape);
+        if self.outstanding.take_if(|it| it.last_in_flight.is_none()).is_some() {
+            queue.revise();
+            self.reject_awaited_writes(queue, tape);
         }
     }
 
     /// Stops waiting for a reply that takes long, such as that of a blocking command.
-    pub(super) fn expire_refused(&mut self, now: Millis, tape: &mut Tape) {
-        if self.refusals.outstanding.as_ref().is_some_and(|it| now >= it.since + MAX_WAIT_MS) {
-            self.reject_refused(u64::MAX, tape);
+    pub fn expire(&mut self, queue: &mut Queue, now: Millis, tape: &mut Tape) {
+        if self.outstanding.as_ref().is_some_and(|it| now >= it.since + MAX_WAIT_MS) {
+            self.reject_before(u64::MAX, queue, tape);
         }
     }
 
     /// Gives the refused requests before `sequence` their refusal, and the reads that depend on them their reply.
-    fn reject_refused(&mut self, sequence: u64, tape: &mut Tape) {
-        let Some(outstanding) = self.refusals.outstanding.as_mut().filter(|it| it.last_retry > 0)
-        else {
+    fn reject_before(&mut self, sequence: u64, queue: &mut Queue, tape: &mut Tape) {
+        let Some(outstanding) = self.outstanding.as_mut().filter(|it| it.last_retry > 0) else {
             return;
         };
-        let mut replies = std::mem::take(&mut outstanding.read_replies);
+        let mut reads = std::mem::take(&mut outstanding.reads);
         (outstanding.retries, outstanding.last_retry) = (Earlier::default(), 0);
-        self.queue.put_back(std::mem::take(&mut self.refusals.unqueued));
-        for mut request in self.queue.take_waiting() {
-            if let Some(reply) = replies.remove(&request.sequence) {
-                self.withhold(request, reply, false);
+        queue.put_back(std::mem::take(&mut self.unqueued));
+        for mut request in queue.take_waiting() {
+            if let Some(execution) = reads.remove(&request.sequence) {
+                request.add_execution(execution);
+                queue.push_withheld(request);
             } else if let Some(error) = request.refusal.take_if(|_| request.sequence < sequence) {
                 let failure = failure_after(&request, &error);
-                self.queue.fail(request, &failure, tape);
+                queue.fail(request, &failure, tape);
             } else {
-                self.queue.push(request);
+                queue.push(request);
             }
         }
     }
 
     /// After a long refusal, rejects the writes that keep other commands than writes waiting.
-    fn reject_awaited_writes(&mut self, tape: &mut Tape) {
-        let Some(error) = self.refusals.long_refusal() else { return };
+    fn reject_awaited_writes(&self, queue: &mut Queue, tape: &mut Tape) {
+        let Some(error) = self.long_refusal() else { return };
         let (mut awaited, mut is_rejected) = (Keys::default(), Vec::new());
-        for request in self.queue.waiting().iter().rev() {
+        for request in queue.waiting().iter().rev() {
             if !request.changes_data() && !request.flags.contains(Flags::INTERNAL) {
                 awaited.add_dependencies(request);
             }
             let has_caller = !request.flags.has_no_caller();
             is_rejected.push(request.changes_data() && has_caller && awaited.overlap(request));
         }
-        self.queue.fail_waiting(tape, |request| {
+        queue.fail_waiting(tape, |request| {
             (is_rejected.pop() == Some(true)).then(|| failure_after(request, error))
         });
     }

@@ -5,8 +5,9 @@
 //! Pops, conditional writes such as locks, and the application's scripts are never replayed. They
 //! are held until the promotion is confirmed, and so are all writes if the confirmation is overdue.
 
-use super::{Dispatcher, Execution, FailoverStatus, Flags, Gate, Request};
-use crate::replication::Replicated;
+use super::{Execution, Flags, Request};
+use crate::outbox::ReplayCounts;
+use crate::replication::{Replicated, Tracker};
 use crate::resp::Tape;
 use crate::time::Millis;
 
@@ -22,6 +23,7 @@ pub struct ReplayLog {
     bytes: usize,
     /// The promotion was abandoned, and the next connection is not attached yet.
     is_abandoned: bool,
+    counts: ReplayCounts,
 }
 
 impl ReplayLog {
@@ -36,6 +38,105 @@ impl ReplayLog {
     pub fn is_full(&self) -> bool {
         self.bytes >= MAX_REPLAY_BYTES
     }
+
+    /// The totals, with the possibly lost writes of all connections of the client.
+    pub fn counts(&self, tracker: &Tracker) -> ReplayCounts {
+        ReplayCounts { lost: tracker.lost(), ..self.counts }
+    }
+
+    /// Records that the Sentinels have abandoned the promotion of the current master.
+    pub fn abandon(&mut self) {
+        self.is_abandoned = true;
+    }
+
+    /// Treats the kept writes like any others, because their master is not provisional any more.
+    pub fn confirm(&mut self, tracker: &Tracker, now: Millis) {
+        if !self.is_abandoned {
+            for execution in self.take().iter().filter_map(Request::last_execution) {
+                tracker.acknowledge(execution.position, 1, now);
+            }
+        }
+    }
+
+    fn take(&mut self) -> Vec<Request> {
+        (self.bytes, self.is_abandoned) = (0, false);
+        std::mem::take(&mut self.writes)
+    }
+
+    /// Records a write whose reply is delivered. It is kept if its master `is_provisional`, and counted otherwise.
+    pub fn acknowledge(
+        &mut self,
+        mut write: Request,
+        reply: &Tape,
+        is_provisional: bool,
+        tracker: &Tracker,
+        now: Millis,
+    ) {
+        let Some(&Execution { position, is_error, is_counted_as_lost, .. }) =
+            write.last_execution()
+        else {
+            return;
+        };
+        let is_replay = write.flags.contains(Flags::REPLAY);
+        if is_replay && is_error {
+            tracker.count_lost(1);
+        } else if is_replay {
+            self.counts.writes += 1;
+            self.counts.differing +=
+                u64::from(reply.digest() != write.history_mut().acknowledged_digest);
+        }
+        if is_counted_as_lost {
+            return;
+        }
+        // A full log holds further writes, but those that were in flight still have to be kept.
+        if !is_provisional || is_error || !write.suits_provisional_master() {
+            return tracker.acknowledge(position, 1, now);
+        }
+        if !is_replay {
+            write.flags.insert(Flags::REPLAY | Flags::USER_TIMEOUT);
+            write.deadline = now + MAX_REPLAY_AGE_MS;
+            write.history_mut().acknowledged_digest = reply.digest();
+        }
+        self.bytes += size_of::<Request>() + write.len();
+        self.writes.push(write);
+    }
+
+    /// After a change of connection, returns the writes of an abandoned promotion that the new node lacks.
+    pub fn take_replays(
+        &mut self,
+        tracker: &Tracker,
+        current_database: u32,
+        now: Millis,
+    ) -> Vec<Request> {
+        let mut replays = Vec::new();
+        if !self.is_abandoned {
+            // The unconfirmed master may have restarted without its data.
+            let before = self.writes.len();
+            self.writes
+                .retain_mut(|write| write.select_execution(tracker) == Some(Replicated::Yes));
+            tracker.count_lost((before - self.writes.len()) as u64);
+            return replays;
+        }
+        for mut write in self.take() {
+            let Some(&Execution { position, database, .. }) = write.last_execution() else {
+                continue;
+            };
+            let Some(replicated) = write.select_execution(tracker) else { continue };
+            if replicated == Replicated::Yes {
+                write.last_execution().inspect(|it| tracker.acknowledge(it.position, 1, now));
+                continue;
+            }
+            // If the node was a replica of the abandoned master, the promotion did succeed, and this is a later failover.
+            let was_abandoned = !tracker.descends_from(&position);
+            let is_safe = replicated == Replicated::No || write.flags.contains(Flags::IDEMPOTENT);
+            if was_abandoned && is_safe && database == current_database && now < write.deadline {
+                replays.push(write);
+            } else {
+                tracker.count_lost(1);
+            }
+        }
+        replays
+    }
 }
 
 impl Request {
@@ -47,105 +148,5 @@ impl Request {
             // The client must stay open until it is known whether its writes need a replay.
             !self.is("quit")
         }
-    }
-}
-
-impl Dispatcher {
-    pub fn set_failover_status(&mut self, status: FailoverStatus, now: Millis) {
-        self.failover = status;
-        if status != FailoverStatus::Provisional && !self.replay.is_abandoned {
-            for write in std::mem::take(&mut self.replay).writes {
-                if let Some(execution) = write.last_execution() {
-                    self.tracker.acknowledge(execution.position, 1, now);
-                }
-            }
-        }
-    }
-
-    /// Records that the Sentinels have abandoned the promotion of the current master. Another connection follows.
-    pub fn abandon_promotion(&mut self) {
-        self.replay.is_abandoned = true;
-    }
-
-    /// True while a replayed write has no reply.
-    pub fn is_replaying(&self) -> bool {
-        self.queue.iter().any(|request| request.flags.contains(Flags::REPLAY))
-    }
-
-    /// True if writes may have to be replayed before this client ends.
-    pub fn may_replay(&self) -> bool {
-        !self.replay.is_empty() && self.gate != Gate::Open
-    }
-
-    /// Keeps an acknowledged write if its master is unconfirmed. Returns false if it was not kept.
-    pub(super) fn keep_for_replay(
-        &mut self,
-        mut write: Request,
-        reply: &Tape,
-        now: Millis,
-    ) -> bool {
-        let has_failed = write.last_execution().is_some_and(|execution| execution.is_error);
-        // A full log holds further writes, but those that were in flight still have to be kept.
-        let is_replayable = write.suits_provisional_master();
-        if self.failover != FailoverStatus::Provisional || has_failed || !is_replayable {
-            return false;
-        }
-        if !write.flags.contains(Flags::REPLAY) {
-            write.flags.insert(Flags::REPLAY | Flags::USER_TIMEOUT);
-            write.deadline = now + MAX_REPLAY_AGE_MS;
-            write.history_mut().acknowledged_digest = reply.digest();
-        }
-        self.replay.bytes += size_of::<Request>() + write.len();
-        self.replay.writes.push(write);
-        true
-    }
-
-    /// Counts the reply to a replayed write.
-    pub(super) fn count_replay(&mut self, write: &Request, reply: &Tape) {
-        let (Some(history), Some(execution)) = (&write.history, write.last_execution()) else {
-            return;
-        };
-        if execution.is_error {
-            self.tracker.count_lost(1);
-        } else {
-            self.counters.replays.writes += 1;
-            self.counters.replays.differing +=
-                u64::from(reply.digest() != history.acknowledged_digest);
-        }
-    }
-
-    /// After a change of connection, queues the writes of an abandoned promotion that the new node lacks.
-    pub(super) fn queue_replays(&mut self, now: Millis) {
-        if !self.replay.is_abandoned {
-            // The unconfirmed master may have restarted without its data.
-            let before = self.replay.writes.len();
-            let tracker = &self.tracker;
-            self.replay
-                .writes
-                .retain_mut(|write| write.select_execution(tracker) == Some(Replicated::Yes));
-            self.tracker.count_lost((before - self.replay.writes.len()) as u64);
-            return;
-        }
-        let mut replays = Vec::new();
-        for mut write in std::mem::take(&mut self.replay).writes {
-            let Some(&Execution { position, database, .. }) = write.last_execution() else {
-                continue;
-            };
-            let Some(replicated) = write.select_execution(&self.tracker) else { continue };
-            if replicated == Replicated::Yes {
-                write.last_execution().inspect(|it| self.tracker.acknowledge(it.position, 1, now));
-                continue;
-            }
-            // If the node was a replica of the abandoned master, the promotion did succeed, and this is a later failover.
-            let was_abandoned = !self.tracker.descends_from(&position);
-            let is_safe = replicated == Replicated::No || write.flags.contains(Flags::IDEMPOTENT);
-            if was_abandoned && is_safe && database == self.database && now < write.deadline {
-                self.deadlines.next = self.deadlines.next.min(write.deadline);
-                replays.push(write);
-            } else {
-                self.tracker.count_lost(1);
-            }
-        }
-        self.queue.put_back(replays);
     }
 }

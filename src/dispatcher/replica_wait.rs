@@ -3,10 +3,11 @@
 //! One `WAIT` covers all writes before it (group commit). `WAIT` blocks its connection, so later requests stay in the
 //! client meanwhile, and form the next group.
 
-use super::{Dispatcher, Failure, Flags, Request};
+use super::first_replicas::FirstReplicas;
+use super::{Failure, Flags, Queue, Request, Settings};
 use crate::config::ReplicaWait;
+use crate::connection::Connection;
 use crate::outbox::{Notice, failure};
-use crate::replication::ProbeNeed;
 use crate::resp::{Reply, Tape};
 use crate::time::Millis;
 
@@ -36,22 +37,19 @@ pub struct GroupCommit {
     marker: Marker,
 }
 
-impl Dispatcher {
+impl GroupCommit {
     /// The last sequence that may be sent before the next `WAIT`. A command that blocks, subscribes or closes the
     /// connection must not get between a write and its `WAIT`.
-    pub(super) fn end_of_group(&self) -> u64 {
-        if self.replica_wait.is_none() {
-            return u64::MAX;
-        }
-        if self.group_commit.is_waiting {
+    /// With `only_passing`, no other waiting requests than those with [`Flags::PASSES`] are sent.
+    pub fn end_of_group(&self, queue: &Queue, only_passing: bool) -> u64 {
+        if self.is_waiting {
             return 0;
         }
         let mut has_write = false;
-        let only_passing = self.sends_only_passing();
         let is_sendable =
             |it: &&Request| !only_passing || it.flags.intersects(Flags::PASSES | Flags::INTERNAL);
-        let waiting = self.queue.waiting().iter().take_while(is_sendable);
-        for request in self.queue.withheld().iter().chain(self.queue.sent()).chain(waiting) {
+        let waiting = queue.waiting().iter().take_while(is_sendable);
+        for request in queue.withheld().iter().chain(queue.sent()).chain(waiting) {
             if has_write
                 && request.flags.intersects(Flags::BLOCKING | Flags::SUBSCRIPTION | Flags::ADMIN)
             {
@@ -62,64 +60,33 @@ impl Dispatcher {
         u64::MAX
     }
 
-    /// Asks the node for its replicas while writes wait for them. Returns true if there may be something to send.
-    pub fn poll_replicas(&mut self, now: Millis) -> bool {
-        let Some(active) = self.active.as_ref().filter(|_| self.first_replicas.holds_writes())
-        else {
-            return false;
-        };
-        self.first_replicas.expire(now);
-        let is_polling = self.queue.iter().any(|request| request.replies == 0);
-        if !is_polling
-            && self.queue.iter().any(Request::changes_data)
-            && let Some(probe) = self.first_replicas.poll(&active.connection)
-        {
-            self.submit_internal(Request::probe(probe, now));
-        }
-        true
-    }
-
-    /// Queues a probe directly behind a blocking pop, so that a failover can tell whether the next master has the pop.
-    /// Returns whether it did.
-    pub(super) fn probe_after_blocking(&mut self) -> bool {
-        let needs_offset = Flags::BLOCKING | Flags::AWAITS_REPLICAS;
-        let pop = self.queue.sent().back().filter(|last| last.flags.contains(needs_offset));
-        let (Some(&Request { submitted, .. }), Some(active)) = (pop, &self.active) else {
-            return false;
-        };
-        if self.queue.waiting().front().is_some_and(|first| first.replies == 0) {
-            return false;
-        }
-        let probe = self.tracker.probe_for(&active.connection, ProbeNeed::Required, submitted);
-        probe.map(|probe| self.submit_internal(Request::probe(probe, submitted))).is_some()
-    }
-
     /// Returns when the last write that needs a `WAIT` now was submitted.
-    fn last_to_confirm(&self) -> Option<Millis> {
-        let last = if self.first_replicas.holds_writes() {
-            let are_listed = self.first_replicas.awaits_confirmation();
-            are_listed.then(|| self.queue.iter().find(|request| request.awaits_replicas()))?
+    fn last_to_confirm(queue: &Queue, first_replicas: &FirstReplicas) -> Option<Millis> {
+        let last = if first_replicas.holds_writes() {
+            let are_listed = first_replicas.awaits_confirmation();
+            are_listed.then(|| queue.iter().find(|request| request.awaits_replicas()))?
         } else {
             // A blocking pop has changed nothing until its reply arrives.
-            let sent = self.queue.sent().iter().filter(|it| !it.flags.contains(Flags::BLOCKING));
-            self.queue.withheld().iter().chain(sent).rfind(|request| request.awaits_replicas())
+            let sent = queue.sent().iter().filter(|it| !it.flags.contains(Flags::BLOCKING));
+            queue.withheld().iter().chain(sent).rfind(|request| request.awaits_replicas())
         };
         last.map(|request| request.submitted)
     }
 
     /// Queues a `WAIT` if a write needs one. Returns whether it did.
-    pub(super) fn queue_wait(&mut self) -> bool {
-        let (Some(ReplicaWait { replicas, timeout }), Some(connection)) =
-            (self.replica_wait, self.connection())
-        else {
-            return false;
-        };
-        if self.group_commit.is_waiting || self.group_commit.is_refused {
+    pub fn queue_wait(
+        &mut self,
+        ReplicaWait { replicas, timeout }: ReplicaWait,
+        queue: &mut Queue,
+        first_replicas: &FirstReplicas,
+        connection: &Connection,
+    ) -> bool {
+        if self.is_waiting || self.is_refused {
             return false;
         }
-        let Some(submitted) = self.last_to_confirm() else { return false };
+        let Some(submitted) = Self::last_to_confirm(queue, first_replicas) else { return false };
         let mut commands = redis::pipe();
-        let marker_replies = match self.group_commit.marker {
+        let marker_replies = match self.marker {
             Marker::Message => {
                 commands.cmd("spublish").arg(MARKER_NAME).arg("");
                 1
@@ -136,61 +103,65 @@ impl Dispatcher {
         let mut wait = Request::internal(commands.get_packed_pipeline().into(), silent_from);
         wait.flags.insert(Flags::AWAITS_REPLICAS);
         wait.replies = marker_replies + 1;
-        self.submit_internal(wait);
-        self.group_commit.is_waiting = true;
+        queue.push_first(wait);
+        self.is_waiting = true;
         true
     }
 
     /// Applies the reply to `WAIT`. It covers all withheld writes, because nothing is sent after it.
-    pub(super) fn on_wait_reply(&mut self, reply: &Reply, is_marker_denied: bool, tape: &mut Tape) {
-        let Some(ReplicaWait { replicas, timeout }) = self.replica_wait else { return };
-        self.group_commit.is_waiting = false;
-        if is_marker_denied {
-            self.use_next_marker();
-        }
+    /// `is_covered` is false if the ACL has denied the marker before it.
+    pub fn on_wait_reply(
+        &mut self,
+        (reply, is_covered): (&Reply, bool),
+        settings: &Settings,
+        queue: &mut Queue,
+        first_replicas: &mut FirstReplicas,
+        tape: &mut Tape,
+    ) {
+        let Some(ReplicaWait { replicas, timeout }) = settings.replica_wait else { return };
+        self.is_waiting = false;
         let cause = match reply {
             Reply::Integer(count) if *count >= i64::from(replicas) => {
                 // Without its marker, the `WAIT` may not cover the writes, so another one follows.
-                if !is_marker_denied {
-                    self.first_replicas.end_hold();
-                    let executions =
-                        self.queue.withheld_mut().filter_map(Request::last_execution_mut);
+                if is_covered {
+                    first_replicas.end_hold();
+                    let executions = queue.withheld_mut().filter_map(Request::last_execution_mut);
                     executions.for_each(|execution| execution.is_replicated = true);
                 }
                 return;
             }
             Reply::Integer(count) => {
-                if self.first_replicas.holds_writes() {
-                    self.first_replicas.on_unconfirmed();
+                if first_replicas.holds_writes() {
+                    first_replicas.on_unconfirmed();
                     return;
                 }
                 format!("{count} of {replicas} replicas have it after {timeout} ms")
             }
-            Reply::Error(text) if self.follows_master && is_from_replica(text) => {
+            Reply::Error(text) if settings.follows_master && is_from_replica(text) => {
                 // The next master shows what became of the writes.
-                self.group_commit.is_refused = true;
+                self.is_refused = true;
                 return;
             }
             Reply::Error(text) => format!("WAIT failed: {text}"),
             _ => "the reply to WAIT is not a number".to_owned(),
         };
-        self.first_replicas.end_hold();
+        first_replicas.end_hold();
         let failure = Failure::ErrorWithReply(failure::NOT_REPLICATED, cause.as_str().into());
-        self.queue
-            .fail_withheld(tape, |request| request.awaits_replicas().then(|| failure.clone()));
+        queue.fail_withheld(tape, |request| request.awaits_replicas().then(|| failure.clone()));
     }
 
-    fn use_next_marker(&mut self) {
-        if self.group_commit.marker == Marker::Message {
-            self.group_commit.marker = Marker::Key;
-            return;
+    /// Chooses another marker, because the ACL has denied this one. Returns a warning if none is left.
+    pub fn use_next_marker(&mut self) -> Option<Notice> {
+        if self.marker == Marker::Message {
+            self.marker = Marker::Key;
+            return None;
         }
-        self.group_commit.marker = Marker::None;
+        self.marker = Marker::None;
         let message = format!(
             "the ACL denies SPUBLISH and PSETEX on {MARKER_NAME}: from Redis 7.2 on, waitReplicas does not \
             cover a write that changes nothing"
         );
-        self.warning = Some(Notice::Warning("REDIS_COMMAND_UNAVAILABLE", message));
+        Some(Notice::Warning("REDIS_COMMAND_UNAVAILABLE", message))
     }
 }
 

@@ -29,7 +29,7 @@ pub struct Request {
     pub submitted: u64,
     /// How often the request was sent on a connection that was then lost.
     pub attempts: u32,
-    /// A probe that is sent directly after the request (`withhold.rs`). The request completes with the probe's reply.
+    /// A probe that is sent directly after the request (`probes.rs`). The request completes with the probe's reply.
     pub probe: Option<Probe>,
     /// The last error reply with which a server refused the request.
     pub refusal: Option<Box<str>>,
@@ -92,6 +92,13 @@ impl Request {
     /// Whether the first command has this name.
     pub fn is(&self, name: &str) -> bool {
         self.words().next().is_some_and(|(_, word)| word.eq_ignore_ascii_case(name.as_bytes()))
+    }
+
+    /// Makes this request a write, whatever its caller has declared, because the server has refused it as one.
+    pub fn mark_as_write(&mut self, awaits_replicas: bool) {
+        self.flags.remove(Flags::NO_DATA | Flags::ADMIN);
+        self.flags.insert(Flags::WRITE);
+        self.flags.set(Flags::AWAITS_REPLICAS, awaits_replicas);
     }
 
     /// Replaces the commands of a request that has not been sent.

@@ -47,6 +47,23 @@ impl WatchedKeys {
         self.last_interrupted = sequence;
     }
 
+    /// The server no longer watches the keys, so each transaction that depends on them ends as a conflict.
+    pub fn lose(&mut self, queue: &mut Queue, tape: &mut Tape) {
+        self.invalidate(queue.sequence());
+        queue.conflict_waiting(Flags::WATCHED, tape);
+    }
+
+    /// Invalidates the watches if a request has to wait between an `EXEC` and the `WATCH` that restores them.
+    pub fn check_interruption(&mut self, queue: &Queue) {
+        if queue
+            .waiting()
+            .front()
+            .is_some_and(|first| first.flags.contains(Flags::INTERRUPTS_WATCH))
+        {
+            self.invalidate(queue.sequence());
+        }
+    }
+
     /// Records that this `WATCH` is sent before earlier transactions.
     pub fn note_early(&mut self, watch: &Request) {
         self.early.extend(watch.words().skip(1).map(|(_, key)| (watch.sequence, key.to_vec())));

@@ -7,6 +7,7 @@ use crate::config::Config;
 use crate::connection::{
     Connection, Probe, Replication, Role, SetupConnection, ask_reply_limit, dial,
 };
+use crate::dispatcher::Directive;
 use crate::error::Error;
 use crate::session::actions::Purpose;
 use crate::time::{Millis, duration, millis, poll_delay};
@@ -42,7 +43,7 @@ pub(super) async fn connect(
             dialled => break dialled?,
         }
     };
-    client.dispatcher().tracker.learn(&replication);
+    client.dispatcher().learn(&replication);
     let since = Instant::now();
     while purpose == Purpose::Promote && replication.role != Role::Master {
         sleep(duration(poll_delay(millis(since.elapsed())))).await;
@@ -59,9 +60,9 @@ pub(super) async fn connect(
     let is_searching = client.dispatcher().is_searching_at(&connection);
     if is_searching {
         // A proxy may close the connection at this question, so the next connection must not repeat it.
-        let end_search = |_: &Error| client.dispatcher().set_reply_limit(false);
+        let end_search = |_: &Error| client.direct(Directive::ReplyLimit(false));
         if let Some(limits) = ask_reply_limit(&connection).await.inspect_err(end_search)? {
-            client.dispatcher().set_reply_limit(limits);
+            client.direct(Directive::ReplyLimit(limits));
         }
     }
     Ok((connection, replication))

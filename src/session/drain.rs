@@ -7,7 +7,7 @@
 use crate::client::{Client, Input};
 use crate::config::Config;
 use crate::connection::{Connection, close_postponed, dial};
-use crate::dispatcher::Dispatcher;
+use crate::dispatcher::{Directive, Queue, Retired};
 use crate::time::{Millis, duration, millis, timeout_with_rtt};
 use std::sync::Arc;
 use std::time::Instant;
@@ -56,7 +56,7 @@ impl Drain {
         let wait = connect_wait.max(drain_timeout.saturating_sub(client.without_reply_for()));
         let work = async {
             tokio::select! {
-                () = wait_while(client, Dispatcher::has_non_idempotent) => false,
+                () = wait_while(client, Queue::has_non_idempotent) => false,
                 nothing_ran = self.close(client, wait) => nothing_ran,
             }
         };
@@ -100,12 +100,12 @@ impl Drop for Drain {
 pub fn reconnect(client: Arc<Client>) -> impl Future<Output = ()> {
     let current =
         |client: &Client| client.dispatcher().connection().map(|connection| connection.generation);
-    client.dispatcher().retire();
+    client.direct(Directive::Retire(Retired::Reconnecting));
     let before = current(&client);
     async move {
         let _ = timeout(
             duration(RECONNECT_REPLY_TIMEOUT_MS),
-            wait_while(&client, Dispatcher::awaits_replies),
+            wait_while(&client, Queue::awaits_replies),
         )
         .await;
         if current(&client) == before {
@@ -114,8 +114,8 @@ pub fn reconnect(client: Arc<Client>) -> impl Future<Output = ()> {
     }
 }
 
-async fn wait_while(client: &Client, is_pending: fn(&Dispatcher) -> bool) {
-    while is_pending(&client.dispatcher()) {
+async fn wait_while(client: &Client, is_pending: fn(&Queue) -> bool) {
+    while is_pending(client.dispatcher().queue()) {
         sleep(duration(POLL_INTERVAL_MS)).await;
         client.catch_up();
     }

@@ -67,7 +67,7 @@ impl Reports {
 
     /// Emits the reports, unless writes are still being replayed.
     pub fn emit(&mut self, client: &Client) {
-        if self.is_empty() || client.dispatcher().is_replaying() {
+        if self.is_empty() || client.dispatcher().queue().is_replaying() {
             return;
         }
         let (now, before) = (client.load().counters, self.before);

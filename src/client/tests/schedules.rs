@@ -20,7 +20,7 @@ use crate::client::Received;
 use crate::client::{Client, Entry};
 use crate::config::{Config, Endpoint};
 use crate::connection::{Connection, Replication, Stream};
-use crate::dispatcher::{Flags, Gate};
+use crate::dispatcher::{Directive, Flags, Gate};
 use crate::fuzzing::Walk;
 use crate::resp::{Tape, token};
 use crate::tests::support::{Rng, seeds};
@@ -98,9 +98,9 @@ impl<'a> World<'a> {
             10 | 11 => self.receive(),
             12 => self.lose_or_replace(),
             13 => match self.rng.below(4) {
-                0 => self.client.update_and_flush(|dispatcher| dispatcher.gate = Gate::Reads),
-                1 => self.client.update_and_flush(|dispatcher| dispatcher.gate = Gate::Closed),
-                _ => self.client.update_and_flush(|dispatcher| dispatcher.gate = Gate::Open),
+                0 => self.client.direct(Directive::Gate(Gate::Reads)),
+                1 => self.client.direct(Directive::Gate(Gate::Closed)),
+                _ => self.client.direct(Directive::Gate(Gate::Open)),
             },
             14 if self.rng.below(3) == 0 => {
                 if let Some((_, server)) = &mut self.current {
@@ -264,16 +264,14 @@ impl<'a> World<'a> {
 
     /// Detaches a silent connection with requests in flight, as the session does.
     fn notice_silence(&mut self) {
-        let suspected = self.client.dispatcher().in_flight_since().is_some();
+        let suspected = self.client.dispatcher().queue().in_flight_since().is_some();
         if suspected && self.current.as_ref().is_some_and(|(_, server)| server.is_silent()) {
             self.lose("it is silent");
         }
     }
 
     fn finish(&mut self) {
-        self.client.update_and_flush(|dispatcher| {
-            dispatcher.gate = Gate::Open;
-        });
+        self.client.direct(Directive::Gate(Gate::Open));
         for _ in 0..SETTLING_STEPS {
             if self.current.is_none() {
                 self.connect(None);

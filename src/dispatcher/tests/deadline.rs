@@ -2,7 +2,7 @@
 
 use super::harness::{Harness, READ};
 use crate::config::{Config, Endpoint, QueueLimits};
-use crate::dispatcher::{Batch, Dispatcher, Flags, Gate, Request};
+use crate::dispatcher::{Batch, Directive, Dispatcher, Flags, Gate, Request, Settings};
 use crate::resp::Tape;
 
 const DEADLINE: u64 = 15_000;
@@ -11,7 +11,7 @@ const DEADLINE: u64 = 15_000;
 fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
     let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
     let config = Config { queue: limits, ..Config::for_tests(Endpoint::Unix("none".into())) };
-    let mut dispatcher = Dispatcher::new(&config);
+    let mut dispatcher = Dispatcher::new(Settings::new(&config), 0, None);
     let mut tape = Tape::default();
     let batch = Batch::new(b"*1\r\n$4\r\nping\r\n".to_vec());
     let request =
@@ -20,7 +20,7 @@ fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
     let mut checks = (0..=1_000_000).step_by(100);
     checks
         .find(|now| {
-            dispatcher.expire(*now, &mut tape);
+            dispatcher.tick(*now, &mut tape);
             !tape.is_empty()
         })
         .expect("an end")
@@ -40,11 +40,11 @@ fn a_command_that_is_refused_again_and_again_gets_the_refusal_at_its_deadline() 
         extra_connection_wait: 45_000,
         ..QueueLimits::NONE
     };
-    let mut harness = Harness::with(|dispatcher| dispatcher.limits = limits, "role:slave");
+    let mut harness = Harness::with(|settings| settings.limits = limits, "role:slave");
     harness.submit(&[("get k", READ)]);
     for (later, settled) in [(0, ""), (500_000, ""), (1_000_000, "get k = MASTERDOWN")] {
-        harness.update(|dispatcher, _| dispatcher.gate = Gate::Open);
-        harness.update(|dispatcher, _| dispatcher.gate = Gate::Refusing);
+        harness.client.direct(Directive::Gate(Gate::Open));
+        harness.client.direct(Directive::Gate(Gate::Refusing));
         harness.reply("-MASTERDOWN Link with MASTER is down\r\n");
         harness.tick(later);
         assert_eq!(harness.settled(), settled);

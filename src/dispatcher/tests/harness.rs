@@ -3,7 +3,7 @@
 use crate::client::{Client, Received};
 use crate::config::{Config, Endpoint, ReplicaWait};
 use crate::connection::{Connection, Identity, Replication, Stream};
-use crate::dispatcher::{Dispatcher, Flags, Request};
+use crate::dispatcher::{Dispatcher, Flags, Request, Settings};
 use crate::fuzzing::Walk;
 use crate::outbox::failure;
 use crate::resp::{Reply, Tape, read_reply, token};
@@ -61,22 +61,23 @@ impl Harness {
 
     /// A client with Sentinels, connected to node 0 at offset 100.
     pub fn following() -> Self {
-        Self::with(|dispatcher| dispatcher.follows_master = true, &master(100))
+        Self::with(|settings| settings.follows_master = true, &master(100))
     }
 
     /// A client with Sentinels, `waitReplicas: 1` and no offsets, so that it sends no probes.
     pub fn waiting_for_replicas() -> Self {
-        let configure = |dispatcher: &mut Dispatcher| {
-            dispatcher.follows_master = true;
-            dispatcher.replica_wait = ReplicaWait::new(1, 700);
+        let configure = |settings: &mut Settings| {
+            settings.follows_master = true;
+            settings.replica_wait = ReplicaWait::new(1, 700);
         };
         Self::with(configure, "role:master")
     }
 
-    pub fn with(configure: impl FnOnce(&mut Dispatcher), info: &str) -> Self {
+    pub fn with(configure: impl FnOnce(&mut Settings), info: &str) -> Self {
         let config = Config::for_tests(Endpoint::Unix("harness".into()));
-        let client = Client::new(&config, unbounded_channel().0);
-        configure(&mut client.dispatcher());
+        let mut settings = Settings::new(&config);
+        configure(&mut settings);
+        let client = Client::with_settings(&config, settings, unbounded_channel().0);
         let runtime = Builder::new_current_thread().enable_io().build().unwrap();
         let mut harness =
             Self { client, server: None, runtime, commands: Vec::new(), generation: 0, now: 0 };
@@ -156,12 +157,7 @@ impl Harness {
 
     /// Runs the checks of a tick, `later` milliseconds from now.
     pub fn tick(&self, later: Millis) {
-        let now = self.client.now() + later;
-        self.update(|dispatcher, tape| {
-            dispatcher.expire(now, tape);
-            dispatcher.poll_replicas(now);
-            dispatcher.schedule_trial(now);
-        });
+        self.client.tick(self.client.now() + later);
     }
 
     /// The commands that the server has received since the last call, separated by `; `.

@@ -1,11 +1,11 @@
 //! Tests that the queue limits apply to exactly those requests that wait for more than a short stall.
 
 use super::harness::{Harness, INCR, READ, SET};
-use crate::dispatcher::Gate;
+use crate::dispatcher::{Directive, Gate};
 
 /// A client that may queue one command.
 fn with_small_queue() -> Harness {
-    Harness::with(|dispatcher| dispatcher.limits.commands = 1, "role:master")
+    Harness::with(|settings| settings.limits.commands = 1, "role:master")
 }
 
 #[test]
@@ -23,7 +23,7 @@ fn the_limits_apply_to_a_long_silence_but_not_to_a_short_one() {
 #[test]
 fn the_limits_do_not_apply_to_reads_that_are_sent() {
     let mut harness = with_small_queue();
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
+    harness.client.direct(Directive::Gate(Gate::Reads));
     harness.submit(&[("get a", READ), ("get b", READ)]);
     assert_eq!(harness.sent(), "get a; get b");
     let mut harness = with_small_queue();

@@ -3,7 +3,7 @@
 use super::harness::{BLPOP, Harness, INCR, READ, SET, bulk, master, promoted, role};
 use crate::config::ReplicaWait;
 use crate::connection::Probe;
-use crate::dispatcher::{Dispatcher, Flags};
+use crate::dispatcher::{Directive, Flags, Settings};
 use crate::resp::Tape;
 
 const WAIT: &str = "spublish redis-native:offset; wait 1 700";
@@ -44,7 +44,7 @@ fn a_wait_is_not_silence_until_its_timeout() {
     harness.now = 90_000;
     harness.submit(&[("incr n", INCR)]);
     harness.reply(":1\r\n");
-    assert_eq!(harness.client.dispatcher().in_flight_since(), Some(90_700));
+    assert_eq!(harness.client.dispatcher().queue().in_flight_since(), Some(90_700));
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn the_wait_for_the_first_replicas_ends_after_ten_seconds_and_at_exit() {
     harness.tick(10_000);
     assert_eq!(harness.sent(), format!("incr n; {WAIT}"));
     let mut harness = after_failover();
-    harness.update(|dispatcher, _| dispatcher.release_before_end());
+    harness.client.direct(Directive::Ending);
     assert_eq!(harness.sent(), format!("incr n; {WAIT}"));
 }
 
@@ -153,7 +153,7 @@ fn an_error_from_wait_rejects_the_writes_unless_the_next_master_decides() {
         (false, "ERR WAIT cannot be used with replica instances", true),
     ] {
         let mut harness = Harness::waiting_for_replicas();
-        harness.client.dispatcher().follows_master = follows_master;
+        harness.client.dispatcher().settings.follows_master = follows_master;
         harness.submit(&[("incr n", INCR)]);
         harness.sent();
         harness.reply(&format!(":1\r\n:0\r\n-{error}\r\n"));
@@ -224,9 +224,9 @@ fn an_executed_write_that_waits_for_the_first_replicas_does_not_delay_reads() {
 #[test]
 fn a_blocking_pop_that_the_next_master_has_is_delivered() {
     for (next_offset, result) in [(130, ""), (110, "blpop l 0 = MAYBE_EXECUTED with reply")] {
-        let configure = |dispatcher: &mut Dispatcher| {
-            dispatcher.follows_master = true;
-            dispatcher.replica_wait = ReplicaWait::new(1, 700);
+        let configure = |settings: &mut Settings| {
+            settings.follows_master = true;
+            settings.replica_wait = ReplicaWait::new(1, 700);
         };
         let mut harness = Harness::with(configure, &master(100));
         harness.submit(&[("blpop l 0", BLPOP)]);

@@ -1,7 +1,7 @@
 //! Tests of the writes that are held while the server is silent.
 
 use super::harness::{BLPOP, Harness, INCR, READ, SET, master};
-use crate::dispatcher::{Flags, Gate};
+use crate::dispatcher::{Directive, Flags, Gate};
 use std::time::Duration;
 
 /// A client with a round trip of 20 ms and one command in flight, for which the server has been silent for so long.
@@ -38,7 +38,7 @@ fn a_held_write_is_sent_when_the_client_closes() {
     let mut harness = silent_for(51, ("get a", READ));
     harness.submit(&[("incr n", INCR)]);
     // Closing takes two seconds, in which the session notices the silence too.
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
+    harness.client.direct(Directive::Gate(Gate::Reads));
     harness.client.close();
     assert_eq!(harness.sent(), "incr n");
 }

@@ -1,7 +1,7 @@
 //! Tests of withheld replies, and of the probes that locate writes.
 
 use super::harness::{BLPOP, Harness, INCR, READ, SET, bulk, master, promoted, role};
-use crate::dispatcher::{Dispatcher, FailoverStatus, Flags, Gate};
+use crate::dispatcher::{Directive, FailoverStatus, Flags, Gate, Retired};
 use std::time::Duration;
 
 /// A client that has sent its `INFO` for this second, so that the next probes are `ROLE`.
@@ -16,14 +16,14 @@ fn after_first_probe() -> Harness {
 
 #[test]
 fn replies_from_the_first_write_on_are_withheld_while_the_master_may_be_replaced() {
-    let conditions: [fn(&mut Dispatcher); 3] =
-        [|it| it.gate = Gate::Reads, |it| it.was_paused = true, Dispatcher::retire_replaced];
+    let conditions =
+        [Directive::Gate(Gate::Reads), Directive::Paused, Directive::Retire(Retired::Replaced)];
     for (follows_master, condition) in
-        conditions.into_iter().flat_map(|it| [(true, it), (false, it)])
+        conditions.into_iter().flat_map(|it| [(true, it.clone()), (false, it)])
     {
         let mut harness = Harness::with(|it| it.follows_master = follows_master, "role:master");
         harness.submit(&[("get a", READ), ("set k v", SET), ("get b", READ)]);
-        condition(&mut harness.client.dispatcher());
+        harness.client.direct(condition);
         harness.reply(":1\r\n+OK\r\n:2\r\n");
         let expected =
             if follows_master { "get a = 1" } else { "get a = 1; set k v = OK; get b = 2" };
@@ -35,10 +35,10 @@ fn replies_from_the_first_write_on_are_withheld_while_the_master_may_be_replaced
 fn a_withheld_reply_is_delivered_and_counted_if_the_master_stays() {
     let mut harness = Harness::with(|it| it.follows_master = true, "role:master");
     harness.submit(&[("incr n", INCR), ("get n", READ)]);
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
+    harness.client.direct(Directive::Gate(Gate::Reads));
     harness.reply(":1\r\n:1\r\n");
     harness.disconnect();
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Open);
+    harness.client.direct(Directive::Gate(Gate::Open));
     assert_eq!(harness.settled(), "", "without a connection, nothing is known");
     harness.connect(0, "process", "role:master");
     assert_eq!((harness.settled(), harness.lost()), ("incr n = 1; get n = 1".into(), 0));
@@ -61,9 +61,10 @@ fn without_sentinels_no_reply_is_delivered_after_a_probe_has_shown_a_demotion() 
         harness.reply(&format!("{probe}:1\r\n"));
         assert_eq!(harness.settled().is_empty(), is_withheld);
         if is_withheld {
-            harness.update(|it, _| (it.was_demoted, it.gate) = (false, Gate::CheckingAddress));
+            harness.client.direct(Directive::Gate(Gate::CheckingAddress));
+            harness.client.direct(Directive::RoleHandled);
             assert_eq!(harness.settled(), "");
-            harness.update(|it, _| it.gate = Gate::Open);
+            harness.client.direct(Directive::Gate(Gate::Open));
             assert_eq!(harness.settled(), "get k = 1");
         }
     }
@@ -85,7 +86,7 @@ fn each_non_idempotent_write_and_the_last_one_of_its_batch_get_a_probe() {
 #[test]
 fn at_high_rates_only_the_range_of_a_batch_is_probed() {
     let mut harness = after_first_probe();
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Closed);
+    harness.client.direct(Directive::Gate(Gate::Closed));
     harness.submit(&vec![("incr n", INCR); 10_000]);
     harness.submit(&[("set a 1", SET), ("incr b", INCR), ("incr c", INCR), ("incr d", INCR)]);
     let dispatcher = harness.client.dispatcher();
@@ -107,7 +108,7 @@ fn idempotent_writes_share_a_probe_unless_the_master_is_distant_or_failing_over(
     harness.submit(&batch);
     assert_eq!(harness.sent(), "set a 1; role; set b 1; role; get a");
     let mut harness = after_first_probe();
-    harness.client.dispatcher().set_failover_status(FailoverStatus::Promoting, 0);
+    harness.client.direct(Directive::Failover(FailoverStatus::Promoting));
     harness.submit(&batch);
     assert_eq!(harness.sent(), "set a 1; role; set b 1; role; get a");
 }
@@ -130,11 +131,11 @@ fn a_blocking_command_follows_a_probe_if_a_write_may_lack_its_offset() {
 fn fate(write: (&str, Flags), is_probe_apart: bool, offset: u64) -> (bool, u64) {
     let mut harness = after_first_probe();
     harness.submit(&[write]);
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
+    harness.client.direct(Directive::Gate(Gate::Reads));
     let replies = [":1\r\n".repeat(write.0.split("; ").count()), role(50_000, 1)];
     replies.chunks(if is_probe_apart { 1 } else { 2 }).for_each(|it| harness.reply(&it.concat()));
     harness.connect(1, "other", &promoted(offset));
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Open);
+    harness.client.direct(Directive::Gate(Gate::Open));
     (!harness.sent().is_empty(), harness.lost())
 }
 
@@ -170,10 +171,10 @@ fn the_probe_shows_where_a_write_ends() {
 fn a_later_probe_does_not_move_the_end_of_an_earlier_write() {
     let mut harness = after_first_probe();
     harness.submit(&[("incr a", INCR), ("incr b", INCR)]);
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
+    harness.client.direct(Directive::Gate(Gate::Reads));
     harness.reply(&format!(":1\r\n{}:2\r\n{}", role(200, 1), role(300, 1)));
     harness.connect(1, "other", &promoted(200));
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Open);
+    harness.client.direct(Directive::Gate(Gate::Open));
     assert_eq!((harness.settled(), harness.lost()), ("incr a = 1".into(), 0));
     assert_eq!(harness.sent(), "incr b; role");
 }

@@ -6,7 +6,7 @@ use crate::client::{Generation, Input, read_replies};
 use crate::config::{Endpoint, WantedRole};
 use crate::connection::{Connection, Replication, same_server};
 use crate::contain::contain_task;
-use crate::dispatcher::Dispatcher;
+use crate::dispatcher::{Directive, Retired};
 use crate::error::Error;
 use crate::outbox::Notice;
 use crate::session::actions::Purpose;
@@ -92,14 +92,14 @@ impl Driver {
         if self.client.connection_to_drain().is_none_or(|old| has_asked(&old)) {
             return self.attach(next, &reason);
         }
-        self.client.update_and_flush(Dispatcher::retire_replaced);
+        self.client.direct(Directive::Retire(Retired::Replaced));
         self.prepare_drain();
         let (client, drain) = (Arc::clone(&self.client), self.drain.take());
         let task = tokio::spawn(async move {
             if let Some(drain) = drain
                 && drain.settle(&client, drain_timeout).await
             {
-                client.update_and_flush(Dispatcher::nothing_ran);
+                client.direct(Directive::Retire(Retired::NothingRan));
             }
             client.send_input(Input::Drained);
         });

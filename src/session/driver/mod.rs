@@ -10,7 +10,7 @@ use super::machine::{Health, Machine, Policy};
 use super::reports::Reports;
 use crate::client::{Client, Generation, Input};
 use crate::config::Config;
-use crate::dispatcher::{Gate, Idle};
+use crate::dispatcher::{Directive, Gate, Idle};
 use crate::outbox::Notice;
 use crate::sentinel::{PeerReport, SentinelUpdate, Subscription};
 use crate::sync::Lock;
@@ -49,7 +49,7 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
     let (sender, receiver) = unbounded_channel();
     let machine = Machine::new(Policy::new(&config));
     let client = Arc::new(Client::new(&config, sender));
-    let trace = client.dispatcher().trace;
+    let trace = client.trace;
     let driver = Driver {
         client,
         trace,
@@ -142,10 +142,10 @@ impl Driver {
             self.execute(action);
         }
         if is_resume {
-            self.client.update_and_flush(|dispatcher| dispatcher.was_paused = false);
+            self.client.direct(Directive::PauseHandled);
         }
         if is_role {
-            self.client.update_and_flush(|dispatcher| dispatcher.was_demoted = false);
+            self.client.direct(Directive::RoleHandled);
         }
     }
 
@@ -158,22 +158,22 @@ impl Driver {
                 self.drain_and_attach(generation, reason, drain_timeout);
             }
             Action::Abandon(node) => {
-                self.client.dispatcher().abandon_promotion();
+                self.client.direct(Directive::Abandon);
                 self.reports.abandon(node, &self.client);
             }
             Action::FailoverStatus(status) => {
-                self.client.dispatcher().set_failover_status(status, self.client.now());
+                self.client.direct(Directive::Failover(status));
             }
             Action::BeginReport => self.reports.begin(&self.client),
             Action::Detach { generation, reason } => self.detach(generation, &reason),
             Action::Gate(gate) => {
                 self.drain.take_if(|_| gate == Gate::Open);
-                self.client.update_and_flush(|dispatcher| dispatcher.gate = gate);
+                self.client.direct(Directive::Gate(gate));
             }
             Action::Heartbeat => self.client.send_heartbeat(),
             Action::FailWaiting { codes, message } => self.client.fail_waiting(codes, &message),
             Action::Cause(cause) => {
-                self.client.update_and_flush(|dispatcher| dispatcher.cause = cause);
+                self.client.direct(Directive::Cause(cause));
             }
             Action::Notify(Notice::Failover(report)) => {
                 self.reports.failover = Some(report);

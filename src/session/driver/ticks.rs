@@ -51,7 +51,7 @@ impl Driver {
             let Some(membership) = &mut self.membership else { return (overdue, false) };
             membership.set_kind(kind);
             // The next heartbeat reports the offset of the last writes.
-            let awaits_offset = self.client.dispatcher().tracker.awaits_offset();
+            let awaits_offset = self.client.dispatcher().awaits_offset();
             if membership.may_sleep(idle == Idle::Full) && !awaits_offset {
                 // Proxies close idle connections, and one address may lead to different servers.
                 return (overdue.min(last + duration(SLEEPER_HEARTBEAT_MS)), true);

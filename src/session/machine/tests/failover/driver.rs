@@ -43,10 +43,10 @@ impl World<'_> {
                 self.client.detach(used.filter(|_| replaced).unwrap_or(generation), &reason);
             }
             Action::FailoverStatus(status) => {
-                self.client.dispatcher().set_failover_status(status, 0);
+                self.client.direct(Directive::Failover(status));
             }
-            Action::Abandon(_) => self.client.dispatcher().abandon_promotion(),
-            Action::Gate(gate) => self.client.update_and_flush(|dispatcher| dispatcher.gate = gate),
+            Action::Abandon(_) => self.client.direct(Directive::Abandon),
+            Action::Gate(gate) => self.client.direct(Directive::Gate(gate)),
             Action::Heartbeat => self.client.send_heartbeat(),
             _ => {}
         }
@@ -59,7 +59,7 @@ impl World<'_> {
         let replication = Replication::parse(&Reply::Text(self.info(index)));
         self.next = Some(Next { generation, index, replication, reason, is_lost: false });
         if self.client.connection_to_drain().is_some() {
-            self.client.update_and_flush(Dispatcher::retire_replaced);
+            self.client.direct(Directive::Retire(Retired::Replaced));
         }
         self.attach_if_drained();
     }

@@ -24,7 +24,7 @@ use super::{Machine, Policy};
 use crate::client::{Client, Entry, Generation, Input, Received};
 use crate::config::{Config, Endpoint};
 use crate::connection::{Connection, Probe, Replication, Role, Stream};
-use crate::dispatcher::{Dispatcher, Flags};
+use crate::dispatcher::{Directive, Flags, Retired, Settings};
 use crate::error::Error;
 use crate::fuzzing::Walk;
 use crate::resp::{Reply, Tape, token};
@@ -218,7 +218,11 @@ impl<'a> World<'a> {
             runtime,
             machine,
             view,
-            client: Client::new(&config, inputs),
+            client: Client::with_settings(
+                &config,
+                Settings { follows_master: true, ..Settings::new(&config) },
+                inputs,
+            ),
             session,
             outcome,
             begins,
@@ -238,7 +242,6 @@ impl<'a> World<'a> {
             promises: Vec::new(),
             provisional: BTreeSet::new(),
         };
-        world.client.dispatcher().follows_master = true;
         for id in 0..3 {
             world.view.apply(0, id, &PeerReport::RoundTrip(2 * world.latency));
         }
@@ -283,9 +286,7 @@ impl<'a> World<'a> {
         }
         self.end_dials();
         if now.is_multiple_of(100) {
-            self.client.update_and_flush(|dispatcher| {
-                dispatcher.schedule_trial(now);
-            });
+            self.client.tick(now);
         }
         if self.machine.next_tick(now) == 0 || now.is_multiple_of(100) {
             self.send_input(tick(0));

@@ -1,7 +1,7 @@
 //! Tests of what a change of connection does to requests, and to the count of lost writes.
 
 use super::harness::{BLPOP, Harness, INCR, READ, SET, bulk, master, promoted};
-use crate::dispatcher::{FailoverStatus, Flags, Gate};
+use crate::dispatcher::{Directive, FailoverStatus, Flags, Gate, Retired};
 
 const HELPER_INCR: Flags = INCR.union(Flags::HELPER);
 const TRANSACTION: Flags = SET.union(Flags::TRANSACTION);
@@ -47,9 +47,9 @@ fn a_helper_retries_only_on_another_server_process() {
 #[test]
 fn in_a_failover_a_write_without_a_reply_is_retried_if_the_offsets_show_it_missing() {
     let promoting = |harness: &Harness| {
-        harness.client.dispatcher().set_failover_status(FailoverStatus::Promoting, 0);
+        harness.client.direct(Directive::Failover(FailoverStatus::Promoting));
     };
-    let retiring = |harness: &Harness| harness.client.dispatcher().retire_replaced();
+    let retiring = |harness: &Harness| harness.client.direct(Directive::Retire(Retired::Replaced));
     for begin in [&promoting as &dyn Fn(&Harness), &retiring] {
         for (offset, settled) in [(100, ""), (101, "incr n = MAYBE_EXECUTED")] {
             let mut harness = Harness::following();
@@ -71,8 +71,8 @@ fn writes_that_the_server_has_not_executed_are_retried() {
     let mut harness = Harness::standalone();
     harness.submit(&[("incr n", INCR)]);
     harness.update(|dispatcher, _| {
-        dispatcher.retire_replaced();
-        dispatcher.nothing_ran();
+        dispatcher.apply(Directive::Retire(Retired::Replaced), 0);
+        dispatcher.apply(Directive::Retire(Retired::NothingRan), 0);
     });
     harness.connect(1, "other", "role:master");
     assert_eq!(harness.sent(), "incr n");
@@ -94,7 +94,7 @@ fn the_command_for_which_the_server_closes_the_connection_is_found_and_rejected(
     let mut harness = Harness::standalone();
     harness.submit(&[("get small", READ), ("get large", READ), ("get last", READ)]);
     harness.close_by_server();
-    harness.client.dispatcher().set_reply_limit(true);
+    harness.client.direct(Directive::ReplyLimit(true));
     harness.connect(0, "process", "role:master");
     assert_eq!(harness.sent(), "get small");
     harness.reply(":1\r\n");
@@ -118,7 +118,7 @@ fn a_waiting_transaction_ends_as_a_conflict_when_its_watch_is_lost() {
     let mut harness = Harness::standalone();
     harness.submit(&[("watch k", Flags::WATCH)]);
     harness.reply("+OK\r\n");
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Closed);
+    harness.client.direct(Directive::Gate(Gate::Closed));
     harness.submit(&[("multi; set k v; exec", TRANSACTION), ("get k", READ)]);
     harness.disconnect();
     assert_eq!(harness.settled(), "watch k = OK; multi; set k v; exec = Nil");
@@ -139,15 +139,15 @@ fn a_new_connection_selects_the_current_database_first() {
 
 #[test]
 fn a_withheld_write_that_may_be_missing_is_counted_once_and_keeps_earlier_writes_from_a_retry() {
-    let mut harness = Harness::with(|dispatcher| dispatcher.follows_master = true, "role:master");
+    let mut harness = Harness::with(|settings| settings.follows_master = true, "role:master");
     harness.submit(&[("set k v", SET), ("incr n", INCR), ("get n", READ)]);
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Reads);
+    harness.client.direct(Directive::Gate(Gate::Reads));
     harness.reply("+OK\r\n:1\r\n:1\r\n");
     for process in ["second", "third"] {
         harness.connect(1, process, "role:master");
         assert_eq!(harness.lost(), 2);
     }
-    harness.update(|dispatcher, _| dispatcher.gate = Gate::Open);
+    harness.client.direct(Directive::Gate(Gate::Open));
     assert_eq!(harness.settled(), "set k v = OK; incr n = 1");
     assert_eq!(harness.sent(), "get n");
     harness.connect(2, "fourth", "role:master");
@@ -207,7 +207,7 @@ fn a_command_is_blamed_only_if_it_was_alone_when_the_server_closed_the_connectio
     let mut harness = Harness::standalone();
     harness.submit(&[("get k", READ); 100]);
     harness.close_by_server();
-    harness.client.dispatcher().set_reply_limit(true);
+    harness.client.direct(Directive::ReplyLimit(true));
     harness.connect(0, "process", "role:master");
     assert_eq!(harness.client.load().in_flight, 16);
     harness.close_by_server();
@@ -221,8 +221,8 @@ fn no_search_for_a_large_reply_begins_if_the_commands_were_blocked_or_not_execut
         let flags = if is_blocked { READ | Flags::BLOCKING } else { READ };
         harness.submit(&[("xread a", flags), ("xread b", flags)]);
         if !is_blocked {
-            harness.client.dispatcher().retire_replaced();
-            harness.client.dispatcher().nothing_ran();
+            harness.client.direct(Directive::Retire(Retired::Replaced));
+            harness.client.direct(Directive::Retire(Retired::NothingRan));
         }
         harness.close_by_server();
         harness.connect(0, "process", "role:master");

@@ -1,10 +1,10 @@
-//! Changes the connection, and applies the rules of `decision.rs` to the requests that the previous one has left.
+//! Coordinates the dispatcher's parts when a connection begins or ends. It applies the rules of `decision.rs` to the
+//! requests that the previous connection has left.
 
 use super::decision::{AfterLoss, EarlierReply, Executed, Interrupted, MAX_ATTEMPTS, OnNextNode};
 use super::first_replicas::NodeChange;
-use super::replica_wait::GroupCommit;
 use super::{
-    ActiveConnection, Dispatcher, Execution, Failure, Flags, OversizedReplySearch, Refusals,
+    Directive, Dispatcher, Execution, Failure, Flags, Link, OversizedReplySearch, Refusals,
     Request, Retired,
 };
 use crate::connection::{Connection, Replication};
@@ -16,6 +16,15 @@ use std::sync::Arc;
 
 const LOST_BEFORE_REPLY: &str = "the connection was lost before the reply";
 const MAY_BE_LOST: &str = "the previous master has replied, but the new one may lack the write";
+
+/// The [`failure`] codes with which waiting requests are rejected.
+#[derive(Debug, Clone, Copy)]
+pub struct FailureCodes {
+    /// For a request that was never sent.
+    pub unsent: u32,
+    /// For a request that was sent on an earlier connection.
+    pub sent: u32,
+}
 
 impl Dispatcher {
     /// Makes `connection` the current connection; the previous one must be detached. The gate stays as it is, because this
@@ -30,31 +39,19 @@ impl Dispatcher {
         let before = self.tracker.has_node().then(|| self.tracker.position().branch);
         self.tracker.change_node(&connection, replication, self.last_reply);
         let change = NodeChange::between(before, self.tracker.position().branch, replication);
-        self.first_replicas.on_connection(change, replication, self.replica_wait, now);
-        self.group_commit = GroupCommit::default();
+        self.first_replicas.on_connection(change, replication, self.settings.replica_wait, now);
         self.resolve_executed(&connection, tape);
-        self.queue_replays(now);
+        let replays = self.replay.take_replays(&self.tracker, self.restore.database(), now);
+        for write in &replays {
+            self.deadlines.add(write);
+        }
+        self.queue.put_back(replays);
         self.drop_login_renewals(tape);
-        self.retired = None;
-        self.refusals = Refusals::new(replication.refuses_writes, self.first_replicas.until(), now);
-        self.cause.clear();
-        if let Some(load) = self.scripts.request(now) {
-            self.submit_internal(load);
-        }
-        let needs_select = connection.database != self.database;
-        if needs_select {
-            self.queue_select();
-        }
-        if !self.is_searching_at(&connection) {
-            self.reply_search = None;
-        }
-        self.active = Some(ActiveConnection {
-            connection,
-            is_full: false,
-            needs_select,
-            silence: None,
-            role: replication.role,
-        });
+        self.node.apply(Directive::Cause(String::new()));
+        self.reply_search.take_if(|search| !search.is_at(&connection));
+        let needs_select = self.restore.queue_requests(&mut self.queue, &connection, now);
+        let refusals = Refusals::new(replication.refuses_writes, self.first_replicas.until(), now);
+        self.link = Some(Link::new(connection, replication.role, needs_select, refusals));
         self.add_probes(0);
         self.release(now, tape);
     }
@@ -67,22 +64,14 @@ impl Dispatcher {
         });
     }
 
-    /// The application has selected another database since the handshake of this connection. Nothing else
-    /// is sent until the server has confirmed it.
-    fn queue_select(&mut self) {
-        let batch = redis::cmd("select").arg(self.database).get_packed_command();
-        let mut request = Request::internal(batch.into(), 0);
-        request.flags.insert(Flags::SELECT);
-        self.submit_internal(request);
-    }
-
     /// Detaches the current connection. Requests in flight are requeued if they are idempotent, or if the next
     /// connection may show that they can be retried. The others are rejected.
     pub fn detach(&mut self, cause: &str, tape: &mut Tape) {
-        let Some(ActiveConnection { connection, .. }) = self.active.take() else { return };
+        let Some(link) = self.link.take() else { return };
+        let connection = link.connection();
         self.last_reply = connection.last_received();
         let (sent, mut fully_written) = self.queue.take_sent();
-        if self.retired == Some(Retired::NothingRan) {
+        if link.retired() == Some(Retired::NothingRan) {
             fully_written = 0;
         }
         let message = format!("{LOST_BEFORE_REPLY} ({cause})");
@@ -93,7 +82,8 @@ impl Dispatcher {
         let is_alone = in_flight == 1
             && connection.stream().has_ended()
             && connection.stream().is_acknowledged();
-        let is_failover = self.follows_master && (self.is_failing_over() || self.is_retired());
+        let is_failover = self.settings.follows_master
+            && (self.node.is_failing_over() || link.retired().is_some());
         let (mut retries, mut last_candidate) = (Vec::new(), None);
         for (index, mut request) in sent.into_iter().enumerate() {
             if request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
@@ -119,10 +109,9 @@ impl Dispatcher {
             request.attempts += 1;
             let Request { flags, attempts, .. } = request;
             let facts = Interrupted { flags, attempts, may_have_run, is_failover };
-            retries.extend(self.resolve_interrupted(request, facts, &connection, &message, tape));
+            retries.extend(self.resolve_interrupted(request, facts, connection, &message, tape));
         }
-        self.invalidate_watches(tape);
-        self.refusals = Refusals::default();
+        self.watched.lose(&mut self.queue, tape);
         self.queue.drop_internal();
         if let Some((last, identity)) = last_candidate.zip(by_server)
             && retries.iter().any(|request| request.flags.contains(Flags::IDEMPOTENT))
@@ -131,13 +120,38 @@ impl Dispatcher {
             self.reply_search = Some(OversizedReplySearch::new(before, server, in_flight, last));
         }
         self.queue.put_back(retries);
-        cause.clone_into(&mut self.cause);
+        self.node.apply(Directive::Cause(cause.to_owned()));
     }
 
-    /// The server no longer watches the keys, so each transaction that depends on them ends as a conflict.
-    pub(super) fn invalidate_watches(&mut self, tape: &mut Tape) {
-        self.watched.invalidate(self.sequence);
-        self.queue.conflict_waiting(Flags::WATCHED, tape);
+    /// Rejects all requests that are not in flight, because the client cannot connect.
+    pub fn fail_waiting(&mut self, codes: FailureCodes, message: &str, tape: &mut Tape) {
+        let failure_of = |request: &Request| {
+            let was_sent = request.attempts > 0 || request.history.is_some();
+            Some(Failure::ErrorWithReply(
+                if was_sent { codes.sent } else { codes.unsent },
+                message.into(),
+            ))
+        };
+        self.queue.fail_withheld(tape, failure_of);
+        self.queue.fail_waiting(tape, |request| failure_of(request));
+    }
+
+    /// Rejects the remaining requests and all later ones.
+    pub fn close(&mut self, tape: &mut Tape) {
+        if !std::mem::replace(&mut self.closed, true) {
+            self.tracker.close();
+        }
+        self.link = None;
+        let message = "Connection is closed.";
+        for request in self.queue.take_sent().0 {
+            self.queue.fail(
+                request,
+                &Failure::Error(failure::CLOSED_IN_FLIGHT, message.into()),
+                tape,
+            );
+        }
+        let codes = FailureCodes { unsent: failure::CLOSED, sent: failure::CLOSED_IN_FLIGHT };
+        self.fail_waiting(codes, message, tape);
     }
 
     /// Handles a request that was in flight on the lost `connection`. Returns the request if it may still be retried.
@@ -157,7 +171,7 @@ impl Dispatcher {
                 return Some(request);
             }
             AfterLoss::AskNextNode => {
-                let execution = Execution::new(self.tracker.position(), self.database);
+                let execution = Execution::new(self.tracker.position(), self.restore.database());
                 request
                     .add_execution(Execution { server: Some(connection.server_id()), ..execution });
                 return Some(request);
@@ -221,9 +235,9 @@ impl Dispatcher {
                     withheld.push(request);
                 }
                 OnNextNode::Retry => {
-                    // The first retry decides the database. Each later `SELECT` is retried in its place.
+                    // The first retry decides the database.
                     if !flags.contains(Flags::REPLAY) {
-                        self.database = database;
+                        self.restore.on_retry(database);
                     }
                     self.counters.retried += 1;
                     request.attempts = request.attempts.max(1);
@@ -244,8 +258,8 @@ impl Dispatcher {
     }
 
     fn trace_decision(&self, request: &Request, facts: &dyn Debug, decision: &dyn Debug) {
-        if let Some(trace) = self.trace {
-            trace.print(format_args!("request {}: {facts:?} -> {decision:?}", request.sequence));
+        if let Some(tracer) = &self.tracer {
+            tracer.decision(request, facts, decision);
         }
     }
 }

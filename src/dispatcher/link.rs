@@ -1,0 +1,122 @@
+//! The current connection, with all state that ends when it does.
+
+use super::hold::Admission;
+use super::refused::Refusals;
+use super::replica_wait::GroupCommit;
+use super::silence::Silence;
+use super::{Flushed, ProbeReply, Queue, Request, Retired};
+use crate::connection::{Connection, Role};
+use crate::time::Millis;
+use std::sync::Arc;
+
+#[derive(Debug)]
+pub struct Link {
+    connection: Arc<Connection>,
+    /// The socket's send buffer is full.
+    is_full: bool,
+    /// The connection uses another database than the application. Nothing is sent until `SELECT` has succeeded.
+    needs_select: bool,
+    /// Set while writes wait for the next reply.
+    silence: Option<Silence>,
+    /// The role that the node has reported last.
+    role: Role,
+    /// Set when another connection is about to replace this one. Nothing more is sent then.
+    retired: Option<Retired>,
+    pub refusals: Refusals,
+    pub group_commit: GroupCommit,
+}
+
+impl Link {
+    pub fn new(
+        connection: Arc<Connection>,
+        role: Role,
+        needs_select: bool,
+        refusals: Refusals,
+    ) -> Self {
+        let group_commit = GroupCommit::default();
+        Self {
+            connection,
+            is_full: false,
+            needs_select,
+            silence: None,
+            role,
+            retired: None,
+            refusals,
+            group_commit,
+        }
+    }
+
+    pub fn connection(&self) -> &Arc<Connection> {
+        &self.connection
+    }
+
+    /// Writes the requests that are not held, as far as the socket accepts them.
+    pub fn send(
+        &mut self,
+        queue: &mut Queue,
+        admission: &Admission,
+        max_in_flight: usize,
+    ) -> Flushed {
+        if admission.is_ending {
+            return Flushed::Everything;
+        }
+        let may_send = |request: &Request| admission.hold(request).is_none();
+        let flushed = queue.send(self.connection.stream(), max_in_flight, may_send);
+        self.is_full = flushed != Flushed::Everything;
+        flushed
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.is_full
+    }
+
+    pub fn retire(&mut self, next: Retired) {
+        self.retired = match next {
+            Retired::Reconnecting => self.retired.or(Some(next)),
+            Retired::Replaced => Some(next),
+            Retired::NothingRan => self.retired.and(Some(next)),
+        };
+    }
+
+    pub fn retired(&self) -> Option<Retired> {
+        self.retired
+    }
+
+    /// True if nothing more is written to the socket, not even the rest of a request.
+    pub fn is_ending(&self) -> bool {
+        self.retired.is_some() || self.connection.why_ended().is_some()
+    }
+
+    pub fn needs_select(&self) -> bool {
+        self.needs_select
+    }
+
+    /// Records that a `SELECT` has succeeded. Returns true if requests have waited for that.
+    pub fn on_selected(&mut self) -> bool {
+        std::mem::take(&mut self.needs_select)
+    }
+
+    /// Records the roles in the replies to probes. Returns true if the master has become a replica.
+    pub fn note_roles(&mut self, probes: &[ProbeReply]) -> bool {
+        let mut was_demoted = false;
+        for ProbeReply { replication, .. } in probes {
+            was_demoted |= self.role == Role::Master && replication.role.is_replica();
+            self.role = replication.role;
+        }
+        was_demoted
+    }
+
+    pub fn silence(&self) -> Option<Silence> {
+        self.silence
+    }
+
+    /// Holds the non-idempotent writes that are submitted from now on, if the server is silent.
+    pub fn check_silence(&mut self, queue: &Queue, suspect_after: Millis, now: Millis) {
+        self.silence = Silence::detect(self.silence, queue, &self.connection, suspect_after, now);
+    }
+
+    /// Lets the held writes be sent. Returns true if there may be any.
+    pub fn end_silence(&mut self) -> bool {
+        self.silence.take().is_some()
+    }
+}

@@ -1,0 +1,41 @@
+//! The part of a client's configuration that the dispatcher needs.
+
+use super::{Queue, Request};
+use crate::config::{Config, QueueLimits, ReplicaWait};
+use crate::time::{Millis, millis};
+
+#[derive(Debug, Clone, Copy)]
+pub struct Settings {
+    pub limits: QueueLimits,
+    /// The option `suspectAfter`.
+    pub suspect_after: Millis,
+    /// The client writes to a master that Sentinels may replace.
+    pub follows_master: bool,
+    pub replica_wait: Option<ReplicaWait>,
+}
+
+impl Settings {
+    pub fn new(config: &Config) -> Self {
+        Self {
+            limits: config.queue,
+            suspect_after: millis(config.timings.suspect),
+            follows_master: config.follows_master(),
+            replica_wait: config.replica_wait,
+        }
+    }
+
+    /// Returns the name and the value of the limit of the offline queue that `request` would exceed.
+    pub fn exceeded_limit(
+        &self,
+        queue: &Queue,
+        request: &Request,
+    ) -> Option<(&'static str, usize)> {
+        if queue.waiting().len() >= self.limits.commands {
+            Some(("queueMaxCommands", self.limits.commands))
+        } else if queue.waiting_bytes() + request.len() > self.limits.bytes {
+            Some(("queueMaxBytes", self.limits.bytes))
+        } else {
+            None
+        }
+    }
+}
