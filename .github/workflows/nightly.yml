@@ -169,6 +169,7 @@ jobs:
         check:
           - npm run chaos
           - npm run order
+          - npm run combinations
           - npm run soak -- --minutes 10
           - npm run leaks
           - cargo check --locked --benches --manifest-path bench/core/Cargo.toml

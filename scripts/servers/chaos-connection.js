@@ -89,6 +89,15 @@ class ProxyConnection {
     this.upstream.destroy();
   }
 
+  /** Drops the bytes in transit, and resolves when the client has closed its side too. */
+  end() {
+    this.toServer.clear();
+    this.toClient.clear();
+    this.upstream.removeAllListeners('data').removeAllListeners('close').destroy();
+    this.client.end();
+    return this.closed;
+  }
+
   #wire() {
     const { client, upstream } = this;
     client.on('data', (chunk) => this.#fromClient(chunk));
@@ -134,7 +143,7 @@ class ProxyConnection {
     const outOfBand = value instanceof Push;
     const handshake = outOfBand || this.unanswered.shift();
     if (!handshake && !this.cutting) this.cutting = this.proxy.takeReply();
-    if (!this.cutting) this.toClient.push(bytes);
+    if (!this.cutting) this.toClient.push(this.proxy.rewriteReply(bytes));
   }
 
   /**

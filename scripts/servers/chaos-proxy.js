@@ -33,6 +33,8 @@ class ChaosProxy {
     this.delay = 0;
     /** Requests that are still answered before a cut; Infinity when none is planned. */
     this.requestsUntilCut = Number.POSITIVE_INFINITY;
+    /** @type {(reply: Buffer) => Buffer} changes each reply, except with TLS */
+    this.rewriteReply = (reply) => reply;
     /** Connections ever accepted. */
     this.accepted = 0;
     /** @type {Set<ProxyConnection>} */
@@ -83,6 +85,12 @@ class ChaosProxy {
   /** Closes all connections on both sides. New connections are still accepted. */
   dropConnections() {
     for (const connection of this.open) connection.destroy();
+  }
+
+  /** Refuses new connections and closes the open ones. Resolves when the clients have closed their side too. */
+  async shutDown() {
+    this.#stopListening();
+    await Promise.all([...this.open].map((connection) => connection.end()));
   }
 
   async stop() {

@@ -1,0 +1,70 @@
+'use strict';
+
+// The servers of a worker: a master, a replica and a Sentinel. Its runs use them one after another.
+
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { connectResp } = require('../../scripts/servers/resp-client');
+const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { LOGIN } = require('./features');
+
+/** @typedef {import('../../scripts/servers/server-config').TlsFiles} TlsFiles */
+/**
+ * The options that lead a client through the proxy to the master, directly or through the Sentinel.
+ * @typedef {Record<string, any>} Addresses
+ */
+
+/** Also the Sentinel's `down-after-milliseconds`, so that a busy machine causes no failover. */
+const PATIENCE_MS = 600_000;
+
+const RESET = [
+  ['CONFIG', 'SET', 'min-replicas-to-write', 0],
+  ['ACL', 'DELUSER', LOGIN.username, 'reader'],
+  ['ACL', 'SETUSER', LOGIN.username, 'on', `>${LOGIN.password}`, '~*', '&*', '+@all'],
+  ['ACL', 'SETUSER', 'default', 'allchannels'],
+  ['CLIENT', 'KILL', 'USER', 'default'],
+  ['SCRIPT', 'FLUSH'],
+  ['CONFIG', 'RESETSTAT']
+];
+
+/** @type {Map<boolean, import('../../scripts/servers/sentinel-cluster').SentinelCluster>} by their use of TLS */
+const clusters = new Map();
+
+/** @param {TlsFiles | undefined} tls */
+async function clusterWith(tls) {
+  const settings = { replicas: 1, sentinels: 1, sentinelPassword: 'secret', downAfter: PATIENCE_MS, tls };
+  const cluster = clusters.get(Boolean(tls)) ?? (await startCluster(settings));
+  clusters.set(Boolean(tls), cluster);
+  return cluster;
+}
+
+/**
+ * Provides an empty master behind a new proxy.
+ * @param {TlsFiles | undefined} tls
+ */
+async function openDeployment(tls) {
+  const { master, replicas, clientOptions } = await clusterWith(tls);
+  const connect = (/** @type {typeof master} */ node) =>
+    connectResp({ ...node.connection, timeout: PATIENCE_MS });
+  const [admin, replicaAdmin] = await Promise.all([master, replicas[0]].map(connect));
+  await Promise.all([
+    ...RESET.flatMap((command) => [admin.command(...command), replicaAdmin.command(...command)]),
+    admin.command('FLUSHALL')
+  ]);
+  const proxy = await startProxy({ target: master });
+  const { host, port } = proxy;
+  /** @type {Addresses} */
+  const addresses = { ...clientOptions, host, port, natMap: { [`${host}:${master.port}`]: { host, port } } };
+  return {
+    addresses,
+    proxy,
+    /** @type {import('./run').Server} */
+    server: (...args) => admin.command(...args),
+    /** @type {import('./run').Server} */
+    replica: (...args) => replicaAdmin.command(...args),
+    replicaAddress: { host, port: replicas[0].port },
+    connectToMaster: () => connect(master),
+    close: () => Promise.all([admin.close(), replicaAdmin.close(), proxy.stop()])
+  };
+}
+
+module.exports = { openDeployment };

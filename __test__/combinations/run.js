@@ -1,0 +1,156 @@
+'use strict';
+
+// Runs one program on a client with one set of features.
+
+const assert = require('node:assert/strict');
+const path = require('node:path');
+const { nextEvent } = require('../support/next-event');
+const { until } = require('./checks');
+const { openDeployment } = require('./deployment');
+const { FEATURES } = require('./features');
+const { PROGRAMS } = require('./programs');
+
+/** @typedef {import('../../scripts/servers/chaos-proxy').ChaosProxy} ChaosProxy */
+/** @typedef {(...args: (string | number)[]) => Promise<any>} Server sends a command without the proxy */
+/**
+ * @typedef {object} Job
+ * @property {string} program
+ * @property {string[]} features
+ * @property {string} [client] 'ioredis', or the folder of another build of this package
+ * @property {import('../../scripts/servers/server-config').TlsFiles} tls
+ */
+/**
+ * @typedef {object} Context
+ * @property {any} client
+ * @property {() => Record<string, (...args: any[]) => any>} bindHelpers returns the helpers of `client`
+ * @property {(options: Record<string, any>) => any} connect creates another client
+ * @property {Server} server the master, with the database of `client`
+ * @property {Server} replica
+ * @property {{host: string, port: number}} replicaAddress
+ * @property {() => Promise<import('../../scripts/servers/resp-client').RespClient>} connectToMaster
+ * @property {ReturnType<typeof networkOf>} network
+ * @property {(name: string) => string} key the name of a key on the server
+ * @property {(actual: unknown, expected: unknown) => void} expect `stringNumbers` makes numbers equal to their text
+ * @property {() => Promise<void>} untilBlocked resolves when the server has a blocked client
+ * @property {(file: string) => any} load requires a file of the package
+ * @property {(cleanUp: () => unknown) => void} onEnd
+ */
+
+/** @type {(value: any) => any} */
+function withNumbersAsText(value) {
+  if (Array.isArray(value)) return value.map(withNumbersAsText);
+  return typeof value === 'number' ? String(value) : value;
+}
+
+/**
+ * The faults between the client and the master.
+ * @param {ChaosProxy} proxy
+ * @param {() => any} client
+ */
+function networkOf(proxy, client) {
+  const network = {
+    proxy,
+    /** @param {number} ms in each direction */
+    delay: (ms) => proxy.setMode('delay', ms),
+    /** The connections stay open, but nothing arrives. */
+    hang: () => proxy.setMode('swallow'),
+    /** Resolves when the client has noticed that it has no connection. */
+    down: () => Promise.all([nextEvent(client(), 'close'), proxy.shutDown()]),
+    /** Resolves when the client is connected again. */
+    up: () => Promise.all([nextEvent(client(), 'ready'), proxy.listen()]),
+    interrupt: () => network.down().then(network.up)
+  };
+  return network;
+}
+
+/**
+ * @param {Job} job
+ * @param {Context['onEnd']} onEnd
+ * @returns {Promise<{context: Context, options: Record<string, any>}>} the context has no client yet
+ */
+async function createContext(job, onEnd) {
+  const tls = job.features.includes('tls') ? job.tls : undefined;
+  const { addresses, proxy, server, replica, replicaAddress, connectToMaster, close } =
+    await openDeployment(tls);
+  onEnd(close);
+  const options = Object.assign(
+    { host: addresses.host, port: addresses.port, reconnectDelayMax: 100 },
+    ...job.features.map((name) => FEATURES[name].options?.(addresses)),
+    PROGRAMS[job.program].options
+  );
+  await server('SELECT', options.db ?? 0);
+  const isIoredis = job.client === 'ioredis';
+  const folder = job.client === undefined || isIoredis ? `${__dirname}/../..` : job.client;
+  const load = (/** @type {string} */ file) => require(path.resolve(folder, file));
+  const { Redis } = isIoredis ? require(job.client ?? '') : load('index.js');
+  const comparable = options.stringNumbers ? withNumbersAsText : (/** @type {unknown} */ value) => value;
+  /** @type {Context} */
+  const context = {
+    client: undefined,
+    bindHelpers() {
+      const { bindHelpers, tolerantLogger } = load('lib/helpers/create-helpers');
+      const { client } = context;
+      const handle = isIoredis ? client : load('lib/client/handle').deriveHandle(client, { isHelper: true });
+      return bindHelpers(handle, tolerantLogger(), load('lib/options/environment').callLifetimes());
+    },
+    connect: (given) => new Redis(given),
+    server,
+    replica,
+    replicaAddress,
+    connectToMaster,
+    network: networkOf(proxy, () => context.client),
+    key: (name) => `${options.keyPrefix ?? ''}${name}`,
+    expect: (actual, expected) => assert.deepEqual(comparable(actual), comparable(expected)),
+    untilBlocked: () =>
+      until('a client is blocked', async () => /cmd=blpop/.test(await blockedClients(server))),
+    load,
+    onEnd
+  };
+  return { context, options };
+}
+
+/** @param {Server} server @returns {Promise<string>} their lines of CLIENT LIST */
+const blockedClients = async (server) =>
+  (await server('CLIENT', 'LIST')).match(/flags=\w*b.*/g)?.join() ?? '';
+
+/**
+ * @param {Context} context
+ * @param {Record<string, any>} options
+ * @param {import('./features').Feature[]} features
+ */
+async function createClient(context, options, features) {
+  const ignore = () => undefined;
+  for (const { before } of features) await before?.(context);
+  context.client = context.connect(options).on('error', ignore);
+  context.onEnd(() => context.client.disconnect());
+  for (const { derive } of features) {
+    const { client } = context;
+    context.client = derive?.(client, context).on('error', ignore) ?? client;
+    // A view shares the connection and the options of its client.
+    if (context.client.options !== client.options) client.disconnect();
+  }
+  if (options.enableOfflineQueue === false)
+    await (options.lazyConnect ? context.client.connect() : nextEvent(context.client, 'ready'));
+  for (const { prepare } of features) await prepare?.(context);
+}
+
+/**
+ * Rejects if the program has a wrong result.
+ * @param {Job} job
+ */
+async function run(job) {
+  /** @type {Array<() => unknown>} */
+  const cleanUps = [];
+  const { context, options } = await createContext(job, (cleanUp) => cleanUps.unshift(cleanUp));
+  const features = Object.keys(FEATURES).filter((name) => job.features.includes(name));
+  await createClient(
+    context,
+    options,
+    features.map((name) => FEATURES[name])
+  );
+  await PROGRAMS[job.program].run(context);
+  // After a failure, the worker ends instead.
+  for (const cleanUp of cleanUps) await cleanUp();
+}
+
+exports.run = run;

@@ -1,0 +1,26 @@
+'use strict';
+
+// A child process that runs one job at a time, and replies with the failure, if any. Tracers and uncaught
+// errors affect a whole process, so runs that overlap cannot share one.
+
+const { run } = require('./run');
+
+/** Makes a program that hangs fail. */
+const RUN_LIMIT_MS = 45_000;
+
+/** @param {any} error */
+function fail(error) {
+  const place = /\bcombinations\/((?:programs\/[\w-]+|features)\.js:\d+)/.exec(error?.stack)?.[1];
+  process.send?.({ failure: `${error?.message ?? error}${place ? `\nat ${place}` : ''}` }, () =>
+    process.exit()
+  );
+}
+
+process.on('message', (/** @type {import('./run').Job} */ job) => {
+  const timer = setTimeout(fail, RUN_LIMIT_MS, `no result within ${RUN_LIMIT_MS} ms`);
+  run(job)
+    .then(() => process.send?.({}), fail)
+    .finally(() => clearTimeout(timer));
+});
+process.on('uncaughtException', fail);
+process.on('disconnect', () => process.exit());
