@@ -116,9 +116,11 @@ const blockedClients = async (server) =>
 /**
  * @param {Context} context
  * @param {Record<string, any>} options
- * @param {import('./features').Feature[]} features
+ * @param {string[]} names
+ * @param {string[]} log
  */
-async function createClient(context, options, features) {
+async function createClient(context, options, names, log) {
+  const features = names.map((name) => FEATURES[name]);
   const ignore = () => undefined;
   for (const { before } of features) await before?.(context);
   context.client = context.connect(options).on('error', ignore);
@@ -129,25 +131,29 @@ async function createClient(context, options, features) {
     // A view shares the connection and the options of its client.
     if (context.client.options !== client.options) client.disconnect();
   }
+  for (const event of ['error', 'lost', 'ready'])
+    context.client.on(event, (detail = '') => log.push(`${event} ${detail}`.trim()));
   if (options.enableOfflineQueue === false)
     await (options.lazyConnect ? context.client.connect() : nextEvent(context.client, 'ready'));
-  for (const { prepare } of features) await prepare?.(context);
+  for (const name of names.filter((it) => FEATURES[it].prepare)) {
+    log.push(name);
+    await FEATURES[name].prepare?.(context);
+  }
 }
 
 /**
  * Rejects if the program has a wrong result.
  * @param {Job} job
+ * @param {string[]} log receives the steps of the run and the events of its client
  */
-async function run(job) {
+async function run(job, log) {
   /** @type {Array<() => unknown>} */
   const cleanUps = [];
   const { context, options } = await createContext(job, (cleanUp) => cleanUps.unshift(cleanUp));
   const features = Object.keys(FEATURES).filter((name) => job.features.includes(name));
-  await createClient(
-    context,
-    options,
-    features.map((name) => FEATURES[name])
-  );
+  log.push('servers started');
+  await createClient(context, options, features, log);
+  log.push('program');
   await PROGRAMS[job.program].run(context);
   // After a failure, the worker ends instead.
   for (const cleanUp of cleanUps) await cleanUp();

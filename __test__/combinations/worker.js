@@ -17,8 +17,11 @@ function fail(error) {
 }
 
 process.on('message', (/** @type {import('./run').Job} */ job) => {
-  const timer = setTimeout(fail, RUN_LIMIT_MS, `no result within ${RUN_LIMIT_MS} ms`);
-  run(job)
+  /** @type {string[]} */
+  const log = [];
+  const onTimeout = () => fail(`no result within ${RUN_LIMIT_MS} ms, after: ${log.slice(-12).join(', ')}`);
+  const timer = setTimeout(onTimeout, RUN_LIMIT_MS);
+  run(job, log)
     .then(() => process.send?.({}), fail)
     .finally(() => clearTimeout(timer));
 });
