@@ -5,8 +5,8 @@
 
 const { run } = require('./run');
 
-/** Makes a program that hangs fail. */
-const RUN_LIMIT_MS = 45_000;
+/** Makes a program that hangs fail. It includes the start of the servers, which is slow on a busy machine. */
+const RUN_LIMIT_MS = 120_000;
 
 /** @param {any} error */
 function fail(error) {
