@@ -58,8 +58,8 @@ const quickFiles = () =>
     (file) => concurrencyOf(file) === SIDE_BY_SIDE && !needsDownload(path.join(ROOT, file))
   );
 
-/** These files measure time or memory under load, so other tests would disturb them. */
-const ALONE = /\/(?:demo|fleet|outage-memory)\.test\.js$/;
+/** These files measure time or memory under load, or use all processors. */
+const ALONE = /\/(?:combinations|demo|fleet|outage-memory)\.test\.js$/;
 /** With LONG_TESTS, this file runs five deployments at the same time, which would disturb other tests. */
 const LONG = '__test__/setup/docs-high-availability.test.js';
 /** Failover tests use little CPU, but are sensitive to delays. */

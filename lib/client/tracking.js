@@ -128,8 +128,9 @@ class Tracking {
    * @returns {Promise<unknown>} resolves to its error, if any
    */
   #request(args) {
-    const { connection, deadline } = this.#core;
-    return connection.requestInternal('client', args, 0, deadline).then(ignore, (error) => error);
+    const { deadline, metrics, router } = this.#core;
+    const reply = metrics.sendInternal(() => router.changeState('client', args, 0, deadline));
+    return reply.then(ignore, (error) => error);
   }
 
   interrupt() {
