@@ -203,8 +203,12 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
     for (const name of ['config', 'slaveof'])
       await onAll(cluster.sentinels, 'SENTINEL', 'SET', 'mymaster', 'rename-command', name, `my-${name}`);
     assert.equal(await outcomeOfKill(cluster, 'rejoin'), 'rejoin');
-    await pollUntil(async () => (await examine(cluster.env)).survives !== false);
-    const after = await examine(cluster.env);
+    // The Sentinels reconnect to each node that they reconfigure, and have no candidate meanwhile.
+    let after;
+    await pollUntil(async () => {
+      after = await examine(cluster.env);
+      return after.survives !== false;
+    });
     assert.deepEqual([after.survives, findingOf(after, 'commands-renamed')], [true, undefined]);
   });
 
