@@ -6,7 +6,7 @@ const { LIBRARIES, ORIGINAL, OWN } = require('../clients');
 const { CONCURRENT, LOOPS } = require('../helpers/concurrent');
 const { SINGLE } = require('../helpers/single');
 const { withServerLoad, withSlowLog } = require('../measure/server');
-const { cells, pairs, times } = require('../report/format');
+const { cells, decimal, pairs, times } = require('../report/format');
 
 /** @import { Run } from '../run' */
 /** @import { Contender } from '../types' */
@@ -15,7 +15,6 @@ const { cells, pairs, times } = require('../report/format');
 const USUAL = ['updateCallStatus', 'retrieveCall', 'incrKey', 'createHash', 'retrieveKey'];
 /** realtimedb-helpers takes seconds for each round. */
 const QUICK_ROUNDS = 2;
-const COSTS = { mainCpu: 'main CPU ms', longestBlock: 'longest block ms' };
 
 /** Many calls at once. @param {Run} run @param {Seeder} seeder @param {Contender[]} libraries */
 async function concurrent(run, seeder, libraries) {
@@ -52,17 +51,21 @@ async function single(run, seeder, libraries, isFar = false) {
       return withSlowLog(seeder, () => withServerLoad(seeder, () => ask('single', { name })));
     };
     await fill();
-    // A warm-up makes no difference where round trips or the number of calls dominate.
-    const how = isFar || once ? { rounds: 1, warmUp: false } : { rounds };
+    // Applications call these helpers rarely, so the first call counts too.
+    const how = { rounds: isFar || once ? 1 : rounds + 1, warmUp: false };
     const seen = await run.compare(id, libraries, measure, how);
     const faster = seen.ratio(ORIGINAL, OWN, 'ms');
     if (name !== 'nothing') run.ratios[id] = faster;
     const title = isFar ? `${label}, 1 ms round trip` : label;
+    // A garbage collection does not occur in every round, so the median would hide it.
+    const longestBlock = (/** @type {string} */ library) => decimal(seen.of(library, 'longestBlock', 1));
     rows.push([
       ['helper', title],
       ...pairs(seen, { ms: 'ms' }),
       ['speed-up', times(faster)],
-      ...cells(seen, OWN, COSTS),
+      ...cells(seen, OWN, { mainCpu: 'main CPU ms' }),
+      ['longest block ms', longestBlock(OWN)],
+      ['longest block ms, realtimedb-helpers', longestBlock(ORIGINAL)],
       ['slow commands', seen.of(OWN, 'slowAgain').toFixed(0)]
     ]);
   }
