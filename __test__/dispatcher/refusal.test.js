@@ -176,6 +176,15 @@ describe('an error reply that means that the command was not executed', () => {
     await subscribed;
   });
 
+  it('is not retried without a pause if reconnectOnError asks for that', async () => {
+    await demandReplicas(1);
+    let attempts = 0;
+    const reconnectOnError = () => ++attempts && 2;
+    const client = connect({ retry: 'never', commandDeadline: 1000, reconnectOnError });
+    await assert.rejects(client.set('k', 'v'));
+    assert.ok(attempts > 0 && attempts < 30, `${attempts} attempts`);
+  });
+
   it('keeps WATCH behind a held transaction, whose EXEC would end it', async () => {
     const client = connect();
     await demandReplicas(5);

@@ -2,7 +2,7 @@
 
 // Wraps a sink for the options that affect every command: `role` and `reconnectOnError`.
 
-const { performance } = require('../clock');
+const { performance, setTimeout } = require('../clock');
 const { NO_RETRY, USER_TIMEOUT, WRITE } = require('../commands/delivery');
 const { ReplyError } = require('../errors');
 const { NO_DEADLINE_MS, waitsWithoutLimit } = require('../options/implicit-defaults');
@@ -12,6 +12,8 @@ const { NO_DEADLINE_MS, waitsWithoutLimit } = require('../options/implicit-defau
 
 /** `reconnectOnError` returns this to reconnect and send the command again. */
 const RECONNECT_AND_RESEND = 2;
+/** A command that fails again is resent after this time, which is the first reconnection delay of ioredis. */
+const RESEND_DELAY_MS = 50;
 
 /**
  * @param {Core} core
@@ -73,12 +75,13 @@ function withReconnectOnError(core, sink) {
     const hasDeadline = flags & USER_TIMEOUT || !waitsWithoutLimit(core.options);
     const end = performance.now() + (hasDeadline ? timeout : NO_DEADLINE_MS);
     let send = () => sink.request(name, args, flags, timeout);
-    for (;;) {
+    for (let delay = 0; ; delay = RESEND_DELAY_MS) {
       try {
         return await send();
       } catch (error) {
-        const left = Math.ceil(end - performance.now());
+        const left = Math.ceil(end - performance.now()) - delay;
         if (!applyReconnectOnError(core, error) || left < 1) throw error;
+        if (delay > 0) await new Promise((resolve) => setTimeout(resolve, delay));
         // The command is resent on an auxiliary connection, because the main one may have selected another
         // database by now.
         send = () =>
