@@ -7,6 +7,7 @@ const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { createHelpers } = require('../..');
+const { stateOf } = require('../../lib/client/handle');
 const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { openClient } = require('../chaos/test-kit');
@@ -132,6 +133,15 @@ it('a transaction conflicts if the server has not watched its key again after an
   assert.deepEqual(await client.multi().set('a', 1).exec(), OK);
   await server.cli('SET', 'b', 'theirs');
   assert.equal(await client.multi().set('b', 'mine').exec(), null);
+});
+
+it('a conflict is reported at the deadline although another caller has not sent its transaction', async (t) => {
+  const { client, server } = await setUp(t, { roundTrip: 0 });
+  await Promise.all([client.watch('k'), client.watch('k')]);
+  stateOf(client).core.watches.timeout = 600_000;
+  await server.cli('SET', 'k', 'theirs');
+  const conflict = client.withOptions({ deadline: 1000 }).multi().set('k', 'mine').exec();
+  assert.equal(await Promise.race([conflict, sleep(20_000, 'late', { ref: false })]), null);
 });
 
 it('with CLIENT TRACKING, a transaction that returns null has not been executed', async (t) => {

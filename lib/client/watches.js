@@ -14,7 +14,7 @@ const {
 } = require('../commands/delivery');
 const { keyPositions } = require('../commands/key-positions');
 const { bytesOf } = require('../connection/encode');
-const { MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../connection/durations');
+const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../connection/durations');
 const { ExecResults } = require('./exec-results');
 const { WatchClock } = require('./watch-clock');
 
@@ -52,6 +52,17 @@ const emptyTransaction = (flags, timeout) => ({
   flags: TRANSACTION | NO_DATA | (flags & (WRITE | IDEMPOTENT | USER_TIMEOUT)),
   timeout
 });
+
+/**
+ * @param {number} end a time of `performance.now()`
+ * @param {Promise<unknown>} promise
+ * @returns {Promise<unknown>} resolves with `promise`, or at that time
+ */
+const waitUntil = (end, promise) =>
+  new Promise((resolve) => {
+    const timer = setTimeout(resolve, Math.min(Math.max(0, end - performance.now()), MAX_TIMER_MS));
+    promise.then(resolve).then(() => clearTimeout(timer));
+  });
 
 /**
  * A key that callers have watched without having sent their transactions yet. Callers cannot be told apart,
@@ -252,6 +263,7 @@ class Watches {
    * @returns {Promise<any[]>}
    */
   async sendConditional({ commands, flags, deadline }, used) {
+    const end = performance.now() + deadline;
     const since = used.reduce((first, entry) => Math.min(first, entry.since), this.openSince ?? Infinity);
     const isUnchanged = used.every(({ invalidated }) => !invalidated) && this.results.areUnchanged(since);
     this.openSince = undefined;
@@ -269,7 +281,8 @@ class Watches {
     if (replies.at(-1) !== null && (condition?.isMet ?? isUnchanged)) return replies;
     // The conflict is reported only when all callers that read the old value have sent their transactions.
     // Otherwise this caller's next attempt could not be distinguished from theirs.
-    const othersHaveSent = Promise.all(used.map((entry) => entry.invalidated));
+    const invalidations = Promise.all(used.map((entry) => entry.invalidated));
+    const othersHaveSent = flags & USER_TIMEOUT ? waitUntil(end, invalidations) : invalidations;
     this.core.connection.keepAliveUntil(othersHaveSent);
     await othersHaveSent;
     return [null];
