@@ -6,7 +6,7 @@
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 const { STREAM_BOUND, streamAll } = require('../leaks/streams');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
@@ -49,7 +49,7 @@ describe('a process that consumes replies too slowly', () => {
   }
 
   it('is warned about paused reading, and does not report the server as silent', async (t) => {
-    const { client, errors } = openClient(t, options({ suspectAfter: 1_000, commandDeadline: 60_000 }));
+    const { client, errors } = clientFor(t, options({ suspectAfter: 1_000, commandDeadline: 60_000 }));
     const warnings = [];
     client.on('warning', (warning) => warnings.push(warning));
     await client.ping();
@@ -64,7 +64,7 @@ describe('a process that consumes replies too slowly', () => {
   });
 
   it('rejects commands past their deadline, and keeps later replies in order', async (t) => {
-    const { client } = openClient(t, options({ commandDeadline: 2_000 }));
+    const { client } = clientFor(t, options({ commandDeadline: 2_000 }));
     await client.ping();
     const settled = await Promise.allSettled(askAndBlock(client, 4_500));
     const rejected = settled.filter(({ status }) => status === 'rejected');
@@ -111,8 +111,8 @@ describe('a slow subscriber', () => {
   };
 
   it('does not starve timers and other commands', async (t) => {
-    const { client } = openClient(t, options());
-    const other = openClient(t, options()).client;
+    const { client } = clientFor(t, options());
+    const other = clientFor(t, options()).client;
     // The server must not close the subscriber, however far it falls behind.
     await server.cli('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 0 0 0');
     t.after(() => server.cli('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 40mb 0 0'));
@@ -140,14 +140,14 @@ describe('a slow subscriber', () => {
   });
 
   it('receives its messages before the reply to UNSUBSCRIBE', async (t) => {
-    const { client } = openClient(t, options());
+    const { client } = clientFor(t, options());
     const order = [];
     client.on('message', (_, text) => {
       block(15);
       order.push(text);
     });
     await client.subscribe('ordered');
-    const publisher = openClient(t, options()).client;
+    const publisher = clientFor(t, options()).client;
     const counts = Promise.all(Array.from({ length: 10 }, (_, i) => publisher.publish('ordered', i)));
     await counts;
     await client.unsubscribe('ordered');

@@ -9,7 +9,7 @@ const path = require('node:path');
 const { beforeEach, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 
 const ROOT = JSON.stringify(path.join(__dirname, '../..'));
 const LIMIT = 90_000;

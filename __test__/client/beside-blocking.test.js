@@ -6,14 +6,13 @@ const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { afterEach, beforeEach, describe, it } = require('node:test');
 const { runChild } = require('../support/child');
-const { clientMaker } = require('../support/client-maker');
-const { withServer } = require('../support/one-server');
+const { clientGroup, withServer } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 describe('beside a blocking command', () => {
   let server;
   let address;
-  const { create, disconnectAll } = clientMaker();
+  const { create, disconnectAll } = clientGroup();
   withServer((own) => {
     ({ server, options: address } = own);
   });

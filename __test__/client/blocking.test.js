@@ -9,7 +9,7 @@ const { condaServer } = require('../../scripts/servers/conda-forge');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 
 describe('a blocking command', () => {
   let server;

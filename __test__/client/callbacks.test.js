@@ -8,7 +8,7 @@ const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { runChild } = require('../support/child');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 
 describe('an AsyncLocalStorage store', () => {
   let options;

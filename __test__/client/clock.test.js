@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { runChild } = require('../support/child');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 
 /** Replaces the same functions as the fake timers of Sinon and Jest. */
 const FAKES = `

@@ -9,11 +9,11 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 
 let server;
 let client;
-const clients = clientMaker();
+const clients = clientGroup();
 const create = (options) => clients.create({ host: server.host, port: server.port, ...options });
 
 before(async () => {

@@ -6,12 +6,12 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { Cursors } = require('../../lib/client/cursors');
-const { behindProxy } = require('../support/behind-proxy');
+const { withProxy } = require('../support/fixtures');
 
 const KEYS = 3000;
 
 describe('a scan', () => {
-  const place = behindProxy();
+  const place = withProxy();
 
   /** @param {(server: any) => Promise<void>} between runs between the third and the fourth page */
   async function scanAll(client, between, command = 'scan', ...key) {

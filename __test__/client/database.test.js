@@ -7,13 +7,13 @@ const fs = require('node:fs');
 const { describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 
 /** Starts a server and a client that has selected database 3. */
 async function chosen(t, options) {
   const redis = await startRedis({ users: ['user app on nopass ~* &* +@all'] });
   const login = { username: 'app', password: 'any' };
-  const { client } = openClient(t, { host: redis.host, port: redis.port, ...login, ...options });
+  const { client } = clientFor(t, { host: redis.host, port: redis.port, ...login, ...options });
   t.after(() => redis.stop());
   await client.select(3);
   await client.set('before', '1');

@@ -12,7 +12,7 @@ const createHelpers = require('../..');
 const { coreOf } = require('../../lib/client/handle');
 const { Redis } = createHelpers;
 const { freePort } = require('../../scripts/servers/free-ports');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 const { compareAll } = require('../support/side-by-side');
 
 describe('disconnect(), as in ioredis', () => {

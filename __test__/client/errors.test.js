@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { inspect } = require('node:util');
 const { Redis, ConfigurationError, RedisError, ReplyError } = require('../..');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 
 describe('error replies', () => {
   let client;

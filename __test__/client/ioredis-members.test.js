@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const own = require('../..');
 const { nextEvent } = require('../support/next-event');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 const { compareAll } = require('../support/side-by-side');
 
 const { Redis, Cluster } = own;

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setFlagsFromString } = require('node:v8');
 const { runInNewContext } = require('node:vm');
-const { behindProxy } = require('../support/behind-proxy');
+const { withProxy } = require('../support/fixtures');
 
 // Code that is freed between two readings of the heap would count as well.
 for (const flag of ['--expose-gc', '--no-flush-bytecode']) setFlagsFromString(flag);
@@ -34,7 +34,7 @@ async function costOfKeeping(read) {
 }
 
 describe('a string that the application keeps', () => {
-  const place = behindProxy();
+  const place = withProxy();
   const connect = () => place.create({ port: place.server.port });
 
   for (const [kind, letter] of Object.entries({ ASCII: 'a', 'other text': '語' })) {

@@ -8,7 +8,7 @@ const { stateOf } = require('../../lib/client/handle');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 const EVENTS = ['connecting', 'connect', 'ready', 'close', 'reconnecting', 'end', 'error'];
@@ -38,7 +38,7 @@ function inOrder(seen, expected) {
 
 describe('the lifecycle of a client', () => {
   let server;
-  const { create, disconnectAll } = clientMaker();
+  const { create, disconnectAll } = clientGroup();
   afterEach(disconnectAll);
 
   const connected = (options) => create({ host: server.host, port: server.port, ...options });

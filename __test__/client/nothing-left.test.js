@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const { it } = require('node:test');
 const { promisify } = require('node:util');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 
 let options;
 withServer((own) => {

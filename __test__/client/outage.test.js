@@ -4,13 +4,13 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { CommandError } = require('../..');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { behindProxy } = require('../support/behind-proxy');
+const { withProxy } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 
 const MEGABYTE = 'x'.repeat(2 ** 20);
 
 describe('while the server is unreachable', () => {
-  const place = behindProxy();
+  const place = withProxy();
   const { viaProxy } = place;
   const toNobody = async (options) => place.create({ port: await freePort(), ...options });
 

@@ -8,7 +8,7 @@ const { describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { metricsText } = require('../../lib/metrics');
 const { runChild } = require('../support/child');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 
 /**
  * Two earlier builds, reduced to what other versions can see of them. In the first, ac96df0, the listener calls a

@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { afterEach, describe, it } = require('node:test');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 
 describe('pipelines and transactions', () => {
   let client;

@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { runChild } = require('../support/child');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 
 const FEATURES = {
   'a WATCH and its transaction': "await client.watch('k'); await client.multi().set('k', 1).exec();",

@@ -5,9 +5,8 @@
 const assert = require('node:assert/strict');
 const { beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { withClient } = require('../support/one-server');
+const { clientFor, withClient } = require('../support/fixtures');
 const { fakeServer } = require('../support/fake-server');
-const { openClient } = require('../chaos/test-kit');
 
 describe('reads in a pipeline', () => {
   let server;
@@ -79,7 +78,7 @@ describe('reads in a pipeline on a loading server', () => {
     const { host, port } = await fakeServer(t, {
       onCommand: () => (++gets === 2 ? '-LOADING Redis is loading the dataset in memory\r\n' : `:${gets}\r\n`)
     });
-    const { client } = openClient(t, { host, port });
+    const { client } = clientFor(t, { host, port });
     assert.deepEqual(await client.pipeline().get('K1').get('K2').get('K3').exec(), [
       [null, 4],
       [null, 5],

@@ -3,13 +3,12 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { AbortError, CommandError, MaxRetriesPerRequestError } = require('../..');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor, withProxy } = require('../support/fixtures');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { behindProxy } = require('../support/behind-proxy');
 const { nextEvent } = require('../support/next-event');
 
 describe('without a connection', () => {
-  const place = behindProxy();
+  const place = withProxy();
   const create = place.viaProxy;
 
   it('retryStrategy receives the number of failures since the last connection', async () => {
@@ -178,7 +177,7 @@ describe('with Sentinels', () => {
   });
 
   it('updateSentinels: false uses only the configured Sentinels, and a failover ends the retry delay', async (t) => {
-    const cluster = await clusterFor(t);
+    const cluster = await sentinelsFor(t);
     const [first] = cluster.sentinels;
     const { client } = clientFor(
       t,

@@ -5,7 +5,7 @@ const { once } = require('node:events');
 const { afterEach, describe, it } = require('node:test');
 const { pipeline } = require('node:stream/promises');
 const { Writable } = require('node:stream');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 
 async function all(stream) {
   const elements = [];

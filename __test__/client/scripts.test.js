@@ -3,9 +3,8 @@
 const assert = require('node:assert/strict');
 const { after, afterEach, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor, withProxy } = require('../support/fixtures');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { behindProxy } = require('../support/behind-proxy');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -111,7 +110,7 @@ describe('scripts', () => {
 });
 
 describe('a read-only script that is called while a WATCH is in flight', () => {
-  const place = behindProxy();
+  const place = withProxy();
 
   it('is retried after a lost reply', async () => {
     const client = place.viaProxy({ scripts });
@@ -140,7 +139,7 @@ describe('scripts and a failover', () => {
   });
 
   it('are loaded on the new master on first use', async (t) => {
-    const cluster = await clusterFor(t);
+    const cluster = await sentinelsFor(t);
     const { client } = clientFor(t, cluster, { scripts });
     assert.equal(await client.count('n', 1), 1);
     assert.deepEqual(await client.multi().count('n', 1).exec(), [[null, 2]]);

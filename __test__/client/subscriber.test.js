@@ -9,9 +9,7 @@ const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { uncaughtDuring } = require('../support/uncaught');
-const { clientMaker } = require('../support/client-maker');
-const { withClient } = require('../support/one-server');
-const { clientFor } = require('../chaos/test-kit');
+const { clientFor, clientGroup, withClient } = require('../support/fixtures');
 
 /** Resolves to all arguments of the next event. */
 const nextCall = (emitter, event) =>
@@ -56,7 +54,7 @@ function killSubscribed({ connection, pid }, channel) {
 describe('subscriptions', () => {
   let server;
   let client;
-  const { create, disconnectAll } = clientMaker();
+  const { create, disconnectAll } = clientGroup();
   const connect = (options) => create({ host: server.host, port: server.port, ...options });
   withClient((own) => {
     ({ server, client } = own);

@@ -3,8 +3,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
-const { behindProxy } = require('../support/behind-proxy');
+const { clientFor, sentinelsFor, withProxy } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -33,7 +32,7 @@ async function cacheOf(connect, mode = []) {
 }
 
 describe('client tracking', () => {
-  const place = behindProxy();
+  const place = withProxy();
   const direct = (options) => place.create({ port: place.server.port, ...options });
   const change = (key) => place.server.cli('INCR', key);
 
@@ -220,7 +219,7 @@ describe('client tracking', () => {
   });
 
   it('leaves no stale value after a planned failover, which other clients do not report as close', async (t) => {
-    const cluster = await clusterFor(t, { replicas: 1 });
+    const cluster = await sentinelsFor(t, { replicas: 1 });
     const connect = (options) => clientFor(t, cluster, options).client;
     const caches = await Promise.all([cacheOf(connect), cacheOf(() => connect({ protocol: 3 }))]);
     const [writer, subscriber, former, foreignListener] = [connect(), connect(), connect(), connect()];

@@ -3,12 +3,12 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { behindProxy } = require('../support/behind-proxy');
+const { withProxy } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
 describe('a subscription that fails without a connection', () => {
-  const place = behindProxy();
+  const place = withProxy();
   const connect = (options) =>
     place.viaProxy({ maxRetriesPerRequest: 1, reconnectDelay: 5, reconnectDelayMax: 20, ...options });
   /** Resolves when the client has reported this many failed commands. */

@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { runChild } = require('../support/child');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 
 /** Each script has the output that it must print. `client` is unreferenced. */
 const SCRIPTS = {

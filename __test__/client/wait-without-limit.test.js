@@ -4,14 +4,14 @@ const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const createHelpers = require('../..');
 const { DEFAULT_DEADLINES_MS } = require('../../lib/options');
-const { behindProxy } = require('../support/behind-proxy');
+const { withProxy } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 
 const LATE = { code: 'ERR_REDIS_DEADLINE' };
 const NO_LIMIT = { maxRetriesPerRequest: null };
 
 describe('maxRetriesPerRequest: null', () => {
-  const place = behindProxy();
+  const place = withProxy();
   const connect = (options) => place.viaProxy({ reconnectDelayMax: 50, ...options });
   // The default deadlines are shortened, so that an outage of a minute fits into a test.
   const defaults = { ...DEFAULT_DEADLINES_MS };

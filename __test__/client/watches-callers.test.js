@@ -7,7 +7,7 @@ const { afterEach, beforeEach, describe, it } = require('node:test');
 const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
 const { createHelpers } = require('../..');
 const { stateOf } = require('../../lib/client/handle');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 /** These functions watch a key and read it on behalf of their callers. */

@@ -10,7 +10,7 @@ const { createHelpers } = require('../..');
 const { stateOf } = require('../../lib/client/handle');
 const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 
 const OK = [[null, 'OK']];
 
@@ -127,7 +127,7 @@ it('a transaction conflicts if the server has not watched its key again after an
   const server = await startRedis();
   t.after(() => server.stop());
   await server.cli('ACL', 'SETUSER', 'app', 'on', '>secret', '~*', '+@all');
-  const { client } = openClient(t, { port: server.port, username: 'app', password: 'secret' });
+  const { client } = clientFor(t, { port: server.port, username: 'app', password: 'secret' });
   await Promise.all([client.watch('a'), client.watch('b')]);
   await server.cli('ACL', 'SETUSER', 'app', '-watch');
   assert.deepEqual(await client.multi().set('a', 1).exec(), OK);

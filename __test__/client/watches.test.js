@@ -10,7 +10,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { pollUntil } = require('../support/poll-until');
 const { compareAll } = require('../support/side-by-side');
 const { replaceConnections } = require('../support/replace-connections');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 
 describe('WATCH as in ioredis', () => {
   const LARGE = 'x'.repeat(5e6);

@@ -12,7 +12,7 @@ const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { seeded } = require('../../scripts/servers/seeded');
 const { CommandGenerator } = require('../support/generated-commands');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 const { STATES, commandOf, compare, loseReply } = require('../support/run-twice');
 
 /** These commands involve other databases or servers, or have nondeterministic replies. */

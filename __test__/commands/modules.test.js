@@ -9,7 +9,7 @@ const { IDEMPOTENT, WRITE, deliveryFlags } = require('../../lib/commands/deliver
 const { keyPositions } = require('../../lib/commands/key-positions');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 
 const RENAMED = { GET: 'JSON.GET', STRLEN: 'FT.SEARCH', INCR: 'JSON.NUMINCRBY', DECR: 'OTHER.READ' };
@@ -17,7 +17,7 @@ const RENAMED = { GET: 'JSON.GET', STRLEN: 'FT.SEARCH', INCR: 'JSON.NUMINCRBY', 
 describe('commands of modules', () => {
   let server;
   let proxy;
-  const { create, disconnectAll } = clientMaker();
+  const { create, disconnectAll } = clientGroup();
   const connect = (options) => create({ host: proxy.host, port: proxy.port, ...options });
   before(async () => {
     const args = Object.entries(RENAMED).map(([from, to]) => `rename-command ${from} ${to}`);

@@ -7,7 +7,7 @@ const { beforeEach, describe, it } = require('node:test');
 const { IDEMPOTENT, deliveryFlags } = require('../../lib/commands/delivery');
 const { unsafeToRetry } = require('../../lib/commands/pipeline-safety');
 const { pollUntil } = require('../support/poll-until');
-const { behindProxy } = require('../support/behind-proxy');
+const { withProxy } = require('../support/fixtures');
 
 /** @param {string} text commands in redis-cli syntax, separated by commas */
 const queueOf = (text) =>
@@ -121,7 +121,7 @@ describe('a write is not retried if a later write to its key is not', () => {
 });
 
 describe('when the reply to a pipeline or transaction is lost', () => {
-  const place = behindProxy();
+  const place = withProxy();
   const MAYBE = 'ERR_REDIS_MAYBE_EXECUTED';
   let client;
   beforeEach(async () => {

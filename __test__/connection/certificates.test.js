@@ -11,10 +11,10 @@ const tls = require('node:tls');
 const { afterEach, describe, it } = require('node:test');
 const { metricsText } = require('../../lib/metrics');
 const { CA_EXTENSIONS, SERVER_EXTENSIONS, certificateChain } = require('../support/certificate-chain');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { listenTls } = require('../support/tls-server');
 
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
 
 /** The server itself must not refuse weak keys. */

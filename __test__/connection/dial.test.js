@@ -9,7 +9,7 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it, test } = require('node:test');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { findRedis } = require('../../scripts/servers/redis-binary');
@@ -70,7 +70,7 @@ function inside() {
     await redis.stop();
   });
 
-  const open = (t, host, more) => openClient(t, { host, port: redis.port, ...QUICK, ...more });
+  const open = (t, host, more) => clientFor(t, { host, port: redis.port, ...QUICK, ...more });
   const complaint = (client) => nextEvent(client, 'error');
 
   describe('a name', () => {

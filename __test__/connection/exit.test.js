@@ -9,7 +9,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { runChild } = require('../support/child');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 
 const ROOT = JSON.stringify(path.join(__dirname, '../..'));
 

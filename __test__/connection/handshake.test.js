@@ -6,7 +6,7 @@ const { after, afterEach, before, describe, it } = require('node:test');
 const { ConnectionError } = require('../..');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 
 const PASSWORD = 'se:c/r@t%20é';
@@ -14,7 +14,7 @@ const PASSWORD = 'se:c/r@t%20é';
 describe('a client connects and authenticates', () => {
   const unixSocket = path.join(temporaryFolder('client-access-'), 'redis.sock');
   let server;
-  const { create, disconnectAll } = clientMaker();
+  const { create, disconnectAll } = clientGroup();
   const access = (options) => create({ host: server.host, port: server.port, ...options });
 
   before(async () => {

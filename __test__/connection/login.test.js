@@ -9,13 +9,12 @@ const { after, afterEach, before, beforeEach, describe, it } = require('node:tes
 const { optionsFromEnvironment } = require('../../lib/options/environment');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
-const { clientMaker } = require('../support/client-maker');
+const { clientFor, clientGroup, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
 const QUICK = { reconnectDelay: 20, reconnectDelayMax: 20 };
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
 
 describe('a client connects although the server rejects optional commands:', () => {
@@ -162,7 +161,7 @@ describe('a password that changes', () => {
 });
 
 it('a changed Sentinel password is used by new connections', async (t) => {
-  const cluster = await clusterFor(t, { sentinelPassword: 'old', replicas: 0 });
+  const cluster = await sentinelsFor(t, { sentinelPassword: 'old', replicas: 0 });
   // Both hear the same connections until one of them knows better.
   await clientFor(t, cluster, QUICK).client.ping();
   const { client } = clientFor(t, cluster, QUICK);

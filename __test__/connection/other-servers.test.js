@@ -7,11 +7,11 @@ const { once } = require('node:events');
 const { after, afterEach, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { standIn } = require('../support/stand-in');
 
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
 
 const UNKNOWN = { reply: '-ERR unknown command' };

@@ -11,11 +11,11 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const { TOOLS_USER } = require('../../scripts/servers/server-config');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
-const { create, disconnectAll, keep } = clientMaker();
+const { create, disconnectAll, keep } = clientGroup();
 afterEach(disconnectAll);
 
 /** A server whose user `app` has tokens, and a client whose password function returns the current one. */

@@ -9,14 +9,13 @@ const tls = require('node:tls');
 const { afterEach, before, describe, it } = require('node:test');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
-const { clusterFor } = require('../chaos/test-kit');
+const { clientGroup, sentinelsFor } = require('../support/fixtures');
 const { certificateChain } = require('../support/certificate-chain');
-const { clientMaker } = require('../support/client-maker');
 const { nextEvent } = require('../support/next-event');
 const { runOnNode24 } = require('../support/run-on-node-24');
 const { listenTls } = require('../support/tls-server');
 
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
 
 /** Starts a server, and records its sessions and whether it has received data. */
@@ -100,7 +99,7 @@ describe('checkServerIdentity', () => {
   it('applies to Sentinels and to the connections of blocking commands, separately for each client', async (t) => {
     const certificates = await makeCertificates(temporaryFolder('identity-'));
     const files = { ca: certificates.ca, ...certificates.server };
-    const { clientOptions } = await clusterFor(t, { replicas: 0, sentinels: 1, quorum: 1, tls: files });
+    const { clientOptions } = await sentinelsFor(t, { replicas: 0, sentinels: 1, quorum: 1, tls: files });
     const common = { ca: fs.readFileSync(certificates.ca), servername: 'alias.test' };
     const open = (node, sentinel) =>
       create({

@@ -12,7 +12,7 @@ const tls = require('node:tls');
 const { after, before, it } = require('node:test');
 const { seeded } = require('../../scripts/servers/seeded');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 const { SERVER_EXTENSIONS, certificateChain } = require('../support/certificate-chain');
 const { nextEvent } = require('../support/next-event');
 
@@ -75,7 +75,7 @@ for (const bytes of SIZES) {
     for (const maxVersion of ['TLSv1.2', 'TLSv1.3']) {
       for (const [delivery, nextSize] of Object.entries(DELIVERIES)) {
         const front = (target) => terminator(t, target, { ...own, maxVersion, requestCert: true }, nextSize);
-        const { client } = openClient(t, {
+        const { client } = clientFor(t, {
           name: cluster.name,
           // The terminator runs in this process, and is slow on a busy machine.
           sentinelTimeout: 10_000,
@@ -95,6 +95,6 @@ for (const bytes of SIZES) {
 it('names the limit if a chain exceeds it', async (t) => {
   const own = certificateOf(70_000);
   const address = await terminator(t, cluster.master, own, DELIVERIES.whole);
-  const { client } = openClient(t, { ...address, tls: { ca: own.ca } });
+  const { client } = clientFor(t, { ...address, tls: { ca: own.ca } });
   assert.match((await nextEvent(client, 'error')).message, /chain exceeds 64 KiB/);
 });

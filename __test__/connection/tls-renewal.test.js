@@ -13,7 +13,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { listenTls } = require('../support/tls-server');
 const { nextEvent } = require('../support/next-event');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 
 const pem = (file) => fs.readFileSync(file, 'utf8');
 const QUICK = { reconnectDelay: 20, reconnectDelayMax: 20 };
@@ -57,7 +57,7 @@ function install({ cert, key }) {
 }
 
 function open(t, tls) {
-  const { client, errors } = openClient(t, { host: '127.0.0.1', port: server.port, tls, ...QUICK });
+  const { client, errors } = clientFor(t, { host: '127.0.0.1', port: server.port, tls, ...QUICK });
   const warnings = [];
   client.on('warning', (warning) => warnings.push(warning));
   return { client, errors, warnings };
@@ -173,7 +173,7 @@ describe('a TLS 1.2 renegotiation', () => {
     );
     t.after(() => eager.close());
     const tls = { ca: pem(certificates.ca) };
-    const { client } = openClient(t, { host: '127.0.0.1', port: eager.port, tls, ...QUICK });
+    const { client } = clientFor(t, { host: '127.0.0.1', port: eager.port, tls, ...QUICK });
     for (let i = 0; i < 5; i++) assert.equal(await client.echo(`text ${i}`), `text ${i}`);
   });
 });

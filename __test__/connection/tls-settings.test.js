@@ -14,10 +14,10 @@ const { promisify } = require('node:util');
 const { latestOf, nodeProgram } = require('../../scripts/other-node');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { certificateChain } = require('../support/certificate-chain');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { listenTls } = require('../support/tls-server');
 
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
 
 const chain = certificateChain({}, { extensions: 'subjectAltName=IP:127.0.0.1,DNS:*.cache.firm.test' });

@@ -14,8 +14,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
-const { clientMaker } = require('../support/client-maker');
+const { clientFor, clientGroup, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { signRequest } = require('../support/sign-request');
 const { listenTls } = require('../support/tls-server');
@@ -23,7 +22,7 @@ const { listenTls } = require('../support/tls-server');
 const folder = temporaryFolder('tls-node-');
 const pem = (/** @type {string} */ file) => fs.readFileSync(file, 'utf8');
 const pairOf = ({ cert, key }) => ({ cert: pem(cert), key: pem(key) });
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 
 /** @type {import('../scripts/servers/tls-certificates').Certificates} */
 let certificates;
@@ -61,14 +60,14 @@ const openssl = (...args) => execFileSync('openssl', args, { stdio: ['ignore', '
 describe('a Redis with TLS', async () => {
   const skip = !(await supportsTls((await findRedis()).server)) && 'this server was built without TLS';
 
-  async function redisFor(t, more) {
+  async function tlsRedisFor(t, more) {
     const redis = await startRedis({ tls: { ca: certificates.ca, ...certificates.server, ...more } });
     t.after(() => redis.stop());
     return redis;
   }
 
   it('is reached by a rediss: URL, and carries commands and replies of all sizes', { skip }, async (t) => {
-    const { host, port } = await redisFor(t);
+    const { host, port } = await tlsRedisFor(t);
     const client = create(`rediss://${host}:${port}`, { tls: { ca } });
     const value = Buffer.alloc(5 * 2 ** 20, 'abcé');
     assert.equal(await client.set('large', value), 'OK');
@@ -79,7 +78,7 @@ describe('a Redis with TLS', async () => {
 
   it('that does not trust the client certificate causes an error with its alert', { skip }, async (t) => {
     const tls = { ca, ...pairOf(certificates.strangeClient) };
-    const error = await refusal(tls, await redisFor(t, { clientAuth: true }));
+    const error = await refusal(tls, await tlsRedisFor(t, { clientAuth: true }));
     assert.match(error.message, /127\.0\.0\.1.*(?:UnknownCA|unknown ?ca|certificate)/i);
   });
 });
@@ -379,7 +378,7 @@ describe('a server that', () => {
   });
 
   it('speaks plain text, as its Sentinels do, causes an error about TLS', async (t) => {
-    const cluster = await clusterFor(t, { replicas: 0 });
+    const cluster = await sentinelsFor(t, { replicas: 0 });
     for (const options of [{ tls: {} }, { tls: {}, sentinelTLS: {} }])
       assert.match((await nextEvent(clientFor(t, cluster, options).client, 'error')).message, /TLS/);
   });

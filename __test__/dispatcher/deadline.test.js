@@ -4,14 +4,13 @@ const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { after, afterEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { withServer } = require('../support/one-server');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup, withServer } = require('../support/fixtures');
 
 const LATE = { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' };
 
 describe('a connected server that does not reply', () => {
   let server;
-  const { create, disconnectAll, keep } = clientMaker();
+  const { create, disconnectAll, keep } = clientGroup();
   withServer((own) => {
     server = own.server;
   });

@@ -7,10 +7,9 @@ const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { proxiedRedis } = require('../chaos/test-kit');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup, proxiesFor, redisFor } = require('../support/fixtures');
 
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 let server;
 
 before(async () => {
@@ -88,7 +87,8 @@ describe('a reply beyond the output buffer limit of the server', () => {
 it('no read is rejected if a server without a limit repeatedly closes connections', {
   timeout: 60_000
 }, async (t) => {
-  const { redis: place, proxy } = await proxiedRedis(t);
+  const place = await redisFor(t);
+  const [proxy] = (await proxiesFor(t, [place])).proxies;
   await place.cli('SET', 'small', 'value');
   await proxy.setMode('delay', 10);
   const client = create({ host: proxy.host, port: proxy.port });

@@ -6,12 +6,12 @@
 const assert = require('node:assert/strict');
 const { after, afterEach, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { answering, startServer } = require('../support/scripted-server');
 
 describe('an error reply that means that the command was not executed', () => {
-  const { create, disconnectAll } = clientMaker();
+  const { create, disconnectAll } = clientGroup();
   let server;
   let replica;
   before(async () => {

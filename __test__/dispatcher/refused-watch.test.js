@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 const FILL = "for i = 1, 3000 do redis.call('SET', i, string.rep('x', 2000)) end";
@@ -36,7 +36,7 @@ describe('a watched transaction', { concurrency: true }, () => {
     it(`returns null at first, and fails if ${code} lasts`, { timeout: 45_000 }, async (t) => {
       const server = await startRedis();
       t.after(() => server.stop());
-      const { client } = openClient(t, { host: server.host, port: server.port });
+      const { client } = clientFor(t, { host: server.host, port: server.port });
       await client.ping();
       await refuse(server, t);
       const attempt = async () => {

@@ -9,7 +9,7 @@ const fs = require('node:fs');
 const net = require('node:net');
 const path = require('node:path');
 const { after, before, beforeEach, describe, it } = require('node:test');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 const { connectResp } = require('../../scripts/servers/resp-client');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { fakeServer } = require('../support/fake-server');
@@ -25,7 +25,7 @@ before(async () => {
 beforeEach(() => server.cli('FLUSHALL'));
 after(() => server.stop());
 
-const open = (t, more) => openClient(t, { host: server.host, port: server.port, ...more });
+const open = (t, more) => clientFor(t, { host: server.host, port: server.port, ...more });
 
 describe('a server that is out of space', () => {
   it('rejects writes with MISCONF and serves reads until its disk works again', async (t) => {
@@ -158,8 +158,8 @@ describe('a server that ends connections', () => {
         return socket;
       })
     );
-    const { client: first } = openClient(t, address);
-    const { client: second } = openClient(t, { ...address, reconnectDelay: 20, reconnectDelayMax: 50 });
+    const { client: first } = clientFor(t, address);
+    const { client: second } = clientFor(t, { ...address, reconnectDelay: 20, reconnectDelayMax: 50 });
     const clients = [first, second];
     const refused = await Promise.race(clients.map((client) => nextEvent(client, 'error')));
     assert.match(refused.message, /max number of clients/);
@@ -176,7 +176,7 @@ describe('a server that closes every connection', () => {
       const closed = await fakeServer(t, {
         onConnect: (socket) => socket.end(`-${reason} Or 1) ...\r\n`)
       });
-      const { client } = openClient(t, { host: closed.host, port: closed.port });
+      const { client } = clientFor(t, { host: closed.host, port: closed.port });
       const { code, message } = await nextEvent(client, 'error');
       assert.deepEqual([code, message], ['ERR_REDIS_HANDSHAKE', `${closed.host}:${closed.port}: ${reason}`]);
     }
@@ -184,7 +184,7 @@ describe('a server that closes every connection', () => {
 
   it('has the probable cause reported if it is configured as a Sentinel', async (t) => {
     const { host, port } = await fakeServer(t, { onConnect: (socket) => socket.destroy() });
-    const { client } = openClient(t, { sentinels: [{ host, port }], name: 'mymaster' });
+    const { client } = clientFor(t, { sentinels: [{ host, port }], name: 'mymaster' });
     assert.match((await nextEvent(client, 'error')).message, /ECONNRESET.*does it expect TLS\?/);
   });
 });

@@ -5,17 +5,10 @@ const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { inspect } = require('node:util');
 const { condaServer } = require('../../scripts/servers/conda-forge');
-const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
+const { clientFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { ours } = require('../support/implementations');
 const { pollUntil } = require('../support/poll-until');
 const { RecordingLogger } = require('../support/recording-logger');
-
-async function redisFor(t) {
-  const redis = await startRedis();
-  t.after(() => redis.stop());
-  return redis;
-}
 
 /** A master, its replica, and a client with `waitReplicas: 1`. */
 async function replicatedRedis(t, options) {
@@ -23,9 +16,9 @@ async function replicatedRedis(t, options) {
   await master.cli('CONFIG', 'SET', 'repl-diskless-sync-delay', '0');
   await replica.cli('REPLICAOF', master.host, master.port);
   const { host, port } = master;
-  const { client: patient } = openClient(t, { host, port, waitReplicas: 1, waitTimeout: 30_000 });
+  const { client: patient } = clientFor(t, { host, port, waitReplicas: 1, waitTimeout: 30_000 });
   await patient.set('synchronized', 'yes');
-  const { client } = openClient(t, { host, port, waitReplicas: 1, waitTimeout: 30_000, ...options });
+  const { client } = clientFor(t, { host, port, waitReplicas: 1, waitTimeout: 30_000, ...options });
   await client.ping();
   await master.cli('CONFIG', 'RESETSTAT');
   return { master, replica, client, patient };
@@ -146,7 +139,7 @@ describe('waitReplicas', { concurrency: true }, () => {
   });
 
   it('holds writes, but not other reads, until a new master has a replica', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     await cluster.settled();
     const { client } = clientFor(t, cluster, { waitReplicas: 1, waitTimeout: 500 });
     await client.ping();
@@ -165,14 +158,14 @@ describe('waitReplicas', { concurrency: true }, () => {
   it('covers a write that changes nothing, for the documented user on Redis 8', async (t) => {
     const binary = await condaServer('redis-8.8').catch((error) => error);
     if (binary instanceof Error) return t.skip(`needs Redis 8.8: ${binary.message}`);
-    const cluster = await clusterFor(t, {
+    const cluster = await sentinelsFor(t, {
       binary,
       settings: 'documented',
       replicas: 1,
       sentinels: 1,
       downAfter: 10_000
     });
-    const { client } = openClient(t, { ...cluster.clientOptions, waitReplicas: 1, waitTimeout: 2000 });
+    const { client } = clientFor(t, { ...cluster.clientOptions, waitReplicas: 1, waitTimeout: 2000 });
     await client.set('k', 'v');
     cluster.replicas[0].pause();
     await cluster.master.cli('SADD', 'servers', 'first');
@@ -180,7 +173,7 @@ describe('waitReplicas', { concurrency: true }, () => {
   });
 
   it('never sends a rejected write to the next master', async (t) => {
-    const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
     const { client } = clientFor(t, cluster, { waitReplicas: 1, waitTimeout: 100 });
     await cluster.replicas[0].cli('CONFIG', 'SET', 'masterauth', 'wrong');
     await cluster.replicas[0].cli('CLIENT', 'KILL', 'TYPE', 'master');

@@ -11,7 +11,7 @@ const { escapeControlChars } = require('../../lib/escape-control-chars');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { version } = require('../../package.json');
 const { stepLine } = require('../../demo/view/frame');
-const { clusterFor } = require('../chaos/test-kit');
+const { sentinelsFor } = require('../support/fixtures');
 const { runChild } = require('../support/child');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { asSentinel, startServer } = require('../support/scripted-server');
@@ -56,7 +56,7 @@ it('each command supports --help and --version, in at most 80 columns', async ()
 });
 
 it('doctor and failover escape control characters in a master name', async (t) => {
-  const cluster = await clusterFor(t);
+  const cluster = await sentinelsFor(t);
   await cluster.sentinels[0].cli('SENTINEL', 'MONITOR', FORGERY, cluster.master.host, cluster.master.port, 2);
   const env = { ...cluster.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'other' };
   const { stdout, stderr } = await runCommand(['doctor'], { env });

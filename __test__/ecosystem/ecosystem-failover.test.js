@@ -3,7 +3,8 @@
 // Runs the packages of ecosystem.test.js with the same clients before and after their master is killed.
 
 const { after, before, it } = require('node:test');
-const { clientFactory } = require('../support/client-factory');
+const { clientGroup } = require('../support/fixtures');
+const { createClient } = require('../support/implementations');
 const { packages } = require('../support/packages');
 const { speechUtils } = require('../support/packages/speech-utils');
 const { startCluster } = require('../../scripts/servers/sentinel-cluster');
@@ -11,22 +12,22 @@ const { startCluster } = require('../../scripts/servers/sentinel-cluster');
 const timeout = 30_000;
 
 let cluster;
-let connect;
+let clients;
 const parts = new Map();
 
 before(async () => {
   cluster = await startCluster({ password: 'secret', downAfter: 500 });
   const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
   const address = { sentinels, name: cluster.name, password: 'secret' };
-  connect = clientFactory(address);
-  for (const { name, play } of packages) parts.set(name, play(connect));
+  clients = clientGroup((options) => createClient({ ...address, ...options }));
+  for (const { name, play } of packages) parts.set(name, play(clients.create, clients.keep));
   parts.set('speech-utils', await speechUtils((make, logger) => make(address, logger)));
   for (const part of parts.values()) await part.init?.();
 });
 
 after(async () => {
   for (const part of parts.values()) await part.stop?.();
-  connect.close();
+  clients.disconnectAll();
   await cluster.stop();
 });
 

@@ -4,7 +4,8 @@
 // latency.
 
 const { after, before, describe, it } = require('node:test');
-const { clientFactory } = require('../support/client-factory');
+const { clientGroup } = require('../support/fixtures');
+const { createClient } = require('../support/implementations');
 const { packages } = require('../support/packages');
 const { speechUtils } = require('../support/packages/speech-utils');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
@@ -35,15 +36,15 @@ for (const [where, address] of [
       it(name, { timeout }, async () => {
         await server.cli('FLUSHALL');
         const { host, port } = address();
-        const connect = clientFactory({ host, port });
-        const part = play(connect);
+        const clients = clientGroup((options) => createClient({ host, port, ...options }));
+        const part = play(clients.create, clients.keep);
         try {
           await part.init?.();
           await part.work(1);
           await part.work(2);
         } finally {
           await part.stop?.();
-          connect.close();
+          clients.disconnectAll();
         }
       });
     }

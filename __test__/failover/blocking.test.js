@@ -5,7 +5,8 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { it } = require('node:test');
-const { clientFor, clusterFor, pauseLeaderAfterPromotion } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
+const { pauseLeaderAfterPromotion } = require('./pause-leader');
 const { pollUntil } = require('../support/poll-until');
 
 /**
@@ -13,7 +14,7 @@ const { pollUntil } = require('../support/poll-until');
  * the old master. On two connections, the second write would overtake the first, which is long.
  */
 async function assertReplayedInOrder(t, { before = () => {}, between }) {
-  const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000 });
+  const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
   const { master, replicas } = cluster;
   const { client } = clientFor(t, cluster);
   await client.ping();

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
-const { clusterFor } = require('../chaos/test-kit');
+const { sentinelsFor } = require('../support/fixtures');
 const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
@@ -221,7 +221,7 @@ describe('redis-native failover, with a fault during the failover', { concurrenc
    * @param {(cluster: import('../../scripts/servers/sentinel-cluster').SentinelCluster, leader: import('../../scripts/servers/redis-server').RedisServer | undefined) => void} fault
    */
   async function interrupted(t, trigger, fault) {
-    const cluster = await clusterFor(t, { downAfter: 1000 });
+    const cluster = await sentinelsFor(t, { downAfter: 1000 });
     const watch = await watchSentinels(cluster);
     t.after(() => watch.close());
     const { shows, ended } = startCommand(['failover', '--yes'], cluster.env);
@@ -279,7 +279,7 @@ describe('redis-native failover, with a fault during the failover', { concurrenc
   });
 
   it('loses and fails no write with round trips of 300 ms', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 3000 });
+    const cluster = await sentinelsFor(t, { downAfter: 3000 });
     const map = [];
     for (const target of [...cluster.nodes, ...cluster.sentinels]) {
       const proxy = await startProxy({ target });
@@ -306,7 +306,7 @@ describe('redis-native failover, with a fault during the failover', { concurrenc
 
   for (const isDemoted of [false, true])
     it(`reports lost writes if it stalls until after the ${isDemoted ? 'demotion' : 'promotion'}`, async (t) => {
-      const cluster = await clusterFor(t, { downAfter: 3000 });
+      const cluster = await sentinelsFor(t, { downAfter: 3000 });
       const proxy = await startProxy({ target: cluster.master });
       t.after(() => proxy.stop());
       const env = { ...cluster.env, JAMBONES_REDIS_NAT_MAP: `${at(cluster.master)}=${at(proxy)}` };
@@ -331,7 +331,7 @@ describe('redis-native failover, with a fault during the failover', { concurrenc
     });
 
   it('promotes the replica of --to while the other replica is down', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 1000 });
+    const cluster = await sentinelsFor(t, { downAfter: 1000 });
     const [down, wanted] = cluster.replicas;
     down.kill();
     const run = (/** @type {string} */ flag) =>
@@ -343,7 +343,9 @@ describe('redis-native failover, with a fault during the failover', { concurrenc
 
   it('refuses if a command that protects writes is renamed', async (t) => {
     const renamed = ['CONFIG', 'REPLICAOF', 'CLIENT'];
-    const cluster = await clusterFor(t, { args: renamed.map((name) => `rename-command ${name} my${name}`) });
+    const cluster = await sentinelsFor(t, {
+      args: renamed.map((name) => `rename-command ${name} my${name}`)
+    });
     const { code, stderr } = await runCommand(['failover', '--yes'], { env: cluster.env });
     for (const name of renamed) assert.match(inOneLine(stderr), new RegExp(`unknown command .${name}`, 'i'));
     assert.equal(code, 2);
@@ -351,7 +353,7 @@ describe('redis-native failover, with a fault during the failover', { concurrenc
   });
 
   it('reports possible loss if the master rejects the pause after the checks', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 3000 });
+    const cluster = await sentinelsFor(t, { downAfter: 3000 });
     // With --to, the command waits for the Sentinels between the checks and the failover.
     const { child, shows, ended } = startCommand(
       ['failover', '--yes', '--to', at(cluster.replicas[0])],
@@ -369,7 +371,7 @@ describe('redis-native failover, with a fault during the failover', { concurrenc
   });
 
   it('refuses if every replica has priority 0', async (t) => {
-    const cluster = await clusterFor(t, { args: ['replica-priority 0'] });
+    const cluster = await sentinelsFor(t, { args: ['replica-priority 0'] });
     const { code, stderr } = await runCommand(['failover', '--yes'], { env: cluster.env });
     assert.equal(code, 2);
     assert.match(inOneLine(stderr), /no replica can be promoted/);

@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
-const { clusterFor } = require('../chaos/test-kit');
+const { sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -36,7 +36,7 @@ describe('counters in a failover', { concurrency: true }, () => {
   };
   for (const [title, end] of Object.entries(faults)) {
     it(`incrKey is exact if the master ${title} with calls in flight`, async (t) => {
-      const cluster = await clusterFor(t);
+      const cluster = await sentinelsFor(t);
       const { client, incrKey } = helpersFor(t, cluster);
       await client.ping();
       cluster.master.pause();
@@ -61,7 +61,7 @@ describe('counters in a failover', { concurrency: true }, () => {
   };
   for (const [title, [args, options]] of Object.entries(safeguards)) {
     it(`scripts and other writes keep their order, and none fails, in a planned failover with ${title}`, async (t) => {
-      const cluster = await clusterFor(t, { args, downAfter: 10_000, failoverTimeout: 30_000 });
+      const cluster = await sentinelsFor(t, { args, downAfter: 10_000, failoverTimeout: 30_000 });
       const { client, incrKey, decrKeyIfExists, deleteKey } = helpersFor(t, cluster, options);
       await client.ping();
       // The first script writes nothing, so a master that refuses writes executes it.
@@ -73,7 +73,7 @@ describe('counters in a failover', { concurrency: true }, () => {
   }
 
   it('detects a hung master although its kernel acknowledges new commands', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 3_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 3_000 });
     const { client } = helpersFor(t, cluster);
     await client.ping();
     cluster.master.pause();

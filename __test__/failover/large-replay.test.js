@@ -3,13 +3,14 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { it } = require('node:test');
-const { clientFor, clusterFor, pauseLeaderAfterPromotion } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
+const { pauseLeaderAfterPromotion } = require('./pause-leader');
 
 const WRITE_COUNT = 48;
 const MEBIBYTE = Buffer.alloc(2 ** 20);
 
 it('an abandoned promotion loses no write that was in flight when the limit of 32 MiB was reached', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000 });
+  const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
   const { client } = clientFor(t, cluster);
   await client.ping();
   const leader = await pauseLeaderAfterPromotion(cluster, client);

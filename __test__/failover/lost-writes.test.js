@@ -5,12 +5,12 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 
 /** Promotes the only replica after it has missed the writes of `write`. */
 async function failOverToLaggingReplica(t, { rights = '', options = {} }, write) {
   const users = [`app on >app ~* &* +@all ${rights}`];
-  const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000, users });
+  const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000, users });
   const { client } = clientFor(t, cluster, { username: 'app', password: 'app', ...options });
   const [replica] = cluster.replicas;
   await client.incr('n');
@@ -67,7 +67,7 @@ describe('acknowledged writes that the new master lacks', { concurrency: true },
   });
 
   it('are reported and not replayed after the master is restored from a backup', async (t) => {
-    const cluster = await clusterFor(t, { replicas: 1, downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
     const { client } = clientFor(t, cluster);
     await client.set('precious', 'in the backup');
     await cluster.master.cli('SAVE');
@@ -84,7 +84,7 @@ describe('acknowledged writes that the new master lacks', { concurrency: true },
   });
 
   it('do not occur in an ordinary planned failover', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     await cluster.settled();
     const { client } = clientFor(t, cluster);
     for (let n = 0; n < 100; n++) await client.set('key', n);
@@ -94,7 +94,7 @@ describe('acknowledged writes that the new master lacks', { concurrency: true },
   });
 
   it('do not occur for a worker that is blocked during a planned failover', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     await cluster.settled();
     const { client } = clientFor(t, cluster);
     await client.rpush('jobs', 'first');

@@ -4,14 +4,18 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
-const { QUICK, clientFor, clusterFor } = require('../chaos/test-kit');
+const { QUICK_SENTINELS, clientFor, sentinelsFor } = require('../support/fixtures');
 
 /**
  * Runs a fault whose only allowed effect is that some commands may or may not have been executed.
  * @returns {Promise<import('../chaos/types').Outcome>}
  */
 async function survived(id, changes) {
-  const outcome = await runFault(faultById(id), 'native', { cluster: QUICK, tail: 300, ...changes });
+  const outcome = await runFault(faultById(id), 'native', {
+    cluster: QUICK_SENTINELS,
+    tail: 300,
+    ...changes
+  });
   const { acknowledged, lost, twice, unsettled, failed, firstWrite } = outcome;
   assert.ok(acknowledged > 0);
   assert.deepEqual({ lost, twice, unsettled }, { lost: 0, twice: 0, unsettled: 0 });
@@ -30,7 +34,7 @@ describe('the master is lost', () => {
   });
 
   it('without a replica, every promise settles by its deadline, and a queue-full error names the cause', async (t) => {
-    const cluster = await clusterFor(t, { replicas: 0 });
+    const cluster = await sentinelsFor(t, { replicas: 0 });
     const { client } = clientFor(t, cluster, { commandDeadline: 700, queueMaxCommands: 200 });
     await client.set('before', '1');
     cluster.master.kill();
@@ -56,7 +60,7 @@ describe('the master is lost', () => {
 });
 
 it('after a lost reply, INCR and RPUSH run once and are rejected, and idempotent commands succeed', async () => {
-  const { extras } = await runFault(faultById('reply-cut'), 'native', { cluster: QUICK });
+  const { extras } = await runFault(faultById('reply-cut'), 'native', { cluster: QUICK_SENTINELS });
   assert.deepEqual(extras, {
     'INCR executed': 10,
     'INCR maybe': 10,

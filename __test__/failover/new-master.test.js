@@ -6,12 +6,12 @@ const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { runChild } = require('../support/child');
 
 describe('a new master', { concurrency: true }, () => {
   it('that lacks replicas for more than two seconds fails no command, and serves reads', async (t) => {
-    const cluster = await clusterFor(t, { args: ['min-replicas-to-write 1'], downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { args: ['min-replicas-to-write 1'], downAfter: 10_000 });
     const [promoted, other] = cluster.replicas;
     const { client } = clientFor(t, cluster);
     await client.ping();
@@ -34,7 +34,7 @@ describe('a new master', { concurrency: true }, () => {
   });
 
   it('is announced with ready only after the errors of the lost connection', async (t) => {
-    const cluster = await clusterFor(t);
+    const cluster = await sentinelsFor(t);
     const script = `
       const client = new Redis(options);
       client.on('error', ({ code }) => code === 'ERR_REDIS_MAYBE_EXECUTED' && console.log('error'));

@@ -6,11 +6,11 @@ const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { portIn } = require('../chaos/faults/steps');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 it('a new client uses the promoted master that other clients in its process already use', async (t) => {
-  const cluster = await clusterFor(t);
+  const cluster = await sentinelsFor(t);
   const { client: first } = clientFor(t, cluster);
   await first.set('a', 1);
   await cluster.settled();
@@ -24,7 +24,7 @@ it('a new client uses the promoted master that other clients in its process alre
 });
 
 it('a process that starts between the promotion and its announcement writes to the promoted master', async (t) => {
-  const cluster = await clusterFor(t);
+  const cluster = await sentinelsFor(t);
   await cluster.settled();
   const watch = await watchSentinels(cluster);
   t.after(() => watch.close());

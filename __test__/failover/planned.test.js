@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
-const { QUICK } = require('../chaos/test-kit');
+const { QUICK_SENTINELS } = require('../support/fixtures');
 
 /**
  * Runs a fault that must not lose a write or fail a command.
@@ -19,7 +19,7 @@ async function runWithoutLoss(id, changes) {
 }
 
 describe('a failover of a healthy master', () => {
-  const SHORT = { cluster: QUICK, limit: 2_500 };
+  const SHORT = { cluster: QUICK_SENTINELS, limit: 2_500 };
 
   it('loses no write, fails no command, and resumes before the announcement', async () => {
     const { firstWrite } = await runWithoutLoss('planned', SHORT);
@@ -30,7 +30,7 @@ describe('a failover of a healthy master', () => {
     runWithoutLoss('rolling-update', { ...SHORT, load: { writers: 10, transactions: 5, hashers: 2 } }));
 
   it('causes no reconnection if it affects another master group', async () => {
-    assert.equal((await runWithoutLoss('other-group', { cluster: QUICK })).extras.reconnects, 0);
+    assert.equal((await runWithoutLoss('other-group', { cluster: QUICK_SENTINELS })).extras.reconnects, 0);
   });
 
   it('retries the commands and transactions that a demoted master rejects', () =>

@@ -7,7 +7,8 @@ const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
-const { behindProxies, clientFor, clusterFor, pauseLeaderAfterPromotion } = require('../chaos/test-kit');
+const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
+const { pauseLeaderAfterPromotion } = require('./pause-leader');
 const { ours } = require('../support/implementations');
 
 /**
@@ -28,8 +29,8 @@ function keepWriting(t, client, cluster) {
 
 // The proxies run in this process, so they would stall while concurrent tests start their servers.
 it('a planned failover loses, rejects and reorders no write at a round trip of 300 ms', async (t) => {
-  const cluster = await clusterFor(t, { password: 'a', sentinelPassword: 'b', downAfter: 10_000 });
-  const { natMap, setMode } = await behindProxies(t, [...cluster.nodes, ...cluster.sentinels]);
+  const cluster = await sentinelsFor(t, { password: 'a', sentinelPassword: 'b', downAfter: 10_000 });
+  const { natMap, setMode } = await proxiesFor(t, [...cluster.nodes, ...cluster.sentinels]);
   await setMode('delay', 150);
   const { client } = clientFor(t, cluster, {
     natMap,
@@ -45,7 +46,7 @@ it('a planned failover loses, rejects and reorders no write at a round trip of 3
 
 describe('writes in flight during a planned failover', { concurrency: true }, () => {
   it('are sent to the new master if the old one is busy until after the promotion', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     const { client } = clientFor(t, cluster);
     const check = keepWriting(t, client, cluster);
     await client.ping();
@@ -61,8 +62,8 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('wait for a new master that cannot be reached, with a warning', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
-    const { natMap, setMode } = await behindProxies(t, cluster.replicas);
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
+    const { natMap, setMode } = await proxiesFor(t, cluster.replicas);
     await setMode('refuse');
     const { client } = clientFor(t, cluster, { natMap });
     const check = keepWriting(t, client, cluster);
@@ -76,7 +77,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('are not sent to the old master after a process pause', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     const program = `const { client } = require(process.argv[1])({});
       client.incr('n').then(async () => {
         require('fs').writeSync(1, 'stops');
@@ -95,7 +96,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('wait for a new master that has no replica yet, with min-replicas-to-write', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000, args: ['min-replicas-to-write 1'] });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000, args: ['min-replicas-to-write 1'] });
     const { client } = clientFor(t, cluster);
     const check = keepWriting(t, client, cluster);
     await client.ping();
@@ -104,7 +105,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('do not cause the loss of a subscription that follows them', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     const { client } = clientFor(t, cluster);
     const { client: other } = clientFor(t, cluster);
     await Promise.all([client.ping(), other.ping()]);
@@ -117,7 +118,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('are replayed after an abandoned promotion, except for pops and scripts, which wait', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     const { client } = clientFor(t, cluster);
     await client.rpush('callers', 'first', 'second');
     await client.wait(2, 0);
@@ -133,7 +134,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('are replayed for the counters of the helpers, but not for createHash, which is a lock', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     const { client, addKey, createHash, decrKeyIfExists } = ours(cluster.clientOptions);
     t.after(() => client.disconnect());
     await Promise.all([createHash('conference', { owner: 'first' }), addKey('calls', 5)]);
@@ -152,7 +153,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('resolve with the reply of the new master, so that no element is popped twice', async (t) => {
-    const cluster = await clusterFor(t, { downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
     const { client } = clientFor(t, cluster);
     const { client: other } = clientFor(t, cluster);
     await client.rpush('callers', 'first', 'second');

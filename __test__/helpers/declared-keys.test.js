@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { beforeEach, describe, it } = require('node:test');
 const { CALLS } = require('../support/cases/every-helper');
 const { ours } = require('../support/implementations');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 const { RecordingLogger } = require('../support/recording-logger');
 
 const CALL_SET = 'active-call-sids';

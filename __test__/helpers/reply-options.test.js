@@ -7,8 +7,7 @@ const { after, before, describe, it, mock } = require('node:test');
 const createHelpers = require('../..');
 const { connectResp } = require('../../scripts/servers/resp-client');
 const { wrongTypes } = require('../support/cases/every-helper');
-const { clientMaker } = require('../support/client-maker');
-const { withServer } = require('../support/one-server');
+const { clientGroup, withServer } = require('../support/fixtures');
 const { outcomeOf } = require('../support/outcome');
 const { RecordingLogger } = require('../support/recording-logger');
 
@@ -34,7 +33,7 @@ function withNumbersAsStrings(value) {
 }
 
 describe('the helpers', () => {
-  const { keep, disconnectAll } = clientMaker();
+  const { keep, disconnectAll } = clientGroup();
   let address;
   let db;
   let expected;

@@ -10,7 +10,7 @@ const { promisify } = require('node:util');
 const { measureLatency } = require('../../lib/metrics');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { assertAlerts, watch } = require('../support/alert-rules');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { findPrograms } = require('../support/monitored-failover');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
@@ -20,7 +20,7 @@ const FOLDER = path.join(__dirname, '../../docs/monitoring');
 describe('the alert rules', async () => {
   const programs = await findPrograms().catch((error) => error);
   const skip = programs instanceof Error && `needs promtool from Debian: ${programs.message}`;
-  const clients = clientMaker();
+  const clients = clientGroup();
   let redis;
   let client;
   /** The metrics of a workload without faults. */

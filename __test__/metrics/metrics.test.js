@@ -8,7 +8,7 @@ const { coreOf } = require('../../lib/client/handle');
 const { contentType, measureLatency, metricsText } = require('../../lib/metrics');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -38,7 +38,7 @@ before(async () => {
 });
 after(() => redis.stop());
 
-const open = (t, more) => openClient(t, { host: redis.host, port: redis.port, ...more }).client;
+const open = (t, more) => clientFor(t, { host: redis.host, port: redis.port, ...more }).client;
 
 it("counts no error for the client's own commands that the ACL denies", async (t) => {
   await redis.cli('ACL', 'SETUSER', 'modest', 'on', '>secret', '~*', 'resetchannels', '+@all', '-@dangerous');
@@ -295,7 +295,7 @@ describe('the statistics of a client', () => {
 });
 
 it('the statistics of a Sentinel client count a failover and its duration', async (t) => {
-  const cluster = await clusterFor(t, { downAfter: 1000, failoverTimeout: 10_000 });
+  const cluster = await sentinelsFor(t, { downAfter: 1000, failoverTimeout: 10_000 });
   const { client } = clientFor(t, cluster);
   await client.set('metrics:before', '1');
   const reported = nextEvent(client, 'failover');

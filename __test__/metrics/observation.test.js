@@ -7,8 +7,7 @@ const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { measureLatency } = require('../../lib/metrics');
 const { instrument } = require('../../lib/telemetry');
-const { openClient } = require('../chaos/test-kit');
-const { withServer } = require('../support/one-server');
+const { clientFor, withServer } = require('../support/fixtures');
 
 /** Each function enables an observer and returns a function that disables it. */
 const OBSERVERS = {
@@ -35,7 +34,7 @@ describe('an unhandled command error is emitted', () => {
 
   for (const [name, observe] of Object.entries(OBSERVERS)) {
     it(`while ${name}, and afterwards`, async (t) => {
-      const { client } = openClient(t, options);
+      const { client } = clientFor(t, options);
       const stop = observe(client);
       await isTold(client);
       stop();
@@ -43,7 +42,7 @@ describe('an unhandled command error is emitted', () => {
     });
   }
 
-  it('with slowCommand', (t) => isTold(openClient(t, { ...options, slowCommand: 1 }).client));
+  it('with slowCommand', (t) => isTold(clientFor(t, { ...options, slowCommand: 1 }).client));
 });
 
 describe('an observer that is added later', () => {
@@ -53,7 +52,7 @@ describe('an observer that is added later', () => {
   });
 
   it('sees the commands on an auxiliary connection that is already open', async (t) => {
-    const { client } = openClient(t, options);
+    const { client } = clientFor(t, options);
     client.blpop('never', 0).catch(() => undefined);
     await client.ping();
     measureLatency(client);

@@ -15,7 +15,7 @@ const { instrument } = require('../../lib/telemetry');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -71,7 +71,7 @@ beforeEach(async () => {
 });
 afterEach(() => client.quit());
 
-const another = (t) => openClient(t, { host: redis.host, port: redis.port }).client;
+const another = (t) => clientFor(t, { host: redis.host, port: redis.port }).client;
 
 /** @param {Array<{attributes: any}>} records spans or measurements */
 const outcomesOf = (records) =>
@@ -155,7 +155,7 @@ describe('the OpenTelemetry instrumentation', () => {
   });
 
   it('reports the Sentinels, the master name and the node, with and without formerAttributes', async (t) => {
-    const cluster = await clusterFor(t, { replicas: 0, sentinels: 2, quorum: 1 });
+    const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 2, quorum: 1 });
     const [former, current] = [recordingTracer(), recordingMeter()];
     t.after(instrument({ tracerProvider: former, metrics: false, formerAttributes: true }));
     t.after(instrument({ meterProvider: current, spans: false, formerAttributes: false }));
@@ -334,7 +334,7 @@ describe('diagnostics_channel', () => {
       subscribe(t, 'ioredis:command', {
         asyncEnd: ({ command, error, result }) => command === 'get' && seen.push(error?.code ?? result)
       });
-      const { client: other } = openClient(t, { host: redis.host, port: redis.port, db: 2, protocol });
+      const { client: other } = clientFor(t, { host: redis.host, port: redis.port, db: 2, protocol });
       await other.pipeline().set('hit', 'yes').sadd('set', 'x').exec();
       const reads = [
         ['get', 'hit'],

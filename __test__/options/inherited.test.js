@@ -11,7 +11,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { ours, rdh } = require('../support/implementations');
-const { withServer } = require('../support/one-server');
+const { withServer } = require('../support/fixtures');
 const { compareAll } = require('../support/side-by-side');
 
 const inheriting = (defaults, own) => Object.assign(Object.create(defaults), own);

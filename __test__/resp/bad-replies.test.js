@@ -7,8 +7,7 @@ const net = require('node:net');
 const { describe, it } = require('node:test');
 const { fakeServer, pourOut } = require('../support/fake-server');
 const { nextEvent } = require('../support/next-event');
-const { openClient } = require('../chaos/test-kit');
-const { withClient } = require('../support/one-server');
+const { clientFor, withClient } = require('../support/fixtures');
 
 const MB = 2 ** 20;
 /** Far below what is announced or poured out, and far above what a loaded process needs for itself. */
@@ -22,7 +21,7 @@ withClient((own) => {
 
 /** A client of `server` that waits for nothing long. */
 const victimOf = (t, { host, port }, options) =>
-  openClient(t, { host, port, commandDeadline: 2_000, ...options });
+  clientFor(t, { host, port, commandDeadline: 2_000, ...options });
 
 /** Another client of the process is answered, in order, while `work` is done, and memory stays where it was. */
 async function leavesOthersAlone(work) {

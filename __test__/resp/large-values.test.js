@@ -6,7 +6,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 
 const LIMIT = 128 * 1024;
 const LENGTHS = [65_535, 65_536, LIMIT - 1, LIMIT, LIMIT + 1, 200_000, 3_000_000, 20 * 2 ** 20];

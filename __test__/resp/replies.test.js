@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { coreOf } = require('../../lib/client/handle');
-const { withClient } = require('../support/one-server');
+const { withClient } = require('../support/fixtures');
 const { compareAll } = require('../support/side-by-side');
 
 describe('replies equal those of ioredis', () => {

@@ -7,7 +7,7 @@ const Ioredis6 = require('ioredis-6');
 const { Redis } = require('../..');
 const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 
 describe('protocol: 3', () => {
   let server;
@@ -20,7 +20,7 @@ describe('protocol: 3', () => {
     options = { host: server.host, port: server.port, protocol: 3 };
   });
   after(() => server.stop());
-  const open = (t, more) => openClient(t, { ...options, ...more }).client;
+  const open = (t, more) => clientFor(t, { ...options, ...more }).client;
 
   const SNIPPETS = {
     maps: (c) => c.config('GET', 'maxmemory'),

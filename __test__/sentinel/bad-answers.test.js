@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { encodeCommand } = require('../../scripts/servers/resp-parser');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 const { fakeServer, pourOut } = require('../support/fake-server');
 
 const NAME = 'mymaster';
@@ -92,7 +92,7 @@ describe('with one healthy Sentinel, another Sentinel that', { concurrency: 6 },
       const before = process.memoryUsage().rss;
       const [bad, good] = [await fakeServer(t, behaviour), await fakeServer(t, { onCommand: honest })];
       const sentinels = [bad, good].map(({ host, port }) => ({ host, port }));
-      const { client } = openClient(t, { sentinels, name: NAME, sentinelTimeout: 200, connectTimeout: 500 });
+      const { client } = clientFor(t, { sentinels, name: NAME, sentinelTimeout: 200, connectTimeout: 500 });
       // Long enough for the bad one to be asked twice, or to fill the memory if it could.
       for (let n = 1; n <= 30; n++) {
         assert.equal(await client.echo(`${n}`), `${n}`);

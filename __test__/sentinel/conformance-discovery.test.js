@@ -5,10 +5,10 @@
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
 const { Redis } = require('../..');
-const { clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { nextEvent } = require('../support/next-event');
+const { eventually, nextEvent } = require('../support/next-event');
 
 const NAME = 'mymaster';
 const UNREACHABLE = { code: 'ERR_REDIS_SENTINELS_UNREACHABLE' };
@@ -35,14 +35,14 @@ test('S1: Sentinels and a master name are what it takes, and both are required',
   for (const options of [{ sentinels: [], name: NAME }, { sentinels }, { sentinels, name: '' }]) {
     assert.throws(() => new Redis(options), { code: 'ERR_REDIS_CONFIGURATION' });
   }
-  const cluster = await clusterFor(t, { replicas: 0 });
+  const cluster = await sentinelsFor(t, { replicas: 0 });
   const { client } = clientFor(t, cluster);
   assert.equal(await client.set('key', 'value'), 'OK');
   assert.equal(client.health().node, nodeOf(cluster.master));
 });
 
 test('S2: a Sentinel that accepts and stays silent is given a few hundred milliseconds', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   const door = await silent(t, cluster.sentinels[0]);
   const start = performance.now();
   const { client } = clientFor(t, cluster, { sentinels: [door] });
@@ -57,7 +57,7 @@ test('S2: a Sentinel that accepts and stays silent is given a few hundred millis
 });
 
 test('S3: one Sentinel hangs, the next refuses: the third one is enough', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 2 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 2 });
   const [hung, well] = cluster.sentinels;
   hung.pause();
   const sentinels = [hung, await nobody(), well];
@@ -68,14 +68,14 @@ test('S3: one Sentinel hangs, the next refuses: the third one is enough', async 
 });
 
 test('S3: the only one that answers is the last of many', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   const gone = await Promise.all(Array.from({ length: 20 }, nobody));
   const { client } = clientFor(t, cluster, { sentinels: [...gone, cluster.sentinels[0]] });
   assert.equal(await client.set('key', 'value'), 'OK');
 });
 
 test('S4: when all Sentinels fail, the client emits an error and keeps retrying', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   const door = await silent(t, cluster.sentinels[0]);
   const options = { sentinels: [door, await nobody()], lazyConnect: true, commandDeadline: 1_000 };
   const { client } = clientFor(t, cluster, { ...options, connectTimeout: 2_000 });
@@ -90,7 +90,7 @@ test('S4: when all Sentinels fail, the client emits an error and keeps retrying'
 });
 
 test('S5: a slow Sentinel at the head of the list delays nothing, now or at a reconnection', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   const door = await silent(t, cluster.sentinels[0]);
   const sentinelTimeout = 20_000;
   const start = performance.now();
@@ -104,7 +104,7 @@ test('S5: a slow Sentinel at the head of the list delays nothing, now or at a re
 
 test('S6: get-master-addr-by-name is enough if the ACL allows nothing else', async (t) => {
   const least = 'asker on >asker -@all +auth +hello +ping +psubscribe &* +sentinel|get-master-addr-by-name';
-  const cluster = await clusterFor(t, { replicas: 1, sentinelUsers: [least] });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinelUsers: [least] });
   const credentials = { sentinelUsername: 'asker', sentinelPassword: 'asker' };
   const { client, errors } = clientFor(t, cluster, credentials);
   assert.equal(await client.set('key', 'value'), 'OK');
@@ -116,8 +116,8 @@ test('S6: get-master-addr-by-name is enough if the ACL allows nothing else', asy
 });
 
 test('S7: a Sentinel that does not know the name is passed over', async (t) => {
-  const other = await clusterFor(t, { name: 'other', replicas: 0, sentinels: 1 });
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const other = await sentinelsFor(t, { name: 'other', replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   // The one that knows it is farther away.
   const far = await startProxy({ target: cluster.sentinels[0] });
   t.after(() => far.stop());
@@ -131,17 +131,17 @@ test('S7: a Sentinel that does not know the name is passed over', async (t) => {
 });
 
 test('S15: no Sentinel answers: an error with a code of its own', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   cluster.sentinels[0].pause();
   const sentinels = [await nobody(), cluster.sentinels[0]];
-  const { client, errors } = openClient(t, { sentinels, name: NAME });
+  const { client, errors } = clientFor(t, { sentinels, name: NAME });
   const { message } = await eventually(client, 'error', coded(UNREACHABLE.code));
   for (const sentinel of sentinels) assert.ok(message.includes(nodeOf(sentinel)), message);
   assert.deepEqual(errors.filter(coded('ERR_REDIS_MASTER_UNKNOWN')), []);
 });
 
 test('S16: Sentinels answer and none knows the name: another error', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   const sentinels = [await nobody(), cluster.sentinels[0]];
   const { client, errors } = clientFor(t, cluster, { sentinels, name: 'nobody', commandDeadline: 800 });
   const { message } = await eventually(client, 'error', coded('ERR_REDIS_MASTER_UNKNOWN'));

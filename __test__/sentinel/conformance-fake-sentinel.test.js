@@ -5,10 +5,9 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
-const { clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
-const { startRedis } = require('../../scripts/servers/redis-server');
+const { clientFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { RespParser, encodeCommand } = require('../../scripts/servers/resp-parser');
-const { nextEvent } = require('../support/next-event');
+const { eventually, nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { startServer } = require('../support/scripted-server');
 
@@ -78,12 +77,6 @@ async function fakeSentinel(t, says) {
 }
 
 /** A Redis that goes away with its test. */
-async function redisFor(t, options) {
-  const redis = await startRedis(options);
-  t.after(() => redis.stop());
-  return redis;
-}
-
 /** A master and its replica, linked. */
 async function pairFor(t, options) {
   const master = await redisFor(t, options);
@@ -94,7 +87,7 @@ async function pairFor(t, options) {
 
 /** A client that knows `fake` and nobody else. */
 function clientOf(t, fake, options) {
-  return openClient(t, { sentinels: [fake], name: NAME, ...options });
+  return clientFor(t, { sentinels: [fake], name: NAME, ...options });
 }
 
 /** Such a client, once it is ready and hears what its Sentinel publishes. */
@@ -123,7 +116,7 @@ function nodesUsed(client) {
 }
 
 test('S8: a node that a stale Sentinel reports is used only if its role is master', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 2 });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 2 });
   const stale = await fakeSentinel(t, { master: cluster.replicas[0], epoch: 99 });
   for (const sentinel of cluster.sentinels) sentinel.pause();
   const { client } = clientFor(t, cluster, { sentinels: [stale, ...cluster.sentinels] });

@@ -4,16 +4,16 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
-const { clientFor, clusterFor, eventually } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
-const { nextEvent } = require('../support/next-event');
+const { eventually, nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
 const nodeOf = ({ host, port }) => `${host}:${port}`;
 const readyAt = (client, server) => eventually(client, 'node', (node) => node === nodeOf(server));
 
 test('S12: CLIENT KILL, with which Sentinel ends a reconfiguration, fails no command', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   const { client } = clientFor(t, cluster);
   await nextEvent(client, 'ready');
   let reconnected = false;
@@ -33,7 +33,7 @@ test('S12: CLIENT KILL, with which Sentinel ends a reconfiguration, fails no com
 });
 
 test('S14: all clients of a process move to the new master', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 2 });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 2 });
   const { client } = clientFor(t, cluster);
   const pool = [client, client.duplicate(), client.duplicate()];
   for (const member of pool.slice(1)) {
@@ -50,7 +50,7 @@ test('S14: all clients of a process move to the new master', async (t) => {
 });
 
 test('S17: a Sentinel that was only discovered is as good as one that was configured', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 3 });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 3 });
   const [known, ...discovered] = cluster.sentinels;
   const { client } = clientFor(t, cluster, { sentinels: [known] });
   await client.ping();
@@ -67,7 +67,7 @@ test('S17: a Sentinel that was only discovered is as good as one that was config
 });
 
 test('S17: a Sentinel that was configured by a name, and is listed by its address, counts once', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 3 });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 3 });
   const named = cluster.sentinels.map(({ port }) => ({ host: 'localhost', port }));
   const { client } = clientFor(t, cluster, { sentinels: named });
   await client.ping();
@@ -77,7 +77,7 @@ test('S17: a Sentinel that was configured by a name, and is listed by its addres
 });
 
 test('S23: a failover of another group on the same Sentinels is ignored', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 2, groups: ['other'] });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 2, groups: ['other'] });
   const { client } = clientFor(t, cluster);
   await client.ping();
   await pollUntil(async () => client.health().sentinels.every((sentinel) => sentinel.subscribed));
@@ -94,7 +94,7 @@ test('S23: a failover of another group on the same Sentinels is ignored', async 
 });
 
 test('S24: a write rejected with NOREPLICAS is retried, and fails with that error at the deadline', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 1 });
   const { client } = clientFor(t, cluster);
   const [replica] = cluster.replicas;
   await cluster.master.cli('CONFIG', 'SET', 'min-replicas-to-write', 1);

@@ -5,10 +5,10 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { test } = require('node:test');
-const { clientFor, clusterFor, eventually, openClient } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { nextEvent } = require('../support/next-event');
+const { eventually, nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { asSentinel, startServer } = require('../support/scripted-server');
 const { freePort } = require('../../scripts/servers/free-ports');
@@ -31,7 +31,7 @@ const LEAST_PRIVILEGE =
   '+sentinel|get-master-addr-by-name +sentinel|master +sentinel|myid +sentinel|replicas +sentinel|sentinels +sentinel|masters';
 
 test('S19: Sentinels may announce host names', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 2, announceHostnames: true });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 2, announceHostnames: true });
   const { client, errors } = clientFor(t, cluster);
   assert.equal(await client.set('key', 'value'), 'OK');
   assert.equal(client.health().node, `localhost:${cluster.master.port}`);
@@ -43,7 +43,7 @@ test('TLS to Sentinels and nodes is verified by the names that are announced, al
   if (!(await supportsTls((await findRedis()).server))) return t.skip('this server was built without TLS');
   const { ca, wrongCa, server } = await makeCertificates(temporaryFolder('sentinel-tls-'));
   const secure = { tls: { ca, ...server }, password: 'secret', announceHostnames: true };
-  const cluster = await clusterFor(t, { replicas: 1, downAfter: 1000, ...secure });
+  const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 1000, ...secure });
   const sentinels = cluster.sentinels.map(({ port }) => ({ host: 'localhost', port }));
   const trusting = (file) => {
     const trust = { ca: fs.readFileSync(file, 'utf8') };
@@ -61,7 +61,7 @@ test('TLS to Sentinels and nodes is verified by the names that are announced, al
 });
 
 test('S20: natMap translates announced addresses to reachable ones', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 2 });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 2 });
   const servers = [...cluster.nodes, ...cluster.sentinels];
   const doors = await Promise.all(servers.map((target) => startProxy({ target })));
   t.after(() => Promise.all(doors.map((door) => door.stop())));
@@ -88,7 +88,7 @@ test('if natMap gives an unreachable address, the error names the address that w
   const sentinel = await startServer(asSentinel({ master: ['127.0.0.2', 6379] }));
   t.after(() => sentinel.stop());
   const port = await freePort('127.0.0.1');
-  const { client } = openClient(t, {
+  const { client } = clientFor(t, {
     sentinels: [{ host: '127.0.0.1', port: sentinel.port }],
     name: 'mymaster',
     natMap: { '127.0.0.2:6379': { host: '127.0.0.1', port } }
@@ -100,7 +100,7 @@ test('if natMap gives an unreachable address, the error names the address that w
 test('S21: Sentinels have credentials of their own', async (t) => {
   const sentinelUsers = ['someone on >theirs +@all &*'];
   const options = { replicas: 0, sentinels: 1, password: 'data', sentinelPassword: 'sentinels' };
-  const cluster = await clusterFor(t, { ...options, sentinelUsers });
+  const cluster = await sentinelsFor(t, { ...options, sentinelUsers });
   const accepted = [{}, { sentinelUsername: 'someone', sentinelPassword: 'theirs' }];
   for (const credentials of accepted) {
     const { client, errors } = clientFor(t, cluster, credentials);
@@ -116,7 +116,7 @@ test('S21: Sentinels have credentials of their own', async (t) => {
 });
 
 test('unneeded passwords for data nodes and Sentinels only cause a warning', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 0, sentinels: 1 });
+  const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
   const credentials = { password: 'for nothing', sentinelPassword: 'for nothing' };
   const { client, errors } = clientFor(t, cluster, credentials);
   const warnings = [];
@@ -135,7 +135,7 @@ test('unneeded passwords for data nodes and Sentinels only cause a warning', asy
 });
 
 test('S22: if the ACL denies subscriptions, the client polls and warns', async (t) => {
-  const cluster = await clusterFor(t, { replicas: 1, sentinels: 2, sentinelUsers: [LEAST_PRIVILEGE] });
+  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 2, sentinelUsers: [LEAST_PRIVILEGE] });
   const credentials = { sentinelUsername: 'client', sentinelPassword: 'least' };
   const { client, errors } = clientFor(t, cluster, credentials);
   const warning = nextEvent(client, 'warning');

@@ -3,17 +3,17 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { test } = require('node:test');
-const { behindProxies, clientFor, clusterFor } = require('../chaos/test-kit');
+const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
 
 test('a Sentinel of an old deployment causes one warning and is ignored, even if it is first, nearest or the only one left', async (t) => {
   const [ours, old] = await Promise.all([
-    clusterFor(t),
-    clusterFor(t, { sentinels: 1, quorum: 1, replicas: 1 })
+    sentinelsFor(t),
+    sentinelsFor(t, { sentinels: 1, quorum: 1, replicas: 1 })
   ]);
   await old.failover();
   await (await old.waitForMasterChange(old.master.port)).cli('SET', 'k', 'old, with a higher epoch');
   await ours.master.cli('SET', 'k', 'ours');
-  const { natMap, setMode } = await behindProxies(t, ours.sentinels);
+  const { natMap, setMode } = await proxiesFor(t, ours.sentinels);
   await setMode('delay', 100);
   const sentinels = [...old.sentinels, ...ours.sentinels].map(({ host, port }) => ({ host, port }));
   const { client } = clientFor(t, ours, { sentinels, natMap });

@@ -8,7 +8,7 @@ const readline = require('node:readline');
 const { test } = require('node:test');
 const { on } = require('node:events');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { clusterFor } = require('../chaos/test-kit');
+const { sentinelsFor } = require('../support/fixtures');
 
 /** A hosts file of one's own takes a mount namespace, and that takes root on Linux. */
 const possible = () => spawnSync('unshare', ['--mount', 'true']).status === 0;
@@ -36,7 +36,7 @@ async function publishAt(host, sentinel) {
 
 test('a Sentinel that comes back under its name with another address is followed', async (t) => {
   if (!possible()) return t.skip('needs root and unshare, for a hosts file of its own');
-  const cluster = await clusterFor(t, { sentinels: 1, quorum: 1, replicas: 1 });
+  const cluster = await sentinelsFor(t, { sentinels: 1, quorum: 1, replicas: 1 });
   const hosts = path.join(temporaryFolder('dns-'), 'hosts');
   const resolveTo = (address) => fs.writeFileSync(hosts, `127.0.0.1 localhost\n${address} sentinel.test\n`);
   const [sentinel] = cluster.sentinels;

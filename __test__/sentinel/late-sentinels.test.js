@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { connectNow } = require('../../cli/shared/dial');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
-const { clientFor, clusterFor } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 
 const UNREACHABLE = { code: 'ERR_REDIS_SENTINELS_UNREACHABLE' };
@@ -14,7 +14,7 @@ describe('connect() with Sentinels', { timeout: 60_000 }, () => {
   let stop;
   before(async () => {
     const options = { replicas: 0, sentinels: 1, password: 'data', sentinelPassword: 'sentinels' };
-    cluster = await clusterFor({ after: (hook) => (stop = hook) }, options);
+    cluster = await sentinelsFor({ after: (hook) => (stop = hook) }, options);
   });
   after(() => stop());
 

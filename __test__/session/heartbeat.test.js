@@ -10,7 +10,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis: IoRedis } = require('ioredis');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientFor, clusterFor, openClient } = require('../chaos/test-kit');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 const MANY = 60;
@@ -110,11 +110,11 @@ for (const [name, { subscribes, ...options }] of Object.entries(OTHER_CLIENTS))
   it(`${name} does not keep an idle client from checking the role`, async (t) => {
     const server = await startRedis({ users: ['modest on >secret ~* +@all -@dangerous'] });
     const target = { host: server.host, port: server.port, heartbeatInterval: 50 };
-    const other = openClient(t, { ...target, ...options }).client;
+    const other = clientFor(t, { ...target, ...options }).client;
     await (subscribes ? other.subscribe('news') : other.ping());
     // A client leads only once it is idle, which no event marks.
     await sleep(300);
-    await openClient(t, target).client.ping();
+    await clientFor(t, target).client.ping();
     t.after(() => server.stop());
     const before = await callsOf(server, 'role');
     // A client that does not lead checks the role every 20 s.
@@ -137,7 +137,7 @@ it('without Sentinels, an idle client sends nothing, and checks the role with it
 });
 
 it('clients of the same Sentinels share the Sentinel connections, and all follow a failover', async (t) => {
-  const cluster = await clusterFor(t);
+  const cluster = await sentinelsFor(t);
   const clients = await connected(() => clientFor(t, cluster).client);
   const waiting = Array.from({ length: 50 }, (_, i) => clients[0].blpop(`list${i}`, 0));
   await pollUntil(async () => /blocked_clients:50/.test(await cluster.master.cli('INFO', 'clients')));

@@ -8,14 +8,14 @@ const { after, before, beforeEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
 /** Longer than the idle period after which a client checks the role of its server. */
 const IDLE_MS = 600;
 
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 let old;
 let next;
 let address;

@@ -7,10 +7,10 @@ const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientMaker } = require('../support/client-maker');
+const { clientGroup } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
-const { create, disconnectAll } = clientMaker();
+const { create, disconnectAll } = clientGroup();
 const INCREMENT = "return redis.call('INCR', KEYS[1])";
 let server;
 let address;

@@ -8,7 +8,7 @@ const net = require('node:net');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { openClient } = require('../chaos/test-kit');
+const { clientFor } = require('../support/fixtures');
 const { runChild } = require('../support/child');
 const { pollUntil } = require('../support/poll-until');
 const { startServer } = require('../support/scripted-server');
@@ -41,7 +41,7 @@ async function countingProxy(t, toServer) {
 
 /** @param {import('node:test').TestContext} t */
 function open(t, options) {
-  const { client, errors: problems } = openClient(t, { host: '127.0.0.1', port: server.port, ...options });
+  const { client, errors: problems } = clientFor(t, { host: '127.0.0.1', port: server.port, ...options });
   client.on('warning', (warning) => problems.push(warning));
   return { client, problems };
 }

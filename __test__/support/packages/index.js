@@ -2,7 +2,8 @@
 
 /**
  * Packages that accept a client. Each module is a function that receives `connect(options)`, which creates a
- * client. It returns `work(round)`, which makes the assertions, and optionally `init()` and `stop()`.
+ * client, and `keep(client)`, which has another client closed with these. It returns `work(round)`, which
+ * makes the assertions, and optionally `init()` and `stop()`.
  */
 const NAMES = [
   'mw-registrar',

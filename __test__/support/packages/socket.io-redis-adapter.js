@@ -18,9 +18,9 @@ function endings(client) {
 }
 
 /** Subscriptions to patterns and channels, with `messageBuffer`, on a duplicate. */
-module.exports = (connect) => {
+module.exports = (connect, keep) => {
   const publisher = connect();
-  const subscribers = [0, 1].map(() => connect.keep(publisher.duplicate()));
+  const subscribers = [0, 1].map(() => keep(publisher.duplicate().on('error', () => {})));
   const asked = subscribers.map(endings);
   const pair = servers((i) => createAdapter(publisher, subscribers[i]));
   return {
