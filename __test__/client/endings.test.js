@@ -118,7 +118,7 @@ describe('a client', () => {
     let isConnected;
     const retryStrategy = () => {
       // A client that counts as connected would wait for the reply to QUIT.
-      ({ isConnected } = coreOf(client));
+      ({ isConnected } = coreOf(client).lifecycle);
       return null;
     };
     const client = new Redis({ ...options, retryStrategy });

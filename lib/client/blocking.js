@@ -77,7 +77,7 @@ function blockingDeadline(core, handle, timeout, limits = core.options) {
   if (Number.isNaN(timeout) || timeout < 0) return handle.deadline;
   if (timeout === 0) return blockingTimeout > 0 ? blockingTimeout : MAX_DEADLINE_MS;
   // Without a connection, no server ends the command when its timeout expires.
-  if (blockingTimeout > 0 && core.status !== 'ready') return blockingTimeout;
+  if (blockingTimeout > 0 && core.lifecycle.status !== 'ready') return blockingTimeout;
   const grace = blockingTimeout > 0 ? blockingTimeoutGrace : handle.deadline;
   return Math.min(Math.ceil(timeout) + grace, MAX_DEADLINE_MS);
 }

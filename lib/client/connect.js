@@ -22,13 +22,15 @@ const awaitsSentinels = ({ code, message }) =>
 /**
  * Resolves when the client is ready, and rejects if its next connection attempt fails. While no Sentinel
  * reports a master, further attempts count until `connectTimeout` has passed.
- * @param {import('./core').Core} core
+ * @param {import('node:events').EventEmitter} client
+ * @param {Pick<import('./lifecycle').Lifecycle, 'status' | 'isConnected' | 'lastError'>} state
+ * @param {number | undefined} connectTimeout
  * @returns {Promise<void>}
  */
-function waitUntilReady(core) {
-  const { client, lastError: earlierError } = core;
-  const end = performance.now() + (core.options.connectTimeout || Infinity);
-  const currentError = () => (core.lastError !== earlierError && core.lastError) || closedError();
+function waitUntilReady(client, state, connectTimeout) {
+  const earlierError = state.lastError;
+  const end = performance.now() + (connectTimeout || Infinity);
+  const currentError = () => (state.lastError !== earlierError && state.lastError) || closedError();
   let hasStarted = false;
   /** @type {NodeJS.Timeout | undefined} */
   let timer;
@@ -36,14 +38,14 @@ function waitUntilReady(core) {
     const settle = () => {
       clearTimeout(timer);
       for (const event of EVENTS) client.off(event, onStatus);
-      if (core.status === 'ready') resolve();
+      if (state.status === 'ready') resolve();
       else reject(currentError());
     };
     // A connection that exists is about to be ready or lost.
-    const onTimeout = () => core.isConnected || settle();
+    const onTimeout = () => state.isConnected || settle();
     const onStatus = () => {
-      if (core.status === 'connecting') hasStarted = true;
-      else if (core.status !== 'reconnecting') settle();
+      if (state.status === 'connecting') hasStarted = true;
+      else if (state.status !== 'reconnecting') settle();
       // Before the attempt has started, `reconnecting` belongs to the previous one.
       else if (hasStarted) onFailure();
     };

@@ -24,7 +24,7 @@ async function selectDatabase(core, { deadline }, _, args, flags) {
   if (!Number.isNaN(chosen)) core.router.setDatabase(chosen);
   try {
     const reply = await replied;
-    if (chosen !== before) core.emit('select', chosen);
+    if (chosen !== before) core.events.emit('select', chosen);
     return reply;
   } catch (error) {
     // A later SELECT takes precedence.

@@ -73,7 +73,7 @@ class InlineTransaction {
  * @param {Pipeline} pipeline an empty `multi()`
  */
 function beginTransaction(core, pipeline) {
-  if (core.status === 'wait') core.open();
+  if (core.lifecycle.status === 'wait') core.lifecycle.open();
   const { deadline, sink } = core;
   if (sink.allowedCommands !== undefined) return sink.request('multi', ['multi'], 0, deadline);
   // If the server does not reply, `exec()` reports the error.

@@ -52,10 +52,10 @@ const MEMBERS = {
    * This client always batches commands. As in ioredis, they are counted only with `enableAutoPipelining`.
    */
   get autoPipelineQueueSize() {
-    return this.options.enableAutoPipelining ? coreOf(this).connection.batch.size : 0;
+    return this.options.enableAutoPipelining ? coreOf(this).router.main.batch.size : 0;
   },
   get manuallyClosing() {
-    return coreOf(this).isClosing;
+    return coreOf(this).lifecycle.isClosing;
   },
   getBuiltinCommands: () => [...BUILTIN_COMMANDS],
   /** Adds a method for a command to this client and its pipelines. */
@@ -87,7 +87,7 @@ const MEMBERS = {
     this.disconnect();
   },
   async [Symbol.asyncDispose]() {
-    if (!coreOf(this).isClosing) await this.quit();
+    if (!coreOf(this).lifecycle.isClosing) await this.quit();
   }
 };
 

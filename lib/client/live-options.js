@@ -43,7 +43,7 @@ function applyOptionChanges(core, onMiddlewareChange) {
     for (const name of Object.values(names))
       onAssignment(options, name, () => updateCredentials(core, names));
   for (const name of ['retryStrategy', 'sentinelRetryStrategy'])
-    onAssignment(options, name, () => core.connection.native.askRetry());
+    onAssignment(options, name, () => core.router.main.native.askRetry());
   onAssignment(options, 'reconnectOnError', onMiddlewareChange);
   if (options.sentinels || options.path) return;
   // The addon keeps its original address, so all earlier addresses are mapped to the new one.
@@ -55,7 +55,7 @@ function applyOptionChanges(core, onMiddlewareChange) {
     const host = readHost('host', options.host);
     const next = addressOf({ ...options, host, port: readRange('port', options.port, 1, 65_535) });
     use(next);
-    for (const { native } of core.connections) for (const one of used.values()) native.translate(one, next);
+    for (const { native } of core.router.all) for (const one of used.values()) native.translate(one, next);
   };
   for (const name of ['host', 'port']) onAssignment(options, name, move);
 }

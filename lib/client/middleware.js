@@ -58,7 +58,7 @@ function applyReconnectOnError(core, error) {
   if (!(error instanceof ReplyError)) return false;
   const decision = core.options.reconnectOnError?.(error);
   if (decision !== true && decision !== 1 && decision !== RECONNECT_AND_RESEND) return false;
-  core.reconnect();
+  core.lifecycle.reconnect();
   return decision === RECONNECT_AND_RESEND;
 }
 

@@ -1,25 +1,17 @@
 'use strict';
 
 const { constants } = require('node:buffer');
-const { IDEMPOTENT } = require('../commands/delivery');
 const { closedError } = require('../errors');
 
-/** @typedef {import('./core').Core} Core */
-
-/** @param {Core} core a client whose connection has just become ready */
-async function startMonitoring(core) {
-  const { connection } = core;
+/**
+ * @param {import('../connection/connection').Connection} connection one that is about to send MONITOR
+ * @param {import('./events').ClientEvents} events
+ */
+function emitMonitorLines(connection, events) {
   connection.pushes.onFrame = (/** @type {Buffer} */ line) => {
     const { time, args, source, database } = readMonitorLine(line);
-    core.emit('monitor', time, args, source, database);
+    events.emit('monitor', time, args, source, database);
   };
-  try {
-    await connection.request('monitor', ['monitor'], IDEMPOTENT, core.deadline);
-    core.setStatus('monitoring');
-    core.emit('monitoring');
-  } catch (error) {
-    core.emitError(error);
-  }
 }
 
 /**
@@ -99,4 +91,4 @@ function readMonitorLine(line) {
   return { time, args: end < 0 ? [] : readArguments(line, end + 2), source, database };
 }
 
-module.exports = { monitor, startMonitoring };
+module.exports = { emitMonitorLines, monitor };

@@ -56,7 +56,7 @@ function currentPassword(core, names, isPoll = false) {
       Object.assign(state, { last: password, lastCalledAt: calledAt, error: undefined });
     })
     .catch((error) => {
-      if (!isPoll || state.error !== error.message) core.emitError(error);
+      if (!isPoll || state.error !== error.message) core.events.emitError(error);
       state.error = error.message;
     })
     .then(() => {
@@ -90,7 +90,7 @@ function passwordForConnection(core, names) {
     const useLast = () => {
       resolve(state.last);
       const message = `option ${names.password}: the password function does not return, so its last result is used`;
-      if (!core.isClosing) core.emitError(new RedisError(message, 'ERR_REDIS_AUTH'));
+      if (!core.lifecycle.isClosing) core.events.emitError(new RedisError(message, 'ERR_REDIS_AUTH'));
     };
     const timer = setTimeout(useLast, Math.max(0, connectTimeoutOf(core) / 2 - silence)).unref();
     current.then(resolve).finally(() => clearTimeout(timer));
@@ -120,9 +120,9 @@ async function callPasswordFunction(options, names) {
 /**
  * @param {Core} core
  * @param {import('../types').NoticeOf<'login' | 'translate' | 'identity'>} request
- * @param {import('../connection/connection').Connection} [connection] the connection that has asked
+ * @param {import('../connection/connection').Connection} connection the connection that has asked
  */
-async function handleNativeRequest(core, request, connection = core.connection) {
+async function handleNativeRequest(core, request, connection) {
   const { native } = connection;
   if (request.kind === 'translate') return native.translate(request.node, mapAddress(core, request.node));
   if (request.kind === 'identity') return checkIdentity(core.options, request);
@@ -146,7 +146,7 @@ function mapAddress(core, announced) {
     const found = options.natMap(`${announced.host}:${announced.port}`);
     return found?.host ? { host: String(found.host), port: Number(found.port) } : announced;
   } catch (error) {
-    core.emitError(error);
+    core.events.emitError(error);
     return announced;
   }
 }
@@ -159,7 +159,7 @@ function mapAddress(core, announced) {
 function updateCredentials(core, names) {
   passwordStates.get(core)?.delete(names);
   const login = loginOf(core.options, names);
-  for (const { native } of core.connections) native.setLogin(names === SENTINEL, login);
+  for (const { native } of core.router.all) native.setLogin(names === SENTINEL, login);
 }
 
 module.exports = { handleNativeRequest, updateCredentials };

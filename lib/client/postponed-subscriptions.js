@@ -80,7 +80,7 @@ class PostponedSubscriptions {
     const core = this.#core;
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (!core.isConnected || core.isClosing) return;
+    if (!core.lifecycle.isConnected || core.lifecycle.isClosing) return;
     const calls = [...this.#postponed];
     this.#postponed.clear();
     await Promise.all(calls.map((call) => this.#send(call)));
@@ -94,7 +94,7 @@ class PostponedSubscriptions {
       if (channels.size > 0) await subscriber.run(kind, [kind, ...channels.values()], deadline);
     } catch (error) {
       if (isTemporary(error)) return this.#postpone(call);
-      this.#core.emitError(error);
+      this.#core.events.emitError(error);
     }
     this.#forget(call);
   }
@@ -103,7 +103,8 @@ class PostponedSubscriptions {
   #postpone(call) {
     this.#postponed.add(call);
     // A connection that was only slow is not followed by a new one.
-    if (this.#core.isConnected) this.#timer ??= setTimeout(() => this.resume(), RESUBSCRIBE_DELAY_MS).unref();
+    if (this.#core.lifecycle.isConnected)
+      this.#timer ??= setTimeout(() => this.resume(), RESUBSCRIBE_DELAY_MS).unref();
   }
 
   /** @param {Call} call one that will not be sent again */

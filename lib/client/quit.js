@@ -1,48 +1,28 @@
 'use strict';
 
+// Decides how long `quit()` waits.
+
 const { setTimeout } = require('../clock');
-const { ADMIN, WRITE, withRetry } = require('../commands/delivery');
 const { CLOSE_TIMEOUT_MS } = require('../connection/durations');
-
-/** @typedef {import('./core').Core} Core */
-
-/**
- * Sends QUIT after all pending commands, and closes the client.
- * @param {Core} core
- * @returns {Promise<'OK'>}
- */
-async function quitGracefully(core) {
-  const { connection, deadline, router } = core;
-  const auxReplies = router.auxiliaryReplies();
-  if (core.status === 'ready' || connection.hasPendingRequests || auxReplies.length > 0) {
-    const sendQuit = () => connection.request('quit', ['quit'], withRetry(WRITE | ADMIN, 'never'), deadline);
-    // QUIT waits for the auxiliary connections, because their commands may fall back to the main one.
-    const reply = auxReplies.length > 0 ? Promise.allSettled(auxReplies).then(sendQuit) : sendQuit();
-    core.beginClosing();
-    await waitWhileProgressing(core, reply);
-  }
-  // Bull calls `disconnect()` and `connect()` if `quit()` takes long. The new connection must stay open.
-  if (core.connection === connection) core.disconnect();
-  return 'OK';
-}
 
 /**
  * Waits until `reply` has settled, or until the application's commands have made no progress for
  * CLOSE_TIMEOUT_MS. The first connection attempt is always awaited.
- * @param {Core} core
  * @param {Promise<unknown>} reply
+ * @param {Pick<import('./lifecycle').Lifecycle, 'node' | 'lastError'>} state
+ * @param {Pick<import('./router').Router, 'all'>} connections
  */
-async function waitWhileProgressing(core, reply) {
+async function waitWhileProgressing(reply, state, connections) {
   const yes = () => true;
   const settled = reply.then(yes, yes);
   for (;;) {
-    const { node } = core;
-    const checks = core.connections.map(watchProgress);
+    const { node } = state;
+    const checks = connections.all.map(watchProgress);
     // The timer must not keep the process alive after the connection has ended.
     const timeout = new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref());
     if (await Promise.race([settled, timeout])) return;
-    const isFirstAttempt = core.node === '' && core.lastError === undefined;
-    if (!isFirstAttempt && core.node === node && !checks.some((hasProgressed) => hasProgressed())) return;
+    const isFirstAttempt = state.node === '' && state.lastError === undefined;
+    if (!isFirstAttempt && state.node === node && !checks.some((hasProgressed) => hasProgressed())) return;
   }
 }
 
@@ -63,4 +43,4 @@ function watchProgress(connection) {
   };
 }
 
-module.exports = { quitGracefully };
+module.exports = { waitWhileProgressing };

@@ -81,7 +81,7 @@ function schedulePoll(reference, delay, names, fetchPassword) {
   const poll = async () => {
     const core = reference.deref();
     if (!core) return;
-    const interval = core.status === 'end' ? 0 : intervalOf(core, names);
+    const interval = core.lifecycle.status === 'end' ? 0 : intervalOf(core, names);
     if (interval === 0) {
       polled.get(core)?.delete(names);
       return;
@@ -97,7 +97,7 @@ function schedulePoll(reference, delay, names, fetchPassword) {
 /** @param {Core} core @param {Names} names @param {string} password */
 function applyPassword(core, names, password) {
   if (names !== SENTINEL) newest.set(core, password);
-  for (const connection of core.connections) {
+  for (const connection of core.router.all) {
     if (names === SENTINEL) connection.native.setLogin(true, loginAs(core.options, names, password));
     else if (needsAuth(core, connection, password)) void authenticate(core, connection, password);
   }
@@ -121,7 +121,7 @@ async function authenticate(core, connection, password) {
   const args = username === undefined ? ['auth', password] : ['auth', username, password];
   const send = () =>
     connection.requestInternal('auth', args, IDEMPOTENT | KEYLESS | RENEWS_LOGIN, NO_DEADLINE_MS);
-  const mayBeSubscriber = connection === core.connection && core.router.usesResp2;
+  const mayBeSubscriber = connection === core.router.main && core.router.usesResp2;
   awaitingReply.add(connection);
   try {
     await (mayBeSubscriber ? outsideSubscriberMode(core, args, send) : send());
@@ -160,7 +160,7 @@ function handleRejection(core, connection, password, { code = '' }) {
   hasWarned.add(core);
   // Only the code is quoted, because the rest of the reply may contain the password.
   const reason = /^[A-Z]+$/.test(code) && !password.includes(code) ? ` (${code})` : '';
-  core.warn(
+  core.events.warn(
     'REDIS_REAUTH_FAILED',
     `the server rejected the new password${reason}; open connections keep their credentials, and AUTH is retried`
   );
@@ -189,7 +189,7 @@ function outsideSubscriberMode(core, auth, send) {
     request(kind, channels).catch((error) => {
       if (!(error instanceof ReplyError)) return;
       // One channel that the ACL denies fails the command for all.
-      if (channels.length === 1) core.emitError(error);
+      if (channels.length === 1) core.events.emitError(error);
       else for (const channel of channels) void resubscribe(kind, [channel]);
     });
   const subscriptions = Object.entries(core.subscriber.desired).filter(([, channels]) => channels.size > 0);
@@ -206,7 +206,7 @@ function outsideSubscriberMode(core, auth, send) {
   connection.batch.flush();
   const names = subscriptions.flatMap(([kind, channels]) => [kind, ...channels.values()]);
   if (sizeOf(auth) + 2 * sizeOf(names) > SEGMENT_BYTES) {
-    core.warn(
+    core.events.warn(
       'REDIS_MESSAGES_MISSED',
       'messages may have been missed: to send a new password, RESP2 had to renew the subscriptions, ' +
         'which did not fit into one packet; protocol: 3 avoids that'

@@ -3,7 +3,6 @@
 const { nextTick } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const { checkNode } = require('../connection/native/find-native');
-const { RedisError, closedError } = require('../errors');
 const { monitor } = require('./monitor');
 const { statsOf } = require('../metrics/stats');
 const { readOptions } = require('../options');
@@ -12,12 +11,10 @@ const { copyOptions } = require('../options/inherited');
 const { hideSecrets } = require('../options/secrets');
 const { addIoredisMembers } = require('./ioredis-members');
 const { addCommandMethods } = require('./command-methods');
-const { waitUntilReady } = require('./connect');
 const { Core } = require('./core');
 const { ClientHandle, coreOf, setState } = require('./handle');
 const { nodeify, takeCallback, transformArguments } = require('./callbacks');
 const { Pipeline } = require('./pipeline');
-const { quitGracefully } = require('./quit');
 const { send } = require('./routes');
 const { addScanStreams } = require('./scan-streams');
 const { defineScript } = require('./scripts');
@@ -40,7 +37,7 @@ class Redis extends ClientHandle {
     this.options.scripts = {};
     for (const name of Object.keys(scripts)) this.defineCommand(name, scripts[name]);
     if (this.options.lazyConnect) nextTick(() => this.emit('wait'));
-    else core.open();
+    else core.lifecycle.open();
   }
 
   /**
@@ -50,17 +47,7 @@ class Redis extends ClientHandle {
    */
   connect(callback) {
     const core = coreOf(this);
-    if (!['wait', 'reconnecting', 'end'].includes(core.status)) {
-      const error = new RedisError('Redis is already connecting/connected', 'ERR_REDIS_CONNECTING');
-      return nodeify(core.reportUnhandled(Promise.reject(error)), callback);
-    }
-    const isClosed = core.isClosing;
-    if (isClosed) core.reset();
-    const attempt = waitUntilReady(core);
-    if (core.status === 'reconnecting' && !isClosed) core.retryNow();
-    else core.open();
-    core.connection.keepAliveUntil(attempt);
-    return nodeify(core.reportUnhandled(attempt), callback);
+    return nodeify(core.reportUnhandled(core.lifecycle.connect()), callback);
   }
 
   /**
@@ -155,9 +142,10 @@ class Redis extends ClientHandle {
 
   /** Returns the state of the client, for health probes. */
   health() {
-    const { connection, lastFailover } = coreOf(this);
-    connection.native.checkHealth();
-    return { ...connection.native.health(), lastFailover: lastFailover ?? null };
+    const { lifecycle, router } = coreOf(this);
+    const { native } = router.main;
+    native.checkHealth();
+    return { ...native.health(), lastFailover: lifecycle.lastFailover ?? null };
   }
 
   /** Returns the counters since the client was created. */
@@ -171,21 +159,16 @@ class Redis extends ClientHandle {
    */
   quit(callback) {
     const core = coreOf(this);
-    const isClosed = core.isQuitting || core.status === 'end';
-    core.beginQuit();
-    const result = isClosed
-      ? core.connection.ended.then(() => Promise.reject(closedError()))
-      : quitGracefully(core);
-    return nodeify(core.reportUnhandled(result), callback);
+    return nodeify(core.reportUnhandled(core.lifecycle.quit()), callback);
   }
 
   /** @param {boolean} [reconnect] true to reconnect instead of closing */
   disconnect(reconnect = false) {
-    const core = coreOf(this);
-    if (!reconnect) core.disconnect();
+    const { lifecycle } = coreOf(this);
+    if (!reconnect) lifecycle.disconnect();
     // As in ioredis, this also connects a client for the first time.
-    else if (core.status === 'wait') core.open();
-    else if (!core.isClosing) core.reconnect();
+    else if (lifecycle.status === 'wait') lifecycle.open();
+    else if (!lifecycle.isClosing) lifecycle.reconnect();
   }
 
   /** An alias of `disconnect()`, as in node_redis. */

@@ -217,7 +217,7 @@ function dispatch(handle, name, args, asBytes, given) {
  * @type {Handler}
  */
 function runHandler(core, handle, name, args, flags) {
-  if (core.status === 'wait') core.open();
+  if (core.lifecycle.status === 'wait') core.lifecycle.open();
   const run = core.sink.allowedCommands?.has(name) === false ? sendToSink : ROUTES[name];
   const reply = run(core, handle, name, args, flags);
   if (ROUTES[name] !== subscription) return reply;

@@ -62,7 +62,7 @@ function rejectingSink(core, reason, when = Promise.resolve()) {
  */
 function lazyConnectSink(core) {
   const opened = () => {
-    core.open();
+    core.lifecycle.open();
     return core.sink;
   };
   return {
@@ -82,7 +82,7 @@ function subscriberSink(core) {
     allowedCommands: SUBSCRIPTIONS,
     request(name, args, flags, timeout) {
       if (name !== 'ping') return rejecting.request(name, args, flags, timeout);
-      const reply = core.connection.request(name, args, flags | IDEMPOTENT, timeout);
+      const reply = core.router.main.request(name, args, flags | IDEMPOTENT, timeout);
       // In RESP2, a subscriber receives an array of `pong` and the argument.
       const pong = reply
         .then((value) => (Array.isArray(value) ? value[1] : value))

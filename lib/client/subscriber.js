@@ -116,7 +116,7 @@ class Subscriber {
       this.onCountChange();
       return count;
     };
-    const { connection } = core;
+    const connection = core.router.main;
     const reply = connection.request(name, [name, ...channels], flags, deadline, channels.length, read);
     // The command is sent at once, because messages that are published before the end of the tick would be
     // missed.
@@ -174,7 +174,7 @@ class Subscriber {
           return;
         }
         failed++;
-        core.emitError(error);
+        core.events.emitError(error);
       }
     };
     const kinds = KINDS.filter((kind) => this.desired[kind].size > 0);
@@ -182,7 +182,7 @@ class Subscriber {
     if (this.loss !== loss) return;
     this.loss = undefined;
     if (!loss) return;
-    core.warn(
+    core.events.warn(
       'REDIS_MESSAGES_MISSED',
       `messages may have been missed: the connection was lost (${loss.reason}) ` +
         `for ${Math.round(performance.now() - loss.at)} ms; ` +
@@ -201,8 +201,8 @@ class Subscriber {
     const rest = frame.slice(1);
     // As in ioredis, the pattern is a string in both events.
     const raw = event === 'pmessage' ? [String(rest[0]), ...rest.slice(1)] : rest;
-    if (core.client.listenerCount(event) > 0) core.emit(event, ...rest.map(toMessageText));
-    if (core.client.listenerCount(`${event}Buffer`) > 0) core.emit(`${event}Buffer`, ...raw);
+    if (core.events.hasListeners(event)) core.events.emit(event, ...rest.map(toMessageText));
+    if (core.events.hasListeners(`${event}Buffer`)) core.events.emit(`${event}Buffer`, ...raw);
     return true;
   }
 }

@@ -37,11 +37,11 @@ const ignore = () => undefined;
 const lower = (arg) => String(arg).toLowerCase();
 
 /** @param {Core} core @returns {string | undefined} the CLIENT ID of the main connection */
-const clientIdOf = ({ connection }) => connection.native.identity()?.[1];
+const clientIdOf = ({ router }) => router.main.native.identity()?.[1];
 
 /** @param {...Core} clients @returns {boolean} false if that is unknown */
 function useDifferentServers(...clients) {
-  const [one, other] = clients.map(({ connection }) => connection.native.identity()?.[0]);
+  const [one, other] = clients.map(({ router }) => router.main.native.identity()?.[0]);
   return Boolean(one && other && one !== other);
 }
 
@@ -141,9 +141,9 @@ class Tracking {
   /** Turns tracking on again, unless the client or its listener has yet to reconnect, or a change is pending. */
   async restore() {
     const [core, listener, interruptions] = [this.#core, this.#listener, this.#interruptions];
-    if (this.#untracked === undefined || interrupted.has(core) || core.isClosing) return;
+    if (this.#untracked === undefined || interrupted.has(core) || core.lifecycle.isClosing) return;
     if (this.#commands.pending.size > 0) return;
-    if (listener !== undefined && !listener.isClosing) {
+    if (listener !== undefined && !listener.lifecycle.isClosing) {
       const willFollow = core.options.role === 'master' && useDifferentServers(core, listener);
       if (interrupted.has(listener) || willFollow) return;
     }
@@ -153,7 +153,7 @@ class Tracking {
     this.#request(TURN_OFF);
     const error = (await Promise.all(commands.map((args) => this.#request(args)))).find(Boolean);
     if (interruptions !== this.#interruptions) return;
-    if (error) core.emitError(error);
+    if (error) core.events.emitError(error);
     this.#invalidateUntracked();
     this.#untracked = undefined;
   }
@@ -169,7 +169,7 @@ class Tracking {
     );
     // The application first receives the values and stores them.
     setImmediate(() => {
-      for (const key of keys) listener.connection.pushes.onFrame([...start, [key]]);
+      for (const key of keys) listener.router.main.pushes.onFrame([...start, [key]]);
     });
   }
 
@@ -212,7 +212,7 @@ class Tracking {
 
   /** @param {Argument[][]} commands */
   #onReply(commands) {
-    if (this.#untracked === undefined || this.#listener?.isClosing !== false) return;
+    if (this.#untracked === undefined || this.#listener?.lifecycle.isClosing !== false) return;
     for (const args of commands)
       for (const at of keyPositions(lower(args[0]), args)) this.#untracked.set(bytesOf(args[at]), args[at]);
   }
@@ -242,12 +242,12 @@ const servesCache = (core) =>
 function interruptTracking(core) {
   interrupted.add(core);
   for (const tracking of trackingsOf(core)) tracking.interrupt();
-  if (core.isClosing && core.tracking) active.delete(core.tracking);
+  if (core.lifecycle.isClosing && core.tracking) active.delete(core.tracking);
 }
 
 /** @param {Core} core a client whose new connection has its subscriptions */
 function restoreTracking(core) {
-  if (!core.isConnected) return;
+  if (!core.lifecycle.isConnected) return;
   interrupted.delete(core);
   if (core.tracking) active.add(core.tracking);
   for (const tracking of trackingsOf(core)) tracking.restore();

@@ -32,7 +32,7 @@ async function waitForReplicas(core, handle, name, args, flags) {
   const timeout = Number(String(args[args.length - 1]));
   // `blockingTimeout` does not apply, because WAIT has no null reply that could stand for a timeout.
   const deadline = blockingDeadline(core, handle, timeout, {});
-  const { node } = core;
+  const { node } = core.lifecycle;
   /** @type {number | undefined} */
   let start;
   // If a marker fails, WAIT is sent again with the rest of its timeout.
@@ -65,7 +65,7 @@ async function waitForReplicas(core, handle, name, args, flags) {
   }
   const reply = replies[replies.length - 1];
   if (reply instanceof ReplyError) throw withCommandName(reply, name);
-  if (reply !== undefined && (node === '' || core.node === node)) return reply;
+  if (reply !== undefined && (node === '' || core.lifecycle.node === node)) return reply;
   const message = `${name.toUpperCase()} cannot confirm replication: ${node} received the writes and is no longer the master`;
   throw new CommandError(message, 'ERR_REDIS_NOT_REPLICATED', 'maybe', name);
 }

@@ -283,7 +283,7 @@ class Watches {
     // Otherwise this caller's next attempt could not be distinguished from theirs.
     const invalidations = Promise.all(used.map((entry) => entry.invalidated));
     const othersHaveSent = flags & USER_TIMEOUT ? waitUntil(end, invalidations) : invalidations;
-    this.core.connection.keepAliveUntil(othersHaveSent);
+    this.core.router.main.keepAliveUntil(othersHaveSent);
     await othersHaveSent;
     return [null];
   }

@@ -91,7 +91,7 @@ class ClientMetrics {
     this.latency = undefined;
     const { slowCommand } = core.options;
     /** @type {import('./slow-commands').SlowCommands | undefined} */
-    this.slow = slowCommand > 0 ? new SlowCommands(core, slowCommand) : undefined;
+    this.slow = slowCommand > 0 ? new SlowCommands(core.events, slowCommand) : undefined;
     /** The trace attributes that describe the server. */
     this.target = targetOf(core.options);
   }

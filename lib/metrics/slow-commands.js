@@ -25,11 +25,11 @@ function keyPrefixOf(name, args) {
 /** Counts and reports the commands that took longer than the option `slowCommand`. */
 class SlowCommands {
   /**
-   * @param {import('../client/core').Core} core
+   * @param {Pick<import('../client/events').ClientEvents, 'warn'>} events
    * @param {number} limit in milliseconds
    */
-  constructor(core, limit) {
-    this.core = core;
+  constructor(events, limit) {
+    this.events = events;
     this.limit = limit;
     /** @type {Map<string, Slow>} */
     this.found = new Map();
@@ -76,7 +76,7 @@ class SlowCommands {
     const more =
       longest.length > MAX_NAMES_PER_WARNING ? [`${longest.length - MAX_NAMES_PER_WARNING} more`] : [];
     const message = `${[...listed, ...more].join(', ')}; stats().slow lists all commands slower than ${this.limit} ms`;
-    this.core.warn('REDIS_SLOW_COMMAND', message);
+    this.events.warn('REDIS_SLOW_COMMAND', message);
   }
 }
 
