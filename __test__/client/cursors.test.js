@@ -82,10 +82,7 @@ describe('while the connection is replaced', () => {
   /** Creates a stub client whose server processes each have their own cursors. */
   function scanner() {
     const state = { process: 'one', sent: [] };
-    const cursors = new Cursors({
-      metrics: { sendInternal: (send) => send() },
-      sink: { request: async () => `run_id:${state.process}\r\n` }
-    });
+    const cursors = new Cursors(async () => `run_id:${state.process}\r\n`);
     const scan = (cursor, reply, next) =>
       cursors.page('scan', ['scan', cursor], async (args) => {
         state.sent.push(`${state.process} ${args[1]}`);

@@ -103,4 +103,11 @@ describe('metricsText() with an earlier version of the package in the process', 
     const { readPauses, readPausedMs } = new Redis({ lazyConnect: true })[HANDLE].core.metrics.closedPauses;
     assert.deepEqual([readPauses, readPausedMs], [0, 0]);
   });
+
+  it("finds the status and the connections that earlier versions read in this version's client", () => {
+    const { connection, connections, hasGivenUp, status } = new Redis({ lazyConnect: true })[HANDLE].core;
+    assert.deepEqual([status, hasGivenUp, connections.length], ['wait', false, 1]);
+    assert.equal(connections[0], connection);
+    assert.equal(typeof connection.refreshObservers, 'function');
+  });
 });

@@ -11,7 +11,8 @@ const { ClientEvents } = require('./events');
 const { Lifecycle } = require('./lifecycle');
 const { applyOptionChanges } = require('./live-options');
 const { withMiddleware } = require('./middleware');
-const { handleNativeRequest } = require('./native-callbacks');
+const { NativeCallbacks } = require('./native-callbacks');
+const { PostponedSubscriptions } = require('./postponed-subscriptions');
 const { Router } = require('./router');
 const { Scripts } = require('./scripts');
 const { lazyConnectSink, rejectingSink, subscriberSink } = require('./sinks');
@@ -33,10 +34,16 @@ class Core {
   /** @type {CommandSink} */
   #sink;
   #watches;
+  #nativeCallbacks;
   /** @type {InlineTransaction | undefined} */
   #transaction;
   /** @type {Tracking | undefined} */
   #tracking;
+  /** Receives the errors of rejected promises that the application does not handle. */
+  #onUnhandled = (/** @type {any} */ error) => {
+    this.postponedSubscriptions.onUnhandled(error);
+    this.events.emitError(error);
+  };
 
   /**
    * @param {import('./redis').Redis} client
@@ -59,34 +66,46 @@ class Core {
      * @readonly
      */
     this.hasLegacyShapes = needsLegacyShapes(options);
-    /**
-     * Receives the errors of rejected promises that the application does not handle.
-     * @readonly
-     */
-    this.onUnhandled = (/** @type {any} */ error) => {
-      this.subscriber.postponed.onUnhandled(error);
-      this.events.emitError(error);
-    };
+    const { deadline, events } = this;
     /** @readonly */
-    this.metrics = new ClientMetrics(this);
+    this.metrics = new ClientMetrics({
+      options,
+      events,
+      database: () => this.router.database,
+      product: () => this.router.main.native.identity()?.[2]
+    });
     /**
      * Identifies the client in metrics.
      * @readonly
      */
     this.number = register(client);
     /** @readonly */
-    this.subscriber = new Subscriber(this, () => this.#updateSink());
-    /** @readonly */
-    this.cursors = new Cursors(this);
-    /** @readonly */
-    this.scripts = new Scripts();
-    /** @readonly */
     this.router = this.#createRouter();
     /** @readonly */
     this.lifecycle = this.#createLifecycle();
-    this.#watches = new Watches(this);
+    const { lifecycle, metrics, router } = this;
+    /** @readonly */
+    this.subscriber = new Subscriber({ options, deadline, events, router }, () => this.#updateSink());
+    const { subscriber } = this;
+    /** @readonly */
+    this.postponedSubscriptions = new PostponedSubscriptions(
+      (kind, args) => subscriber.run(kind, args, deadline),
+      lifecycle,
+      events
+    );
+    /** @readonly */
+    this.cursors = new Cursors((name, args, flags) =>
+      metrics.sendInternal(() => this.#sink.request(name, args, flags, deadline))
+    );
+    /** @readonly */
+    this.scripts = new Scripts();
+    this.#nativeCallbacks = new NativeCallbacks({ options, deadline, events, lifecycle, router, subscriber });
+    this.#watches = this.#createWatches();
     this.#sink = this.#chooseSink();
-    applyOptionChanges(this, () => this.#updateSink());
+    applyOptionChanges(options, router, {
+      onCredentialsChange: (names) => this.#nativeCallbacks.updateCredentials(names),
+      onMiddlewareChange: () => this.#updateSink()
+    });
   }
 
   /** The destination of commands. */
@@ -127,7 +146,7 @@ class Core {
    * @returns {Promise<T>} a promise whose error is emitted if the application does not handle it
    */
   reportUnhandled(promise) {
-    return reportUnhandled(promise, this.onUnhandled);
+    return reportUnhandled(promise, this.#onUnhandled);
   }
 
   // The metrics functions of other versions of the package read the next four properties.
@@ -166,6 +185,15 @@ class Core {
     return withMiddleware(this, this.#transaction ?? this.#tracking?.wrap(sink) ?? sink);
   }
 
+  /** @returns {Watches} */
+  #createWatches() {
+    return new Watches({
+      sink: () => this.#sink,
+      deadline: this.deadline,
+      keepAliveUntil: (promise) => this.router.main.keepAliveUntil(promise)
+    });
+  }
+
   /** @returns {Router} */
   #createRouter() {
     return new Router({
@@ -180,8 +208,8 @@ class Core {
       hasConnectionState: () =>
         this.#watches.isActive || this.#tracking !== undefined || this.subscriber.size > 0,
       onWatchesLost: () => this.#watches.lose(),
-      onUnhandled: this.onUnhandled,
-      onNativeRequest: (request, connection) => handleNativeRequest(this, request, connection),
+      onUnhandled: this.#onUnhandled,
+      onNativeRequest: (request, connection) => this.#nativeCallbacks.handle(request, connection),
       onNotice: (notice) => this.lifecycle.onNotice(notice),
       onPush: (frame) => {
         if (!this.subscriber.deliver(frame)) this.events.emit('push', ...toText(frame));
@@ -192,32 +220,32 @@ class Core {
 
   /** @returns {Lifecycle} */
   #createLifecycle() {
-    const { client, cursors, deadline, events, metrics, options, router, subscriber } = this;
+    const { client, deadline, events, metrics, options, router } = this;
     return new Lifecycle(
       { client, deadline, events, metrics, options, router },
       {
         onChange: () => this.#updateSink(),
         onConnected: (isReconnect) => {
-          if (isReconnect) cursors.reconnected();
+          if (isReconnect) this.cursors.reconnected();
           // The server drops the invalidations for a client that has not subscribed yet.
-          subscriber.connected().then(() => restoreTracking(this));
+          this.subscriber.connected().then(() => restoreTracking(this));
         },
-        afterConnectEvent: () => subscriber.postponed.resume(),
+        afterConnectEvent: () => this.postponedSubscriptions.resume(),
         onLost: (reason) => {
           interruptTracking(this);
-          subscriber.lost(reason);
+          this.subscriber.lost(reason);
         },
         onReconnectRequested: () => {
           if (!options.enableOfflineQueue) this.#sink = rejectingSink(this, 'offline');
         },
         onEnded: () => interruptTracking(this),
         onReset: () => {
-          this.#watches = new Watches(this);
-          subscriber.closedByApplication();
+          this.#watches = this.#createWatches();
+          this.subscriber.closedByApplication();
           this.#transaction = undefined;
           interruptTracking(this);
         },
-        onNativeRequest: (request) => handleNativeRequest(this, request, router.main),
+        onNativeRequest: (request) => this.#nativeCallbacks.handle(request, router.main),
         servesCache: () => servesCache(this)
       }
     );

@@ -17,37 +17,42 @@ const MAX_CURSORS = 10_000;
  * at 0. Callers are not notified, because a scan is allowed to return an element twice.
  */
 class Cursors {
-  /** @param {import('./core').Core} core */
-  constructor(core) {
-    this.core = core;
-    /**
-     * The server process of the current connection. It is set by the first scan.
-     * @type {Promise<ServerProcess> | undefined}
-     */
-    this.process = undefined;
-    /**
-     * The server process of the previous connection.
-     * @type {Promise<ServerProcess> | undefined}
-     */
-    this.previousProcess = undefined;
-    this.reconnectCount = 0;
-    /**
-     * The cursors that the current server process has returned.
-     * @type {Set<string>}
-     */
-    this.own = new Set();
-    /**
-     * The cursors that earlier server processes have returned.
-     * @type {Set<string>}
-     */
-    this.stale = new Set();
+  #requestInternal;
+  /**
+   * The server process of the current connection. It is set by the first scan.
+   * @type {Promise<ServerProcess> | undefined}
+   */
+  #process;
+  /**
+   * The server process of the previous connection.
+   * @type {Promise<ServerProcess> | undefined}
+   */
+  #previousProcess;
+  #reconnectCount = 0;
+  /**
+   * The cursors that the current server process has returned.
+   * @type {Set<string>}
+   */
+  #own = new Set();
+  /**
+   * The cursors that earlier server processes have returned.
+   * @type {Set<string>}
+   */
+  #stale = new Set();
+
+  /**
+   * @param {(name: string, args: Arguments, flags: number) => Promise<any>} requestInternal sends a command of
+   *   the client itself
+   */
+  constructor(requestInternal) {
+    this.#requestInternal = requestInternal;
   }
 
   /** Makes the next scan check whether the new connection leads to the same server process. */
   reconnected() {
-    this.reconnectCount++;
-    this.previousProcess = this.process ?? this.previousProcess;
-    this.process = undefined;
+    this.#reconnectCount++;
+    this.#previousProcess = this.#process ?? this.#previousProcess;
+    this.#process = undefined;
   }
 
   /**
@@ -63,16 +68,16 @@ class Cursors {
     /** @type {any[][]} */
     let pages = [];
     for (;;) {
-      const isKnown = this.process !== undefined;
-      const processAtSend = this.identify();
+      const isKnown = this.#process !== undefined;
+      const processAtSend = this.#identify();
       // Only a cursor that may be stale waits for INFO. Other scans are sent at once, so that later commands
       // cannot overtake them.
-      if (!isKnown && cursor !== '0' && this.own.size > 0) await processAtSend;
-      if (pages.length === 0 && this.stale.has(`${scanId} ${cursor}`)) cursor = '0';
+      if (!isKnown && cursor !== '0' && this.#own.size > 0) await processAtSend;
+      if (pages.length === 0 && this.#stale.has(`${scanId} ${cursor}`)) cursor = '0';
       const reply = await send(args.with(at, cursor));
       const isWholeScan = cursor === '0' && String(reply[0]) === '0';
       // The connection was replaced in the meantime, so it is unknown which process has replied.
-      if (!isWholeScan && (await processAtSend) !== (await this.identify())) {
+      if (!isWholeScan && (await processAtSend) !== (await this.#identify())) {
         cursor = '0';
         pages = [];
         continue;
@@ -81,35 +86,34 @@ class Cursors {
       pages.push(reply[1]);
       // An older scan may still hold the same cursor from an earlier process, so this cursor must not be
       // returned.
-      if (this.stale.has(`${scanId} ${cursor}`)) continue;
-      if (cursor !== '0') remember(this.own, `${scanId} ${cursor}`);
+      if (this.#stale.has(`${scanId} ${cursor}`)) continue;
+      if (cursor !== '0') remember(this.#own, `${scanId} ${cursor}`);
       return [reply[0], pages.length > 1 ? pages.flat() : reply[1]];
     }
   }
 
   /** Identifies the server process, with one INFO for each connection. */
-  identify() {
-    this.process ??= this.compare(this.previousProcess);
-    return this.process;
+  #identify() {
+    this.#process ??= this.#compare(this.#previousProcess);
+    return this.#process;
   }
 
   /**
    * @param {Promise<ServerProcess> | undefined} previousProcess
    * @returns {Promise<ServerProcess>} the previous object if the process is the same
    */
-  async compare(previousProcess) {
-    const { reconnectCount } = this;
-    const { deadline, metrics, sink } = this.core;
-    const info = await metrics
-      .sendInternal(() => sink.request('info', ['info', 'server'], IDEMPOTENT | KEYLESS, deadline))
-      // If the ACL denies INFO, each connection may lead to another process.
-      .catch(() => '');
-    const isSameConnection = reconnectCount === this.reconnectCount;
+  async #compare(previousProcess) {
+    const reconnectCount = this.#reconnectCount;
+    // If the ACL denies INFO, each connection may lead to another process.
+    const info = await this.#requestInternal('info', ['info', 'server'], IDEMPOTENT | KEYLESS).catch(
+      () => ''
+    );
+    const isSameConnection = reconnectCount === this.#reconnectCount;
     const runId = isSameConnection ? (/^run_id:(\w+)/m.exec(info)?.[1] ?? '') : '';
     const known = await previousProcess;
     if (known !== undefined && runId !== '' && known.runId === runId) return known;
-    for (const cursor of this.own) remember(this.stale, cursor);
-    this.own.clear();
+    for (const cursor of this.#own) remember(this.#stale, cursor);
+    this.#own.clear();
     return { runId };
   }
 }

@@ -26,16 +26,19 @@ const ERROR_REPLIES = {
  */
 class InlineTransaction {
   allowedCommands = NOT_QUEUED;
+  #client;
+  #pipeline;
+  #started;
 
   /**
-   * @param {Core} core
+   * @param {{router: {sink: CommandSink}} & Pick<Core, 'reportUnhandled'>} client
    * @param {Pipeline} pipeline an empty `multi()`
    * @param {Promise<unknown>} started resolves when the server would have replied to MULTI
    */
-  constructor(core, pipeline, started) {
-    this.core = core;
-    this.pipeline = pipeline;
-    this.started = started;
+  constructor(client, pipeline, started) {
+    this.#client = client;
+    this.#pipeline = pipeline;
+    this.#started = started;
   }
 
   /**
@@ -46,15 +49,21 @@ class InlineTransaction {
    * @returns {Promise<any>}
    */
   add(name, args, asBytes, script) {
-    this.pipeline._enqueue({ name, args, asBytes, callback: undefined, script });
-    return this.started.then(() => (asBytes ? Buffer.from('QUEUED') : 'QUEUED'));
+    this.#pipeline._enqueue({ name, args, asBytes, callback: undefined, script });
+    return this.#started.then(() => (asBytes ? Buffer.from('QUEUED') : 'QUEUED'));
+  }
+
+  /** @param {boolean} asBytes true to return all replies as Buffers */
+  exec(asBytes) {
+    if (asBytes) for (const queued of this.#pipeline._queue.slice(1)) queued.asBytes = true;
+    return this.#pipeline.exec();
   }
 
   /** @type {CommandSink['request']} */
   request(name, args, flags) {
     if (!Object.hasOwn(ERROR_REPLIES, name)) return this.add(name, args, (flags & BYTES) !== 0);
-    const rejected = this.started.then(() => Promise.reject(new ReplyError(ERROR_REPLIES[name], name)));
-    return this.core.reportUnhandled(rejected);
+    const rejected = this.#started.then(() => Promise.reject(new ReplyError(ERROR_REPLIES[name], name)));
+    return this.#client.reportUnhandled(rejected);
   }
 
   /**
@@ -62,7 +71,7 @@ class InlineTransaction {
    * @type {CommandSink['requestGroup']}
    */
   requestGroup(group) {
-    return this.core.router.sink.requestGroup(group);
+    return this.#client.router.sink.requestGroup(group);
   }
 }
 

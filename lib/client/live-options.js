@@ -5,9 +5,6 @@
 const { readHost, readRange } = require('../options/values');
 const { NODE, SENTINEL } = require('../connection/native/login');
 const { addressOf } = require('../connection/native/native-tls');
-const { updateCredentials } = require('./native-callbacks');
-
-/** @typedef {import('./core').Core} Core */
 
 /**
  * @param {any} options
@@ -34,16 +31,17 @@ function onAssignment(options, name, changed) {
 }
 
 /**
- * @param {Core} core
- * @param {() => void} onMiddlewareChange
+ * @param {import('../types').Options} options
+ * @param {Pick<import('./router').Router, 'main' | 'all'>} router
+ * @param {object} listener
+ * @param {(names: import('../connection/native/login').Names) => void} listener.onCredentialsChange
+ * @param {() => void} listener.onMiddlewareChange
  */
-function applyOptionChanges(core, onMiddlewareChange) {
-  const { options } = core;
+function applyOptionChanges(options, router, { onCredentialsChange, onMiddlewareChange }) {
   for (const names of [NODE, SENTINEL])
-    for (const name of Object.values(names))
-      onAssignment(options, name, () => updateCredentials(core, names));
+    for (const name of Object.values(names)) onAssignment(options, name, () => onCredentialsChange(names));
   for (const name of ['retryStrategy', 'sentinelRetryStrategy'])
-    onAssignment(options, name, () => core.router.main.native.askRetry());
+    onAssignment(options, name, () => router.main.native.askRetry());
   onAssignment(options, 'reconnectOnError', onMiddlewareChange);
   if (options.sentinels || options.path) return;
   // The addon keeps its original address, so all earlier addresses are mapped to the new one.
@@ -55,7 +53,7 @@ function applyOptionChanges(core, onMiddlewareChange) {
     const host = readHost('host', options.host);
     const next = addressOf({ ...options, host, port: readRange('port', options.port, 1, 65_535) });
     use(next);
-    for (const { native } of core.router.all) for (const one of used.values()) native.translate(one, next);
+    for (const { native } of router.all) for (const one of used.values()) native.translate(one, next);
   };
   for (const name of ['host', 'port']) onAssignment(options, name, move);
 }

@@ -7,7 +7,7 @@ const { NO_RETRY, USER_TIMEOUT, WRITE } = require('../commands/delivery');
 const { ReplyError } = require('../errors');
 const { NO_DEADLINE_MS, waitsWithoutLimit } = require('../options/implicit-defaults');
 
-/** @typedef {import('./core').Core} Core */
+/** @typedef {Pick<import('./core').Core, 'lifecycle' | 'options' | 'reportUnhandled' | 'router'>} CoreParts */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
 
 /** `reconnectOnError` returns this to reconnect and send the command again. */
@@ -16,7 +16,7 @@ const RECONNECT_AND_RESEND = 2;
 const RESEND_DELAY_MS = 50;
 
 /**
- * @param {Core} core
+ * @param {CoreParts} core
  * @param {CommandSink} sink
  * @returns {CommandSink} the same sink if none of these options is set
  */
@@ -29,7 +29,7 @@ function withMiddleware(core, sink) {
 /**
  * A client that reads from replicas does not retry a refused write, because any other replica would refuse
  * it, too.
- * @param {Core} core
+ * @param {CoreParts} core
  * @param {number} flags
  */
 function flagsForRole(core, flags) {
@@ -37,7 +37,7 @@ function flagsForRole(core, flags) {
 }
 
 /**
- * @param {Core} core
+ * @param {CoreParts} core
  * @param {CommandSink} sink
  * @returns {CommandSink}
  */
@@ -50,7 +50,7 @@ function withFlagsForRole(core, sink) {
 }
 
 /**
- * @param {Core} core
+ * @param {CoreParts} core
  * @param {unknown} error
  * @returns {boolean} whether the command is to be sent again
  */
@@ -64,7 +64,7 @@ function applyReconnectOnError(core, error) {
 
 /**
  * Resends a command for as long as `reconnectOnError` asks for it, until the deadline.
- * @param {Core} core
+ * @param {CoreParts} core
  * @param {CommandSink} sink
  * @returns {CommandSink}
  */

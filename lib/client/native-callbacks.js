@@ -8,10 +8,9 @@ const { NODE, SENTINEL, loginAs, loginOf, text } = require('../connection/native
 const { RedisError } = require('../errors');
 const { DEFAULTS } = require('../options');
 const { ConfigurationError } = require('../options/configuration-error');
-const { watchPassword } = require('./reauthenticate');
+const { Reauthentication } = require('./reauthenticate');
 const { checkIdentity } = require('./server-identity');
 
-/** @typedef {import('./core').Core} Core */
 /** @typedef {import('../types').Options} Options */
 /** @typedef {import('../connection/native/login').Names} Names */
 /**
@@ -23,78 +22,130 @@ const { checkIdentity } = require('./server-identity');
  * @property {number} [silentSince] when the function was first called since its last result or error
  */
 
-/** @type {WeakMap<Core, Map<Names, PasswordState>>} */
-const passwordStates = new WeakMap();
+/** Answers these requests for all connections of a client, and remembers the results of password functions. */
+class NativeCallbacks {
+  #client;
+  #reauthentication;
+  /** @type {Map<Names, PasswordState>} */
+  #passwords = new Map();
 
-/** @param {Core} core @param {Names} names @returns {PasswordState} */
-function stateOf(core, names) {
-  const states = passwordStates.get(core) ?? new Map();
-  passwordStates.set(core, states);
-  if (!states.has(names)) states.set(names, {});
-  return states.get(names);
-}
+  /** @param {import('./reauthenticate').ClientParts} client */
+  constructor(client) {
+    this.#client = client;
+    this.#reauthentication = new Reauthentication(client, (names) => this.#currentPassword(names, true));
+  }
 
-/** @param {Core} core */
-const connectTimeoutOf = ({ options }) => options.connectTimeout || DEFAULTS.connectTimeout;
+  /**
+   * @param {import('../types').NoticeOf<'login' | 'translate' | 'identity'>} request
+   * @param {import('../connection/connection').Connection} connection the connection that has asked
+   */
+  async handle(request, connection) {
+    const { native } = connection;
+    if (request.kind === 'translate') return native.translate(request.node, this.#mapAddress(request.node));
+    if (request.kind === 'identity') return checkIdentity(this.#client.options, request);
+    const names = request.sentinels ? SENTINEL : NODE;
+    const password = await this.#passwordForConnection(names);
+    native.setLogin(names === SENTINEL, loginAs(this.#client.options, names, password));
+    this.#reauthentication.watch(connection, names, password);
+  }
 
-/**
- * Calls a password function, only once for connections that ask at the same time. If it fails, the last
- * password stays in use, because it may still be valid.
- * @param {Core} core
- * @param {Names} names
- * @param {boolean} [isPoll] a poll does not repeat the error of the previous call
- */
-function currentPassword(core, names, isPoll = false) {
-  const state = stateOf(core, names);
-  if (state.next) return state.next;
-  const calledAt = performance.now();
-  state.silentSince ??= calledAt;
-  const next = callPasswordFunction(core.options, names)
-    .then((password) => {
-      // A call that has hung may return a token that a later call has replaced.
-      if (calledAt < (state.lastCalledAt ?? 0)) return;
-      Object.assign(state, { last: password, lastCalledAt: calledAt, error: undefined });
-    })
-    .catch((error) => {
-      if (!isPoll || state.error !== error.message) core.events.emitError(error);
-      state.error = error.message;
-    })
-    .then(() => {
-      state.silentSince = undefined;
-      forget();
-      return state.last;
-    });
-  const forget = () => {
-    clearTimeout(timer);
-    if (state.next === next) state.next = undefined;
-  };
-  // A function that has not returned after `connectTimeout` is called again.
-  const timer = setTimeout(forget, connectTimeoutOf(core));
-  timer.unref();
-  state.next = next;
-  return next;
-}
+  /**
+   * Passes newly assigned credentials to all connections.
+   * @param {Names} names
+   */
+  updateCredentials(names) {
+    this.#passwords.delete(names);
+    const login = loginOf(this.#client.options, names);
+    for (const { native } of this.#client.router.all) native.setLogin(names === SENTINEL, login);
+  }
 
-/**
- * The password for a new connection. Once the function has hung for half of `connectTimeout`, the last password is
- * used, so that the attempt can still succeed.
- * @param {Core} core
- * @param {Names} names
- * @returns {Promise<string | undefined>}
- */
-function passwordForConnection(core, names) {
-  const [state, current] = [stateOf(core, names), currentPassword(core, names)];
-  if (state.last === undefined) return current;
-  const silence = performance.now() - Number(state.silentSince);
-  return new Promise((resolve) => {
-    const useLast = () => {
-      resolve(state.last);
-      const message = `option ${names.password}: the password function does not return, so its last result is used`;
-      if (!core.lifecycle.isClosing) core.events.emitError(new RedisError(message, 'ERR_REDIS_AUTH'));
+  /**
+   * Calls a password function, only once for connections that ask at the same time. If it fails, the last
+   * password stays in use, because it may still be valid.
+   * @param {Names} names
+   * @param {boolean} [isPoll] a poll does not repeat the error of the previous call
+   */
+  #currentPassword(names, isPoll = false) {
+    const state = this.#stateOf(names);
+    if (state.next) return state.next;
+    const calledAt = performance.now();
+    state.silentSince ??= calledAt;
+    const next = callPasswordFunction(this.#client.options, names)
+      .then((password) => {
+        // A call that has hung may return a token that a later call has replaced.
+        if (calledAt < (state.lastCalledAt ?? 0)) return;
+        Object.assign(state, { last: password, lastCalledAt: calledAt, error: undefined });
+      })
+      .catch((error) => {
+        if (!isPoll || state.error !== error.message) this.#client.events.emitError(error);
+        state.error = error.message;
+      })
+      .then(() => {
+        state.silentSince = undefined;
+        forget();
+        return state.last;
+      });
+    const forget = () => {
+      clearTimeout(timer);
+      if (state.next === next) state.next = undefined;
     };
-    const timer = setTimeout(useLast, Math.max(0, connectTimeoutOf(core) / 2 - silence)).unref();
-    current.then(resolve).finally(() => clearTimeout(timer));
-  });
+    // A function that has not returned after `connectTimeout` is called again.
+    const timer = setTimeout(forget, this.#connectTimeout);
+    timer.unref();
+    state.next = next;
+    return next;
+  }
+
+  /**
+   * The password for a new connection. Once the function has hung for half of `connectTimeout`, the last password is
+   * used, so that the attempt can still succeed.
+   * @param {Names} names
+   * @returns {Promise<string | undefined>}
+   */
+  #passwordForConnection(names) {
+    const [state, current] = [this.#stateOf(names), this.#currentPassword(names)];
+    if (state.last === undefined) return current;
+    const silence = performance.now() - Number(state.silentSince);
+    return new Promise((resolve) => {
+      const useLast = () => {
+        resolve(state.last);
+        const message = `option ${names.password}: the password function does not return, so its last result is used`;
+        if (!this.#client.lifecycle.isClosing)
+          this.#client.events.emitError(new RedisError(message, 'ERR_REDIS_AUTH'));
+      };
+      const timer = setTimeout(useLast, Math.max(0, this.#connectTimeout / 2 - silence)).unref();
+      current.then(resolve).finally(() => clearTimeout(timer));
+    });
+  }
+
+  /**
+   * Returns the result of the application's `natMap` function, or the announced address if that result is
+   * invalid.
+   * @param {import('../..').Address} announced
+   */
+  #mapAddress(announced) {
+    const { options } = this.#client;
+    // The addon applies a `natMap` object by itself.
+    if (typeof options.natMap !== 'function') return announced;
+    try {
+      const found = options.natMap(`${announced.host}:${announced.port}`);
+      return found?.host ? { host: String(found.host), port: Number(found.port) } : announced;
+    } catch (error) {
+      this.#client.events.emitError(error);
+      return announced;
+    }
+  }
+
+  /** @param {Names} names */
+  #stateOf(names) {
+    const state = this.#passwords.get(names) ?? {};
+    this.#passwords.set(names, state);
+    return state;
+  }
+
+  get #connectTimeout() {
+    return this.#client.options.connectTimeout || DEFAULTS.connectTimeout;
+  }
 }
 
 /**
@@ -117,49 +168,4 @@ async function callPasswordFunction(options, names) {
   }
 }
 
-/**
- * @param {Core} core
- * @param {import('../types').NoticeOf<'login' | 'translate' | 'identity'>} request
- * @param {import('../connection/connection').Connection} connection the connection that has asked
- */
-async function handleNativeRequest(core, request, connection) {
-  const { native } = connection;
-  if (request.kind === 'translate') return native.translate(request.node, mapAddress(core, request.node));
-  if (request.kind === 'identity') return checkIdentity(core.options, request);
-  const names = request.sentinels ? SENTINEL : NODE;
-  const password = await passwordForConnection(core, names);
-  native.setLogin(names === SENTINEL, loginAs(core.options, names, password));
-  watchPassword(core, connection, names, password, currentPassword);
-}
-
-/**
- * Returns the result of the application's `natMap` function, or the announced address if that result is
- * invalid.
- * @param {Core} core
- * @param {import('../..').Address} announced
- */
-function mapAddress(core, announced) {
-  const { options } = core;
-  // The addon applies a `natMap` object by itself.
-  if (typeof options.natMap !== 'function') return announced;
-  try {
-    const found = options.natMap(`${announced.host}:${announced.port}`);
-    return found?.host ? { host: String(found.host), port: Number(found.port) } : announced;
-  } catch (error) {
-    core.events.emitError(error);
-    return announced;
-  }
-}
-
-/**
- * Passes newly assigned credentials to all connections.
- * @param {Core} core
- * @param {Names} names
- */
-function updateCredentials(core, names) {
-  passwordStates.get(core)?.delete(names);
-  const login = loginOf(core.options, names);
-  for (const { native } of core.router.all) native.setLogin(names === SENTINEL, login);
-}
-
-module.exports = { handleNativeRequest, updateCredentials };
+exports.NativeCallbacks = NativeCallbacks;

@@ -22,7 +22,9 @@ const isTemporary = (error) => error instanceof CommandError || error.code === '
 
 /** The subscriptions whose failure the application has not noticed. */
 class PostponedSubscriptions {
-  #core;
+  #subscribe;
+  #state;
+  #events;
   /**
    * For each channel, the calls that are pending or postponed, or may still be reported as unhandled.
    * @type {Record<Kind, Map<string, Set<Call>>>}
@@ -35,9 +37,15 @@ class PostponedSubscriptions {
   /** @type {NodeJS.Timeout | undefined} */
   #timer;
 
-  /** @param {import('./core').Core} core */
-  constructor(core) {
-    this.#core = core;
+  /**
+   * @param {(kind: Kind, args: Argument[]) => Promise<unknown>} subscribe
+   * @param {Pick<import('./lifecycle').Lifecycle, 'isConnected' | 'isClosing'>} state
+   * @param {Pick<import('./events').ClientEvents, 'emitError'>} events
+   */
+  constructor(subscribe, state, events) {
+    this.#subscribe = subscribe;
+    this.#state = state;
+    this.#events = events;
   }
 
   /**
@@ -77,10 +85,9 @@ class PostponedSubscriptions {
 
   /** Sends the postponed subscriptions, if there is a connection. */
   async resume() {
-    const core = this.#core;
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (!core.lifecycle.isConnected || core.lifecycle.isClosing) return;
+    if (!this.#state.isConnected || this.#state.isClosing) return;
     const calls = [...this.#postponed];
     this.#postponed.clear();
     await Promise.all(calls.map((call) => this.#send(call)));
@@ -88,13 +95,12 @@ class PostponedSubscriptions {
 
   /** @param {Call} call */
   async #send(call) {
-    const { subscriber, deadline } = this.#core;
     const { kind, channels } = call;
     try {
-      if (channels.size > 0) await subscriber.run(kind, [kind, ...channels.values()], deadline);
+      if (channels.size > 0) await this.#subscribe(kind, [kind, ...channels.values()]);
     } catch (error) {
       if (isTemporary(error)) return this.#postpone(call);
-      this.#core.events.emitError(error);
+      this.#events.emitError(error);
     }
     this.#forget(call);
   }
@@ -103,7 +109,7 @@ class PostponedSubscriptions {
   #postpone(call) {
     this.#postponed.add(call);
     // A connection that was only slow is not followed by a new one.
-    if (this.#core.lifecycle.isConnected)
+    if (this.#state.isConnected)
       this.#timer ??= setTimeout(() => this.resume(), RESUBSCRIBE_DELAY_MS).unref();
   }
 

@@ -64,8 +64,7 @@ const endTransaction = (core, handle, name, args, flags) => {
   if (transaction === undefined) return sendToSink(core, handle, name, args, flags);
   core.setTransaction(undefined);
   if (name === 'discard') return core.watches.unwatch(flags & BYTES, handle.deadline);
-  if (flags & BYTES) for (const queued of transaction.pipeline._queue.slice(1)) queued.asBytes = true;
-  return transaction.pipeline.exec();
+  return transaction.exec((flags & BYTES) !== 0);
 };
 
 /**
@@ -221,7 +220,7 @@ function runHandler(core, handle, name, args, flags) {
   const run = core.sink.allowedCommands?.has(name) === false ? sendToSink : ROUTES[name];
   const reply = run(core, handle, name, args, flags);
   if (ROUTES[name] !== subscription) return reply;
-  core.subscriber.postponed.record(name, args, reply);
+  core.postponedSubscriptions.record(name, args, reply);
   return core.reportUnhandled(reply);
 }
 

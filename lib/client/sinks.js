@@ -8,7 +8,7 @@ const { FAILURES } = require('../connection/native/shared');
 const { commandError } = require('../connection/replies/failures');
 const { RedisError, closedError } = require('../errors');
 
-/** @typedef {import('./core').Core} Core */
+/** @typedef {Pick<import('./core').Core, 'lifecycle' | 'metrics' | 'reportUnhandled' | 'router' | 'sink'>} CoreParts */
 /**
  * @typedef {object} CommandSink
  * @property {(name: string, args: Argument[], flags: number, timeout: number) => Promise<any>} request
@@ -37,7 +37,7 @@ const SUBSCRIPTIONS = new Set(
 );
 
 /**
- * @param {Core} core
+ * @param {CoreParts} core
  * @param {'closed' | 'offline' | 'monitoring' | 'subscriber'} reason
  * @param {Promise<void>} [when]
  * @returns {CommandSink} a sink that rejects every command
@@ -57,7 +57,7 @@ function rejectingSink(core, reason, when = Promise.resolve()) {
 }
 
 /**
- * @param {Core} core
+ * @param {CoreParts} core
  * @returns {CommandSink} a sink that opens the client at the first command
  */
 function lazyConnectSink(core) {
@@ -72,7 +72,7 @@ function lazyConnectSink(core) {
 }
 
 /**
- * @param {Core} core
+ * @param {CoreParts} core
  * @returns {CommandSink} a sink for subscriber mode, which allows only PING and subscription commands
  */
 function subscriberSink(core) {

@@ -236,7 +236,7 @@ const trackingsOf = (core) => [...active].filter((tracking) => tracking.involves
 
 /** @param {Core} core @returns {boolean} whether a local cache depends on the connection of this client */
 const servesCache = (core) =>
-  trackingsOf(core).length > 0 || core.subscriber.desired.subscribe.has(bytesOf(INVALIDATION_CHANNEL));
+  trackingsOf(core).length > 0 || core.subscriber.hasChannel(INVALIDATION_CHANNEL);
 
 /** @param {Core} core a client whose connection is lost or closed */
 function interruptTracking(core) {

@@ -18,7 +18,6 @@ const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require(
 const { ExecResults } = require('./exec-results');
 const { WatchClock } = require('./watch-clock');
 
-/** @typedef {import('./core').Core} Core */
 /** @typedef {import('../connection/encode').Argument} Argument */
 /**
  * @typedef {object} Transaction
@@ -108,48 +107,59 @@ class WatchedKey {
  * request to which the addon can add keys (src/dispatcher/watched_keys.rs).
  */
 class Watches {
-  /** @param {Core} core */
-  constructor(core) {
-    this.core = core;
-    /**
-     * The watched keys, indexed by their bytes.
-     * @type {Map<string, WatchedKey>}
-     */
-    this.keys = new Map();
-    /**
-     * The number of EXEC commands before the first WATCH since the last transaction of the application, or -1
-     * if a key has changed. As in ioredis, that WATCH protects the next transaction, whichever keys it uses.
-     * @type {number | undefined}
-     */
-    this.openSince = undefined;
-    this.results = new ExecResults();
-    this.clock = new WatchClock();
-    /**
-     * Identifies the last WATCH, unless the server is known to watch no key.
-     * @type {object | undefined}
-     */
-    this.serverWatch = undefined;
-    /**
-     * Other callers wait this many milliseconds for a caller that has watched the same key and sends no
-     * transaction.
-     */
-    this.timeout = MIN_WATCH_TIMEOUT_MS;
+  #sink;
+  #deadline;
+  #keepAliveUntil;
+  /**
+   * The watched keys, indexed by their bytes.
+   * @type {Map<string, WatchedKey>}
+   */
+  #keys = new Map();
+  /**
+   * The number of EXEC commands before the first WATCH since the last transaction of the application, or -1
+   * if a key has changed. As in ioredis, that WATCH protects the next transaction, whichever keys it uses.
+   * @type {number | undefined}
+   */
+  #openSince;
+  #results = new ExecResults();
+  #clock = new WatchClock();
+  /**
+   * Identifies the last WATCH, unless the server is known to watch no key.
+   * @type {object | undefined}
+   */
+  #serverWatch;
+  /**
+   * Other callers wait this many milliseconds for a caller that has watched the same key and sends no
+   * transaction. It is public so that tests can shorten it.
+   */
+  timeout = MIN_WATCH_TIMEOUT_MS;
+
+  /**
+   * @param {object} client
+   * @param {() => import('./sinks').CommandSink} client.sink returns the current destination of commands
+   * @param {number} client.deadline the default deadline of a command
+   * @param {(promise: Promise<unknown>) => void} client.keepAliveUntil keeps the process alive
+   */
+  constructor({ sink, deadline, keepAliveUntil }) {
+    this.#sink = sink;
+    this.#deadline = deadline;
+    this.#keepAliveUntil = keepAliveUntil;
   }
 
   /** Makes the waiting callers conflict, because their transactions will be sent on another connection. */
   lose() {
-    this.markChanged([...this.keys.values()]);
+    this.#markChanged([...this.#keys.values()]);
   }
 
   /** @param {WatchedKey[]} entries */
-  markChanged(entries) {
-    if (entries.length > 0 && this.openSince !== undefined) this.openSince = -1;
-    for (const entry of entries) this.invalidate(entry);
+  #markChanged(entries) {
+    if (entries.length > 0 && this.#openSince !== undefined) this.#openSince = -1;
+    for (const entry of entries) this.#invalidate(entry);
   }
 
   /** While keys are watched, transactions must stay on the same connection. */
   get isActive() {
-    return this.keys.size > 0;
+    return this.#keys.size > 0;
   }
 
   /**
@@ -160,31 +170,26 @@ class Watches {
   async watch(keys, flags, deadline) {
     const start = performance.now();
     const names = keys.map(bytesOf);
-    const since = this.results.beforeNextWatch;
+    const since = this.#results.beforeNextWatch;
     const watched = names.map((name, i) => {
-      const entry = this.keys.get(name) ?? new WatchedKey(keys[i], since);
-      this.keys.set(name, entry);
-      entry.watchTimes.push(this.clock.now());
+      const entry = this.#keys.get(name) ?? new WatchedKey(keys[i], since);
+      this.#keys.set(name, entry);
+      entry.watchTimes.push(this.#clock.now());
       entry.keyGroup = names.join();
       entry.maybeConsumed = false;
       return entry;
     });
-    this.openSince ??= since;
-    this.serverWatch = {};
+    this.#openSince ??= since;
+    this.#serverWatch = {};
     try {
-      const request = this.core.sink.request(
-        'watch',
-        ['watch', ...keys],
-        WATCH | NAMES_KEYS | flags,
-        deadline
-      );
-      this.clock.observe(request);
+      const request = this.#sink().request('watch', ['watch', ...keys], WATCH | NAMES_KEYS | flags, deadline);
+      this.#clock.observe(request);
       const reply = await request;
       const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
       this.timeout = Math.max(MIN_WATCH_TIMEOUT_MS, ROUND_TRIPS_BEFORE_EXEC * roundTrip);
       return reply;
     } catch (error) {
-      for (const entry of watched) this.releaseWatch(entry);
+      for (const entry of watched) this.#releaseWatch(entry);
       throw error;
     }
   }
@@ -194,20 +199,19 @@ class Watches {
    * @param {number} deadline
    */
   unwatch(flags, deadline) {
-    const { sink } = this.core;
+    const sink = this.#sink();
     // A WATCH that passes this command must not lose a change.
-    const check =
-      this.results.isAwaited && sink.requestGroup(emptyTransaction(IDEMPOTENT, this.core.deadline));
+    const check = this.#results.isAwaited && sink.requestGroup(emptyTransaction(IDEMPOTENT, this.#deadline));
     const unwatchFlags = IDEMPOTENT | UNWATCH | (check ? INTERRUPTS_WATCH : 0) | flags;
     const reply = sink.request('unwatch', ['unwatch'], unwatchFlags, deadline);
-    const open = [...this.keys.values()].filter(({ maybeConsumed }) => !maybeConsumed);
+    const open = [...this.#keys.values()].filter(({ maybeConsumed }) => !maybeConsumed);
     // UNWATCH can be attributed to a caller only if all callers have watched the same keys.
     if (open.every(({ keyGroup }) => keyGroup === open[0].keyGroup))
-      for (const entry of open) this.releaseWatch(entry);
-    this.openSince = undefined;
-    this.serverWatch = undefined;
-    if (check) this.restoreAfter(check);
-    else this.rewatch().isWatched.then((isWatched) => isWatched || this.lose());
+      for (const entry of open) this.#releaseWatch(entry);
+    this.#openSince = undefined;
+    this.#serverWatch = undefined;
+    if (check) this.#restoreAfter(check);
+    else this.#rewatch().isWatched.then((isWatched) => isWatched || this.lose());
     return reply;
   }
 
@@ -217,19 +221,19 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
-    if (!this.serverWatch && !this.isActive && (isHelper || this.openSince === undefined))
-      return this.core.sink.requestGroup({ name: 'exec', commands, flags, timeout: deadline });
+    if (!this.#serverWatch && !this.isActive && (isHelper || this.#openSince === undefined))
+      return this.#sink().requestGroup({ name: 'exec', commands, flags, timeout: deadline });
     // A watch expires some time after a transaction that would have cleared it in ioredis.
-    const recently = this.clock.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
-    for (const [name, { maybeConsumed, invalidated, watchTimes }] of this.keys)
+    const recently = this.#clock.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
+    for (const [name, { maybeConsumed, invalidated, watchTimes }] of this.#keys)
       if (maybeConsumed && !invalidated && watchTimes[watchTimes.length - 1] < recently)
-        this.keys.delete(name);
-    const used = this.watchedKeysOf(commands);
-    const isConditional = !isHelper && (used.length > 0 || this.openSince !== undefined);
+        this.#keys.delete(name);
+    const used = this.#watchedKeysOf(commands);
+    const isConditional = !isHelper && (used.length > 0 || this.#openSince !== undefined);
     const replies = isConditional
-      ? this.sendConditional(transaction, used)
-      : this.sendPlain(transaction, used);
-    if (!isHelper) for (const entry of this.keys.values()) entry.maybeConsumed = true;
+      ? this.#sendConditional(transaction, used)
+      : this.#sendPlain(transaction, used);
+    if (!isHelper) for (const entry of this.#keys.values()) entry.maybeConsumed = true;
     return replies;
   }
 
@@ -238,11 +242,11 @@ class Watches {
    * @param {Transaction} transaction
    * @param {WatchedKey[]} used the watched keys that the transaction may change while they are not watched
    */
-  sendPlain({ commands, flags, deadline }, used) {
-    const { sink } = this.core;
+  #sendPlain({ commands, flags, deadline }, used) {
+    const sink = this.#sink();
     const check = sink.requestGroup(emptyTransaction(flags, deadline));
     // The addon reports a conflict without sending the empty transaction if it doubts the watches.
-    this.clearServerWatch(INTERRUPTS_WATCH);
+    this.#clearServerWatch(INTERRUPTS_WATCH);
     const replies = sink.requestGroup({
       name: 'exec',
       commands,
@@ -250,8 +254,8 @@ class Watches {
       timeout: deadline
     });
     const length = commands.flat().reduce((sum, argument) => sum + argument.length, 0);
-    this.markChanged(length > MAX_UNWATCHED_LENGTH ? [...this.keys.values()] : used);
-    this.restoreAfter(check);
+    this.#markChanged(length > MAX_UNWATCHED_LENGTH ? [...this.#keys.values()] : used);
+    this.#restoreAfter(check);
     return replies;
   }
 
@@ -262,28 +266,28 @@ class Watches {
    * @param {WatchedKey[]} used the watched keys that the transaction uses
    * @returns {Promise<any[]>}
    */
-  async sendConditional({ commands, flags, deadline }, used) {
+  async #sendConditional({ commands, flags, deadline }, used) {
     const end = performance.now() + deadline;
-    const since = used.reduce((first, entry) => Math.min(first, entry.since), this.openSince ?? Infinity);
-    const isUnchanged = used.every(({ invalidated }) => !invalidated) && this.results.areUnchanged(since);
-    this.openSince = undefined;
+    const since = used.reduce((first, entry) => Math.min(first, entry.since), this.#openSince ?? Infinity);
+    const isUnchanged = used.every(({ invalidated }) => !invalidated) && this.#results.areUnchanged(since);
+    this.#openSince = undefined;
     const condition = typeof isUnchanged === 'boolean' ? undefined : isUnchanged;
     // The transaction is sent first, because the sink may change to another connection once nothing is
     // watched.
-    const reply = this.core.sink.requestGroup(
+    const reply = this.#sink().requestGroup(
       isUnchanged
         ? { name: 'exec', commands, flags, timeout: deadline, condition }
         : emptyTransaction(flags, deadline)
     );
-    for (const entry of used) this.releaseWatch(entry);
-    this.restoreAfter(reply);
+    for (const entry of used) this.#releaseWatch(entry);
+    this.#restoreAfter(reply);
     const replies = await reply;
     if (replies.at(-1) !== null && (condition?.isMet ?? isUnchanged)) return replies;
     // The conflict is reported only when all callers that read the old value have sent their transactions.
     // Otherwise this caller's next attempt could not be distinguished from theirs.
     const invalidations = Promise.all(used.map((entry) => entry.invalidated));
     const othersHaveSent = flags & USER_TIMEOUT ? waitUntil(end, invalidations) : invalidations;
-    this.core.router.main.keepAliveUntil(othersHaveSent);
+    this.#keepAliveUntil(othersHaveSent);
     await othersHaveSent;
     return [null];
   }
@@ -293,19 +297,19 @@ class Watches {
    * not report which key has changed.
    * @param {Promise<any[]>} reply
    */
-  restoreAfter(reply) {
-    const { serverWatch } = this;
-    const { others, isWatched } = this.rewatch();
-    const isOnlyForLaterKeys = others.length === 0 && this.results.isAwaited;
-    this.clock.observe(reply);
+  #restoreAfter(reply) {
+    const serverWatch = this.#serverWatch;
+    const { others, isWatched } = this.#rewatch();
+    const isOnlyForLaterKeys = others.length === 0 && this.#results.isAwaited;
+    this.#clock.observe(reply);
     const isUnchanged = reply.then(
       (replies) => Array.isArray(replies.at(-1)) && isWatched,
       () => false
     );
-    this.results.add(isUnchanged, (result) => {
+    this.#results.add(isUnchanged, (result) => {
       // Only this reply proves that the server has run the EXEC.
-      if (result && this.serverWatch === serverWatch) this.serverWatch = undefined;
-      if (!result || isOnlyForLaterKeys) this.giveUp(others);
+      if (result && this.#serverWatch === serverWatch) this.#serverWatch = undefined;
+      if (!result || isOnlyForLaterKeys) this.#giveUp(others);
     });
   }
 
@@ -314,28 +318,31 @@ class Watches {
    * them, unless it watches other keys too.
    * @param {WatchedKey[]} entries
    */
-  giveUp(entries) {
-    for (const entry of entries) this.invalidate(entry);
-    const isNeeded = this.openSince !== undefined || [...this.keys.values()].some((it) => !it.invalidated);
-    if (this.serverWatch && !isNeeded && !this.results.isAwaited) this.clearServerWatch();
+  #giveUp(entries) {
+    for (const entry of entries) this.#invalidate(entry);
+    const isNeeded = this.#openSince !== undefined || [...this.#keys.values()].some((it) => !it.invalidated);
+    if (this.#serverWatch && !isNeeded && !this.#results.isAwaited) this.#clearServerWatch();
   }
 
-  clearServerWatch(flags = 0) {
-    this.serverWatch = undefined;
-    this.send(['unwatch'], IDEMPOTENT | UNWATCH | flags);
+  #clearServerWatch(flags = 0) {
+    this.#serverWatch = undefined;
+    this.#send(['unwatch'], IDEMPOTENT | UNWATCH | flags);
   }
 
   /**
    * Sends WATCH for the keys that callers still need.
    * @returns {{others: WatchedKey[], isWatched: Promise<boolean>}}
    */
-  rewatch() {
-    const others = [...this.keys.values()].filter(({ invalidated }) => invalidated === undefined);
+  #rewatch() {
+    const others = [...this.#keys.values()].filter(({ invalidated }) => invalidated === undefined);
     const keys = others.map(({ key }) => key);
-    if (keys.length === 0 && !this.results.isAwaited) return { others, isWatched: Promise.resolve(true) };
-    this.serverWatch = {};
+    if (keys.length === 0 && !this.#results.isAwaited) return { others, isWatched: Promise.resolve(true) };
+    this.#serverWatch = {};
     // WATCH needs a key. UNWATCH has no effect here, and the addon replaces it if it adds keys.
-    const isWatched = this.send(keys.length > 0 ? ['watch', ...keys] : ['unwatch'], WATCH | INTERRUPTS_WATCH);
+    const isWatched = this.#send(
+      keys.length > 0 ? ['watch', ...keys] : ['unwatch'],
+      WATCH | INTERRUPTS_WATCH
+    );
     return { others, isWatched };
   }
 
@@ -344,55 +351,57 @@ class Watches {
    * @param {number} flags
    * @returns {Promise<boolean>} whether the command has succeeded
    */
-  send(command, flags) {
-    const { deadline, sink } = this.core;
+  #send(command, flags) {
     // The command is sent as a group, so that an inline transaction does not collect it.
-    return sink.requestGroup({ name: command[0], commands: [command], flags, timeout: deadline }).then(
-      () => true,
-      () => false
-    );
+    const group = { name: command[0], commands: [command], flags, timeout: this.#deadline };
+    return this.#sink()
+      .requestGroup(group)
+      .then(
+        () => true,
+        () => false
+      );
   }
 
   /**
    * @param {Argument[][]} commands
    * @returns {WatchedKey[]}
    */
-  watchedKeysOf(commands) {
+  #watchedKeysOf(commands) {
     const names = new Set(
       commands.flatMap((args) =>
         keyPositions(String(args[0]).toLowerCase(), args).map((at) => bytesOf(args[at]))
       )
     );
-    return [...names].flatMap((name) => this.keys.get(name) ?? []);
+    return [...names].flatMap((name) => this.#keys.get(name) ?? []);
   }
 
   /**
    * Removes one watch, because its caller has sent a transaction with the key or no longer needs it.
    * @param {WatchedKey} entry
    */
-  releaseWatch(entry) {
+  #releaseWatch(entry) {
     entry.watchTimes.shift();
-    this.invalidate(entry);
+    this.#invalidate(entry);
   }
 
   /**
    * Records that the key may have changed since its remaining callers read it.
    * @param {WatchedKey} entry
    */
-  invalidate(entry) {
+  #invalidate(entry) {
     const name = bytesOf(entry.key);
     // The entry has expired, and a new one may have replaced it.
-    if (this.keys.get(name) !== entry) return;
-    const recently = this.clock.now() - STALE_WATCH_FRACTION * this.timeout;
+    if (this.#keys.get(name) !== entry) return;
+    const recently = this.#clock.now() - STALE_WATCH_FRACTION * this.timeout;
     entry.watchTimes = entry.watchTimes.filter((since) => since > recently);
     if (entry.watchTimes.length === 0) {
-      this.keys.delete(name);
+      this.#keys.delete(name);
       entry.endInvalidation();
     } else if (entry.invalidated === undefined) {
       entry.invalidated = new Promise((resolve) => {
         const timer = setTimeout(() => {
           entry.endInvalidation();
-          this.invalidate(entry);
+          this.#invalidate(entry);
         }, this.timeout).unref();
         entry.endInvalidation = () => {
           clearTimeout(timer);

@@ -71,9 +71,22 @@ class Histogram {
  * counted here, so that they can be compared with the errors.
  */
 class ClientMetrics {
-  /** @param {import('../client/core').Core} core */
-  constructor(core) {
-    this.core = core;
+  #client;
+  /** The part of the totals that the counters of the current connections lack. */
+  #otherTotals = sumOf([]);
+  /** @type {string | undefined} */
+  #node;
+
+  /**
+   * The metrics functions of other versions of the package read the public counters, too.
+   * @param {object} client
+   * @param {import('../types').Options} client.options
+   * @param {Pick<import('../client/events').ClientEvents, 'warn'>} client.events
+   * @param {() => number} client.database returns the selected database
+   * @param {() => string | undefined} client.product returns the kind of server, such as `valkey`
+   */
+  constructor(client) {
+    this.#client = client;
     /** Each command is measured or traced. */
     this.isObserved = false;
     /** The request that is being added is the client's own, not the application's. */
@@ -82,32 +95,27 @@ class ClientMetrics {
     /** @type {Map<string, number>} */
     this.errors = new Map();
     this.connections = 0;
-    /** The part of the totals that the counters of the current connections lack. */
-    this.otherTotals = sumOf([]);
     this.failovers = { followed: 0, aborted: 0, seconds: 0, longest: 0, last: 0 };
-    /** @type {string | undefined} */
-    this.node = undefined;
     /** @type {Histogram | undefined} set while latency is measured */
     this.latency = undefined;
-    const { slowCommand } = core.options;
+    const { slowCommand } = client.options;
     /** @type {import('./slow-commands').SlowCommands | undefined} */
-    this.slow = slowCommand > 0 ? new SlowCommands(core.events, slowCommand) : undefined;
+    this.slow = slowCommand > 0 ? new SlowCommands(client.events, slowCommand) : undefined;
     /** The trace attributes that describe the server. */
-    this.target = targetOf(core.options);
+    this.target = targetOf(client.options);
   }
 
   /** @param {import('../types').Notice} notice */
   notice(notice) {
     if (notice.kind === 'ready') {
       this.connections++;
-      this.node = notice.message;
-      const { connection, options } = this.core;
-      this.target = targetOf(options, this.node, connection.native.identity()?.[2]);
-    } else if (notice.kind === 'failover') this.countFailover(notice.failover);
+      this.#node = notice.message;
+      this.target = targetOf(this.#client.options, this.#node, this.#client.product());
+    } else if (notice.kind === 'failover') this.#countFailover(notice.failover);
   }
 
   /** @param {import('../..').FailoverReport} report */
-  countFailover(report) {
+  #countFailover(report) {
     const { failovers } = this;
     if (report.aborted) {
       failovers.aborted++;
@@ -121,22 +129,22 @@ class ClientMetrics {
 
   /** The `metricsText()` of earlier versions reads `readPauses` and `readPausedMs` from this property. */
   get closedPauses() {
-    return this.otherTotals;
+    return this.#otherTotals;
   }
 
   /** @param {Totals[]} current the counters of the client's current connections */
   totals(current) {
-    return sumOf([this.otherTotals, ...current]);
+    return sumOf([this.#otherTotals, ...current]);
   }
 
   /** @param {Totals} counters of a connection that the client is discarding */
   addClosed(counters) {
-    this.otherTotals = this.totals([counters]);
+    this.#otherTotals = this.totals([counters]);
   }
 
   /** Counts a request that has reached its deadline while it was held in JavaScript. */
   expiredBeforeAddon() {
-    this.otherTotals.expired++;
+    this.#otherTotals.expired++;
   }
 
   /**
@@ -160,7 +168,7 @@ class ClientMetrics {
    * @param {unknown[]} replies to its commands, which the addon has counted as one reply
    */
   groupAnswered(name, replies) {
-    this.otherTotals.answered += replies.length - 1;
+    this.#otherTotals.answered += replies.length - 1;
     // The commands before WAIT are the client's own (see `lib/client/wait.js`).
     const counted = name === 'wait' || name === 'waitaof' ? replies.slice(-1) : replies;
     for (const reply of counted) if (reply instanceof ReplyError) this.failed(reply, 1);
@@ -201,7 +209,7 @@ class ClientMetrics {
       attributes: {
         ...this.target,
         'db.operation.name': operation.toUpperCase(),
-        'db.namespace': String(this.core.router.database),
+        'db.namespace': String(this.#client.database()),
         // OpenTelemetry sets a batch size only for two or more commands.
         ...(inTransaction.length > 1 && { 'db.operation.batch.size': inTransaction.length })
       }
@@ -213,9 +221,9 @@ class ClientMetrics {
    * @param {Argument[]} command the command name, followed by its arguments
    */
   ioredisContextOf(command) {
-    const { options } = this.core;
-    const { database } = this.core.router;
-    const [serverAddress, serverPort] = splitNode(this.node ?? `${options.host}:${options.port}`);
+    const { options } = this.#client;
+    const database = this.#client.database();
+    const [serverAddress, serverPort] = splitNode(this.#node ?? `${options.host}:${options.port}`);
     const name = String(command[0]).toLowerCase();
     const keys = keyPositions(name, command);
     const args = command.map((arg, at) => (keys.includes(at) ? String(arg) : '?')).slice(1);

@@ -24,22 +24,24 @@ function keyPrefixOf(name, args) {
 
 /** Counts and reports the commands that took longer than the option `slowCommand`. */
 class SlowCommands {
+  #events;
+  /**
+   * The longest time of each name since the last warning, in milliseconds.
+   * @type {Map<string, number>}
+   */
+  #unreported = new Map();
+  /** @type {NodeJS.Timeout | undefined} */
+  #warningTimer;
+
   /**
    * @param {Pick<import('../client/events').ClientEvents, 'warn'>} events
    * @param {number} limit in milliseconds
    */
   constructor(events, limit) {
-    this.events = events;
+    this.#events = events;
     this.limit = limit;
     /** @type {Map<string, Slow>} */
     this.found = new Map();
-    /**
-     * The longest time of each name since the last warning, in milliseconds.
-     * @type {Map<string, number>}
-     */
-    this.unreported = new Map();
-    /** @type {NodeJS.Timeout | undefined} */
-    this.warningTimer = undefined;
   }
 
   /**
@@ -59,24 +61,24 @@ class SlowCommands {
     }
     slow.count++;
     slow.longest = Math.max(slow.longest, elapsedMs / 1000);
-    this.unreported.set(id.trim(), Math.max(elapsedMs, this.unreported.get(id.trim()) ?? 0));
-    if (!this.warningTimer) this.warn();
+    this.#unreported.set(id.trim(), Math.max(elapsedMs, this.#unreported.get(id.trim()) ?? 0));
+    if (!this.#warningTimer) this.warn();
   }
 
   /** The first slow command is reported at once. Later ones are reported together after each interval. */
   warn() {
-    this.warningTimer = undefined;
-    if (this.unreported.size === 0) return;
-    this.warningTimer = setTimeout(() => this.warn(), WARNING_INTERVAL_MS).unref();
-    const longest = [...this.unreported].sort(([, a], [, b]) => b - a);
-    this.unreported.clear();
+    this.#warningTimer = undefined;
+    if (this.#unreported.size === 0) return;
+    this.#warningTimer = setTimeout(() => this.warn(), WARNING_INTERVAL_MS).unref();
+    const longest = [...this.#unreported].sort(([, a], [, b]) => b - a);
+    this.#unreported.clear();
     const listed = longest
       .slice(0, MAX_NAMES_PER_WARNING)
       .map(([id, elapsedMs]) => `${id} took ${Math.round(elapsedMs)} ms`);
     const more =
       longest.length > MAX_NAMES_PER_WARNING ? [`${longest.length - MAX_NAMES_PER_WARNING} more`] : [];
     const message = `${[...listed, ...more].join(', ')}; stats().slow lists all commands slower than ${this.limit} ms`;
-    this.events.warn('REDIS_SLOW_COMMAND', message);
+    this.#events.warn('REDIS_SLOW_COMMAND', message);
   }
 }
 

@@ -5,7 +5,7 @@ const { BLOCKING } = require('../commands/delivery');
 
 /**
  * Returns the counters of a client. Durations are in seconds.
- * @param {import('../client/core').Core} client
+ * @param {Pick<import('../client/core').Core, 'metrics' | 'number' | 'options' | 'router' | 'status'>} client
  */
 function statsOf({ metrics, number, options, router, status }) {
   const { all, auxiliary } = router;
