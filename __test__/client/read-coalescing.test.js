@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { clientFor, withClient } = require('../support/fixtures');
-const { fakeServer } = require('../support/fake-server');
+const { mockServerFor } = require('../support/mock-server');
 
 describe('reads in a pipeline', () => {
   let server;
@@ -75,7 +75,7 @@ describe('reads in a pipeline on a loading server', () => {
   it('are all retried if one is rejected', async (t) => {
     // The server rejects the second GET with LOADING.
     let gets = 0;
-    const { host, port } = await fakeServer(t, {
+    const { host, port } = await mockServerFor(t, {
       onCommand: () => (++gets === 2 ? '-LOADING Redis is loading the dataset in memory\r\n' : `:${gets}\r\n`)
     });
     const { client } = clientFor(t, { host, port });

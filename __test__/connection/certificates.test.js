@@ -12,7 +12,7 @@ const { afterEach, describe, it } = require('node:test');
 const { metricsText } = require('../../lib/metrics');
 const { CA_EXTENSIONS, SERVER_EXTENSIONS, certificateChain } = require('../support/certificate-chain');
 const { clientGroup } = require('../support/fixtures');
-const { listenTls } = require('../support/tls-server');
+const { echo, mockServerFor } = require('../support/mock-server');
 
 const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
@@ -31,11 +31,7 @@ const NO_CA = { extensions: 'basicConstraints=critical,CA:FALSE' };
 const marked = (input, ...settings) =>
   String(execFileSync('openssl', ['x509', '-trustout', ...settings], { input }));
 
-async function listen(t, options) {
-  const server = await listenTls({ ...ANY_STRENGTH, ...options });
-  t.after(server.close);
-  return server;
-}
+const listen = (t, options) => mockServerFor(t, { tls: { ...ANY_STRENGTH, ...options }, onCommand: echo });
 
 /** @returns {Promise<string>} 'accepted', or the error message */
 function resultOfClient(port, options) {

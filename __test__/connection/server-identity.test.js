@@ -13,15 +13,14 @@ const { clientGroup, sentinelsFor } = require('../support/fixtures');
 const { certificateChain } = require('../support/certificate-chain');
 const { nextEvent } = require('../support/next-event');
 const { runOnNode24 } = require('../support/run-on-node-24');
-const { listenTls } = require('../support/tls-server');
+const { echo, mockServerFor } = require('../support/mock-server');
 
 const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
 
 /** Starts a server, and records its sessions and whether it has received data. */
 async function serve(t, { cert, key }, more) {
-  const server = await listenTls({ cert, key, ...more });
-  t.after(server.close);
+  const server = await mockServerFor(t, { tls: { cert, key, ...more }, onCommand: echo });
   const seen = { resumed: [], hasData: false };
   server.server.on('secureConnection', (socket) => {
     seen.resumed.push(socket.isSessionReused());

@@ -11,7 +11,7 @@ const { Redis } = require('../..');
 const { optionsFromEnvironment } = require('../../lib/options/environment');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
-const { listenTls } = require('../support/tls-server');
+const { mockServerFor, startMockServer } = require('../support/mock-server');
 const { nextEvent } = require('../support/next-event');
 const { clientFor } = require('../support/fixtures');
 
@@ -24,13 +24,20 @@ let server;
 before(async () => {
   certificates = await makeCertificates(temporaryFolder('tls-renewal-'));
   const { cert, key } = certificates.server;
-  server = await listenTls(
-    { cert: pem(cert), key: pem(key), ca: pem(certificates.ca), requestCert: true, rejectUnauthorized: true },
+  server = await startMockServer({
+    tls: {
+      cert: pem(cert),
+      key: pem(key),
+      ca: pem(certificates.ca),
+      requestCert: true,
+      rejectUnauthorized: true
+    },
     // BLPOP blocks. Other commands return the serial number of the client's certificate.
-    (command, _, socket) => (command === 'blpop' ? '' : `+${socket.getPeerCertificate().serialNumber}\r\n`)
-  );
+    onCommand: (socket, [name]) =>
+      name === 'blpop' ? '' : `+${socket.getPeerCertificate().serialNumber}\r\n`
+  });
 });
-after(() => server.close());
+after(() => server.stop());
 
 const serialOf = ({ cert }) => new (require('node:crypto').X509Certificate)(pem(cert)).serialNumber;
 
@@ -164,14 +171,13 @@ describe('files of certificates that are renewed while a client runs', () => {
 describe('a TLS 1.2 renegotiation', () => {
   it('is refused or ignored, and no reply is lost or mismatched', async (t) => {
     const { cert, key } = certificates.server;
-    const eager = await listenTls(
-      { cert: pem(cert), key: pem(key), maxVersion: 'TLSv1.2' },
-      (_, [text], socket) => {
+    const eager = await mockServerFor(t, {
+      tls: { cert: pem(cert), key: pem(key), maxVersion: 'TLSv1.2' },
+      onCommand(socket, [, text]) {
         socket.renegotiate({}, () => undefined);
         return `+${text}\r\n`;
       }
-    );
-    t.after(() => eager.close());
+    });
     const tls = { ca: pem(certificates.ca) };
     const { client } = clientFor(t, { host: '127.0.0.1', port: eager.port, tls, ...QUICK });
     for (let i = 0; i < 5; i++) assert.equal(await client.echo(`text ${i}`), `text ${i}`);

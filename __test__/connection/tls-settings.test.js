@@ -15,7 +15,7 @@ const { latestOf, nodeProgram } = require('../../scripts/other-node');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { certificateChain } = require('../support/certificate-chain');
 const { clientGroup } = require('../support/fixtures');
-const { listenTls } = require('../support/tls-server');
+const { echo, mockServerFor } = require('../support/mock-server');
 
 const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
@@ -38,11 +38,8 @@ function saved(name, text) {
 const [caFile, otherFile] = [saved('ca.pem', ca), saved('other.pem', other)];
 const prefixed = (text, prefix) => text.replace(/^(?=.)/gm, prefix);
 
-async function listen(t, more) {
-  const server = await listenTls({ cert: chain.cert, key: chain.key, ...more });
-  t.after(server.close);
-  return server;
-}
+const listen = (t, more) =>
+  mockServerFor(t, { tls: { cert: chain.cert, key: chain.key, ...more }, onCommand: echo });
 
 /** @returns {Promise<{node: string, client: string}>} each is 'connects', or 'refuses' and the reason */
 async function compare(t, options, server) {

@@ -17,7 +17,7 @@ const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { clientFor, clientGroup, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { signRequest } = require('../support/sign-request');
-const { listenTls } = require('../support/tls-server');
+const { echo, startMockServer } = require('../support/mock-server');
 
 const folder = temporaryFolder('tls-node-');
 const pem = (/** @type {string} */ file) => fs.readFileSync(file, 'utf8');
@@ -40,11 +40,11 @@ before(async () => {
 });
 afterEach(disconnectAll);
 after(() => {
-  for (const one of servers) one.close();
+  for (const one of servers) one.stop();
 });
 
-async function listen(...how) {
-  const one = await listenTls(...how);
+async function listen(tls, onCommand = echo) {
+  const one = await startMockServer({ tls, onCommand });
   servers.push(one);
   return one;
 }
@@ -341,7 +341,7 @@ describe('a server that', () => {
     'without close_notify': (socket) => socket.write(HALF, () => socket.destroy())
   })) {
     it(`ends in the middle of a reply, ${how}, fails the command as maybe executed`, async () => {
-      const one = await listen(pairOf(certificates.server), (_, __, socket) => {
+      const one = await listen(pairOf(certificates.server), (socket) => {
         end(socket);
         return '';
       });

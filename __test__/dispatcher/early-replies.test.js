@@ -7,7 +7,7 @@ const { describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { RespParser } = require('../../scripts/servers/resp-parser');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { GREETINGS, fakeServer } = require('../support/fake-server');
+const { HANDSHAKE_REPLIES, mockServerFor } = require('../support/mock-server');
 
 /** More than any socket takes at once. */
 const HUGE = 'x'.repeat(20_000_000);
@@ -56,7 +56,7 @@ function hasty(answer) {
         return;
       }
       for (const { value } of parser.push(chunk)) {
-        socket.write(GREETINGS[String(value[0]).toLowerCase()] ?? '+later\r\n');
+        socket.write(HANDSHAKE_REPLIES[String(value[0]).toLowerCase()] ?? '+later\r\n');
       }
     });
   };
@@ -68,7 +68,7 @@ describe('a server that replies before it has read the whole command', () => {
     'with success': '+OK\r\n'
   })) {
     it(`${kind}: the client reconnects, and later commands succeed`, async (t) => {
-      const server = await fakeServer(t, { onConnect: hasty(answer) });
+      const server = await mockServerFor(t, { onConnect: hasty(answer) });
       const { client, codes, reasons } = watched(t, { host: server.host, port: server.port });
       const [set] = await Promise.allSettled([client.set('huge', HUGE)]);
       if (set.status === 'rejected') assert.match(set.reason.message, /too large/);

@@ -8,7 +8,7 @@ const { after, afterEach, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientGroup } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
-const { answering, startServer } = require('../support/scripted-server');
+const { encodeReply, mockServerFor } = require('../support/mock-server');
 
 describe('an error reply that means that the command was not executed', () => {
   const { create, disconnectAll } = clientGroup();
@@ -162,10 +162,10 @@ describe('an error reply that means that the command was not executed', () => {
 
   it('gives one result to a SUBSCRIBE of several channels', async (t) => {
     // Redis accepts SUBSCRIBE while it loads its data, but other servers need not.
-    const refusing = await startServer(
-      answering(([name, key]) => (name === 'subscribe' ? new Error('LOADING the data') : Number(key) || null))
-    );
-    t.after(() => refusing.stop());
+    const refusing = await mockServerFor(t, {
+      onCommand: (_, [name, key]) =>
+        encodeReply(/^subscribe$/i.test(name) ? new Error('LOADING the data') : Number(key) || null)
+    });
     const client = create({ port: refusing.port });
     await client.ping();
     const subscribed = assert.rejects(client.withOptions({ deadline: 300 }).subscribe('a', 'b'), {

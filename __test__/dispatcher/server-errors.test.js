@@ -12,7 +12,7 @@ const { after, before, beforeEach, describe, it } = require('node:test');
 const { clientFor } = require('../support/fixtures');
 const { connectResp } = require('../../scripts/servers/resp-client');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { fakeServer } = require('../support/fake-server');
+const { mockServerFor } = require('../support/mock-server');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -173,7 +173,7 @@ describe('a server that closes every connection', () => {
     // Redis, Valkey 8 and Valkey 9.
     for (const who of ['Redis is running', 'Valkey is running', 'Running']) {
       const reason = `DENIED ${who} in protected mode because no password is set.`;
-      const closed = await fakeServer(t, {
+      const closed = await mockServerFor(t, {
         onConnect: (socket) => socket.end(`-${reason} Or 1) ...\r\n`)
       });
       const { client } = clientFor(t, { host: closed.host, port: closed.port });
@@ -183,7 +183,7 @@ describe('a server that closes every connection', () => {
   });
 
   it('has the probable cause reported if it is configured as a Sentinel', async (t) => {
-    const { host, port } = await fakeServer(t, { onConnect: (socket) => socket.destroy() });
+    const { host, port } = await mockServerFor(t, { onConnect: (socket) => socket.destroy() });
     const { client } = clientFor(t, { sentinels: [{ host, port }], name: 'mymaster' });
     assert.match((await nextEvent(client, 'error')).message, /ECONNRESET.*does it expect TLS\?/);
   });

@@ -11,7 +11,7 @@ const { complaints, examine } = require('../support/examine');
 const { noTerminal, runInTerminal } = require('../support/in-terminal');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { pollUntil } = require('../support/poll-until');
-const { asSentinel, startServer } = require('../support/scripted-server');
+const { asSentinel, mockServerFor } = require('../support/mock-server');
 
 /** The rule that the Sentinel documentation recommends for clients. It denies subscriptions and INFO. */
 const LEAST =
@@ -86,14 +86,15 @@ describe('doctor with Sentinels', () => {
 
   it('accepts a load balancer in front of all Sentinels', async (t) => {
     let turn = 0;
-    const service = await startServer((socket) => {
-      const { host, port } = cluster.sentinels[turn++ % 3];
-      const other = net.connect(port, host);
-      other.on('error', () => socket.destroy());
-      socket.on('close', () => other.destroy());
-      socket.pipe(other).pipe(socket);
+    const service = await mockServerFor(t, {
+      onConnect(socket) {
+        const { host, port } = cluster.sentinels[turn++ % 3];
+        const other = net.connect(port, host);
+        other.on('error', () => socket.destroy());
+        socket.on('close', () => other.destroy());
+        socket.pipe(other).pipe(socket);
+      }
     });
-    t.after(() => service.stop());
     const report = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINELS: `127.0.0.1:${service.port}` });
     assert.deepEqual(complaints(report), []);
     assert.equal(report.facts.sentinels.length, 3);
@@ -195,8 +196,7 @@ describe('doctor with Sentinels', () => {
 describe('doctor with unreachable addresses', () => {
   /** @param {(port: number) => Parameters<typeof asSentinel>[0]} says receives a port on which nothing listens */
   async function reportOf(t, says) {
-    const sentinel = await startServer(asSentinel(says(await freePort())));
-    t.after(() => sentinel.stop());
+    const sentinel = await mockServerFor(t, asSentinel(says(await freePort())));
     return examine({
       JAMBONES_REDIS_SENTINELS: `127.0.0.1:${sentinel.port}`,
       JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'

@@ -14,7 +14,7 @@ const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const createHelpers = require('../..');
 const { CALLS } = require('../support/cases/every-helper');
 const { complaints, examine } = require('../support/examine');
-const { fakeServer } = require('../support/fake-server');
+const { mockServerFor } = require('../support/mock-server');
 const { noTerminal, runInTerminal } = require('../support/in-terminal');
 const { RecordingLogger } = require('../support/recording-logger');
 const { BIN, runCommand } = require('../support/run-command');
@@ -123,7 +123,7 @@ describe('doctor with a standalone Redis', () => {
   });
 
   it('recognises the error of Valkey 9.1 for a denied database', async (t) => {
-    const denying = await fakeServer(t, {
+    const denying = await mockServerFor(t, {
       onCommand: () => '-NOPERM No permissions to access database\r\n'
     });
     const report = await examine(environment(denying));
@@ -170,7 +170,7 @@ describe('doctor with a standalone Redis', () => {
   ]) {
     it(`reports a sharded endpoint that rejects a transaction on several keys ${when}`, async (t) => {
       const keysBySocket = new Map();
-      const sharded = await fakeServer(t, {
+      const sharded = await mockServerFor(t, {
         onCommand(socket, [name, key]) {
           if (/^multi$/i.test(name)) {
             keysBySocket.set(socket, new Set());
@@ -206,7 +206,7 @@ describe('doctor with a standalone Redis', () => {
       (socket) => socket.destroy(),
       (socket) => socket.once('data', () => socket.end())
     ]) {
-      const sidecar = await fakeServer(t, { onConnect });
+      const sidecar = await mockServerFor(t, { onConnect });
       for (const more of [{}, { ENABLE_JAMBONES_REDIS_TLS: '1' }]) {
         const { findings } = await examine(environment(sidecar, more));
         const cause = findings.find(({ level, consequence }) => level === 'failure' && !consequence);
@@ -225,7 +225,7 @@ describe('doctor with a standalone Redis', () => {
 
   it('notices when memory fills up between two writes', async (t) => {
     const refusal = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
-    const full = await fakeServer(t, {
+    const full = await mockServerFor(t, {
       onCommand: (_, [name]) => ({ set: '+OK\r\n', get: '$1\r\n1\r\n' })[name] ?? refusal
     });
     assertFinding(await examine(environment(full)), 'write-refused', 'failure', /OOM/);
@@ -237,13 +237,13 @@ describe('doctor with a standalone Redis', () => {
       '-DENIED Redis is running in protected mode because of this.\r\n': /set requirepass/
     };
     for (const [answer, advice] of Object.entries(answers)) {
-      const server = await fakeServer(t, { onConnect: (socket) => socket.end(answer) });
+      const server = await mockServerFor(t, { onConnect: (socket) => socket.end(answer) });
       assertFinding(await examine(environment(server)), 'node-unreachable', 'failure', advice);
     }
   });
 
   it('shows its progress in a terminal', { skip: noTerminal }, async (t) => {
-    const silent = await fakeServer(t, { onConnect: () => undefined });
+    const silent = await mockServerFor(t, { onConnect: () => undefined });
     const { text } = await runInTerminal(['doctor'], { env: environment(silent), type: '', after: /^/ });
     const [, first, ...rest] = text.split('\r\u001b[K');
     assert.match(first, /^examining 127\.0\.0\.1:\d+ \.\.\.$/);

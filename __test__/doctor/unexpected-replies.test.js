@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { RespParser } = require('../../scripts/servers/resp-parser');
 const { examine } = require('../support/examine');
-const { startServer } = require('../support/scripted-server');
+const { mockServerFor } = require('../support/mock-server');
 
 /** One reply of each RESP type. The handshake gets valid replies. */
 const REPLIES = [
@@ -39,8 +39,7 @@ const environments = (port) => [
 
 /** @param {(socket: import('node:net').Socket) => void} serve */
 async function assertFindings(t, serve) {
-  const { port, stop } = await startServer(serve);
-  t.after(stop);
+  const { port } = await mockServerFor(t, { onConnect: serve });
   for (const { exitCode, findings, text } of await Promise.all(environments(port).map(examine))) {
     assert.ok(
       findings.some(({ level }) => level !== 'ok'),

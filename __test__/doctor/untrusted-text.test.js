@@ -14,7 +14,7 @@ const { stepLine } = require('../../demo/view/frame');
 const { sentinelsFor } = require('../support/fixtures');
 const { runChild } = require('../support/child');
 const { inOneLine, runCommand } = require('../support/run-command');
-const { asSentinel, startServer } = require('../support/scripted-server');
+const { asSentinel, mockServerFor } = require('../support/mock-server');
 const { startCommand } = require('../support/start-command');
 
 /** Control characters that clear the screen, start a new line and reverse the text direction. */
@@ -82,8 +82,7 @@ it('doctor and --watch survive malformed Sentinel replies', async (t) => {
     replicas: [strange, { ip: FORGERY, port: 6379 }, { ip: '10.0.0.1', port: 'x' }, {}],
     sentinels: [strange, { ip: '', port: 5 }, { ip: '::zz', port: 1, runid: '' }]
   });
-  const { port, stop } = await startServer(says);
-  t.after(stop);
+  const { port } = await mockServerFor(t, says);
   const env = {
     JAMBONES_REDIS_SENTINELS: `127.0.0.1:${port}`,
     JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'
@@ -112,8 +111,7 @@ it('swap escapes control characters from package.json', (t) => {
 });
 
 it('a client without an error listener escapes the errors that it prints', async (t) => {
-  const server = await startServer(asSentinel({ master: ['x\u001b[2J', 6379] }));
-  t.after(() => server.stop());
+  const server = await mockServerFor(t, asSentinel({ master: ['x\u001b[2J', 6379] }));
   const script = `
     new Redis(options);
     const { error } = console;

@@ -8,7 +8,7 @@ const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
-const { startServer } = require('../support/scripted-server');
+const { startMockServer } = require('../support/mock-server');
 const { compareAll } = require('../support/side-by-side');
 
 const LIFE = ['wait', 'connect', 'ready', 'close', 'reconnecting', 'end', 'error'];
@@ -302,12 +302,14 @@ describe('the connection uses its settings', () => {
     },
     'with lower-case handshake commands, as mock servers expect': async (_, stage) => {
       let heard = '';
-      const server = await startServer((socket) => {
-        socket.on('data', (chunk) => {
-          heard += chunk;
-          socket.emit('heard');
-        });
-        socket.on('heard', () => /select/i.test(heard) && socket.destroy());
+      const server = await startMockServer({
+        onConnect(socket) {
+          socket.on('data', (chunk) => {
+            heard += chunk;
+            socket.emit('heard');
+          });
+          socket.on('heard', () => /select/i.test(heard) && socket.destroy());
+        }
       });
       const { port } = server;
       const client = stage.create({ port, password: 'secret', db: 2, ...noRetry });

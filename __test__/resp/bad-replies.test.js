@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const net = require('node:net');
 const { describe, it } = require('node:test');
-const { fakeServer, pourOut } = require('../support/fake-server');
+const { flood, mockServerFor } = require('../support/mock-server');
 const { nextEvent } = require('../support/next-event');
 const { clientFor, withClient } = require('../support/fixtures');
 
@@ -68,7 +68,7 @@ const LIES = {
 describe('a server that answers a command with', () => {
   for (const [lie, [answer, complaint]] of Object.entries(LIES)) {
     it(`${lie} is disconnected`, async (t) => {
-      const server = await fakeServer(t, { onCommand: () => answer });
+      const server = await mockServerFor(t, { onCommand: () => answer });
       const { client } = victimOf(t, server);
       const told = nextEvent(client, 'error');
       await leavesOthersAlone(async () => {
@@ -89,14 +89,14 @@ describe('a server that answers a command with', () => {
   };
   for (const [stream, text] of Object.entries(STREAMS)) {
     it(`${stream} is disconnected, and costs no memory`, async (t) => {
-      const server = await fakeServer(t, { onCommand: (socket) => pourOut(socket, text) });
+      const server = await mockServerFor(t, { onCommand: (socket) => flood(socket, text) });
       const { client } = victimOf(t, server);
       await leavesOthersAlone(() => assert.rejects(client.incr('n'), { code: 'ERR_REDIS_MAYBE_EXECUTED' }));
     });
   }
 
   it('a number in reply to SUBSCRIBE fails only that command', async (t) => {
-    const server = await fakeServer(t, {
+    const server = await mockServerFor(t, {
       onCommand: (_, [name]) => (name === 'incr' ? ':1\r\n' : ':7\r\n')
     });
     const { client } = victimOf(t, server);
@@ -107,7 +107,7 @@ describe('a server that answers a command with', () => {
   it('a reply too large for the process fails only that command', async (t) => {
     const asked = [];
     const elements = ':1\r\n'.repeat(2 ** 20);
-    const server = await fakeServer(t, {
+    const server = await mockServerFor(t, {
       onCommand: (socket, [name]) => {
         asked.push(name);
         if (name !== 'lrange') return ':7\r\n';
@@ -131,7 +131,7 @@ describe('a server that answers a command with', () => {
     ['half a reply', '*2\r\n$5\r\nhello\r\n$5\r\nwo']
   ]) {
     it(`${what}, and then stalls, uses no memory, and the command fails at its deadline`, async (t) => {
-      const { client } = victimOf(t, await fakeServer(t, { onCommand: () => answer }), options);
+      const { client } = victimOf(t, await mockServerFor(t, { onCommand: () => answer }), options);
       const late = { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' };
       await leavesOthersAlone(() =>
         assert.rejects(client.withOptions({ deadline: 400 }).mget('a', 'b'), late)
@@ -140,7 +140,7 @@ describe('a server that answers a command with', () => {
   }
 
   it('two replies is disconnected after the command has received the first', async (t) => {
-    const server = await fakeServer(t, { onCommand: () => ':1\r\n:2\r\n' });
+    const server = await mockServerFor(t, { onCommand: () => ':1\r\n:2\r\n' });
     const { client } = victimOf(t, server);
     const told = nextEvent(client, 'error');
     assert.equal(await client.incr('n'), 1);
@@ -148,7 +148,7 @@ describe('a server that answers a command with', () => {
   });
 
   it('data before any command is disconnected', async (t) => {
-    const server = await fakeServer(t, { onCommand: () => ':1\r\n' });
+    const server = await mockServerFor(t, { onCommand: () => ':1\r\n' });
     const { client, errors } = victimOf(t, server);
     await nextEvent(client, 'ready');
     const lost = nextEvent(client, 'lost');
@@ -168,7 +168,7 @@ describe('a reply of an unexpected type', () => {
     echo: '|1\r\n+attribute\r\n|1\r\n+inner\r\n+x\r\n+y\r\n+plain\r\n'
   };
   it('is returned to its own caller only', async (t) => {
-    const server = await fakeServer(t, { onCommand: (_, [name]) => answers[name.toLowerCase()] });
+    const server = await mockServerFor(t, { onCommand: (_, [name]) => answers[name.toLowerCase()] });
     const { client } = victimOf(t, server);
     for (let round = 0; round < 3; round++) {
       const all = Object.keys(answers).map((name) => client[name]('k'));
@@ -178,15 +178,15 @@ describe('a reply of an unexpected type', () => {
 });
 
 /** What a server says to somebody who has not said anything yet. */
-const GREETINGS = {
+const FIRST_BYTES = {
   'an HTTP response': [(socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'), 'ERR_REDIS_PROTOCOL'],
   'an SSH banner': [(socket) => socket.write('SSH-2.0-OpenSSH_9.2\r\n'), 'ERR_REDIS_PROTOCOL'],
   'a text of 2^62 bytes': [(socket) => socket.write('$4611686018427387904\r\n'), 'ERR_REDIS_PROTOCOL'],
-  'arrays without end': [(socket) => pourOut(socket, '*1\r\n'.repeat(1000)), 'ERR_REDIS_PROTOCOL'],
+  'arrays without end': [(socket) => flood(socket, '*1\r\n'.repeat(1000)), 'ERR_REDIS_PROTOCOL'],
   'a text without end': [
     (socket) => {
       socket.write('$500000000\r\n');
-      pourOut(socket, Buffer.alloc(MB, 'x'));
+      flood(socket, Buffer.alloc(MB, 'x'));
     },
     'ERR_REDIS_PROTOCOL'
   ],
@@ -198,9 +198,9 @@ const GREETINGS = {
 };
 
 describe('a server that replies to the handshake with', () => {
-  for (const [greeting, [onConnect, code, tls]] of Object.entries(GREETINGS)) {
-    it(`${greeting} is recognized as not being Redis`, async (t) => {
-      const server = await fakeServer(t, { onConnect: (socket) => socket.resume() && onConnect(socket) });
+  for (const [what, [onConnect, code, tls]] of Object.entries(FIRST_BYTES)) {
+    it(`${what} is recognized as not being Redis`, async (t) => {
+      const server = await mockServerFor(t, { onConnect: (socket) => socket.resume() && onConnect(socket) });
       await leavesOthersAlone(async () => {
         const { client } = victimOf(t, server, { connectTimeout: 300, tls });
         const error = await nextEvent(client, 'error');
@@ -213,7 +213,7 @@ describe('a server that replies to the handshake with', () => {
 
   it('one byte at a time is understood', async (t) => {
     const upstream = { host: redis.host, port: redis.port };
-    const server = await fakeServer(t, {
+    const server = await mockServerFor(t, {
       onConnect: (socket) => {
         const real = net.connect(upstream);
         real.on('error', () => undefined);

@@ -7,7 +7,7 @@ const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { encodeCommand } = require('../../scripts/servers/resp-parser');
 const { clientFor } = require('../support/fixtures');
-const { fakeServer, pourOut } = require('../support/fake-server');
+const { flood, mockServerFor } = require('../support/mock-server');
 
 const NAME = 'mymaster';
 const MB = 2 ** 20;
@@ -42,7 +42,7 @@ const manySentinels = Array.from({ length: 5_000 }, (_, i) =>
   encodeCommand(['ip', `127.1.${Math.floor(i / 250)}.${1 + (i % 250)}`, 'port', 1, 'flags', 'sentinel'])
 );
 
-/** @type {Record<string, ConstructorParameters<typeof import('../support/fake-server').FakeServer>[0]>} */
+/** @type {Record<string, import('../support/mock-server').Behaviour>} */
 const SENTINELS = {
   'answers with a number where an address belongs': lying('get-master', () => ':7\r\n'),
   'answers with a list of the wrong length': naming('a', 'b', 'c'),
@@ -58,12 +58,12 @@ const SENTINELS = {
   'announces a list of 2^62': lying('sentinel', () => '*4611686018427387904\r\n'),
   'announces a text of 2^62 and sends it': lying('sentinel', (socket) => {
     socket.write('$4611686018427387904\r\n');
-    pourOut(socket, Buffer.alloc(MB, 'x'));
+    flood(socket, Buffer.alloc(MB, 'x'));
   }),
   'publishes without end': lying('psubscribe', (socket, command) => {
     socket.write(subscribed(command));
     socket.write('*4\r\n$8\r\npmessage\r\n$2\r\n+*\r\n$14\r\n+switch-master\r\n$2000000000\r\n');
-    pourOut(socket, Buffer.alloc(MB, 'x'));
+    flood(socket, Buffer.alloc(MB, 'x'));
   }),
   'publishes nonsense': lying('psubscribe', (socket, command) => {
     socket.write(subscribed(command));
@@ -81,8 +81,8 @@ const SENTINELS = {
     }
   }),
   'is a web server': { onConnect: (socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n') },
-  'makes noise': { onConnect: (socket) => pourOut(socket, Buffer.alloc(MB, 0xc1)) },
-  'nests without end': { onConnect: (socket) => pourOut(socket, '*1\r\n'.repeat(10_000)) },
+  'makes noise': { onConnect: (socket) => flood(socket, Buffer.alloc(MB, 0xc1)) },
+  'nests without end': { onConnect: (socket) => flood(socket, '*1\r\n'.repeat(10_000)) },
   'says nothing': { onConnect: (socket) => socket.resume() }
 };
 
@@ -90,7 +90,7 @@ describe('with one healthy Sentinel, another Sentinel that', { concurrency: 6 },
   for (const [what, behaviour] of Object.entries(SENTINELS)) {
     it(`${what} does no harm`, async (t) => {
       const before = process.memoryUsage().rss;
-      const [bad, good] = [await fakeServer(t, behaviour), await fakeServer(t, { onCommand: honest })];
+      const [bad, good] = [await mockServerFor(t, behaviour), await mockServerFor(t, { onCommand: honest })];
       const sentinels = [bad, good].map(({ host, port }) => ({ host, port }));
       const { client } = clientFor(t, { sentinels, name: NAME, sentinelTimeout: 200, connectTimeout: 500 });
       // Long enough for the bad one to be asked twice, or to fill the memory if it could.

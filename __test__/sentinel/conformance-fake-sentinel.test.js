@@ -9,7 +9,7 @@ const { clientFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { RespParser, encodeCommand } = require('../../scripts/servers/resp-parser');
 const { eventually, nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
-const { startServer } = require('../support/scripted-server');
+const { mockServerFor } = require('../support/mock-server');
 
 const NAME = 'mymaster';
 /** Data nodes that refuse to be asked for their role. */
@@ -71,8 +71,7 @@ const asReplica = ({ host, port }) => encodeCommand(['ip', host, 'port', port, '
 
 async function fakeSentinel(t, says) {
   const fake = new FakeSentinel(says);
-  const { port, stop } = await startServer((socket) => fake.serve(socket));
-  t.after(stop);
+  const { port } = await mockServerFor(t, { onConnect: (socket) => fake.serve(socket) });
   return Object.assign(fake, { host: '127.0.0.1', port });
 }
 

@@ -10,7 +10,7 @@ const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { eventually, nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
-const { asSentinel, startServer } = require('../support/scripted-server');
+const { asSentinel, mockServerFor } = require('../support/mock-server');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
@@ -85,8 +85,7 @@ async function applications(server) {
 }
 
 test('if natMap gives an unreachable address, the error names the address that was tried, as with ioredis', async (t) => {
-  const sentinel = await startServer(asSentinel({ master: ['127.0.0.2', 6379] }));
-  t.after(() => sentinel.stop());
+  const sentinel = await mockServerFor(t, asSentinel({ master: ['127.0.0.2', 6379] }));
   const port = await freePort('127.0.0.1');
   const { client } = clientFor(t, {
     sentinels: [{ host: '127.0.0.1', port: sentinel.port }],

@@ -11,7 +11,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { clientFor } = require('../support/fixtures');
 const { runChild } = require('../support/child');
 const { pollUntil } = require('../support/poll-until');
-const { startServer } = require('../support/scripted-server');
+const { mockServerFor } = require('../support/mock-server');
 
 let server;
 before(async () => {
@@ -27,15 +27,16 @@ after(() => server.stop());
  */
 async function countingProxy(t, toServer) {
   let made = 0;
-  const { port, stop } = await startServer((client) => {
-    const nth = ++made;
-    const upstream = net.connect(server.port, server.host).on('error', () => undefined);
-    client
-      .on('data', (chunk) => toServer(chunk, nth, client, upstream))
-      .on('close', () => upstream.destroy());
-    upstream.on('data', (chunk) => client.write(chunk)).on('close', () => client.destroy());
+  const { port } = await mockServerFor(t, {
+    onConnect(client) {
+      const nth = ++made;
+      const upstream = net.connect(server.port, server.host).on('error', () => undefined);
+      client
+        .on('data', (chunk) => toServer(chunk, nth, client, upstream))
+        .on('close', () => upstream.destroy());
+      upstream.on('data', (chunk) => client.write(chunk)).on('close', () => client.destroy());
+    }
   });
-  t.after(stop);
   return { port, made: () => made };
 }
 
