@@ -11,7 +11,8 @@
 #   restore          restarts a replica with the saved files and without data, which it then copies from the master
 #   stop-sentinel
 #   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
-# redis-node.service uses hand-over, and servers.sh uses check-folder, is-master, send-data, receive-data and load-data.
+# redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, send-data, receive-data and load-data,
+# and install --checked-later, which leaves it to check-replies whether the Sentinels reach this server.
 set -eu
 FOLDER=/etc/jambonz-redis
 MIN_VERSION=6.2
@@ -26,6 +27,7 @@ NOT_JOINED=5
 UNCONFIRMED=6
 MISCONFIGURED=7
 action=${1:-}
+if [ "${2:-}" = --checked-later ]; then ask_sentinels=false; else ask_sentinels=true; fi
 
 fail() { # MESSAGE [EXIT_CODE]
   echo "$1" >&2
@@ -298,6 +300,8 @@ reload_certificates() {
   [ "$(query_node CONFIG SET tls-cert-file "$(setting redis/redis.conf tls-cert-file)")" = OK ] || control restart redis
   control restart sentinel
   rm reload-pending
+  # The next server must not get a certificate that the others reject.
+  ask_sentinels=true
 }
 
 # Gives an installed node the folder's delay if it has none or 0. A node that is stopped reads it at its start.
@@ -317,11 +321,14 @@ take_lines() { # redis|sentinel PATTERN
   mv "$file.new" "$file"
 }
 
-verify() {
+node_address() { own_address | tr ' ' :; }
+sentinel_setting() { setting sentinel/sentinel.conf "sentinel $1"; }
+sentinel_address() { echo "$(sentinel_setting announce-ip):$(sentinel_setting announce-port)"; }
+
+verify() { # [VARIABLE=VALUE...]
   tls=$(setting redis/redis.conf tls-replication)
-  run_script verify.sh "HOST=$(setting "$SOURCE/redis/redis.conf" replica-announce-ip)" "TLS=${tls:-no}" \
-    "NODE_ADDRESS=$(setting redis/redis.conf replica-announce-ip):$(setting redis/redis.conf replica-announce-port)" \
-    "SENTINEL_ADDRESS=$(setting sentinel/sentinel.conf 'sentinel announce-ip'):$(setting sentinel/sentinel.conf 'sentinel announce-port')"
+  run_script "$SOURCE/verify.sh" "HOST=$(setting "$SOURCE/redis/redis.conf" replica-announce-ip)" "TLS=${tls:-no}" \
+    "NODE_ADDRESS=$(node_address)" "SENTINEL_ADDRESS=$(sentinel_address)" "ASK_SENTINELS=$ask_sentinels" "$@"
 }
 
 # Gives a server that has not joined the addresses and passwords of the folder, and the current master. It keeps its data.
@@ -357,7 +364,6 @@ verify_or_repair() {
 
 install_server() {
   check
-  SOURCE=$PWD
   install -d -m 755 $FOLDER
   if is_installed; then
     update_certificates
@@ -383,6 +389,31 @@ install_server() {
   start_both
   [ ! -f reload-pending ] || reload_certificates
   verify_or_repair
+}
+
+# --- the whole deployment ----------------------------------------------------------------------------------
+
+# Prints facts for servers.sh, one on each line.
+print_status() {
+  is_installed || { echo not-installed && return; }
+  cd $FOLDER
+  # The Sentinel's file has the last master that it knows, also while it is stopped.
+  epoch=$(sentinel_setting 'config-epoch mymaster')
+  echo "master ${epoch:-0} $(sentinel_setting 'monitor mymaster')"
+  if control is-running sentinel; then echo "sentinel $(sentinel_address)"; fi
+  if ! control is-running redis; then
+    echo node-stopped
+  # The Sentinels discover a node only after it has loaded its data, and do not list one that is not announced.
+  elif [ "$(setting redis/redis.conf replica-announced)" != no ] && ! query_node PING | grep -q ^LOADING; then
+    echo "node $(node_address)"
+  fi
+}
+
+check_replies() { # SECONDS HOST:PORT...
+  cd $FOLDER
+  seconds=$1
+  shift
+  verify "WAIT_SECONDS=$seconds" "EXPECTED=$*"
 }
 
 # --- restart and restore -----------------------------------------------------------------------------------
@@ -457,8 +488,9 @@ load_settings() {
 
 [ "$(id -u)" = 0 ] || fail "Run this as root."
 case $action in
-check | check-folder | install)
+check | status | check-replies | install)
   cd "$(dirname "$0")"
+  SOURCE=$PWD
   # A folder that was copied through Windows may have CRLF line ends.
   grep -rlI --null "$(printf '\r$')" . | xargs -0 -r sed -i 's/\r$//'
   ;;
@@ -466,12 +498,19 @@ check | check-folder | install)
 esac
 load_settings
 case $action in
-check | check-folder | hand-over | is-master | send-data | receive-data) ;;
+check | status | check-replies | hand-over | is-master | send-data | receive-data) ;;
 *) trap 'report_failure $?' EXIT ;;
 esac
 case $action in
 check) check ;;
-check-folder) check_folder ;;
+status)
+  check_folder
+  print_status
+  ;;
+check-replies)
+  shift
+  check_replies "$@"
+  ;;
 install) install_server ;;
 stop)
   hand_over_container

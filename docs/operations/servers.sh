@@ -14,6 +14,9 @@ OUTDATED=3
 OTHER_DEPLOYMENT=4
 NOT_JOINED=5
 UNCONFIRMED=6
+# A Sentinel discovers a replica within ten seconds, and corrects the role of a node within thirty.
+CHECK_SECONDS=40
+MIN_CHECK_SECONDS=5
 
 fail() {
   echo "$*" >&2
@@ -51,14 +54,25 @@ fetch_command() { # SERVER
   [ ! -f ca.key ] || printf %s " && cp ca.key $target"
 }
 
+# The file "status" has a line SERVER FACT VALUE... for each fact that server.sh has printed.
+read_status() { # SERVER
+  upload_server "$1" status >"$temporary/reply" || return
+  sed "s/^/$1 /" "$temporary/reply" >>"$temporary/status"
+}
+
+servers_with() { awk -v fact="$1" '$2 == fact { print $1 }' "$temporary/status"; } # FACT
+contains() { echo "$1" | tr ' ' '\n' | grep -qxF -e "$2"; } # LIST WORD
+without() { echo "$1" | tr ' ' '\n' | grep -vxF -e "$2" || true; } # LIST WORD
+
 # An outdated copy of this folder would install old passwords and certificates. A new server or a proxy cannot detect
 # that, so every server that can be reached checks the folder before any host is changed.
 check_folder() {
+  : >"$temporary/status"
   for server in $SERVERS; do
     # Servers that share a host are installed by hand.
     [ -d "./$server" ] || continue
     status=0
-    upload_server "$server" check-folder || status=$?
+    read_status "$server" || status=$?
     case $status in
     "$OUTDATED") fail "Use the current folder, or fetch it from $server:
   $(fetch_command "$server")" ;;
@@ -69,7 +83,8 @@ check_folder() {
 
 perform() { # ACTION HOST
   case $1 in
-  check | install) upload_server "$2" "$1" ;;
+  check) upload_server "$2" check ;;
+  install) upload_server "$2" 'install --checked-later' && installed="$installed $2" ;;
   proxy)
     proxy_hosts | grep -qxF "$2" || echo "$2" >>proxies
     tar -C proxy -cf - . | run_uploaded "$2" proxy.sh install
@@ -107,23 +122,73 @@ add_failure() { # ACTION HOST
 $1 failed on $2."
 }
 
+# A stopped master starts first, or the Sentinels would promote a replica that may lack writes. A master that has lost its
+# disk comes last, because it would erase its replicas.
+start_order() { # SERVERS
+  master=$(awk '$2 == "master" { print $3, $4 }' "$temporary/status" | sort -n | tail -n 1 | cut -d ' ' -f 2)
+  if [ -z "$master" ] || ! contains "$1" "$master"; then
+    echo "$1"
+  elif contains "$(servers_with node-stopped)" "$master"; then
+    echo "$master $(without "$1" "$master")"
+  elif contains "$(servers_with not-installed)" "$master"; then
+    echo "$(without "$1" "$master") $master"
+  else
+    echo "$1"
+  fi
+}
+
+# Every running Sentinel must have had a reply from every running node and Sentinel. Each server asks its own Sentinel, so
+# a blocked port hides nothing. A server that ssh has not reached is left out.
+check_replies() {
+  echo "Checking that every Sentinel reaches every server."
+  reached="$(servers_with master) $installed"
+  : >"$temporary/status"
+  for host in $SERVERS; do
+    ! contains "$reached" "$host" || read_status "$host" || add_failure 'The final check' "$host"
+  done
+  addresses=$(awk '$2 == "node" || $2 == "sentinel" { printf " %s", $3 }' "$temporary/status")
+  deadline=$(($(date +%s) + CHECK_SECONDS))
+  for host in $(servers_with sentinel); do
+    seconds=$((deadline - $(date +%s)))
+    [ $seconds -gt $MIN_CHECK_SECONDS ] || seconds=$MIN_CHECK_SECONDS
+    upload_server "$host" "check-replies $seconds $addresses" || add_failure 'The final check' "$host"
+  done
+}
+
 # A server whose master starts later can only be checked at the end.
-# shellcheck disable=SC2086 # a list of names
-install_servers() { # SERVER...
-  unconfirmed=
-  on_each install "$@"
+# shellcheck disable=SC2046,SC2086 # lists of names
+install_servers() { # SERVERS
+  installed='' unconfirmed=''
+  on_each install $(start_order "$1")
   set -- $unconfirmed
   unconfirmed=
   [ $# = 0 ] || echo "These servers depend on others, and are checked again: $*"
   on_each install "$@"
   for host in $unconfirmed; do add_failure install "$host"; done
+  [ -z "$installed" ] || check_replies
 }
 
-find_master() {
+# Sets master.
+has_master() {
   for master in $SERVERS; do
     if run "$master" is-master </dev/null; then return; fi
   done
-  fail "Nothing was changed. None of these servers is the master: $SERVERS"
+  return 1
+}
+
+find_master() { has_master || fail "Nothing was changed. None of these servers is the master: $SERVERS"; }
+
+names_all() { for server in $SERVERS; do contains "$1" "$server" || return; done; } # SERVERS
+
+# shellcheck disable=SC2046,SC2086 # lists of names
+stop_servers() { # SERVERS
+  if names_all "$1"; then
+    # Without Sentinels, the servers do not hand the master role to each other while they stop.
+    on_each stop-sentinel $SERVERS
+    # The master stops first, so that its replicas have every write.
+    if has_master; then set -- "$master $(without "$1" "$master")"; fi
+  fi
+  on_each stop $1
 }
 
 backup_data() { # FILE
@@ -162,18 +227,14 @@ case $action in check | install | proxy) check_folder ;; esac
 # shellcheck disable=SC2046,SC2048,SC2086 # lists of names
 case $action in
 install)
-  install_servers ${*:-$SERVERS}
+  install_servers "${*:-$SERVERS}"
   if [ $# = 0 ]; then
     on_each proxy $(proxy_hosts)
     # While this file exists, redis-native refuses steps that need every host to be up to date.
     [ -n "$failures" ] || rm -f install-pending
   fi
   ;;
-stop)
-  # Without Sentinels, the servers do not hand the master role to each other while they stop.
-  [ $# -gt 0 ] || on_each stop-sentinel $SERVERS
-  on_each stop ${*:-$SERVERS}
-  ;;
+stop) stop_servers "${*:-$SERVERS}" ;;
 check | restart | backup | restore | stop-sentinel | start-sentinel) on_each "$action" ${*:-$SERVERS} ;;
 proxy)
   [ $# -gt 0 ] || fail "Name the hosts that have clients without Sentinel support."

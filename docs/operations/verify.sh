@@ -1,9 +1,11 @@
 #!/bin/sh
-# Waits until the local data node is the master or replicates, and until the Sentinels see the node and its Sentinel at
-# their addresses. It changes nothing. server.sh runs it after install, with the variables of prestop.sh and these:
+# Waits until the local data node is the master or replicates, and until Sentinels have had replies from the expected
+# addresses. It changes nothing. server.sh runs it with the variables of prestop.sh and these:
 #   HOST           the address of this server in the deployment folder
 #   NODE_ADDRESS, SENTINEL_ADDRESS   HOST:PORT, as the installed files announce them
 #   TLS            yes if the node replicates with TLS
+#   ASK_SENTINELS  true if each Sentinel that reaches the master must have had a reply from this server
+#   EXPECTED       if set, waits only until the local Sentinel has had a reply from each HOST:PORT, for WAIT_SECONDS
 # If other settings might let the node join, stdout has the master's HOST and PORT, and whether it uses TLS.
 set -u
 # Exit codes.
@@ -60,12 +62,34 @@ all_views() {
 any_view() { echo "$views" | grep -qE "$1"; }
 sentinels_with() { echo "$views" | grep -E "$1" | cut -d ' ' -f 5 | paste -s -d ' ' -; }
 
-reaches() { # SENTINEL REPLICAS|SENTINELS HOST:PORT
-  query "$1" SENTINEL "$2" "$MASTER_NAME" | paste - - | awk -v wanted="$3" '
-    $1 == "ip" { host = $2 }
-    $1 == "port" { port = $2 }
-    $1 == "flags" && host ":" port == wanted && $2 !~ /s_down|disconnected/ { found = 1 }
-    END { exit !found }'
+# Prints SENTINEL HOST:PORT for each instance that has replied to that Sentinel. Clean flags prove nothing, because an
+# instance that has never replied has them for down-after-milliseconds. last-ping-sent is 0 only from a valid reply until
+# the next PING.
+replies_to() { # SENTINEL
+  for subcommand in MASTER REPLICAS SENTINELS; do
+    query "$1" SENTINEL $subcommand "$MASTER_NAME" | paste - - | awk -v sentinel="$1" '
+      { field[$1] = $2 }
+      $1 == "last-ping-sent" && $2 == 0 && field["flags"] !~ /s_down|disconnected/ {
+        print sentinel, field["ip"] ":" field["port"]
+      }' &
+  done
+  wait
+}
+
+# A Sentinel does not list itself.
+seen_replies="$LOCAL_SENTINEL $SENTINEL_ADDRESS"
+
+# Sets problem if it returns 1. Replies that an earlier call has seen count too, because a PING may be under way.
+has_replies() { # SENTINEL HOST:PORT...
+  asked=$1
+  shift
+  seen_replies=$({ echo "$seen_replies" && replies_to "$asked"; } | sort -u)
+  if [ "$asked" = "$LOCAL_SENTINEL" ]; then asked_host=$HOST; else asked_host=${asked%:*}; fi
+  problem=$(for expected; do
+    echo "$seen_replies" | grep -qxF "$asked $expected" ||
+      echo "The Sentinel on $asked_host has had no reply from $expected. Check the firewall and the logs."
+  done)
+  [ -z "$problem" ]
 }
 
 # The first server of a deployment finds the other Sentinels stopped. Otherwise it must not rely on its own Sentinel,
@@ -82,11 +106,9 @@ require_other_sentinel() {
 check_sentinels() {
   problem="The Sentinel of this server does not reach the master $master. Check its log."
   echo "$views" | grep -qF " up 0 $master " || return
+  $ASK_SENTINELS || return 0
   for sentinel in $(echo "$views" | grep -F " $master " | grep ' up ' | cut -d ' ' -f 5); do
-    problem="The Sentinel at $sentinel does not reach this node at $NODE_ADDRESS. Check the firewall."
-    [ "$master" = "$NODE_ADDRESS" ] || reaches "$sentinel" REPLICAS "$NODE_ADDRESS" || return
-    problem="The Sentinel at $sentinel does not reach this Sentinel at $SENTINEL_ADDRESS. Check the firewall."
-    [ "$sentinel" = "$LOCAL_SENTINEL" ] || reaches "$sentinel" SENTINELS "$SENTINEL_ADDRESS" || return
+    has_replies "$sentinel" "$NODE_ADDRESS" "$SENTINEL_ADDRESS" || return
   done
 }
 
@@ -193,6 +215,16 @@ END
   check_configuration
   check_node && check_sentinels
 }
+
+if [ -n "${EXPECTED:-}" ]; then
+  deadline=$(($(date +%s) + WAIT_SECONDS))
+  # shellcheck disable=SC2086 # a list of addresses
+  until has_replies "$LOCAL_SENTINEL" $EXPECTED; do
+    [ "$(date +%s)" -lt "$deadline" ] || finish $NOT_JOINED "$problem"
+    sleep 0.3
+  done
+  exit 0
+fi
 
 max_loaded=0 max_received=0 max_saving=0 progress='' master_tls=''
 reported_at=$(date +%s)
