@@ -6,7 +6,7 @@ const dgram = require('node:dgram');
 const { once } = require('node:events');
 const fs = require('node:fs');
 const { temporaryFolder } = require('../scripts/servers/child-registry');
-const { startCluster } = require('../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../scripts/servers/sentinel-deployment');
 const { startRedis } = require('../scripts/servers/redis-server');
 const { makeCertificates } = require('../scripts/servers/tls-certificates');
 
@@ -35,7 +35,9 @@ async function startCollector() {
 async function startDeployment({ sentinels, tls: isEncrypted, metrics, replicas }) {
   const files = isEncrypted ? await makeCertificates(temporaryFolder('bench-tls-')) : undefined;
   const tls = files && { ca: files.ca, ...files.server };
-  const cluster = sentinels ? await startCluster({ ...SENTINEL_TIMEOUTS, tls, replicas }) : undefined;
+  const cluster = sentinels
+    ? await startSentinelDeployment({ ...SENTINEL_TIMEOUTS, tls, replicas })
+    : undefined;
   const master = cluster?.master ?? (await startRedis({ tls }));
   const collector = metrics ? await startCollector() : undefined;
   return {

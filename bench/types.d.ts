@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: each client and library has types of its own
 
 import type { RedisServer } from '../scripts/servers/redis-server';
-import type { SentinelCluster } from '../scripts/servers/sentinel-cluster';
+import type { SentinelDeployment } from '../scripts/servers/sentinel-deployment';
 
 export interface Target {
   /** Of the master. */
@@ -28,7 +28,7 @@ export interface Deployment {
   /** For the processes of the clients. */
   env: NodeJS.ProcessEnv;
   master: RedisServer;
-  cluster?: SentinelCluster;
+  cluster?: SentinelDeployment;
   stop(): Promise<void>;
 }
 

@@ -8,7 +8,7 @@ const { randomBytes } = require('node:crypto');
  * @property {string} description
  * @property {NodeJS.ProcessEnv} env   of the apps
  * @property {string} list   what the apps append to
- * @property {import('../scripts/servers/sentinel-cluster').SentinelCluster} [cluster]   our own, to break it
+ * @property {import('../scripts/servers/sentinel-deployment').SentinelDeployment} [cluster]   our own, to break it
  * @property {() => Promise<string>} master   address of the present one
  * @property {() => Promise<string[]>} read   the list in the end
  * @property {(key: string) => Promise<string | null>} get   a value on the current master
@@ -29,11 +29,11 @@ async function startOwn(say) {
   // Loaded here because a Redis from the environment needs none of this.
   const { finalState } = require('../scripts/workload/final-state');
   const { findRedis } = require('../scripts/servers/redis-binary');
-  const { startCluster } = require('../scripts/servers/sentinel-cluster');
+  const { startSentinelDeployment } = require('../scripts/servers/sentinel-deployment');
   const { server, version, flavour } = await findRedis({ log: say });
   say(`Starting 1 master, 2 replicas and 3 Sentinels (${flavour} ${version}) on free ports of 127.0.0.1 ...`);
   const password = randomBytes(12).toString('hex');
-  const cluster = await startCluster({
+  const cluster = await startSentinelDeployment({
     binary: server,
     password,
     downAfter: DOWN_AFTER_MS,

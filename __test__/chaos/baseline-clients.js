@@ -7,7 +7,7 @@ const { until } = require('../../scripts/workload/clock');
 const { judge } = require('../../scripts/workload/oracle');
 const { Workload } = require('./workload');
 
-/** @typedef {import('./types').Stage} Stage */
+/** @typedef {import('./types').FaultContext} FaultContext */
 
 /** @type {Array<[import('./types').ClientName, Record<string, unknown>]>} */
 const WAITING = [
@@ -18,7 +18,7 @@ const WAITING = [
 const START_LIMIT_MS = 10_000;
 const SETTLE_MS = 4_000;
 
-/** @param {Stage} stage @returns {Promise<Workload[]>} writing, each to a list of its own */
+/** @param {FaultContext} context @returns {Promise<Workload[]>} writing, each to a list of its own */
 async function startWaiting({ connection }) {
   const workloads = WAITING.map(() => new Workload());
   for (const [index, [client, options]] of WAITING.entries()) {
@@ -32,7 +32,7 @@ async function startWaiting({ connection }) {
 
 /**
  * Stops the clients, and returns the smallest loss and the shortest stall among them.
- * @param {Stage} stage
+ * @param {FaultContext} context
  * @param {Workload[]} workloads
  * @returns {Promise<import('./types').Extras>}
  */

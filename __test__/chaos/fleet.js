@@ -4,7 +4,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { toShared, until } = require('../../scripts/workload/clock');
 const { finalState, readList } = require('../../scripts/workload/final-state');
 const { judge, reported, writeRate } = require('../../scripts/workload/oracle');
-const { clearStage, setStage } = require('./stage');
+const { closeContext, createContext } = require('./context');
 const { addUp } = require('./summary');
 const { Workload } = require('./workload');
 
@@ -24,7 +24,7 @@ const SETTLE_MS = 5000;
 
 /**
  * @param {ClientName} client
- * @param {import('./types').Stage} stage
+ * @param {import('./types').FaultContext} context
  * @returns {Promise<Member>} writing, and waiting for items and messages
  */
 async function join(client, { connection }) {
@@ -54,7 +54,7 @@ function judgeWaiting({ pushed, popped, lastItem, lastMessage }, left, over) {
 
 /**
  * @param {Member} member
- * @param {import('./types').Stage} stage
+ * @param {import('./types').FaultContext} context
  * @param {import('../../scripts/servers/redis-server').RedisServer} master in the end
  * @param {number} over when the fault was
  * @returns {Promise<import('./types').Outcome>}
@@ -92,26 +92,26 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
  * @returns {Promise<import('./types').Outcome[]>} in the order of the clients
  */
 async function runFleet(fault, { cluster, clients = FLEET, brief = false } = {}) {
-  const stage = await setStage('native', { ...fault, cluster: { ...fault.cluster, ...cluster } });
+  const context = await createContext('native', { ...fault, cluster: { ...fault.cluster, ...cluster } });
   /** @type {Member[]} */
   const members = [];
   try {
     // jambonz does not use pub/sub, so the documented user may not.
-    if (stage.cluster.settings === 'documented') {
-      for (const node of stage.cluster.nodes) await node.cli('ACL', 'SETUSER', 'app', '+@pubsub', '&*');
+    if (context.cluster.settings === 'documented') {
+      for (const node of context.cluster.nodes) await node.cli('ACL', 'SETUSER', 'app', '+@pubsub', '&*');
     }
-    for (const client of clients) members.push(await join(client, stage));
-    await stage.cluster.settled();
+    for (const client of clients) members.push(await join(client, context));
+    await context.cluster.settled();
     await sleep(CALM_MS);
-    stage.faultAt = performance.now();
-    await fault.inject(stage);
+    context.faultAt = performance.now();
+    await fault.inject(context);
     const over = performance.now();
     await sleep(brief ? BRIEF_TAIL_MS : TAIL_MS);
-    const { node } = await finalState(stage.cluster);
-    return await Promise.all(members.map((member) => evaluate(member, stage, node, over)));
+    const { node } = await finalState(context.cluster);
+    return await Promise.all(members.map((member) => evaluate(member, context, node, over)));
   } finally {
     await Promise.all(members.map(({ workload }) => workload.end()));
-    await clearStage(stage);
+    await closeContext(context);
   }
 }
 

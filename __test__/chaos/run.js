@@ -12,10 +12,10 @@ const {
   writeRate
 } = require('../../scripts/workload/oracle');
 const { checkSharedKeys, readSharedKeys } = require('./shared-keys');
-const { clearStage, setStage } = require('./stage');
+const { closeContext, createContext } = require('./context');
 
 /** @typedef {import('./types').Fault} Fault */
-/** @typedef {import('./types').Stage} Stage */
+/** @typedef {import('./types').FaultContext} FaultContext */
 /** @typedef {import('./types').Outcome} Outcome */
 
 /** How many apps write the same keys in `npm run chaos` and `npm run soak`. */
@@ -32,14 +32,14 @@ const SETTLE_MS = { native: 16_500, other: 1_500 };
 /** Each Sentinel voted for itself, so the failover that was to be measured did not take place. */
 class SplitVote extends Error {}
 
-/** @param {Stage} stage */
+/** @param {FaultContext} context */
 function throwIfSplitVote({ watch }) {
   const seen = (/** @type {string} */ name) => watch.events.some(({ channel }) => channel === name);
   if (seen('+try-failover') && !seen('+elected-leader'))
     throw new SplitVote('the Sentinels elected no leader');
 }
 
-/** @param {Stage} stage @param {Fault} fault */
+/** @param {FaultContext} context @param {Fault} fault */
 async function startLoad({ workload, peers, peerRoutes, client, connection, cluster }, { load }) {
   const apps = [workload, ...peers];
   const starting = apps.map(async (app, i) => {
@@ -60,7 +60,7 @@ async function startLoad({ workload, peers, peerRoutes, client, connection, clus
 }
 
 /**
- * @param {Stage} stage
+ * @param {FaultContext} context
  * @param {import('./types').Ledger} ledger
  * @param {import('../../scripts/workload/final-state').FinalState} final
  * @param {import('./types').Injected} injected
@@ -79,22 +79,22 @@ function firstWrite({ promotions, faultAt }, { entries }, final, { reference, fi
 }
 
 /**
- * @param {Stage} stage
+ * @param {FaultContext} context
  * @param {import('./types').Injected} injected
  * @returns {Promise<Outcome>}
  */
-async function evaluate(stage, injected) {
-  const settle = stage.client === 'native' ? SETTLE_MS.native : SETTLE_MS.other;
-  const workloads = [stage.workload, ...stage.peers, ...stage.newcomers];
+async function evaluate(context, injected) {
+  const settle = context.client === 'native' ? SETTLE_MS.native : SETTLE_MS.other;
+  const workloads = [context.workload, ...context.peers, ...context.newcomers];
   const ledgers = await Promise.all(workloads.map((workload) => workload.stop(settle)));
   const ledger = {
     stoppedAt: ledgers[0].stoppedAt,
     entries: ledgers.flatMap(({ entries }) => entries),
     events: ledgers.flatMap(({ events }) => events)
   };
-  const final = await finalState(stage.cluster);
-  const demotion = stage.promotions.demotionOf(stage.cluster.master.port);
-  const own = judge(ledger, final, toShared(stage.faultAt));
+  const final = await finalState(context.cluster);
+  const demotion = context.promotions.demotionOf(context.cluster.master.port);
+  const own = judge(ledger, final, toShared(context.faultAt));
   const shared = checkSharedKeys(ledger.entries, await readSharedKeys(final));
   const lost = own.lost + shared.lost;
   const perSecond = ledgers.reduce((sum, each) => sum + writeRate(each), 0);
@@ -108,7 +108,7 @@ async function evaluate(stage, injected) {
     unreported: Math.max(0, lost - abandoned),
     madeAgain: reported(ledger.events, 'madeAgain'),
     ...staleReads(ledger.entries, demotion && toShared(demotion.at)),
-    firstWrite: firstWrite(stage, ledger, final, injected),
+    firstWrite: firstWrite(context, ledger, final, injected),
     extras: { ...injected.extras, ...injected.extrasOf?.(ledger) },
     events: ledger.events
   };
@@ -123,24 +123,24 @@ async function evaluate(stage, injected) {
  * @param {Fault['load']} [changes.load]
  * @param {number} [changes.apps] how many processes write the same keys
  * @param {number} [changes.delay] ms by which the fault is postponed
- * @param {boolean} [changes.brief] see `Stage`
- * @param {number} [changes.limit] see `Stage`
+ * @param {boolean} [changes.brief] see `FaultContext`
+ * @param {number} [changes.limit] see `FaultContext`
  * @param {number} [changes.tail] ms for which the load continues after the fault
  * @returns {Promise<Outcome>}
  */
 async function runFault(fault, client, changes = {}) {
   const { cluster, load, apps = 1, delay = 0, brief, limit, tail = brief ? TAIL_MS / 2 : TAIL_MS } = changes;
   const own = { ...fault, cluster: { ...fault.cluster, ...cluster }, load: load ?? fault.load };
-  const stage = await setStage(client, own, { limit, brief, apps: own.startsWorkload ? 1 : apps });
+  const context = await createContext(client, own, { limit, brief, apps: own.startsWorkload ? 1 : apps });
   try {
-    if (!own.startsWorkload) await startLoad(stage, own);
+    if (!own.startsWorkload) await startLoad(context, own);
     await sleep(delay);
-    stage.faultAt = performance.now();
-    const injected = await own.inject(stage).finally(() => throwIfSplitVote(stage));
+    context.faultAt = performance.now();
+    const injected = await own.inject(context).finally(() => throwIfSplitVote(context));
     if (!own.startsWorkload) await sleep(tail);
-    return await evaluate(stage, injected);
+    return await evaluate(context, injected);
   } finally {
-    await clearStage(stage);
+    await closeContext(context);
   }
 }
 

@@ -9,20 +9,20 @@ const { runFleet } = require('./fleet');
 const { APPS, runFault } = require('./run');
 const { SAFE, inOrder, nothingLost } = require('./targets');
 
-/** @import { Fault, Outcome, Stage } from './types' */
+/** @import { Fault, Outcome, FaultContext } from './types' */
 
 const SLOW_SCRIPT = `local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
 local start = now() while now() - start < 400 do end`;
 
-/** @param {'delay' | 'refuse'} mode @param {number} ms @returns {(stage: Stage) => Promise<void>} */
-const line = (mode, ms) => async (stage) => {
-  const proxy = stage.proxies.get(stage.cluster.master.port);
+/** @param {'delay' | 'refuse'} mode @param {number} ms @returns {(context: FaultContext) => Promise<void>} */
+const line = (mode, ms) => async (context) => {
+  const proxy = context.proxies.get(context.cluster.master.port);
   await proxy?.setMode(mode, 60);
   await sleep(ms);
   await proxy?.setMode('pass');
 };
 
-/** Minor faults that only the soak test runs. @type {Record<string, (stage: Stage) => Promise<unknown>>} */
+/** Minor faults that only the soak test runs. @type {Record<string, (context: FaultContext) => Promise<unknown>>} */
 const SMALL = {
   'client-kill': ({ cluster }) => cluster.master.cli('CLIENT', 'KILL', 'TYPE', 'normal'),
   'client-pause': ({ cluster }) => cluster.master.cli('CLIENT', 'PAUSE', 400, 'WRITE'),
@@ -37,7 +37,7 @@ const ALL = FAULTS.concat(
     title: id,
     proxied: true,
     targets: SAFE,
-    inject: (stage) => happen(stage).then(() => ({}))
+    inject: (context) => happen(context).then(() => ({}))
   }))
 );
 

@@ -7,16 +7,16 @@ const fs = require('node:fs');
 const { it } = require('node:test');
 const { toObject } = require('../../scripts/servers/resp-client');
 const { faultById } = require('./faults');
-const { clearStage, setStage } = require('./stage');
+const { closeContext, createContext } = require('./context');
 
 /** Starts the servers for a fault that shortens `failover-timeout` in `npm test`. */
 async function settingsOf(t, settings) {
   const fault = faultById('aborted-timeout');
-  const stage = await setStage('native', { ...fault, cluster: { ...fault.cluster, settings } });
-  t.after(() => clearStage(stage));
-  const { master, sentinels, name } = stage.cluster;
+  const context = await createContext('native', { ...fault, cluster: { ...fault.cluster, settings } });
+  t.after(() => closeContext(context));
+  const { master, sentinels, name } = context.cluster;
   return {
-    username: stage.connection.username,
+    username: context.connection.username,
     ...toObject(await master.cli('CONFIG', 'GET', '*')),
     ...toObject(await sentinels[0].cli('SENTINEL', 'MASTER', name))
   };

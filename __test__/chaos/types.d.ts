@@ -1,7 +1,7 @@
 // Types shared by the chaos test, its workers and the failover tests.
 
 import type { ChaosProxy } from '../../scripts/servers/chaos-proxy';
-import type { ClusterOptions, SentinelCluster } from '../../scripts/servers/sentinel-cluster';
+import type { DeploymentOptions, SentinelDeployment } from '../../scripts/servers/sentinel-deployment';
 import type { SentinelWatch } from '../../scripts/servers/sentinel-events';
 import type { Settings } from '../../scripts/servers/server-config';
 import type { PromotionWatch } from '../../scripts/workload/promotion-watch';
@@ -62,16 +62,16 @@ export interface CallResult {
 }
 
 /** Everything a fault may use. */
-export interface Stage {
+export interface FaultContext {
   client: ClientName;
-  cluster: SentinelCluster;
+  cluster: SentinelDeployment;
   watch: SentinelWatch;
   promotions: PromotionWatch;
   workload: Workload;
   /** Other apps with the same client, on the same keys. */
   peers: Workload[];
   /** How the peers reach the servers. */
-  peerRoutes: Pick<Stage, 'proxies' | 'sentinelProxies' | 'connection'>;
+  peerRoutes: Pick<FaultContext, 'proxies' | 'sentinelProxies' | 'connection'>;
   /** Processes that start during the fault, with the same client. */
   newcomers: Workload[];
   /** One for each data node, by the node's port; empty unless the fault asks for them. */
@@ -105,7 +105,7 @@ export interface Fault {
   /** Shown in the tables and in the progress output. */
   title: string;
   /** `failoverTimeout` applies only with the `quick` settings of `npm test` and `npm run soak`. */
-  cluster?: ClusterOptions;
+  cluster?: DeploymentOptions;
   /** The apps log in as an ACL user, and the default user is disabled, as with the documented settings. */
   appUser?: boolean;
   /** The fault cannot be injected into TLS connections. */
@@ -124,7 +124,7 @@ export interface Fault {
   against?: string;
   /** A reason why it cannot be run on this server. */
   unless?(server: { version: string; flavour: string; settings: Settings }): string | undefined;
-  inject(stage: Stage): Promise<Injected>;
+  inject(context: FaultContext): Promise<Injected>;
   targets: Check[];
 }
 

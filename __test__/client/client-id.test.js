@@ -14,18 +14,20 @@ const { compareAll } = require('../support/side-by-side');
 
 describe('the result of CLIENT ID, as in ioredis', () => {
   compareAll({
-    'works with CLIENT UNBLOCK': async (c, stage) => {
-      const worker = stage.create();
+    'works with CLIENT UNBLOCK': async (c, context) => {
+      const worker = context.create();
       const number = await worker.client('ID');
       const blocked = worker.blpop('none', 0);
-      await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
+      await pollUntil(async () =>
+        (await context.server.cli('INFO', 'clients')).includes('blocked_clients:1')
+      );
       return [await c.client('UNBLOCK', number), await blocked, await c.client('UNBLOCK', number)];
     },
-    'works with CLIENT TRACKING REDIRECT': async (c, stage) => {
-      const listener = stage.create();
+    'works with CLIENT TRACKING REDIRECT': async (c, context) => {
+      const listener = context.create();
       const number = await listener.client('ID');
       await listener.subscribe('__redis__:invalidate');
-      const reader = stage.create();
+      const reader = context.create();
       await reader.client('TRACKING', 'ON', 'REDIRECT', number);
       await reader.get('k');
       const told = once(listener, 'message');

@@ -29,36 +29,36 @@ describe('members that other packages use, as in ioredis', () => {
       return [error instanceof Redis.ReplyError, error instanceof Error, error.constructor.name];
     },
     'does not expose the internals of ioredis': {
-      run: async (_, stage) => {
-        const client = stage.create();
+      run: async (_, context) => {
+        const client = context.create();
         const waiting = client.ping();
         const { offlineQueue, commandQueue, connector, condition } = client;
-        stage.note([offlineQueue, commandQueue, connector, condition].map((inner) => typeof inner));
+        context.note([offlineQueue, commandQueue, connector, condition].map((inner) => typeof inner));
         await waiting;
       },
       differs: 'internals-hidden',
       ours: [[Array(4).fill('undefined')], ['end', undefined]]
     },
-    createClient: (_, stage) =>
-      stage.keep(stage.Redis.createClient(stage.server.port, stage.server.host)).ping(),
-    'has a method for every command of ioredis': (c, stage) => {
-      const known = stage.Redis.prototype.getBuiltinCommands.call(c).includes('hset');
+    createClient: (_, context) =>
+      context.keep(context.Redis.createClient(context.server.port, context.server.host)).ping(),
+    'has a method for every command of ioredis': (c, context) => {
+      const known = context.Redis.prototype.getBuiltinCommands.call(c).includes('hset');
       const theirs = require('ioredis').prototype.getBuiltinCommands();
       const missing = (object) => theirs.filter((name) => typeof object[name] !== 'function');
-      stage.note(known, missing(c), missing(c.pipeline()));
+      context.note(known, missing(c), missing(c.pipeline()));
     },
-    'calls callbacks in the order of the commands': (c, stage) =>
+    'calls callbacks in the order of the commands': (c, context) =>
       Promise.all([
-        c.call('SET', 'k', 'v', stage.callback('by its name')),
-        c.xread('STREAMS', 's', 0, stage.callback('one that might have blocked')),
-        c.client('GETNAME', stage.callback('one about the connection')),
-        c.unwatch(stage.callback('unwatch')),
-        c.get('k', stage.callback('a plain one'))
+        c.call('SET', 'k', 'v', context.callback('by its name')),
+        c.xread('STREAMS', 's', 0, context.callback('one that might have blocked')),
+        c.client('GETNAME', context.callback('one about the connection')),
+        c.unwatch(context.callback('unwatch')),
+        c.get('k', context.callback('a plain one'))
       ]),
-    'supports send_command()': (c, stage) =>
+    'supports send_command()': (c, context) =>
       c
         .send_command('SET', 'k', 'v')
-        .then(() => c.pipeline().send_command('get', 'k').exec(stage.callback('exec'))),
+        .then(() => c.pipeline().send_command('get', 'k').exec(context.callback('exec'))),
     'adds an unknown command with addBuiltinCommand()': async (c) => {
       c.addBuiltinCommand('json.get');
       await c.set('k', 'v');
@@ -82,12 +82,12 @@ describe('members that other packages use, as in ioredis', () => {
       replies.push(await c.sendCommand(command), await command.promise);
       return replies;
     },
-    'prints a reply or an error with Redis.print': async (c, stage) => {
+    'prints a reply or an error with Redis.print': async (c, context) => {
       const { log } = console;
-      console.log = (text) => stage.note(text);
+      console.log = (text) => context.note(text);
       try {
-        await c.set('k', 'v', stage.Redis.print);
-        await c.incr('k', stage.Redis.print).catch(() => undefined);
+        await c.set('k', 'v', context.Redis.print);
+        await c.incr('k', context.Redis.print).catch(() => undefined);
       } finally {
         console.log = log;
       }
@@ -98,8 +98,8 @@ describe('members that other packages use, as in ioredis', () => {
       new Command('mset', ['a', 1, 'b', 2], { keyPrefix: 'p:' }).getKeys(),
       new Command('ping').getKeys()
     ],
-    'lets an overridden sendCommand() resolve a command with a Buffer': async (_, stage) => {
-      const c = stage.create();
+    'lets an overridden sendCommand() resolve a command with a Buffer': async (_, context) => {
+      const c = context.create();
       await c.ping();
       c.sendCommand = (command) => {
         command.resolve(Buffer.from('v'));

@@ -8,7 +8,7 @@ const { after, before, describe, it } = require('node:test');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { runChild } = require('../support/child');
 
@@ -120,7 +120,7 @@ describe('a process in which everything fails', () => {
     const right = 'CANARY-right';
     [redis, cluster] = await Promise.all([
       startRedis({ password: right }),
-      startCluster({ password: right, sentinelPassword: right, replicas: 1 })
+      startSentinelDeployment({ password: right, sentinelPassword: right, replicas: 1 })
     ]);
   });
   after(() => Promise.all([redis.stop(), cluster.stop()]));

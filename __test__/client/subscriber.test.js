@@ -5,7 +5,7 @@ const { execFileSync } = require('node:child_process');
 const { afterEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { uncaughtDuring } = require('../support/uncaught');
@@ -224,7 +224,7 @@ describe('subscriptions', () => {
 
 describe('a subscriber with Sentinels', () => {
   it('receives messages from the new master', async (t) => {
-    const cluster = await startCluster({ password: 'secret' });
+    const cluster = await startSentinelDeployment({ password: 'secret' });
     const { client: subscriber } = clientFor(t, cluster);
     t.after(() => cluster.stop());
     await subscriber.subscribe('news');

@@ -43,10 +43,10 @@ describe('transformers as in ioredis', () => {
     'apply in a pipeline': (c) =>
       c.pipeline().set('k', 'value').get('k').hmset('h', { f: 'v' }).hgetall('h').exec(),
     'apply in a transaction': (c) => c.multi().set('k', 'value').get('k').exec(),
-    'fail only their own command if they throw': async (c, stage) => {
-      await stage.outcome('alone', c.strlen('k'));
-      stage.note('in a pipeline', await c.pipeline().set('k', 'v').strlen('k').get('k').exec());
-      stage.note('in a transaction', await c.multi().set('k', 'v').strlen('k').get('k').exec());
+    'fail only their own command if they throw': async (c, context) => {
+      await context.outcome('alone', c.strlen('k'));
+      context.note('in a pipeline', await c.pipeline().set('k', 'v').strlen('k').get('k').exec());
+      context.note('in a transaction', await c.multi().set('k', 'v').strlen('k').get('k').exec());
     },
     'do not apply to errors': async (c) => {
       await c.sadd('k', 'm');

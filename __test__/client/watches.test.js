@@ -22,8 +22,8 @@ describe('WATCH as in ioredis', () => {
       await c.watch('k');
       return c.multi().incr('k').exec();
     },
-    'can be called with its transaction before the client has connected': async (_, stage) => {
-      const client = stage.create();
+    'can be called with its transaction before the client has connected': async (_, context) => {
+      const client = context.create();
       client.watch('k');
       const value = client.get('k');
       return [await client.multi().set('k', 'v').exec(), await value];
@@ -36,14 +36,14 @@ describe('WATCH as in ioredis', () => {
       await c.multi().rpush('l', 'new').exec();
       return c.lrange('l', 0, -1);
     },
-    'adds nothing to an open inline transaction after a conflict': async (_, stage) => {
-      const client = stage.create();
+    'adds nothing to an open inline transaction after a conflict': async (_, context) => {
+      const client = context.create();
       await Promise.all([client.watch('k'), client.set('k', 'other')]);
       await Promise.all([client.multi().set('k', 'mine').exec(), client.multi({ pipeline: false })]);
       return client.exec();
     },
-    'does not reorder other transactions and commands': async (_, stage) => {
-      const client = stage.create();
+    'does not reorder other transactions and commands': async (_, context) => {
+      const client = context.create();
       await client.watch('k');
       await Promise.all([
         client.multi().rpush('l', 1).exec(),
@@ -53,23 +53,25 @@ describe('WATCH as in ioredis', () => {
       ]);
       return client.lrange('l', 0, -1);
     },
-    'is cleared by a transaction on other keys': async (_, stage) => {
-      const client = stage.create();
+    'is cleared by a transaction on other keys': async (_, context) => {
+      const client = context.create();
       await client.watch('version');
       await client.multi().set('k', 'v').exec();
       // This client forgets the WATCH after three of its timeouts. ioredis has no `core`.
       await setTimeout(3 * (stateOf(client)?.core.watches.timeout ?? 0) + 10);
-      await stage.server.cli('SET', 'version', 2);
+      await context.server.cli('SET', 'version', 2);
       return client.multi().incr('version').exec();
     },
-    'protects a transaction if it was called during a blocking command': async (_, stage) => {
-      const client = stage.create();
+    'protects a transaction if it was called during a blocking command': async (_, context) => {
+      const client = context.create();
       const blocked = client.blpop('l', 0);
-      await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
+      await pollUntil(async () =>
+        (await context.server.cli('INFO', 'clients')).includes('blocked_clients:1')
+      );
       const watched = client.watch('k');
-      await stage.server.cli('RPUSH', 'l', 'v');
+      await context.server.cli('RPUSH', 'l', 'v');
       await Promise.all([blocked, watched]);
-      await stage.server.cli('SET', 'k', 'theirs');
+      await context.server.cli('SET', 'k', 'theirs');
       return client.multi().set('k', 'mine').exec();
     }
   });

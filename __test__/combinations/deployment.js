@@ -4,7 +4,7 @@
 
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { connectResp } = require('../../scripts/servers/resp-client');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { LOGIN } = require('./features');
 
 /** @typedef {import('../../scripts/servers/server-config').TlsFiles} TlsFiles */
@@ -26,13 +26,13 @@ const RESET = [
   ['CONFIG', 'RESETSTAT']
 ];
 
-/** @type {Map<boolean, import('../../scripts/servers/sentinel-cluster').SentinelCluster>} by their use of TLS */
+/** @type {Map<boolean, import('../../scripts/servers/sentinel-deployment').SentinelDeployment>} by their use of TLS */
 const clusters = new Map();
 
 /** @param {TlsFiles | undefined} tls */
 async function clusterWith(tls) {
   const settings = { replicas: 1, sentinels: 1, sentinelPassword: 'secret', downAfter: PATIENCE_MS, tls };
-  const cluster = clusters.get(Boolean(tls)) ?? (await startCluster(settings));
+  const cluster = clusters.get(Boolean(tls)) ?? (await startSentinelDeployment(settings));
   clusters.set(Boolean(tls), cluster);
   return cluster;
 }

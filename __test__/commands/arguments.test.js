@@ -101,9 +101,9 @@ describe('callbacks', () => {
       await callback((done) => c.call('SET', 'k', 'v', done)),
       await callback((done) => c.getBuffer('k', done))
     ],
-    'run before code that awaits the promise': async (c, stage) => {
-      await stage.outcome('value', c.set('k', 'v', stage.callback('callback')));
-      await stage.outcome('error', c.set('k', 'v', 'WHAT', stage.callback('callback')));
+    'run before code that awaits the promise': async (c, context) => {
+      await context.outcome('value', c.set('k', 'v', context.callback('callback')));
+      await context.outcome('error', c.set('k', 'v', 'WHAT', context.callback('callback')));
     }
   });
 });
@@ -124,27 +124,27 @@ describe('keyPrefix', () => {
         await c.zunionstore('sum', 2, 'a', 'b'),
         await c.sunionstore('s', 't', 'u')
       ],
-      'is put before keys that follow a keyword': async (c, stage) => {
+      'is put before keys that follow a keyword': async (c, context) => {
         await c.xadd('x', '1-1', 'f', 'v');
         await c.xadd('y', '1-1', 'f', 'v');
-        stage.note('xread', await c.xread('COUNT', 1, 'streams', 'x', 'y', 0, 0));
+        context.note('xread', await c.xread('COUNT', 1, 'streams', 'x', 'y', 0, 0));
         await c.mset({ w1: 2, w2: 1, n1: 'one', n2: 'two' });
         await c.rpush('l', 1, 2);
-        stage.note('sort', await c.sort('l', 'BY', 'w*', 'GET', 'n*', 'GET', '#', 'ASC'));
-        stage.note('store', await c.sort('l', 'by', 'nosort', 'store', 'm'));
+        context.note('sort', await c.sort('l', 'BY', 'w*', 'GET', 'n*', 'GET', '#', 'ASC'));
+        context.note('store', await c.sort('l', 'by', 'nosort', 'store', 'm'));
         await c.geoadd('g', 13, 38, 'Palermo');
-        stage.note('georadius', await c.georadius('g', 13, 38, 1, 'km', 'STORE', 'near'));
-        stage.note('lmpop', await c.lmpop(2, 'no', 'm', 'LEFT'));
+        context.note('georadius', await c.georadius('g', 13, 38, 1, 'km', 'STORE', 'near'));
+        context.note('lmpop', await c.lmpop(2, 'no', 'm', 'LEFT'));
       },
-      'is put before the keys of MIGRATE': async (c, stage) => {
+      'is put before the keys of MIGRATE': async (c, context) => {
         await c.set('k', 'v');
-        const target = [stage.server.host, stage.server.port];
-        await stage.outcome('one', c.migrate(...target, 'no', 1, 1000));
-        await stage.outcome('many', c.migrate(...target, '', 1, 1000, 'COPY', 'KEYS', 'k', 'no'));
+        const target = [context.server.host, context.server.port];
+        await context.outcome('one', c.migrate(...target, 'no', 1, 1000));
+        await context.outcome('many', c.migrate(...target, '', 1, 1000, 'COPY', 'KEYS', 'k', 'no'));
       },
-      'is put before the keys of MSETEX': async (c, stage) => {
+      'is put before the keys of MSETEX': async (c, context) => {
         // A server that does not support MSETEX quotes the arguments in its error.
-        await stage.outcome('msetex', c.msetex(2, 'a', 1, 'b', 2, 'EX', 10));
+        await context.outcome('msetex', c.msetex(2, 'a', 1, 'b', 2, 'EX', 10));
       },
       'is put before keys in transactions': (c) => c.multi().set('k', 'v').hset('h', { f: 1 }).exec(),
       'is not put before patterns': async (c) => [

@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { after, afterEach, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { clientGroup } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { standIn } = require('../support/stand-in');
@@ -188,7 +188,7 @@ describe('a data node', () => {
 describe('Sentinels', () => {
   let cluster;
   before(async () => {
-    cluster = await startCluster({ replicas: 1, sentinels: 2, quorum: 1 });
+    cluster = await startSentinelDeployment({ replicas: 1, sentinels: 2, quorum: 1 });
   });
   after(() => cluster.stop());
 

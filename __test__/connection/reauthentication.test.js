@@ -9,7 +9,7 @@ const { afterEach, it } = require('node:test');
 const { optionsFromEnvironment } = require('../../lib/options/environment');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { TOOLS_USER } = require('../../scripts/servers/server-config');
 const { clientGroup } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
@@ -251,7 +251,7 @@ it('polls a password file as often in a duplicate as in the original', async (t)
 
 it('replaces the connections to a Sentinel without losing touch', async (t) => {
   const sentinelUsers = ['user app on >token-0 &* +@all'];
-  const cluster = await startCluster({ replicas: 0, sentinels: 1, quorum: 1, sentinelUsers });
+  const cluster = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1, sentinelUsers });
   t.after(() => cluster.stop());
   const [sentinel] = cluster.sentinels;
   let token = 'token-0';
@@ -275,7 +275,7 @@ it('replaces the connections to a Sentinel without losing touch', async (t) => {
 });
 
 it('warns once if the Sentinels reject a new password, and uses the next one', async (t) => {
-  const cluster = await startCluster({
+  const cluster = await startSentinelDeployment({
     replicas: 0,
     sentinels: 2,
     sentinelUsers: ['user app on >token-0 &* +@all']

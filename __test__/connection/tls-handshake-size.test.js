@@ -11,7 +11,7 @@ const { setImmediate: nextTurn } = require('node:timers/promises');
 const tls = require('node:tls');
 const { after, before, it } = require('node:test');
 const { seeded } = require('../../scripts/servers/seeded');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { clientFor } = require('../support/fixtures');
 const { SERVER_EXTENSIONS, certificateChain } = require('../support/certificate-chain');
 const { nextEvent } = require('../support/next-event');
@@ -21,7 +21,7 @@ const NAME_BYTES = 50;
 
 let cluster;
 before(async () => {
-  cluster = await startCluster({ replicas: 0, sentinels: 1, quorum: 1 });
+  cluster = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
 });
 after(() => cluster.stop());
 

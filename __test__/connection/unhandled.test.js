@@ -1,6 +1,6 @@
 'use strict';
 
-// Errors that nobody handles. `__test__/client/endings.test.js` has those of all kinds of commands.
+// Errors that nobody handles. `__test__/client/closing.test.js` has those of all kinds of commands.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');

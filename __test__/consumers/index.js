@@ -12,7 +12,7 @@ const { ensureBuilt } = require('../../scripts/build');
 const { packPlatform, packRoot } = require('../../scripts/pack');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRegistry } = require('./registry');
-const { startServers } = require('../../scripts/trial/servers');
+const { startServers } = require('../../scripts/smoke-test/servers');
 const { version } = require('../../package.json');
 
 const USAGE = `usage: npm run consumers [-- PART OF A NAME ...]
@@ -24,14 +24,14 @@ Installs the tarballs as users do, and runs an app with each. Arguments select c
  * @property {string} tarball of the package itself
  * @property {string} version
  * @property {string} root of the repository
- * @property {import('../../scripts/trial/servers').Options} servers
+ * @property {import('../../scripts/smoke-test/servers').Options} servers
  */
 /** @typedef {{name: string, try: (context: Context) => Promise<string | void>}} Case */
 
 /** @type {Case[]} */
 const CASES = [
   'vendor',
-  'pages',
+  'docs',
   'sources',
   'package-managers',
   'modules',

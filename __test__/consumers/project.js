@@ -85,7 +85,7 @@ function write(folder, file, content) {
 
 /** @param {string} folder of a project, which gets the script that uses what was installed */
 function addTrial(folder) {
-  fs.copyFileSync(require.resolve('../../scripts/trial/trial'), path.join(folder, 'trial.js'));
+  fs.copyFileSync(require.resolve('../../scripts/smoke-test/smoke-test'), path.join(folder, 'smoke-test.js'));
 }
 
 /**

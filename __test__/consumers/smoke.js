@@ -12,7 +12,7 @@ const path = require('node:path');
 const { addTrial, createProject, run } = require('./project');
 const { startRegistry } = require('./registry');
 const { fail, readArguments, refuse } = require('../../scripts/lib');
-const { judge } = require('../../scripts/trial/result');
+const { judge } = require('../../scripts/smoke-test/result');
 
 const NAME = '@jambonz/redis-native';
 const USAGE =
@@ -76,7 +76,7 @@ async function main() {
     );
     if (!choice.vendor) assert.equal(installed, version);
     const servers = JSON.stringify({ plain: { host, port: Number(port) } });
-    const { where } = judge(await run(folder, [process.execPath, 'trial.js', servers]));
+    const { where } = judge(await run(folder, [process.execPath, 'smoke-test.js', servers]));
     process.stdout.write(`${NAME}@${installed} works: ${where}\n`);
   } finally {
     stop();

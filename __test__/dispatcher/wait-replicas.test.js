@@ -182,3 +182,16 @@ describe('waitReplicas', { concurrency: true }, () => {
     assert.equal(await client.get('n'), null);
   });
 });
+
+it('waitReplicas reports a write when the replicas have it, and says so when they do not', async (t) => {
+  const cluster = await sentinelsFor(t, { password: 'secret' });
+  const durable = clientFor(t, cluster, { waitReplicas: 2, waitTimeout: 5000 }).client;
+  assert.equal(await durable.set('durable', '1'), 'OK');
+  assert.deepEqual(await durable.multi().incr('durable').get('durable').exec(), [
+    [null, 2],
+    [null, '2']
+  ]);
+  const demanding = clientFor(t, cluster, { waitReplicas: 3, waitTimeout: 50 }).client;
+  await assert.rejects(demanding.incr('durable'), { code: 'ERR_REDIS_NOT_REPLICATED', executed: 'yes' });
+  assert.equal(await durable.get('durable'), '3');
+});

@@ -18,7 +18,7 @@ const { freePort } = require('../../scripts/servers/free-ports');
 const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { connectResp } = require('../../scripts/servers/resp-client');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { startApp } = require('../support/logging-app');
 const { pollUntil } = require('../support/poll-until');
@@ -34,7 +34,7 @@ const during = (start) => async (t, options) => {
   t.after(() => started.stop());
   return started;
 };
-const group = during((options) => startCluster({ replicas: 1, downAfter: 30_000, ...options }));
+const group = during((options) => startSentinelDeployment({ replicas: 1, downAfter: 30_000, ...options }));
 const one = during(async (options) => {
   const server = await startRedis(options);
   return Object.assign(server, {

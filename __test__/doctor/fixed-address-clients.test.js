@@ -10,7 +10,7 @@ const { runChecks } = require('../../cli/shared/checks');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { askOnce } = require('../../scripts/servers/resp-client');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { healthyFacts } = require('../support/doctor-facts');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
@@ -50,7 +50,7 @@ describe('doctor and clients without Sentinel support', {
 }, () => {
   let cluster;
   before(async () => {
-    cluster = await startCluster({ replicas: 1, downAfter: 30_000 });
+    cluster = await startSentinelDeployment({ replicas: 1, downAfter: 30_000 });
   });
   after(() => cluster.stop());
 

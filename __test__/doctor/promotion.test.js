@@ -9,7 +9,7 @@ const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { documentedLogin } = require('../../scripts/servers/documented-config');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { complaints, examine } = require('../support/examine');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
@@ -31,7 +31,7 @@ const isConnected = (server, user, count) => async () =>
   (await server.cli('CLIENT', 'LIST')).split(` user=${user} `).length > count;
 
 async function start(t, options) {
-  const cluster = await startCluster({ replicas: 1, failoverTimeout: 2000, ...options });
+  const cluster = await startSentinelDeployment({ replicas: 1, failoverTimeout: 2000, ...options });
   t.after(() => cluster.stop());
   return cluster;
 }

@@ -5,7 +5,7 @@ const net = require('node:net');
 const { after, before, describe, it } = require('node:test');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { toObject } = require('../../scripts/servers/resp-client');
 const { complaints, examine } = require('../support/examine');
 const { noTerminal, runInTerminal } = require('../support/in-terminal');
@@ -29,7 +29,7 @@ describe('doctor with Sentinels', () => {
   let cluster;
 
   before(async () => {
-    cluster = await startCluster({
+    cluster = await startSentinelDeployment({
       password: 'data',
       sentinelPassword: 'watch',
       args: ['save 3600 1'],
@@ -125,7 +125,7 @@ describe('doctor with Sentinels', () => {
   });
 
   it('warns when a Sentinel or a replica is down, and fails without a majority', async (t) => {
-    const cluster = await startCluster({ args: ['save 3600 1'] });
+    const cluster = await startSentinelDeployment({ args: ['save 3600 1'] });
     t.after(() => cluster.stop());
     const [replica] = cluster.replicas;
     cluster.sentinels[0].kill();
@@ -154,7 +154,10 @@ describe('doctor with Sentinels', () => {
 
   it('does not blame Sentinels and replicas while the master is dead', async (t) => {
     // No replica can be promoted, so the master stays down.
-    const stuck = await startCluster({ downAfter: 500, args: ['save 3600 1', 'replica-priority 0'] });
+    const stuck = await startSentinelDeployment({
+      downAfter: 500,
+      args: ['save 3600 1', 'replica-priority 0']
+    });
     t.after(() => stuck.stop());
     stuck.master.kill();
     const isKnown = async () => {

@@ -9,7 +9,7 @@ const { describe, it } = require('node:test');
 const { KEY } = require('../../cli/shared/migration');
 const { documentedLogin } = require('../../scripts/servers/documented-config');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { examine } = require('../support/examine');
 
 const at = ({ host, port }) => `${host}:${port}`;
@@ -20,7 +20,7 @@ const during = (start) => async (t, options) => {
   t.after(() => started.stop());
   return started;
 };
-const group = during((options) => startCluster({ replicas: 1, downAfter: 30_000, ...options }));
+const group = during((options) => startSentinelDeployment({ replicas: 1, downAfter: 30_000, ...options }));
 const one = during(startRedis);
 
 describe("doctor's verdict", { concurrency: 2 }, () => {

@@ -7,7 +7,7 @@ const { clientGroup } = require('../support/fixtures');
 const { createClient } = require('../support/implementations');
 const { packages } = require('../support/packages');
 const { speechUtils } = require('../support/packages/speech-utils');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 
 const timeout = 30_000;
 
@@ -16,7 +16,7 @@ let clients;
 const parts = new Map();
 
 before(async () => {
-  cluster = await startCluster({ password: 'secret', downAfter: 500 });
+  cluster = await startSentinelDeployment({ password: 'secret', downAfter: 500 });
   const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
   const address = { sentinels, name: cluster.name, password: 'secret' };
   clients = clientGroup((options) => createClient({ ...address, ...options }));

@@ -8,7 +8,7 @@ const { sentinelsFor } = require('../support/fixtures');
 const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
@@ -22,7 +22,7 @@ const at = ({ host, port }) => `${host}:${port}`;
 
 /**
  * Asserts that the master that the Sentinels report accepts a write in time.
- * @param {import('../../scripts/servers/sentinel-cluster').SentinelCluster} cluster
+ * @param {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} cluster
  * @returns {Promise<import('../../scripts/servers/redis-server').RedisServer>} the master
  */
 async function writableMaster(cluster) {
@@ -47,11 +47,11 @@ it('redis-native failover names a missing or malformed variable', async () => {
 });
 
 describe('redis-native failover', () => {
-  /** @type {import('../../scripts/servers/sentinel-cluster').SentinelCluster} */
+  /** @type {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} */
   let cluster;
 
   before(async () => {
-    cluster = await startCluster({
+    cluster = await startSentinelDeployment({
       password: 'data',
       sentinelPassword: 'watch',
       // A paused replica does not reply to the Sentinels, and must not count as down before the command examines it.
@@ -218,7 +218,7 @@ describe('redis-native failover, with a fault during the failover', { concurrenc
   /**
    * @param {import('node:test').TestContext} t
    * @param {RegExp | string} trigger output of the command, or an event of the leading Sentinel
-   * @param {(cluster: import('../../scripts/servers/sentinel-cluster').SentinelCluster, leader: import('../../scripts/servers/redis-server').RedisServer | undefined) => void} fault
+   * @param {(cluster: import('../../scripts/servers/sentinel-deployment').SentinelDeployment, leader: import('../../scripts/servers/redis-server').RedisServer | undefined) => void} fault
    */
   async function interrupted(t, trigger, fault) {
     const cluster = await sentinelsFor(t, { downAfter: 1000 });

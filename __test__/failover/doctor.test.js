@@ -2,14 +2,14 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { runCommand } = require('../support/run-command');
 const { startCommand } = require('../support/start-command');
 
 test('doctor shows a failover as it happens, and measures one', { timeout: 120_000 }, async (t) => {
   // `down-after-milliseconds` keeps its usual value, because Sentinels connect to a new master only once a
   // second.
-  const cluster = await startCluster({ password: 'data', sentinelPassword: 'watch' });
+  const cluster = await startSentinelDeployment({ password: 'data', sentinelPassword: 'watch' });
   t.after(() => cluster.stop());
   const { child, shows, ended } = startCommand(['doctor', '--watch'], cluster.env);
   t.after(() => child.kill('SIGKILL'));

@@ -5,8 +5,8 @@ const { nextEvent } = require('../support/next-event');
 const { compareAll } = require('../support/side-by-side');
 
 /** Records the arguments that `exec` passes to a callback. */
-async function called(stage, batch) {
-  const done = stage.callback('exec');
+async function called(context, batch) {
+  const done = context.callback('exec');
   batch.exec(done);
   await done.called;
 }
@@ -14,10 +14,10 @@ async function called(stage, batch) {
 describe('pipeline()', () => {
   compareAll({
     grows: (c) => [c.pipeline().length, c.pipeline().set('a', 1).get('a').length],
-    'returns the same result for a second exec()': async (c, stage) => {
+    'returns the same result for a second exec()': async (c, context) => {
       for (const batch of [c.pipeline().set('k', 1).incr('k'), c.pipeline()]) {
-        stage.note('first', await batch.exec(), batch.length);
-        stage.note('second', await batch.exec(), batch.length);
+        context.note('first', await batch.exec(), batch.length);
+        context.note('second', await batch.exec(), batch.length);
       }
     },
     'has the promise of exec() before and after the call': async (c) => {
@@ -29,8 +29,8 @@ describe('pipeline()', () => {
       const batch = c.pipeline();
       return batch.set('a', 1) === batch;
     },
-    'accepts a list of commands with callbacks': async (c, stage) => {
-      const done = stage.callback('get');
+    'accepts a list of commands with callbacks': async (c, context) => {
+      const done = context.callback('get');
       await c.set('k', 'v');
       const results = await c
         .pipeline([
@@ -41,10 +41,10 @@ describe('pipeline()', () => {
       await done.called;
       return results;
     },
-    'calls the callback of an empty exec()': (c, stage) => called(stage, c.pipeline()),
-    'calls the callbacks of commands and of exec()': async (c, stage) => {
-      const batch = c.pipeline().set('k', 'x', stage.callback('set')).incr('k', stage.callback('incr'));
-      await called(stage, batch);
+    'calls the callback of an empty exec()': (c, context) => called(context, c.pipeline()),
+    'calls the callbacks of commands and of exec()': async (c, context) => {
+      const batch = c.pipeline().set('k', 'x', context.callback('set')).incr('k', context.callback('incr'));
+      await called(context, batch);
     },
     'returns Buffers from the Buffer methods': (c) =>
       c.pipeline().set('k', 'v').getBuffer('k').get('k').hgetallBuffer('no').exec(),
@@ -112,10 +112,13 @@ describe('multi()', () => {
           ['get', 'k']
         ])
         .exec(),
-    'calls the callback of exec()': (c, stage) => called(stage, c.multi().set('k', 'v').get('k')),
+    'calls the callback of exec()': (c, context) => called(context, c.multi().set('k', 'v').get('k')),
     'calls the callbacks of commands': {
-      run: async (c, stage) => {
-        await called(stage, c.multi().set('k', 'v', stage.callback('set')).get('k', stage.callback('get')));
+      run: async (c, context) => {
+        await called(
+          context,
+          c.multi().set('k', 'v', context.callback('set')).get('k', context.callback('get'))
+        );
       },
       differs: 'transaction-callbacks',
       ours: (model) =>
@@ -123,26 +126,29 @@ describe('multi()', () => {
           label === 'set' ? [label, null, 'OK'] : label === 'get' ? [label, null, 'v'] : [label, ...rest]
         )
     },
-    'calls the callbacks of commands if one cannot be queued': async (c, stage) => {
-      const batch = c.multi().set('k', 'v', stage.callback('set')).set('l', stage.callback('refused'));
-      await called(stage, batch);
+    'calls the callbacks of commands if one cannot be queued': async (c, context) => {
+      const batch = c.multi().set('k', 'v', context.callback('set')).set('l', context.callback('refused'));
+      await called(context, batch);
     },
-    'calls the callbacks of commands after a WATCH conflict': async (_, stage) => {
-      const client = stage.create();
+    'calls the callbacks of commands after a WATCH conflict': async (_, context) => {
+      const client = context.create();
       await client.watch('k');
-      await stage.server.cli('SET', 'k', 2);
-      await called(stage, client.multi().set('k', 3, stage.callback('set')).get('k', stage.callback('get')));
+      await context.server.cli('SET', 'k', 2);
+      await called(
+        context,
+        client.multi().set('k', 3, context.callback('set')).get('k', context.callback('get'))
+      );
     },
-    'calls the callbacks of commands on a closed client': async (_, stage) => {
-      const client = stage.create();
+    'calls the callbacks of commands on a closed client': async (_, context) => {
+      const client = context.create();
       client.disconnect();
       await nextEvent(client, 'end');
-      const batch = client.multi().set('k', 3, stage.callback('set')).get('k', stage.callback('get'));
-      await batch.exec().catch((error) => stage.note('exec', error.message));
+      const batch = client.multi().set('k', 3, context.callback('set')).get('k', context.callback('get'));
+      await batch.exec().catch((error) => context.note('exec', error.message));
     },
-    'calls the callbacks of discarded commands': async (c, stage) => {
-      const batch = c.multi().set('k', 'v', stage.callback('set')).discard(stage.callback('discard'));
-      await called(stage, batch);
+    'calls the callbacks of discarded commands': async (c, context) => {
+      const batch = c.multi().set('k', 'v', context.callback('set')).discard(context.callback('discard'));
+      await called(context, batch);
     },
     'supports execBuffer()': (c) => c.multi().set('k', 'v').get('k').getBuffer('k').execBuffer(),
     'returns every type of reply': (c) =>
@@ -194,12 +200,12 @@ describe('multi()', () => {
         .hsetnx('h', ['f', 'v'])
         .zadd(['z', 1, 'm'])
         .exec(),
-    'with pipeline: false replies QUEUED to each command': async (_, stage) => {
-      const client = stage.create();
-      stage.note('multi', await client.multi({ pipeline: false }));
-      stage.note('set', await client.set('k', 'v'));
-      stage.note('get', await client.get('k'));
-      stage.note('hset', await client.hset('h', { a: 1 }));
+    'with pipeline: false replies QUEUED to each command': async (_, context) => {
+      const client = context.create();
+      context.note('multi', await client.multi({ pipeline: false }));
+      context.note('set', await client.set('k', 'v'));
+      context.note('get', await client.get('k'));
+      context.note('hset', await client.hset('h', { a: 1 }));
       return client.exec();
     },
     'with pipeline: false includes commands from the callback of an earlier command': async (c) => {
@@ -212,8 +218,8 @@ describe('multi()', () => {
       const refused = await Promise.allSettled([c.multi({ pipeline: false }), c.watch('k')]);
       return [refused.map(({ reason }) => reason.name), await c.discard()];
     },
-    'with pipeline: false is rejected on a closed client': (_, stage) => {
-      const client = stage.create({ lazyConnect: true });
+    'with pipeline: false is rejected on a closed client': (_, context) => {
+      const client = context.create({ lazyConnect: true });
       client.disconnect();
       return client.multi({ pipeline: false });
     },
@@ -226,8 +232,8 @@ describe('multi()', () => {
       return [replies, await c.getBuffer('k'), await c.discardBuffer()];
     },
     'with pipeline: false returns hashes as objects': {
-      run: async (_, stage) => {
-        const client = stage.create();
+      run: async (_, context) => {
+        const client = context.create();
         await client.hset('h', { a: 1 });
         await client.multi({ pipeline: false });
         await client.hgetall('h');
@@ -237,8 +243,8 @@ describe('multi()', () => {
       ours: [['end', [[null, { a: '1' }]]]]
     },
     'bypasses an overridden sendCommand()': {
-      run: async (_, stage) => {
-        const client = stage.create();
+      run: async (_, context) => {
+        const client = context.create();
         await client.ping();
         const seen = [];
         const { sendCommand } = client;
@@ -255,8 +261,8 @@ describe('multi()', () => {
       ours: [['end', ['set', 'get']]]
     },
     'can be used again after exec()': {
-      run: async (_, stage) => {
-        const client = stage.create();
+      run: async (_, context) => {
+        const client = context.create();
         const transaction = client.multi().incr('a');
         await transaction.exec();
         return [await transaction.incr('b').exec(), await client.mget('a', 'b')];
@@ -295,19 +301,19 @@ describe('multi()', () => {
       await c.set('k', 'v');
       return c.exec();
     },
-    'with pipeline: false supports discard()': async (_, stage) => {
-      const client = stage.create();
+    'with pipeline: false supports discard()': async (_, context) => {
+      const client = context.create();
       await client.multi({ pipeline: false });
       await client.set('k', 'v');
-      stage.note('discard', await client.discard());
+      context.note('discard', await client.discard());
       return client.get('k');
     },
     'with pipeline: false is aborted by a command that cannot be queued': {
-      run: async (_, stage) => {
-        const client = stage.create();
+      run: async (_, context) => {
+        const client = context.create();
         await client.multi({ pipeline: false });
-        await stage.outcome('set', client.set('k'));
-        await client.exec().catch(({ message, previousErrors }) => stage.note(message, previousErrors));
+        await context.outcome('set', client.set('k'));
+        await client.exec().catch(({ message, previousErrors }) => context.note(message, previousErrors));
       },
       differs: 'transaction-in-one-piece',
       ours: [

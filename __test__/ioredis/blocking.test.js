@@ -14,9 +14,9 @@ const blockedClients = async ({ server }) => {
 };
 
 /** Starts a blocking command, and runs `then` once the command is blocked on the server. */
-async function meanwhile(stage, blocking, then) {
-  const outcome = stage.outcome('blocking', blocking);
-  await pollUntil(async () => (await blockedClients(stage)) > 0);
+async function meanwhile(context, blocking, then) {
+  const outcome = context.outcome('blocking', blocking);
+  await pollUntil(async () => (await blockedClients(context)) > 0);
   await then();
   await outcome;
 }
@@ -46,21 +46,21 @@ describe('blocking commands', () => {
       await c.rpush('l', Buffer.from([255, 0]));
       return c.blpopBuffer('l', 1);
     },
-    'call a callback': async (c, stage) => {
-      const done = stage.callback('blpop');
+    'call a callback': async (c, context) => {
+      const done = context.callback('blpop');
       c.blpop('l', SHORT, done);
       await done.called;
     },
-    'wait for a push': (c, stage) =>
-      meanwhile(stage, c.blpop('l', 0), () => stage.server.cli('RPUSH', 'l', 'v')),
-    'wait for a stream': (c, stage) =>
-      meanwhile(stage, c.xread('COUNT', 1, 'BLOCK', 0, 'STREAMS', 'x', '$'), () =>
-        stage.server.cli('XADD', 'x', '1-1', 'f', 'v')
+    'wait for a push': (c, context) =>
+      meanwhile(context, c.blpop('l', 0), () => context.server.cli('RPUSH', 'l', 'v')),
+    'wait for a stream': (c, context) =>
+      meanwhile(context, c.xread('COUNT', 1, 'BLOCK', 0, 'STREAMS', 'x', '$'), () =>
+        context.server.cli('XADD', 'x', '1-1', 'f', 'v')
       ),
-    'wait for a stream as a group': async (c, stage) => {
+    'wait for a stream as a group': async (c, context) => {
       await c.xgroup('CREATE', 'x', 'g', '$', 'MKSTREAM');
-      await meanwhile(stage, c.xreadgroup('GROUP', 'g', 'me', 'BLOCK', 0, 'STREAMS', 'x', '>'), () =>
-        stage.server.cli('XADD', 'x', '1-1', 'f', 'v')
+      await meanwhile(context, c.xreadgroup('GROUP', 'g', 'me', 'BLOCK', 0, 'STREAMS', 'x', '>'), () =>
+        context.server.cli('XADD', 'x', '1-1', 'f', 'v')
       );
     },
     'return null after the BLOCK time of XREAD': (c) => c.xread('BLOCK', 20, 'STREAMS', 'x', '$'),
@@ -69,12 +69,12 @@ describe('blocking commands', () => {
       await c.wait(0, 10),
       await c.wait(1, 10)
     ],
-    'reject a key of the wrong type': async (c, stage) => {
+    'reject a key of the wrong type': async (c, context) => {
       await c.set('k', 'text');
-      await stage.outcome('blpop', c.blpop('k', 1));
+      await context.outcome('blpop', c.blpop('k', 1));
     },
-    'end at blockingTimeout if they were called without a connection': (_, stage) =>
-      stage.create({ blockingTimeout: 50 }).blpop('none', 600),
+    'end at blockingTimeout if they were called without a connection': (_, context) =>
+      context.create({ blockingTimeout: 50 }).blpop('none', 600),
     'run after earlier commands that were not awaited': async (c) => {
       c.set('large', 'x'.repeat(5e6));
       c.xgroup('CREATE', 's', 'g', '$', 'MKSTREAM');
@@ -82,17 +82,19 @@ describe('blocking commands', () => {
       return c.xreadgroup('GROUP', 'g', 'c', 'BLOCK', 1000, 'STREAMS', 's', '>');
     },
     'work in a pipeline': (c) => c.pipeline().rpush('l', 'a').blpop('l', 0).exec(),
-    'need only one connection, as do subscriptions': async (_, stage) => {
-      const create = () => stage.create({ connectionName: 'counted' });
+    'need only one connection, as do subscriptions': async (_, context) => {
+      const create = () => context.create({ connectionName: 'counted' });
       const [worker, subscriber] = [create(), create()];
       worker.blpop('none', 0).catch(() => {});
       await subscriber.subscribe('news');
-      await pollUntil(async () => (await stage.server.cli('INFO', 'clients')).includes('blocked_clients:1'));
-      const list = (await stage.server.cli('CLIENT', 'LIST')).trim().split('\n');
+      await pollUntil(async () =>
+        (await context.server.cli('INFO', 'clients')).includes('blocked_clients:1')
+      );
+      const list = (await context.server.cli('CLIENT', 'LIST')).trim().split('\n');
       return list.filter((line) => line.includes('counted ')).length;
     },
-    'receive an entry that is added right after XREAD BLOCK with $': async (c, stage) => {
-      const reader = stage.create();
+    'receive an entry that is added right after XREAD BLOCK with $': async (c, context) => {
+      const reader = context.create();
       await nextEvent(reader, 'ready');
       const entry = reader.xread('BLOCK', 2000, 'STREAMS', 's', '$');
       await c.xadd('s', '1-1', 'f', 'v');
@@ -111,24 +113,24 @@ describe('blocking commands', () => {
     },
     'reject an invalid timeout': (c) => c.blpop('l', 'soon'),
     'reject a negative timeout': (c) => c.blpop('l', -1e6),
-    'are rejected by CLIENT UNBLOCK ... ERROR': (c, stage) =>
-      meanwhile(stage, c.blpop('l', 0), async () => {
-        const list = await stage.server.cli('CLIENT', 'LIST');
+    'are rejected by CLIENT UNBLOCK ... ERROR': (c, context) =>
+      meanwhile(context, c.blpop('l', 0), async () => {
+        const list = await context.server.cli('CLIENT', 'LIST');
         const [, id] = /^id=(\d+) .* flags=b .* cmd=blpop/m.exec(list);
-        await stage.server.cli('CLIENT', 'UNBLOCK', id, 'ERROR');
+        await context.server.cli('CLIENT', 'UNBLOCK', id, 'ERROR');
       }),
-    'leave one entry with the name of the client in CLIENT LIST': async (_, stage) => {
-      const client = stage.create({ connectionName: 'worker' });
+    'leave one entry with the name of the client in CLIENT LIST': async (_, context) => {
+      const client = context.create({ connectionName: 'worker' });
       await client.ping();
-      await meanwhile(stage, client.blpop('l', 0), async () => {
-        stage.note('workers', (await stage.server.cli('CLIENT', 'LIST')).match(/ name=worker /g).length);
-        await stage.server.cli('RPUSH', 'l', 1);
+      await meanwhile(context, client.blpop('l', 0), async () => {
+        context.note('workers', (await context.server.cli('CLIENT', 'LIST')).match(/ name=worker /g).length);
+        await context.server.cli('RPUSH', 'l', 1);
       });
     },
-    'do not make a pending quit() close a newer connection': async (_, stage) => {
-      const client = stage.create();
+    'do not make a pending quit() close a newer connection': async (_, context) => {
+      const client = context.create();
       await client.ping();
-      await meanwhile(stage, client.blpop('l', 0), async () => {
+      await meanwhile(context, client.blpop('l', 0), async () => {
         const left = client.quit().catch(() => undefined);
         const ended = nextEvent(client, 'end');
         client.disconnect();
@@ -137,7 +139,7 @@ describe('blocking commands', () => {
         await left;
       });
       const again = client.blpop('l', 0);
-      await stage.server.cli('RPUSH', 'l', 'v');
+      await context.server.cli('RPUSH', 'l', 'v');
       return [await again, client.status];
     },
     'do not block in a transaction': (c) => c.multi().blpop('l', 0).rpush('l', 1).blpop('l', 0).exec()

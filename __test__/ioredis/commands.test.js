@@ -5,8 +5,8 @@ const families = require('../support/cases/commands');
 const { compareAll } = require('../support/side-by-side');
 
 /** Calls the methods in order, and records each result or error. */
-const calls = (list) => async (c, stage) => {
-  for (const [name, ...args] of list) await stage.outcome(name, c[name](...args));
+const calls = (list) => async (c, context) => {
+  for (const [name, ...args] of list) await context.outcome(name, c[name](...args));
 };
 
 const asBuffers = (list) => calls(list.map(([name, ...args]) => [`${name}Buffer`, ...args]));

@@ -12,13 +12,13 @@ describe('errors', () => {
     'for a wrong number of arguments': (c) => c.set('k'),
     'for wrong syntax': (c) => c.set('k', 'v', 'WHAT'),
     'for an unknown command': (c) => c.call('NOSUCH', 'a'),
-    'name the command as it was called': async (c, stage) => {
-      await stage.outcome('call', c.call('LPUSH', 'k'));
-      await stage.outcome(
+    'name the command as it was called': async (c, context) => {
+      await context.outcome('call', c.call('LPUSH', 'k'));
+      await context.outcome(
         'with a callback',
         c.callBuffer('Lpush', 'k', () => undefined)
       );
-      await stage.outcome(
+      await context.outcome(
         'pipeline',
         c.pipeline().call('LPUSH').call('GET').call('Get').call('NoSuch').exec()
       );
@@ -27,12 +27,12 @@ describe('errors', () => {
     'for an unknown subcommand': (c) => c.client('NOSUCH'),
     'without an error code': (c) => c.eval('return redis.error_reply("no code")', 0),
     'for a command that exceeds commandTimeout': {
-      run: async (_, stage) => {
-        const client = stage.create({ commandTimeout: 1000 });
+      run: async (_, context) => {
+        const client = context.create({ commandTimeout: 1000 });
         await client.ping();
-        await stage.server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
-        await client.set('k', 'v').catch(({ message }) => stage.note(message.split(':')[0]));
-        await stage.server.cli('CLIENT', 'UNPAUSE');
+        await context.server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
+        await client.set('k', 'v').catch(({ message }) => context.note(message.split(':')[0]));
+        await context.server.cli('CLIENT', 'UNPAUSE');
       },
       differs: 'errors-own-words',
       ours: [['SET was sent and may have been executed'], ['end', undefined]]

@@ -13,22 +13,22 @@ const seen = (monitor, name) =>
 
 describe('monitor()', () => {
   compareAll({
-    'resolves to a client that emits the commands of the server': async (c, stage) => {
-      const monitor = stage.keep(await c.monitor());
+    'resolves to a client that emits the commands of the server': async (c, context) => {
+      const monitor = context.keep(await c.monitor());
       const told = seen(monitor, 'set');
-      await stage.create({ db: 2 }).set('key', 'value');
+      await context.create({ db: 2 }).set('key', 'value');
       return told;
     },
-    'calls a callback': async (c, stage) => {
+    'calls a callback': async (c, context) => {
       const monitor = await new Promise((resolve, reject) => {
         c.monitor((error, value) => (error ? reject(error) : resolve(value)));
       });
-      stage.keep(monitor);
-      stage.note('is a client', monitor instanceof stage.Redis, monitor.status);
+      context.keep(monitor);
+      context.note('is a client', monitor instanceof context.Redis, monitor.status);
     },
     'unescapes arguments with quotes and control characters': {
-      run: async (c, stage) => {
-        const monitor = stage.keep(await c.monitor());
+      run: async (c, context) => {
+        const monitor = context.keep(await c.monitor());
         const got = new Promise((resolve) => {
           monitor.on('monitor', (_time, args) => args[0].toLowerCase() === 'echo' && resolve(args));
         });
@@ -38,12 +38,12 @@ describe('monitor()', () => {
       differs: 'monitor-unescaped',
       ours: [['end', ['echo', 'a "b" \\ c\n\x01']]]
     },
-    'rejects other commands': async (c, stage) => {
-      const monitor = stage.keep(await c.monitor());
-      await stage.outcome('get', monitor.get('k'));
+    'rejects other commands': async (c, context) => {
+      const monitor = context.keep(await c.monitor());
+      await context.outcome('get', monitor.get('k'));
     },
-    'does not affect the original client': async (c, stage) => {
-      stage.keep(await c.monitor());
+    'does not affect the original client': async (c, context) => {
+      context.keep(await c.monitor());
       return c.set('k', 'v');
     }
   });

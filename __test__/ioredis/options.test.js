@@ -37,8 +37,10 @@ describe('stringNumbers', () => {
 
 describe('options', () => {
   compareAll({
-    'reconnectOnError: 2 resends the command to its original database': async (c, stage) => {
-      const client = stage.create({ reconnectOnError: (error) => error.message.includes('WRONGTYPE') && 2 });
+    'reconnectOnError: 2 resends the command to its original database': async (c, context) => {
+      const client = context.create({
+        reconnectOnError: (error) => error.message.includes('WRONGTYPE') && 2
+      });
       await client.select(1);
       await client.set('k', 'text');
       const pushed = client.lpush('k', 1);
@@ -52,8 +54,11 @@ describe('options', () => {
       await c.select(0);
       return types;
     },
-    'reconnectOnError: 2 resends the command after those that the function has issued': async (_, stage) => {
-      const client = stage.create({
+    'reconnectOnError: 2 resends the command after those that the function has issued': async (
+      _,
+      context
+    ) => {
+      const client = context.create({
         reconnectOnError: () => {
           client.select(3);
           client.del('k');
@@ -64,32 +69,32 @@ describe('options', () => {
       for (let round = 0; round < 5; round++) {
         await client.select(3);
         await client.set('k', 'text');
-        stage.note(await client.sadd('k', 'member'));
+        context.note(await client.sadd('k', 'member'));
         await client.select(3);
-        stage.note(await client.type('k'));
+        context.note(await client.type('k'));
       }
     },
-    'a reconnectOnError that is assigned later is used': async (_, stage) => {
-      const client = stage.create();
+    'a reconnectOnError that is assigned later is used': async (_, context) => {
+      const client = context.create();
       await client.set('k', 'text');
-      client.options.reconnectOnError = ({ message }) => stage.note('asked', message);
-      await stage.outcome('lpush', client.lpush('k', 1));
+      client.options.reconnectOnError = ({ message }) => context.note('asked', message);
+      await context.outcome('lpush', client.lpush('k', 1));
     },
-    'a connect listener can call select() without an offline queue': async (_, stage) => {
-      const client = stage.create({ enableOfflineQueue: false });
+    'a connect listener can call select() without an offline queue': async (_, context) => {
+      const client = context.create({ enableOfflineQueue: false });
       await new Promise((resolve) => {
-        client.on('connect', () => resolve(stage.outcome('select', client.select(2))));
+        client.on('connect', () => resolve(context.outcome('select', client.select(2))));
       });
     },
-    'enableAutoPipelining counts the commands of a tick': async (c, stage) => {
-      const client = stage.create({ enableAutoPipelining: true });
+    'enableAutoPipelining counts the commands of a tick': async (c, context) => {
+      const client = context.create({ enableAutoPipelining: true });
       await nextEvent(client, 'ready');
       const replies = [client.set('k', 1), client.get('k')];
-      stage.note(client.autoPipelineQueueSize, c.autoPipelineQueueSize);
-      stage.note(await Promise.all(replies), client.autoPipelineQueueSize);
+      context.note(client.autoPipelineQueueSize, c.autoPipelineQueueSize);
+      context.note(await Promise.all(replies), client.autoPipelineQueueSize);
     },
-    'enableAutoPipelining does not change any reply': async (_, stage) => {
-      const client = stage.create({ enableAutoPipelining: true });
+    'enableAutoPipelining does not change any reply': async (_, context) => {
+      const client = context.create({ enableAutoPipelining: true });
       return Promise.all([
         client.set('k', 1),
         client.incr('k'),
@@ -97,31 +102,31 @@ describe('options', () => {
         client.lpush('k', 1).catch((e) => e)
       ]);
     },
-    'enableReadyCheck: false emits ready': async (_, stage) => {
-      const client = stage.create({ enableReadyCheck: false });
+    'enableReadyCheck: false emits ready': async (_, context) => {
+      const client = context.create({ enableReadyCheck: false });
       await nextEvent(client, 'ready');
       return client.ping();
     },
-    readOnly: async (_, stage) => {
-      const client = stage.create({ readOnly: true });
-      await stage.outcome('get', client.get('k'));
+    readOnly: async (_, context) => {
+      const client = context.create({ readOnly: true });
+      await context.outcome('get', client.get('k'));
     },
-    'can be read from client.options': (_, stage) => {
-      const client = stage.create({ db: 1, keyPrefix: 'x', connectionName: 'n', lazyConnect: true });
+    'can be read from client.options': (_, context) => {
+      const client = context.create({ db: 1, keyPrefix: 'x', connectionName: 'n', lazyConnect: true });
       const { db, keyPrefix, connectionName, lazyConnect, host, port, family } = client.options;
       return [db, keyPrefix, connectionName, lazyConnect, host, port, family];
     },
-    'have the defaults that other packages read': (_, stage) => {
-      const { options } = stage.create({ lazyConnect: true });
+    'have the defaults that other packages read': (_, context) => {
+      const { options } = context.create({ lazyConnect: true });
       const { retryStrategy, sentinels, enableReadyCheck, enableOfflineQueue, autoResubscribe } = options;
-      stage.note('in short', options.maxRetriesPerRequest !== undefined, sentinels, typeof retryStrategy);
-      stage.note('delays', [1, 2, 100].map(retryStrategy));
+      context.note('in short', options.maxRetriesPerRequest !== undefined, sentinels, typeof retryStrategy);
+      context.note('delays', [1, 2, 100].map(retryStrategy));
       const { autoResendUnfulfilledCommands, enableAutoPipelining, connectTimeout, stringNumbers } = options;
-      stage.note(enableReadyCheck, enableOfflineQueue, autoResubscribe, autoResendUnfulfilledCommands);
-      stage.note(enableAutoPipelining, connectTimeout, stringNumbers);
+      context.note(enableReadyCheck, enableOfflineQueue, autoResubscribe, autoResendUnfulfilledCommands);
+      context.note(enableAutoPipelining, connectTimeout, stringNumbers);
     },
-    'maxRetriesPerRequest: null is kept by duplicate()': (_, stage) =>
-      stage.create({ lazyConnect: true, maxRetriesPerRequest: null }).duplicate({ lazyConnect: true }).options
-        .maxRetriesPerRequest
+    'maxRetriesPerRequest: null is kept by duplicate()': (_, context) =>
+      context.create({ lazyConnect: true, maxRetriesPerRequest: null }).duplicate({ lazyConnect: true })
+        .options.maxRetriesPerRequest
   });
 });

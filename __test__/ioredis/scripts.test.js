@@ -10,8 +10,8 @@ redis.register_function('mine', function(keys, args) return {keys, args} end)
 redis.register_function{function_name='looks', callback=function(keys) return keys end, flags={'no-writes'}}`;
 
 /** Runs a scenario on a new client, because defined commands stay on their client. */
-const withScripts = (run, options) => async (_, stage) => {
-  const client = stage.create(options);
+const withScripts = (run, options) => async (_, context) => {
+  const client = context.create(options);
   client.defineCommand('echoes', { lua: ECHO, numberOfKeys: 1 });
   client.defineCommand('spreads', { lua: ECHO });
   client.defineCommand('fails', { lua: 'return redis.error_reply("MY own words")', numberOfKeys: 0 });
@@ -24,7 +24,7 @@ const withScripts = (run, options) => async (_, stage) => {
   // Waits for the connection, because a new one reloads all scripts and would hide the effect of SCRIPT
   // FLUSH.
   await client.ping();
-  return run(client, stage);
+  return run(client, context);
 };
 
 describe('eval and evalsha', () => {
@@ -60,17 +60,17 @@ describe('defineCommand', () => {
       return [await c.echoes('k', 'v'), await c.echoesBuffer('k'), seen];
     }),
     Buffers: withScripts((c) => c.echoesBuffer('k', Buffer.from([255, 0]))),
-    'calls a callback': withScripts(async (c, stage) => {
-      const done = stage.callback('callback');
+    'calls a callback': withScripts(async (c, context) => {
+      const done = context.callback('callback');
       c.echoes('k', 'a', done);
       await done.called;
     }),
-    'rejects with the error of the script': withScripts(async (c, stage) => {
+    'rejects with the error of the script': withScripts(async (c, context) => {
       // On the first call, ioredis sends the script and this package sends its digest.
       await Promise.allSettled([c.fails(), c.breaks('n')]);
-      await stage.outcome('own words', c.fails());
+      await context.outcome('own words', c.fails());
       await c.set('text', 'x');
-      await stage.outcome('of a command', c.breaks('text'));
+      await context.outcome('of a command', c.breaks('text'));
     }),
     'recovers from SCRIPT FLUSH with concurrent calls': withScripts(async (c) => {
       await c.echoes('k', 1);
@@ -131,14 +131,14 @@ describe('defineCommand', () => {
       keyPrefix: 'p:'
     }),
     'accepts zero keys': withScripts((c) => c.spreads(0)),
-    'takes scripts from the options, including in a duplicate': async (_, stage) => {
-      const client = stage.create({ scripts: { echoes: { lua: ECHO, numberOfKeys: 1 } } });
-      return [await client.echoes('k', 'a'), await stage.keep(client.duplicate()).echoes('k', 'a')];
+    'takes scripts from the options, including in a duplicate': async (_, context) => {
+      const client = context.create({ scripts: { echoes: { lua: ECHO, numberOfKeys: 1 } } });
+      return [await client.echoes('k', 'a'), await context.keep(client.duplicate()).echoes('k', 'a')];
     },
-    'in multi({ pipeline: false })': withScripts(async (c, stage) => {
+    'in multi({ pipeline: false })': withScripts(async (c, context) => {
       await c.multi({ pipeline: false });
       const queued = [c.set('k', 'v'), c.echoes('k', 'a'), c.reads('k'), c.get('k')];
-      stage.note('queued', await Promise.all(queued));
+      context.note('queued', await Promise.all(queued));
       return c.exec();
     }),
     'in multi({ pipeline: false }), the second time': withScripts(async (c) => {
@@ -147,17 +147,17 @@ describe('defineCommand', () => {
       await c.echoes('k', 'a');
       return c.exec();
     }),
-    'accepts names such as add and queue as pipeline methods': async (_, stage) => {
-      const client = stage.create();
+    'accepts names such as add and queue as pipeline methods': async (_, context) => {
+      const client = context.create();
       for (const name of ['add', 'enqueue', 'open', 'queue', 'run', 'sent'])
         client.defineCommand(name, { lua: `return '${name}'`, numberOfKeys: 0 });
       const pipeline = client.pipeline().set('k', 'v').add().enqueue().open().queue().run().sent();
       return [await pipeline.exec(), await client.multi().get('k').add().exec()];
     },
-    'after a reconnect': withScripts(async (c, stage) => {
+    'after a reconnect': withScripts(async (c, context) => {
       await c.echoes('k', 1);
       const back = nextEvent(c, 'ready');
-      await stage.server.cli('SCRIPT', 'FLUSH');
+      await context.server.cli('SCRIPT', 'FLUSH');
       c.disconnect(true);
       await back;
       return c.echoes('k', 2);

@@ -8,8 +8,8 @@ const { Redis } = require('../..');
 const { compareAll } = require('../support/side-by-side');
 
 /** Creates an instance of a subclass whose constructor takes a configuration service. */
-function createService(stage) {
-  class Service extends stage.Redis {
+function createService(context) {
+  class Service extends context.Redis {
     core = 'core';
     isHelper = true;
     commandFlags = -1;
@@ -32,28 +32,28 @@ function createService(stage) {
       throw new Error('only the application may call this');
     }
   }
-  const { host, port } = stage.server;
-  return stage.keep(new Service(new Map([['redis', { host, port }]])));
+  const { host, port } = context.server;
+  return context.keep(new Service(new Map([['redis', { host, port }]])));
 }
 
 describe('a subclass', () => {
   compareAll({
-    'has duplicates of the base class': (_, stage) => {
-      const service = createService(stage);
-      const duplicate = stage.keep(service.duplicate());
-      stage.note(duplicate instanceof stage.Redis, duplicate instanceof service.constructor);
+    'has duplicates of the base class': (_, context) => {
+      const service = createService(context);
+      const duplicate = context.keep(service.duplicate());
+      context.note(duplicate instanceof context.Redis, duplicate instanceof service.constructor);
       return duplicate.ping();
     },
-    'can monitor': async (_, stage) => stage.keep(await createService(stage).monitor()).mode,
-    'keeps its members, and its commands work': async (_, stage) => {
-      const service = createService(stage);
-      stage.note(service.retry(), service.deadline, service.core, await service.echoed('first'));
+    'can monitor': async (_, context) => context.keep(await createService(context).monitor()).mode,
+    'keeps its members, and its commands work': async (_, context) => {
+      const service = createService(context);
+      context.note(service.retry(), service.deadline, service.core, await service.echoed('first'));
       await service.script('FLUSH');
-      stage.note(await service.echoed('again'), await service.multi().set('k', 'v').exec());
+      context.note(await service.echoed('again'), await service.multi().set('k', 'v').exec());
       return [await service.pipeline().get('k').get('k').exec(), await service.blpop('none', 0.01)];
     },
-    'can have scripts with ordinary names': (_, stage) => {
-      const client = stage.create();
+    'can have scripts with ordinary names': (_, context) => {
+      const client = context.create();
       const names = ['retry', 'deadline', 'core', 'ref'];
       for (const name of names) client.defineCommand(name, { lua: `return '${name}'`, numberOfKeys: 0 });
       return Promise.all(names.map((name) => client[name]()));

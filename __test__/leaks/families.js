@@ -1,7 +1,7 @@
 'use strict';
 
 /**
- * @typedef {object} Stage
+ * @typedef {object} LoadContext
  * @property {any} client
  * @property {any} hasty the same client with a deadline of 1 ms
  * @property {() => Promise<void>} kick closes the client's connection from the server's side
@@ -10,7 +10,7 @@
 /**
  * A kind of load that could leak memory.
  * @typedef {object} Family
- * @property {(stage: Stage, count: number) => Promise<unknown>} run resolves when `count` operations have ended
+ * @property {(context: LoadContext, count: number) => Promise<unknown>} run resolves when `count` operations have ended
  * @property {number} [share] the fraction of the usual count that it runs
  */
 

@@ -46,7 +46,7 @@ function failOverBy(port) {
 }
 
 /** @param {{port: number, sentinels?: number[]}} order */
-async function openStage({ port, sentinels }) {
+async function createContext({ port, sentinels }) {
   const place = sentinels
     ? { sentinels: sentinels.map((one) => ({ host: '127.0.0.1', port: one })), name: NAME }
     : { port, host: '127.0.0.1' };
@@ -69,15 +69,15 @@ async function openStage({ port, sentinels }) {
 /** @param {{port: number, sentinels?: number[], family: string, rounds: number, each: number}} order */
 async function measure({ family, rounds, each, ...place }) {
   const { run } = { ...FAMILIES, ...SLOW_FAMILIES }[family];
-  const stage = await openStage(place);
+  const context = await createContext(place);
   const samples = [];
   // Caches, queues and compiled code have their final size after the first rounds.
   for (let round = -2; round < rounds; round++) {
-    await run(stage, each);
+    await run(context, each);
     const sample = await settle();
     if (round >= 0) samples.push(sample);
   }
-  stage.close();
+  context.close();
   return {
     heap: growth(samples.map(({ heap }) => heap)),
     external: growth(samples.map(({ external }) => external)),

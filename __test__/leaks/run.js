@@ -2,7 +2,7 @@
 
 const path = require('node:path');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { Worker } = require('../../scripts/worker');
 const { FAMILIES } = require('./families');
 
@@ -67,7 +67,8 @@ async function findLeaks({ rounds, count }, onFinding = () => undefined) {
  * @returns {Promise<Finding>}
  */
 async function findSlowLeak(family, { rounds, total }) {
-  const cluster = family === 'failovers' ? await startCluster({ failoverTimeout: 3_000 }) : undefined;
+  const cluster =
+    family === 'failovers' ? await startSentinelDeployment({ failoverTimeout: 3_000 }) : undefined;
   const redis = cluster ? undefined : await startRedis();
   const worker = startWorker();
   try {

@@ -7,7 +7,7 @@ const { Redis } = require('../..');
 const { serve, tell } = require('../../scripts/worker');
 
 /** @typedef {{kind: string, port: number, megabytes: number}} Order */
-/** @typedef {{client: any, goal: number, take: (bytes: number) => void, whole: Promise<void>}} Stage */
+/** @typedef {{client: any, goal: number, take: (bytes: number) => void, whole: Promise<void>}} StreamState */
 
 const MB = 2 ** 20;
 /** As long as the consumer is busy with a megabyte, in ms: more than a server needs for it. */
@@ -27,7 +27,7 @@ function work(ms) {
   while (performance.now() < until);
 }
 
-/** @type {Record<string, (stage: Stage) => Promise<void>>} each resolves when everything has come */
+/** @type {Record<string, (state: StreamState) => Promise<void>>} each resolves when everything has come */
 const KINDS = {
   async subscription({ client, take, whole }) {
     client.on('message', (/** @type {string} */ _, /** @type {string} */ text) => take(text.length));

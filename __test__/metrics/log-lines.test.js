@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { startApp } = require('../support/logging-app');
 const { environmentNotes } = require('../../lib/options/environment');
 
@@ -59,10 +59,10 @@ it('logs that a paused Redis does not reply, and that it has recovered', async (
 });
 
 describe('with Sentinels', () => {
-  /** @type {import('../../scripts/servers/sentinel-cluster').SentinelCluster} */
+  /** @type {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} */
   let cluster;
   before(async () => {
-    cluster = await startCluster({ replicas: 1 });
+    cluster = await startSentinelDeployment({ replicas: 1 });
   });
   after(() => cluster.stop());
 

@@ -57,16 +57,16 @@ describe('inherited options, as in ioredis', () => {
       return [inheriting(defaults, address)];
     }
   };
-  const scenarioFor = (form) => async (_, stage) => {
-    const { host, port } = stage.server;
-    const client = stage.keep(new stage.Redis(...form({ host, port })));
+  const scenarioFor = (form) => async (_, context) => {
+    const { host, port } = context.server;
+    const client = context.keep(new context.Redis(...form({ host, port })));
     await client.set('k', 'v');
-    return [await databaseOf(client), await databaseOf(stage.keep(client.duplicate()))];
+    return [await databaseOf(client), await databaseOf(context.keep(client.duplicate()))];
   };
   compareAll({
     ...Object.fromEntries(Object.entries(FORMS).map(([title, form]) => [title, scenarioFor(form)])),
-    'takes only the own properties of the overrides of duplicate()': (client, stage) =>
-      databaseOf(stage.keep(client.duplicate(inheriting({ db: 3 }, { keyPrefix: 'p:' }))))
+    'takes only the own properties of the overrides of duplicate()': (client, context) =>
+      databaseOf(context.keep(client.duplicate(inheriting({ db: 3 }, { keyPrefix: 'p:' }))))
   });
 });
 

@@ -5,7 +5,7 @@
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { pollUntil } = require('../support/poll-until');
 
 /** @typedef {import('./requests').Random} Random */
@@ -132,7 +132,7 @@ async function startStandalone({ roundTrip, waitReplicas, faults }, random) {
 /** @type {(conditions: Conditions, random: Random) => Promise<Deployment>} */
 async function startWithSentinels({ roundTrip, failover, faults }, random) {
   const args = failover === 'planned' ? [] : ['min-replicas-to-write 1'];
-  const cluster = await startCluster({ args, downAfter: 10_000, failoverTimeout: 60_000 });
+  const cluster = await startSentinelDeployment({ args, downAfter: 10_000, failoverTimeout: 60_000 });
   const distant = roundTrip > 0 ? cluster.nodes : [];
   const proxies = await Promise.all(
     distant.map((node) => startDelayProxy(node, roundTrip, { delaysClose: true }))

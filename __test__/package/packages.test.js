@@ -7,7 +7,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { PLATFORMS } = require('../../lib/connection/native/platforms');
 const { binaryName } = require('../../lib/connection/native/find-native');
-const { check } = require('../../scripts/gates');
+const { check } = require('../../scripts/release-checks');
 const { host } = require('../../lib/connection/native/host');
 const { platformManifest, publishedManifest } = require('../../scripts/manifest');
 const { packPlatform, packRoot, packWithBinary, unpack } = require('../../scripts/pack');
@@ -30,7 +30,7 @@ function outline(exported) {
   return [typeof exported, exported.name, ...members];
 }
 
-/** @param {string} tarball @returns {Promise<object[]>} the gates that it does not pass */
+/** @param {string} tarball @returns {Promise<object[]>} the checks that it does not pass */
 const failures = async (tarball) => (await check(tarball)).filter(({ ok }) => !ok);
 
 /** @param {(folder: string) => Promise<string>} pack makes a tarball there */

@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { after, afterEach, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { PACKAGE } = require('.');
 const { Redis } = require(PACKAGE);
 
@@ -142,7 +142,7 @@ describe('a panic that is unrecoverable closes the client and rejects every prom
 describe('a panic on a Sentinel connection', () => {
   let cluster;
   before(async () => {
-    cluster = await startCluster({ replicas: 1 });
+    cluster = await startSentinelDeployment({ replicas: 1 });
   });
   after(() => cluster.stop());
 

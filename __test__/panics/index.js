@@ -1,7 +1,7 @@
 'use strict';
 
 // `npm run panics` builds an addon that panics at chosen points, and tests the effect on an application. It
-// is a separate build, because a release must not contain these points (`scripts/gates.js`).
+// is a separate build, because a release must not contain these points (`scripts/release-checks.js`).
 
 const path = require('node:path');
 const { buildLibrary } = require('../../scripts/cargo');

@@ -7,13 +7,13 @@ const path = require('node:path');
 const { it } = require('node:test');
 const { Redis } = require('../..');
 const { binaryName } = require('../../lib/connection/native/find-native');
-const { check } = require('../../scripts/gates');
+const { check } = require('../../scripts/release-checks');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 it('the normal binary has no panic injection points', async () => {
-  const gates = await check(path.join(__dirname, '../..', binaryName()));
+  const findings = await check(path.join(__dirname, '../..', binaryName()));
   assert.deepEqual(
-    gates.filter(({ gate }) => gate === 'injected panics').map(({ found }) => found),
+    findings.filter(({ name }) => name === 'injected panics').map(({ found }) => found),
     ['none']
   );
   const redis = await startRedis();

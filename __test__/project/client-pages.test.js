@@ -1,7 +1,7 @@
 'use strict';
 
 // Runs the examples of the pages about the client, and checks the advice of docs/production.md.
-// consumers/pages.test.js runs the shell commands of that page.
+// consumers/docs.test.js runs the shell commands of that page.
 
 const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
@@ -11,8 +11,8 @@ const { promisify } = require('node:util');
 const { Redis } = require('../..');
 const { ROOT } = require('../../scripts/lib');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
-const { textOf } = require('../consumers/pages');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
+const { textOf } = require('../consumers/docs');
 const { runList } = require('../support/run-list');
 
 const PAGES = ['production', 'reliability', 'compatibility', 'options'].map((name) => `docs/${name}.md`);
@@ -52,7 +52,7 @@ async function standalone(t, options) {
 }
 
 async function replicated(t) {
-  const cluster = await startCluster({ replicas: 1, sentinels: 1, quorum: 1 });
+  const cluster = await startSentinelDeployment({ replicas: 1, sentinels: 1, quorum: 1 });
   t.after(() => cluster.stop());
   const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
   return { cluster, client: connect(t, { sentinels, name: 'mymaster' }) };

@@ -17,7 +17,7 @@ const { freePort } = require('../../scripts/servers/free-ports');
 const { pollUntilNo } = require('../../scripts/servers/poll');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { runList } = require('../support/run-list');
 
@@ -115,7 +115,7 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   itRuns('of Sentinels in the README', [readmeExamples[0]], async (t) => {
-    const cluster = await startCluster({ replicas: 0, sentinels: 1, quorum: 1 });
+    const cluster = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
     t.after(() => cluster.stop());
     assert.equal(await outputOfCode(readmeExamples[0], {}, cluster.sentinels[0].port), '1\n');
   });
@@ -241,7 +241,7 @@ describe('the example', { concurrency: 4 }, () => {
   it('sentinel.js, with TLS and passwords', async (t) => {
     if (!(await supportsTls((await findRedis()).server))) return t.skip('this server was built without TLS');
     const files = certificates;
-    const cluster = await startCluster({
+    const cluster = await startSentinelDeployment({
       replicas: 0,
       sentinels: 1,
       quorum: 1,
@@ -261,7 +261,7 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   example('sentinel.js', async (t) => {
-    const cluster = await startCluster({ replicas: 0, sentinels: 1, quorum: 1 });
+    const cluster = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
     t.after(() => cluster.stop());
     const [{ host, port }] = cluster.sentinels;
     assert.deepEqual(await outputOf('sentinel.js', { SENTINELS: `${host}:${port}` }), ['value ready 1']);

@@ -9,7 +9,7 @@ const path = require('node:path');
 const { it } = require('node:test');
 const { scripts } = require('../../package.json');
 const { ROOT } = require('../../scripts/lib');
-const { textOf } = require('../consumers/pages');
+const { textOf } = require('../consumers/docs');
 
 const PAGES = execFileSync('git', ['ls-files', '*.md', ':!docs/THIRD_PARTY.md'], {
   cwd: ROOT,

@@ -14,10 +14,10 @@ const { host } = require('../../lib/connection/native/host');
 const { PLATFORMS, platformNamed } = require('../../lib/connection/native/platforms');
 const { builtProfile } = require('../../scripts/build');
 const { projectWith, tryBinary } = require('../../scripts/cross/try-binary');
-const { check } = require('../../scripts/gates');
+const { check } = require('../../scripts/release-checks');
 const { ROOT } = require('../../scripts/lib');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { startServers } = require('../../scripts/trial/servers');
+const { startServers } = require('../../scripts/smoke-test/servers');
 const { version } = require('../../package.json');
 
 const ADDON = path.join(ROOT, binaryName());
@@ -25,10 +25,10 @@ const read = (file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
 const shell = async (cwd, command) => (await promisify(execFile)('sh', ['-ec', command], { cwd })).stdout;
 
 /** @returns {Promise<string[]>} what the named checks find fault with in a file */
-async function failures(file, ...gates) {
-  const findings = (await check(file)).filter(({ gate }) => gates.includes(gate));
-  assert.equal(findings.length, gates.length);
-  return findings.filter(({ ok }) => !ok).map(({ gate, found, allowed }) => `${gate}: ${found} (${allowed})`);
+async function failures(file, ...names) {
+  const findings = (await check(file)).filter(({ name }) => names.includes(name));
+  assert.equal(findings.length, names.length);
+  return findings.filter(({ ok }) => !ok).map(({ name, found, allowed }) => `${name}: ${found} (${allowed})`);
 }
 
 describe('the addon', () => {

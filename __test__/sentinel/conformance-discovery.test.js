@@ -43,16 +43,16 @@ test('S1: Sentinels and a master name are what it takes, and both are required',
 
 test('S2: a Sentinel that accepts and stays silent is given a few hundred milliseconds', async (t) => {
   const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
-  const door = await silent(t, cluster.sentinels[0]);
+  const proxy = await silent(t, cluster.sentinels[0]);
   const start = performance.now();
-  const { client } = clientFor(t, cluster, { sentinels: [door] });
+  const { client } = clientFor(t, cluster, { sentinels: [proxy] });
   const error = await nextEvent(client, 'error');
   const waited = performance.now() - start;
   assert.equal(error.code, UNREACHABLE.code);
   assert.match(error.message, /timed out|has answered yet/);
   // The upper bound leaves a second to a busy machine.
   assert.ok(waited > 300 && waited < 2_000, `${waited} ms`);
-  await door.setMode('pass');
+  await proxy.setMode('pass');
   assert.equal(await client.set('key', 'value'), 'OK');
 });
 
@@ -76,8 +76,8 @@ test('S3: the only one that answers is the last of many', async (t) => {
 
 test('S4: when all Sentinels fail, the client emits an error and keeps retrying', async (t) => {
   const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
-  const door = await silent(t, cluster.sentinels[0]);
-  const options = { sentinels: [door, await nobody()], lazyConnect: true, commandDeadline: 1_000 };
+  const proxy = await silent(t, cluster.sentinels[0]);
+  const options = { sentinels: [proxy, await nobody()], lazyConnect: true, commandDeadline: 1_000 };
   const { client } = clientFor(t, cluster, { ...options, connectTimeout: 2_000 });
   await assert.rejects(client.connect(), UNREACHABLE);
   await assert.rejects(client.get('key'), {
@@ -85,16 +85,16 @@ test('S4: when all Sentinels fail, the client emits an error and keeps retrying'
     executed: 'no',
     message: /no Sentinel can be reached/
   });
-  await door.setMode('pass');
+  await proxy.setMode('pass');
   await nextEvent(client, 'ready');
 });
 
 test('S5: a slow Sentinel at the head of the list delays nothing, now or at a reconnection', async (t) => {
   const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 1 });
-  const door = await silent(t, cluster.sentinels[0]);
+  const proxy = await silent(t, cluster.sentinels[0]);
   const sentinelTimeout = 20_000;
   const start = performance.now();
-  const { client } = clientFor(t, cluster, { sentinels: [door, cluster.sentinels[0]], sentinelTimeout });
+  const { client } = clientFor(t, cluster, { sentinels: [proxy, cluster.sentinels[0]], sentinelTimeout });
   await nextEvent(client, 'ready');
   const again = nextEvent(client, 'ready');
   await cluster.master.cli('CLIENT', 'KILL', 'TYPE', 'normal');

@@ -63,18 +63,18 @@ test('TLS to Sentinels and nodes is verified by the names that are announced, al
 test('S20: natMap translates announced addresses to reachable ones', async (t) => {
   const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 2 });
   const servers = [...cluster.nodes, ...cluster.sentinels];
-  const doors = await Promise.all(servers.map((target) => startProxy({ target })));
-  t.after(() => Promise.all(doors.map((door) => door.stop())));
+  const proxies = await Promise.all(servers.map((target) => startProxy({ target })));
+  t.after(() => Promise.all(proxies.map((proxy) => proxy.stop())));
   const natMap = Object.fromEntries(
-    servers.map((server, i) => [nodeOf(server), { host: doors[i].host, port: doors[i].port }])
+    servers.map((server, i) => [nodeOf(server), { host: proxies[i].host, port: proxies[i].port }])
   );
   const { client } = clientFor(t, cluster, { natMap });
   assert.equal(await client.set('key', 'value'), 'OK');
   await follows(client, cluster);
   // One proxy for each server, and nobody came past them.
   for (const [i, server] of servers.entries()) {
-    assert.ok(doors[i].accepted > 0, `${nodeOf(server)} was not reached through its proxy`);
-    await pollUntil(async () => (await applications(server)).length === doors[i].connections);
+    assert.ok(proxies[i].accepted > 0, `${nodeOf(server)} was not reached through its proxy`);
+    await pollUntil(async () => (await applications(server)).length === proxies[i].connections);
   }
 });
 
@@ -147,4 +147,17 @@ test('S22: if the ACL denies subscriptions, the client polls and warns', async (
   assert.ok(seen().every(({ subscribed }) => subscribed === false));
   await follows(client, cluster);
   assert.deepEqual(errors, []);
+});
+
+test('a natMap function is called with the addresses that Sentinels announce', async (t) => {
+  const cluster = await sentinelsFor(t, { password: 'secret' });
+  const asked = new Set();
+  const translate = (announced) => {
+    asked.add(announced);
+    return { host: 'localhost', port: Number(announced.split(':')[1]) };
+  };
+  const { client } = clientFor(t, cluster, { natMap: translate });
+  assert.equal(await client.ping(), 'PONG');
+  const master = await cluster.masterPort();
+  assert.ok(asked.has(`127.0.0.1:${master}`), [...asked].join());
 });

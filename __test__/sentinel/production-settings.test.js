@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const createHelpers = require('../..');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
@@ -18,7 +18,7 @@ const ACCOUNT = 'account-1';
 
 it('an app that is configured by variables makes calls through a failover, and none fails', async (t) => {
   const { ca, server } = await makeCertificates(temporaryFolder('production-'));
-  const cluster = await startCluster({
+  const cluster = await startSentinelDeployment({
     settings: 'documented',
     downAfter: DOWN_AFTER_MS,
     tls: { ca, ...server }

@@ -99,25 +99,25 @@ describe('a silent connection', () => {
   });
 
   it('is kept while a large value is transferred over a slow network', async (t) => {
-    const way = await countingProxy(t, (chunk, _nth, client, upstream) => {
+    const proxy = await countingProxy(t, (chunk, _nth, client, upstream) => {
       client.pause();
       upstream.write(chunk);
       setTimeout(() => client.resume(), chunk.length / 4_000);
     });
-    const { client, problems } = open(t, { port: way.port });
+    const { client, problems } = open(t, { port: proxy.port });
     await client.ping();
     assert.equal(await client.set('audio', 'x'.repeat(10e6)), 'OK');
-    assert.equal(way.made(), 1);
+    assert.equal(proxy.made(), 1);
     assert.deepEqual(problems, []);
   });
 });
 
 it('is replaced if it is dead without a TCP reset', async (t) => {
   let forgotten = 0;
-  const way = await countingProxy(t, (chunk, nth, _client, upstream) => {
+  const proxy = await countingProxy(t, (chunk, nth, _client, upstream) => {
     if (nth > forgotten) upstream.write(chunk);
   });
-  const { client } = open(t, { port: way.port });
+  const { client } = open(t, { port: proxy.port });
   await client.set('k', 'v');
   forgotten = 1;
   assert.equal(await client.get('k'), 'v');

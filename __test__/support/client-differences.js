@@ -51,7 +51,7 @@ const CLIENT_DIFFERENCES = [
     theirs: 'an unhandled rejection of a command ends the process',
     ours: 'the error is [reported](#effects-on-the-process)',
     why: 'one failed write must not end all phone calls',
-    test: 'client/endings.test.js'
+    test: 'client/closing.test.js'
   },
   {
     id: 'subscriber-ping',

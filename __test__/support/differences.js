@@ -69,7 +69,7 @@ const DIFFERENCES = [
     theirs: 'helpers that scan may list an element twice',
     ours: 'lists it once',
     why: '`SCAN` may return duplicates',
-    test: 'helpers/pages.test.js'
+    test: 'helpers/scans.test.js'
   },
   {
     id: 'scan-errors-once',

@@ -7,7 +7,7 @@ const { after, afterEach, before } = require('node:test');
 const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { SentinelCluster, startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { SentinelDeployment, startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 
 /** Short Sentinel timeouts, for tests that do not measure time. */
 const QUICK_SENTINELS = { downAfter: 500, failoverTimeout: 3_000 };
@@ -21,9 +21,9 @@ async function redisFor(t, options) {
   return redis;
 }
 
-/** Starts a master, replicas and Sentinels, with the options of `startCluster`. */
+/** Starts a master, replicas and Sentinels, with the options of `startSentinelDeployment`. */
 async function sentinelsFor(t, options) {
-  const deployment = await startCluster({ ...QUICK_SENTINELS, ...options });
+  const deployment = await startSentinelDeployment({ ...QUICK_SENTINELS, ...options });
   t.after(() => deployment.stop());
   return deployment;
 }
@@ -44,12 +44,12 @@ function optionsOf({ sentinels, name, password, sentinelPassword }) {
 /**
  * Creates a client, and collects its `error` events in `errors`.
  * @param {import('node:test').TestContext} t
- * @param {SentinelCluster | object} target a Sentinel deployment, or the options of the client
+ * @param {SentinelDeployment | object} target a Sentinel deployment, or the options of the client
  * @param {object} [options] further options
  */
 function clientFor(t, target, options) {
   const client = new Redis({
-    ...(target instanceof SentinelCluster ? optionsOf(target) : target),
+    ...(target instanceof SentinelDeployment ? optionsOf(target) : target),
     ...options
   });
   const errors = [];

@@ -10,7 +10,7 @@ const path = require('node:path');
 const { unpacked } = require('../../scripts/cross/debian');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePorts } = require('../../scripts/servers/free-ports');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { pollUntil } = require('./poll-until');
 const { startStatsd } = require('./statsd-server');
 
@@ -119,7 +119,7 @@ async function monitoredFailover(programs, fail) {
   const flags = [`--config.file=${folder}/prometheus.yml`, `--storage.tsdb.path=${folder}/tsdb`];
   start(path.join(programs, 'prometheus'), [...flags, `--web.listen-address=127.0.0.1:${web}`]);
   start(path.join(programs, 'influxd'), ['-config', `${folder}/influxdb.conf`]);
-  const starting = startCluster();
+  const starting = startSentinelDeployment();
   await pollUntil(answers(`${influx}/ping`));
   await pollUntil(answers(`${prometheus}/query?query=1`));
   await ask(`${influx}/query?q=CREATE DATABASE telegraf`, { method: 'POST' });

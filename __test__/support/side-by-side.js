@@ -10,7 +10,7 @@ const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { expectedFrom } = require('./client-differences');
 const { withoutExtras } = require('./comparable');
-const { Stage } = require('./stage');
+const { ScenarioContext } = require('./scenario-context');
 
 /**
  * A scenario that hangs is recorded in the transcript after this time, so that its clients close and the
@@ -18,7 +18,7 @@ const { Stage } = require('./stage');
  */
 const LIMIT_MS = 30_000;
 
-/** @typedef {(client: any, stage: Stage) => any} Scenario */
+/** @typedef {(client: any, context: ScenarioContext) => any} Scenario */
 /** @typedef {{run: Scenario, differs: string, ours: any}} DifferingScenario */
 
 /** Starts a server that allows DEBUG DIGEST. Servers before Redis 7 allow it by default. */
@@ -40,15 +40,15 @@ async function withinLimit(outcome) {
  * Runs a scenario on one library.
  * @param {Scenario} run
  * @param {any} client shared by the scenarios of a table
- * @param {Stage} stage
+ * @param {ScenarioContext} context
  */
-async function play(run, client, stage) {
+async function play(run, client, context) {
   try {
-    await stage.server.cli('FLUSHALL');
-    await stage.outcome('end', withinLimit(run(client, stage)));
-    return { transcript: [...stage.transcript], left: await stage.server.cli('DEBUG', 'DIGEST') };
+    await context.server.cli('FLUSHALL');
+    await context.outcome('end', withinLimit(run(client, context)));
+    return { transcript: [...context.transcript], left: await context.server.cli('DEBUG', 'DIGEST') };
   } finally {
-    stage.close();
+    context.close();
   }
 }
 
@@ -80,8 +80,8 @@ function compareAll(scenarios, options = {}) {
   for (const [title, scenario] of Object.entries(scenarios)) {
     const { run, differs } = typeof scenario === 'function' ? { run: scenario } : scenario;
     it(title, async () => {
-      const model = await play(run, theirs, new Stage(Ioredis, server, options));
-      const seen = await play(run, own, new Stage(Redis, server, options));
+      const model = await play(run, theirs, new ScenarioContext(Ioredis, server, options));
+      const seen = await play(run, own, new ScenarioContext(Redis, server, options));
       assert.doesNotMatch(JSON.stringify(model.transcript.at(-1)), /hung for/, 'ioredis hangs');
       if (differs) {
         assert.deepEqual(seen.transcript, expectedFrom(model.transcript, differs, scenario.ours));

@@ -2,10 +2,10 @@
 
 // Compiles the addons of a plan, and runs the release checks and the smoke test on them.
 
-const { report } = require('../gates');
+const { report } = require('../release-checks');
 const { ensureDependencies, say, since } = require('../lib');
 const { findRedis } = require('../servers/redis-binary');
-const { startServers } = require('../trial/servers');
+const { startServers } = require('../smoke-test/servers');
 const { addonPath, compile, place } = require('./compile');
 const { WITH_SYMBOLS, splitSymbols } = require('./debug-symbols');
 const { toolchain } = require('./toolchain');

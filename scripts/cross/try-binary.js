@@ -7,7 +7,7 @@ const { promisify } = require('node:util');
 const { vendoredManifest } = require('../manifest');
 const { stageRoot } = require('../pack');
 const { temporaryFolder } = require('../servers/child-registry');
-const { judge } = require('../trial/result');
+const { judge } = require('../smoke-test/result');
 const { runtimeFor } = require('./node');
 
 /** An emulated processor needs some seconds to start Node; a hang must not need an operator. */
@@ -18,11 +18,11 @@ const TRIAL_LIMIT_MS = 3 * 60_000;
  * @returns {Promise<string>} the folder of a project that has the package with all of them, as from a file in vendor/
  */
 async function projectWith(binaries) {
-  const project = temporaryFolder('trial-');
+  const project = temporaryFolder('smoke-test-');
   const target = path.join(project, 'node_modules/@jambonz/redis-native');
   await stageRoot(target, vendoredManifest);
   for (const binary of binaries) fs.copyFileSync(binary, path.join(target, path.basename(binary)));
-  fs.copyFileSync(require.resolve('../trial/trial'), path.join(project, 'trial.js'));
+  fs.copyFileSync(require.resolve('../smoke-test/smoke-test'), path.join(project, 'smoke-test.js'));
   return project;
 }
 
@@ -30,14 +30,14 @@ async function projectWith(binaries) {
  * Uses the package in the Node.js of a platform, against a real Redis.
  * @param {import('../../lib/connection/native/platforms').Platform} platform
  * @param {string} project
- * @param {import('../trial/servers').Options} servers
+ * @param {import('../smoke-test/servers').Options} servers
  * @returns {Promise<string>} where it ran
  */
 async function tryBinary(platform, project, servers) {
   const runtime = await runtimeFor(platform);
   if (!runtime) throw new Error(`this machine cannot run Node.js for ${platform.abi}`);
   const [program, ...args] = await runtime.command();
-  const { stdout } = await promisify(execFile)(program, [...args, 'trial.js', JSON.stringify(servers)], {
+  const { stdout } = await promisify(execFile)(program, [...args, 'smoke-test.js', JSON.stringify(servers)], {
     cwd: project,
     timeout: TRIAL_LIMIT_MS
   });

@@ -26,7 +26,7 @@ function documentedLines(file, tls) {
   return tls?.clientAuth ? [...lines, 'tls-auth-clients yes'] : lines;
 }
 
-/** @param {'app.env' | 'operator.env'} file @returns {import('./sentinel-cluster').Login} */
+/** @param {'app.env' | 'operator.env'} file @returns {import('./sentinel-deployment').Login} */
 function documentedLogin(file) {
   const env = Object.fromEntries(readLines(file).map((line) => line.split('=')));
   return {

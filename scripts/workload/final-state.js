@@ -4,7 +4,7 @@ const { connectResp, toObject } = require('../servers/resp-client');
 const { until, within } = require('./clock');
 
 /** @typedef {import('../servers/redis-server').RedisServer} RedisServer */
-/** @typedef {import('../servers/sentinel-cluster').SentinelCluster} SentinelCluster */
+/** @typedef {import('../servers/sentinel-deployment').SentinelDeployment} SentinelDeployment */
 /** @typedef {{node: RedisServer, list: string[], state: Record<string, string>}} FinalState */
 
 /** Includes a second attempt of the Sentinels, which the documented settings start after 40 s. */
@@ -29,7 +29,7 @@ async function settledMaster(sentinel, name) {
 
 /**
  * Returns the master only if all Sentinels agree on it. Right after a failover, they sometimes start a second one.
- * @param {SentinelCluster} cluster
+ * @param {SentinelDeployment} cluster
  * @returns {Promise<RedisServer | undefined>}
  */
 async function agreedMaster({ sentinels, nodes, name }) {
@@ -60,7 +60,7 @@ async function readList(node, key) {
 
 /**
  * Reads the data from the final master, once it and all Sentinels agree on its role.
- * @param {SentinelCluster} cluster
+ * @param {SentinelDeployment} cluster
  * @returns {Promise<FinalState>}
  */
 async function finalState(cluster) {

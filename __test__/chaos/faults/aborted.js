@@ -14,12 +14,12 @@ const noGoodReplica = {
   title: 'the master hangs for a moment and no replica may be promoted (failover aborted)',
   against: 'abort',
   cluster: { args: ['replica-priority 0'], failoverTimeout: 3_000 },
-  async inject(stage) {
-    const { master } = stage.cluster;
+  async inject(context) {
+    const { master } = context.cluster;
     master.pause();
-    await heard(stage, '+elected-leader');
+    await heard(context, '+elected-leader');
     master.resume();
-    const reference = await heard(stage, '-failover-abort-no-good-slave', 3_000);
+    const reference = await heard(context, '-failover-abort-no-good-slave', 3_000);
     return { reference, firstWriteOn: 'same' };
   },
   targets: [writesWithin(100), ...SAFE]
@@ -35,15 +35,15 @@ const promotionTimeout = {
   against: 'abort',
   cluster: { failoverTimeout: 2_000 },
   unless: minutesByDefault,
-  async inject(stage) {
-    const { cluster } = stage;
-    const { limit } = await withFailoverTimeouts(stage, 1);
-    const selected = heard(stage, '+selected-slave');
+  async inject(context) {
+    const { cluster } = context;
+    const { limit } = await withFailoverTimeouts(context, 1);
+    const selected = heard(context, '+selected-slave');
     await cluster.failover();
     const event = await selected;
     const replica = event && cluster.nodes.find(({ port }) => port === portIn(event));
     replica?.pause();
-    const reference = await heard(stage, '-failover-abort-slave-timeout', limit);
+    const reference = await heard(context, '-failover-abort-slave-timeout', limit);
     await sleep(LATE_MS);
     replica?.resume();
     return { reference, firstWriteOn: 'same' };

@@ -8,7 +8,7 @@ const { SAFE, UNPLANNED, atMost, writesWithin } = require('../targets');
 const { announced, isolate, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 /** @typedef {import('../../../scripts/servers/chaos-proxy').ChaosProxy} ChaosProxy */
 
 const CUT_MS = 3_000;
@@ -52,17 +52,17 @@ const cutMaster = {
   appUser: true,
   proxied: true,
   load: { writers: 20, hashers: 2 },
-  async inject(stage) {
-    const { cluster, proxies, faultAt } = stage;
-    const door = /** @type {ChaosProxy} */ (proxies.get(cluster.master.port));
-    await door.setMode('swallow');
+  async inject(context) {
+    const { cluster, proxies, faultAt } = context;
+    const proxy = /** @type {ChaosProxy} */ (proxies.get(cluster.master.port));
+    await proxy.setMode('swallow');
     const heal = await isolate(cluster);
-    const detected = detection([door], faultAt);
-    const reference = await announced(stage);
+    const detected = detection([proxy], faultAt);
+    const reference = await announced(context);
     await sleep(1_000);
     await heal();
-    await door.setMode('pass');
-    await oldMasterDemoted(stage);
+    await proxy.setMode('pass');
+    await oldMasterDemoted(context);
     return { reference, extras: { 'detected (ms)': await detected } };
   },
   targets: [atMost('detected (ms)', 1_500), writesWithin(0), ...UNPLANNED]

@@ -6,18 +6,18 @@ const { SAFE, nothingFails, staleAtMost } = require('../targets');
 const { announced, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 
 /**
  * Sends REPLICAOF directly to the master, and only then asks the Sentinels for a failover.
- * @param {Stage} stage
+ * @param {FaultContext} context
  */
-async function demoteByHand(stage) {
-  const { cluster } = stage;
+async function demoteByHand(context) {
+  const { cluster } = context;
   await cluster.master.cli('REPLICAOF', cluster.replicas[0].host, cluster.replicas[0].port);
   await cluster.failover();
-  const reference = await announced(stage);
-  await oldMasterDemoted(stage);
+  const reference = await announced(context);
+  await oldMasterDemoted(context);
   return { reference };
 }
 

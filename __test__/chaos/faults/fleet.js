@@ -13,8 +13,8 @@ const { oldMasterDemoted } = require('./steps');
 const run = promisify(execFile);
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../../../scripts/servers/sentinel-cluster').Login} Login */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../../../scripts/servers/sentinel-deployment').Login} Login */
+/** @typedef {import('../types').FaultContext} FaultContext */
 
 const COMMAND = path.join(__dirname, '..', '..', '..', 'cli', 'redis-native.js');
 
@@ -26,7 +26,7 @@ const NOBODY_NOTICES = [
   ...['items lost', 'items twice', 'silent since'].map((extra) => exactly(extra, 0))
 ];
 
-/** `redis-native failover`, as an operator runs it. @param {Stage} stage */
+/** `redis-native failover`, as an operator runs it. @param {FaultContext} context */
 async function failover({ cluster, connection }) {
   const {
     username,
@@ -69,10 +69,10 @@ const held = {
 /** @param {string[]} words @returns {Fault['inject']} */
 const askSentinel =
   (...words) =>
-  async (stage) => {
-    const { sentinels, name } = stage.cluster;
+  async (context) => {
+    const { sentinels, name } = context.cluster;
     await sentinels[0].cli('SENTINEL', 'FAILOVER', name, ...words);
-    await oldMasterDemoted(stage);
+    await oldMasterDemoted(context);
     return {};
   };
 

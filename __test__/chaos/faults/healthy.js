@@ -7,13 +7,13 @@ const { SAFE, exactly, nothingFails } = require('../targets');
 const { announced, connectionsOf, heard } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 
 /** Longer than the client's stall timeout. */
 const WAIT_MS = 3_000;
 
 /**
- * @param {Stage} stage
+ * @param {FaultContext} context
  * @param {() => Promise<void>} happening
  * @returns {Promise<{extras: Record<string, number>}>} how many connections of the client were replaced by others
  */
@@ -31,9 +31,9 @@ const writesPaused = {
   load: { writers: 20, hashers: 2 },
   // Sentinels also write to the master (PUBLISH), so a shorter timeout would mark it as down.
   cluster: { downAfter: 3 * WAIT_MS },
-  inject: (stage) =>
-    replacedDuring(stage, async () => {
-      await stage.cluster.master.cli('CLIENT', 'PAUSE', WAIT_MS, 'WRITE');
+  inject: (context) =>
+    replacedDuring(context, async () => {
+      await context.cluster.master.cli('CLIENT', 'PAUSE', WAIT_MS, 'WRITE');
       await sleep(WAIT_MS + 500);
     }),
   targets: [exactly('replaced', 0), nothingFails, ...SAFE]
@@ -45,12 +45,12 @@ const slowLine = {
   title: 'healthy master: the network adds 1.5 s of latency each way',
   proxied: true,
   load: { writers: 20, hashers: 2 },
-  inject: (stage) =>
-    replacedDuring(stage, async () => {
-      const doors = [...stage.proxies.values()];
-      for (const door of doors) await door.setMode('delay', WAIT_MS / 2);
+  inject: (context) =>
+    replacedDuring(context, async () => {
+      const proxies = [...context.proxies.values()];
+      for (const proxy of proxies) await proxy.setMode('delay', WAIT_MS / 2);
       await sleep(2 * WAIT_MS);
-      for (const door of doors) await door.setMode('pass');
+      for (const proxy of proxies) await proxy.setMode('pass');
       await sleep(WAIT_MS);
     }),
   targets: [exactly('replaced', 0), nothingFails, ...SAFE]
@@ -65,13 +65,13 @@ const rollingUpdate = {
   id: 'rolling-update',
   title: 'a rolling update (CLIENT PAUSE 22000 WRITE, SENTINEL FAILOVER, SIGTERM)',
   load: { writers: 20, hashers: 2 },
-  async inject(stage) {
-    const { cluster } = stage;
+  async inject(context) {
+    const { cluster } = context;
     await cluster.master.cli('CLIENT', 'PAUSE', 22_000, 'WRITE');
     await cluster.failover();
-    await heard(stage, '+switch-master');
+    await heard(context, '+switch-master');
     cluster.master.kill('SIGTERM');
-    return { reference: await announced(stage) };
+    return { reference: await announced(context) };
   },
   targets: [nothingFails, ...SAFE]
 };

@@ -7,7 +7,7 @@ const { SAFE, UNPLANNED, allowingResend, writesWithin } = require('../targets');
 const { announced, heard, minutesByDefault, withFailoverTimeouts } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 
 /** How long to observe the remaining Sentinels, which keep the old master. */
 const WATCH_MS = 1_500;
@@ -15,12 +15,12 @@ const TARGETS = [...allowingResend(SAFE), writesWithin(50)];
 const CRASH_TARGETS = [...allowingResend(UNPLANNED), writesWithin(50)];
 
 /**
- * @param {Stage} stage
+ * @param {FaultContext} context
  * @param {string} channel the event on which its publisher is killed
  */
-async function killLeaderOn(stage, channel) {
-  const event = await heard(stage, channel);
-  const leader = stage.cluster.sentinels.find(({ port }) => port === event?.sentinel);
+async function killLeaderOn(context, channel) {
+  const event = await heard(context, channel);
+  const leader = context.cluster.sentinels.find(({ port }) => port === event?.sentinel);
   leader?.kill();
   return performance.now();
 }
@@ -35,9 +35,9 @@ const [SELECTED, PROMOTING] = ['+selected-slave', '+failover-state-wait-promotio
  */
 const planned = (channel) => ({
   against: 'death of the leader',
-  async inject(stage) {
-    const died = killLeaderOn(stage, channel);
-    await stage.cluster.failover();
+  async inject(context) {
+    const died = killLeaderOn(context, channel);
+    await context.cluster.failover();
     const at = await died;
     await sleep(WATCH_MS);
     return { reference: { at }, firstWriteOn: 'same' };
@@ -53,10 +53,10 @@ const forced = (channel) => ({
   // The remaining two wait for twice this long before they try again.
   cluster: { failoverTimeout: 1_500 },
   unless: minutesByDefault,
-  async inject(stage) {
-    const patient = await withFailoverTimeouts(stage, 2);
-    stage.cluster.master.kill();
-    await killLeaderOn(stage, channel);
+  async inject(context) {
+    const patient = await withFailoverTimeouts(context, 2);
+    context.cluster.master.kill();
+    await killLeaderOn(context, channel);
     return { reference: await announced(patient) };
   }
 });

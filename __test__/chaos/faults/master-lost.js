@@ -12,9 +12,9 @@ const { announced, oldMasterDemoted } = require('./steps');
 const kill = {
   id: 'kill',
   title: 'the master is killed (SIGKILL)',
-  async inject(stage) {
-    stage.cluster.master.kill();
-    return { reference: await announced(stage) };
+  async inject(context) {
+    context.cluster.master.kill();
+    return { reference: await announced(context) };
   },
   targets: [earlierBy(700), ...UNPLANNED]
 };
@@ -23,9 +23,9 @@ const kill = {
 const stop = {
   id: 'stop',
   title: 'the master hangs with its connections open (SIGSTOP)',
-  async inject(stage) {
-    stage.cluster.master.pause();
-    return { reference: await announced(stage) };
+  async inject(context) {
+    context.cluster.master.pause();
+    return { reference: await announced(context) };
   },
   targets: [earlierBy(600), ...UNPLANNED]
 };
@@ -34,9 +34,9 @@ const stop = {
 const shutdown = {
   id: 'shutdown',
   title: 'the master is shut down gracefully (SIGTERM)',
-  async inject(stage) {
-    stage.cluster.master.kill('SIGTERM');
-    return { reference: await announced(stage) };
+  async inject(context) {
+    context.cluster.master.kill('SIGTERM');
+    return { reference: await announced(context) };
   },
   targets: [earlierBy(600), ...UNPLANNED]
 };
@@ -49,13 +49,13 @@ const zombie = {
   id: 'zombie',
   title: 'the master hangs, is replaced, and comes back (SIGSTOP, promotion, SIGCONT)',
   load: { writers: 20, readers: 2 },
-  async inject(stage) {
-    stage.cluster.master.pause();
-    const limit = Math.min(stage.limit, 6_000);
-    const reference = await announced({ ...stage, limit });
+  async inject(context) {
+    context.cluster.master.pause();
+    const limit = Math.min(context.limit, 6_000);
+    const reference = await announced({ ...context, limit });
     await sleep(HANG_MS);
-    stage.cluster.master.resume();
-    await oldMasterDemoted(stage);
+    context.cluster.master.resume();
+    await oldMasterDemoted(context);
     return { reference };
   },
   targets: [earlierBy(600), staleAtMost(500), ...UNPLANNED]
@@ -65,10 +65,10 @@ const zombie = {
 const killAndHungSentinel = {
   id: 'kill-and-hung-sentinel',
   title: 'the master is killed and the first Sentinel of the list hangs (SIGKILL, SIGSTOP)',
-  async inject(stage) {
-    stage.cluster.sentinels[0].pause();
-    stage.cluster.master.kill();
-    return { reference: await announced(stage) };
+  async inject(context) {
+    context.cluster.sentinels[0].pause();
+    context.cluster.master.kill();
+    return { reference: await announced(context) };
   },
   targets: [earlierBy(700), ...UNPLANNED]
 };

@@ -8,17 +8,17 @@ const { SAFE, UNPLANNED, earlierBy, nothingFails, staleAtMost, stallAtMost } = r
 const { announced, heard, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 
 /** @type {Fault} */
 const planned = {
   id: 'planned',
   title: 'a planned failover (SENTINEL FAILOVER)',
   load: { writers: 20, readers: 2, hashers: 2 },
-  async inject(stage) {
-    await stage.cluster.failover();
-    const reference = await announced(stage);
-    await oldMasterDemoted(stage);
+  async inject(context) {
+    await context.cluster.failover();
+    const reference = await announced(context);
+    await oldMasterDemoted(context);
     return { reference };
   },
   targets: [earlierBy(800), stallAtMost(300), nothingFails, staleAtMost(500), ...SAFE]
@@ -31,11 +31,11 @@ const coordinated = {
   load: { writers: 20, readers: 2, hashers: 2 },
   unless: ({ flavour, version }) =>
     flavour === 'valkey' && Number(version.split('.')[0]) >= 9 ? undefined : 'needs Valkey 9',
-  async inject(stage) {
-    const { sentinels, name } = stage.cluster;
+  async inject(context) {
+    const { sentinels, name } = context.cluster;
     await sentinels[0].cli('SENTINEL', 'FAILOVER', name, 'COORDINATED');
-    const reference = await announced(stage);
-    await oldMasterDemoted(stage);
+    const reference = await announced(context);
+    await oldMasterDemoted(context);
     return { reference };
   },
   targets: [stallAtMost(500), nothingFails, staleAtMost(500), ...SAFE]
@@ -56,27 +56,27 @@ const newcomers = {
   id: 'newcomers',
   title: 'processes that start at each step of a planned failover',
   load: { writers: 5 },
-  async inject(stage) {
-    const { cluster, client, connection } = stage;
-    stage.newcomers.push(...STEPS.map(() => new Workload()));
+  async inject(context) {
+    const { cluster, client, connection } = context;
+    context.newcomers.push(...STEPS.map(() => new Workload()));
     // A reply shows that the process has finished loading.
-    await Promise.all(stage.newcomers.map((workload) => workload.ask('events')));
-    stage.faultAt = performance.now();
-    const starting = stage.newcomers.map(async (workload, i) => {
-      await heard(stage, STEPS[i]);
+    await Promise.all(context.newcomers.map((workload) => workload.ask('events')));
+    context.faultAt = performance.now();
+    const starting = context.newcomers.map(async (workload, i) => {
+      await heard(context, STEPS[i]);
       await workload.connect(client, connection);
       await workload.start({ writers: 5, prefix: `${i}-` });
     });
     await cluster.failover();
     await Promise.all(starting);
-    const reference = await announced(stage);
-    await oldMasterDemoted(stage);
+    const reference = await announced(context);
+    await oldMasterDemoted(context);
     return { reference };
   },
   targets: [stallAtMost(500), nothingFails, ...SAFE]
 };
 
-/** Retries until the Sentinel has discovered a replica of the new master. @param {Stage} stage */
+/** Retries until the Sentinel has discovered a replica of the new master. @param {FaultContext} context */
 async function failOverAgain({ cluster, limit }) {
   const [, other] = cluster.sentinels;
   const until = performance.now() + limit;
@@ -95,12 +95,12 @@ const twice = {
   id: 'twice',
   title: 'two planned failovers, the second as soon as it is accepted',
   load: { writers: 20 },
-  async inject(stage) {
-    await stage.cluster.failover();
-    await announced(stage);
-    stage.faultAt = performance.now();
-    await failOverAgain(stage);
-    await announced(stage);
+  async inject(context) {
+    await context.cluster.failover();
+    await announced(context);
+    context.faultAt = performance.now();
+    await failOverAgain(context);
+    await announced(context);
     return {};
   },
   // The second failover may promote a replica that has not yet caught up with the first new master.

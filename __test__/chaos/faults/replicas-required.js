@@ -20,7 +20,7 @@ const MARGIN_MS = 500;
 const POLL_MS = 50;
 
 /**
- * @param {import('../types').Stage} stage
+ * @param {import('../types').FaultContext} context
  * @returns {Promise<number | null>} for how many ms the promoted replica refuses writes
  */
 async function measureRefusal({ cluster, promotions, faultAt, limit }) {
@@ -54,8 +54,8 @@ const faults = [
     ...MINIMUM,
     id: 'planned-min-replicas',
     title: 'a planned failover, with min-replicas-to-write 1',
-    async inject(stage) {
-      const [injected, refusal] = await Promise.all([planned.inject(stage), measureRefusal(stage)]);
+    async inject(context) {
+      const [injected, refusal] = await Promise.all([planned.inject(context), measureRefusal(context)]);
       return { ...injected, extras: { [REFUSAL]: refusal } };
     },
     targets: [nothingFails, waitsOnlyForRedis, ...SAFE]

@@ -6,13 +6,13 @@ const { within } = require('../../../scripts/workload/clock');
 const { exactly } = require('../targets');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 
 const TIMES = 10;
 const LIMIT_MS = 4_000;
 
 /**
- * @param {Stage} stage
+ * @param {FaultContext} context
  * @param {string} name
  * @param {...(string | number)} args
  * @returns {Promise<{succeeded: number, maybe: number, unsettled: number}>}
@@ -39,14 +39,14 @@ const replyCut = {
   proxied: true,
   plainText: true,
   startsWorkload: true,
-  async inject(stage) {
-    const { workload, client, connection, cluster, limit } = stage;
+  async inject(context) {
+    const { workload, client, connection, cluster, limit } = context;
     await workload.connect(client, connection);
     await within(workload.call('set', 'cut:string', 'value'), limit);
-    const incr = await cutEach(stage, 'incr', 'cut:counter');
-    const push = await cutEach(stage, 'rpush', 'cut:list', 'element');
-    const get = await cutEach(stage, 'get', 'cut:string');
-    const hset = await cutEach(stage, 'hset', 'cut:hash', 'field', 'value');
+    const incr = await cutEach(context, 'incr', 'cut:counter');
+    const push = await cutEach(context, 'rpush', 'cut:list', 'element');
+    const get = await cutEach(context, 'get', 'cut:string');
+    const hset = await cutEach(context, 'hset', 'cut:hash', 'field', 'value');
     const unsettled = incr.unsettled + push.unsettled + get.unsettled + hset.unsettled;
     return {
       extras: {

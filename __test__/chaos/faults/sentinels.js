@@ -18,7 +18,7 @@ const {
 const { announced, connectionsOf } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 /** @typedef {import('../../../scripts/servers/redis-server').RedisServer} RedisServer */
 
 /** @type {Fault} */
@@ -60,8 +60,8 @@ const allDown = {
   id: 'sentinels-down',
   title: 'all Sentinels die and come back, then a planned failover',
   load: { writers: 20, hashers: 2 },
-  async inject(stage) {
-    const { cluster, watch, faultAt } = stage;
+  async inject(context) {
+    const { cluster, watch, faultAt } = context;
     for (const sentinel of cluster.sentinels) sentinel.kill();
     await sleep(DOWN_MS);
     const upAt = performance.now();
@@ -69,9 +69,9 @@ const allDown = {
     const followed = Math.max(...delays);
     await cluster.waitUntilReady();
     watch.close();
-    Object.assign(stage, { watch: await watchSentinels(cluster), faultAt: performance.now() });
+    Object.assign(context, { watch: await watchSentinels(cluster), faultAt: performance.now() });
     await cluster.failover();
-    const reference = await announced(stage);
+    const reference = await announced(context);
     const extras = { 'followed again (ms)': Number.isFinite(followed) ? followed : null };
     return { reference, extras, extrasOf: (ledger) => stallBetween(ledger, faultAt, upAt) };
   },
@@ -101,8 +101,8 @@ const otherGroup = {
   id: 'other-group',
   title: 'another master group on the same Sentinels fails over',
   cluster: { groups: ['other'] },
-  async inject(stage) {
-    const { cluster, watch, faultAt, limit } = stage;
+  async inject(context) {
+    const { cluster, watch, faultAt, limit } = context;
     const before = await connectionsOf(cluster.master);
     cluster.groups.other.master.kill();
     await within(watch.firstSwitchMaster('other', { since: faultAt, timeout: limit }), limit);

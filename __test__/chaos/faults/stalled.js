@@ -10,7 +10,7 @@ const { announced, heard, oldMasterDemoted, portIn } = require('./steps');
 const { coordinated } = require('./planned');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 /** @typedef {import('../../../scripts/servers/redis-server').RedisServer} RedisServer */
 
 /** Allowed for the promotion itself, once the hung server has resumed. */
@@ -28,10 +28,10 @@ const stalled = (id, title, who, duration, { failover = [], ...changes } = {}) =
   id,
   title: `${title} for ${duration / 1_000} s before the promotion`,
   load: { writers: 5 },
-  async inject(stage) {
-    const { cluster } = stage;
-    const waiting = await startWaiting(stage);
-    const selection = heard(stage, '+selected-slave');
+  async inject(context) {
+    const { cluster } = context;
+    const waiting = await startWaiting(context);
+    const selection = heard(context, '+selected-slave');
     await cluster.sentinels[0].cli('SENTINEL', 'FAILOVER', cluster.name, ...failover);
     const event = await selection;
     const hung = who({
@@ -42,9 +42,9 @@ const stalled = (id, title, who, duration, { failover = [], ...changes } = {}) =
     hung.pause();
     await sleep(duration);
     hung.resume();
-    const reference = await announced(stage);
-    await oldMasterDemoted(stage);
-    return { reference, extras: await stopWaiting(stage, waiting) };
+    const reference = await announced(context);
+    await oldMasterDemoted(context);
+    return { reference, extras: await stopWaiting(context, waiting) };
   },
   targets: [stallAtMost(duration + SWITCH_MS), nothingFails, ...SAFE],
   ...changes

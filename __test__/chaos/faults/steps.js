@@ -6,14 +6,14 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { connectResp, toObject } = require('../../../scripts/servers/resp-client');
 const { until, within } = require('../../../scripts/workload/clock');
 
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 /** @typedef {import('../../../scripts/servers/sentinel-events').SentinelEvent} SentinelEvent */
 
 /** Each check opens a connection, which must not add to the load. */
 const BRIEF_POLL_MS = 400;
 
 /**
- * @param {Stage} stage
+ * @param {FaultContext} context
  * @param {string} channel
  * @param {number} [limit] ms
  * @returns {Promise<SentinelEvent | null>} the first one since the fault, from any Sentinel
@@ -26,12 +26,12 @@ function heard({ watch, faultAt, limit: bound }, channel, limit = bound) {
 }
 
 /**
- * Waits for the first +switch-master and then for the next write of every app, each for at most the stage's limit.
- * @param {Stage} stage
+ * Waits for the first +switch-master and then for the next write of every app, each for at most the context's limit.
+ * @param {FaultContext} context
  * @returns {Promise<SentinelEvent | null>}
  */
-async function announced(stage) {
-  const { watch, cluster, workload, peers, faultAt, limit } = stage;
+async function announced(context) {
+  const { watch, cluster, workload, peers, faultAt, limit } = context;
   const event = await within(
     watch.firstSwitchMaster(cluster.name, { since: faultAt, timeout: limit }),
     limit
@@ -43,7 +43,7 @@ async function announced(stage) {
 /**
  * Waits until the Sentinels demote the old master, which takes eight seconds or more. Writes to it until then are
  * discarded. A brief run waits only until all apps have left it.
- * @param {Stage} stage
+ * @param {FaultContext} context
  */
 async function oldMasterDemoted({ promotions, cluster, limit, brief }) {
   const isDemoted = () => promotions.demotionOf(cluster.master.port) !== undefined;
@@ -76,7 +76,7 @@ async function connectionsOf(server) {
 /**
  * Cuts the master off from Sentinels and replicas by disabling their ACL users. The fault must set `appUser`, or they
  * would continue as the default user.
- * @param {Stage['cluster']} cluster
+ * @param {FaultContext['cluster']} cluster
  * @returns {Promise<() => Promise<void>>} ends the partition
  */
 async function isolate({ master, settings }) {
@@ -91,14 +91,14 @@ async function isolate({ master, settings }) {
 }
 
 /**
- * @param {Stage} stage
+ * @param {FaultContext} context
  * @param {number} count
- * @returns {Promise<Stage>} with a limit that is longer by `count` times the Sentinels' `failover-timeout`
+ * @returns {Promise<FaultContext>} with a limit that is longer by `count` times the Sentinels' `failover-timeout`
  */
-async function withFailoverTimeouts(stage, count) {
-  const { sentinels, name } = stage.cluster;
+async function withFailoverTimeouts(context, count) {
+  const { sentinels, name } = context.cluster;
   const master = toObject(await sentinels[0].cli('SENTINEL', 'MASTER', name));
-  return { ...stage, limit: stage.limit + count * Number(master['failover-timeout']) };
+  return { ...context, limit: context.limit + count * Number(master['failover-timeout']) };
 }
 
 /** @type {import('../types').Fault['unless']} for a fault that waits for `failover-timeout` */

@@ -11,7 +11,7 @@ const { SAFE, UNPLANNED, allowingResend, noWorseThanWaiting, stallAtMost } = req
 const { heard, minutesByDefault, portIn } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 /** @typedef {import('../../../scripts/servers/redis-server').RedisServer} RedisServer */
 
 /** The client abandons an unconfirmed promotion after two seconds; the rest is for its recovery. */
@@ -19,12 +19,12 @@ const WATCH_MS = 5_000;
 /** Longer than WATCH_MS, so that the leader's failover stays in progress. */
 const FAILOVER_TIMEOUT_MS = 6_000;
 
-/** @typedef {Partial<Fault> & {begin?: (cluster: Stage['cluster']) => unknown}} Changes */
+/** @typedef {Partial<Fault> & {begin?: (cluster: FaultContext['cluster']) => unknown}} Changes */
 
 /**
  * @param {string} id
  * @param {string} title
- * @param {(players: {leader: RedisServer, promoted: RedisServer, cluster: Stage['cluster']}) => unknown} spoil what
+ * @param {(players: {leader: RedisServer, promoted: RedisServer, cluster: FaultContext['cluster']}) => unknown} spoil what
  *   happens between the promotion and its confirmation
  * @param {Changes} [changes]
  * @returns {Fault}
@@ -34,10 +34,10 @@ const unconfirmed = (id, title, spoil, { begin = (cluster) => cluster.failover()
   title: `planned failover, ${title}`,
   cluster: { failoverTimeout: FAILOVER_TIMEOUT_MS },
   load: { writers: 5 },
-  async inject(stage) {
-    const { cluster } = stage;
-    const waiting = await startWaiting(stage);
-    const promotion = heard(stage, '+failover-state-wait-promotion');
+  async inject(context) {
+    const { cluster } = context;
+    const waiting = await startWaiting(context);
+    const promotion = heard(context, '+failover-state-wait-promotion');
     await begin(cluster);
     const event = await promotion;
     const leader = cluster.sentinels.find(({ port }) => port === event?.sentinel);
@@ -48,12 +48,12 @@ const unconfirmed = (id, title, spoil, { begin = (cluster) => cluster.failover()
       // The promotion closes connections, maybe this one.
       const role = await promoted.cli('ROLE').catch(() => []);
       return role[0] === 'master';
-    }, stage.limit);
+    }, context.limit);
     await spoil({ leader, promoted, cluster });
     await sleep(WATCH_MS);
     // The leader would stay in its failover for a long time. Without it, the other Sentinels agree.
     leader.kill();
-    return { extras: await stopWaiting(stage, waiting) };
+    return { extras: await stopWaiting(context, waiting) };
   },
   targets: [noWorseThanWaiting, ...allowingResend(SAFE)],
   ...changes
@@ -64,7 +64,7 @@ const LOGINS = { appUser: true };
 
 /**
  * The leading Sentinel cannot reach the promoted node, and still reports a failover in progress.
- * @param {{leader: RedisServer, promoted: RedisServer, cluster: Stage['cluster']}} players
+ * @param {{leader: RedisServer, promoted: RedisServer, cluster: FaultContext['cluster']}} players
  */
 async function cutLeaderOff({ leader, promoted, cluster }) {
   await leader.cli('SENTINEL', 'SET', cluster.name, 'auth-pass', 'another');

@@ -14,27 +14,27 @@ const {
 const { announced, isolate, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Stage} Stage */
+/** @typedef {import('../types').FaultContext} FaultContext */
 
 const LAG_MS = 300;
 const PARTITION_MS = 5_000;
 const RECOVERY_MS = 1_500;
 
-/** @param {Stage} stage */
-async function delayReplicas(stage) {
-  await stage.cluster.delayReplication(LAG_MS);
+/** @param {FaultContext} context */
+async function delayReplicas(context) {
+  await context.cluster.delayReplication(LAG_MS);
   await sleep(2 * LAG_MS);
-  stage.faultAt = performance.now();
+  context.faultAt = performance.now();
 }
 
 /** @type {Fault} */
 const lagKill = {
   id: 'lag-kill',
   title: `the replicas lag by ${LAG_MS} ms and the master is killed`,
-  async inject(stage) {
-    await delayReplicas(stage);
-    stage.cluster.master.kill();
-    return { reference: await announced(stage) };
+  async inject(context) {
+    await delayReplicas(context);
+    context.cluster.master.kill();
+    return { reference: await announced(context) };
   },
   targets: UNPLANNED
 };
@@ -52,11 +52,11 @@ const lagKillWithWait = {
 const lagPlanned = {
   id: 'lag-planned',
   title: `the replicas lag by ${LAG_MS} ms in a planned failover`,
-  async inject(stage) {
-    await delayReplicas(stage);
-    await stage.cluster.failover();
-    const reference = await announced(stage);
-    await oldMasterDemoted(stage);
+  async inject(context) {
+    await delayReplicas(context);
+    await context.cluster.failover();
+    const reference = await announced(context);
+    await oldMasterDemoted(context);
     return { reference };
   },
   // The promoted replica lacks writes that were acknowledged before the failover began.
@@ -70,8 +70,8 @@ const zone = {
   proxied: true,
   separateRoutes: true,
   appUser: true,
-  async inject(stage) {
-    const { cluster, proxies, sentinelProxies, peerRoutes } = stage;
+  async inject(context) {
+    const { cluster, proxies, sentinelProxies, peerRoutes } = context;
     const { port } = cluster.master;
     const cut = [
       ...[...proxies.values(), ...sentinelProxies.values()].filter(({ target }) => target.port !== port),

@@ -7,7 +7,7 @@ const { PLATFORMS } = require('../../../lib/connection/native/platforms');
 const { addTrial, createProject, npmTool, run, write } = require('../project');
 const { startRegistry } = require('../registry');
 const { packageManager } = require('../tools');
-const { judge } = require('../../../scripts/trial/result');
+const { judge } = require('../../../scripts/smoke-test/result');
 
 /** @typedef {import('../index').Context} Context */
 
@@ -26,7 +26,7 @@ async function installAndTry({ registry, version, servers }, install, { runner =
   const folder = createProject(registry, { dependencies: { [NAME]: version }, ...manifest });
   addTrial(folder);
   await install(folder);
-  return judge(await run(folder, [...runner, 'trial.js', JSON.stringify(servers)])).where;
+  return judge(await run(folder, [...runner, 'smoke-test.js', JSON.stringify(servers)])).where;
 }
 
 /** @param {Context} context npm, as the images of jambonz use it: a lock file, and `npm ci` elsewhere */
@@ -59,9 +59,11 @@ async function npmAlias({ registry, version, servers }) {
   await run(folder, ['npm', 'install']);
   await run(folder, ['npm', 'ci', '--ignore-scripts']);
   const name = '@jambonz/realtimedb-helpers';
-  const source = fs.readFileSync(require.resolve('../../../scripts/trial/trial'), 'utf8').replace(NAME, name);
-  write(folder, 'trial.js', source);
-  return judge(await run(folder, [NODE, 'trial.js', JSON.stringify(servers)])).where;
+  const source = fs
+    .readFileSync(require.resolve('../../../scripts/smoke-test/smoke-test'), 'utf8')
+    .replace(NAME, name);
+  write(folder, 'smoke-test.js', source);
+  return judge(await run(folder, [NODE, 'smoke-test.js', JSON.stringify(servers)])).where;
 }
 
 /** What `swap --undo` says brings the original back. @param {Context} context */

@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const { addTrial, createProject, npmTool, run, write } = require('../project');
 const { VERSIONS, nodeProgram } = require('../../../scripts/other-node');
-const { judge } = require('../../../scripts/trial/result');
+const { judge } = require('../../../scripts/smoke-test/result');
 
 /** @typedef {import('../index').Context} Context */
 
@@ -24,7 +24,7 @@ async function project({ registry, version }) {
 async function runOn(context, version) {
   const program = await nodeProgram(version);
   const folder = await project(context);
-  return judge(await run(folder, [program, 'trial.js', JSON.stringify(context.servers)])).where;
+  return judge(await run(folder, [program, 'smoke-test.js', JSON.stringify(context.servers)])).where;
 }
 
 /** @param {Context} context */
@@ -32,7 +32,7 @@ async function bun(context) {
   const cpu = process.arch === 'arm64' ? 'aarch64' : process.arch;
   const program = await npmTool(`@oven/bun-${process.platform}-${cpu}@${BUN}`, 'bin/bun');
   const folder = await project(context);
-  return judge(await run(folder, [program, 'trial.js', JSON.stringify(context.servers)])).where;
+  return judge(await run(folder, [program, 'smoke-test.js', JSON.stringify(context.servers)])).where;
 }
 
 /** @param {Context} context */

@@ -4,7 +4,7 @@ const { createAdapter } = require('@socket.io/redis-adapter');
 const { servers } = require('./socket.io');
 
 /** Records the promises of a client's unsubscribe calls. */
-function endings(client) {
+function unsubscriptions(client) {
   const asked = [];
   for (const name of ['unsubscribe', 'punsubscribe']) {
     const end = client[name].bind(client);
@@ -21,7 +21,7 @@ function endings(client) {
 module.exports = (connect, keep) => {
   const publisher = connect();
   const subscribers = [0, 1].map(() => keep(publisher.duplicate().on('error', () => {})));
-  const asked = subscribers.map(endings);
+  const asked = subscribers.map(unsubscriptions);
   const pair = servers((i) => createAdapter(publisher, subscribers[i]));
   return {
     ...pair,

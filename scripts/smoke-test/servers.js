@@ -6,7 +6,7 @@ const { findRedis, supportsTls } = require('../servers/redis-binary');
 const { startRedis } = require('../servers/redis-server');
 const { makeCertificates } = require('../servers/tls-certificates');
 
-/** @typedef {{plain: object, tls?: object}} Options of the client, as trial.js takes them */
+/** @typedef {{plain: object, tls?: object}} Options of the client, as smoke-test.js takes them */
 
 /**
  * A Redis in plain text, and one with TLS if the server that was found can do that.

@@ -1,13 +1,13 @@
 'use strict';
 
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
-const { startCluster } = require('../../scripts/servers/sentinel-cluster');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { PromotionWatch } = require('../../scripts/workload/promotion-watch');
 const { Workload } = require('./workload');
 
 /** @typedef {import('./types').Fault} Fault */
-/** @typedef {import('./types').Stage} Stage */
+/** @typedef {import('./types').FaultContext} FaultContext */
 /** @typedef {import('../../scripts/servers/redis-server').RedisServer} RedisServer */
 /** @typedef {import('../../scripts/servers/chaos-proxy').ChaosProxy} ChaosProxy */
 
@@ -16,7 +16,7 @@ const APP = { username: 'app', password: 'app' };
 
 /**
  * @param {Fault} fault
- * @returns {{options: import('../../scripts/servers/sentinel-cluster').ClusterOptions, login?: typeof APP}}
+ * @returns {{options: import('../../scripts/servers/sentinel-deployment').DeploymentOptions, login?: typeof APP}}
  */
 function deploymentOf({ cluster = {}, appUser, plainText }) {
   const { settings = 'quick', failoverTimeout, tls } = cluster;
@@ -50,7 +50,7 @@ function natMapOf(...maps) {
 }
 
 /**
- * @param {import('../../scripts/servers/sentinel-cluster').SentinelCluster} cluster
+ * @param {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} cluster
  * @param {Fault} fault
  * @param {typeof APP} [login]
  */
@@ -70,11 +70,11 @@ async function connectionTo(cluster, { proxied, options }, login) {
  * @param {import('./types').ClientName} client
  * @param {Fault} fault
  * @param {{limit?: number, apps?: number, brief?: boolean}} [bounds]
- * @returns {Promise<Stage>}
+ * @returns {Promise<FaultContext>}
  */
-async function setStage(client, fault, { limit = 12_000, apps = 1, brief = false } = {}) {
+async function createContext(client, fault, { limit = 12_000, apps = 1, brief = false } = {}) {
   const { options, login } = deploymentOf(fault);
-  const cluster = await startCluster(options);
+  const cluster = await startSentinelDeployment(options);
   const watch = await watchSentinels(cluster);
   const promotions = new PromotionWatch(cluster.nodes);
   const routes = await connectionTo(cluster, fault, login);
@@ -97,17 +97,17 @@ async function setStage(client, fault, { limit = 12_000, apps = 1, brief = false
   };
 }
 
-/** @param {Stage} stage */
-async function clearStage(stage) {
-  const { workload, peers, newcomers, watch, promotions, cluster } = stage;
+/** @param {FaultContext} context */
+async function closeContext(context) {
+  const { workload, peers, newcomers, watch, promotions, cluster } = context;
   await Promise.all([workload, ...peers, ...newcomers].map((started) => started.end()));
   watch.close();
   const closing = promotions.close();
-  for (const { proxies, sentinelProxies } of [stage, stage.peerRoutes]) {
+  for (const { proxies, sentinelProxies } of [context, context.peerRoutes]) {
     await Promise.all([...proxies.values(), ...sentinelProxies.values()].map((proxy) => proxy.stop()));
   }
   await cluster.stop();
   await closing;
 }
 
-module.exports = { setStage, clearStage };
+module.exports = { createContext, closeContext };

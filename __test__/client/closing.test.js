@@ -17,8 +17,8 @@ const { compareAll } = require('../support/side-by-side');
 
 describe('disconnect(), as in ioredis', () => {
   compareAll({
-    'waits for the replies to sent commands': async (_, stage) => {
-      const client = stage.create();
+    'waits for the replies to sent commands': async (_, context) => {
+      const client = context.create();
       await client.ping();
       const answers = [
         ...Array.from({ length: 200 }, (__, i) => client.set(`k${i}`, 'x'.repeat(10_000))),
@@ -29,16 +29,16 @@ describe('disconnect(), as in ioredis', () => {
       client.disconnect(true);
       return Promise.all(answers);
     },
-    'waits for the reply to a watched transaction': async (_, stage) => {
-      const client = stage.create();
+    'waits for the reply to a watched transaction': async (_, context) => {
+      const client = context.create();
       await client.watch('n');
       await client.get('n');
       const answer = client.multi().set('n', 1).exec();
       client.disconnect();
       return answer;
     },
-    'sends no commands of a client that was not ready': async (_, stage) => {
-      const client = stage.create().on('error', () => undefined);
+    'sends no commands of a client that was not ready': async (_, context) => {
+      const client = context.create().on('error', () => undefined);
       const written = client.set('k', 'v').catch((error) => error.message);
       client.disconnect(true);
       // Gives the addon's thread time to connect.
@@ -47,26 +47,26 @@ describe('disconnect(), as in ioredis', () => {
       await once(client, 'connecting');
       return written;
     },
-    'emits end once, even for a client that was never used': async (_, stage) => {
-      const client = stage.create({ lazyConnect: true });
+    'emits end once, even for a client that was never used': async (_, context) => {
+      const client = context.create({ lazyConnect: true });
       let ends = 0;
       client.on('end', () => ends++);
       client.disconnect();
       await once(client, 'end');
       client.disconnect();
-      await stage.create().ping();
+      await context.create().ping();
       return ends;
     },
-    'with true does not abort a quit() that waits for the next connection': async (_, stage) => {
-      const client = stage.create();
+    'with true does not abort a quit() that waits for the next connection': async (_, context) => {
+      const client = context.create();
       await client.ping();
       client.disconnect(true);
       const answers = [client.incr('n'), client.quit()];
       client.disconnect(true);
       return Promise.all(answers);
     },
-    'rejects blocking commands': async (_, stage) => {
-      const client = stage.create();
+    'rejects blocking commands': async (_, context) => {
+      const client = context.create();
       await client.ping();
       const blocked = ['a', 'b'].map((key) =>
         client.blpop(key, 0).catch(({ message }) => [message, client.status])
@@ -143,7 +143,7 @@ describe('a client', () => {
   });
 
   /** Calls that are not awaited, each with the error that the client emits. */
-  const UNHEARD = {
+  const UNAWAITED = {
     'a command': [(client) => void client.lpush('text', 'x'), /^WRONGTYPE/],
     'a command by its name': [(client) => void client.call('LPUSH', 'text', 'x'), /^WRONGTYPE/],
     'a transaction': [(client) => void client.multi().call('nonsense').exec(), /^EXECABORT/],
@@ -154,7 +154,7 @@ describe('a client', () => {
     'a command that is not supported': [(client) => void client.client('REPLY', 'OFF'), /would break/],
     'a command of a closed client': [(client) => client.disconnect() ?? void client.get('k'), /is closed/]
   };
-  for (const [name, [call, message]] of Object.entries(UNHEARD)) {
+  for (const [name, [call, message]] of Object.entries(UNAWAITED)) {
     it(`emits the unhandled error of ${name}`, async () => {
       const client = new Redis(options);
       client.defineCommand('fails', { numberOfKeys: 0, lua: 'return redis.error_reply("ERR broken")' });

@@ -1,6 +1,6 @@
 'use strict';
 
-/** What trial.js reports of a server, whichever way it was reached. */
+/** What smoke-test.js reports of a server, whichever way it was reached. */
 const EXPECTED = {
   text: 'Grüße ☎',
   hash: { from: '+491234', to: '+495678' },
@@ -11,7 +11,7 @@ const EXPECTED = {
 };
 
 /**
- * @param {string} line that trial.js printed
+ * @param {string} line that smoke-test.js printed
  * @returns {{arch: string, libc: string, where: string}}
  * @throws {Error} if something is not as it must be
  */

@@ -6,7 +6,7 @@ const { comparable } = require('./comparable');
  * The context of a conformance scenario. It creates the clients of one library, and records the transcript
  * that is compared with that of the other library.
  */
-class Stage {
+class ScenarioContext {
   /**
    * @param {any} Redis the class of the library
    * @param {any} server
@@ -83,4 +83,4 @@ function withResolvers() {
   return { promise, resolve };
 }
 
-exports.Stage = Stage;
+exports.ScenarioContext = ScenarioContext;

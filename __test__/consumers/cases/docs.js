@@ -1,6 +1,6 @@
 'use strict';
 
-// The lines of the pages that compile, or take tools from npm. All others: pages.test.js.
+// The lines of the pages that compile, or take tools from npm. All others: docs.test.js.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -9,7 +9,7 @@ const { binaryName } = require('../../../lib/connection/native/find-native');
 const { host } = require('../../../lib/connection/native/host');
 const { packVendor } = require('../../../scripts/pack-vendor');
 const { temporaryFolder } = require('../../../scripts/servers/child-registry');
-const { commandsWith } = require('../pages');
+const { commandsWith } = require('../docs');
 const { createProject, run, write } = require('../project');
 const { gitUrl } = require('../repository');
 const { packageManager } = require('../tools');

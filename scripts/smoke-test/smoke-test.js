@@ -1,15 +1,15 @@
 'use strict';
 
-// The smoke test of an installed package. It is copied into a project and run there as `node trial.js '{"plain":
-// options, "tls": options}'`, and prints its results as JSON.
+// The smoke test of an installed package. It is copied into a project and run there as
+// `node smoke-test.js '{"plain": options, "tls": options}'`, and prints its results as JSON.
 
 const { Redis } = require('@jambonz/redis-native');
 
 /** @param {object} options */
 async function useRedis(options) {
   const client = new Redis(options);
-  // Several trials may share a server.
-  const name = `trial:${process.pid}:${Date.now()}`;
+  // Several smoke tests may share a server.
+  const name = `smoke-test:${process.pid}:${Date.now()}`;
   await client.set(`${name}:text`, 'Grüße ☎');
   await client.hset(`${name}:hash`, { from: '+491234', to: '+495678' });
   const counters = await Promise.all(Array.from({ length: 500 }, () => client.incr(`${name}:counter`)));

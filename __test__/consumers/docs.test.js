@@ -1,6 +1,6 @@
 'use strict';
 
-// Runs the commands of the pages unchanged. cases/pages.js runs those that compile or need a network.
+// Runs the commands of the pages unchanged. cases/docs.js runs those that compile or need a network.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -14,8 +14,8 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { noTerminal, shellInTerminal } = require('../support/in-terminal');
 const { runList } = require('../support/run-list');
-const SLOW_CASES = require('./cases/pages');
-const { PAGES, commandsOf, commandsWith, textOf } = require('./pages');
+const SLOW_CASES = require('./cases/docs');
+const { PAGES, commandsOf, commandsWith, textOf } = require('./docs');
 const { createProject, run, write } = require('./project');
 const { startRegistry } = require('./registry');
 

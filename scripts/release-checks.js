@@ -8,7 +8,7 @@ const { readDependencies } = require('./elf');
 const { fail, readArguments, refuse, say } = require('./lib');
 const { version } = require('../package.json');
 
-const USAGE = `usage: node scripts/gates.js FILE.node|PACKAGE.tgz ...
+const USAGE = `usage: node scripts/release-checks.js FILE.node|PACKAGE.tgz ...
   Runs the release checks: size, glibc version and shared libraries.`;
 
 const BINARY_LIMIT = 4.5e6;
@@ -23,22 +23,22 @@ const NEEDED = {
 
 /**
  * @typedef {object} Finding
- * @property {string} gate
+ * @property {string} name
  * @property {string} found
  * @property {string} allowed
  * @property {boolean} ok
  */
 
 /** @param {string} file @param {number} limit @returns {Finding} */
-function sizeGate(file, limit) {
+function checkSize(file, limit) {
   const { size } = fs.statSync(file);
-  return { gate: 'bytes', found: String(size), allowed: `<= ${limit}`, ok: size <= limit };
+  return { name: 'bytes', found: String(size), allowed: `<= ${limit}`, ok: size <= limit };
 }
 
 /** @param {string} binary @returns {Finding} only the build of `npm run panics` may contain injected panics */
-function faultGate(binary) {
+function checkPanics(binary) {
   const ok = !fs.readFileSync(binary).includes('injected panic');
-  return { gate: 'injected panics', found: ok ? 'none' : 'some', allowed: 'none', ok };
+  return { name: 'injected panics', found: ok ? 'none' : 'some', allowed: 'none', ok };
 }
 
 /** @param {string} a @param {string} b two versions @returns {number} as a sort wants it */
@@ -52,17 +52,17 @@ function compareVersions(a, b) {
  * @param {'glibc' | 'musl'} libc
  * @returns {Finding[]}
  */
-function elfGates(file, libc) {
+function checkElf(file, libc) {
   const { libraries: needed, versions } = readDependencies(file);
   const unexpected = needed.filter((name) => !NEEDED[libc].test(name));
-  const found = { gate: 'NEEDED', found: needed.join(' '), allowed: `the parts of ${libc}` };
+  const found = { name: 'NEEDED', found: needed.join(' '), allowed: `the parts of ${libc}` };
   const glibcVersions = versions.flatMap((name) => /^GLIBC_([\d.]+)$/.exec(name)?.[1] ?? []);
   const newest = glibcVersions.sort(compareVersions).at(-1);
   const floor = libc === 'glibc' ? GLIBC_FLOOR : undefined;
   return [
     { ...found, ok: unexpected.length === 0 },
     {
-      gate: 'newest GLIBC symbol',
+      name: 'newest GLIBC symbol',
       found: newest ?? 'none',
       allowed: floor ? `<= ${floor}` : 'none',
       ok: newest === undefined || (floor !== undefined && compareVersions(newest, floor) <= 0)
@@ -83,18 +83,18 @@ function limitOf(tarball) {
  * @returns {Promise<Finding[]>}
  */
 async function check(file) {
-  if (file.endsWith('.tgz')) return [sizeGate(file, limitOf(path.basename(file)))];
-  const gates = [sizeGate(file, BINARY_LIMIT), faultGate(file)];
-  if (file.includes('.darwin-')) return gates;
-  return [...gates, ...elfGates(file, file.includes('-musl.') ? 'musl' : 'glibc')];
+  if (file.endsWith('.tgz')) return [checkSize(file, limitOf(path.basename(file)))];
+  const findings = [checkSize(file, BINARY_LIMIT), checkPanics(file)];
+  if (file.includes('.darwin-')) return findings;
+  return [...findings, ...checkElf(file, file.includes('-musl.') ? 'musl' : 'glibc')];
 }
 
 /** @param {string} file @returns {Promise<boolean>} whether it passes; what was found is printed */
 async function report(file) {
   const findings = await check(file);
   say(file);
-  for (const { gate, found, allowed, ok } of findings) {
-    say(`  ${ok ? 'ok    ' : 'FAILED'} ${gate}: ${found} (${allowed})`);
+  for (const { name, found, allowed, ok } of findings) {
+    say(`  ${ok ? 'ok    ' : 'FAILED'} ${name}: ${found} (${allowed})`);
   }
   return findings.every(({ ok }) => ok);
 }
