@@ -5,7 +5,7 @@ const { ConfigurationError } = require('./lib/options/configuration-error');
 const { createHelpers } = require('./lib/helpers/create-helpers');
 const errors = require('./lib/errors');
 
-// lib/client/ioredis-members.js adds the other exports of ioredis to the class.
+// lib/client/api/ioredis-members.js adds the other exports of ioredis to the class.
 const statics = /** @type {typeof Redis & Record<string, Function>} */ (Redis);
 
 // One assignment per name: Node finds the names that ESM may import by reading this text, not by running it.

@@ -5,7 +5,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { Cursors } = require('../../lib/client/cursors');
+const { Cursors } = require('../../lib/client/handlers/cursors');
 const { withProxy } = require('../support/fixtures');
 
 const KEYS = 3000;

@@ -6,23 +6,23 @@ const { reportUnhandled } = require('../connection/unhandled');
 const { ClientMetrics } = require('../metrics/client-metrics');
 const { register } = require('../metrics/registry');
 const { DEFAULT_DEADLINES_MS } = require('../options');
-const { Cursors } = require('./cursors');
+const { Cursors } = require('./handlers/cursors');
 const { ClientEvents } = require('./events');
-const { Lifecycle } = require('./lifecycle');
-const { applyOptionChanges } = require('./live-options');
-const { withMiddleware } = require('./middleware');
-const { NativeCallbacks } = require('./native-callbacks');
-const { PostponedSubscriptions } = require('./postponed-subscriptions');
-const { Router } = require('./router');
-const { Scripts } = require('./scripts');
-const { lazyConnectSink, rejectingSink, subscriberSink } = require('./sinks');
-const { Subscriber } = require('./subscriber');
-const { interruptTracking, restoreTracking, servesCache } = require('./tracking');
-const { Watches } = require('./watches');
+const { Lifecycle } = require('./lifecycle/lifecycle');
+const { applyOptionChanges } = require('./handshake/live-options');
+const { withMiddleware } = require('./routing/middleware');
+const { NativeCallbacks } = require('./handshake/native-callbacks');
+const { PostponedSubscriptions } = require('./subscriptions/postponed-subscriptions');
+const { Router } = require('./routing/router');
+const { Scripts } = require('./handlers/scripts');
+const { lazyConnectSink, rejectingSink, subscriberSink } = require('./routing/sinks');
+const { Subscriber } = require('./subscriptions/subscriber');
+const { interruptTracking, restoreTracking, servesCache } = require('./subscriptions/tracking');
+const { Watches } = require('./transactions/watches');
 
-/** @typedef {import('./sinks').CommandSink} CommandSink */
-/** @typedef {import('./inline-transaction').InlineTransaction} InlineTransaction */
-/** @typedef {import('./tracking').Tracking} Tracking */
+/** @typedef {import('./routing/sinks').CommandSink} CommandSink */
+/** @typedef {import('./transactions/inline-transaction').InlineTransaction} InlineTransaction */
+/** @typedef {import('./subscriptions/tracking').Tracking} Tracking */
 
 /**
  * Creates and connects the parts of a client, which all handles from `withOptions()` share.

@@ -3,22 +3,22 @@
 const { nextTick } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const { checkNode } = require('../connection/native/find-native');
-const { monitor } = require('./monitor');
+const { monitor } = require('./lifecycle/monitor');
 const { statsOf } = require('../metrics/stats');
 const { readOptions } = require('../options');
 const { parseArguments } = require('../options/connection-string');
 const { copyOptions } = require('../options/inherited');
 const { hideSecrets } = require('../options/secrets');
-const { addIoredisMembers } = require('./ioredis-members');
-const { addCommandMethods } = require('./command-methods');
+const { addIoredisMembers } = require('./api/ioredis-members');
+const { addCommandMethods } = require('./api/command-methods');
 const { Core } = require('./core');
 const { ClientHandle, coreOf, setState } = require('./handle');
-const { nodeify, takeCallback, transformArguments } = require('./callbacks');
-const { Pipeline } = require('./pipeline');
-const { send } = require('./routes');
-const { addScanStreams } = require('./scan-streams');
-const { defineScript } = require('./scripts');
-const { beginTransaction } = require('./inline-transaction');
+const { nodeify, takeCallback, transformArguments } = require('./api/callbacks');
+const { Pipeline } = require('./pipelines/pipeline');
+const { send } = require('./handlers/routes');
+const { addScanStreams } = require('./api/scan-streams');
+const { defineScript } = require('./handlers/scripts');
+const { beginTransaction } = require('./transactions/inline-transaction');
 
 /**
  * The client, with the methods of ioredis. Each command is a method that returns a promise and accepts a
@@ -89,7 +89,7 @@ class Redis extends ClientHandle {
   /**
    * Adds a Lua script as a method to this client, its pipelines and its duplicates.
    * @param {string} name
-   * @param {import('./scripts').Definition} definition
+   * @param {import('./handlers/scripts').Definition} definition
    */
   defineCommand(name, definition) {
     defineScript(coreOf(this).client, name, definition);

@@ -169,7 +169,7 @@ class ClientMetrics {
    */
   groupAnswered(name, replies) {
     this.#otherTotals.answered += replies.length - 1;
-    // The commands before WAIT are the client's own (see `lib/client/wait.js`).
+    // The commands before WAIT are the client's own (see `lib/client/handlers/wait.js`).
     const counted = name === 'wait' || name === 'waitaof' ? replies.slice(-1) : replies;
     for (const reply of counted) if (reply instanceof ReplyError) this.failed(reply, 1);
   }

@@ -1,0 +1,101 @@
+'use strict';
+
+const { performance } = require('../../clock');
+const { BLOCKING, MAX_DEADLINE_MS, USER_TIMEOUT, BLOCKING_POP } = require('../../commands/delivery');
+const { streamOption } = require('../../commands/key-positions');
+const { DEFAULT_BLOCKING_GRACE_MS } = require('../../connection/durations');
+const { flagsForRole } = require('../routing/middleware');
+
+/** @typedef {import('../../connection/encode').Argument} Argument */
+/** @typedef {import('../core').Core} Core */
+/** @typedef {import('../handle').HandleState} HandleState */
+/** @typedef {import('../../connection/connection').Connection} Connection */
+
+/**
+ * The position of the timeout, for commands that do not have it as their last argument.
+ * @type {Record<string, number>}
+ */
+const TIMEOUT_POSITION = { blmpop: 1, bzmpop: 1, blmovem: 5, bzmove: 4 };
+
+/**
+ * @param {string} name
+ * @param {Argument[]} args the command name, followed by its arguments
+ * @returns {number | undefined} the timeout in milliseconds, 0 for no limit, or undefined if the command does
+ *   not block
+ */
+function blockingTimeoutOf(name, args) {
+  if (!name.startsWith('xread')) return Number(String(args.at(TIMEOUT_POSITION[name] ?? -1))) * 1000;
+  const at = streamOption(args, 'block');
+  return at === undefined ? undefined : Number(String(args[at]));
+}
+
+/**
+ * The time that `blockingTimeout` allows one command, from its call.
+ * @typedef {object} TimeLimit
+ * @property {number} start a time of `performance.now()`
+ * @property {number} ms
+ * @property {() => Argument[]} args returns the command as it is to be sent now
+ */
+
+/** A command keeps its own timeout if it has waited less than this before it is sent. */
+const MIN_DEDUCTED_MS = 100;
+/** Older servers round a shorter timeout down to 0, which means no limit. */
+const MIN_SERVER_TIMEOUT_MS = 10;
+
+/**
+ * If a command waits before it is sent, the server is asked to block for less. Cutting the wait for the reply
+ * instead would lose an element that the server has just popped.
+ * @param {string} name
+ * @param {Argument[]} args
+ * @param {number} timeout the command's own timeout
+ * @param {number} ms
+ * @returns {TimeLimit}
+ */
+function startTimeLimit(name, args, timeout, ms) {
+  const start = performance.now();
+  const currentArgs = () => {
+    const waited = performance.now() - start;
+    if (waited < MIN_DEDUCTED_MS || !(timeout >= 0)) return args;
+    const left = Math.max(Math.ceil(Math.min(timeout || ms, ms) - waited), MIN_SERVER_TIMEOUT_MS);
+    const at = name.startsWith('xread') ? streamOption(args, 'block') : undefined;
+    return at ? args.with(at, `${left}`) : args.with(TIMEOUT_POSITION[name] ?? -1, `${left / 1000}`);
+  };
+  return { start, ms, args: currentArgs };
+}
+
+/**
+ * Returns the deadline of a blocking command, which is its own timeout plus the usual deadline. As in
+ * ioredis, the option `blockingTimeout` sets a shorter limit.
+ * @param {Core} core
+ * @param {HandleState} handle
+ * @param {number} timeout
+ * @param {Pick<import('../../types').Options, 'blockingTimeout' | 'blockingTimeoutGrace'>} [limits]
+ */
+function blockingDeadline(core, handle, timeout, limits = core.options) {
+  const { blockingTimeout = 0, blockingTimeoutGrace = DEFAULT_BLOCKING_GRACE_MS } = limits;
+  // The server rejects an invalid timeout at once.
+  if (Number.isNaN(timeout) || timeout < 0) return handle.deadline;
+  if (timeout === 0) return blockingTimeout > 0 ? blockingTimeout : MAX_DEADLINE_MS;
+  // Without a connection, no server ends the command when its timeout expires.
+  if (blockingTimeout > 0 && core.lifecycle.status !== 'ready') return blockingTimeout;
+  const grace = blockingTimeout > 0 ? blockingTimeoutGrace : handle.deadline;
+  return Math.min(Math.ceil(timeout) + grace, MAX_DEADLINE_MS);
+}
+
+/**
+ * Runs a command that may block.
+ * @type {import('./routes').Handler}
+ */
+function runBlocking(core, handle, name, args, flags) {
+  const timeout = blockingTimeoutOf(name, args);
+  if (timeout === undefined) return core.sink.request(name, args, flags, handle.deadline);
+  const deadline = blockingDeadline(core, handle, timeout);
+  const isBounded = (core.options.blockingTimeout ?? 0) > 0;
+  const blockingFlags = flagsForRole(core, flags) | BLOCKING | BLOCKING_POP | (isBounded ? USER_TIMEOUT : 0);
+  const timeLimit = isBounded ? startTimeLimit(name, args, timeout, deadline) : undefined;
+  const send = (/** @type {Connection} */ connection) =>
+    connection.request(name, timeLimit?.args() ?? args, blockingFlags, deadline);
+  return core.reportUnhandled(core.router.runBlocking(send, timeLimit));
+}
+
+module.exports = { blockingDeadline, runBlocking };

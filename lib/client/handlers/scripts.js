@@ -1,0 +1,209 @@
+'use strict';
+
+const { createHash } = require('node:crypto');
+const { performance } = require('../../clock');
+const { commandArguments } = require('../../commands/arguments');
+const table = require('../../commands/command-table');
+const { IDEMPOTENT, KEYLESS, LOADS_SCRIPT, SCRIPT, USER_TIMEOUT, WRITE } = require('../../commands/delivery');
+const { ReplyError } = require('../../errors');
+const { ConfigurationError } = require('../../options/configuration-error');
+const { Pipeline } = require('../pipelines/pipeline');
+const { nodeify, takeCallback } = require('../api/callbacks');
+const { send } = require('./routes');
+const { coreOf, deriveHandle, stateOf } = require('../handle');
+
+/** @typedef {import('../redis').Redis} Redis */
+/** @typedef {Record<string, (...args: any[]) => any>} Methods methods by name */
+/** @typedef {import('../../..').ScriptDefinition} Definition */
+
+/** A Lua script that was added as a method. */
+class Script {
+  /** @param {Definition} definition */
+  constructor({ lua, numberOfKeys, readOnly }) {
+    this.lua = lua;
+    this.numberOfKeys = numberOfKeys;
+    // A read-only script can be retried, and need not wait during a failover.
+    this.flags = SCRIPT | (readOnly ? IDEMPOTENT : WRITE);
+  }
+
+  /**
+   * The digest is computed on first use, because queue libraries define many scripts that they never call.
+   */
+  get sha() {
+    const sha = createHash('sha1').update(this.lua).digest('hex');
+    Object.defineProperty(this, 'sha', { value: sha });
+    return sha;
+  }
+
+  /**
+   * @param {any[]} given
+   * @param {string | Buffer} prefix the key prefix
+   * @returns {import('../../connection/encode').Argument[]} the EVALSHA command
+   */
+  evalsha(given, prefix) {
+    const counted = typeof this.numberOfKeys === 'number' ? [this.numberOfKeys, ...given] : given;
+    return commandArguments('evalsha', [this.sha, ...counted], prefix);
+  }
+
+  /**
+   * @param {import('../../connection/encode').Argument[]} evalsha
+   * @returns {import('../../connection/encode').Argument[]} the EVAL command, with the text of the script
+   */
+  eval(evalsha) {
+    return ['eval', this.lua, ...evalsha.slice(2)];
+  }
+}
+
+/** @typedef {Script} DefinedScript */
+
+/** The scripts of one client. */
+class Scripts {
+  constructor() {
+    /**
+     * The digests of the scripts that each connection has loaded. The addon loads them again when it
+     * reconnects.
+     * @type {WeakMap<object, Set<string>>}
+     */
+    this.loaded = new WeakMap();
+    /**
+     * The prototype for this client's pipelines. It is created with the first script.
+     * @type {Methods | undefined}
+     */
+    this.pipelineMethods = undefined;
+  }
+
+  /**
+   * Sends EVALSHA, preceded by SCRIPT LOAD in the same batch if necessary. If the script were loaded only
+   * after an error, later commands could overtake it. If the server still lacks the script, after SCRIPT
+   * FLUSH, EVAL follows.
+   * @param {Redis} client
+   * @param {Script} script
+   * @param {import('../../connection/encode').Argument[]} evalsha
+   * @param {boolean} asBytes
+   * @param {number} [flags]
+   * @returns {Promise<any>}
+   */
+  async run(client, script, evalsha, asBytes, flags = script.flags) {
+    const { transaction } = coreOf(client);
+    if (transaction !== undefined) return transaction.add('evalsha', evalsha, asBytes, script);
+    const start = performance.now();
+    this.load(client, script);
+    try {
+      return await send(client, 'evalsha', evalsha, asBytes, flags);
+    } catch (error) {
+      if (!isUnknownScript(error)) throw error;
+      // The default deadlines allow longer waits than `deadline`, so they start again.
+      if (!(stateOf(client).commandFlags & USER_TIMEOUT) && client.options.commandDeadline === undefined)
+        return send(client, 'eval', script.eval(evalsha), asBytes, flags);
+      const deadline = Math.max(1, Math.ceil(stateOf(client).deadline - (performance.now() - start)));
+      const withRemainingTime = deriveHandle(client, { deadline });
+      return send(withRemainingTime, 'eval', script.eval(evalsha), asBytes, flags);
+    }
+  }
+
+  /**
+   * @param {Redis} client
+   * @param {Script} script
+   */
+  load(client, { sha, lua }) {
+    const { deadline, router, sink } = coreOf(client);
+    const target = router.next();
+    const loaded = this.loaded.get(target) ?? new Set();
+    if (loaded.has(sha)) return;
+    this.loaded.set(target, loaded.add(sha));
+    const flags = IDEMPOTENT | KEYLESS | LOADS_SCRIPT;
+    sink.request('script', ['script', 'load', lua], flags, deadline).catch(() => loaded.delete(sha));
+  }
+}
+
+/**
+ * @param {unknown} error
+ * @returns {boolean} whether the server does not know the script, and has not executed it
+ */
+const isUnknownScript = (error) =>
+  error instanceof ReplyError && error.message.startsWith('NOSCRIPT No matching script');
+
+/**
+ * A script may replace a command. It may also replace `ref` and `unref`, which ioredis does not have and
+ * which the client never calls.
+ * @param {string} name
+ */
+const isReplaceable = (name) => Object.hasOwn(table, name) || name === 'ref' || name === 'unref';
+
+/**
+ * @param {Redis} client
+ * @param {string} name
+ * @param {any} definition
+ * @returns {Definition}
+ */
+function checkDefinition(client, name, definition) {
+  const invalid = (/** @type {string} */ what) => new ConfigurationError(`script '${name}'`, what);
+  const { lua, numberOfKeys: keys } = definition ?? {};
+  if (typeof lua !== 'string') throw invalid(`needs a string as lua, not ${typeof lua}`);
+  if (keys !== undefined && keys !== null && !(Number.isInteger(keys) && keys >= 0)) {
+    throw invalid(`has numberOfKeys ${keys}, but a non-negative integer is expected`);
+  }
+  // A subclass may declare the method as a field without a value.
+  const isOwnMember = Reflect.get(client, name) !== undefined && !isReplaceable(name);
+  if (isOwnMember && !Object.hasOwn(client.options.scripts, name)) {
+    throw invalid('has the same name as a property of the client; choose another name');
+  }
+  return definition;
+}
+
+/**
+ * Adds a script as a method to a client and its pipelines.
+ * @param {Redis} client
+ * @param {string} name
+ * @param {Definition} given
+ */
+function defineScript(client, name, given) {
+  const script = new Script(checkDefinition(client, name, given));
+  addMethods(client, name, scriptMethod(script, false), scriptMethod(script, true));
+  // `duplicate()` copies the options.
+  client.options.scripts[name] = given;
+}
+
+/**
+ * @param {Redis} client
+ * @param {string} name
+ * @param {(...args: any[]) => any} method
+ * @param {(...args: any[]) => any} bufferMethod for the name that ends in `Buffer`
+ */
+function addMethods(client, name, method, bufferMethod) {
+  const { scripts } = coreOf(client);
+  if (typeof name !== 'string' || !/^[a-z]/i.test(name)) {
+    throw new ConfigurationError(
+      `method '${String(name)}'`,
+      'is not a valid command name; it must begin with a letter'
+    );
+  }
+  const pipelinePrototype = scripts.pipelineMethods ?? Object.create(Pipeline.prototype);
+  scripts.pipelineMethods = pipelinePrototype;
+  const methods = { [name]: method, [`${name}Buffer`]: bufferMethod };
+  Object.assign(client, methods);
+  // A pipeline needs its own members, such as `length` and `addBatch`.
+  if (isReplaceable(name) || !(name in Pipeline.prototype)) Object.assign(pipelinePrototype, methods);
+}
+
+/**
+ * @param {Script} script
+ * @param {boolean} asBytes
+ */
+function scriptMethod(script, asBytes) {
+  /**
+   * @this {any} a client or a pipeline
+   * @param {...any} given
+   */
+  return function (...given) {
+    const callback = takeCallback(given);
+    const args = script.evalsha(given, this.options.keyPrefix);
+    if (this instanceof Pipeline) return this._enqueue({ name: 'evalsha', args, asBytes, callback, script });
+    const core = coreOf(this);
+    return nodeify(core.reportUnhandled(core.scripts.run(this, script, args, asBytes)), callback);
+  };
+}
+
+exports.Scripts = Scripts;
+exports.addMethods = addMethods;
+exports.defineScript = defineScript;

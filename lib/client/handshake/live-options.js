@@ -1,0 +1,61 @@
+'use strict';
+
+// As in ioredis, values that are assigned to `client.options` apply to the next connection.
+
+const { readHost, readRange } = require('../../options/values');
+const { NODE, SENTINEL } = require('../../connection/native/login');
+const { addressOf } = require('../../connection/native/native-tls');
+
+/**
+ * @param {any} options
+ * @param {string} name the option name
+ * @param {() => void} changed
+ */
+function onAssignment(options, name, changed) {
+  let value = options[name];
+  Object.defineProperty(options, name, {
+    configurable: true,
+    enumerable: true,
+    get: () => value,
+    set(next) {
+      const before = value;
+      value = next;
+      try {
+        changed();
+      } catch (error) {
+        value = before;
+        throw error;
+      }
+    }
+  });
+}
+
+/**
+ * @param {import('../../types').Options} options
+ * @param {Pick<import('../routing/router').Router, 'main' | 'all'>} router
+ * @param {object} listener
+ * @param {(names: import('../../connection/native/login').Names) => void} listener.onCredentialsChange
+ * @param {() => void} listener.onMiddlewareChange
+ */
+function applyOptionChanges(options, router, { onCredentialsChange, onMiddlewareChange }) {
+  for (const names of [NODE, SENTINEL])
+    for (const name of Object.values(names)) onAssignment(options, name, () => onCredentialsChange(names));
+  for (const name of ['retryStrategy', 'sentinelRetryStrategy'])
+    onAssignment(options, name, () => router.main.native.askRetry());
+  onAssignment(options, 'reconnectOnError', onMiddlewareChange);
+  if (options.sentinels || options.path) return;
+  // The addon keeps its original address, so all earlier addresses are mapped to the new one.
+  const used = new Map();
+  const use = (/** @type {import('../../..').Address} */ address) =>
+    used.set(`${address.host}:${address.port}`, address);
+  use(addressOf(options));
+  const move = () => {
+    const host = readHost('host', options.host);
+    const next = addressOf({ ...options, host, port: readRange('port', options.port, 1, 65_535) });
+    use(next);
+    for (const { native } of router.all) for (const one of used.values()) native.translate(one, next);
+  };
+  for (const name of ['host', 'port']) onAssignment(options, name, move);
+}
+
+module.exports = { applyOptionChanges };

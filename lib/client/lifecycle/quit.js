@@ -1,0 +1,46 @@
+'use strict';
+
+// Decides how long `quit()` waits.
+
+const { setTimeout } = require('../../clock');
+const { CLOSE_TIMEOUT_MS } = require('../../connection/durations');
+
+/**
+ * Waits until `reply` has settled, or until the application's commands have made no progress for
+ * CLOSE_TIMEOUT_MS. The first connection attempt is always awaited.
+ * @param {Promise<unknown>} reply
+ * @param {Pick<import('./lifecycle').Lifecycle, 'node' | 'lastError'>} state
+ * @param {Pick<import('../routing/router').Router, 'all'>} connections
+ */
+async function waitWhileProgressing(reply, state, connections) {
+  const yes = () => true;
+  const settled = reply.then(yes, yes);
+  for (;;) {
+    const { node } = state;
+    const checks = connections.all.map(watchProgress);
+    // The timer must not keep the process alive after the connection has ended.
+    const timeout = new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref());
+    if (await Promise.race([settled, timeout])) return;
+    const isFirstAttempt = state.node === '' && state.lastError === undefined;
+    if (!isFirstAttempt && state.node === node && !checks.some((hasProgressed) => hasProgressed())) return;
+  }
+}
+
+/**
+ * Received data is progress only if commands wait for it. An idle connection gets the replies to heartbeats
+ * without end, and a blocking command gets refusals, for which it has no deadline.
+ * @param {import('../../connection/connection').Connection} connection
+ * @returns {() => boolean} tells whether the connection has made progress since this call
+ */
+function watchProgress(connection) {
+  const { hasPendingRequests, native } = connection;
+  const before = native.health();
+  return () => {
+    const { receivedBytes, refused, oldest } = native.health();
+    const isOnlyRefused = oldest === 0 && refused > before.refused;
+    const isAwaited = hasPendingRequests || connection.hasPendingRequests;
+    return isAwaited && receivedBytes > before.receivedBytes && !isOnlyRefused;
+  };
+}
+
+module.exports = { waitWhileProgressing };

@@ -1,0 +1,264 @@
+'use strict';
+
+// Sends the commands of a pipeline or a transaction, and matches the replies to them.
+
+const {
+  BYTES,
+  IDEMPOTENT,
+  KEYLESS,
+  NAMES_KEYS,
+  ONE_KEY,
+  REPLAYABLE,
+  TRANSACTION,
+  WRITE,
+  deliveryFlags,
+  withRetry
+} = require('../../commands/delivery');
+const { writesAfterReads, unsafeToRetry } = require('../../commands/pipeline-safety');
+const { ReplyError, withCommandName } = require('../../errors');
+const { applyReconnectOnError } = require('../routing/middleware');
+const { flagsInTransaction, send } = require('../handlers/routes');
+const { invokeCallbacks, replyTransformer } = require('../api/callbacks');
+const { toObject } = require('../../connection/replies/hash-object');
+const { legacyShape } = require('../../connection/replies/legacy-shapes');
+const { toText } = require('../../connection/replies/to-text');
+const { endOfReadGroup, sendReadGroup } = require('./read-coalescing');
+const { coreOf, stateOf } = require('../handle');
+
+/** @typedef {import('../redis').Redis} Redis */
+/** @typedef {import('./pipeline').QueuedCommand} QueuedCommand */
+/** @typedef {import('./pipeline').Result} Result */
+
+/**
+ * Sends the commands of `pipeline()` in order. Each is a separate request with its own retries, except that a
+ * transaction is one request, and so are consecutive reads with the same name.
+ * @param {Redis} client
+ * @param {QueuedCommand[]} queue
+ * @returns {Promise<Result[]>}
+ */
+async function execPipeline(client, queue) {
+  /** @type {Array<Promise<Result[]>>} */
+  const sent = [];
+  const unsafe = unsafeToRetry(queue);
+  const lastExec = queue.findLastIndex(({ name }) => name === 'exec');
+  for (let at = 0; at < queue.length; ) {
+    const isTransaction = queue[at].name === 'multi' && at < lastExec;
+    let end = endOfReadGroup(client, queue, at, unsafe);
+    while (isTransaction && queue[end - 1].name !== 'exec') end++;
+    if (isTransaction) sent.push(sendNestedTransaction(client, queue.slice(at, end), unsafe));
+    else if (end > at + 1) sent.push(sendReadGroup(client, queue.slice(at, end), unsafe));
+    else sent.push(sendOne(client, queue[at], unsafe));
+    at = end;
+  }
+  const [first, ...others] = await Promise.all(sent);
+  for (const results of others) for (const one of results) first.push(one);
+  return invokeCallbacks(queue, first, 0);
+}
+
+/**
+ * @param {Redis} client
+ * @param {QueuedCommand} queued
+ * @param {Set<QueuedCommand> | undefined} unsafe
+ * @returns {Promise<Result[]>}
+ */
+function sendOne(client, queued, unsafe) {
+  const { name, args, asBytes, script } = queued;
+  /**
+   * @param {any} error
+   * @returns {Result[]}
+   */
+  const failed = (error) => [[error]];
+  try {
+    const flags = unsafe?.has(queued)
+      ? (script?.flags ?? deliveryFlags(name, args)) & ~IDEMPOTENT
+      : undefined;
+    const reply = script
+      ? coreOf(client).scripts.run(client, script, args, asBytes, flags)
+      : send(client, name, args, asBytes, flags);
+    return reply.then((/** @type {unknown} */ value) => [[null, value]], failed);
+  } catch (error) {
+    return Promise.resolve(failed(error));
+  }
+}
+
+/**
+ * Sends a transaction that is part of a pipeline. The results are the server's replies: `QUEUED` for each
+ * command, and an array for EXEC.
+ * @param {Redis} client
+ * @param {QueuedCommand[]} queue
+ * @param {Set<QueuedCommand> | undefined} unsafe
+ * @returns {Promise<Result[]>}
+ */
+async function sendNestedTransaction(client, queue, unsafe) {
+  try {
+    const replies = inspectErrors(client, queue, await requestTransaction(client, queue, unsafe));
+    const executed = replies.pop();
+    const results = replies.map((reply, i) =>
+      toResult(Buffer.isBuffer(reply) && !queue[i].asBytes ? String(reply) : reply)
+    );
+    return [
+      ...results,
+      toResult(Array.isArray(executed) ? convertExecReply(client, queue, executed) : executed)
+    ];
+  } catch (error) {
+    return queue.map(() => [error]);
+  }
+}
+
+/**
+ * Sends the commands of `multi()` as one request, from MULTI to EXEC. No other command can come between them,
+ * and after a lost connection either all of them are retried or none.
+ * @param {Redis} client
+ * @param {QueuedCommand[]} queue
+ * @returns {Promise<Result[] | null>} null if a watched key has changed
+ */
+function execTransaction(client, queue) {
+  // This function is not `async`, which would create more promises for each transaction.
+  return requestTransaction(client, queue, writesAfterReads(queue)).then(
+    (replies) => settleTransaction(client, queue, inspectErrors(client, queue, replies)),
+    (error) => {
+      invokeCallbacks(queue, Array(queue.length).fill([error]), 0);
+      throw error;
+    }
+  );
+}
+
+/**
+ * @param {Redis} client
+ * @param {QueuedCommand[]} queue
+ * @param {any[]} replies
+ * @returns {Result[] | null}
+ */
+function settleTransaction(client, queue, replies) {
+  const executed = replies.pop();
+  if (Array.isArray(executed)) {
+    const results = convertExecReply(client, queue, executed);
+    for (let i = 0; i < results.length; i++) results[i] = toResult(results[i]);
+    return invokeCallbacks(queue, results, 1);
+  }
+  // The transaction was not executed, so each command has only the reply that it got when it was queued.
+  const queued = queue.map((_, i) =>
+    replies[i] instanceof Error ? replies[i] : String(replies[i] ?? 'QUEUED')
+  );
+  invokeCallbacks(queue, queued.map(toResult), 0);
+  if (executed === null) return null;
+  const previousErrors = replies.filter((reply) => reply instanceof ReplyError);
+  throw Object.assign(executed, { previousErrors });
+}
+
+/**
+ * @param {unknown} reply
+ * @returns {Result}
+ */
+const toResult = (reply) => (reply instanceof Error ? [reply] : [null, reply]);
+
+/**
+ * @param {Redis} client
+ * @param {QueuedCommand[]} queue begins with MULTI and ends with EXEC
+ * @param {Set<QueuedCommand> | undefined} unsafe
+ * @returns {Promise<any[]>} the replies, including error replies
+ */
+function requestTransaction(client, queue, unsafe) {
+  try {
+    const { commands, flags, asBytes } = toTransactionRequest(queue, unsafe);
+    const { core, retry, commandFlags, deadline, isHelper } = stateOf(client);
+    const requestFlags = withRetry(asBytes ? flags | BYTES : flags, retry) | commandFlags;
+    return core.watches.execute({ commands, flags: requestFlags, deadline, isHelper });
+  } catch (error) {
+    return Promise.reject(error);
+  }
+}
+
+/**
+ * @param {Redis} client
+ * @param {QueuedCommand[]} queue
+ * @param {any[]} replies
+ */
+function inspectErrors(client, queue, replies) {
+  for (let i = 0; i < replies.length; i++) tagError(replies[i], queue[i]);
+  if (!client.options.reconnectOnError) return replies;
+  for (const reply of replies.flat()) {
+    if (applyReconnectOnError(coreOf(client), reply)) break;
+  }
+  return replies;
+}
+
+/** @param {QueuedCommand[]} queue */
+const wantsBytes = (queue) => queue.some(({ asBytes }) => asBytes);
+
+/**
+ * Combines a transaction into one request. It can be retried only if each command can, and if no command
+ * changes what an earlier one has read. It is a write if any of its commands is.
+ * @param {QueuedCommand[]} queue begins with MULTI and ends with EXEC
+ * @param {Set<QueuedCommand> | undefined} unsafe
+ */
+function toTransactionRequest(queue, unsafe) {
+  /** @type {import('../../connection/encode').Argument[][]} */
+  const commands = [];
+  let flags = TRANSACTION | REPLAYABLE | ONE_KEY | NAMES_KEYS;
+  if (unsafe === undefined || !queue.some((queued) => unsafe.has(queued))) flags |= IDEMPOTENT;
+  /**
+   * @type {Set<string> | undefined} the digests of the scripts that the transaction has already sent with
+   *   EVAL
+   */
+  let sentScripts;
+  const last = queue.length - 1;
+  for (let i = 0; i <= last; i++) {
+    const { name, args, script } = queue[i];
+    if (i > 0 && i < last) {
+      const commandFlags = script ? script.flags : flagsInTransaction(name, args);
+      if (!(commandFlags & IDEMPOTENT)) flags &= ~IDEMPOTENT;
+      if (!(commandFlags & REPLAYABLE)) flags &= ~REPLAYABLE;
+      if (!(commandFlags & (NAMES_KEYS | KEYLESS))) flags &= ~(NAMES_KEYS | ONE_KEY);
+      if (!(commandFlags & ONE_KEY) && args.length > 2) flags &= ~ONE_KEY;
+      if (commandFlags & WRITE) flags |= WRITE;
+    }
+    if (script && !sentScripts?.has(script.sha)) {
+      // EVALSHA of an unknown script would fail in the middle of the transaction, and the other commands
+      // would still be executed.
+      sentScripts = (sentScripts ?? new Set()).add(script.sha);
+      commands.push(script.eval(args));
+    } else commands.push(args);
+  }
+  return { commands, flags, asBytes: wantsBytes(queue) };
+}
+
+/**
+ * Adds the name of the command to an error.
+ * @param {unknown} reply
+ * @param {QueuedCommand} queued
+ */
+function tagError(reply, { args }) {
+  if (reply instanceof ReplyError) withCommandName(reply, /** @type {string} */ (args[0]));
+}
+
+/**
+ * Converts each element of the reply to EXEC to the type that its command expects.
+ * @param {Redis} client
+ * @param {QueuedCommand[]} queue begins with MULTI and ends with EXEC
+ * @param {any[]} executed
+ */
+function convertExecReply(client, queue, executed) {
+  const legacy = coreOf(client).hasLegacyShapes;
+  const asBytes = wantsBytes(queue);
+  return executed.map((reply, i) => {
+    const queued = queue[i + 1];
+    if (reply instanceof Error) {
+      tagError(reply, queued);
+      return reply;
+    }
+    // If one command wants Buffers, the whole reply to EXEC has Buffers.
+    const text = asBytes && !queued.asBytes ? toText(reply) : reply;
+    const value = legacy ? legacyShape(queued.name, text) : text;
+    const transform = replyTransformer(queued.name);
+    if (transform === undefined)
+      return queued.name === 'hgetall' && Array.isArray(value) ? toObject(value) : value;
+    try {
+      return transform(value);
+    } catch (error) {
+      return error instanceof Error ? error : new Error(String(error));
+    }
+  });
+}
+
+module.exports = { execPipeline, execTransaction };

@@ -1,0 +1,374 @@
+'use strict';
+
+const { clearTimeout, performance, setTimeout } = require('../../clock');
+const {
+  BLOCKING,
+  MAX_DEADLINE_MS,
+  IDEMPOTENT,
+  RENEWS_LOGIN,
+  SELECT,
+  USER_TIMEOUT,
+  BLOCKING_POP
+} = require('../../commands/delivery');
+const { Connection } = require('../../connection/connection');
+const { MAX_TIMER_MS } = require('../../connection/durations');
+const { FAILURES } = require('../../connection/native/shared');
+const { commandError } = require('../../connection/replies/failures');
+const { updateReference } = require('../../connection/sweeper');
+const { DEFAULT_DEADLINES_MS } = require('../../options');
+
+/**
+ * A request holds everything that is needed to send it later, or on another connection.
+ * @typedef {object} Request
+ * @property {import('../../connection/pending').Pending} pending
+ * @property {import('../../connection/connection').Group} group
+ * @property {number} since when its timeout began
+ * @property {number} database
+ * @property {NodeJS.Timeout} [timer]
+ */
+
+/**
+ * What an auxiliary connection needs from its client.
+ * @typedef {object} AuxOwner
+ * @property {import('../../types').Options} options
+ * @property {number} deadline the default deadline of a command
+ * @property {import('../../metrics/client-metrics').ClientMetrics} metrics
+ * @property {() => Connection} main
+ * @property {() => number} database the selected database
+ * @property {() => string} node the address that the main connection last connected to
+ * @property {() => boolean} isConnected whether the main connection works
+ * @property {() => boolean} isClosing
+ * @property {(code: import('../../..').WarningCode, message: string) => void} warn
+ * @property {(error: any) => void} onUnhandled
+ * @property {() => void} onWatchesLost
+ * @property {(request: import('../../types').NoticeOf<'login' | 'translate'>, from: Connection) => void} onNativeRequest
+ */
+/**
+ * What an auxiliary connection reports to its pool.
+ * @typedef {object} AuxListener
+ * @property {() => void} onReady
+ * @property {() => void} onDown the connection is lost, or an attempt has failed
+ * @property {(cause: string) => void} onUnreachable it cannot connect, although the main connection works
+ */
+
+/** A request fails with one of these codes when no connection could be made for it. */
+const CONNECT_FAILURES = new Set(['ERR_REDIS_AUTH', 'ERR_REDIS_MAX_RETRIES']);
+
+/**
+ * An additional connection of a client, used while a blocking command occupies the main one. It finds its
+ * node and follows a failover by itself. If it cannot connect while the main connection works, its requests
+ * fall back to the main connection.
+ */
+class AuxConnection extends Connection {
+  #owner;
+  #listener;
+  #database;
+  /** After a SELECT on this connection, it uses the client's current database instead of `#database`. */
+  #hasSelected = false;
+  /** @type {'new' | 'open' | 'closed' | 'failing' | 'failed'} */
+  #state = 'new';
+  /** @type {Set<Request>} */
+  #held = new Set();
+  /** @type {Request[]} */
+  #returned = [];
+  #now = 0;
+  /** Counts consecutive failed connection attempts while the main connection was working. */
+  #failures = 0;
+  #node = '';
+  /**
+   * The reply to the blocking command for which this connection is reserved.
+   * @type {Promise<any> | undefined}
+   */
+  #blockingReply;
+  /**
+   * The time limit of that command, if it has one.
+   * @type {import('../handlers/blocking').TimeLimit | undefined}
+   */
+  #limit;
+  /** The main connection has not replied since that time limit began. */
+  #isMainSilent = false;
+
+  /**
+   * @param {AuxOwner} owner
+   * @param {number} database
+   * @param {AuxListener} listener
+   */
+  constructor(owner, database, listener) {
+    // The options are inherited, so that the connection sees values that are assigned later. The sink has
+    // already applied `enableOfflineQueue`.
+    const options = Object.assign(Object.create(owner.options), { enableOfflineQueue: true, db: database });
+    // Only the main connection has the configured name, because Bull and BullMQ count workers by it in CLIENT
+    // LIST.
+    if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
+    super(
+      options,
+      (notice) => this.#onAuxNotice(notice),
+      owner.onUnhandled,
+      owner.metrics,
+      owner.main().native
+    );
+    this.#owner = owner;
+    this.#listener = listener;
+    this.#database = database;
+    // The main connection decides whether an idle client keeps the process alive.
+    this.isReferenced = false;
+  }
+
+  /**
+   * The state decides where requests go.
+   *
+   * `new`: they are held in JavaScript until the connection is ready.
+   *
+   * `open`, `closed`: they go to the addon.
+   *
+   * `failing`: they are held until the addon has returned the earlier ones.
+   *
+   * `failed`: they go to the main connection.
+   */
+  get state() {
+    return this.#state;
+  }
+
+  /** The address of the node that this connection last connected to. */
+  get node() {
+    return this.#node;
+  }
+
+  /** The connection has not failed, and has the client's current database. */
+  get isReusable() {
+    const isUsable = ['new', 'open'].includes(this.#state) && this.#failures === 0;
+    return isUsable && !this.#hasSelected && this.#database === this.#owner.database();
+  }
+
+  /** @override */
+  get hasPendingRequests() {
+    if (this.#state === 'failed') return this.#owner.main().hasPendingRequests;
+    return this.pending.size + this.#held.size + this.#returned.length > 0;
+  }
+
+  /** @returns {Request[]} the requests that wait in JavaScript, which the addon's counters lack */
+  get waitingRequests() {
+    return [...this.#returned, ...this.#held];
+  }
+
+  /**
+   * Reserves this connection for one blocking command, until `endReservation`.
+   * @template T
+   * @param {import('../handlers/blocking').TimeLimit | undefined} limit
+   * @param {() => Promise<T>} send
+   * @returns {Promise<T>}
+   */
+  reserve(limit, send) {
+    this.#setTimeLimit(limit);
+    this.#blockingReply = send();
+    return this.#blockingReply;
+  }
+
+  endReservation() {
+    this.#blockingReply = undefined;
+    this.#setTimeLimit(undefined);
+  }
+
+  /** @returns {Promise<unknown> | undefined} settles when the pending requests, if any, have their replies */
+  lastReply() {
+    if (this.#blockingReply) return this.#blockingReply;
+    return this.hasPendingRequests ? this.waitForPending(this.#owner.deadline) : undefined;
+  }
+
+  /**
+   * If this connection is not ready when the time is up, the command still tries the main one, but only if the
+   * server has replied there in the meantime.
+   * @param {import('../handlers/blocking').TimeLimit | undefined} limit
+   */
+  #setTimeLimit(limit) {
+    this.#limit = limit;
+    this.#isMainSilent = limit !== undefined && this.#state === 'new' && this.#owner.isConnected();
+    if (limit === undefined || !this.#isMainSilent) return;
+    const onReply = () => {
+      if (this.#limit === limit) this.#isMainSilent = false;
+    };
+    this.#owner
+      .main()
+      .waitForPending(limit.ms, USER_TIMEOUT)
+      .then(onReply, () => undefined);
+  }
+
+  /**
+   * @override
+   * @type {Connection['request']}
+   */
+  request(name, args, flags, timeout) {
+    return this.requestGroup({ name, commands: [args], flags, timeout });
+  }
+
+  /**
+   * @override
+   * @type {Connection['submit']}
+   */
+  submit(pending, group) {
+    const { state } = this;
+    const { flags, timeout } = group;
+    const database = this.#hasSelected ? this.#owner.database() : this.#database;
+    if (flags & SELECT) this.#hasSelected = true;
+    // The clock is read only once for each batch, to save time.
+    if (this.batch.size === 0) this.#now = performance.now();
+    /** @type {Request} */
+    const request = { pending, group, database, since: this.#limit?.start ?? this.#now };
+    pending.request = request;
+    if (state === 'open' || state === 'closed') return super.submit(pending, group);
+    this.#held.add(request);
+    if (state === 'failed') return this.moveRequestsToMain();
+    updateReference(this);
+    const limit =
+      flags & USER_TIMEOUT
+        ? Math.max(1, timeout - (this.#now - request.since))
+        : Math.max(timeout, this.#owner.options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply);
+    request.timer = setTimeout(() => this.#expire(request), Math.min(limit, MAX_TIMER_MS)).unref();
+  }
+
+  /** @param {Request} request a held request that has reached its deadline */
+  #expire(request) {
+    if (this.#blockingReply && this.#owner.isConnected() && !this.#isMainSilent) return this.fallBackToMain();
+    this.#held.delete(request);
+    this.metrics.expiredBeforeAddon();
+    const cause = 'a blocking command occupies the connection, and a second connection could not be opened';
+    this.fail(request.pending, commandError(FAILURES.DEADLINE, cause, request.pending.name));
+  }
+
+  /**
+   * @returns {Request[]} the requests that are not in the addon, in order and with their remaining timeouts
+   */
+  #takeRequests() {
+    const requests = [...this.#returned.splice(0), ...this.#held];
+    const now = performance.now();
+    this.#held.clear();
+    for (const request of requests) {
+      clearTimeout(request.timer);
+      if (this.#limit) request.group = { ...request.group, commands: [this.#limit.args()] };
+      // The server starts the timeout of a blocking command when the command arrives.
+      if (request.group.flags & BLOCKING && this.#owner.isConnected()) continue;
+      const timeout = Math.max(1, Math.ceil(request.group.timeout - (now - request.since)));
+      request.group = { ...request.group, timeout };
+      request.since = now;
+    }
+    return requests;
+  }
+
+  /** Lets requests wait in the addon, although the connection is not ready yet. */
+  stopHolding() {
+    if (this.#state === 'new') this.#submitHeld('open');
+  }
+
+  /**
+   * Passes the held requests, and all later ones, to the addon.
+   * @param {'open' | 'closed'} state
+   */
+  #submitHeld(state) {
+    this.#state = state;
+    for (const one of this.#takeRequests()) super.submit(one.pending, one.group);
+  }
+
+  /**
+   * Passes the held requests to the main connection, each in the database that was selected when it was
+   * issued.
+   */
+  moveRequestsToMain() {
+    const connection = this.#owner.main();
+    const current = this.#owner.database();
+    let selected = current;
+    const select = (/** @type {number} */ database) => {
+      if (database === selected) return;
+      selected = database;
+      connection
+        .requestInternal('select', ['select', `${database}`], IDEMPOTENT | SELECT, MAX_DEADLINE_MS)
+        .catch(() => undefined);
+    };
+    for (const one of this.#takeRequests()) {
+      select(one.database);
+      connection.submit(one.pending, one.group);
+    }
+    select(current);
+  }
+
+  /**
+   * Closes this connection, so that its requests move to the main one. It stays open if it has connected in
+   * the meantime, or has writes to replay after a failover.
+   */
+  fallBackToMain() {
+    const isStuck = this.#state === 'open' && !this.native.health().node && !this.native.isFailingOver();
+    if (this.#state !== 'new' && !isStuck) return;
+    this.#state = 'failing';
+    if (!this.#blockingReply && this.#node !== '') this.#owner.onWatchesLost();
+    super.close();
+  }
+
+  /**
+   * @override
+   * @param {any} pending
+   * @param {any} error
+   */
+  fail(pending, error) {
+    const { request } = pending;
+    const { flags } = request.group;
+    const isConnectFailure = CONNECT_FAILURES.has(error.code);
+    if (isConnectFailure && this.#owner.main().native.health().node) this.fallBackToMain();
+    const isReturned = this.#state === 'failing' && (isConnectFailure || error.code === 'ERR_REDIS_CLOSED');
+    const canResend = () => error.executed === 'no' || (flags & (IDEMPOTENT | BLOCKING_POP)) !== 0;
+    // The token of a waiting AUTH may be older than the one that the main connection has.
+    if (isReturned && canResend() && !('reply' in error) && !(flags & RENEWS_LOGIN))
+      this.#returned.push(request);
+    else super.fail(pending, error, this.#owner.isClosing() ? this.#owner.main().ended : this.ended);
+  }
+
+  /**
+   * A blocking command is rejected at once.
+   * @override
+   */
+  finish() {
+    if (this.#blockingReply) this.close();
+    else super.finish();
+  }
+
+  /** @override */
+  close() {
+    if (this.#state === 'closed' || this.#state === 'failed') return;
+    this.#submitHeld('closed');
+    super.close();
+  }
+
+  /** @param {import('../../types').Notice} notice */
+  #onAuxNotice(notice) {
+    const { state } = this;
+    const { kind } = notice;
+    if (kind === 'login' || kind === 'translate') this.#owner.onNativeRequest(notice, this);
+    else if (kind === 'ready') {
+      this.#node = notice.message;
+      this.#failures = 0;
+      this.#listener.onReady();
+      if (state === 'new') this.#submitHeld('open');
+    } else if (kind === 'ended' && state === 'failing') {
+      this.#state = 'failed';
+      this.#node = this.#owner.node();
+      this.moveRequestsToMain();
+    } else if (kind === 'error') this.#attemptFailed(notice);
+    // The main connection reports all other warnings.
+    else if (kind === 'warning' && notice.code === 'REDIS_READING_PAUSED')
+      this.#owner.warn(notice.code, notice.message);
+    if (kind === 'error' || kind === 'disconnected') this.#listener.onDown();
+  }
+
+  /** @param {{code: string, message: string}} error */
+  #attemptFailed({ code, message }) {
+    const { state } = this;
+    this.#failures = this.#owner.isConnected() ? this.#failures + 1 : 0;
+    // When a server stops or starts, one connection notices it first. An established connection therefore
+    // tolerates one failure, unless that is a timeout.
+    const toleratedFailures = state === 'new' || code === 'ETIMEDOUT' ? 0 : 1;
+    if (state === 'closed' || this.#failures <= toleratedFailures) return;
+    this.#listener.onUnreachable(message);
+    // Held non-blocking commands go to whichever connection is available first.
+    if (state !== 'new' || this.#blockingReply) this.fallBackToMain();
+  }
+}
+
+exports.AuxConnection = AuxConnection;

@@ -1,0 +1,99 @@
+'use strict';
+
+// Wraps a sink for the options that affect every command: `role` and `reconnectOnError`.
+
+const { performance, setTimeout } = require('../../clock');
+const { NO_RETRY, USER_TIMEOUT, WRITE } = require('../../commands/delivery');
+const { ReplyError } = require('../../errors');
+const { NO_DEADLINE_MS, waitsWithoutLimit } = require('../../options/implicit-defaults');
+
+/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'options' | 'reportUnhandled' | 'router'>} CoreParts */
+/** @typedef {import('./sinks').CommandSink} CommandSink */
+
+/** `reconnectOnError` returns this to reconnect and send the command again. */
+const RECONNECT_AND_RESEND = 2;
+/** A command that fails again is resent after this time, which is the first reconnection delay of ioredis. */
+const RESEND_DELAY_MS = 50;
+
+/**
+ * @param {CoreParts} core
+ * @param {CommandSink} sink
+ * @returns {CommandSink} the same sink if none of these options is set
+ */
+function withMiddleware(core, sink) {
+  const { role, reconnectOnError } = core.options;
+  const wrapped = role === 'master' ? sink : withFlagsForRole(core, sink);
+  return reconnectOnError ? withReconnectOnError(core, wrapped) : wrapped;
+}
+
+/**
+ * A client that reads from replicas does not retry a refused write, because any other replica would refuse
+ * it, too.
+ * @param {CoreParts} core
+ * @param {number} flags
+ */
+function flagsForRole(core, flags) {
+  return core.options.role !== 'master' && flags & WRITE ? flags | NO_RETRY : flags;
+}
+
+/**
+ * @param {CoreParts} core
+ * @param {CommandSink} sink
+ * @returns {CommandSink}
+ */
+function withFlagsForRole(core, sink) {
+  return {
+    allowedCommands: sink.allowedCommands,
+    request: (name, args, flags, timeout) => sink.request(name, args, flagsForRole(core, flags), timeout),
+    requestGroup: (group) => sink.requestGroup({ ...group, flags: flagsForRole(core, group.flags) })
+  };
+}
+
+/**
+ * @param {CoreParts} core
+ * @param {unknown} error
+ * @returns {boolean} whether the command is to be sent again
+ */
+function applyReconnectOnError(core, error) {
+  if (!(error instanceof ReplyError)) return false;
+  const decision = core.options.reconnectOnError?.(error);
+  if (decision !== true && decision !== 1 && decision !== RECONNECT_AND_RESEND) return false;
+  core.lifecycle.reconnect();
+  return decision === RECONNECT_AND_RESEND;
+}
+
+/**
+ * Resends a command for as long as `reconnectOnError` asks for it, until the deadline.
+ * @param {CoreParts} core
+ * @param {CommandSink} sink
+ * @returns {CommandSink}
+ */
+function withReconnectOnError(core, sink) {
+  /** @type {CommandSink['request']} */
+  const request = async (name, args, flags, timeout) => {
+    const { database } = core.router;
+    const hasDeadline = flags & USER_TIMEOUT || !waitsWithoutLimit(core.options);
+    const end = performance.now() + (hasDeadline ? timeout : NO_DEADLINE_MS);
+    let send = () => sink.request(name, args, flags, timeout);
+    for (let delay = 0; ; delay = RESEND_DELAY_MS) {
+      try {
+        return await send();
+      } catch (error) {
+        const left = Math.ceil(end - performance.now()) - delay;
+        if (!applyReconnectOnError(core, error) || left < 1) throw error;
+        if (delay > 0) await new Promise((resolve) => setTimeout(resolve, delay));
+        // The command is resent on an auxiliary connection, because the main one may have selected another
+        // database by now.
+        send = () =>
+          core.router.runAlone((aux) => aux.request(name, args, flags, left), { limit: left, database });
+      }
+    }
+  };
+  return {
+    allowedCommands: sink.allowedCommands,
+    requestGroup: (group) => sink.requestGroup(group),
+    request: (...command) => core.reportUnhandled(request(...command))
+  };
+}
+
+module.exports = { withMiddleware, flagsForRole, applyReconnectOnError };

@@ -1,0 +1,347 @@
+'use strict';
+
+const { MAX_DEADLINE_MS, USER_TIMEOUT } = require('../../commands/delivery');
+const { Connection } = require('../../connection/connection');
+const { flushAtExit, forgetAtExit } = require('../../connection/exit');
+const { CommandError, ReplyError } = require('../../errors');
+const { AuxPool } = require('./aux-pool');
+
+/** @typedef {import('./aux-connection').AuxConnection} AuxConnection */
+/** @typedef {import('../handlers/blocking').TimeLimit} TimeLimit */
+/** @typedef {import('./sinks').CommandSink} CommandSink */
+/** @typedef {import('../../types').Notice} Notice */
+/**
+ * What the router needs from the rest of the client, besides what it passes on to auxiliary connections.
+ * @typedef {object} RouterNeeds
+ * @property {() => boolean} isWatching
+ * @property {() => boolean} hasConnectionState whether later commands depend on the state of the main connection
+ * @property {(notice: Notice) => void} onNotice receives the notices of the main connection
+ * @property {(frame: any) => void} onPush receives its push messages
+ * @property {() => void} onSinkChange
+ */
+/** @typedef {RouterNeeds & Omit<import('./aux-connection').AuxOwner, 'main' | 'database'>} RouterOwner */
+/**
+ * The state from a blocking command on the main connection until other commands have returned to it.
+ * @typedef {object} Redirect
+ * @property {CommandSink} sink
+ * @property {Promise<unknown> | undefined} earlier settles when the commands before the blocking one have their
+ *   replies
+ * @property {boolean} isBlocked the blocking command has not ended
+ * @property {AuxConnection | undefined} aux
+ */
+
+/**
+ * Owns the connections of a client, and chooses one for each command.
+ *
+ * While a blocking command occupies the main connection, the first other command opens an auxiliary connection.
+ * Commands return to the main connection when neither has pending replies, which preserves their order. They
+ * also return if the main connection is free before the auxiliary one has connected.
+ */
+class Router {
+  #owner;
+  #database;
+  #isReferenced = true;
+  #main;
+  #pool;
+  /** @type {Redirect | undefined} */
+  #redirect;
+
+  /** @param {RouterOwner} owner */
+  constructor(owner) {
+    this.#owner = owner;
+    this.#database = owner.options.db;
+    this.#main = this.#createMain();
+    this.#pool = this.#createPool();
+  }
+
+  get main() {
+    return this.#main;
+  }
+
+  get auxiliary() {
+    return this.#pool.all;
+  }
+
+  /** The main connection, followed by the auxiliary ones. */
+  get all() {
+    return [this.#main, ...this.#pool.all];
+  }
+
+  /** The selected database. */
+  get database() {
+    return this.#database;
+  }
+
+  /** The main connection uses RESP2, because of the option `protocol` or because its server has rejected RESP3. */
+  get usesResp2() {
+    return this.#owner.options.protocol === 2 || this.#main.native.usesResp2();
+  }
+
+  /** @returns {CommandSink} the destination of non-blocking commands, until `onSinkChange` is called */
+  get sink() {
+    return this.#redirect?.sink ?? this.#main;
+  }
+
+  /** The connection that takes non-blocking commands, or undefined if it would have to be opened first. */
+  get active() {
+    return this.#redirect === undefined ? this.#main : this.#redirect.aux;
+  }
+
+  /** The connection that has most likely carried the last non-blocking command. */
+  get lastUsed() {
+    return this.active ?? this.#main;
+  }
+
+  /** @returns {Connection} the connection for the next non-blocking command, which is opened if necessary */
+  next() {
+    return this.#redirect === undefined ? this.#main : this.#nextDuring(this.#redirect);
+  }
+
+  /**
+   * Sends a command that changes the state of the connection. During a blocking command, it goes to both the
+   * main and the auxiliary connection.
+   * @type {CommandSink['request']}
+   */
+  changeState(name, args, flags, deadline) {
+    // The reply arrives only after that of the blocking command, so there is no deadline.
+    if (this.#redirect !== undefined)
+      this.#main.requestInternal(name, args, flags, MAX_DEADLINE_MS).catch(() => undefined);
+    return this.next().request(name, args, flags, deadline);
+  }
+
+  /**
+   * Runs a blocking command so that no other command has to wait for it.
+   * @param {(connection: Connection) => Promise<any>} send
+   * @param {TimeLimit} [timeLimit] the result is null when this time is up
+   */
+  runBlocking(send, timeLimit) {
+    // With a time limit, the connection is closed when the time is up, so it must not be the main one. An idle
+    // auxiliary connection is preferred if it is connected, because other commands can then stay where they are.
+    if (!timeLimit && this.#canBlockMain() && !this.#pool.hasIdleConnection) return this.#blockMain(send);
+    return this.runAlone(send, { timeLimit }).catch((error) => {
+      const hasTimedOut = error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE';
+      // An error with a reply has the popped item.
+      if (timeLimit && hasTimedOut && !('reply' in error)) return null;
+      throw error;
+    });
+  }
+
+  /**
+   * Runs WAIT, which covers only the writes of its connection and therefore prefers the main one.
+   * @template T
+   * @param {(main: Connection, hasAllWrites: boolean) => Promise<T>} sendOnMain
+   * @param {(aux: AuxConnection) => Promise<T>} sendOnAux
+   */
+  runWait(sendOnMain, sendOnAux) {
+    if (!this.#canBlockMain()) return this.runAlone(sendOnAux);
+    return this.#blockMain((main) => sendOnMain(main, !this.#pool.hasConnected));
+  }
+
+  /**
+   * Runs a command on a dedicated connection, after all earlier commands of the client have their replies.
+   * @template T
+   * @param {(aux: AuxConnection) => Promise<T>} send
+   * @param {{timeLimit?: TimeLimit, limit?: number, database?: number}} [options] `limit` is a timeout of the
+   *   application for the earlier commands, in milliseconds
+   * @returns {Promise<T>}
+   */
+  async runAlone(send, { timeLimit, limit = timeLimit?.ms, database = this.#database } = {}) {
+    const { active, main } = this;
+    // `reset()` may replace the pool before the reply arrives.
+    const pool = this.#pool;
+    const aux = pool.acquire(database);
+    try {
+      const flags = limit === undefined ? 0 : USER_TIMEOUT;
+      const earlier =
+        active?.hasPendingRequests && active.waitForPending(limit ?? this.#owner.deadline, flags);
+      const reply = await aux.reserve(timeLimit, () => (earlier ? earlier.then(() => send(aux)) : send(aux)));
+      pool.release(aux);
+      return reply;
+    } catch (/** @type {any} */ error) {
+      // Without a reply, the command may still be blocking on the server, where it would pop an element that
+      // no caller receives.
+      if (aux.state === 'failed' && error.code === 'ERR_REDIS_DEADLINE') main.native.reconnect();
+      if (error instanceof ReplyError) pool.release(aux);
+      else pool.discard(aux);
+      throw error;
+    }
+  }
+
+  /**
+   * Sets the database for connections that are opened from now on.
+   * @param {number} database
+   */
+  setDatabase(database) {
+    if (database === this.#database) return;
+    this.#database = database;
+    this.retireAuxiliary();
+  }
+
+  /** Keeps the auxiliary connections from being reused, because they have the previous database or credentials. */
+  retireAuxiliary() {
+    this.#pool.retireAll();
+  }
+
+  /** @param {boolean} isReferenced whether the client keeps the process alive while it is idle */
+  setReferenced(isReferenced) {
+    this.#isReferenced = isReferenced;
+    this.#main.setReferenced(isReferenced);
+  }
+
+  /** Replaces a main connection that was never opened by one with the present options. */
+  rereadOptions() {
+    this.#database = this.#owner.options.db;
+    this.#main = this.#createMain();
+  }
+
+  /** Starts to connect. */
+  open() {
+    flushAtExit(this.#main);
+    this.#main.open();
+  }
+
+  /**
+   * Passes the requests that auxiliary connections hold to the addon, because the main connection is down, too.
+   * The addon's deadlines and queue limits then apply to them.
+   */
+  mainLost() {
+    for (const aux of this.auxiliary) aux.stopHolding();
+  }
+
+  /** Closes the auxiliary connections and rejects their pending commands. */
+  mainEnded() {
+    this.#pool.close();
+  }
+
+  /** @returns {Promise<unknown>[]} promises that settle when the auxiliary connections have their replies */
+  auxiliaryReplies() {
+    return this.auxiliary.flatMap((aux) => aux.lastReply() ?? []);
+  }
+
+  /** @param {boolean} isConnected if true, commands that do not block get their replies first */
+  close(isConnected) {
+    for (const aux of this.auxiliary) aux.finish();
+    // The addon may have connected in the meantime, and would execute commands that are reported as rejected.
+    if (!isConnected) this.#main.rejectUnsentBatch();
+    if (isConnected && this.#redirect === undefined) this.#main.finish();
+    else this.#main.close();
+  }
+
+  /** Replaces the closed connections, for `open()`. The database is kept. */
+  reset() {
+    this.#pool.close();
+    this.#owner.metrics.addClosed(this.#main.native.health());
+    this.#main = this.#createMain();
+    this.#pool = this.#createPool();
+    this.#redirect = undefined;
+  }
+
+  #canBlockMain() {
+    if (this.#redirect !== undefined) this.#tryEnd(this.#redirect);
+    return (
+      this.#redirect === undefined && !this.#owner.hasConnectionState() && !this.#main.native.isFailingOver()
+    );
+  }
+
+  /**
+   * Sends a blocking command on the main connection, and redirects other commands until it has ended.
+   * @template T
+   * @param {(main: Connection) => Promise<T>} send
+   * @returns {Promise<T>}
+   */
+  #blockMain(send) {
+    const main = this.#main;
+    const earlier = main.hasPendingRequests
+      ? main.waitForPending(MAX_DEADLINE_MS).catch(() => undefined)
+      : undefined;
+    const reply = send(main);
+    // The command is sent at once, because XREAD would miss entries that are added before the end of the tick.
+    main.batch.flush();
+    /** @type {CommandSink} */
+    const sink = {
+      request: (name, args, flags, timeout) => this.#nextDuring(redirect).request(name, args, flags, timeout),
+      requestGroup: (group) => this.#nextDuring(redirect).requestGroup(group)
+    };
+    /** @type {Redirect} */
+    const redirect = { sink, earlier, isBlocked: true, aux: undefined };
+    this.#redirect = redirect;
+    this.#owner.onSinkChange();
+    const unblock = () => {
+      redirect.isBlocked = false;
+      this.#tryEnd(redirect);
+    };
+    reply.then(unblock, (error) => {
+      // The server is still running the expired command, and would pop an element that no caller receives.
+      if (error.code === 'ERR_REDIS_DEADLINE') main.native.reconnect();
+      unblock();
+    });
+    return reply;
+  }
+
+  /**
+   * @param {Redirect} redirect
+   * @returns {Connection}
+   */
+  #nextDuring(redirect) {
+    if (this.#tryEnd(redirect)) return this.#main;
+    if (redirect.aux === undefined) {
+      redirect.aux = this.#pool.acquire(this.#database, redirect.earlier);
+      flushAtExit(redirect.aux);
+    }
+    return redirect.aux;
+  }
+
+  /**
+   * @param {Redirect} redirect
+   * @returns {boolean} whether non-blocking commands use the main connection again
+   */
+  #tryEnd(redirect) {
+    const { aux, isBlocked } = redirect;
+    if (isBlocked || (aux !== undefined && !this.#canReturnToMain(aux))) return false;
+    if (this.#redirect !== redirect) return true;
+    this.#redirect = undefined;
+    this.#owner.onSinkChange();
+    if (aux !== undefined) {
+      if (aux.state === 'new') aux.moveRequestsToMain();
+      forgetAtExit(aux);
+      this.#pool.release(aux);
+    }
+    return true;
+  }
+
+  /**
+   * After a failover, both connections may retry writes on the new master. If commands had switched
+   * connections in between, an older value could be written last.
+   * @param {AuxConnection} aux
+   */
+  #canReturnToMain(aux) {
+    const main = this.#main;
+    if (aux.state === 'new' || aux.state === 'failed') return true;
+    if (aux.hasPendingRequests || main.hasPendingRequests || this.#owner.isWatching()) return false;
+    return aux.node === this.#owner.node() && !aux.native.isFailingOver() && !main.native.isFailingOver();
+  }
+
+  /** @returns {Connection} */
+  #createMain() {
+    const { metrics, onPush, onUnhandled, options } = this.#owner;
+    const onNotice = (/** @type {Notice} */ notice) => {
+      if (notice.kind === 'ended') forgetAtExit(connection);
+      // `connect()` may have replaced the connection while it was closing.
+      if (connection === this.#main) this.#owner.onNotice(notice);
+    };
+    // The options are inherited, so that the connection sees values that are assigned later.
+    const db = this.#database;
+    const withDatabase = db === options.db ? options : Object.assign(Object.create(options), { db });
+    const connection = new Connection(withDatabase, onNotice, onUnhandled, metrics);
+    connection.setReferenced(this.#isReferenced);
+    connection.pushes.onFrame = onPush;
+    return connection;
+  }
+
+  /** @returns {AuxPool} */
+  #createPool() {
+    return new AuxPool({ ...this.#owner, main: () => this.#main, database: () => this.#database });
+  }
+}
+
+exports.Router = Router;
