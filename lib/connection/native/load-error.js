@@ -29,7 +29,8 @@ const REMEDIES = {
     `Install the dependencies again without --omit=optional and --no-optional. ${lockFileAdvice(abi)}`,
   vendor: () =>
     'Use a release tarball, which has the binaries of all platforms, or build a tarball in a checkout of the package: ' +
-    '`npm run pack:vendor` for systems like the one it runs on, `npm run pack:vendor -- --linux` for all of Linux, Alpine too.',
+    '`npm run pack:vendor` for systems like the one it runs on, `npm run pack:vendor -- --alpine` for Alpine on x64 too, ' +
+    '`npm run pack:vendor -- --linux` for all of Linux.',
   bundled: () =>
     'Mark the package as external under the name that the app requires, and install it next to the bundle: ' +
     'esbuild --external:@jambonz/realtimedb-helpers, or ncc build --external @jambonz/realtimedb-helpers.',
