@@ -5,6 +5,7 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { afterEach, beforeEach, describe, it } = require('node:test');
+const { createHelpers } = require('../..');
 const { runChild } = require('../support/child');
 const { clientGroup, withServer } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
@@ -41,6 +42,22 @@ describe('beside a blocking command', () => {
     await (await connected()).get('k');
     await server.cli('CLIENT', 'UNPAUSE');
     assert.deepEqual(await Promise.all([written, read]), ['OK', 'v']);
+  });
+
+  it("a helper's transaction uses no second connection that has been closed", async (t) => {
+    const { client, createSet } = createHelpers(address);
+    t.after(() => client.disconnect());
+    await client.ping();
+    const popped = client.blpop('none', 0.2);
+    // SELECT keeps the second connection from being reused, and WATCH makes the helper send several requests.
+    await client.select(1);
+    await assert.rejects(client.watch());
+    await server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
+    const written = client.set('k', 'v');
+    await pollUntil(async () => /cmd=set/.test(await server.cli('CLIENT', 'LIST')));
+    await popped;
+    await Promise.all([written, server.cli('CLIENT', 'UNPAUSE')]);
+    assert.equal(await createSet('set', ['member']), 1);
   });
 
   it('a write is followed by a read from after the blocking command', async () => {

@@ -283,6 +283,8 @@ class Router {
    * @returns {Connection}
    */
   #nextDuring(redirect) {
+    // A caller may keep the sink for several requests, and the first may have ended the redirect.
+    if (redirect !== this.#redirect) return this.next();
     if (this.#tryEnd(redirect)) return this.#main;
     if (redirect.aux === undefined) {
       redirect.aux = this.#pool.acquire(this.#database, redirect.earlier);
