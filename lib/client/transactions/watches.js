@@ -103,7 +103,7 @@ class WatchedKey {
  * and only a helper's transaction can come between a WATCH and the next transaction of the application.
  *
  * A transaction waits in the addon for the results of the EXEC commands since its WATCH. A later WATCH may pass
- * it, so that reads need not wait. While a transaction waits, each EXEC and UNWATCH is therefore followed by a
+ * several, so that reads need not wait. While a transaction waits, each EXEC and UNWATCH is therefore followed by a
  * request to which the addon can add keys (src/dispatcher/watched_keys.rs).
  */
 class Watches {
@@ -399,12 +399,12 @@ class Watches {
       entry.endInvalidation();
     } else if (entry.invalidated === undefined) {
       entry.invalidated = new Promise((resolve) => {
-        const timer = setTimeout(() => {
+        const cancel = this.#clock.setTimeout(() => {
           entry.endInvalidation();
           this.#invalidate(entry);
-        }, this.timeout).unref();
+        }, this.timeout);
         entry.endInvalidation = () => {
-          clearTimeout(timer);
+          cancel();
           entry.invalidated = undefined;
           resolve();
         };
