@@ -61,7 +61,7 @@ impl NativeClient {
             run(config.clone())
         };
         if let Some(main) = main {
-            session.client.count_writes_with(&main.session.client);
+            session.client.make_auxiliary_of(&main.session.client);
         }
         let exchange =
             Rc::new(Exchange::new(Arc::clone(&session.client), arena, table, tape, number));

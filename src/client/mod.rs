@@ -116,9 +116,9 @@ impl Client {
 
     /// Makes this auxiliary connection count its possibly lost writes together with `main`. It must not have connected
     /// yet.
-    pub fn count_writes_with(&self, main: &Self) {
+    pub fn make_auxiliary_of(&self, main: &Self) {
         let clock_offset = millis(self.started.saturating_duration_since(main.started));
-        self.dispatcher().count_writes_with(&main.dispatcher(), clock_offset);
+        self.dispatcher().make_auxiliary_of(&main.dispatcher(), clock_offset);
     }
 
     /// True for a connection in `MONITOR`.

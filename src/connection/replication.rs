@@ -71,6 +71,8 @@ pub struct Replication {
     pub offset: Option<u64>,
     /// The number of online replicas, if the node is a master.
     pub replicas: Option<u32>,
+    /// A replica is connected to the node, but is not online yet.
+    pub is_syncing_replica: bool,
     /// The node refuses writes, because it has `min-replicas-to-write` and no good replica.
     pub refuses_writes: bool,
     pub history: Option<History>,
@@ -127,14 +129,14 @@ impl Replication {
         let branched_at = number("second_repl_offset").and_then(|next| next.checked_sub(1));
         let before = field("master_replid2").map(Box::from).zip(branched_at);
         let port = field("master_port").and_then(|port| port.parse().ok());
+        let online = info.matches(",state=online").count();
         Self {
             is_denied: false,
             role,
             master: field("master_host").zip(port).map(|(host, port)| Address::new(host, port)),
             offset: number("master_repl_offset").filter(|_| role == Role::Master),
-            replicas: u32::try_from(info.matches(",state=online").count())
-                .ok()
-                .filter(|_| role == Role::Master),
+            replicas: u32::try_from(online).ok().filter(|_| role == Role::Master),
+            is_syncing_replica: info.matches(",state=").count() > online,
             refuses_writes: role == Role::Master && number("min_slaves_good_slaves") == Some(0),
             history: field("master_replid").map(|id| History { current: id.into(), before }),
         }

@@ -17,6 +17,8 @@ pub enum NodeChange {
     /// The client's first node is a master that was never promoted, or the node is a replica. Neither is about to get
     /// replicas.
     None,
+    /// The client's first node was promoted, maybe long ago.
+    Promoted,
     SameMaster,
     NewMaster,
 }
@@ -28,8 +30,9 @@ impl NodeChange {
         match before {
             _ if next.role.is_replica() => Self::None,
             None if !was_promoted => Self::None,
+            None => Self::Promoted,
             Some(before) if before == branch => Self::SameMaster,
-            _ => Self::NewMaster,
+            Some(_) => Self::NewMaster,
         }
     }
 }
@@ -55,6 +58,11 @@ pub struct FirstReplicas {
 }
 
 impl FirstReplicas {
+    /// Creates the state of an auxiliary connection, whose clock is `clock_offset` behind. It may open in a failover.
+    pub fn for_auxiliary(&self, clock_offset: Millis) -> Self {
+        Self { until: self.until.saturating_sub(clock_offset), ..Self::default() }
+    }
+
     /// Starts holding writes if the handshake of a new connection shows that its node lacks replicas.
     pub fn on_connection(
         &mut self,
@@ -67,9 +75,13 @@ impl FirstReplicas {
         let lacks_replicas = node.replicas.unwrap_or(0) < self.needed;
         self.until = match change {
             NodeChange::None => 0,
+            // A refusal that is no part of a failover is not waited for.
+            NodeChange::Promoted if !lacks_replicas && !node.is_syncing_replica => self.until,
             // A promotion closes the connections of the new master, so the time goes on.
             NodeChange::SameMaster if !lacks_replicas => self.until,
-            NodeChange::SameMaster | NodeChange::NewMaster => now + MAX_HOLD_MS,
+            NodeChange::Promoted | NodeChange::SameMaster | NodeChange::NewMaster => {
+                now + MAX_HOLD_MS
+            }
         };
         self.awaited = if now >= self.until {
             None

@@ -164,9 +164,10 @@ impl Dispatcher {
         }
     }
 
-    /// Makes this dispatcher of an auxiliary connection count its possibly lost writes together with `main`. It must
-    /// have no requests yet.
-    pub fn count_writes_with(&mut self, main: &Self, clock_offset: Millis) {
+    /// Makes this dispatcher of an auxiliary connection count its possibly lost writes together with `main`, and wait
+    /// as long for the replicas of a new master. It must have no requests yet.
+    pub fn make_auxiliary_of(&mut self, main: &Self, clock_offset: Millis) {
+        self.first_replicas = main.first_replicas.for_auxiliary(clock_offset);
         self.tracker = main.tracker.for_auxiliary(clock_offset);
         self.queue = Queue::new(self.tracker.lost_writes());
     }

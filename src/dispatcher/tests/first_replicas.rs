@@ -1,6 +1,6 @@
 //! Tests of a new master with `min-replicas-to-write`. `replica_wait.rs` has those with `waitReplicas`.
 
-use super::harness::{Harness, READ, SET, bulk};
+use super::harness::{Harness, READ, SET, bulk, promoted};
 use crate::dispatcher::Flags;
 
 const REFUSED: &str = "-NOREPLICAS Not enough good replicas to write.\r\n";
@@ -70,4 +70,26 @@ fn without_info_only_noreplicas_is_expected_from_a_new_master() {
         reply_after(&mut harness, 2_000, "set k v", refusal);
         assert_eq!(harness.settled(), result);
     }
+}
+
+#[test]
+fn a_new_client_waits_for_the_replicas_of_a_promoted_master_only_while_one_is_syncing() {
+    for (replica, sent) in
+        [("", "set k v"), ("slave0:ip=a,state=wait_bgsave\r\n", "info replication")]
+    {
+        let info = format!("{}{replica}min_slaves_good_slaves:0\r\n", promoted(5));
+        let mut harness = Harness::with(|_| {}, &info);
+        harness.submit(&[("set k v", SET)]);
+        assert_eq!(harness.sent(), sent);
+    }
+}
+
+#[test]
+fn an_auxiliary_connection_that_opens_in_the_failover_waits_too() {
+    let main = after_failover();
+    let mut auxiliary = Harness::unconnected(|_| {});
+    auxiliary.client.make_auxiliary_of(&main.client);
+    auxiliary.connect(1, "other", &format!("{}min_slaves_good_slaves:0\r\n", promoted(5)));
+    auxiliary.submit(&[("set k v", SET)]);
+    assert_eq!(auxiliary.sent(), "info replication");
 }

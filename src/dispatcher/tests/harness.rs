@@ -74,15 +74,18 @@ impl Harness {
     }
 
     pub fn with(configure: impl FnOnce(&mut Settings), info: &str) -> Self {
+        let mut harness = Self::unconnected(configure);
+        harness.connect(0, "process", info);
+        harness
+    }
+
+    pub fn unconnected(configure: impl FnOnce(&mut Settings)) -> Self {
         let config = Config::for_tests(Endpoint::Unix("harness".into()));
         let mut settings = Settings::new(&config);
         configure(&mut settings);
         let client = Client::with_settings(&config, settings, unbounded_channel().0);
         let runtime = Builder::new_current_thread().enable_io().build().unwrap();
-        let mut harness =
-            Self { client, server: None, runtime, commands: Vec::new(), generation: 0, now: 0 };
-        harness.connect(0, "process", info);
-        harness
+        Self { client, server: None, runtime, commands: Vec::new(), generation: 0, now: 0 }
     }
 
     /// Replaces the connection with one to this node and server process, whose handshake has returned `info`.
