@@ -11,6 +11,7 @@ const { stateOf } = require('../../lib/client/handle');
 const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
 
 const OK = [[null, 'OK']];
 
@@ -54,7 +55,7 @@ describe('while watched transactions wait for each other', { concurrency: true }
   it("another caller's WATCH delays no read", async (t) => {
     const { client } = await setUp(t);
     const { open } = await sendTransactions(client, 40);
-    await Promise.all([client.watch('late'), client.watch('k39'), client.get('other')]);
+    await Promise.all([client.watch('late'), client.get('other')]);
     assert.ok(open.size > 20, `${open.size} are left`);
     assert.deepEqual(await client.multi().set('late', 'mine').exec(), OK);
   });
@@ -88,6 +89,35 @@ describe('while watched transactions wait for each other', { concurrency: true }
     await client.watch('late');
     assert.deepEqual(await client.multi().set('late', 'second').exec(), OK);
     assert.deepEqual(await results, Array(5).fill(OK));
+  });
+
+  it('a WATCH resolves only after a waiting transaction has written its key', async (t) => {
+    const { client, server } = await setUp(t);
+    await sendTransactions(client, 10);
+    await client.watch('k9');
+    assert.equal(await server.cli('GET', 'k9'), 'mine');
+  });
+
+  it("a single caller's next WATCH does not abort its waiting transaction", async (t) => {
+    const { client, server, incrKey } = await setUp(t, { roundTrip: 100 });
+    await client.watch('a');
+    incrKey('calls', 60);
+    const result = client.multi().set('a', 'mine').exec();
+    client.watch('b');
+    await pollUntil(async () => (await server.cli('GET', 'calls')) === '1');
+    await server.cli('SET', 'b', 'theirs');
+    assert.deepEqual(await result, OK);
+  });
+
+  it('an abandoned WATCH expires on a slow network', { timeout: 60_000 }, async (t) => {
+    const { client } = await setUp(t, { roundTrip: 250 });
+    await client.ping();
+    await client.watch('n');
+    for (let count = 0; count < 2; count++) {
+      do await client.watch('n');
+      while (!(await client.multi().incr('n').exec()));
+    }
+    assert.equal(await client.get('n'), '2');
   });
 
   it('the time that a caller waits behind them does not expire its WATCH', async (t) => {

@@ -73,20 +73,20 @@ impl Keys {
 pub struct Earlier {
     has_any: bool,
     written: Keys,
-    /// The keys that are written outside transactions.
-    written_alone: Keys,
     /// A request such as `SELECT`, `BLPOP` or the application's `WATCH` affects all later ones.
     changes_connection: bool,
     /// An `EXEC` before these requests would end a watch that they need.
     uses_watch: bool,
     /// Whether the first request that ends or begins a watch is an undecided transaction.
     is_first_undecided: Option<bool>,
+    undecided: usize,
 }
 
 impl Earlier {
     pub fn add(&mut self, request: &Request) {
         let flags = request.flags;
         self.has_any = true;
+        self.undecided += usize::from(flags.contains(Flags::UNDECIDED));
         self.uses_watch |= flags.intersects(Flags::USES_WATCH);
         if flags.intersects(Flags::AFFECTS_WATCH) {
             self.is_first_undecided.get_or_insert_with(|| flags.contains(Flags::UNDECIDED));
@@ -94,9 +94,6 @@ impl Earlier {
         let leaves_reads_alone = Flags::KEYLESS | Flags::TRANSACTION | Flags::INTERRUPTS_WATCH;
         if request.changes_data() {
             self.written.add(request);
-            if !flags.contains(Flags::TRANSACTION) {
-                self.written_alone.add(request);
-            }
         } else if !flags.is_read() && !flags.intersects(leaves_reads_alone) {
             self.changes_connection = true;
         }
@@ -111,12 +108,14 @@ impl Earlier {
     }
 
     /// True if `later` is a `WATCH` of the application that may begin before these requests, so that the reads behind
-    /// it need not wait. Its keys are watched again after each of these transactions (`watched_keys.rs`).
+    /// it need not wait. Its keys are watched again after each of these transactions (`watched_keys.rs`),
+    /// and a change of them aborts those too. So it does not pass a single transaction, which costs one round trip.
     fn lets_watch_pass(&self, later: &Request) -> bool {
         later.flags & (Flags::WATCH | Flags::INTERRUPTS_WATCH) == Flags::WATCH
             && self.is_first_undecided == Some(true)
+            && self.undecided > 1
             && !self.changes_connection
-            && !self.written_alone.overlap(later)
+            && !self.written.overlap(later)
     }
 }
 

@@ -28,9 +28,9 @@ class ExecResults {
     return this.#waiting.length > 0;
   }
 
-  /** The number of EXEC commands that precede a WATCH that is sent now. It may pass the waiting transactions. */
+  /** The number of EXEC commands that precede a WATCH that is sent now. It passes waiting transactions if there are several. */
   get beforeNextWatch() {
-    return this.#waiting[0]?.last ?? this.#count;
+    return this.#waiting.length > 1 ? this.#waiting[0].last : this.#count;
   }
 
   /**
