@@ -188,7 +188,7 @@ fn the_main_connection_counts_the_writes_of_open_and_closed_auxiliary_ones() {
     for is_closed in [false, true] {
         let mut main = Harness::following();
         let mut auxiliary = Harness::following();
-        auxiliary.client.count_writes_with(&main.client);
+        auxiliary.client.make_auxiliary_of(&main.client);
         auxiliary.connect(0, "process", &master(100));
         auxiliary.submit(&[("incr n", INCR)]);
         auxiliary.reply(&format!(":1\r\n{}", bulk(&master(130))));
