@@ -376,11 +376,11 @@ declare namespace createHelpers {
     password?: Unchecked;
     /** Database number. Range: 0 to 2^31. Default: `0`. */
     db?: number | undefined;
-    /** Enables TLS for the data nodes. Takes these options (docs/options.md), or `{}` for the defaults. */
+    /** Enables TLS for the data nodes, with these options (docs/options.md) or `{}`. */
     tls?: (Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>) | undefined;
     /** Name in `CLIENT LIST`. An invalid name is ignored. */
     connectionName?: string | undefined;
-    /** If true, the client does not send `CLIENT SETINFO`. Default: `false`. */
+    /** Omits `CLIENT SETINFO`. Default: `false`. */
     disableClientInfo?: boolean | undefined;
     /**
      * Printable ASCII without spaces. From Redis 7.2 on, `CLIENT LIST` shows the library as
@@ -409,7 +409,7 @@ declare namespace createHelpers {
      * `JSON.GET`.
      */
     keyPrefix?: Unchecked;
-    /** If true, the client connects at the first command or `connect()`. Default: `false`. */
+    /** Connects only at the first command or `connect()`. Default: `false`. */
     lazyConnect?: boolean | undefined;
     /** If false, commands fail with `ERR_REDIS_OFFLINE` while there is no connection. Default: `true`. */
     enableOfflineQueue?: boolean | undefined;
@@ -449,7 +449,7 @@ declare namespace createHelpers {
     /** Extra time for a reply, with `blockingTimeout`. Default: 100. */
     blockingTimeoutGrace?: number | undefined;
     /**
-     * The client sends `READONLY` on connecting. Without Sentinels, it neither warns about a replica nor
+     * Sends `READONLY` on connecting. Without Sentinels, the client then neither warns about a replica nor
      * prefers the master among a host's addresses. Default: `false`.
      */
     readOnly?: boolean | undefined;
@@ -510,7 +510,7 @@ declare namespace createHelpers {
     sentinelMaxConnections?: number | undefined;
     /** Ignored. `disconnect()` waits at most two seconds for replies. */
     disconnectTimeout?: number | undefined;
-    /** Ignored. The client keeps waiting for a server that is loading its data. */
+    /** Ignored. The client keeps waiting for a loading server. */
     maxLoadingRetryTime?: number | null | undefined;
     /** Ignored. The client batches the commands of each tick. */
     enableAutoPipelining?: boolean | undefined;

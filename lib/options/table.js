@@ -156,14 +156,14 @@ const SUPPORTED = {
   tls: {
     type: "(Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>)",
     description:
-      'Enables TLS for the data nodes. Takes [these options](#options-in-tls-and-sentineltls), or `{}` for the defaults.'
+      'Enables TLS for the data nodes, with [these options](#options-in-tls-and-sentineltls) or `{}`.'
   },
   connectionName: {
     type: 'string',
     variable: 'JAMBONES_REDIS_CONNECTION_NAME',
     description: 'Name in `CLIENT LIST`. An invalid name is ignored.'
   },
-  disableClientInfo: { default: false, description: 'If true, the client does not send `CLIENT SETINFO`.' },
+  disableClientInfo: { default: false, description: 'Omits `CLIENT SETINFO`.' },
   clientInfoTag: {
     type: 'string',
     description:
@@ -199,7 +199,7 @@ const SUPPORTED = {
   },
   lazyConnect: {
     default: false,
-    description: 'If true, the client connects at the first command or `connect()`.'
+    description: 'Connects only at the first command or `connect()`.'
   },
   enableOfflineQueue: {
     default: true,
@@ -248,7 +248,7 @@ const SUPPORTED = {
   readOnly: {
     default: false,
     description:
-      "The client sends `READONLY` on connecting. Without Sentinels, it neither warns about a replica nor prefers the master among a host's addresses."
+      "Sends `READONLY` on connecting. Without Sentinels, the client then neither warns about a replica nor prefers the master among a host's addresses."
   },
   monitor: {
     type: 'boolean',
@@ -343,7 +343,7 @@ const IGNORED = {
   },
   maxLoadingRetryTime: {
     type: 'number | null',
-    description: 'The client keeps waiting for a server that is loading its data.'
+    description: 'The client keeps waiting for a loading server.'
   },
   // Some packages read the default.
   enableAutoPipelining: {
