@@ -4,6 +4,8 @@
 //! neither that reply nor those just before it, so any command in flight may be the cause. These commands are sent
 //! again to the same server one by one, and the command that is alone when the connection is closed again is the cause.
 //! If there are many, they are sent in groups first, because one by one would take too long on a slow network.
+//!
+//! So the cause is normally found after two or three closes. If the ACL hides the server's limits, it takes ten attempts.
 
 use super::{Flags, Queue, Request};
 use crate::connection::Connection;

@@ -2,6 +2,7 @@
 //!
 //! If the server has failed, a write that was sent must be rejected, and one that was held goes to the next master. If
 //! the server is only slow, the write could not have run before the earlier commands, so it loses one round trip.
+//! `disconnect()` and the exit of the process still send the held writes.
 
 use super::{Flags, Queue, Request};
 use crate::connection::Connection;
