@@ -4,6 +4,8 @@ const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
 
+const MAX_REMOVAL_ATTEMPTS = 10;
+
 /** @type {Set<import('node:child_process').ChildProcess>} */
 const children = new Set();
 /** @type {Set<string>} */
@@ -60,7 +62,14 @@ function temporaryFolder(prefix) {
 /** @param {string} folder from temporaryFolder */
 function removeFolder(folder) {
   folders.delete(folder);
-  fs.rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  // A killed server's snapshot process may still create a file. `maxRetries` would not list the folder again.
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return fs.rmSync(folder, { recursive: true, force: true });
+    } catch (/** @type {any} */ error) {
+      if (error.code !== 'ENOTEMPTY' || attempt === MAX_REMOVAL_ATTEMPTS) throw error;
+    }
+  }
 }
 
 module.exports = { adopt, temporaryFolder, removeFolder };
