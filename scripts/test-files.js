@@ -78,6 +78,7 @@ function concurrencyOf(file) {
  */
 const SAME_EVERYWHERE = [
   /^__test__\/(?:consumers|swap)\//,
+  /^__test__\/setup\/(?:final-check|stop-and-start)\./,
   /^__test__\/project\/(?!examples|test-driver)/,
   /\/(?:alerts|command|delivery-derived|docs-[\w-]+|monitoring|packages|pipeline-safety|points|statsd|types)\.test\.js$/
 ];
