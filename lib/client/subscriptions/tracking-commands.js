@@ -34,7 +34,7 @@ class TrackingCommand {
     this.redirectId = undefined;
     /**
      * The client that receives the invalidations, if it is in this thread.
-     * @type {import('../core').Core | undefined}
+     * @type {import('./tracking').TrackedClient | undefined}
      */
     this.listener = undefined;
     for (let at = 3; at < args.length; at++) {

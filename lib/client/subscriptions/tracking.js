@@ -16,6 +16,18 @@ const { TrackingCommand, TrackingCommands } = require('./tracking-commands');
 /** @typedef {import('../routing/sinks').CommandSink} CommandSink */
 /** @typedef {import('../../connection/encode').Argument} Argument */
 
+/**
+ * The parts of a client that tracking may use, whether that client is tracked or is the listener.
+ * @typedef {Pick<Core, 'deadline' | 'reportUnhandled' | 'setTracking' | 'tracking'> & {
+ *   events: Pick<Core['events'], 'emitError'>,
+ *   lifecycle: Pick<Core['lifecycle'], 'isClosing' | 'isConnected'>,
+ *   metrics: Pick<Core['metrics'], 'sendInternal'>,
+ *   options: Readonly<Pick<Core['options'], 'role'>>,
+ *   router: Pick<Core['router'], 'active' | 'changeState' | 'main' | 'usesResp2'>,
+ *   subscriber: Pick<Core['subscriber'], 'hasChannel'>
+ * }} TrackedClient
+ */
+
 const INVALIDATION_CHANNEL = '__redis__:invalidate';
 const TURN_OFF = ['client', 'tracking', 'off'];
 
@@ -27,7 +39,7 @@ const active = new Set();
 
 /**
  * The clients that have lost their connection, until a new one has their subscriptions.
- * @type {WeakSet<Core>}
+ * @type {WeakSet<TrackedClient>}
  */
 const interrupted = new WeakSet();
 
@@ -36,22 +48,22 @@ const ignore = () => undefined;
 /** @param {Argument | undefined} arg */
 const lower = (arg) => String(arg).toLowerCase();
 
-/** @param {Core} core @returns {string | undefined} the CLIENT ID of the main connection */
+/** @param {TrackedClient} core @returns {string | undefined} the CLIENT ID of the main connection */
 const clientIdOf = ({ router }) => router.main.native.identity()?.[1];
 
-/** @param {...Core} clients @returns {boolean} false if that is unknown */
+/** @param {...TrackedClient} clients @returns {boolean} false if that is unknown */
 function useDifferentServers(...clients) {
   const [one, other] = clients.map(({ router }) => router.main.native.identity()?.[0]);
   return Boolean(one && other && one !== other);
 }
 
 /**
- * @param {Core} core
+ * @param {TrackedClient} core
  * @param {string | undefined} redirectId
- * @returns {Core | undefined} the client that receives the invalidations, if it is in this thread
+ * @returns {TrackedClient | undefined} the client that receives the invalidations, if it is in this thread
  */
 function findListener(core, redirectId) {
-  const hasId = (/** @type {Core} */ other) =>
+  const hasId = (/** @type {TrackedClient} */ other) =>
     clientIdOf(other) === redirectId && !useDifferentServers(core, other);
   return redirectId === undefined ? core : openClients().map(coreOf).find(hasId);
 }
@@ -72,7 +84,7 @@ class Tracking {
    */
   #caching;
 
-  /** @param {Core} core */
+  /** @param {TrackedClient} core */
   constructor(core) {
     this.#core = core;
     if (interrupted.has(core)) this.interrupt();
@@ -82,7 +94,7 @@ class Tracking {
     return this.#commands.accepted.at(-1)?.listener;
   }
 
-  /** @param {Core} core */
+  /** @param {TrackedClient} core */
   involves(core) {
     return core === this.#core || this.#commands.all.some(({ listener }) => listener === core);
   }
@@ -220,7 +232,7 @@ class Tracking {
 
 /**
  * Runs a CLIENT TRACKING command of the application.
- * @param {Core} core
+ * @param {TrackedClient} core
  * @param {Argument[]} args
  * @param {() => Promise<any>} send
  */
@@ -231,21 +243,21 @@ function changeTracking(core, args, send) {
   return core.reportUnhandled(tracking.change(args, send));
 }
 
-/** @param {Core} core */
+/** @param {TrackedClient} core */
 const trackingsOf = (core) => [...active].filter((tracking) => tracking.involves(core));
 
-/** @param {Core} core @returns {boolean} whether a local cache depends on the connection of this client */
+/** @param {TrackedClient} core @returns {boolean} whether a local cache depends on the connection of this client */
 const servesCache = (core) =>
   trackingsOf(core).length > 0 || core.subscriber.hasChannel(INVALIDATION_CHANNEL);
 
-/** @param {Core} core a client whose connection is lost or closed */
+/** @param {TrackedClient} core a client whose connection is lost or closed */
 function interruptTracking(core) {
   interrupted.add(core);
   for (const tracking of trackingsOf(core)) tracking.interrupt();
   if (core.lifecycle.isClosing && core.tracking) active.delete(core.tracking);
 }
 
-/** @param {Core} core a client whose new connection has its subscriptions */
+/** @param {TrackedClient} core a client whose new connection has its subscriptions */
 function restoreTracking(core) {
   if (!core.lifecycle.isConnected) return;
   interrupted.delete(core);
