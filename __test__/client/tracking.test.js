@@ -9,6 +9,9 @@ const { pollUntil } = require('../support/poll-until');
 
 const CHANNEL = '__redis__:invalidate';
 
+/** The FLUSHALL after each test invalidates `null`, which means all keys. */
+const firstOf = (keys) => (keys === null ? '*' : keys[0]);
+
 /**
  * Creates a local cache as the manual describes it. With RESP2, a second client receives the invalidations.
  * @param {() => any} connect
@@ -62,7 +65,7 @@ describe('client tracking', () => {
       await read(reader, key);
       await reader.get('other');
       const invalidated = new Promise((resolve) => {
-        listener.on('message', (_, one) => resolve(one)).on('push', (_, [one]) => resolve(one));
+        listener.on('message', (_, one) => resolve(one)).on('push', (_, keys) => resolve(firstOf(keys)));
       });
       await change('other');
       await change(key);
@@ -164,7 +167,7 @@ describe('client tracking', () => {
     /** Changes all keys, and returns those that are invalidated. */
     async function trackedKeys(reader, listener = reader) {
       const keys = new Set();
-      listener.on('message', (_, key) => keys.add(key)).on('push', (_, [key]) => keys.add(key));
+      listener.on('message', (_, key) => keys.add(key)).on('push', (_, all) => keys.add(firstOf(all)));
       await reader.ping();
       for (const key of KEYS) await change(key);
       await listener.ping();
