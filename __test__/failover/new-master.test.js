@@ -11,13 +11,17 @@ const { runChild } = require('../support/child');
 
 describe('a new master', { concurrency: true }, () => {
   it('that lacks replicas for more than two seconds fails no command, and serves reads', async (t) => {
-    const cluster = await sentinelsFor(t, { args: ['min-replicas-to-write 1'], downAfter: 10_000 });
+    const cluster = await sentinelsFor(t, {
+      args: ['min-replicas-to-write 1'],
+      downAfter: 10_000,
+      priorities: [100, 0]
+    });
     const [promoted, other] = cluster.replicas;
     const { client } = clientFor(t, cluster);
     await client.ping();
     other.pause();
-    await promoted.cli('CONFIG', 'SET', 'replica-priority', 1);
-    await Promise.all([once(client, 'failover'), cluster.failover()]);
+    const [[report]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
+    assert.equal(report.to, `${promoted.host}:${promoted.port}`);
     let isWritten = false;
     const calls = Promise.all([
       client.incr('n').finally(() => {

@@ -16,6 +16,8 @@ const { currentMaster, whyGroupIsNotReady, whyReplicasAreNotLinked } = require('
  * @property {import('./server-config').Settings} [settings] default 'quick'
  * @property {string} [name] of the master, default 'mymaster'
  * @property {number} [replicas] default 2
+ * @property {number[]} [priorities] the `replica-priority` of each replica. Sentinels would read a later change up to
+ *   ten seconds late
  * @property {number} [sentinels] default 3
  * @property {number} [quorum] default 2, or the number of Sentinels if that is less
  * @property {number} [downAfter] ms, default 1000
@@ -225,9 +227,11 @@ async function startGroup(name, options) {
   const nodes = [master];
   try {
     const restoreDelay = settings === 'defaults' ? await skipSyncDelay(master) : undefined;
-    const replicas = Array.from({ length: options.replicas ?? 2 }, () =>
-      startRedis({ ...common, replicaOf: { host: HOST, port: master.port } })
-    );
+    const replicaOf = { host: HOST, port: master.port };
+    const replicas = Array.from({ length: options.replicas ?? 2 }, (_, i) => {
+      const priority = options.priorities ? [`replica-priority ${options.priorities[i]}`] : [];
+      return startRedis({ ...common, args: [...args, ...priority], replicaOf });
+    });
     nodes.push(...(await allStarted(replicas)));
     // A Sentinel looks again only after a second if its first look shows it a replica that is still syncing.
     const complaint = () => whyReplicasAreNotLinked(master, nodes.slice(1));
