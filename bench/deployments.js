@@ -35,25 +35,25 @@ async function startCollector() {
 async function startDeployment({ sentinels, tls: isEncrypted, metrics, replicas }) {
   const files = isEncrypted ? await makeCertificates(temporaryFolder('bench-tls-')) : undefined;
   const tls = files && { ca: files.ca, ...files.server };
-  const cluster = sentinels
+  const sentinelDeployment = sentinels
     ? await startSentinelDeployment({ ...SENTINEL_TIMEOUTS, tls, replicas })
     : undefined;
-  const master = cluster?.master ?? (await startRedis({ tls }));
+  const master = sentinelDeployment?.master ?? (await startRedis({ tls }));
   const collector = metrics ? await startCollector() : undefined;
   return {
     master,
-    cluster,
+    sentinelDeployment,
     env: { ...process.env, ENABLE_METRICS: '0', ...collector?.env },
     target: {
       host: files ? 'localhost' : master.host,
       port: master.port,
       ca: files && fs.readFileSync(files.ca, 'utf8'),
-      sentinels: cluster?.sentinels.map(({ host, port }) => ({ host, port })),
-      name: cluster?.name
+      sentinels: sentinelDeployment?.sentinels.map(({ host, port }) => ({ host, port })),
+      name: sentinelDeployment?.name
     },
     async stop() {
       collector?.stop();
-      await (cluster ?? master).stop();
+      await (sentinelDeployment ?? master).stop();
     }
   };
 }

@@ -28,7 +28,7 @@ export interface Deployment {
   /** For the processes of the clients. */
   env: NodeJS.ProcessEnv;
   master: RedisServer;
-  cluster?: SentinelDeployment;
+  sentinelDeployment?: SentinelDeployment;
   stop(): Promise<void>;
 }
 

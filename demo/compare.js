@@ -26,7 +26,7 @@ const DEEDS = {
 async function compare(options, name, runs, say) {
   const quiet = () => {};
   const deployments = [await findDeployment(name, say)];
-  if (!deployments[0].cluster) {
+  if (!deployments[0].servers) {
     await deployments[0].stop();
     throw new Error(
       '--compare injects a fault, so it needs its own servers: unset the JAMBONES_REDIS_* variables.'

@@ -8,7 +8,7 @@ const { randomBytes } = require('node:crypto');
  * @property {string} description
  * @property {NodeJS.ProcessEnv} env   of the apps
  * @property {string} list   what the apps append to
- * @property {import('../scripts/servers/sentinel-deployment').SentinelDeployment} [cluster]   our own, to break it
+ * @property {import('../scripts/servers/sentinel-deployment').SentinelDeployment} [servers] set if the demo started them, and may inject a fault
  * @property {() => Promise<string>} master   address of the present one
  * @property {() => Promise<string[]>} read   the list in the end
  * @property {(key: string) => Promise<string | null>} get   a value on the current master
@@ -33,24 +33,24 @@ async function startOwn(say) {
   const { server, version, flavour } = await findRedis({ log: say });
   say(`Starting 1 master, 2 replicas and 3 Sentinels (${flavour} ${version}) on free ports of 127.0.0.1 ...`);
   const password = randomBytes(12).toString('hex');
-  const cluster = await startSentinelDeployment({
+  const servers = await startSentinelDeployment({
     binary: server,
     password,
     downAfter: DOWN_AFTER_MS,
     failoverTimeout: FAILOVER_TIMEOUT_MS
   });
-  await cluster.settled();
+  await servers.settled();
   // Inherited variables must not override the demo's own.
   const rest = Object.entries(process.env).filter(([name]) => !/^(ENABLE_)?JAMBONES_REDIS_/.test(name));
   return {
     description: `${flavour} ${version}, 1 master, 2 replicas, 3 Sentinels, down-after-milliseconds ${DOWN_AFTER_MS}`,
-    env: { ...Object.fromEntries(rest), ...cluster.env },
+    env: { ...Object.fromEntries(rest), ...servers.env },
     list: 'log',
-    cluster,
-    master: async () => `127.0.0.1:${await cluster.masterPort()}`,
-    read: async () => (await finalState(cluster)).list,
-    get: async (key) => (await cluster.masterNode()).cli('GET', key),
-    stop: () => cluster.stop()
+    servers,
+    master: async () => `127.0.0.1:${await servers.masterPort()}`,
+    read: async () => (await finalState(servers)).list,
+    get: async (key) => (await servers.masterNode()).cli('GET', key),
+    stop: () => servers.stop()
   };
 }
 

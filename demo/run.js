@@ -88,11 +88,11 @@ class Run {
 
   /** Resolves when all apps are making calls. */
   async start() {
-    const { cluster } = this.deployment;
+    const { servers } = this.deployment;
     this.master = await this.deployment.master();
-    if (cluster) {
-      this.sentinels = await watchSentinels(cluster);
-      this.promotions = new PromotionWatch(cluster.nodes);
+    if (servers) {
+      this.sentinels = await watchSentinels(servers);
+      this.promotions = new PromotionWatch(servers.nodes);
     }
     // A busy machine may take seconds to start three processes. That time does not count.
     await Promise.all(this.apps.map(({ worker }) => Promise.race([once(worker, 'report'), worker.ended])));
@@ -116,7 +116,7 @@ class Run {
       this.apps.map(({ worker }) => worker.ask('stop').catch(() => undefined))
     );
     const port = Number(before.split(':').at(-1));
-    await this.deployment.cluster
+    await this.deployment.servers
       ?.waitForMasterChange(port, { timeout: ELECTION_LIMIT_MS })
       .catch(() => undefined);
     this.screen?.stop();
@@ -156,10 +156,10 @@ class Run {
   }
 
   async #break() {
-    const { cluster } = this.deployment;
-    if (!cluster) return;
+    const { servers } = this.deployment;
+    if (!servers) return;
     const { fault } = this.options;
-    const master = await cluster.masterNode();
+    const master = await servers.masterNode();
     const faultAt = performance.now();
     this.faultAt = faultAt;
     this.state = 'waiting for a new master';
@@ -182,7 +182,7 @@ class Run {
     });
     if (fault === 'kill') master.kill();
     else if (fault === 'stop') master.pause();
-    else await cluster.failover();
+    else await servers.failover();
   }
 
   #promotion() {
@@ -230,7 +230,7 @@ class Run {
         lost + twice + unsettled + counted.reads.unsettled + counted.reads.wrongAnswers + crashed.length ===
         0,
       client: options.client,
-      fault: deployment.cluster ? options.fault : 'none',
+      fault: deployment.servers ? options.fault : 'none',
       seconds: options.seconds,
       redis: deployment.description,
       failover: {

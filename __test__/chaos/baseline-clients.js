@@ -36,10 +36,10 @@ async function startWaiting({ connection }) {
  * @param {Workload[]} workloads
  * @returns {Promise<import('./types').Extras>}
  */
-async function stopWaiting({ cluster }, workloads) {
+async function stopWaiting({ deployment }, workloads) {
   try {
     // This waits for a master. A client that is stopped earlier would report only a part of its stall.
-    const { node } = await finalState(cluster);
+    const { node } = await finalState(deployment);
     const ledgers = await Promise.all(workloads.map((workload) => workload.stop(SETTLE_MS)));
     const outcomes = await Promise.all(
       ledgers.map(async (ledger, index) => {

@@ -18,10 +18,10 @@ const APP = { username: 'app', password: 'app' };
  * @param {Fault} fault
  * @returns {{options: import('../../scripts/servers/sentinel-deployment').DeploymentOptions, login?: typeof APP}}
  */
-function deploymentOf({ cluster = {}, appUser, plainText }) {
-  const { settings = 'quick', failoverTimeout, tls } = cluster;
+function deploymentOf({ deployment = {}, appUser, plainText }) {
+  const { settings = 'quick', failoverTimeout, tls } = deployment;
   const options = {
-    ...cluster,
+    ...deployment,
     failoverTimeout: settings === 'quick' ? failoverTimeout : undefined,
     tls: plainText ? undefined : tls
   };
@@ -50,18 +50,18 @@ function natMapOf(...maps) {
 }
 
 /**
- * @param {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} cluster
+ * @param {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} deployment
  * @param {Fault} fault
  * @param {typeof APP} [login]
  */
-async function connectionTo(cluster, { proxied, options }, login) {
-  const { name, tls } = cluster;
-  const proxies = await proxiesOf(proxied ? cluster.nodes : []);
-  const sentinelProxies = await proxiesOf(proxied ? cluster.sentinels : []);
-  const entrances = proxied ? [...sentinelProxies.values()] : cluster.sentinels;
+async function connectionTo(deployment, { proxied, options }, login) {
+  const { name, tls } = deployment;
+  const proxies = await proxiesOf(proxied ? deployment.nodes : []);
+  const sentinelProxies = await proxiesOf(proxied ? deployment.sentinels : []);
+  const entrances = proxied ? [...sentinelProxies.values()] : deployment.sentinels;
   const sentinels = entrances.map(({ host, port }) => ({ host, port }));
   const natMap = proxied ? natMapOf(proxies, sentinelProxies) : undefined;
-  const connection = { sentinels, name, ca: tls?.ca, natMap, options, ...cluster.login, ...login };
+  const connection = { sentinels, name, ca: tls?.ca, natMap, options, ...deployment.login, ...login };
   return { proxies, sentinelProxies, connection };
 }
 
@@ -74,16 +74,16 @@ async function connectionTo(cluster, { proxied, options }, login) {
  */
 async function createContext(client, fault, { limit = 12_000, apps = 1, brief = false } = {}) {
   const { options, login } = deploymentOf(fault);
-  const cluster = await startSentinelDeployment(options);
-  const watch = await watchSentinels(cluster);
-  const promotions = new PromotionWatch(cluster.nodes);
-  const routes = await connectionTo(cluster, fault, login);
-  const peerRoutes = fault.separateRoutes ? await connectionTo(cluster, fault, login) : routes;
+  const deployment = await startSentinelDeployment(options);
+  const watch = await watchSentinels(deployment);
+  const promotions = new PromotionWatch(deployment.nodes);
+  const routes = await connectionTo(deployment, fault, login);
+  const peerRoutes = fault.separateRoutes ? await connectionTo(deployment, fault, login) : routes;
   const peers = Array.from({ length: apps - 1 }, () => new Workload());
   const workload = new Workload();
   return {
     client,
-    cluster,
+    deployment,
     watch,
     promotions,
     ...routes,
@@ -99,14 +99,14 @@ async function createContext(client, fault, { limit = 12_000, apps = 1, brief = 
 
 /** @param {FaultContext} context */
 async function closeContext(context) {
-  const { workload, peers, newcomers, watch, promotions, cluster } = context;
+  const { workload, peers, newcomers, watch, promotions, deployment } = context;
   await Promise.all([workload, ...peers, ...newcomers].map((started) => started.end()));
   watch.close();
   const closing = promotions.close();
   for (const { proxies, sentinelProxies } of [context, context.peerRoutes]) {
     await Promise.all([...proxies.values(), ...sentinelProxies.values()].map((proxy) => proxy.stop()));
   }
-  await cluster.stop();
+  await deployment.stop();
   await closing;
 }
 

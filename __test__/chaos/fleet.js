@@ -88,26 +88,29 @@ async function evaluate({ workload, list }, { faultAt }, master, over) {
 /**
  * Runs one fault once, with all client libraries on the same deployment.
  * @param {Fault} fault
- * @param {{cluster?: Fault['cluster'], clients?: ClientName[], brief?: boolean}} [changes]
+ * @param {{deployment?: Fault['deployment'], clients?: ClientName[], brief?: boolean}} [changes]
  * @returns {Promise<import('./types').Outcome[]>} in the order of the clients
  */
-async function runFleet(fault, { cluster, clients = FLEET, brief = false } = {}) {
-  const context = await createContext('native', { ...fault, cluster: { ...fault.cluster, ...cluster } });
+async function runFleet(fault, { deployment, clients = FLEET, brief = false } = {}) {
+  const context = await createContext('native', {
+    ...fault,
+    deployment: { ...fault.deployment, ...deployment }
+  });
   /** @type {Member[]} */
   const members = [];
   try {
     // jambonz does not use pub/sub, so the documented user may not.
-    if (context.cluster.settings === 'documented') {
-      for (const node of context.cluster.nodes) await node.cli('ACL', 'SETUSER', 'app', '+@pubsub', '&*');
+    if (context.deployment.settings === 'documented') {
+      for (const node of context.deployment.nodes) await node.cli('ACL', 'SETUSER', 'app', '+@pubsub', '&*');
     }
     for (const client of clients) members.push(await join(client, context));
-    await context.cluster.settled();
+    await context.deployment.settled();
     await sleep(CALM_MS);
     context.faultAt = performance.now();
     await fault.inject(context);
     const over = performance.now();
     await sleep(brief ? BRIEF_TAIL_MS : TAIL_MS);
-    const { node } = await finalState(context.cluster);
+    const { node } = await finalState(context.deployment);
     return await Promise.all(members.map((member) => evaluate(member, context, node, over)));
   } finally {
     await Promise.all(members.map(({ workload }) => workload.end()));

@@ -83,7 +83,7 @@ function casesOf({ publish, only, clients, settings }) {
  */
 async function measure({ fault, settings, clients }, { runs, verbose, publish }, tls) {
   const { id, title, against = ANNOUNCEMENT, targets } = fault;
-  const cluster = { settings, tls: settings === 'documented' ? tls : undefined };
+  const deployment = { settings, tls: settings === 'documented' ? tls : undefined };
   /** @type {import('./types').Outcome[][]} */
   const results = [];
   /** @type {string | undefined} */
@@ -94,8 +94,8 @@ async function measure({ fault, settings, clients }, { runs, verbose, publish },
     try {
       results.push(
         fault.fleet
-          ? await runFleet(fault, { cluster, brief: publish })
-          : [await runFault(fault, clients[0], { cluster, apps: APPS, delay, brief: publish })]
+          ? await runFleet(fault, { deployment, brief: publish })
+          : [await runFault(fault, clients[0], { deployment, apps: APPS, delay, brief: publish })]
       );
     } catch (thrown) {
       if (thrown instanceof SplitVote && splitVotes < MOST_SPLIT_VOTES) {

@@ -40,7 +40,7 @@ function throwIfSplitVote({ watch }) {
 }
 
 /** @param {FaultContext} context @param {Fault} fault */
-async function startLoad({ workload, peers, peerRoutes, client, connection, cluster }, { load }) {
+async function startLoad({ workload, peers, peerRoutes, client, connection, deployment }, { load }) {
   const apps = [workload, ...peers];
   const starting = apps.map(async (app, i) => {
     await app.connect(client, i === 0 ? connection : peerRoutes.connection);
@@ -55,7 +55,7 @@ async function startLoad({ workload, peers, peerRoutes, client, connection, clus
     CONNECT_LIMIT_MS
   );
   if (!writing) throw new Error(`${client} did not write anything within ${CONNECT_LIMIT_MS} ms`);
-  await cluster.settled();
+  await deployment.settled();
   await sleep(WARM_UP_MS);
 }
 
@@ -92,8 +92,8 @@ async function evaluate(context, injected) {
     entries: ledgers.flatMap(({ entries }) => entries),
     events: ledgers.flatMap(({ events }) => events)
   };
-  const final = await finalState(context.cluster);
-  const demotion = context.promotions.demotionOf(context.cluster.master.port);
+  const final = await finalState(context.deployment);
+  const demotion = context.promotions.demotionOf(context.deployment.master.port);
   const own = judge(ledger, final, toShared(context.faultAt));
   const shared = checkSharedKeys(ledger.entries, await readSharedKeys(final));
   const lost = own.lost + shared.lost;
@@ -119,7 +119,7 @@ async function evaluate(context, injected) {
  * @param {Fault} fault
  * @param {import('./types').ClientName} client
  * @param {object} [changes]
- * @param {Fault['cluster']} [changes.cluster]
+ * @param {Fault['deployment']} [changes.deployment]
  * @param {Fault['load']} [changes.load]
  * @param {number} [changes.apps] how many processes write the same keys
  * @param {number} [changes.delay] ms by which the fault is postponed
@@ -129,8 +129,16 @@ async function evaluate(context, injected) {
  * @returns {Promise<Outcome>}
  */
 async function runFault(fault, client, changes = {}) {
-  const { cluster, load, apps = 1, delay = 0, brief, limit, tail = brief ? TAIL_MS / 2 : TAIL_MS } = changes;
-  const own = { ...fault, cluster: { ...fault.cluster, ...cluster }, load: load ?? fault.load };
+  const {
+    deployment,
+    load,
+    apps = 1,
+    delay = 0,
+    brief,
+    limit,
+    tail = brief ? TAIL_MS / 2 : TAIL_MS
+  } = changes;
+  const own = { ...fault, deployment: { ...fault.deployment, ...deployment }, load: load ?? fault.load };
   const context = await createContext(client, own, { limit, brief, apps: own.startsWorkload ? 1 : apps });
   try {
     if (!own.startsWorkload) await startLoad(context, own);

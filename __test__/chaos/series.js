@@ -16,7 +16,7 @@ local start = now() while now() - start < 400 do end`;
 
 /** @param {'delay' | 'refuse'} mode @param {number} ms @returns {(context: FaultContext) => Promise<void>} */
 const line = (mode, ms) => async (context) => {
-  const proxy = context.proxies.get(context.cluster.master.port);
+  const proxy = context.proxies.get(context.deployment.master.port);
   await proxy?.setMode(mode, 60);
   await sleep(ms);
   await proxy?.setMode('pass');
@@ -24,9 +24,9 @@ const line = (mode, ms) => async (context) => {
 
 /** Minor faults that only the soak test runs. @type {Record<string, (context: FaultContext) => Promise<unknown>>} */
 const SMALL = {
-  'client-kill': ({ cluster }) => cluster.master.cli('CLIENT', 'KILL', 'TYPE', 'normal'),
-  'client-pause': ({ cluster }) => cluster.master.cli('CLIENT', 'PAUSE', 400, 'WRITE'),
-  'slow-script': ({ cluster }) => cluster.master.cli('EVAL', SLOW_SCRIPT, 0),
+  'client-kill': ({ deployment }) => deployment.master.cli('CLIENT', 'KILL', 'TYPE', 'normal'),
+  'client-pause': ({ deployment }) => deployment.master.cli('CLIENT', 'PAUSE', 400, 'WRITE'),
+  'slow-script': ({ deployment }) => deployment.master.cli('EVAL', SLOW_SCRIPT, 0),
   latency: line('delay', 3_000),
   refuse: line('refuse', 1_500)
 };

@@ -12,9 +12,9 @@ const { closeContext, createContext } = require('./context');
 /** Starts the servers for a fault that shortens `failover-timeout` in `npm test`. */
 async function settingsOf(t, settings) {
   const fault = faultById('aborted-timeout');
-  const context = await createContext('native', { ...fault, cluster: { ...fault.cluster, settings } });
+  const context = await createContext('native', { ...fault, deployment: { ...fault.deployment, settings } });
   t.after(() => closeContext(context));
-  const { master, sentinels, name } = context.cluster;
+  const { master, sentinels, name } = context.deployment;
   return {
     username: context.connection.username,
     ...toObject(await master.cli('CONFIG', 'GET', '*')),

@@ -64,7 +64,7 @@ export interface CallResult {
 /** Everything a fault may use. */
 export interface FaultContext {
   client: ClientName;
-  cluster: SentinelDeployment;
+  deployment: SentinelDeployment;
   watch: SentinelWatch;
   promotions: PromotionWatch;
   workload: Workload;
@@ -105,7 +105,7 @@ export interface Fault {
   /** Shown in the tables and in the progress output. */
   title: string;
   /** `failoverTimeout` applies only with the `quick` settings of `npm test` and `npm run soak`. */
-  cluster?: DeploymentOptions;
+  deployment?: DeploymentOptions;
   /** The apps log in as an ACL user, and the default user is disabled, as with the documented settings. */
   appUser?: boolean;
   /** The fault cannot be injected into TLS connections. */

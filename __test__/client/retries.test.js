@@ -177,16 +177,16 @@ describe('with Sentinels', () => {
   });
 
   it('updateSentinels: false uses only the configured Sentinels, and a failover ends the retry delay', async (t) => {
-    const cluster = await sentinelsFor(t);
-    const [first] = cluster.sentinels;
+    const deployment = await sentinelsFor(t);
+    const [first] = deployment.sentinels;
     const { client } = clientFor(
       t,
-      { ...cluster, sentinels: [first] },
+      { ...deployment, sentinels: [first] },
       { updateSentinels: false, retryStrategy: () => 3_600_000 }
     );
     await client.ping();
     const over = nextEvent(client, 'failover');
-    await cluster.failover();
+    await deployment.failover();
     await over;
     assert.equal(await client.ping(), 'PONG');
     assert.equal(client.health().sentinels.length, 1);

@@ -139,12 +139,12 @@ describe('scripts and a failover', () => {
   });
 
   it('are loaded on the new master on first use', async (t) => {
-    const cluster = await sentinelsFor(t);
-    const { client } = clientFor(t, cluster, { scripts });
+    const deployment = await sentinelsFor(t);
+    const { client } = clientFor(t, deployment, { scripts });
     assert.equal(await client.count('n', 1), 1);
     assert.deepEqual(await client.multi().count('n', 1).exec(), [[null, 2]]);
     const over = nextEvent(client, 'failover');
-    await cluster.failover();
+    await deployment.failover();
     await over;
     assert.equal(await client.count('n', 1), 3);
     assert.deepEqual(await client.pipeline().count('n', 1).get('n').exec(), [

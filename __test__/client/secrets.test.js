@@ -115,15 +115,15 @@ main().catch((error) => { console.log('the script itself failed', error); proces
 
 describe('a process in which everything fails', () => {
   let redis;
-  let cluster;
+  let deployment;
   before(async () => {
     const right = 'CANARY-right';
-    [redis, cluster] = await Promise.all([
+    [redis, deployment] = await Promise.all([
       startRedis({ password: right }),
       startSentinelDeployment({ password: right, sentinelPassword: right, replicas: 1 })
     ]);
   });
-  after(() => Promise.all([redis.stop(), cluster.stop()]));
+  after(() => Promise.all([redis.stop(), deployment.stop()]));
 
   it('prints no secret in any error, event or log line', async () => {
     const { client: pair } = await makeCertificates(temporaryFolder('secrets-'));
@@ -132,7 +132,7 @@ describe('a process in which everything fails', () => {
       host: redis.host,
       port: redis.port,
       away: await freePort(),
-      sentinels: cluster.sentinels.map(({ host, port }) => ({ host, port })),
+      sentinels: deployment.sentinels.map(({ host, port }) => ({ host, port })),
       secret: 'CANARY-password',
       argument: 'CANARY-argument',
       right: 'CANARY-right',
@@ -140,7 +140,7 @@ describe('a process in which everything fails', () => {
       key,
       cert: fs.readFileSync(pair.cert, 'utf8')
     };
-    const failingOver = (text) => text.includes('FAIL OVER NOW') && cluster.failover();
+    const failingOver = (text) => text.includes('FAIL OVER NOW') && deployment.failover();
     const { code, stdout, stderr } = await runChild(SCRIPT, given, { onOutput: failingOver, limit: 60_000 });
     const all = `${stdout}\n${stderr}`;
     assert.match(all, /EVERYTHING FAILED/, all.slice(-3000));

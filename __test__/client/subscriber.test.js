@@ -224,14 +224,14 @@ describe('subscriptions', () => {
 
 describe('a subscriber with Sentinels', () => {
   it('receives messages from the new master', async (t) => {
-    const cluster = await startSentinelDeployment({ password: 'secret' });
-    const { client: subscriber } = clientFor(t, cluster);
-    t.after(() => cluster.stop());
+    const deployment = await startSentinelDeployment({ password: 'secret' });
+    const { client: subscriber } = clientFor(t, deployment);
+    t.after(() => deployment.stop());
     await subscriber.subscribe('news');
     const heard = nextCall(subscriber, 'message');
     const back = nextEvent(subscriber, 'warning');
-    await cluster.failover();
-    const master = await cluster.waitForMasterChange(cluster.master.port);
+    await deployment.failover();
+    const master = await deployment.waitForMasterChange(deployment.master.port);
     await back;
     await master.cli('PUBLISH', 'news', 'from the new master');
     assert.deepEqual(await heard, ['news', 'from the new master']);

@@ -222,8 +222,8 @@ describe('client tracking', () => {
   });
 
   it('leaves no stale value after a planned failover, which other clients do not report as close', async (t) => {
-    const cluster = await sentinelsFor(t, { replicas: 1 });
-    const connect = (options) => clientFor(t, cluster, options).client;
+    const deployment = await sentinelsFor(t, { replicas: 1 });
+    const connect = (options) => clientFor(t, deployment, options).client;
     const caches = await Promise.all([cacheOf(connect), cacheOf(() => connect({ protocol: 3 }))]);
     const [writer, subscriber, former, foreignListener] = [connect(), connect(), connect(), connect()];
     await Promise.all([subscriber.subscribe('news'), foreignListener.subscribe(CHANNEL), writer.set('k', 1)]);
@@ -236,7 +236,7 @@ describe('client tracking', () => {
       ...Object.values(others),
       ...caches.flatMap(({ reader, listener }) => [reader, listener])
     ];
-    await Promise.all([...clients.map((client) => nextEvent(client, 'ready')), cluster.failover()]);
+    await Promise.all([...clients.map((client) => nextEvent(client, 'ready')), deployment.failover()]);
     assert.deepEqual(closed, ['foreignListener']);
     for (const { values, load, isDropped, errors } of caches) {
       assert.equal(values.size, 0);

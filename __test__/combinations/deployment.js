@@ -27,14 +27,14 @@ const RESET = [
 ];
 
 /** @type {Map<boolean, import('../../scripts/servers/sentinel-deployment').SentinelDeployment>} by their use of TLS */
-const clusters = new Map();
+const deployments = new Map();
 
 /** @param {TlsFiles | undefined} tls */
-async function clusterWith(tls) {
+async function deploymentWith(tls) {
   const settings = { replicas: 1, sentinels: 1, sentinelPassword: 'secret', downAfter: PATIENCE_MS, tls };
-  const cluster = clusters.get(Boolean(tls)) ?? (await startSentinelDeployment(settings));
-  clusters.set(Boolean(tls), cluster);
-  return cluster;
+  const deployment = deployments.get(Boolean(tls)) ?? (await startSentinelDeployment(settings));
+  deployments.set(Boolean(tls), deployment);
+  return deployment;
 }
 
 /**
@@ -42,7 +42,7 @@ async function clusterWith(tls) {
  * @param {TlsFiles | undefined} tls
  */
 async function openDeployment(tls) {
-  const { master, replicas, clientOptions } = await clusterWith(tls);
+  const { master, replicas, clientOptions } = await deploymentWith(tls);
   const connect = (/** @type {typeof master} */ node) =>
     connectResp({ ...node.connection, timeout: PATIENCE_MS });
   const [admin, replicaAdmin] = await Promise.all([master, replicas[0]].map(connect));

@@ -161,13 +161,13 @@ describe('a password that changes', () => {
 });
 
 it('a changed Sentinel password is used by new connections', async (t) => {
-  const cluster = await sentinelsFor(t, { sentinelPassword: 'old', replicas: 0 });
+  const deployment = await sentinelsFor(t, { sentinelPassword: 'old', replicas: 0 });
   // Both hear the same connections until one of them knows better.
-  await clientFor(t, cluster, QUICK).client.ping();
-  const { client } = clientFor(t, cluster, QUICK);
+  await clientFor(t, deployment, QUICK).client.ping();
+  const { client } = clientFor(t, deployment, QUICK);
   await client.ping();
   client.options.sentinelPassword = 'new';
-  for (const sentinel of cluster.sentinels) {
+  for (const sentinel of deployment.sentinels) {
     await sentinel.cli('ACL', 'SETUSER', 'default', 'resetpass', '>new');
     await sentinel.cli('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes');
     await sentinel.cli('CLIENT', 'KILL', 'TYPE', 'pubsub');

@@ -186,15 +186,15 @@ describe('a data node', () => {
 });
 
 describe('Sentinels', () => {
-  let cluster;
+  let deployment;
   before(async () => {
-    cluster = await startSentinelDeployment({ replicas: 1, sentinels: 2, quorum: 1 });
+    deployment = await startSentinelDeployment({ replicas: 1, sentinels: 2, quorum: 1 });
   });
-  after(() => cluster.stop());
+  after(() => deployment.stop());
 
   async function optionsWith(t, decide) {
-    const sentinels = await Promise.all(cluster.sentinels.map((sentinel) => standIn(t, sentinel, decide)));
-    return { sentinels, name: cluster.name, updateSentinels: false };
+    const sentinels = await Promise.all(deployment.sentinels.map((sentinel) => standIn(t, sentinel, decide)));
+    return { sentinels, name: deployment.name, updateSentinels: false };
   }
   const without = (pattern) => (command) => (pattern.test(command) ? UNKNOWN : undefined);
 

@@ -251,13 +251,13 @@ it('polls a password file as often in a duplicate as in the original', async (t)
 
 it('replaces the connections to a Sentinel without losing touch', async (t) => {
   const sentinelUsers = ['user app on >token-0 &* +@all'];
-  const cluster = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1, sentinelUsers });
-  t.after(() => cluster.stop());
-  const [sentinel] = cluster.sentinels;
+  const deployment = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1, sentinelUsers });
+  t.after(() => deployment.stop());
+  const [sentinel] = deployment.sentinels;
   let token = 'token-0';
   const client = create({
     sentinels: [{ host: sentinel.host, port: sentinel.port }],
-    name: cluster.name,
+    name: deployment.name,
     sentinelUsername: 'app',
     sentinelPassword: () => token,
     passwordRefreshInterval: 20
@@ -275,18 +275,18 @@ it('replaces the connections to a Sentinel without losing touch', async (t) => {
 });
 
 it('warns once if the Sentinels reject a new password, and uses the next one', async (t) => {
-  const cluster = await startSentinelDeployment({
+  const deployment = await startSentinelDeployment({
     replicas: 0,
     sentinels: 2,
     sentinelUsers: ['user app on >token-0 &* +@all']
   });
-  t.after(() => cluster.stop());
+  t.after(() => deployment.stop());
   let token = 'token-0';
   const login = { sentinelUsername: 'app', sentinelPassword: () => token, passwordRefreshInterval: 20 };
-  const client = create({ ...cluster.clientOptions, ...login });
+  const client = create({ ...deployment.clientOptions, ...login });
   const warnings = [];
   client.on('warning', ({ code, message }) => code === 'REDIS_REAUTH_FAILED' && warnings.push(message));
-  const onAll = (...command) => Promise.all(cluster.sentinels.map((sentinel) => sentinel.cli(...command)));
+  const onAll = (...command) => Promise.all(deployment.sentinels.map((sentinel) => sentinel.cli(...command)));
   const ids = async () =>
     (await onAll('CLIENT', 'LIST')).join('\n').match(/^id=\d+ \S+(?=.* user=app)/gm) ?? [];
   await client.ping();

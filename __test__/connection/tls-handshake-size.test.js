@@ -19,11 +19,11 @@ const { nextEvent } = require('../support/next-event');
 const SEED = Number(process.env.SEED ?? 4096);
 const NAME_BYTES = 50;
 
-let cluster;
+let deployment;
 before(async () => {
-  cluster = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
+  deployment = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
 });
-after(() => cluster.stop());
+after(() => deployment.stop());
 
 /** A certificate of about this size, which servers and clients can use. */
 function certificateOf(bytes) {
@@ -76,11 +76,11 @@ for (const bytes of SIZES) {
       for (const [delivery, nextSize] of Object.entries(DELIVERIES)) {
         const front = (target) => terminator(t, target, { ...own, maxVersion, requestCert: true }, nextSize);
         const { client } = clientFor(t, {
-          name: cluster.name,
+          name: deployment.name,
           // The terminator runs in this process, and is slow on a busy machine.
           sentinelTimeout: 10_000,
-          sentinels: [await front(cluster.sentinels[0])],
-          natMap: { [`${cluster.master.host}:${cluster.master.port}`]: await front(cluster.master) },
+          sentinels: [await front(deployment.sentinels[0])],
+          natMap: { [`${deployment.master.host}:${deployment.master.port}`]: await front(deployment.master) },
           tls: own,
           sentinelTLS: own
         });
@@ -94,7 +94,7 @@ for (const bytes of SIZES) {
 
 it('names the limit if a chain exceeds it', async (t) => {
   const own = certificateOf(70_000);
-  const address = await terminator(t, cluster.master, own, DELIVERIES.whole);
+  const address = await terminator(t, deployment.master, own, DELIVERIES.whole);
   const { client } = clientFor(t, { ...address, tls: { ca: own.ca } });
   assert.match((await nextEvent(client, 'error')).message, /chain exceeds 64 KiB/);
 });

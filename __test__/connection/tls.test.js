@@ -378,9 +378,9 @@ describe('a server that', () => {
   });
 
   it('speaks plain text, as its Sentinels do, causes an error about TLS', async (t) => {
-    const cluster = await sentinelsFor(t, { replicas: 0 });
+    const deployment = await sentinelsFor(t, { replicas: 0 });
     for (const options of [{ tls: {} }, { tls: {}, sentinelTLS: {} }])
-      assert.match((await nextEvent(clientFor(t, cluster, options).client, 'error')).message, /TLS/);
+      assert.match((await nextEvent(clientFor(t, deployment, options).client, 'error')).message, /TLS/);
   });
 
   it('speaks TLS causes an error about TLS in a plain-text client', async () => {

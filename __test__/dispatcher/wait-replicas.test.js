@@ -139,17 +139,17 @@ describe('waitReplicas', { concurrency: true }, () => {
   });
 
   it('holds writes, but not other reads, until a new master has a replica', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    await cluster.settled();
-    const { client } = clientFor(t, cluster, { waitReplicas: 1, waitTimeout: 500 });
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    await deployment.settled();
+    const { client } = clientFor(t, deployment, { waitReplicas: 1, waitTimeout: 500 });
     await client.ping();
     const setMasterauth = (value) =>
-      Promise.all(cluster.nodes.map((it) => it.cli('CONFIG', 'SET', 'masterauth', value)));
+      Promise.all(deployment.nodes.map((it) => it.cli('CONFIG', 'SET', 'masterauth', value)));
     await setMasterauth('wrong');
-    await Promise.all([once(client, 'failover'), cluster.failover()]);
+    await Promise.all([once(client, 'failover'), deployment.failover()]);
     const write = client.incr('n');
     assert.equal(await client.get('other'), null);
-    const master = await cluster.masterNode();
+    const master = await deployment.masterNode();
     assert.equal(await master.cli('GET', 'n'), null);
     await setMasterauth('');
     assert.equal(await write, 1);
@@ -158,40 +158,40 @@ describe('waitReplicas', { concurrency: true }, () => {
   it('covers a write that changes nothing, for the documented user on Redis 8', async (t) => {
     const binary = await condaServer('redis-8.8').catch((error) => error);
     if (binary instanceof Error) return t.skip(`needs Redis 8.8: ${binary.message}`);
-    const cluster = await sentinelsFor(t, {
+    const deployment = await sentinelsFor(t, {
       binary,
       settings: 'documented',
       replicas: 1,
       sentinels: 1,
       downAfter: 10_000
     });
-    const { client } = clientFor(t, { ...cluster.clientOptions, waitReplicas: 1, waitTimeout: 2000 });
+    const { client } = clientFor(t, { ...deployment.clientOptions, waitReplicas: 1, waitTimeout: 2000 });
     await client.set('k', 'v');
-    cluster.replicas[0].pause();
-    await cluster.master.cli('SADD', 'servers', 'first');
+    deployment.replicas[0].pause();
+    await deployment.master.cli('SADD', 'servers', 'first');
     await assert.rejects(client.sadd('servers', 'first'), { code: 'ERR_REDIS_NOT_REPLICATED' });
   });
 
   it('never sends a rejected write to the next master', async (t) => {
-    const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
-    const { client } = clientFor(t, cluster, { waitReplicas: 1, waitTimeout: 100 });
-    await cluster.replicas[0].cli('CONFIG', 'SET', 'masterauth', 'wrong');
-    await cluster.replicas[0].cli('CLIENT', 'KILL', 'TYPE', 'master');
+    const deployment = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
+    const { client } = clientFor(t, deployment, { waitReplicas: 1, waitTimeout: 100 });
+    await deployment.replicas[0].cli('CONFIG', 'SET', 'masterauth', 'wrong');
+    await deployment.replicas[0].cli('CLIENT', 'KILL', 'TYPE', 'master');
     await assert.rejects(client.incr('n'), { code: 'ERR_REDIS_NOT_REPLICATED' });
-    await Promise.all([once(client, 'failover'), cluster.failover()]);
+    await Promise.all([once(client, 'failover'), deployment.failover()]);
     assert.equal(await client.get('n'), null);
   });
 });
 
 it('waitReplicas reports a write when the replicas have it, and says so when they do not', async (t) => {
-  const cluster = await sentinelsFor(t, { password: 'secret' });
-  const durable = clientFor(t, cluster, { waitReplicas: 2, waitTimeout: 5000 }).client;
+  const deployment = await sentinelsFor(t, { password: 'secret' });
+  const durable = clientFor(t, deployment, { waitReplicas: 2, waitTimeout: 5000 }).client;
   assert.equal(await durable.set('durable', '1'), 'OK');
   assert.deepEqual(await durable.multi().incr('durable').get('durable').exec(), [
     [null, 2],
     [null, '2']
   ]);
-  const demanding = clientFor(t, cluster, { waitReplicas: 3, waitTimeout: 50 }).client;
+  const demanding = clientFor(t, deployment, { waitReplicas: 3, waitTimeout: 50 }).client;
   await assert.rejects(demanding.incr('durable'), { code: 'ERR_REDIS_NOT_REPLICATED', executed: 'yes' });
   assert.equal(await durable.get('durable'), '3');
 });

@@ -48,19 +48,19 @@ describe('doctor and clients without Sentinel support', {
   skip: process.platform !== 'linux',
   timeout: 120_000
 }, () => {
-  let cluster;
+  let deployment;
   before(async () => {
-    cluster = await startSentinelDeployment({ replicas: 1, downAfter: 30_000 });
+    deployment = await startSentinelDeployment({ replicas: 1, downAfter: 30_000 });
   });
-  after(() => cluster.stop());
+  after(() => deployment.stop());
 
   it('reports each client that uses a data node directly, whether or not it is connected now', async (t) => {
-    const { host, port } = cluster.master;
+    const { host, port } = deployment.master;
     const flags = ['--blacklist-redis-address', host, `--blacklist-redis-port=${port}`];
     const xml = path.join(temporaryFolder('fixed-address-'), 'drachtio.conf.xml');
     fs.writeFileSync(xml, `<redis-address>localhost</redis-address><redis-port>${port}</redis-port>`);
     const services = [
-      await startAs(t, 'mediajam', { env: variablesFor(cluster.replicas[0]) }),
+      await startAs(t, 'mediajam', { env: variablesFor(deployment.replicas[0]) }),
       await startAs(t, 'drachtio', { args: flags }),
       await startAs(t, 'drachtio', { args: ['-f', xml] })
     ];
@@ -68,16 +68,16 @@ describe('doctor and clients without Sentinel support', {
     const unaffected = [
       await startAs(t, 'mediajam', { env: variablesFor({ host, port: await freePort() }) }),
       await startAs(t, 'drachtio', {
-        args: [...flags, '--blacklist-redis-sentinels', cluster.env.JAMBONES_REDIS_SENTINELS]
+        args: [...flags, '--blacklist-redis-sentinels', deployment.env.JAMBONES_REDIS_SENTINELS]
       })
     ];
-    const report = await examine(cluster.env);
+    const report = await examine(deployment.env);
     for (const service of services) assert.deepEqual(report.about(service), ['failure client-direct']);
     assert.deepEqual(report.about(cli), ['warning client-direct']);
     assert.deepEqual(unaffected.flatMap(report.about), []);
     assert.deepEqual([report.works, report.survives], [true, false]);
 
-    const { stdout } = await runCommand(['doctor'], { env: variablesFor(cluster.master) });
+    const { stdout } = await runCommand(['doctor'], { env: variablesFor(deployment.master) });
     assert.match(
       inOneLine(stdout),
       /^jambonz works.*drachtio \(process \d+\) .*needs the proxy before a migration/
@@ -87,7 +87,7 @@ describe('doctor and clients without Sentinel support', {
   it('recognises a client behind the proxy, and tests that the proxy leads to the master', {
     skip: !fs.existsSync(HAPROXY) && 'needs HAProxy'
   }, async (t) => {
-    const { master, sentinels } = cluster;
+    const { master, sentinels } = deployment;
     const [good, bad] = [await freePort(), await freePort()].map((port) => ({ host: '127.0.0.1', port }));
     const listen = ({ port }, node) =>
       `listen to_${port}\n bind 127.0.0.1:${port}\n server node ${node.host}:${node.port}`;
@@ -95,7 +95,7 @@ describe('doctor and clients without Sentinel support', {
     const sections = [
       'defaults\n mode tcp\n timeout connect 9s\n timeout client 99s\n timeout server 99s',
       listen(good, master),
-      listen(bad, cluster.replicas[0]),
+      listen(bad, deployment.replicas[0]),
       'backend votes\n option tcp-check\n tcp-check send "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster\\r\\n"',
       ` server sentinel1 ${sentinels[0].host}:${sentinels[0].port} check\n`
     ];
@@ -105,7 +105,7 @@ describe('doctor and clients without Sentinel support', {
     const script = `exec 3<>/dev/tcp/127.0.0.1/${good.port}; printf 'CLIENT SETNAME haproxy\\r\\n' >&3; read <&3`;
     const connected = await startAs(t, 'drachtio', { script });
 
-    const report = await examine(cluster.env);
+    const report = await examine(deployment.env);
     assert.deepEqual(report.about(connected), ['ok client-via-proxy']);
     assert.deepEqual(report.facts.nodes[0].proxyConnections, [{ name: '127.0.0.1', count: 1 }]);
     assert.deepEqual([report.works, report.survives], [true, true]);
@@ -115,7 +115,7 @@ describe('doctor and clients without Sentinel support', {
     assert.doesNotMatch(inOneLine(stdout), /single point of failure|To migrate/);
 
     const misled = await startAs(t, 'mediajam', { env: variablesFor(bad) });
-    assert.deepEqual((await examine(cluster.env)).about(misled), ['failure proxy-unusable']);
+    assert.deepEqual((await examine(deployment.env)).about(misled), ['failure proxy-unusable']);
   });
 
   it('warns about a client that it cannot inspect if the host has no proxy', () => {

@@ -31,14 +31,14 @@ const isConnected = (server, user, count) => async () =>
   (await server.cli('CLIENT', 'LIST')).split(` user=${user} `).length > count;
 
 async function start(t, options) {
-  const cluster = await startSentinelDeployment({ replicas: 1, failoverTimeout: 2000, ...options });
-  t.after(() => cluster.stop());
-  return cluster;
+  const deployment = await startSentinelDeployment({ replicas: 1, failoverTimeout: 2000, ...options });
+  t.after(() => deployment.stop());
+  return deployment;
 }
 
 /** Makes the Sentinels log in to the nodes as the user `watcher`. */
-const watchAs = (rule) => async (cluster) => {
-  const { nodes, sentinels } = cluster;
+const watchAs = (rule) => async (deployment) => {
+  const { nodes, sentinels } = deployment;
   for (const node of nodes) {
     await node.cli('ACL', 'SETUSER', 'watcher', 'on', '>secret', ...rule);
     await node.cli('CONFIG', 'REWRITE');
@@ -75,13 +75,13 @@ async function happensWithin(ms, check) {
 }
 
 /** @returns {Promise<string>} how far the deployment recovers from the death of its master */
-async function outcomeOfKill(cluster, expected) {
-  const { master } = cluster;
+async function outcomeOfKill(deployment, expected) {
+  const { master } = deployment;
   const reaches = (failure, check) => happensWithin(failure === expected ? NEVER_MS : AT_LAST_MS, check);
   master.kill();
-  if (!(await reaches('no promotion', async () => (await cluster.masterPort()) !== master.port)))
+  if (!(await reaches('no promotion', async () => (await deployment.masterPort()) !== master.port)))
     return 'no promotion';
-  const promoted = await cluster.masterNode();
+  const promoted = await deployment.masterNode();
   if (!(await reaches('no writes', () => promoted.cli('SET', 'key', 'value')))) return 'no writes';
   if (expected === 'writes') return 'writes';
   // The Sentinels would take ten more seconds to send this.
@@ -172,41 +172,41 @@ const DEPLOYMENTS = {
 describe('doctor predicts a failover', { concurrency: 4 }, () => {
   for (const [title, [options, change, outcome, failure]] of Object.entries(DEPLOYMENTS)) {
     it(`${title}: ${outcome}`, async (t) => {
-      const cluster = await start(t, options);
-      await change?.(cluster);
-      await cluster.waitUntilReady();
-      const report = await examine(cluster.env);
+      const deployment = await start(t, options);
+      await change?.(deployment);
+      await deployment.waitUntilReady();
+      const report = await examine(deployment.env);
       assert.doesNotMatch(report.text, /tools-only|outdated|secret/);
       assert.deepEqual([report.works, report.survives], [true, !failure], complaints(report).join('\n'));
-      const { code, stderr } = await runCommand(['failover', '--dry-run'], { env: cluster.env });
+      const { code, stderr } = await runCommand(['failover', '--dry-run'], { env: deployment.env });
       assert.equal(code, failure ? 2 : 0, stderr);
       if (failure) {
         const { id, text } = report.findings.find(({ level }) => level === 'failure');
         assert.match(`${id}: ${text}`, failure);
         assert.ok(inOneLine(stderr).includes(text), stderr);
       } else assert.equal(findingOf(report, 'failover-unchecked'), undefined);
-      assert.equal(await outcomeOfKill(cluster, outcome), outcome);
+      assert.equal(await outcomeOfKill(deployment, outcome), outcome);
     });
   }
 
   it("gives no verdict on renamed commands until the Sentinels' own names have worked", async (t) => {
-    const cluster = await start(t, renamed('CONFIG my-config', 'SLAVEOF my-slaveof'));
-    const before = await examine(cluster.env);
+    const deployment = await start(t, renamed('CONFIG my-config', 'SLAVEOF my-slaveof'));
+    const before = await examine(deployment.env);
     assert.equal(before.survives, null);
     const { advisory, text, advice } = findingOf(before, 'commands-renamed');
     assert.equal(advisory, true);
     assert.match(`${text} ${advice}`, /SLAVEOF, CONFIG.*sentinel rename-command.*doctor --failover/);
-    const { stdout } = await runCommand(['doctor'], { env: cluster.env });
+    const { stdout } = await runCommand(['doctor'], { env: deployment.env });
     assert.match(inOneLine(stdout), /^jambonz works .* cannot tell whether it would survive/);
     assert.doesNotMatch(stdout, /To migrate/);
 
     for (const name of ['config', 'slaveof'])
-      await onAll(cluster.sentinels, 'SENTINEL', 'SET', 'mymaster', 'rename-command', name, `my-${name}`);
-    assert.equal(await outcomeOfKill(cluster, 'rejoin'), 'rejoin');
+      await onAll(deployment.sentinels, 'SENTINEL', 'SET', 'mymaster', 'rename-command', name, `my-${name}`);
+    assert.equal(await outcomeOfKill(deployment, 'rejoin'), 'rejoin');
     // The Sentinels reconnect to each node that they reconfigure, and have no candidate meanwhile.
     let after;
     await pollUntil(async () => {
-      after = await examine(cluster.env);
+      after = await examine(deployment.env);
       return after.survives !== false;
     });
     assert.deepEqual([after.survives, findingOf(after, 'commands-renamed')], [true, undefined]);

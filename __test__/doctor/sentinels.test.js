@@ -26,20 +26,20 @@ const idsOf = ({ findings }, level) =>
   findings.filter((finding) => finding.level === level).map((finding) => finding.id);
 
 describe('doctor with Sentinels', () => {
-  let cluster;
+  let deployment;
 
   before(async () => {
-    cluster = await startSentinelDeployment({
+    deployment = await startSentinelDeployment({
       password: 'data',
       sentinelPassword: 'watch',
       args: ['save 3600 1'],
       sentinelUsers: [LEAST]
     });
   });
-  after(() => cluster.stop());
+  after(() => deployment.stop());
 
   it('reports no problem for a healthy deployment', async () => {
-    const report = await examine(cluster.env);
+    const report = await examine(deployment.env);
     assert.deepEqual(complaints(report), []);
     assert.deepEqual([report.works, report.survives], [true, true]);
     assert.equal(report.facts.sentinels.length, 3);
@@ -48,7 +48,7 @@ describe('doctor with Sentinels', () => {
   });
 
   it("warns about a replica with Redis' defaults for maxmemory and repl-diskless-sync-delay", async (t) => {
-    const [replica] = cluster.replicas;
+    const [replica] = deployment.replicas;
     const configure = async (maxmemory, delay) => {
       await replica.cli('CONFIG', 'SET', 'maxmemory', maxmemory);
       await replica.cli('CONFIG', 'SET', 'repl-diskless-sync', 'yes');
@@ -57,14 +57,14 @@ describe('doctor with Sentinels', () => {
     t.after(() => configure('16gb', '0'));
     await configure('0', '5');
     assert.match(
-      complaints(await examine(cluster.env)).join('\n'),
+      complaints(await examine(deployment.env)).join('\n'),
       /^sync-delay: repl-diskless-sync-delay 5 on .*\nno-maxmemory: .* has maxmemory 0.*$/
     );
   });
 
   it('discovers Sentinels that are not in the configuration', async () => {
-    const [one] = cluster.env.JAMBONES_REDIS_SENTINELS.split(',');
-    const report = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINELS: one });
+    const [one] = deployment.env.JAMBONES_REDIS_SENTINELS.split(',');
+    const report = await examine({ ...deployment.env, JAMBONES_REDIS_SENTINELS: one });
     assert.deepEqual(
       report.facts.sentinels.map(({ configured }) => configured),
       [true, false, false]
@@ -73,9 +73,9 @@ describe('doctor with Sentinels', () => {
   });
 
   it('counts a Sentinel that is listed three times as one', async () => {
-    const [one] = cluster.env.JAMBONES_REDIS_SENTINELS.split(',');
+    const [one] = deployment.env.JAMBONES_REDIS_SENTINELS.split(',');
     const names = `${one},localhost:${one.split(':')[1]},${one}`;
-    const report = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINELS: names });
+    const report = await examine({ ...deployment.env, JAMBONES_REDIS_SENTINELS: names });
     assert.equal(report.facts.sentinels.length, 3);
     assert.match(report.text, /3 of 3 Sentinels can be reached/);
     assert.deepEqual(
@@ -88,23 +88,26 @@ describe('doctor with Sentinels', () => {
     let turn = 0;
     const service = await mockServerFor(t, {
       onConnect(socket) {
-        const { host, port } = cluster.sentinels[turn++ % 3];
+        const { host, port } = deployment.sentinels[turn++ % 3];
         const other = net.connect(port, host);
         other.on('error', () => socket.destroy());
         socket.on('close', () => other.destroy());
         socket.pipe(other).pipe(socket);
       }
     });
-    const report = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINELS: `127.0.0.1:${service.port}` });
+    const report = await examine({
+      ...deployment.env,
+      JAMBONES_REDIS_SENTINELS: `127.0.0.1:${service.port}`
+    });
     assert.deepEqual(complaints(report), []);
     assert.equal(report.facts.sentinels.length, 3);
   });
 
   it("distinguishes the Sentinels' credentials from those of the nodes", async () => {
-    const nodes = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINEL_PASSWORD: 'wrong' });
+    const nodes = await examine({ ...deployment.env, JAMBONES_REDIS_SENTINEL_PASSWORD: 'wrong' });
     assert.equal(nodes.exitCode, 2);
     assert.match(nodes.text, /Correct JAMBONES_REDIS_SENTINEL_PASSWORD/);
-    const sentinels = await examine({ ...cluster.env, JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: 'wrong' });
+    const sentinels = await examine({ ...deployment.env, JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: 'wrong' });
     assert.equal(sentinels.exitCode, 2);
     assert.match(sentinels.text, /Correct JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD/);
     assert.ok(idsOf(sentinels, 'failure').includes('no-sentinel'));
@@ -112,7 +115,7 @@ describe('doctor with Sentinels', () => {
 
   it('warns that a user without subscriptions makes the client poll', async () => {
     const report = await examine({
-      ...cluster.env,
+      ...deployment.env,
       JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: 'least',
       JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: 'least'
     });
@@ -125,29 +128,29 @@ describe('doctor with Sentinels', () => {
   });
 
   it('warns when a Sentinel or a replica is down, and fails without a majority', async (t) => {
-    const cluster = await startSentinelDeployment({ args: ['save 3600 1'] });
-    t.after(() => cluster.stop());
-    const [replica] = cluster.replicas;
-    cluster.sentinels[0].kill();
+    const deployment = await startSentinelDeployment({ args: ['save 3600 1'] });
+    t.after(() => deployment.stop());
+    const [replica] = deployment.replicas;
+    deployment.sentinels[0].kill();
     replica.kill();
     // Until every running Sentinel has noticed, the replica still counts as a candidate for promotion.
-    for (const sentinel of cluster.sentinels.slice(1))
+    for (const sentinel of deployment.sentinels.slice(1))
       await pollUntil(async () => {
-        const replicas = (await sentinel.cli('SENTINEL', 'REPLICAS', cluster.name)).map(toObject);
+        const replicas = (await sentinel.cli('SENTINEL', 'REPLICAS', deployment.name)).map(toObject);
         return replicas.some(({ flags }) => flags.includes('disconnected'));
       });
-    const warned = await examine(cluster.env);
+    const warned = await examine(deployment.env);
     assert.equal(warned.exitCode, 1, warned.text);
     assert.ok(idsOf(warned, 'warning').includes('sentinel-unreachable'));
     assert.ok(idsOf(warned, 'warning').includes('replica-unreachable'));
     assert.deepEqual([warned.works, warned.survives], [true, true]);
 
-    cluster.sentinels[1].kill();
-    const failed = await examine(cluster.env);
+    deployment.sentinels[1].kill();
+    const failed = await examine(deployment.env);
     assert.equal(failed.exitCode, 2);
     assert.deepEqual([failed.works, failed.survives], [true, false]);
     assert.ok(idsOf(failed, 'failure').includes('no-majority'));
-    const refused = await runCommand(['doctor', '--failover', '--yes'], { env: cluster.env });
+    const refused = await runCommand(['doctor', '--failover', '--yes'], { env: deployment.env });
     assert.equal(refused.code, 2);
     assert.match(refused.stderr, /No failover was started\. Fix the problems/);
   });
@@ -174,16 +177,16 @@ describe('doctor with Sentinels', () => {
   });
 
   it('starts no failover without a terminal or --yes', async () => {
-    const before = await cluster.masterPort();
-    const { code, stderr } = await runCommand(['doctor', '--failover'], { env: cluster.env });
+    const before = await deployment.masterPort();
+    const { code, stderr } = await runCommand(['doctor', '--failover'], { env: deployment.env });
     assert.equal(code, 2);
     assert.match(stderr, /Continue\? There is no terminal to ask on: add --yes/);
-    assert.equal(await cluster.masterPort(), before);
+    assert.equal(await deployment.masterPort(), before);
   });
 
   it('asks for confirmation before it starts a failover', { skip: noTerminal }, async () => {
-    const before = await cluster.masterPort();
-    const { env } = cluster;
+    const before = await deployment.masterPort();
+    const { env } = deployment;
     const { code, text } = await runInTerminal(['doctor', '--failover'], {
       env,
       type: 'n\r',
@@ -192,7 +195,7 @@ describe('doctor with Sentinels', () => {
     assert.match(inOneLine(text), /The master of "mymaster" will be \S+ or \S+ instead of \S+\./);
     assert.match(text, /Nothing was changed\.\n$/);
     assert.equal(code, 1);
-    assert.equal(await cluster.masterPort(), before);
+    assert.equal(await deployment.masterPort(), before);
   });
 });
 

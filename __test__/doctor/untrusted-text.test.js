@@ -56,9 +56,16 @@ it('each command supports --help and --version, in at most 80 columns', async ()
 });
 
 it('doctor and failover escape control characters in a master name', async (t) => {
-  const cluster = await sentinelsFor(t);
-  await cluster.sentinels[0].cli('SENTINEL', 'MONITOR', FORGERY, cluster.master.host, cluster.master.port, 2);
-  const env = { ...cluster.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'other' };
+  const deployment = await sentinelsFor(t);
+  await deployment.sentinels[0].cli(
+    'SENTINEL',
+    'MONITOR',
+    FORGERY,
+    deployment.master.host,
+    deployment.master.port,
+    2
+  );
+  const env = { ...deployment.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'other' };
   const { stdout, stderr } = await runCommand(['doctor'], { env });
   assertHarmless(stdout + stderr);
   assert.ok(inOneLine(stdout).includes('They monitor: '), stdout);

@@ -11,14 +11,14 @@ const { startSentinelDeployment } = require('../../scripts/servers/sentinel-depl
 
 const timeout = 30_000;
 
-let cluster;
+let deployment;
 let clients;
 const parts = new Map();
 
 before(async () => {
-  cluster = await startSentinelDeployment({ password: 'secret', downAfter: 500 });
-  const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
-  const address = { sentinels, name: cluster.name, password: 'secret' };
+  deployment = await startSentinelDeployment({ password: 'secret', downAfter: 500 });
+  const sentinels = deployment.sentinels.map(({ host, port }) => ({ host, port }));
+  const address = { sentinels, name: deployment.name, password: 'secret' };
   clients = clientGroup((options) => createClient({ ...address, ...options }));
   for (const { name, play } of packages) parts.set(name, play(clients.create, clients.keep));
   parts.set('speech-utils', await speechUtils((make, logger) => make(address, logger)));
@@ -28,7 +28,7 @@ before(async () => {
 after(async () => {
   for (const part of parts.values()) await part.stop?.();
   clients.disconnectAll();
-  await cluster.stop();
+  await deployment.stop();
 });
 
 const names = [...packages.map(({ name }) => name), 'speech-utils'];
@@ -36,9 +36,9 @@ const names = [...packages.map(({ name }) => name), 'speech-utils'];
 for (const name of names) it(`${name} works before a failover`, { timeout }, () => parts.get(name).work(1));
 
 it('Sentinel replaces a killed master', { timeout }, async () => {
-  const { master } = cluster;
+  const { master } = deployment;
   master.kill();
-  await cluster.waitForMasterChange(master.port);
+  await deployment.waitForMasterChange(master.port);
 });
 
 for (const name of names) it(`${name} works after the failover`, { timeout }, () => parts.get(name).work(2));

@@ -14,13 +14,13 @@ const { pollUntil } = require('../support/poll-until');
  * the old master. On two connections, the second write would overtake the first, which is long.
  */
 async function assertReplayedInOrder(t, { before = () => {}, between }) {
-  const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
-  const { master, replicas } = cluster;
-  const { client } = clientFor(t, cluster);
+  const deployment = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
+  const { master, replicas } = deployment;
+  const { client } = clientFor(t, deployment);
   await client.ping();
   const started = before(client);
   await client.ping();
-  const leader = await pauseLeaderAfterPromotion(cluster, client);
+  const leader = await pauseLeaderAfterPromotion(deployment, client);
   const over = once(client, 'failover');
   await client.set('k', 'old'.repeat(1e6));
   await between({ client, promoted: replicas[0], started });

@@ -36,16 +36,16 @@ describe('counters in a failover', { concurrency: true }, () => {
   };
   for (const [title, end] of Object.entries(faults)) {
     it(`incrKey is exact if the master ${title} with calls in flight`, async (t) => {
-      const cluster = await sentinelsFor(t);
-      const { client, incrKey } = helpersFor(t, cluster);
+      const deployment = await sentinelsFor(t);
+      const { client, incrKey } = helpersFor(t, deployment);
       await client.ping();
-      cluster.master.pause();
+      deployment.master.pause();
       const results = await callThrough(
         client,
         () => incrKey('calls'),
         async () => {
           await pollUntil(() => client.health().inFlight > 1);
-          end(cluster.master);
+          end(deployment.master);
         }
       );
       assert.deepEqual(
@@ -61,22 +61,22 @@ describe('counters in a failover', { concurrency: true }, () => {
   };
   for (const [title, [args, options]] of Object.entries(safeguards)) {
     it(`scripts and other writes keep their order, and none fails, in a planned failover with ${title}`, async (t) => {
-      const cluster = await sentinelsFor(t, { args, downAfter: 10_000, failoverTimeout: 30_000 });
-      const { client, incrKey, decrKeyIfExists, deleteKey } = helpersFor(t, cluster, options);
+      const deployment = await sentinelsFor(t, { args, downAfter: 10_000, failoverTimeout: 30_000 });
+      const { client, incrKey, decrKeyIfExists, deleteKey } = helpersFor(t, deployment, options);
       await client.ping();
       // The first script writes nothing, so a master that refuses writes executes it.
       const call = () =>
         Promise.all([decrKeyIfExists('n'), incrKey('n'), decrKeyIfExists('n'), deleteKey('n')]);
-      for (const { value } of await callThrough(client, call, () => cluster.failover()))
+      for (const { value } of await callThrough(client, call, () => deployment.failover()))
         assert.deepEqual(value, [0, 1, 0, true]);
     });
   }
 
   it('detects a hung master although its kernel acknowledges new commands', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 3_000 });
-    const { client } = helpersFor(t, cluster);
+    const deployment = await sentinelsFor(t, { downAfter: 3_000 });
+    const { client } = helpersFor(t, deployment);
     await client.ping();
-    cluster.master.pause();
+    deployment.master.pause();
     const results = await callThrough(
       client,
       () => client.incr('calls'),

@@ -9,14 +9,14 @@ const { startCommand } = require('../support/start-command');
 test('doctor shows a failover as it happens, and measures one', { timeout: 120_000 }, async (t) => {
   // `down-after-milliseconds` keeps its usual value, because Sentinels connect to a new master only once a
   // second.
-  const cluster = await startSentinelDeployment({ password: 'data', sentinelPassword: 'watch' });
-  t.after(() => cluster.stop());
-  const { child, shows, ended } = startCommand(['doctor', '--watch'], cluster.env);
+  const deployment = await startSentinelDeployment({ password: 'data', sentinelPassword: 'watch' });
+  t.after(() => deployment.stop());
+  const { child, shows, ended } = startCommand(['doctor', '--watch'], deployment.env);
   t.after(() => child.kill('SIGKILL'));
   await shows(/Z ready: /);
 
   const { code, stdout, stderr } = await runCommand(['doctor', '--failover', '--yes', '--json'], {
-    env: cluster.env
+    env: deployment.env
   });
   assert.equal(stderr, '');
   const { failover } = JSON.parse(stdout);
@@ -33,6 +33,6 @@ test('doctor shows a failover as it happens, and measures one', { timeout: 120_0
   await shows(/Z Sentinel \S+ reports \S+, flags master, epoch [1-9]/);
   child.kill('SIGINT');
   assert.equal(typeof (await ended).code, 'number', 'the process exits by itself');
-  const master = await cluster.masterNode();
+  const master = await deployment.masterNode();
   assert.deepEqual(await master.cli('KEYS', 'jambonz:doctor:*'), [], 'the test keys are deleted');
 });

@@ -10,15 +10,15 @@ const { clientFor, sentinelsFor } = require('../support/fixtures');
 /** Promotes the only replica after it has missed the writes of `write`. */
 async function failOverToLaggingReplica(t, { rights = '', options = {} }, write) {
   const users = [`app on >app ~* &* +@all ${rights}`];
-  const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000, users });
-  const { client } = clientFor(t, cluster, { username: 'app', password: 'app', ...options });
-  const [replica] = cluster.replicas;
+  const deployment = await sentinelsFor(t, { replicas: 1, downAfter: 10_000, users });
+  const { client } = clientFor(t, deployment, { username: 'app', password: 'app', ...options });
+  const [replica] = deployment.replicas;
   await client.incr('n');
   await client.wait(1, 0);
   await replica.cli('CONFIG', 'SET', 'masterauth', 'wrong');
   await replica.cli('CLIENT', 'KILL', 'TYPE', 'master');
   await write(client);
-  const [[{ commands }]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
+  const [[{ commands }]] = await Promise.all([once(client, 'failover'), deployment.failover()]);
   return { client, commands, replica };
 }
 
@@ -67,40 +67,40 @@ describe('acknowledged writes that the new master lacks', { concurrency: true },
   });
 
   it('are reported and not replayed after the master is restored from a backup', async (t) => {
-    const cluster = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
-    const { client } = clientFor(t, cluster);
+    const deployment = await sentinelsFor(t, { replicas: 1, downAfter: 10_000 });
+    const { client } = clientFor(t, deployment);
     await client.set('precious', 'in the backup');
-    await cluster.master.cli('SAVE');
-    cluster.replicas[0].kill();
+    await deployment.master.cli('SAVE');
+    deployment.replicas[0].kill();
     await client.del('precious');
     const warned = new Promise((resolve) => {
       client.on('warning', (warning) => warning.code === 'REDIS_WRITES_POSSIBLY_LOST' && resolve(warning));
     });
-    cluster.master.kill();
-    await cluster.master.exited;
-    await cluster.master.start();
+    deployment.master.kill();
+    await deployment.master.exited;
+    await deployment.master.start();
     assert.match((await warned).message, /has restarted: [12] acknowledged writes are possibly lost/);
     assert.equal(await client.get('precious'), 'in the backup');
   });
 
   it('do not occur in an ordinary planned failover', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    await cluster.settled();
-    const { client } = clientFor(t, cluster);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    await deployment.settled();
+    const { client } = clientFor(t, deployment);
     for (let n = 0; n < 100; n++) await client.set('key', n);
     await client.wait(2, 0);
-    const [[{ commands }]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
+    const [[{ commands }]] = await Promise.all([once(client, 'failover'), deployment.failover()]);
     assert.equal(commands.abandoned, 0);
   });
 
   it('do not occur for a worker that is blocked during a planned failover', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    await cluster.settled();
-    const { client } = clientFor(t, cluster);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    await deployment.settled();
+    const { client } = clientFor(t, deployment);
     await client.rpush('jobs', 'first');
     await client.blpop('jobs', 0);
     const next = client.blpop('jobs', 0);
-    const [[{ commands }]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
+    const [[{ commands }]] = await Promise.all([once(client, 'failover'), deployment.failover()]);
     await client.rpush('jobs', 'second');
     assert.deepEqual([commands.abandoned, await next], [0, ['jobs', 'second']]);
   });

@@ -12,7 +12,7 @@ const { QUICK_SENTINELS, clientFor, sentinelsFor } = require('../support/fixture
  */
 async function survived(id, changes) {
   const outcome = await runFault(faultById(id), 'native', {
-    cluster: QUICK_SENTINELS,
+    deployment: QUICK_SENTINELS,
     tail: 300,
     ...changes
   });
@@ -34,11 +34,11 @@ describe('the master is lost', () => {
   });
 
   it('without a replica, every promise settles by its deadline, and a queue-full error names the cause', async (t) => {
-    const cluster = await sentinelsFor(t, { replicas: 0 });
-    const { client } = clientFor(t, cluster, { commandDeadline: 700, queueMaxCommands: 200 });
+    const deployment = await sentinelsFor(t, { replicas: 0 });
+    const { client } = clientFor(t, deployment, { commandDeadline: 700, queueMaxCommands: 200 });
     await client.set('before', '1');
-    cluster.master.kill();
-    await cluster.master.exited;
+    deployment.master.kill();
+    await deployment.master.exited;
     const reasonsOf = async (calls) => (await Promise.allSettled(calls)).map(({ reason }) => reason);
     const first = Array.from({ length: 50 }, (_, i) => [
       client.rpush('list', i),
@@ -60,7 +60,7 @@ describe('the master is lost', () => {
 });
 
 it('after a lost reply, INCR and RPUSH run once and are rejected, and idempotent commands succeed', async () => {
-  const { extras } = await runFault(faultById('reply-cut'), 'native', { cluster: QUICK_SENTINELS });
+  const { extras } = await runFault(faultById('reply-cut'), 'native', { deployment: QUICK_SENTINELS });
   assert.deepEqual(extras, {
     'INCR executed': 10,
     'INCR maybe': 10,

@@ -11,16 +11,16 @@ const { runChild } = require('../support/child');
 
 describe('a new master', { concurrency: true }, () => {
   it('that lacks replicas for more than two seconds fails no command, and serves reads', async (t) => {
-    const cluster = await sentinelsFor(t, {
+    const deployment = await sentinelsFor(t, {
       args: ['min-replicas-to-write 1'],
       downAfter: 10_000,
       priorities: [100, 0]
     });
-    const [promoted, other] = cluster.replicas;
-    const { client } = clientFor(t, cluster);
+    const [promoted, other] = deployment.replicas;
+    const { client } = clientFor(t, deployment);
     await client.ping();
     other.pause();
-    const [[report]] = await Promise.all([once(client, 'failover'), cluster.failover()]);
+    const [[report]] = await Promise.all([once(client, 'failover'), deployment.failover()]);
     assert.equal(report.to, `${promoted.host}:${promoted.port}`);
     let isWritten = false;
     const calls = Promise.all([
@@ -38,21 +38,21 @@ describe('a new master', { concurrency: true }, () => {
   });
 
   it('is announced with ready only after the errors of the lost connection', async (t) => {
-    const cluster = await sentinelsFor(t);
+    const deployment = await sentinelsFor(t);
     const script = `
       const client = new Redis(options);
       client.on('error', ({ code }) => code === 'ERR_REDIS_MAYBE_EXECUTED' && console.log('error'));
       client.on('ready', () => console.log('ready'));
       client.blpop('none', 0.2).then(() => {
-        process.kill(${cluster.master.pid}, 'SIGSTOP');
+        process.kill(${deployment.master.pid}, 'SIGSTOP');
         client.incr('n');
         client.once('failover', () => client.quit());
       });`;
     // The writes of other clients make it unknown whether the new master has the command.
-    const { client: other } = clientFor(t, cluster);
+    const { client: other } = clientFor(t, deployment);
     const timer = setInterval(() => other.set('k', 'v').catch(() => {}), 1);
     t.after(() => clearInterval(timer));
-    const { stdout } = await runChild(script, cluster.clientOptions);
+    const { stdout } = await runChild(script, deployment.clientOptions);
     assert.deepEqual(stdout.trim().split('\n'), ['ready', 'error', 'ready']);
   });
 });

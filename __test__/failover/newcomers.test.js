@@ -10,27 +10,27 @@ const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 it('a new client uses the promoted master that other clients in its process already use', async (t) => {
-  const cluster = await sentinelsFor(t);
-  const { client: first } = clientFor(t, cluster);
+  const deployment = await sentinelsFor(t);
+  const { client: first } = clientFor(t, deployment);
   await first.set('a', 1);
-  await cluster.settled();
+  await deployment.settled();
   const before = first.health().node;
-  await cluster.failover();
+  await deployment.failover();
   await pollUntil(() => first.health().state === 'ready' && first.health().node !== before);
-  const { client: second } = clientFor(t, cluster);
+  const { client: second } = clientFor(t, deployment);
   await second.rpush('b', 1);
   assert.equal(second.health().node, first.health().node);
   assert.equal(await first.llen('b'), 1);
 });
 
 it('a process that starts between the promotion and its announcement writes to the promoted master', async (t) => {
-  const cluster = await sentinelsFor(t);
-  await cluster.settled();
-  const watch = await watchSentinels(cluster);
+  const deployment = await sentinelsFor(t);
+  await deployment.settled();
+  const watch = await watchSentinels(deployment);
   t.after(() => watch.close());
-  await cluster.failover();
+  await deployment.failover();
   const { message } = await watch.first(({ channel }) => channel === '+failover-state-wait-promotion');
-  const { client } = clientFor(t, cluster);
+  const { client } = clientFor(t, deployment);
   await client.rpush('a', 1);
   assert.equal(client.health().node, `127.0.0.1:${portIn({ message })}`);
   const announced = watch.events.some(({ channel }) => channel === '+switch-master');

@@ -19,7 +19,7 @@ async function runWithoutLoss(id, changes) {
 }
 
 describe('a failover of a healthy master', () => {
-  const SHORT = { cluster: QUICK_SENTINELS, limit: 2_500 };
+  const SHORT = { deployment: QUICK_SENTINELS, limit: 2_500 };
 
   it('loses no write, fails no command, and resumes before the announcement', async () => {
     const { firstWrite } = await runWithoutLoss('planned', SHORT);
@@ -30,7 +30,7 @@ describe('a failover of a healthy master', () => {
     runWithoutLoss('rolling-update', { ...SHORT, load: { writers: 10, transactions: 5, hashers: 2 } }));
 
   it('causes no reconnection if it affects another master group', async () => {
-    assert.equal((await runWithoutLoss('other-group', { cluster: QUICK_SENTINELS })).extras.reconnects, 0);
+    assert.equal((await runWithoutLoss('other-group', { deployment: QUICK_SENTINELS })).extras.reconnects, 0);
   });
 
   it('retries the commands and transactions that a demoted master rejects', () =>
@@ -40,7 +40,7 @@ describe('a failover of a healthy master', () => {
     runWithoutLoss('replica-stalls', { limit: 2_500 }));
 
   it('resumes on the old master if it is aborted because the selected replica hangs', async () => {
-    const { firstWrite } = await runWithoutLoss('aborted-timeout', { cluster: { downAfter: 500 } });
+    const { firstWrite } = await runWithoutLoss('aborted-timeout', { deployment: { downAfter: 500 } });
     assert.ok(typeof firstWrite === 'number', 'nothing was written after the abort');
   });
 });

@@ -8,9 +8,9 @@ const { nextEvent } = require('../support/next-event');
 const { unrefTimers } = require('../support/packages/unref-timers');
 
 /** A planned failover, seen by `client` as its next connection. */
-async function failOver(cluster, client) {
+async function failOver(deployment, client) {
   const ready = nextEvent(client, 'ready');
-  await cluster.failover();
+  await deployment.failover();
   await ready;
 }
 
@@ -29,14 +29,14 @@ async function countUsers(client, between) {
 }
 
 test('scans find everything at the next master, and a WATCH does not outlive its connection', async (t) => {
-  const cluster = await sentinelsFor(t, { password: 'secret', failoverTimeout: 10_000 });
-  const { client } = clientFor(t, cluster);
+  const deployment = await sentinelsFor(t, { password: 'secret', failoverTimeout: 10_000 });
+  const { client } = clientFor(t, deployment);
   await client.mset(Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`scan:${i}`, 'x'])));
   const users = Array.from({ length: 2000 }, (_, i) => [Date.now() + 600_000, `user:${i}@sip.test`]);
   await client.zadd('active-user', ...users.flat());
   let [cursor] = await client.scan('0', 'COUNT', 5);
   await client.watch('scan:1');
-  assert.equal(await countUsers(client, () => failOver(cluster, client)), 2000);
+  assert.equal(await countUsers(client, () => failOver(deployment, client)), 2000);
   const found = new Set();
   do {
     const [next, keys] = await client.scan(cursor, 'COUNT', 50);

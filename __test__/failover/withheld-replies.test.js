@@ -15,46 +15,46 @@ const { ours } = require('../support/implementations');
  * Appends numbers to a list at a steady rate.
  * @returns {() => Promise<void>} a function that stops and checks the list on the new master
  */
-function keepWriting(t, client, cluster) {
+function keepWriting(t, client, deployment) {
   const writes = [];
   const timer = setInterval(() => writes.push(client.rpush('list', writes.length)), 10);
   t.after(() => clearInterval(timer));
   return async () => {
     clearInterval(timer);
     await Promise.all(writes);
-    const master = await cluster.waitForMasterChange(cluster.master.port);
+    const master = await deployment.waitForMasterChange(deployment.master.port);
     assert.deepEqual(await master.cli('LRANGE', 'list', 0, -1), Object.keys(writes));
   };
 }
 
 // The proxies run in this process, so they would stall while concurrent tests start their servers.
 it('a planned failover loses, rejects and reorders no write at a round trip of 300 ms', async (t) => {
-  const cluster = await sentinelsFor(t, { password: 'a', sentinelPassword: 'b', downAfter: 10_000 });
-  const { natMap, setMode } = await proxiesFor(t, [...cluster.nodes, ...cluster.sentinels]);
+  const deployment = await sentinelsFor(t, { password: 'a', sentinelPassword: 'b', downAfter: 10_000 });
+  const { natMap, setMode } = await proxiesFor(t, [...deployment.nodes, ...deployment.sentinels]);
   await setMode('delay', 150);
-  const { client } = clientFor(t, cluster, {
+  const { client } = clientFor(t, deployment, {
     natMap,
     password: 'a',
     sentinelPassword: 'b',
     maxRetriesPerRequest: 0
   });
-  const check = keepWriting(t, client, cluster);
+  const check = keepWriting(t, client, deployment);
   await once(client, 'ready');
-  await Promise.all([once(client, 'failover'), cluster.failover()]);
+  await Promise.all([once(client, 'failover'), deployment.failover()]);
   await check();
 });
 
 describe('writes in flight during a planned failover', { concurrency: true }, () => {
   it('are sent to the new master if the old one is busy until after the promotion', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    const { client } = clientFor(t, cluster);
-    const check = keepWriting(t, client, cluster);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    const { client } = clientFor(t, deployment);
+    const check = keepWriting(t, client, deployment);
     await client.ping();
-    cluster.master.pause();
+    deployment.master.pause();
     const over = once(client, 'failover');
-    await Promise.all([once(client, 'node'), cluster.failover()]);
+    await Promise.all([once(client, 'node'), deployment.failover()]);
     await sleep(300);
-    cluster.master.resume();
+    deployment.master.resume();
     const [{ commands }] = await over;
     assert.ok(commands.retried > 0);
     assert.equal(commands.madeAgain, 0);
@@ -62,13 +62,13 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('wait for a new master that cannot be reached, with a warning', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    const { natMap, setMode } = await proxiesFor(t, cluster.replicas);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    const { natMap, setMode } = await proxiesFor(t, deployment.replicas);
     await setMode('refuse');
-    const { client } = clientFor(t, cluster, { natMap });
-    const check = keepWriting(t, client, cluster);
+    const { client } = clientFor(t, deployment, { natMap });
+    const check = keepWriting(t, client, deployment);
     await client.ping();
-    const [[warning]] = await Promise.all([once(client, 'warning'), cluster.failover()]);
+    const [[warning]] = await Promise.all([once(client, 'warning'), deployment.failover()]);
     assert.match(warning.message, /^writes wait for 127.0.0.1:\d+, .*ECONNREFUSED/);
     await assert.rejects(client.withOptions({ deadline: 300 }).set('k', 'v'), /a failover is under way/);
     assert.equal(client.health().state, 'failover');
@@ -77,7 +77,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   });
 
   it('are not sent to the old master after a process pause', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
     const program = `const { client } = require(process.argv[1])({});
       client.incr('n').then(async () => {
         require('fs').writeSync(1, 'stops');
@@ -85,44 +85,44 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
         await client.incr('n');
         await client.quit();
       });`;
-    const app = spawn(process.execPath, ['-e', program, require.resolve('../..')], { env: cluster.env });
+    const app = spawn(process.execPath, ['-e', program, require.resolve('../..')], { env: deployment.env });
     t.after(() => app.kill('SIGKILL'));
     await once(app.stdout, 'data');
-    await Promise.all([cluster.failover(), sleep(1000)]);
-    const next = await cluster.waitForMasterChange(cluster.master.port);
+    await Promise.all([deployment.failover(), sleep(1000)]);
+    const next = await deployment.waitForMasterChange(deployment.master.port);
     app.kill('SIGCONT');
     await once(app, 'exit');
-    assert.deepEqual([await cluster.master.cli('GET', 'n'), await next.cli('GET', 'n')], ['1', '2']);
+    assert.deepEqual([await deployment.master.cli('GET', 'n'), await next.cli('GET', 'n')], ['1', '2']);
   });
 
   it('wait for a new master that has no replica yet, with min-replicas-to-write', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000, args: ['min-replicas-to-write 1'] });
-    const { client } = clientFor(t, cluster);
-    const check = keepWriting(t, client, cluster);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000, args: ['min-replicas-to-write 1'] });
+    const { client } = clientFor(t, deployment);
+    const check = keepWriting(t, client, deployment);
     await client.ping();
-    await Promise.all([once(client, 'failover'), cluster.failover()]);
+    await Promise.all([once(client, 'failover'), deployment.failover()]);
     await check();
   });
 
   it('do not cause the loss of a subscription that follows them', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    const { client } = clientFor(t, cluster);
-    const { client: other } = clientFor(t, cluster);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    const { client } = clientFor(t, deployment);
+    const { client: other } = clientFor(t, deployment);
     await Promise.all([client.ping(), other.ping()]);
-    cluster.master.pause();
+    deployment.master.pause();
     const replies = Promise.all([client.incr('n'), client.subscribe('news')]);
-    await Promise.all([once(other, 'node'), cluster.failover()]);
-    cluster.master.resume();
+    await Promise.all([once(other, 'node'), deployment.failover()]);
+    deployment.master.resume();
     await replies;
     assert.equal(await other.publish('news', 'hello'), 1);
   });
 
   it('are replayed after an abandoned promotion, except for pops and scripts, which wait', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    const { client } = clientFor(t, cluster);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    const { client } = clientFor(t, deployment);
     await client.rpush('callers', 'first', 'second');
     await client.wait(2, 0);
-    const leader = await pauseLeaderAfterPromotion(cluster, client);
+    const leader = await pauseLeaderAfterPromotion(deployment, client);
     const over = once(client, 'failover');
     assert.equal(await client.incr('n'), 1);
     const held = Promise.all([client.lpop('callers'), client.eval('return redis.call("incr", "n")', 0)]);
@@ -130,39 +130,39 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     assert.deepEqual(await held, ['first', 2]);
     const [{ commands }] = await over;
     assert.deepEqual([commands.madeAgain, commands.abandoned], [1, 0]);
-    assert.deepEqual(await cluster.master.cli('LRANGE', 'callers', 0, -1), ['second']);
+    assert.deepEqual(await deployment.master.cli('LRANGE', 'callers', 0, -1), ['second']);
   });
 
   it('are replayed for the counters of the helpers, but not for createHash, which is a lock', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    const { client, addKey, createHash, decrKeyIfExists } = ours(cluster.clientOptions);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    const { client, addKey, createHash, decrKeyIfExists } = ours(deployment.clientOptions);
     t.after(() => client.disconnect());
     await Promise.all([createHash('conference', { owner: 'first' }), addKey('calls', 5)]);
     await client.wait(2, 0);
-    const leader = await pauseLeaderAfterPromotion(cluster, client);
+    const leader = await pauseLeaderAfterPromotion(deployment, client);
     const over = once(client, 'failover');
     assert.equal(await decrKeyIfExists('calls'), 4);
-    await cluster.master.cli('DEL', 'conference');
+    await deployment.master.cli('DEL', 'conference');
     const created = createHash('conference', { owner: 'second' });
     // A request is passed to the addon at the end of its tick.
     await nextTurn();
     leader.kill();
     assert.equal(await created, true);
     assert.equal((await over)[0].commands.madeAgain, 1);
-    assert.equal(await cluster.master.cli('GET', 'calls'), '4');
+    assert.equal(await deployment.master.cli('GET', 'calls'), '4');
   });
 
   it('resolve with the reply of the new master, so that no element is popped twice', async (t) => {
-    const cluster = await sentinelsFor(t, { downAfter: 10_000 });
-    const { client } = clientFor(t, cluster);
-    const { client: other } = clientFor(t, cluster);
+    const deployment = await sentinelsFor(t, { downAfter: 10_000 });
+    const { client } = clientFor(t, deployment);
+    const { client: other } = clientFor(t, deployment);
     await client.rpush('callers', 'first', 'second');
     await client.wait(2, 0);
     await other.ping();
-    cluster.master.pause();
+    deployment.master.pause();
     const popped = client.lpop('callers');
-    await Promise.all([once(other, 'node'), cluster.failover()]);
-    cluster.master.resume();
+    await Promise.all([once(other, 'node'), deployment.failover()]);
+    deployment.master.resume();
     const callers = await Promise.all([popped, other.lpop('callers')]);
     assert.deepEqual(callers.sort(), ['first', 'second']);
   });

@@ -67,17 +67,17 @@ async function findLeaks({ rounds, count }, onFinding = () => undefined) {
  * @returns {Promise<Finding>}
  */
 async function findSlowLeak(family, { rounds, total }) {
-  const cluster =
+  const deployment =
     family === 'failovers' ? await startSentinelDeployment({ failoverTimeout: 3_000 }) : undefined;
-  const redis = cluster ? undefined : await startRedis();
+  const redis = deployment ? undefined : await startRedis();
   const worker = startWorker();
   try {
-    const port = cluster?.master.port ?? redis?.port ?? 0;
-    const sentinels = cluster?.sentinels.map((one) => one.port);
+    const port = deployment?.master.port ?? redis?.port ?? 0;
+    const sentinels = deployment?.sentinels.map((one) => one.port);
     return await measured(worker, { port, sentinels, family, rounds, each: Math.ceil(total / rounds) });
   } finally {
     await worker.end();
-    await (cluster ?? redis)?.stop();
+    await (deployment ?? redis)?.stop();
   }
 }
 

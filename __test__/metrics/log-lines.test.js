@@ -60,23 +60,23 @@ it('logs that a paused Redis does not reply, and that it has recovered', async (
 
 describe('with Sentinels', () => {
   /** @type {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} */
-  let cluster;
+  let deployment;
   before(async () => {
-    cluster = await startSentinelDeployment({ replicas: 1 });
+    deployment = await startSentinelDeployment({ replicas: 1 });
   });
-  after(() => cluster.stop());
+  after(() => deployment.stop());
 
   it('logs that the standalone variables are ignored', async (t) => {
-    const app = startApp(t, { ...cluster.env, JAMBONES_REDIS_HOST: '10.0.0.11' });
+    const app = startApp(t, { ...deployment.env, JAMBONES_REDIS_HOST: '10.0.0.11' });
     await app.line(/JAMBONES_REDIS_SENTINELS is set, so JAMBONES_REDIS_HOST has no effect/, 'info');
     await app.line(/connected to 127\.0\.0\.1/, 'info');
   });
 
   it('logs the old and the new master of a failover, and how long writes waited', async (t) => {
-    const app = startApp(t, cluster.env);
+    const app = startApp(t, deployment.env);
     await app.line(/connected to/);
-    const before = await cluster.masterPort();
-    await cluster.failover();
+    const before = await deployment.masterPort();
+    await deployment.failover();
     const line = await app.line(/redis failover/, 'info');
     assert.match(
       line,
@@ -88,9 +88,9 @@ describe('with Sentinels', () => {
   });
 
   it('logs one lost Sentinel as info, and a lost majority as an error', async (t) => {
-    const app = startApp(t, cluster.env);
+    const app = startApp(t, deployment.env);
     await app.line(/connected to/);
-    const [, second, third] = cluster.sentinels;
+    const [, second, third] = deployment.sentinels;
     third.kill();
     await app.line(new RegExp(`Sentinel 127\\.0\\.0\\.1:${third.port}.*2 of 3 Sentinels answer"`), 'info');
     assert.deepEqual(app.lines('error'), []);

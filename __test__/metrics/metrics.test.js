@@ -295,15 +295,15 @@ describe('the statistics of a client', () => {
 });
 
 it('the statistics of a Sentinel client count a failover and its duration', async (t) => {
-  const cluster = await sentinelsFor(t, { downAfter: 1000, failoverTimeout: 10_000 });
-  const { client } = clientFor(t, cluster);
+  const deployment = await sentinelsFor(t, { downAfter: 1000, failoverTimeout: 10_000 });
+  const { client } = clientFor(t, deployment);
   await client.set('metrics:before', '1');
   const reported = nextEvent(client, 'failover');
-  await cluster.failover();
+  await deployment.failover();
   const { aborted } = await reported;
   await client.set('metrics:after', '1');
   const { failovers, connections, sentinels: counted } = client.stats();
-  assert.equal(counted.known, cluster.sentinels.length);
+  assert.equal(counted.known, deployment.sentinels.length);
   assert.match(metricsText([client]), /^redis_native_sentinels_reached\{.*\} [1-3]$/m);
   assert.deepEqual([aborted, failovers.followed, failovers.aborted], [false, 1, 0]);
   assert.ok(

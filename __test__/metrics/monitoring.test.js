@@ -28,7 +28,7 @@ describe('after a failover in an app without metrics code', async () => {
   const skip = programs instanceof Error && `needs Prometheus and InfluxDB from Debian: ${programs.message}`;
   let stage;
   before(async () => {
-    if (!skip) stage = await monitoredFailover(programs, (cluster) => cluster.failover());
+    if (!skip) stage = await monitoredFailover(programs, (deployment) => deployment.failover());
   });
   after(() => stage?.stop());
 

@@ -155,21 +155,21 @@ describe('the OpenTelemetry instrumentation', () => {
   });
 
   it('reports the Sentinels, the master name and the node, with and without formerAttributes', async (t) => {
-    const cluster = await sentinelsFor(t, { replicas: 0, sentinels: 2, quorum: 1 });
+    const deployment = await sentinelsFor(t, { replicas: 0, sentinels: 2, quorum: 1 });
     const [former, current] = [recordingTracer(), recordingMeter()];
     t.after(instrument({ tracerProvider: former, metrics: false, formerAttributes: true }));
     t.after(instrument({ meterProvider: current, spans: false, formerAttributes: false }));
-    await clientFor(t, cluster).client.get('telemetry:none');
+    await clientFor(t, deployment).client.get('telemetry:none');
     const { 'server.port': port, ...attributes } = tracer.spans[0].attributes;
-    const list = cluster.sentinels.map(({ host, port }) => `${host}:${port}`).sort();
-    assert.deepEqual([attributes['server.address'], port], [`${list}/${cluster.name}`, undefined]);
+    const list = deployment.sentinels.map(({ host, port }) => `${host}:${port}`).sort();
+    assert.deepEqual([attributes['server.address'], port], [`${list}/${deployment.name}`, undefined]);
     const node = `${attributes['network.peer.address']}:${attributes['network.peer.port']}`;
-    assert.equal(node, `127.0.0.1:${await cluster.masterPort()}`);
+    assert.equal(node, `127.0.0.1:${await deployment.masterPort()}`);
     assert.deepEqual(current.recorded[0].attributes, attributes);
     const asBefore = {
       'db.system.name': 'redis',
       'server.address': '127.0.0.1',
-      'server.port': cluster.master.port
+      'server.port': deployment.master.port
     };
     for (const one of [meter.recorded[0], former.spans[0]])
       assert.deepEqual(one.attributes, { ...attributes, ...asBefore });

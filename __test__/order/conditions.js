@@ -132,25 +132,25 @@ async function startStandalone({ roundTrip, waitReplicas, faults }, random) {
 /** @type {(conditions: Conditions, random: Random) => Promise<Deployment>} */
 async function startWithSentinels({ roundTrip, failover, faults }, random) {
   const args = failover === 'planned' ? [] : ['min-replicas-to-write 1'];
-  const cluster = await startSentinelDeployment({ args, downAfter: 10_000, failoverTimeout: 60_000 });
-  const distant = roundTrip > 0 ? cluster.nodes : [];
+  const servers = await startSentinelDeployment({ args, downAfter: 10_000, failoverTimeout: 60_000 });
+  const distant = roundTrip > 0 ? servers.nodes : [];
   const proxies = await Promise.all(
     distant.map((node) => startDelayProxy(node, roundTrip, { delaysClose: true }))
   );
-  cluster.proxies.push(...proxies);
+  servers.proxies.push(...proxies);
   const natMap = Object.fromEntries(
     distant.map(({ host, port }, i) => [`${host}:${port}`, { host, port: proxies[i].port }])
   );
   return {
-    options: { ...cluster.clientOptions, natMap },
+    options: { ...servers.clientOptions, natMap },
     async disturb() {
-      await causeFaults(cluster.master, faults, random);
+      await causeFaults(servers.master, faults, random);
       await sleep(random(300));
-      await cluster.failover();
-      await cluster.waitForMasterChange(cluster.master.port);
+      await servers.failover();
+      await servers.waitForMasterChange(servers.master.port);
     },
-    master: () => cluster.masterNode(),
-    stop: () => cluster.stop()
+    master: () => servers.masterNode(),
+    stop: () => servers.stop()
   };
 }
 

@@ -140,18 +140,18 @@ describe('a panic that is unrecoverable closes the client and rejects every prom
 });
 
 describe('a panic on a Sentinel connection', () => {
-  let cluster;
+  let deployment;
   before(async () => {
-    cluster = await startSentinelDeployment({ replicas: 1 });
+    deployment = await startSentinelDeployment({ replicas: 1 });
   });
-  after(() => cluster.stop());
+  after(() => deployment.stop());
 
   it('restarts that connection, and the client still follows a failover', async () => {
-    const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
+    const sentinels = deployment.sentinels.map(({ host, port }) => ({ host, port }));
     const { client } = clientThatPanics('sentinel', 0, { sentinels, name: 'mymaster' });
     assert.equal(await client.set('key', 'value'), 'OK');
     const followed = new Promise((resolve) => client.on('failover', resolve));
-    await cluster.failover();
+    await deployment.failover();
     await followed;
     assert.equal(await client.set('key', 'other'), 'OK');
     assert.ok(client.health().sentinels.every(({ reachable }) => reachable));

@@ -52,10 +52,10 @@ async function standalone(t, options) {
 }
 
 async function replicated(t) {
-  const cluster = await startSentinelDeployment({ replicas: 1, sentinels: 1, quorum: 1 });
-  t.after(() => cluster.stop());
-  const sentinels = cluster.sentinels.map(({ host, port }) => ({ host, port }));
-  return { cluster, client: connect(t, { sentinels, name: 'mymaster' }) };
+  const deployment = await startSentinelDeployment({ replicas: 1, sentinels: 1, quorum: 1 });
+  t.after(() => deployment.stop());
+  const sentinels = deployment.sentinels.map(({ host, port }) => ({ host, port }));
+  return { deployment, client: connect(t, { sentinels, name: 'mymaster' }) };
 }
 
 /** Makes the server close the connection while `command` waits for its reply. */
@@ -95,21 +95,21 @@ describe('the example', () => {
   });
 
   example('that reports lost writes', "on('failover'", async (t, run) => {
-    const { cluster, client } = await replicated(t);
+    const { deployment, client } = await replicated(t);
     const lines = [];
     await run({ client, console: { log: (line) => lines.push(line) } });
     await client.ping();
     await Promise.all([
       once(client, 'failover'),
-      cluster.sentinels[0].cli('SENTINEL', 'FAILOVER', 'mymaster')
+      deployment.sentinels[0].cli('SENTINEL', 'FAILOVER', 'mymaster')
     ]);
     assert.deepEqual(lines, ['0 writes may be lost']);
   });
 
   example('that waits for a replica', 'waitReplicas: 1', async (t, run) => {
-    const { cluster, client } = await replicated(t);
+    const { deployment, client } = await replicated(t);
     await run({ client });
-    assert.equal(await cluster.replicas[0].cli('GET', 'order:42'), 'paid');
+    assert.equal(await deployment.replicas[0].cli('GET', 'order:42'), 'paid');
   });
 
   example('of a blocking command', 'blpop', async (t, run) => {

@@ -115,9 +115,9 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   itRuns('of Sentinels in the README', [readmeExamples[0]], async (t) => {
-    const cluster = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
-    t.after(() => cluster.stop());
-    assert.equal(await outputOfCode(readmeExamples[0], {}, cluster.sentinels[0].port), '1\n');
+    const deployment = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
+    t.after(() => deployment.stop());
+    assert.equal(await outputOfCode(readmeExamples[0], {}, deployment.sentinels[0].port), '1\n');
   });
 
   example('client.js', async () => {
@@ -241,7 +241,7 @@ describe('the example', { concurrency: 4 }, () => {
   it('sentinel.js, with TLS and passwords', async (t) => {
     if (!(await supportsTls((await findRedis()).server))) return t.skip('this server was built without TLS');
     const files = certificates;
-    const cluster = await startSentinelDeployment({
+    const deployment = await startSentinelDeployment({
       replicas: 0,
       sentinels: 1,
       quorum: 1,
@@ -249,8 +249,8 @@ describe('the example', { concurrency: 4 }, () => {
       users: ['user app on >app-password ~* +@all -@dangerous +role +info'],
       sentinelUsers: ['user app on >sentinel-app-password &* +@all']
     });
-    t.after(() => cluster.stop());
-    const [{ host, port }] = cluster.sentinels;
+    t.after(() => deployment.stop());
+    const [{ host, port }] = deployment.sentinels;
     const lines = await outputOf('sentinel.js', {
       SENTINELS: `${host}:${port}`,
       CA_FILE: files.ca,
@@ -261,9 +261,9 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   example('sentinel.js', async (t) => {
-    const cluster = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
-    t.after(() => cluster.stop());
-    const [{ host, port }] = cluster.sentinels;
+    const deployment = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
+    t.after(() => deployment.stop());
+    const [{ host, port }] = deployment.sentinels;
     assert.deepEqual(await outputOf('sentinel.js', { SENTINELS: `${host}:${port}` }), ['value ready 1']);
   });
 });

@@ -115,18 +115,18 @@ function nodesUsed(client) {
 }
 
 test('S8: a node that a stale Sentinel reports is used only if its role is master', async (t) => {
-  const cluster = await sentinelsFor(t, { replicas: 1, sentinels: 2 });
-  const stale = await fakeSentinel(t, { master: cluster.replicas[0], epoch: 99 });
-  for (const sentinel of cluster.sentinels) sentinel.pause();
-  const { client } = clientFor(t, cluster, { sentinels: [stale, ...cluster.sentinels] });
+  const deployment = await sentinelsFor(t, { replicas: 1, sentinels: 2 });
+  const stale = await fakeSentinel(t, { master: deployment.replicas[0], epoch: 99 });
+  for (const sentinel of deployment.sentinels) sentinel.pause();
+  const { client } = clientFor(t, deployment, { sentinels: [stale, ...deployment.sentinels] });
   const nodes = nodesUsed(client);
   await eventually(client, 'error', ({ code }) => code === 'ERR_REDIS_WRONG_ROLE');
-  for (const sentinel of cluster.sentinels) sentinel.resume();
+  for (const sentinel of deployment.sentinels) sentinel.resume();
   assert.equal(await client.set('key', 'value'), 'OK');
   const { asked } = stale;
   await pollUntil(async () => stale.asked > asked);
   assert.equal(await client.incr('counter'), 1);
-  assert.deepEqual(nodes, [nodeOf(cluster.master)]);
+  assert.deepEqual(nodes, [nodeOf(deployment.master)]);
 });
 
 test('S9: where the ACL denies ROLE, INFO tells a replica from the master', async (t) => {

@@ -36,13 +36,13 @@ async function publishAt(host, sentinel) {
 
 test('a Sentinel that comes back under its name with another address is followed', async (t) => {
   if (!possible()) return t.skip('needs root and unshare, for a hosts file of its own');
-  const cluster = await sentinelsFor(t, { sentinels: 1, quorum: 1, replicas: 1 });
+  const deployment = await sentinelsFor(t, { sentinels: 1, quorum: 1, replicas: 1 });
   const hosts = path.join(temporaryFolder('dns-'), 'hosts');
   const resolveTo = (address) => fs.writeFileSync(hosts, `127.0.0.1 localhost\n${address} sentinel.test\n`);
-  const [sentinel] = cluster.sentinels;
+  const [sentinel] = deployment.sentinels;
   resolveTo('127.0.0.2');
   let unpublish = await publishAt('127.0.0.2', sentinel);
-  const script = `mount --bind '${hosts}' /etc/hosts && exec '${process.execPath}' '${require.resolve('../support/dns-client')}' ${sentinel.port} ${cluster.name}`;
+  const script = `mount --bind '${hosts}' /etc/hosts && exec '${process.execPath}' '${require.resolve('../support/dns-client')}' ${sentinel.port} ${deployment.name}`;
   const child = spawn('unshare', ['--mount', 'sh', '-c', script], { stdio: ['ignore', 'pipe', 'inherit'] });
   t.after(() => {
     child.kill('SIGKILL');
@@ -54,7 +54,7 @@ test('a Sentinel that comes back under its name with another address is followed
     const awaited = new Set(texts);
     while (awaited.size > 0) awaited.delete((await lines.next()).value[0]);
   };
-  await says(`ready 127.0.0.1:${cluster.master.port}`, 'sentinel up');
+  await says(`ready 127.0.0.1:${deployment.master.port}`, 'sentinel up');
 
   unpublish();
   await says('sentinel down');
@@ -62,6 +62,6 @@ test('a Sentinel that comes back under its name with another address is followed
   unpublish = await publishAt('127.0.0.3', sentinel);
   await says('sentinel up');
 
-  await cluster.failover();
-  await says(`ready 127.0.0.1:${cluster.replicas[0].port}`);
+  await deployment.failover();
+  await says(`ready 127.0.0.1:${deployment.replicas[0].port}`);
 });

@@ -10,22 +10,22 @@ const { nextEvent } = require('../support/next-event');
 const UNREACHABLE = { code: 'ERR_REDIS_SENTINELS_UNREACHABLE' };
 
 describe('connect() with Sentinels', { timeout: 60_000 }, () => {
-  let cluster;
+  let deployment;
   let stop;
   before(async () => {
     const options = { replicas: 0, sentinels: 1, password: 'data', sentinelPassword: 'sentinels' };
-    cluster = await sentinelsFor({ after: (hook) => (stop = hook) }, options);
+    deployment = await sentinelsFor({ after: (hook) => (stop = hook) }, options);
   });
   after(() => stop());
 
   /** Returns a lazy client, and the proxy through which it reaches the Sentinel. */
   async function lazyClient(t, mode, options) {
-    const proxy = await startProxy({ target: cluster.sentinels[0] });
+    const proxy = await startProxy({ target: deployment.sentinels[0] });
     t.after(() => proxy.stop());
     await proxy.setMode(mode);
     const sentinels = [{ host: proxy.host, port: proxy.port }];
     const all = { sentinels, lazyConnect: true, connectTimeout: 600_000, ...options };
-    return { proxy, ...clientFor(t, cluster, all) };
+    return { proxy, ...clientFor(t, deployment, all) };
   }
 
   const waiting = [
@@ -44,10 +44,10 @@ describe('connect() with Sentinels', { timeout: 60_000 }, () => {
 
   it('waits for Sentinels that do not know the master yet', async (t) => {
     const { client, errors } = await lazyClient(t, 'pass', { name: 'later' });
-    const { host, port } = cluster.master;
+    const { host, port } = deployment.master;
     const configured = nextEvent(client, 'reconnecting').then(async () => {
-      await cluster.sentinels[0].cli('SENTINEL', 'MONITOR', 'later', host, port, 1);
-      await cluster.sentinels[0].cli('SENTINEL', 'SET', 'later', 'auth-pass', 'data');
+      await deployment.sentinels[0].cli('SENTINEL', 'MONITOR', 'later', host, port, 1);
+      await deployment.sentinels[0].cli('SENTINEL', 'SET', 'later', 'auth-pass', 'data');
     });
     await Promise.all([client.connect(), configured]);
     assert.equal(errors[0].code, 'ERR_REDIS_MASTER_UNKNOWN');

@@ -18,13 +18,16 @@ const ACCOUNT = 'account-1';
 
 it('an app that is configured by variables makes calls through a failover, and none fails', async (t) => {
   const { ca, server } = await makeCertificates(temporaryFolder('production-'));
-  const cluster = await startSentinelDeployment({
+  const deployment = await startSentinelDeployment({
     settings: 'documented',
     downAfter: DOWN_AFTER_MS,
     tls: { ca, ...server }
   });
-  t.after(() => cluster.stop());
-  Object.assign(process.env, cluster.env, { ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: ca });
+  t.after(() => deployment.stop());
+  Object.assign(process.env, deployment.env, {
+    ENABLE_JAMBONES_REDIS_TLS: '1',
+    JAMBONES_REDIS_TLS_CA_FILE: ca
+  });
   const errors = [];
   const ignore = () => undefined;
   const logger = { debug: ignore, info: ignore, warn: ignore, error: (...args) => errors.push(args) };
@@ -50,14 +53,14 @@ it('an app that is configured by variables makes calls through a failover, and n
   });
   async function failOver() {
     await pollUntil(() => started > 100 || lastCall === 0);
-    await Promise.all([nextEvent(client, 'failover'), cluster.failover()]);
+    await Promise.all([nextEvent(client, 'failover'), deployment.failover()]);
     lastCall = started + 100;
   }
   await Promise.all([...callers, failOver()]).finally(() => {
     lastCall = 0;
   });
 
-  const master = await cluster.waitForMasterChange(cluster.master.port);
+  const master = await deployment.waitForMasterChange(deployment.master.port);
   assert.equal(client.health().node, `${master.host}:${master.port}`);
   assert.equal(await master.cli('GET', 'calls-in-progress'), '0');
   assert.deepEqual(await master.cli('KEYS', 'call:*'), []);

@@ -6,8 +6,8 @@ const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 test('a replica client reads what the master wrote and refuses writes at once', async (t) => {
-  const cluster = await sentinelsFor(t, { password: 'secret' });
-  const master = clientFor(t, cluster).client;
+  const deployment = await sentinelsFor(t, { password: 'secret' });
+  const master = clientFor(t, deployment).client;
   const replica = master.replica();
   t.after(() => replica.disconnect());
   await master.set('seen', 'by the replica');

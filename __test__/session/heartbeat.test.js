@@ -137,16 +137,16 @@ it('without Sentinels, an idle client sends nothing, and checks the role with it
 });
 
 it('clients of the same Sentinels share the Sentinel connections, and all follow a failover', async (t) => {
-  const cluster = await sentinelsFor(t);
-  const clients = await connected(() => clientFor(t, cluster).client);
+  const deployment = await sentinelsFor(t);
+  const clients = await connected(() => clientFor(t, deployment).client);
   const waiting = Array.from({ length: 50 }, (_, i) => clients[0].blpop(`list${i}`, 0));
-  await pollUntil(async () => /blocked_clients:50/.test(await cluster.master.cli('INFO', 'clients')));
+  await pollUntil(async () => /blocked_clients:50/.test(await deployment.master.cli('INFO', 'clients')));
   const isOurs = (line) => /cmd=(psubscribe|sentinel)/.test(line) && !/name=sentinel/.test(line);
-  for (const sentinel of cluster.sentinels)
+  for (const sentinel of deployment.sentinels)
     assert.ok((await sentinel.cli('CLIENT', 'LIST')).split('\n').filter(isOurs).length <= 4);
   for (let i = 0; i < 50; i++) await clients[1].rpush(`list${i}`, 'x');
   await Promise.all(waiting);
 
-  await Promise.all([...clients.map((client) => once(client, 'failover')), cluster.failover()]);
+  await Promise.all([...clients.map((client) => once(client, 'failover')), deployment.failover()]);
   await Promise.all(clients.map((client) => client.set('written', 'there')));
 });

@@ -88,7 +88,7 @@ function deploy(folder) {
 
 /**
  * @param {string} programs see `findPrograms`
- * @param {(cluster: any) => Promise<unknown>} fail
+ * @param {(deployment: any) => Promise<unknown>} fail
  * @returns {Promise<{influx: string, prometheus: string, lines: string[], stop: () => Promise<void>}>} the
  *   addresses of the APIs, and the lines that statsd received
  */
@@ -124,12 +124,12 @@ async function monitoredFailover(programs, fail) {
   await pollUntil(answers(`${prometheus}/query?query=1`));
   await ask(`${influx}/query?q=CREATE DATABASE telegraf`, { method: 'POST' });
   const statsd = await startStatsd({ influxdb: influx });
-  const cluster = await starting;
-  stops.push(statsd.stop, () => cluster.stop());
+  const deployment = await starting;
+  stops.push(statsd.stop, () => deployment.stop());
 
   const main = deploy(folder);
   const stopApp = start(process.execPath, ['--require', path.join(path.dirname(main), 'exporter.js'), main], {
-    ...cluster.env,
+    ...deployment.env,
     ENABLE_METRICS: '1',
     STATS_HOST: '127.0.0.1',
     STATS_PORT: String(statsd.port),
@@ -141,7 +141,7 @@ async function monitoredFailover(programs, fail) {
     return data.result[0]?.value[1] === '1';
   };
   await pollUntil(isOne('redis_native_ready'));
-  await fail(cluster);
+  await fail(deployment);
   await pollUntil(isOne('count(ALERTS{alertname="RedisFailover"})'));
   // Some queries compare with an earlier time, so data must exist for that time.
   await pollUntil(isOne('count(redis_native_ready offset 4s)'));

@@ -44,8 +44,8 @@ async function waitReplicas(run) {
   const rows = [];
   for (const { id, label, lag, replicas, load, target: goal, meets } of CASES) {
     if (!run.wants(id, 'full')) continue;
-    const { target, cluster } = await run.deploy({ ...SETUPS.sentinel, replicas });
-    if (lag) await cluster?.delayReplication(lag);
+    const { target, sentinelDeployment } = await run.deploy({ ...SETUPS.sentinel, replicas });
+    if (lag) await sentinelDeployment?.delayReplication(lag);
     const options = { waitReplicas: 1, waitTimeout: WAIT_TIMEOUT_MS };
     const clients = await run.open([LIBRARIES[0]], { target, options }, 'wait-replicas.js');
     const seen = await run.compare(id, clients, ({ ask }, ms) =>

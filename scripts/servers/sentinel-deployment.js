@@ -105,7 +105,7 @@ class SentinelGroup {
 
 class SentinelDeployment extends SentinelGroup {
   /**
-   * @param {SentinelGroup[]} groups the first one is the cluster's own
+   * @param {SentinelGroup[]} groups the first one is the deployment's own
    * @param {RedisServer[]} sentinels
    * @param {DeploymentOptions} options
    */
@@ -122,7 +122,7 @@ class SentinelDeployment extends SentinelGroup {
     this.password = this.login.password;
     this.sentinelPassword = this.login.sentinelPassword;
     this.tls = tls;
-    /** @type {Record<string, SentinelGroup>} all groups by name, the cluster's own included */
+    /** @type {Record<string, SentinelGroup>} all groups by name, the deployment's own included */
     this.groups = { [this.name]: this };
     for (const group of groups.slice(1)) {
       group.sentinels = sentinels;
@@ -130,7 +130,7 @@ class SentinelDeployment extends SentinelGroup {
     }
   }
 
-  /** The options with which this package or ioredis uses this cluster as an app. */
+  /** The options with which this package or ioredis uses this deployment as an app. */
   get clientOptions() {
     const sentinels = this.sentinels.map(({ host, port }) => ({ host, port }));
     const tls = this.tls && { ca: fs.readFileSync(this.tls.ca) };
@@ -138,7 +138,7 @@ class SentinelDeployment extends SentinelGroup {
     return { sentinels, name: this.name, ...this.login, ...secure };
   }
 
-  /** The environment that makes a jambonz app use this cluster, apart from the variables for TLS. */
+  /** The environment that makes a jambonz app use this deployment, apart from the variables for TLS. */
   get env() {
     const { username, password, sentinelUsername, sentinelPassword } = this.login;
     const variables = Object.entries({
@@ -315,14 +315,14 @@ async function startSentinelDeployment(deploymentOptions = {}) {
   /** @type {SentinelGroup[]} */
   const groups = [];
   /** @type {SentinelDeployment | undefined} */
-  let cluster;
+  let deployment;
   try {
     for (const name of names) groups.push(await startGroup(name, options));
-    cluster = new SentinelDeployment(groups, await startSentinels(groups, options), options);
-    await Promise.all(Object.values(cluster.groups).map((group) => group.waitUntilReady()));
-    return cluster;
+    deployment = new SentinelDeployment(groups, await startSentinels(groups, options), options);
+    await Promise.all(Object.values(deployment.groups).map((group) => group.waitUntilReady()));
+    return deployment;
   } catch (error) {
-    await (cluster?.stop() ?? stopAll(groups.flatMap((group) => group.nodes)));
+    await (deployment?.stop() ?? stopAll(groups.flatMap((group) => group.nodes)));
     throw error;
   }
 }

@@ -91,7 +91,7 @@ class SentinelWatch extends EventEmitter {
 
 /**
  * Subscribes to all running Sentinels; resolves when all subscriptions stand.
- * @param {{sentinels: RedisServer[]}} cluster
+ * @param {{sentinels: RedisServer[]}} deployment
  * @returns {Promise<SentinelWatch>}
  */
 async function watchSentinels({ sentinels }) {

@@ -29,7 +29,7 @@ async function settledMaster(sentinel, name) {
 
 /**
  * Returns the master only if all Sentinels agree on it. Right after a failover, they sometimes start a second one.
- * @param {SentinelDeployment} cluster
+ * @param {SentinelDeployment} deployment
  * @returns {Promise<RedisServer | undefined>}
  */
 async function agreedMaster({ sentinels, nodes, name }) {
@@ -60,16 +60,16 @@ async function readList(node, key) {
 
 /**
  * Reads the data from the final master, once it and all Sentinels agree on its role.
- * @param {SentinelDeployment} cluster
+ * @param {SentinelDeployment} deployment
  * @returns {Promise<FinalState>}
  */
-async function finalState(cluster) {
-  for (const sentinel of cluster.sentinels) sentinel.resume();
+async function finalState(deployment) {
+  for (const sentinel of deployment.sentinels) sentinel.resume();
   /** @type {RedisServer | undefined} */
   let node;
   await until(
     async () => {
-      node = await agreedMaster(cluster);
+      node = await agreedMaster(deployment);
       return node !== undefined;
     },
     LIMIT_MS,

@@ -13,9 +13,9 @@ const noGoodReplica = {
   id: 'aborted-no-replica',
   title: 'the master hangs for a moment and no replica may be promoted (failover aborted)',
   against: 'abort',
-  cluster: { args: ['replica-priority 0'], failoverTimeout: 3_000 },
+  deployment: { args: ['replica-priority 0'], failoverTimeout: 3_000 },
   async inject(context) {
-    const { master } = context.cluster;
+    const { master } = context.deployment;
     master.pause();
     await heard(context, '+elected-leader');
     master.resume();
@@ -33,15 +33,15 @@ const promotionTimeout = {
   id: 'aborted-timeout',
   title: 'planned failover, the selected replica hangs (failover aborted after its timeout)',
   against: 'abort',
-  cluster: { failoverTimeout: 2_000 },
+  deployment: { failoverTimeout: 2_000 },
   unless: minutesByDefault,
   async inject(context) {
-    const { cluster } = context;
+    const { deployment } = context;
     const { limit } = await withFailoverTimeouts(context, 1);
     const selected = heard(context, '+selected-slave');
-    await cluster.failover();
+    await deployment.failover();
     const event = await selected;
-    const replica = event && cluster.nodes.find(({ port }) => port === portIn(event));
+    const replica = event && deployment.nodes.find(({ port }) => port === portIn(event));
     replica?.pause();
     const reference = await heard(context, '-failover-abort-slave-timeout', limit);
     await sleep(LATE_MS);

@@ -53,10 +53,10 @@ const cutMaster = {
   proxied: true,
   load: { writers: 20, hashers: 2 },
   async inject(context) {
-    const { cluster, proxies, faultAt } = context;
-    const proxy = /** @type {ChaosProxy} */ (proxies.get(cluster.master.port));
+    const { deployment, proxies, faultAt } = context;
+    const proxy = /** @type {ChaosProxy} */ (proxies.get(deployment.master.port));
     await proxy.setMode('swallow');
-    const heal = await isolate(cluster);
+    const heal = await isolate(deployment);
     const detected = detection([proxy], faultAt);
     const reference = await announced(context);
     await sleep(1_000);

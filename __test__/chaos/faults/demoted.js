@@ -13,9 +13,9 @@ const { announced, oldMasterDemoted } = require('./steps');
  * @param {FaultContext} context
  */
 async function demoteByHand(context) {
-  const { cluster } = context;
-  await cluster.master.cli('REPLICAOF', cluster.replicas[0].host, cluster.replicas[0].port);
-  await cluster.failover();
+  const { deployment } = context;
+  await deployment.master.cli('REPLICAOF', deployment.replicas[0].host, deployment.replicas[0].port);
+  await deployment.failover();
   const reference = await announced(context);
   await oldMasterDemoted(context);
   return { reference };

@@ -27,13 +27,15 @@ const NOBODY_NOTICES = [
 ];
 
 /** `redis-native failover`, as an operator runs it. @param {FaultContext} context */
-async function failover({ cluster, connection }) {
+async function failover({ deployment, connection }) {
   const {
     username,
     password,
     sentinelUsername = username,
     sentinelPassword = password
-  } = cluster.settings === 'documented' ? documentedLogin('operator.env') : /** @type {Login} */ (TOOLS_USER);
+  } = deployment.settings === 'documented'
+    ? documentedLogin('operator.env')
+    : /** @type {Login} */ (TOOLS_USER);
   const { ca } = connection;
   const tls = ca && {
     ENABLE_JAMBONES_REDIS_TLS: '1',
@@ -42,7 +44,7 @@ async function failover({ cluster, connection }) {
   };
   const env = {
     ...process.env,
-    ...cluster.env,
+    ...deployment.env,
     JAMBONES_REDIS_SENTINEL_USERNAME: username,
     JAMBONES_REDIS_SENTINEL_PASSWORD: password,
     JAMBONES_REDIS_SENTINEL_SERVER_USERNAME: sentinelUsername,
@@ -70,7 +72,7 @@ const held = {
 const askSentinel =
   (...words) =>
   async (context) => {
-    const { sentinels, name } = context.cluster;
+    const { sentinels, name } = context.deployment;
     await sentinels[0].cli('SENTINEL', 'FAILOVER', name, ...words);
     await oldMasterDemoted(context);
     return {};

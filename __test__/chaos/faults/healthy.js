@@ -17,10 +17,10 @@ const WAIT_MS = 3_000;
  * @param {() => Promise<void>} happening
  * @returns {Promise<{extras: Record<string, number>}>} how many connections of the client were replaced by others
  */
-async function replacedDuring({ cluster }, happening) {
-  const before = await connectionsOf(cluster.master);
+async function replacedDuring({ deployment }, happening) {
+  const before = await connectionsOf(deployment.master);
   await happening();
-  const after = await connectionsOf(cluster.master);
+  const after = await connectionsOf(deployment.master);
   return { extras: { replaced: before.filter((id) => !after.includes(id)).length } };
 }
 
@@ -30,10 +30,10 @@ const writesPaused = {
   title: `healthy master: writes are paused for ${WAIT_MS / 1000} s (CLIENT PAUSE)`,
   load: { writers: 20, hashers: 2 },
   // Sentinels also write to the master (PUBLISH), so a shorter timeout would mark it as down.
-  cluster: { downAfter: 3 * WAIT_MS },
+  deployment: { downAfter: 3 * WAIT_MS },
   inject: (context) =>
     replacedDuring(context, async () => {
-      await context.cluster.master.cli('CLIENT', 'PAUSE', WAIT_MS, 'WRITE');
+      await context.deployment.master.cli('CLIENT', 'PAUSE', WAIT_MS, 'WRITE');
       await sleep(WAIT_MS + 500);
     }),
   targets: [exactly('replaced', 0), nothingFails, ...SAFE]
@@ -66,11 +66,11 @@ const rollingUpdate = {
   title: 'a rolling update (CLIENT PAUSE 22000 WRITE, SENTINEL FAILOVER, SIGTERM)',
   load: { writers: 20, hashers: 2 },
   async inject(context) {
-    const { cluster } = context;
-    await cluster.master.cli('CLIENT', 'PAUSE', 22_000, 'WRITE');
-    await cluster.failover();
+    const { deployment } = context;
+    await deployment.master.cli('CLIENT', 'PAUSE', 22_000, 'WRITE');
+    await deployment.failover();
     await heard(context, '+switch-master');
-    cluster.master.kill('SIGTERM');
+    deployment.master.kill('SIGTERM');
     return { reference: await announced(context) };
   },
   targets: [nothingFails, ...SAFE]

@@ -20,7 +20,7 @@ const CRASH_TARGETS = [...allowingResend(UNPLANNED), writesWithin(50)];
  */
 async function killLeaderOn(context, channel) {
   const event = await heard(context, channel);
-  const leader = context.cluster.sentinels.find(({ port }) => port === event?.sentinel);
+  const leader = context.deployment.sentinels.find(({ port }) => port === event?.sentinel);
   leader?.kill();
   return performance.now();
 }
@@ -37,7 +37,7 @@ const planned = (channel) => ({
   against: 'death of the leader',
   async inject(context) {
     const died = killLeaderOn(context, channel);
-    await context.cluster.failover();
+    await context.deployment.failover();
     const at = await died;
     await sleep(WATCH_MS);
     return { reference: { at }, firstWriteOn: 'same' };
@@ -47,15 +47,15 @@ const planned = (channel) => ({
 /**
  * The old master is dead, so the remaining Sentinels elect another leader.
  * @param {string} channel
- * @returns {Pick<Fault, 'cluster' | 'unless' | 'inject'>}
+ * @returns {Pick<Fault, 'deployment' | 'unless' | 'inject'>}
  */
 const forced = (channel) => ({
   // The remaining two wait for twice this long before they try again.
-  cluster: { failoverTimeout: 1_500 },
+  deployment: { failoverTimeout: 1_500 },
   unless: minutesByDefault,
   async inject(context) {
     const patient = await withFailoverTimeouts(context, 2);
-    context.cluster.master.kill();
+    context.deployment.master.kill();
     await killLeaderOn(context, channel);
     return { reference: await announced(patient) };
   }

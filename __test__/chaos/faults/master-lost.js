@@ -13,7 +13,7 @@ const kill = {
   id: 'kill',
   title: 'the master is killed (SIGKILL)',
   async inject(context) {
-    context.cluster.master.kill();
+    context.deployment.master.kill();
     return { reference: await announced(context) };
   },
   targets: [earlierBy(700), ...UNPLANNED]
@@ -24,7 +24,7 @@ const stop = {
   id: 'stop',
   title: 'the master hangs with its connections open (SIGSTOP)',
   async inject(context) {
-    context.cluster.master.pause();
+    context.deployment.master.pause();
     return { reference: await announced(context) };
   },
   targets: [earlierBy(600), ...UNPLANNED]
@@ -35,7 +35,7 @@ const shutdown = {
   id: 'shutdown',
   title: 'the master is shut down gracefully (SIGTERM)',
   async inject(context) {
-    context.cluster.master.kill('SIGTERM');
+    context.deployment.master.kill('SIGTERM');
     return { reference: await announced(context) };
   },
   targets: [earlierBy(600), ...UNPLANNED]
@@ -50,11 +50,11 @@ const zombie = {
   title: 'the master hangs, is replaced, and comes back (SIGSTOP, promotion, SIGCONT)',
   load: { writers: 20, readers: 2 },
   async inject(context) {
-    context.cluster.master.pause();
+    context.deployment.master.pause();
     const limit = Math.min(context.limit, 6_000);
     const reference = await announced({ ...context, limit });
     await sleep(HANG_MS);
-    context.cluster.master.resume();
+    context.deployment.master.resume();
     await oldMasterDemoted(context);
     return { reference };
   },
@@ -66,8 +66,8 @@ const killAndHungSentinel = {
   id: 'kill-and-hung-sentinel',
   title: 'the master is killed and the first Sentinel of the list hangs (SIGKILL, SIGSTOP)',
   async inject(context) {
-    context.cluster.sentinels[0].pause();
-    context.cluster.master.kill();
+    context.deployment.sentinels[0].pause();
+    context.deployment.master.kill();
     return { reference: await announced(context) };
   },
   targets: [earlierBy(700), ...UNPLANNED]

@@ -16,7 +16,7 @@ const planned = {
   title: 'a planned failover (SENTINEL FAILOVER)',
   load: { writers: 20, readers: 2, hashers: 2 },
   async inject(context) {
-    await context.cluster.failover();
+    await context.deployment.failover();
     const reference = await announced(context);
     await oldMasterDemoted(context);
     return { reference };
@@ -32,7 +32,7 @@ const coordinated = {
   unless: ({ flavour, version }) =>
     flavour === 'valkey' && Number(version.split('.')[0]) >= 9 ? undefined : 'needs Valkey 9',
   async inject(context) {
-    const { sentinels, name } = context.cluster;
+    const { sentinels, name } = context.deployment;
     await sentinels[0].cli('SENTINEL', 'FAILOVER', name, 'COORDINATED');
     const reference = await announced(context);
     await oldMasterDemoted(context);
@@ -57,7 +57,7 @@ const newcomers = {
   title: 'processes that start at each step of a planned failover',
   load: { writers: 5 },
   async inject(context) {
-    const { cluster, client, connection } = context;
+    const { deployment, client, connection } = context;
     context.newcomers.push(...STEPS.map(() => new Workload()));
     // A reply shows that the process has finished loading.
     await Promise.all(context.newcomers.map((workload) => workload.ask('events')));
@@ -67,7 +67,7 @@ const newcomers = {
       await workload.connect(client, connection);
       await workload.start({ writers: 5, prefix: `${i}-` });
     });
-    await cluster.failover();
+    await deployment.failover();
     await Promise.all(starting);
     const reference = await announced(context);
     await oldMasterDemoted(context);
@@ -77,12 +77,12 @@ const newcomers = {
 };
 
 /** Retries until the Sentinel has discovered a replica of the new master. @param {FaultContext} context */
-async function failOverAgain({ cluster, limit }) {
-  const [, other] = cluster.sentinels;
+async function failOverAgain({ deployment, limit }) {
+  const [, other] = deployment.sentinels;
   const until = performance.now() + limit;
   for (;;) {
     try {
-      return await other.cli('SENTINEL', 'FAILOVER', cluster.name);
+      return await other.cli('SENTINEL', 'FAILOVER', deployment.name);
     } catch (error) {
       if (performance.now() > until) throw error;
       await sleep(20);
@@ -96,7 +96,7 @@ const twice = {
   title: 'two planned failovers, the second as soon as it is accepted',
   load: { writers: 20 },
   async inject(context) {
-    await context.cluster.failover();
+    await context.deployment.failover();
     await announced(context);
     context.faultAt = performance.now();
     await failOverAgain(context);

@@ -12,7 +12,7 @@ const { planned } = require('./planned');
 /** @typedef {import('../types').Check} Check */
 
 const WAIT = { options: { waitReplicas: 1 } };
-const MINIMUM = { cluster: { args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10'] } };
+const MINIMUM = { deployment: { args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10'] } };
 
 const REFUSAL = 'new master without a replica (ms)';
 /** The hold before the promotion, and the interval at which the client asks for the replicas. */
@@ -23,9 +23,11 @@ const POLL_MS = 50;
  * @param {import('../types').FaultContext} context
  * @returns {Promise<number | null>} for how many ms the promoted replica refuses writes
  */
-async function measureRefusal({ cluster, promotions, faultAt, limit }) {
+async function measureRefusal({ deployment, promotions, faultAt, limit }) {
   for (; performance.now() < faultAt + limit; await sleep(POLL_MS)) {
-    const promotion = cluster.replicas.map(({ port }) => promotions.promotionOf(port, faultAt)).find(Boolean);
+    const promotion = deployment.replicas
+      .map(({ port }) => promotions.promotionOf(port, faultAt))
+      .find(Boolean);
     // The promotion closes connections, maybe this one.
     const info = await promotion?.node.cli('INFO', 'replication').catch(() => '');
     if (promotion && /min_slaves_good_slaves:[1-9]/.test(info)) return performance.now() - promotion.at;

@@ -17,9 +17,9 @@ const LIMIT_MS = 4_000;
  * @param {...(string | number)} args
  * @returns {Promise<{succeeded: number, maybe: number, unsettled: number}>}
  */
-async function cutEach({ proxies, cluster, workload }, name, ...args) {
+async function cutEach({ proxies, deployment, workload }, name, ...args) {
   const proxy = /** @type {import('../../../scripts/servers/chaos-proxy').ChaosProxy} */ (
-    proxies.get(cluster.master.port)
+    proxies.get(deployment.master.port)
   );
   const counts = { succeeded: 0, maybe: 0, unsettled: 0 };
   for (let i = 0; i < TIMES; i++) {
@@ -40,7 +40,7 @@ const replyCut = {
   plainText: true,
   startsWorkload: true,
   async inject(context) {
-    const { workload, client, connection, cluster, limit } = context;
+    const { workload, client, connection, deployment, limit } = context;
     await workload.connect(client, connection);
     await within(workload.call('set', 'cut:string', 'value'), limit);
     const incr = await cutEach(context, 'incr', 'cut:counter');
@@ -50,9 +50,9 @@ const replyCut = {
     const unsettled = incr.unsettled + push.unsettled + get.unsettled + hset.unsettled;
     return {
       extras: {
-        'INCR executed': Number(await cluster.master.cli('GET', 'cut:counter')),
+        'INCR executed': Number(await deployment.master.cli('GET', 'cut:counter')),
         'INCR maybe': incr.maybe,
-        'RPUSH executed': Number(await cluster.master.cli('LLEN', 'cut:list')),
+        'RPUSH executed': Number(await deployment.master.cli('LLEN', 'cut:list')),
         'RPUSH maybe': push.maybe,
         'GET succeeded': get.succeeded,
         'HSET succeeded': hset.succeeded,

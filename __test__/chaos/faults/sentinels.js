@@ -26,8 +26,8 @@ const hungAtStart = {
   id: 'hung-at-start',
   title: 'two of three Sentinels hang when the client starts (SIGSTOP)',
   startsWorkload: true,
-  async inject({ cluster, workload, client, connection, limit }) {
-    for (const sentinel of cluster.sentinels.slice(0, 2)) sentinel.pause();
+  async inject({ deployment, workload, client, connection, limit }) {
+    for (const sentinel of deployment.sentinels.slice(0, 2)) sentinel.pause();
     await workload.connect(client, connection);
     const answer = await within(workload.call('set', 'first', '1'), limit);
     const failed = answer?.code ? 1 : 0;
@@ -61,16 +61,16 @@ const allDown = {
   title: 'all Sentinels die and come back, then a planned failover',
   load: { writers: 20, hashers: 2 },
   async inject(context) {
-    const { cluster, watch, faultAt } = context;
-    for (const sentinel of cluster.sentinels) sentinel.kill();
+    const { deployment, watch, faultAt } = context;
+    for (const sentinel of deployment.sentinels) sentinel.kill();
     await sleep(DOWN_MS);
     const upAt = performance.now();
-    const delays = await Promise.all(cluster.sentinels.map(followedAgain));
+    const delays = await Promise.all(deployment.sentinels.map(followedAgain));
     const followed = Math.max(...delays);
-    await cluster.waitUntilReady();
+    await deployment.waitUntilReady();
     watch.close();
-    Object.assign(context, { watch: await watchSentinels(cluster), faultAt: performance.now() });
-    await cluster.failover();
+    Object.assign(context, { watch: await watchSentinels(deployment), faultAt: performance.now() });
+    await deployment.failover();
     const reference = await announced(context);
     const extras = { 'followed again (ms)': Number.isFinite(followed) ? followed : null };
     return { reference, extras, extrasOf: (ledger) => stallBetween(ledger, faultAt, upAt) };
@@ -100,14 +100,14 @@ function stallBetween({ entries, events, stoppedAt }, from, to) {
 const otherGroup = {
   id: 'other-group',
   title: 'another master group on the same Sentinels fails over',
-  cluster: { groups: ['other'] },
+  deployment: { groups: ['other'] },
   async inject(context) {
-    const { cluster, watch, faultAt, limit } = context;
-    const before = await connectionsOf(cluster.master);
-    cluster.groups.other.master.kill();
+    const { deployment, watch, faultAt, limit } = context;
+    const before = await connectionsOf(deployment.master);
+    deployment.groups.other.master.kill();
     await within(watch.firstSwitchMaster('other', { since: faultAt, timeout: limit }), limit);
     await sleep(1_500);
-    const after = await connectionsOf(cluster.master);
+    const after = await connectionsOf(deployment.master);
     return { extras: { reconnects: after.filter((id) => !before.includes(id)).length } };
   },
   targets: [exactly('reconnects', 0), stallAtMost(100), nothingFails, ...SAFE]

@@ -29,14 +29,14 @@ const stalled = (id, title, who, duration, { failover = [], ...changes } = {}) =
   title: `${title} for ${duration / 1_000} s before the promotion`,
   load: { writers: 5 },
   async inject(context) {
-    const { cluster } = context;
+    const { deployment } = context;
     const waiting = await startWaiting(context);
     const selection = heard(context, '+selected-slave');
-    await cluster.sentinels[0].cli('SENTINEL', 'FAILOVER', cluster.name, ...failover);
+    await deployment.sentinels[0].cli('SENTINEL', 'FAILOVER', deployment.name, ...failover);
     const event = await selection;
     const hung = who({
-      leader: cluster.sentinels.find(({ port }) => port === event?.sentinel),
-      replica: cluster.nodes.find(({ port }) => event && port === portIn(event))
+      leader: deployment.sentinels.find(({ port }) => port === event?.sentinel),
+      replica: deployment.nodes.find(({ port }) => event && port === portIn(event))
     });
     if (!hung) throw new Error('nothing was selected');
     hung.pause();

@@ -31,9 +31,9 @@ function heard({ watch, faultAt, limit: bound }, channel, limit = bound) {
  * @returns {Promise<SentinelEvent | null>}
  */
 async function announced(context) {
-  const { watch, cluster, workload, peers, faultAt, limit } = context;
+  const { watch, deployment, workload, peers, faultAt, limit } = context;
   const event = await within(
-    watch.firstSwitchMaster(cluster.name, { since: faultAt, timeout: limit }),
+    watch.firstSwitchMaster(deployment.name, { since: faultAt, timeout: limit }),
     limit
   );
   if (event) await Promise.all([workload, ...peers].map((app) => app.writesAfter(event.at, limit)));
@@ -45,10 +45,10 @@ async function announced(context) {
  * discarded. A brief run waits only until all apps have left it.
  * @param {FaultContext} context
  */
-async function oldMasterDemoted({ promotions, cluster, limit, brief }) {
-  const isDemoted = () => promotions.demotionOf(cluster.master.port) !== undefined;
+async function oldMasterDemoted({ promotions, deployment, limit, brief }) {
+  const isDemoted = () => promotions.demotionOf(deployment.master.port) !== undefined;
   // The demotion closes connections, maybe this one.
-  const isUnused = async () => (await connectionsOf(cluster.master).catch(() => undefined))?.length === 0;
+  const isUnused = async () => (await connectionsOf(deployment.master).catch(() => undefined))?.length === 0;
   await until(
     async () => isDemoted() || (brief && (await isUnused())),
     limit,
@@ -76,7 +76,7 @@ async function connectionsOf(server) {
 /**
  * Cuts the master off from Sentinels and replicas by disabling their ACL users. The fault must set `appUser`, or they
  * would continue as the default user.
- * @param {FaultContext['cluster']} cluster
+ * @param {FaultContext['deployment']} deployment
  * @returns {Promise<() => Promise<void>>} ends the partition
  */
 async function isolate({ master, settings }) {
@@ -96,7 +96,7 @@ async function isolate({ master, settings }) {
  * @returns {Promise<FaultContext>} with a limit that is longer by `count` times the Sentinels' `failover-timeout`
  */
 async function withFailoverTimeouts(context, count) {
-  const { sentinels, name } = context.cluster;
+  const { sentinels, name } = context.deployment;
   const master = toObject(await sentinels[0].cli('SENTINEL', 'MASTER', name));
   return { ...context, limit: context.limit + count * Number(master['failover-timeout']) };
 }

@@ -19,29 +19,34 @@ const WATCH_MS = 5_000;
 /** Longer than WATCH_MS, so that the leader's failover stays in progress. */
 const FAILOVER_TIMEOUT_MS = 6_000;
 
-/** @typedef {Partial<Fault> & {begin?: (cluster: FaultContext['cluster']) => unknown}} Changes */
+/** @typedef {Partial<Fault> & {begin?: (deployment: FaultContext['deployment']) => unknown}} Changes */
 
 /**
  * @param {string} id
  * @param {string} title
- * @param {(players: {leader: RedisServer, promoted: RedisServer, cluster: FaultContext['cluster']}) => unknown} spoil what
+ * @param {(players: {leader: RedisServer, promoted: RedisServer, deployment: FaultContext['deployment']}) => unknown} spoil what
  *   happens between the promotion and its confirmation
  * @param {Changes} [changes]
  * @returns {Fault}
  */
-const unconfirmed = (id, title, spoil, { begin = (cluster) => cluster.failover(), ...changes } = {}) => ({
+const unconfirmed = (
+  id,
+  title,
+  spoil,
+  { begin = (deployment) => deployment.failover(), ...changes } = {}
+) => ({
   id: `unconfirmed-${id}`,
   title: `planned failover, ${title}`,
-  cluster: { failoverTimeout: FAILOVER_TIMEOUT_MS },
+  deployment: { failoverTimeout: FAILOVER_TIMEOUT_MS },
   load: { writers: 5 },
   async inject(context) {
-    const { cluster } = context;
+    const { deployment } = context;
     const waiting = await startWaiting(context);
     const promotion = heard(context, '+failover-state-wait-promotion');
-    await begin(cluster);
+    await begin(deployment);
     const event = await promotion;
-    const leader = cluster.sentinels.find(({ port }) => port === event?.sentinel);
-    const promoted = event && cluster.nodes.find(({ port }) => port === portIn(event));
+    const leader = deployment.sentinels.find(({ port }) => port === event?.sentinel);
+    const promoted = event && deployment.nodes.find(({ port }) => port === portIn(event));
     if (!leader || !promoted) throw new Error('nothing was promoted');
     // The event comes before the command has left the leader.
     await until(async () => {
@@ -49,7 +54,7 @@ const unconfirmed = (id, title, spoil, { begin = (cluster) => cluster.failover()
       const role = await promoted.cli('ROLE').catch(() => []);
       return role[0] === 'master';
     }, context.limit);
-    await spoil({ leader, promoted, cluster });
+    await spoil({ leader, promoted, deployment });
     await sleep(WATCH_MS);
     // The leader would stay in its failover for a long time. Without it, the other Sentinels agree.
     leader.kill();
@@ -64,10 +69,10 @@ const LOGINS = { appUser: true };
 
 /**
  * The leading Sentinel cannot reach the promoted node, and still reports a failover in progress.
- * @param {{leader: RedisServer, promoted: RedisServer, cluster: FaultContext['cluster']}} players
+ * @param {{leader: RedisServer, promoted: RedisServer, deployment: FaultContext['deployment']}} players
  */
-async function cutLeaderOff({ leader, promoted, cluster }) {
-  await leader.cli('SENTINEL', 'SET', cluster.name, 'auth-pass', 'another');
+async function cutLeaderOff({ leader, promoted, deployment }) {
+  await leader.cli('SENTINEL', 'SET', deployment.name, 'auth-pass', 'another');
   const runId = String(await leader.cli('SENTINEL', 'MYID'));
   const list = String(await promoted.cli('CLIENT', 'LIST')).split('\n');
   for (const line of list.filter((client) => client.includes(`name=sentinel-${runId.slice(0, 8)}`))) {
@@ -83,7 +88,7 @@ const withMinReplicas = unconfirmed(
   cutLeaderOff,
   {
     ...LOGINS,
-    cluster: {
+    deployment: {
       failoverTimeout: FAILOVER_TIMEOUT_MS,
       args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10']
     },
@@ -97,7 +102,7 @@ const leaderCutOffAfterCrash = unconfirmed('cut-after-crash', '', cutLeaderOff, 
   ...LOGINS,
   title: 'the master is killed, and the leading Sentinel cannot reach the nodes',
   unless: minutesByDefault,
-  begin: (cluster) => cluster.master.kill(),
+  begin: (deployment) => deployment.master.kill(),
   targets: [noWorseThanWaiting, ...allowingResend(UNPLANNED)]
 });
 

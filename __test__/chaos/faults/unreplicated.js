@@ -22,7 +22,7 @@ const RECOVERY_MS = 1_500;
 
 /** @param {FaultContext} context */
 async function delayReplicas(context) {
-  await context.cluster.delayReplication(LAG_MS);
+  await context.deployment.delayReplication(LAG_MS);
   await sleep(2 * LAG_MS);
   context.faultAt = performance.now();
 }
@@ -33,7 +33,7 @@ const lagKill = {
   title: `the replicas lag by ${LAG_MS} ms and the master is killed`,
   async inject(context) {
     await delayReplicas(context);
-    context.cluster.master.kill();
+    context.deployment.master.kill();
     return { reference: await announced(context) };
   },
   targets: UNPLANNED
@@ -54,7 +54,7 @@ const lagPlanned = {
   title: `the replicas lag by ${LAG_MS} ms in a planned failover`,
   async inject(context) {
     await delayReplicas(context);
-    await context.cluster.failover();
+    await context.deployment.failover();
     const reference = await announced(context);
     await oldMasterDemoted(context);
     return { reference };
@@ -71,14 +71,14 @@ const zone = {
   separateRoutes: true,
   appUser: true,
   async inject(context) {
-    const { cluster, proxies, sentinelProxies, peerRoutes } = context;
-    const { port } = cluster.master;
+    const { deployment, proxies, sentinelProxies, peerRoutes } = context;
+    const { port } = deployment.master;
     const cut = [
       ...[...proxies.values(), ...sentinelProxies.values()].filter(({ target }) => target.port !== port),
       ...[...peerRoutes.proxies.values()].filter(({ target }) => target.port === port)
     ];
     for (const proxy of cut) await proxy.setMode('swallow');
-    const heal = await isolate(cluster);
+    const heal = await isolate(deployment);
     await sleep(PARTITION_MS);
     await heal();
     for (const proxy of cut) await proxy.setMode('pass');
