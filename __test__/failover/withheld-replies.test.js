@@ -48,13 +48,17 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
   it('are sent to the new master if the old one is busy until after the promotion', async (t) => {
     const deployment = await sentinelsFor(t, { downAfter: 10_000 });
     const { client } = clientFor(t, deployment);
+    const { client: other } = clientFor(t, deployment);
     const check = keepWriting(t, client, deployment);
-    await client.ping();
+    await Promise.all([client.ping(), other.ping()]);
     deployment.master.pause();
+    const inFlight = client.incr('n');
     const over = once(client, 'failover');
-    await Promise.all([once(client, 'node'), deployment.failover()]);
+    // `client` emits this event only when it no longer waits for the old master.
+    await Promise.all([once(other, 'node'), deployment.failover()]);
     await sleep(300);
     deployment.master.resume();
+    assert.equal(await inFlight, 1);
     const [{ commands }] = await over;
     assert.ok(commands.retried > 0);
     assert.equal(commands.madeAgain, 0);
