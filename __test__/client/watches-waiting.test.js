@@ -39,6 +39,20 @@ async function sendTransactions(client, count) {
   return { open, results: Promise.all(keys.map(write)) };
 }
 
+// This test runs alone, because the watch would expire while concurrent tests stall the process to start their servers.
+it('the time that a caller waits behind other transactions does not expire its WATCH', async (t) => {
+  const { client, server } = await setUp(t);
+  await client.ping();
+  await client.watch('slow');
+  const { results } = await sendTransactions(client, 150);
+  await Promise.all([results, client.set('behind them', 1)]);
+  await server.cli('SET', 'slow', 'theirs');
+  // The next EXEC meets the change, and the client then drops the watches that have expired.
+  await client.watch('last');
+  assert.equal(await client.multi().set('last', 1).exec(), null);
+  assert.equal(await client.multi().set('slow', 'mine').exec(), null);
+});
+
 describe('while watched transactions wait for each other', { concurrency: true }, () => {
   it('a read of another key passes them, and a read of their key does not', async (t) => {
     const { client, incrKey } = await setUp(t);
@@ -118,18 +132,6 @@ describe('while watched transactions wait for each other', { concurrency: true }
       while (!(await client.multi().incr('n').exec()));
     }
     assert.equal(await client.get('n'), '2');
-  });
-
-  it('the time that a caller waits behind them does not expire its WATCH', async (t) => {
-    const { client, server } = await setUp(t);
-    await client.watch('slow');
-    const { results } = await sendTransactions(client, 150);
-    await Promise.all([results, client.set('behind them', 1)]);
-    await server.cli('SET', 'slow', 'theirs');
-    // The next EXEC meets the change, and the client then drops the watches that have expired.
-    await client.watch('last');
-    assert.equal(await client.multi().set('last', 1).exec(), null);
-    assert.equal(await client.multi().set('slow', 'mine').exec(), null);
   });
 
   it('a deadline holds', async (t) => {
