@@ -55,6 +55,7 @@ describe('maxRetriesPerRequest: null', () => {
     const clients = [
       ...others,
       connect({ ...waiting.options }),
+      connect({ ...usual.options, ...NO_LIMIT }),
       connect(Object.assign(connect().options, NO_LIMIT)),
       ...[-1, Number.POSITIVE_INFINITY].map((maxRetriesPerRequest) => connect({ maxRetriesPerRequest }))
     ];
@@ -63,7 +64,7 @@ describe('maxRetriesPerRequest: null', () => {
     assert.deepEqual(new Set(await replies), new Set(['PONG']));
   });
 
-  it('is shown by a default client, whose copies keep their deadline', async (t) => {
+  it('is not set by the placeholder in a copy of default options, which keeps its deadline', async (t) => {
     await place.proxy.setMode('refuse');
     const client = connect();
     const duplicate = client.duplicate().on('error', () => {});
@@ -77,7 +78,8 @@ describe('maxRetriesPerRequest: null', () => {
     const inherited = new createHelpers.Redis(Object.create(client.options)).on('error', () => {});
     t.after(() => inherited.disconnect());
     const clients = [client, duplicate, inherited, ...copies.map(connect)];
-    for (const { options } of clients) assert.equal({ ...options }.maxRetriesPerRequest, null);
+    // ioredis then has no retry limit either, which a BullMQ worker requires.
+    for (const { options } of clients) assert.equal({ ...options }.maxRetriesPerRequest, false);
     assert.equal(connect({ ...client.options, maxRetriesPerRequest: 3 }).options.maxRetriesPerRequest, 3);
     await Promise.all(clients.map((one) => assert.rejects(one.ping(), LATE)));
   });

@@ -3,7 +3,7 @@
 // Five options have no fixed value unless the application sets them: for example, `sentinelTimeout` then
 // grows with the round-trip time, and the number of queued commands is unlimited. Applications still expect
 // to read a value from `client.options`. Neither the addon nor a copy of the options may mistake these values
-// for settings of the application. So four are not enumerable, and `maxRetriesPerRequest` has a marker.
+// for settings of the application. So four are not enumerable, and `maxRetriesPerRequest` has a placeholder.
 
 const IMPLICIT_DEFAULTS = {
   answerDeadline: 600_000,
@@ -13,10 +13,11 @@ const IMPLICIT_DEFAULTS = {
 };
 
 /**
- * Marks a `maxRetriesPerRequest: null` that the application has not set. BullMQ requires that value in a copy
- * of the options that goes to ioredis. The marker is a string, because many ways to copy omit symbols.
+ * The value of a `maxRetriesPerRequest` that the application has not set. A copy of the options may go to
+ * ioredis, where a BullMQ worker requires a falsy value. `undefined` would mean 20 there, and `null` means no
+ * deadline here.
  */
-const IMPLICIT_RETRIES = 'hasImplicitMaxRetries';
+const UNSET_RETRIES = false;
 
 /** The largest deadline, 24 days, stands for no deadline. */
 const NO_DEADLINE_MS = 2 ** 31;
@@ -38,17 +39,6 @@ const implicitProperty = (name, value) => ({
   }
 });
 
-/** @type {PropertyDescriptor} */
-const RETRIES_PROPERTY = {
-  configurable: true,
-  enumerable: true,
-  get: () => null,
-  set(assigned) {
-    Object.defineProperty(this, 'maxRetriesPerRequest', ordinaryProperty(assigned));
-    Object.defineProperty(this, IMPLICIT_RETRIES, ordinaryProperty(false));
-  }
-};
-
 const PROPERTIES = Object.entries(IMPLICIT_DEFAULTS).map(([name, value]) => ({
   name,
   property: implicitProperty(name, value)
@@ -64,18 +54,7 @@ function addImplicitDefaults(options) {
   for (const { name, property } of PROPERTIES) {
     if (options[name] === undefined) Object.defineProperty(options, name, property);
   }
-  if (options.maxRetriesPerRequest !== undefined) return;
-  Object.defineProperty(options, 'maxRetriesPerRequest', RETRIES_PROPERTY);
-  options[IMPLICIT_RETRIES] = true;
-}
-
-/**
- * @param {Record<string, any>} copy options that may come from another client
- * @returns {Record<string, any>} those that the application has set
- */
-function withoutImplicitDefaults({ [IMPLICIT_RETRIES]: isImplicit, ...options }) {
-  if (isImplicit && options.maxRetriesPerRequest === null) delete options.maxRetriesPerRequest;
-  return options;
+  if (options.maxRetriesPerRequest === undefined) options.maxRetriesPerRequest = UNSET_RETRIES;
 }
 
 /**
@@ -85,11 +64,4 @@ function withoutImplicitDefaults({ [IMPLICIT_RETRIES]: isImplicit, ...options })
 const waitsWithoutLimit = ({ answerDeadline, commandDeadline }) =>
   answerDeadline === NO_DEADLINE_MS && commandDeadline === undefined;
 
-module.exports = {
-  IMPLICIT_DEFAULTS,
-  IMPLICIT_RETRIES,
-  NO_DEADLINE_MS,
-  addImplicitDefaults,
-  waitsWithoutLimit,
-  withoutImplicitDefaults
-};
+module.exports = { IMPLICIT_DEFAULTS, NO_DEADLINE_MS, UNSET_RETRIES, addImplicitDefaults, waitsWithoutLimit };

@@ -3,7 +3,7 @@
 const { checkOptions, isUnset } = require('./check-options');
 const { parseArguments } = require('./connection-string');
 const { withoutEmptyValues } = require('./empty-values');
-const { IMPLICIT_DEFAULTS, addImplicitDefaults } = require('./implicit-defaults');
+const { IMPLICIT_DEFAULTS, UNSET_RETRIES, addImplicitDefaults } = require('./implicit-defaults');
 const { readOrIgnore, warnOnce } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
 const { ACCEPTED, IGNORED } = require('./table');
@@ -89,6 +89,7 @@ function readOptions(args) {
   // A default strategy comes from `duplicate()`. It is recreated, because the new client may have other
   // delays.
   if (isDefaultStrategy(given.retryStrategy)) delete given.retryStrategy;
+  if (given.maxRetriesPerRequest === UNSET_RETRIES) delete given.maxRetriesPerRequest;
   checkSupport(given);
   const options = /** @type {any} */ ({ ...DEFAULTS, ...given });
   // `origins` has the variables that the options come from, for error messages.

@@ -1,6 +1,5 @@
 'use strict';
 
-const { IMPLICIT_RETRIES, withoutImplicitDefaults } = require('./implicit-defaults');
 const { CLIENT } = require('./table');
 const { hiddenSecretsOf } = require('./secrets');
 
@@ -22,8 +21,7 @@ function entriesWithInherited(object, isWanted) {
 }
 
 /** @param {string} name */
-const isOptionName = (name) =>
-  CLIENT.taken.has(name) || CLIENT.refused.has(name) || name === IMPLICIT_RETRIES;
+const isOptionName = (name) => CLIENT.taken.has(name) || CLIENT.refused.has(name);
 
 /**
  * Copies the options that an application has passed into a plain object.
@@ -32,7 +30,7 @@ const isOptionName = (name) =>
  */
 function copyOptions(given) {
   const visible = Object.fromEntries(entriesWithInherited(given, isOptionName));
-  return withoutImplicitDefaults({ ...hiddenSecretsOf(given), ...visible });
+  return { ...hiddenSecretsOf(given), ...visible };
 }
 
 module.exports = { copyOptions, entriesWithInherited };

@@ -165,7 +165,7 @@ module.exports = {
     isOwn: true,
     async run({ client, connect, expect }) {
       const copy = { ...client.options };
-      expect(copy.maxRetriesPerRequest, null);
+      expect([null, false].includes(copy.maxRetriesPerRequest), true);
       const other = connect({ ...copy, lazyConnect: true });
       other.disconnect();
       expect(other.options.answerDeadline, client.options.answerDeadline);

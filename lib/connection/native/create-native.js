@@ -88,7 +88,7 @@ function nativeOptions(options, hasOwnTls = true) {
     extraReplyWait: beyondDeadline(options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply),
     extraConnectionWait: beyondDeadline(options.commandDeadline ?? same.answerDeadline ?? connectionDeadline),
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
-    maxRetries: options.maxRetriesPerRequest ?? undefined,
+    maxRetries: typeof options.maxRetriesPerRequest === 'number' ? options.maxRetriesPerRequest : undefined,
     resp3: options.protocol === 3,
     listens: options.monitor === true
   };
