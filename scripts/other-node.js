@@ -7,7 +7,7 @@ const { npm } = require('./lib');
 const { cached } = require('./servers/cache');
 
 /** The latest release of each major version. */
-const VERSIONS = ['20.20.2', '22.23.3', '24.21.0', '25.9.0', '26.10.0'];
+const VERSIONS = ['20.20.2', '22.24.0', '24.24.0', '25.9.0', '26.15.1'];
 
 /** @param {string} line such as 24 @returns {string | undefined} */
 const latestOf = (line) => VERSIONS.find((version) => version.startsWith(`${line}.`));

@@ -58,10 +58,12 @@ describe('a string that the application keeps', () => {
     });
   }
 
-  it('costs as little if it is long, but copied with structuredClone()', async () => {
+  it('costs as little if it is long, but copied through a Buffer', async () => {
     const client = connect();
     await client.mset({ kept: 'k'.repeat(300), other: 'o'.repeat(3000) });
-    const cost = await costOfKeeping(async () => structuredClone((await client.mget('other', 'kept'))[1]));
+    const cost = await costOfKeeping(async () =>
+      Buffer.from((await client.mget('other', 'kept'))[1]).toString()
+    );
     assert.ok(cost < 1000, `${cost} bytes`);
   });
 

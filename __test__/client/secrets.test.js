@@ -120,7 +120,7 @@ describe('a process in which everything fails', () => {
     const right = 'CANARY-right';
     [redis, deployment] = await Promise.all([
       startRedis({ password: right }),
-      startSentinelDeployment({ password: right, sentinelPassword: right, replicas: 1 })
+      startSentinelDeployment({ password: right, sentinelPassword: right, replicas: 1, downAfter: 10_000 })
     ]);
   });
   after(() => Promise.all([redis.stop(), deployment.stop()]));

@@ -5,11 +5,10 @@ const { execFileSync } = require('node:child_process');
 const { afterEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { uncaughtDuring } = require('../support/uncaught');
-const { clientFor, clientGroup, withClient } = require('../support/fixtures');
+const { clientFor, clientGroup, sentinelsFor, withClient } = require('../support/fixtures');
 
 /** Resolves to all arguments of the next event. */
 const nextCall = (emitter, event) =>
@@ -224,9 +223,8 @@ describe('subscriptions', () => {
 
 describe('a subscriber with Sentinels', () => {
   it('receives messages from the new master', async (t) => {
-    const deployment = await startSentinelDeployment({ password: 'secret' });
+    const deployment = await sentinelsFor(t, { password: 'secret' });
     const { client: subscriber } = clientFor(t, deployment);
-    t.after(() => deployment.stop());
     await subscriber.subscribe('news');
     const heard = nextCall(subscriber, 'message');
     const back = nextEvent(subscriber, 'warning');

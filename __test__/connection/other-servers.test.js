@@ -188,7 +188,7 @@ describe('a data node', () => {
 describe('Sentinels', () => {
   let deployment;
   before(async () => {
-    deployment = await startSentinelDeployment({ replicas: 1, sentinels: 2, quorum: 1 });
+    deployment = await startSentinelDeployment({ replicas: 1, sentinels: 2, quorum: 1, downAfter: 10_000 });
   });
   after(() => deployment.stop());
 

@@ -3,10 +3,11 @@
 // The package managers that apps use, in their newest versions, as commands.
 
 const path = require('node:path');
+const { latestOf, nodeProgram } = require('../../scripts/other-node');
 const { npmTool } = require('./project');
 
 /** What jambonz' apps run on. */
-const node24 = () => npmTool(`node-${process.platform}-${process.arch}@24.24.0`, 'bin/node');
+const node24 = () => nodeProgram(String(latestOf('24')));
 
 /** @type {Record<string, [spec: string, file: string]>} */
 const PROGRAMS = {

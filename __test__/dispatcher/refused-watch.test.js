@@ -4,8 +4,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientFor } = require('../support/fixtures');
+const { clientFor, redisFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 const FILL = "for i = 1, 3000 do redis.call('SET', i, string.rep('x', 2000)) end";
@@ -20,8 +19,7 @@ const REFUSALS = {
     await server.cli('REPLICAOF', server.host, server.port);
   },
   async LOADING(server, t) {
-    const master = await startRedis({ args: ['rdbcompression no'] });
-    t.after(() => master.stop());
+    const master = await redisFor(t, { args: ['rdbcompression no'] });
     await master.cli('EVAL', FILL, 0);
     await server.cli('CONFIG', 'SET', 'replica-read-only', 'no');
     await server.cli('CONFIG', 'SET', 'key-load-delay', 20_000);
@@ -34,8 +32,7 @@ const REFUSALS = {
 describe('a watched transaction', { concurrency: true }, () => {
   for (const [code, refuse] of Object.entries(REFUSALS)) {
     it(`returns null at first, and fails if ${code} lasts`, { timeout: 45_000 }, async (t) => {
-      const server = await startRedis();
-      t.after(() => server.stop());
+      const server = await redisFor(t);
       const { client } = clientFor(t, { host: server.host, port: server.port });
       await client.ping();
       await refuse(server, t);

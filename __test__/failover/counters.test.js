@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
-const { sentinelsFor } = require('../support/fixtures');
+const { QUICK_SENTINELS, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -36,7 +36,7 @@ describe('counters in a failover', { concurrency: true }, () => {
   };
   for (const [title, end] of Object.entries(faults)) {
     it(`incrKey is exact if the master ${title} with calls in flight`, async (t) => {
-      const deployment = await sentinelsFor(t);
+      const deployment = await sentinelsFor(t, QUICK_SENTINELS);
       const { client, incrKey } = helpersFor(t, deployment);
       await client.ping();
       deployment.master.pause();

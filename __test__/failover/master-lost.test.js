@@ -4,17 +4,17 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
-const { QUICK_SENTINELS, clientFor, sentinelsFor } = require('../support/fixtures');
+const { PATIENT_SENTINELS, QUICK_SENTINELS, clientFor, sentinelsFor } = require('../support/fixtures');
+const { withHeldAnnouncement } = require('./pause-leader');
 
 /**
  * Runs a fault whose only allowed effect is that some commands may or may not have been executed.
  * @returns {Promise<import('../chaos/types').Outcome>}
  */
-async function survived(id, changes) {
-  const outcome = await runFault(faultById(id), 'native', {
-    deployment: QUICK_SENTINELS,
-    tail: 300,
-    ...changes
+async function survived(id) {
+  const outcome = await runFault(withHeldAnnouncement(faultById(id)), 'native', {
+    deployment: { ...QUICK_SENTINELS, shortPeriods: true },
+    tail: 300
   });
   const { acknowledged, lost, twice, unsettled, failed, firstWrite } = outcome;
   assert.ok(acknowledged > 0);
@@ -30,7 +30,7 @@ describe('the master is lost', () => {
   for (const id of ['kill', 'stop']) it(faultById(id).title, () => survived(id));
 
   it('the client does not read from an old master that recovers from a hang', async () => {
-    assert.equal((await survived('zombie', { limit: 4_000 })).stale, 0, 'reads from the old master');
+    assert.equal((await survived('zombie')).stale, 0, 'reads from the old master');
   });
 
   it('without a replica, every promise settles by its deadline, and a queue-full error names the cause', async (t) => {
@@ -60,7 +60,7 @@ describe('the master is lost', () => {
 });
 
 it('after a lost reply, INCR and RPUSH run once and are rejected, and idempotent commands succeed', async () => {
-  const { extras } = await runFault(faultById('reply-cut'), 'native', { deployment: QUICK_SENTINELS });
+  const { extras } = await runFault(faultById('reply-cut'), 'native', { deployment: PATIENT_SENTINELS });
   assert.deepEqual(extras, {
     'INCR executed': 10,
     'INCR maybe': 10,

@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { clientFor, sentinelsFor } = require('../support/fixtures');
+const { QUICK_SENTINELS, clientFor, sentinelsFor } = require('../support/fixtures');
 const { runChild } = require('../support/child');
 
 describe('a new master', { concurrency: true }, () => {
@@ -38,7 +38,7 @@ describe('a new master', { concurrency: true }, () => {
   });
 
   it('is announced with ready only after the errors of the lost connection', async (t) => {
-    const deployment = await sentinelsFor(t);
+    const deployment = await sentinelsFor(t, QUICK_SENTINELS);
     const script = `
       const client = new Redis(options);
       client.on('error', ({ code }) => code === 'ERR_REDIS_MAYBE_EXECUTED' && console.log('error'));

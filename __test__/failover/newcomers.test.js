@@ -8,6 +8,7 @@ const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { portIn } = require('../chaos/faults/steps');
 const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
+const { holdAnnouncement } = require('./pause-leader');
 
 it('a new client uses the promoted master that other clients in its process already use', async (t) => {
   const deployment = await sentinelsFor(t);
@@ -24,8 +25,9 @@ it('a new client uses the promoted master that other clients in its process alre
 });
 
 it('a process that starts between the promotion and its announcement writes to the promoted master', async (t) => {
-  const deployment = await sentinelsFor(t);
+  const deployment = await sentinelsFor(t, { failoverTimeout: 30_000 });
   await deployment.settled();
+  await holdAnnouncement(deployment.sentinels[0], deployment.name);
   const watch = await watchSentinels(deployment);
   t.after(() => watch.close());
   await deployment.failover();

@@ -4,14 +4,15 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
-const { QUICK_SENTINELS } = require('../support/fixtures');
+const { PATIENT_SENTINELS, QUICK_SENTINELS } = require('../support/fixtures');
+const { withHeldAnnouncement } = require('./pause-leader');
 
 /**
  * Runs a fault that must not lose a write or fail a command.
  * @returns {Promise<import('../chaos/types').Outcome>}
  */
-async function runWithoutLoss(id, changes) {
-  const outcome = await runFault(faultById(id), 'native', { tail: 300, ...changes });
+async function runWithoutLoss(id, changes, adapt = (fault) => fault) {
+  const outcome = await runFault(adapt(faultById(id)), 'native', { tail: 300, ...changes });
   const { acknowledged, lost, twice, unsettled, failed } = outcome;
   assert.ok(acknowledged > 0);
   assert.deepEqual({ lost, twice, unsettled, failed }, { lost: 0, twice: 0, unsettled: 0, failed: {} });
@@ -19,10 +20,11 @@ async function runWithoutLoss(id, changes) {
 }
 
 describe('a failover of a healthy master', () => {
-  const SHORT = { deployment: QUICK_SENTINELS, limit: 2_500 };
+  const SHORT = { deployment: PATIENT_SENTINELS, limit: 2_500 };
 
   it('loses no write, fails no command, and resumes before the announcement', async () => {
-    const { firstWrite } = await runWithoutLoss('planned', SHORT);
+    const deployment = { ...PATIENT_SENTINELS, shortPeriods: true };
+    const { firstWrite } = await runWithoutLoss('planned', { deployment }, withHeldAnnouncement);
     assert.ok(typeof firstWrite === 'number' && firstWrite < 0);
   });
 

@@ -62,7 +62,7 @@ describe('with Sentinels', () => {
   /** @type {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} */
   let deployment;
   before(async () => {
-    deployment = await startSentinelDeployment({ replicas: 1 });
+    deployment = await startSentinelDeployment({ replicas: 1, downAfter: 10_000 });
   });
   after(() => deployment.stop());
 

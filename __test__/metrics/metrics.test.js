@@ -295,7 +295,7 @@ describe('the statistics of a client', () => {
 });
 
 it('the statistics of a Sentinel client count a failover and its duration', async (t) => {
-  const deployment = await sentinelsFor(t, { downAfter: 1000, failoverTimeout: 10_000 });
+  const deployment = await sentinelsFor(t, { failoverTimeout: 10_000 });
   const { client } = clientFor(t, deployment);
   await client.set('metrics:before', '1');
   const reported = nextEvent(client, 'failover');

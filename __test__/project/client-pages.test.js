@@ -52,7 +52,12 @@ async function standalone(t, options) {
 }
 
 async function replicated(t) {
-  const deployment = await startSentinelDeployment({ replicas: 1, sentinels: 1, quorum: 1 });
+  const deployment = await startSentinelDeployment({
+    replicas: 1,
+    sentinels: 1,
+    quorum: 1,
+    downAfter: 10_000
+  });
   t.after(() => deployment.stop());
   const sentinels = deployment.sentinels.map(({ host, port }) => ({ host, port }));
   return { deployment, client: connect(t, { sentinels, name: 'mymaster' }) };

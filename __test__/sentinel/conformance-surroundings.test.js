@@ -43,7 +43,7 @@ test('TLS to Sentinels and nodes is verified by the names that are announced, al
   if (!(await supportsTls((await findRedis()).server))) return t.skip('this server was built without TLS');
   const { ca, wrongCa, server } = await makeCertificates(temporaryFolder('sentinel-tls-'));
   const secure = { tls: { ca, ...server }, password: 'secret', announceHostnames: true };
-  const deployment = await sentinelsFor(t, { replicas: 1, downAfter: 1000, ...secure });
+  const deployment = await sentinelsFor(t, { replicas: 1, ...secure });
   const sentinels = deployment.sentinels.map(({ port }) => ({ host: 'localhost', port }));
   const trusting = (file) => {
     const trust = { ca: fs.readFileSync(file, 'utf8') };

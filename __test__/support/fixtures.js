@@ -3,35 +3,67 @@
 // Real servers and clients for tests. What `...For(t)` starts ends with the test `t`, and what `with...()`
 // starts ends with the calling suite.
 
+const { setMaxListeners } = require('node:events');
 const { after, afterEach, before } = require('node:test');
 const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { SentinelDeployment, startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 
-/** Short Sentinel timeouts, for tests that do not measure time. */
+/** A server that stalls on a busy machine must not start a failover. */
+const PATIENT_SENTINELS = { downAfter: 10_000, failoverTimeout: 3_000 };
+/** For tests that kill or pause a master, and wait for the Sentinels to replace it. */
 const QUICK_SENTINELS = { downAfter: 500, failoverTimeout: 3_000 };
 
 const addressOf = ({ host, port }) => ({ host, port });
 
-/** Starts one Redis, with the options of `startRedis`. */
-async function redisFor(t, options) {
-  const redis = await startRedis(options);
-  t.after(() => redis.stop());
-  return redis;
+/**
+ * Calls `stop` when the test ends. If an `after` hook throws, Node.js skips the later ones, but still aborts the test's
+ * signal.
+ * @param {import('node:test').TestContext} t
+ * @param {() => unknown} stop
+ */
+function stopAfter(t, stop) {
+  const { signal } = t;
+  if (signal) setMaxListeners(0, signal);
+  signal?.addEventListener('abort', stop);
+  t.after(() => {
+    signal?.removeEventListener('abort', stop);
+    return stop();
+  });
 }
 
-/** Starts a master, replicas and Sentinels, with the options of `startSentinelDeployment`. */
-async function sentinelsFor(t, options) {
-  const deployment = await startSentinelDeployment({ ...QUICK_SENTINELS, ...options });
-  t.after(() => deployment.stop());
-  return deployment;
+/** @type {Set<Promise<unknown>>} */
+const starting = new Set();
+
+/**
+ * Starting a process blocks the event loop, and with it the clients and proxies of concurrent tests. So no test gets
+ * its servers before those of the others have started.
+ * @template {{stop: () => Promise<void>}} T
+ * @param {import('node:test').TestContext} t
+ * @param {Promise<T>} start
+ * @returns {Promise<T>}
+ */
+async function startedTogether(t, start) {
+  starting.add(start);
+  const servers = await start.finally(() => starting.delete(start));
+  stopAfter(t, () => servers.stop());
+
+  while (starting.size > 0) await Promise.allSettled(starting);
+  return servers;
 }
+
+/** Starts one Redis, with the options of `startRedis`. */
+const redisFor = (t, options) => startedTogether(t, startRedis(options));
+
+/** Starts a master, replicas and Sentinels, with the options of `startSentinelDeployment`. */
+const sentinelsFor = (t, options) =>
+  startedTogether(t, startSentinelDeployment({ ...PATIENT_SENTINELS, ...options }));
 
 /** Starts a proxy in front of each server. `natMap` leads a client through them, and `setMode` sets them all. */
 async function proxiesFor(t, servers) {
   const proxies = await Promise.all(servers.map((target) => startProxy({ target })));
-  t.after(() => Promise.all(proxies.map((proxy) => proxy.stop())));
+  stopAfter(t, () => Promise.all(proxies.map((proxy) => proxy.stop())));
   const routes = servers.map(({ host, port }, i) => [`${host}:${port}`, addressOf(proxies[i])]);
   const setMode = (mode, ms) => Promise.all(proxies.map((proxy) => proxy.setMode(mode, ms)));
   return { proxies, natMap: Object.fromEntries(routes), setMode };
@@ -54,7 +86,7 @@ function clientFor(t, target, options) {
   });
   const errors = [];
   client.on('error', (error) => errors.push(error));
-  t.after(() => client.disconnect());
+  stopAfter(t, () => client.disconnect());
   return { client, errors };
 }
 
@@ -85,7 +117,7 @@ function withServer(take) {
     server = await startRedis();
     await take({ server, options: addressOf(server) });
   });
-  after(() => server.stop());
+  after(() => server?.stop());
 }
 
 /**
@@ -94,7 +126,7 @@ function withServer(take) {
  */
 function withClient(take) {
   let client;
-  after(() => client.disconnect());
+  after(() => client?.disconnect());
   withServer(({ server, options }) => {
     client = new Redis(options);
     return take({ server, client });
@@ -114,7 +146,7 @@ function withProxy() {
     create: (options) => create({ host: '127.0.0.1', ...options }),
     viaProxy: (options) => fixture.create({ port: fixture.proxy.port, ...options })
   };
-  after(() => fixture.proxy.stop());
+  after(() => fixture.proxy?.stop());
   withServer(async ({ server }) => {
     fixture.server = server;
     fixture.proxy = await startProxy({ target: server });
@@ -128,6 +160,7 @@ function withProxy() {
 }
 
 module.exports = {
+  PATIENT_SENTINELS,
   QUICK_SENTINELS,
   clientFor,
   clientGroup,

@@ -22,6 +22,8 @@ const { currentMaster, whyGroupIsNotReady, whyReplicasAreNotLinked } = require('
  * @property {number} [quorum] default 2, or the number of Sentinels if that is less
  * @property {number} [downAfter] ms, default 1000
  * @property {number} [failoverTimeout] ms; default 10000 with the `quick` settings
+ * @property {boolean} [shortPeriods] Sentinels refresh their data and tell each other sooner, if the server has
+ *   `SENTINEL DEBUG` (from Redis 7.0); default false
  * @property {string} [password] of the data nodes
  * @property {string[]} [users] ACL lines of the data nodes
  * @property {string[]} [args] further redis.conf lines of the data nodes
@@ -38,6 +40,8 @@ const HOST = '127.0.0.1';
 const READY_LIMIT_MS = 30_000;
 /** A little more than SENTINEL_PING_PERIOD, a constant of the server. */
 const RECONNECT_PERIOD_MS = 1_100;
+/** Instead of 10 s and 2 s. An old master is demoted after four times `PUBLISH-PERIOD`. */
+const SHORT_PERIODS = ['INFO-PERIOD', 2_000, 'PUBLISH-PERIOD', 500];
 
 class SentinelGroup {
   /**
@@ -281,6 +285,13 @@ async function introduce(sentinels, identities, { groups, address }) {
   await Promise.all(greetings);
 }
 
+/** @param {RedisServer} sentinel keeps its periods if it lacks the command */
+async function shortenPeriods(sentinel) {
+  await sentinel.cli('SENTINEL', 'DEBUG', ...SHORT_PERIODS).catch((error) => {
+    if (!/unknown subcommand/i.test(error.message)) throw error;
+  });
+}
+
 /**
  * @param {SentinelGroup[]} groups
  * @param {DeploymentOptions & {binary: string}} options
@@ -319,6 +330,7 @@ async function startSentinelDeployment(deploymentOptions = {}) {
   try {
     for (const name of names) groups.push(await startGroup(name, options));
     deployment = new SentinelDeployment(groups, await startSentinels(groups, options), options);
+    if (options.shortPeriods) await Promise.all(deployment.sentinels.map(shortenPeriods));
     await Promise.all(Object.values(deployment.groups).map((group) => group.waitUntilReady()));
     return deployment;
   } catch (error) {
