@@ -36,64 +36,91 @@ const QUICK_FOLDERS = [
 ];
 /** Code that loads an npm package, as `lib/telemetry` does, or that downloads a program. */
 const DOWNLOAD =
-  /\brequire(?:\.resolve)?\('(?!node:|\.)|lib\/telemetry|\b(?:cached|condaServer|nodeProgram|unpacked)\(/;
+  /\brequire(?:\.resolve)?\('(?!node:|\.)|lib\/telemetry|test-downloads|\b(?:cached|condaServer|nodeProgram)\(/;
+/** `npm run consumers` has many cases with downloads. The test files choose those that have none. */
+const CONSUMER_CASES = path.join(ROOT, '__test__/consumers/cases');
 
 /**
- * @param {string} file an absolute path
- * @param {Set<string>} [seen]
- * @returns {boolean} whether the file, or other test code that it requires, needs a download
+ * @param {string[]} files
+ * @returns {string} their text, and that of the other test code that they require
  */
-function needsDownload(file, seen = new Set()) {
-  if (seen.has(file) || !file.startsWith(path.join(ROOT, '__test__'))) return false;
-  seen.add(file);
-  const text = fs.readFileSync(file, 'utf8');
-  const { resolve } = createRequire(file);
-  const required = Array.from(text.matchAll(/^const [^=]+= require\('(\.[^']*)'\)/gm), ([, name]) => name);
-  return DOWNLOAD.test(text) || required.some((name) => needsDownload(resolve(name), seen));
+function testCodeOf(files) {
+  const found = new Set(files.map((file) => path.resolve(ROOT, file)));
+  let code = '';
+  for (const file of found) {
+    if (!file.startsWith(path.join(ROOT, '__test__')) || file.startsWith(CONSUMER_CASES)) continue;
+    const text = fs.readFileSync(file, 'utf8');
+    code += text;
+    for (const [, name] of text.matchAll(/^const [^=]+= require\('(\.[^']*)'\)/gm))
+      found.add(createRequire(file).resolve(name));
+  }
+  return code;
 }
 
 /** @returns {string[]} the files of `npm test -- --quick` */
 const quickFiles = () =>
   QUICK_FOLDERS.flatMap((folder) => testFilesIn(`__test__/${folder}`)).filter(
-    (file) => concurrencyOf(file) === SIDE_BY_SIDE && !needsDownload(path.join(ROOT, file))
+    (file) => !runsAlone(file) && !DOWNLOAD.test(testCodeOf([file]))
   );
 
 /** These files measure time or memory under load, or use all processors. */
 const ALONE = /\/(?:combinations|demo|fleet|outage-memory)\.test\.js$/;
 /** With LONG_TESTS, this file runs five deployments at the same time, which would disturb other tests. */
 const LONG = '__test__/setup/docs-high-availability.test.js';
-/** Failover tests use little CPU, but are sensitive to delays. */
-const IN_PAIRS = /\/(?:chaos|failover)\//;
-/** All other files mostly wait for servers and child processes. */
-const SIDE_BY_SIDE = 4;
 
-/** @param {string} file @returns {number} how many files run at the same time, this one among them */
-function concurrencyOf(file) {
-  if (ALONE.test(file) || (process.env.LONG_TESTS && file === LONG)) return 1;
-  return IN_PAIRS.test(file) ? 2 : SIDE_BY_SIDE;
-}
+/** @param {string} file */
+const runsAlone = (file) => ALONE.test(file) || (Boolean(process.env.LONG_TESTS) && file === LONG);
+
+/** @param {string} file */
+const isSensitiveToDelays = (file) => runsAlone(file) || /^__test__\/(?:chaos|failover)\//.test(file);
+
+/** A single test of these files may install servers, make a release build or run a whole program. */
+const SLOW =
+  /^__test__\/(?:chaos|combinations|consumers|leaks|release|setup|swap)\/|\/(?:bench|demo)\.test\.js$/;
+
+/** @param {string} file */
+const isSlow = (file) => SLOW.test(file);
 
 /**
- * These files test servers, packages, pages, Rust or third-party programs, so one version of Node.js is enough.
+ * @param {string} file
+ * @returns {number} the seconds for which the file may run without a test that begins or ends
  */
-const SAME_EVERYWHERE = [
-  /^__test__\/(?:consumers|swap)\//,
-  /^__test__\/setup\/(?:final-check|stop-and-start)\./,
-  /^__test__\/project\/(?!examples|test-driver)/,
-  /\/(?:alerts|command|delivery-derived|docs-[\w-]+|monitoring|packages|pipeline-safety|points|statsd|types)\.test\.js$/
+function timeoutOf(file) {
+  const hasLongTests = process.env.LONG_TESTS && /LONG_TESTS|long-tests/.test(testCodeOf([file]));
+  return isSlow(file) || hasLongTests ? 600 : 120;
+}
+
+/** These files test what differs between versions of Node.js: Node-API, V8, the event loop, TLS and modules. */
+const RUNTIME = [
+  /^__test__\/(?:binding|client|connection|leaks|resp)\//,
+  /\/(?:arguments|bad-arguments|busy-process|environment-tls|imports|late-loading|observation|telemetry|test-driver)\.test\.js$/
 ];
 
 /** @param {string} file */
-const dependsOnNodeVersion = (file) => !SAME_EVERYWHERE.some((pattern) => pattern.test(file));
+const dependsOnNodeVersion = (file) => RUNTIME.some((pattern) => pattern.test(file));
 
-/** The tests of the command-line tool and of the release scripts. */
-const TOOLS = /^__test__\/(?:doctor|release|setup|swap)\//;
+/** These files test the command-line tool, the release scripts, packages, pages or third-party programs. */
+const TOOLS = [
+  /^__test__\/(?:consumers|doctor|release|setup|swap|verdicts)\//,
+  /^__test__\/project\/(?!examples|test-driver)/,
+  /\/(?:alerts|command|command-[\w-]+|delivery-derived|docs-[\w-]+|monitoring|packages|pipeline-safety|points|statsd|types)\.test\.js$/
+];
 
 /**
- * Divides the JavaScript tests in two. `cli` also has the packages and the pages.
+ * Divides the JavaScript tests in two.
  * @param {string} file
  * @returns {'client' | 'cli'}
  */
-const partOf = (file) => (dependsOnNodeVersion(file) && !TOOLS.test(file) ? 'client' : 'cli');
+const partOf = (file) => (TOOLS.some((pattern) => pattern.test(file)) ? 'cli' : 'client');
 
-module.exports = { concurrencyOf, dependsOnNodeVersion, partOf, quickFiles, testFilesIn };
+module.exports = {
+  dependsOnNodeVersion,
+  isSensitiveToDelays,
+  isSlow,
+  partOf,
+  quickFiles,
+  runsAlone,
+  testCodeOf,
+  testFilesIn,
+  timeoutOf
+};

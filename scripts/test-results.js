@@ -7,7 +7,7 @@
  * @property {number} passed
  * @property {number} failed
  * @property {string[]} skips the reason for each skipped test or suite
- * @property {string[]} [failures] one line for each failed JavaScript test
+ * @property {string[]} [failures] one line for each failed JavaScript test, or for a crash
  */
 
 /** A skip with this reason is no missing prerequisite: the test makes no sense on this system or server. */
@@ -28,6 +28,16 @@ const total = (all) => ({
 });
 
 /**
+ * A runner that fails without naming a failed test has crashed or did not compile: that is one failure.
+ * @param {number} code
+ * @param {Counts} counts
+ * @param {string} failure its line in the summary
+ * @returns {Counts}
+ */
+const withExitCode = (code, counts, failure) =>
+  code !== 0 && counts.failed === 0 ? { ...counts, failed: 1, failures: [failure] } : counts;
+
+/**
  * In CI, a test whose prerequisite is missing counts as failed. This applies only on Linux, because many tests
  * cannot run elsewhere.
  * @param {Counts} counts
@@ -45,4 +55,4 @@ function describeCounts({ passed, failed, skips }) {
   return `${passed} passed, ${failed} failed, ${skips.length} skipped${reasons && ` (${reasons})`}`;
 }
 
-module.exports = { describeCounts, failSkipsInCi, oneCheck, total };
+module.exports = { describeCounts, failSkipsInCi, oneCheck, total, withExitCode };

@@ -1,22 +1,20 @@
 'use strict';
 
 const { execFileSync } = require('node:child_process');
-const fs = require('node:fs');
-const os = require('node:os');
-const path = require('node:path');
-const { ROOT, run, say, toolScript } = require('./lib');
+const { ROOT, run, say, since, toolScript } = require('./lib');
 const { nodeProgram } = require('./other-node');
 const { condaLinter } = require('./servers/conda-forge');
-const { concurrencyOf } = require('./test-files');
-const { oneCheck, total } = require('./test-results');
+const { timeoutOf } = require('./test-files');
+const { runFile } = require('./test-one-file');
+const { oneCheck, total, withExitCode } = require('./test-results');
+const { recordTimes, runAll } = require('./test-schedule');
 
 /** @typedef {import('./test-results').Counts} Counts */
 /** @typedef {{name: string, execute: () => Promise<Counts>}} Step */
 
-/** For a single test, and on Node.js 20 for a file: long enough for failovers, short enough to notice. */
-const TEST_LIMIT_MS = 10 * 60_000;
-/** For a group of files, which take a few minutes. Node.js 24 waits forever for a file that leaves something running. */
-const GROUP_LIMIT_MS = 15 * 60_000;
+/** Lines of the `spec` reporter that the summary of `npm test` replaces. */
+const FILE_SUMMARY = /^ℹ (?:tests|suites|pass|fail|cancelled|skipped|todo|duration_ms) [\d.]+\n/gm;
+const FAILURE_DETAILS = '✖ failing tests:';
 
 /**
  * @param {string} command
@@ -35,22 +33,14 @@ function sum(text, pattern) {
   return [...text.matchAll(pattern)].reduce((all, match) => all + Number(match[1]), 0);
 }
 
-/**
- * A runner that fails without naming a failed test has crashed or did not compile: that is one failure.
- * @param {number} code
- * @param {Counts} counts
- */
-function withExitCode(code, counts) {
-  return code !== 0 && counts.failed === 0 ? { ...counts, failed: 1 } : counts;
-}
-
 async function cargoTest() {
   const { code, output } = await run('cargo', ['test', '--no-default-features'], { capture: true });
-  return withExitCode(code, {
+  const counts = {
     passed: sum(output, /^test result:.* (\d+) passed/gm),
     failed: sum(output, /^test result:.* (\d+) failed/gm),
     skips: Array(sum(output, /^test result:.* (\d+) ignored/gm)).fill('ignored by cargo test')
-  });
+  };
+  return withExitCode(code, counts, 'cargo test has crashed or did not compile');
 }
 
 /** @returns {Step[]} */
@@ -110,46 +100,36 @@ function lintSteps() {
 }
 
 /**
- * @param {string} program a Node.js
- * @param {string[]} args flags and files
- * @returns {Promise<Counts>}
- */
-async function nodeTest(program, args) {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'test-counts-'));
-  const file = path.join(folder, 'counts.json');
-  const flags = [
-    '--test',
-    ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
-    ...[`--test-reporter=${path.join(__dirname, 'test-reporter.js')}`, `--test-reporter-destination=${file}`],
-    `--test-timeout=${TEST_LIMIT_MS}`
-  ];
-  // For what the tests start by the name `node`, npm among it.
-  const env = { ...process.env, PATH: `${path.dirname(program)}${path.delimiter}${process.env.PATH}` };
-  try {
-    const { code } = await run(program, [...flags, ...args], { env, timeout: GROUP_LIMIT_MS });
-    const text = fs.readFileSync(file, 'utf8');
-    if (text === '') throw new Error('node --test ended without a result');
-    return withExitCode(code, JSON.parse(text));
-  } finally {
-    fs.rmSync(folder, { recursive: true });
-  }
-}
-
-/**
- * Runs the files in groups, each with its own concurrency.
+ * Prints the output of each file when it has ended, and the details of all failures at the end.
  * @param {string[]} files
- * @param {{pattern?: string, version?: string}} how pattern: of test names; version: of another Node.js
+ * @param {{pattern?: string, version?: string, timeout?: number}} how pattern: of test names; version: of another
+ *   Node.js; timeout: seconds
  * @returns {Step}
  */
-function nodeStep(files, { pattern, version }) {
+function nodeStep(files, { pattern, version, timeout }) {
   async function execute() {
     const program = version ? await nodeProgram(version) : process.execPath;
-    const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
+    const isOnlyFile = files.length === 1;
+    /** @type {Counts[]} */
     const results = [];
-    for (const concurrency of [...new Set(files.map(concurrencyOf))].sort((a, b) => b - a)) {
-      const group = files.filter((file) => concurrencyOf(file) === concurrency);
-      results.push(await nodeTest(program, [`--test-concurrency=${concurrency}`, ...filter, ...group]));
-    }
+    /** @type {Record<string, number>} */
+    const times = {};
+    let details = '';
+
+    await runAll(files, async (file) => {
+      const start = performance.now();
+      const how = { program, pattern, isOnlyFile, timeout: timeout ?? timeoutOf(file) };
+      const { counts, output } = await runFile(file, how);
+      results.push(counts);
+      if (file.startsWith('__test__/')) times[file] = Math.round(performance.now() - start) / 1000;
+
+      const [tests, failures = ''] = output.replace(FILE_SUMMARY, '').split(FAILURE_DETAILS);
+      details += failures;
+      say(`${tests}# ${file}: ${since(start)} (${results.length} of ${files.length})`);
+    });
+    if (details) say(`\n${FAILURE_DETAILS}${details}`);
+    if (pattern === undefined) recordTimes(times);
+
     const counts = total(results);
     if (counts.passed + counts.failed + counts.skips.length === 0) throw new Error('no test has run');
     return counts;

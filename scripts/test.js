@@ -4,6 +4,7 @@ const { findRedis } = require('./servers/redis-binary');
 const { ensureBuilt } = require('./build');
 const { ensureDependencies, fail, readArguments, readPattern, refuse, say, since } = require('./lib');
 const { VERSIONS, latestOf } = require('./other-node');
+const { downloadFor } = require('./test-downloads');
 const { dependsOnNodeVersion, partOf, quickFiles, testFilesIn } = require('./test-files');
 const { describeCounts, failSkipsInCi, oneCheck, total } = require('./test-results');
 const { lintSteps, nodeStep, rustSteps } = require('./test-steps');
@@ -15,9 +16,12 @@ const USAGE = `usage: npm test [-- [options] [test file or folder ...]]
   --quick         run a subset that takes about a minute, and needs no download except Redis
   --name PATTERN  run only the tests whose name matches this regular expression
   --only PART     run only one part: js, rust or lint; or half of js: client, or cli with the packages and pages
-  --also VERSION  also run the JavaScript tests on this major version of Node.js: ${VERSIONS.map(majorOf).join(', ')}
+  --also VERSION  repeat the named files, or those that depend on the runtime, on Node.js ${VERSIONS.map(majorOf).join(', ')}
+  --timeout N     stop a file if no test begins or ends for N seconds (default 120, or 600 for slow files)
 With a file, a folder, --quick or --name, only JavaScript tests run, and the addon is built with little optimization.
+With LONG_TESTS=1, the slow variants of tests run too.
 With CI=true, a test fails if its prerequisite is missing. Otherwise it is skipped.`;
+const MAX_TIMEOUT = 86_400;
 
 /** @typedef {import('./test-steps').Step} Step */
 /** @typedef {{name: string, counts: import('./test-results').Counts, duration: string}} Result */
@@ -25,11 +29,12 @@ With CI=true, a test fails if its prerequisite is missing. Otherwise it is skipp
 function readFlags() {
   const text = { type: /** @type {const} */ ('string') };
   const { values, positionals } = readArguments(USAGE, {
-    options: { only: text, also: text, name: text, quick: { type: 'boolean' } },
+    options: { only: text, also: text, name: text, timeout: text, quick: { type: 'boolean' } },
     allowPositionals: true
   });
   const { also, name: pattern, quick = false } = values;
   if (pattern !== undefined) readPattern(USAGE, '--name', pattern);
+
   const places = [...(quick ? quickFiles() : []), ...positionals];
   const isSubset = places.length > 0 || pattern !== undefined;
   const only = values.only ?? (isSubset ? 'js' : undefined);
@@ -37,15 +42,21 @@ function readFlags() {
     return refuse(USAGE, `--only must be js, rust, lint, client or cli, not "${only}"`);
   if (isSubset && only !== 'js')
     return refuse(USAGE, `--only ${only} cannot be combined with a file, a folder, --quick or --name`);
+
   const other = also === undefined ? undefined : latestOf(also);
   if (also !== undefined && other === undefined)
     return refuse(USAGE, `--also must be one of the major versions below, not "${also}"`);
+  const timeout = values.timeout === undefined ? undefined : Number(values.timeout);
+  if (timeout !== undefined && !(timeout > 0 && timeout < MAX_TIMEOUT))
+    return refuse(USAGE, `--timeout must be between 0 and ${MAX_TIMEOUT} seconds, not "${values.timeout}"`);
+
   const files = [...new Set((places.length > 0 ? places : ['__test__']).flatMap(testFilesIn))];
   const isHalf = only === 'client' || only === 'cli';
   return {
     parts: only ? [isHalf ? 'js' : only] : ['rust', 'lint', 'js'],
     files: isHalf ? files.filter((file) => partOf(file) === only) : files,
     pattern,
+    timeout,
     isSubset,
     needsPackages: !quick || positionals.length > 0,
     other: also === majorOf(process.versions.node) ? undefined : other
@@ -82,19 +93,24 @@ async function redisServer() {
 }
 
 /** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} they count only if they fail */
-function preparations({ parts, isSubset, needsPackages }) {
+function preparations({ parts, files, isSubset, needsPackages }) {
   /** @type {Array<[string, () => Promise<void>]>} */
   const all = needsPackages ? [['npm packages', ensureDependencies]] : [];
   if (parts.includes('js'))
-    all.push(['native addon', () => ensureBuilt({ quick: isSubset })], ['redis server', redisServer]);
+    all.push(
+      ['native addon', () => ensureBuilt({ quick: isSubset })],
+      ['redis server', redisServer],
+      ['downloads', () => downloadFor(files)]
+    );
   return all.map(([name, prepare]) => ({ name, execute: () => prepare().then(() => total([])) }));
 }
 
 /** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} */
-function checks({ parts, files, pattern, isSubset, other }) {
-  const js = [nodeStep(files, { pattern })];
-  if (other)
-    js.push(nodeStep(isSubset ? files : files.filter(dependsOnNodeVersion), { pattern, version: other }));
+function checks({ parts, files, pattern, timeout, isSubset, other }) {
+  const js = [nodeStep(files, { pattern, timeout })];
+  const repeated = isSubset ? files : files.filter(dependsOnNodeVersion);
+  if (other && repeated.length > 0) js.push(nodeStep(repeated, { pattern, timeout, version: other }));
+
   /** @type {Record<string, Step[]>} */
   const steps = { rust: rustSteps(), lint: lintSteps(), js };
   return parts.flatMap((part) => steps[part]);

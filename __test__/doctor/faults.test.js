@@ -11,7 +11,7 @@ const net = require('node:net');
 const os = require('node:os');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { unpacked } = require('../../scripts/cross/debian');
+const { faketime } = require('../../scripts/test-downloads');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
@@ -193,8 +193,7 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
   }
 
   it('the clock is years ahead', onLinux, async (t) => {
-    const cpu = process.arch === 'x64' ? 'amd64' : process.arch;
-    const folder = await unpacked('faketime', 'bookworm', [`libfaketime:${cpu}`]).catch(() => {});
+    const folder = await faketime().catch(() => {});
     if (!folder) return t.skip("needs Debian's libfaketime");
     const LD_PRELOAD = path.join(folder, `usr/lib/${os.machine()}-linux-gnu/faketime/libfaketimeMT.so.1`);
     const { env } = await one(t, { tls: await tlsWith('server') });

@@ -10,6 +10,7 @@ const { host } = require('../../lib/connection/native/host');
 const { binaryName } = require('../../lib/connection/native/find-native');
 const { vendoredManifest } = require('../../scripts/manifest');
 const { nodeProgram } = require('../../scripts/other-node');
+const { OLD_NODES } = require('../../scripts/test-downloads');
 const { stageRoot } = require('../../scripts/pack');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { version } = require('../../package.json');
@@ -266,7 +267,7 @@ describe('LoadError names the cause when', () => {
     assert.match(error.message, /ulimit -u/);
   });
 
-  for (const old of ['14.21.3', '16.0.0', '18.0.0']) {
+  for (const old of OLD_NODES) {
     it(`Node.js is ${old}`, { skip: !abi.endsWith('-gnu') && 'not applicable without glibc' }, async () => {
       const [cwd, node] = [project(), await nodeProgram(old)];
       const headline = new RegExp(`it needs Node\\.js >=20, and this is v${old}$`, 'm');

@@ -10,14 +10,18 @@ const { describe, it } = require('node:test');
 const { ROOT } = require('../../scripts/lib');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { partOf, testFilesIn } = require('../../scripts/test-files');
+const { longestFirst } = require('../../scripts/test-schedule');
 
-/** Runs the driver on a folder with one test file. */
+/** Runs the driver on a folder with one test file, or one for each element. */
 function runDriver(code, { flags = [], CI = '' } = {}) {
   const folder = temporaryFolder('driver-');
-  fs.writeFileSync(
-    path.join(folder, 'one.test.js'),
-    `const { describe, it } = require('node:test'); ${code}`
-  );
+  for (const [i, text] of [code].flat().entries()) {
+    const name = i === 0 ? 'one' : `more-${i}`;
+    fs.writeFileSync(
+      path.join(folder, `${name}.test.js`),
+      `const { describe, it } = require('node:test'); ${text}`
+    );
+  }
   // With NODE_TEST_CONTEXT, node --test would report to the run that this test is part of.
   const { NODE_TEST_CONTEXT, ...env } = process.env;
   const args = [path.join(ROOT, 'scripts/test.js'), folder, ...flags];
@@ -62,6 +66,42 @@ describe('npm test', () => {
   it('names a failed test, its file and its error in the summary', () => {
     const { stdout } = runDriver(`it('bad', () => { throw new Error('first\\nsecond'); });`);
     assert.match(stdout.split('=== summary')[1], /one\.test\.js:1: bad: first second$/m);
+  });
+
+  it('names the suites of a failed test', () => {
+    const { stdout } = runDriver(`describe('outer', { concurrency: true }, () => {
+      describe('first', () => it('bad', async () => { await new Promise(setImmediate); throw new Error('why'); }));
+      describe('second', () => it('good', () => {}));
+    });`);
+    assert.match(stdout.split('=== summary')[1], /one\.test\.js:2: outer > first > bad: why$/m);
+  });
+
+  it('stops a file whose test waits forever, names the test, and runs the other files', () => {
+    const waits = `describe('a suite', () => {
+      it('good', () => {});
+      it('waits', () => new Promise(() => setInterval(() => {}, 1000)));
+    });`;
+    const { status, stdout } = runDriver([waits, `it('good', () => {});`], { flags: ['--timeout', '8'] });
+    assert.match(stdout, /one\.test\.js: a suite > waits: no progress for 8 s/);
+    assert.deepEqual([status, stdout.trim().split('\n').at(-1)], [1, '2 passed, 1 failed, 0 skipped']);
+  });
+
+  it('stops the servers of a test whose cleanup throws', () => {
+    const code = `const { redisFor } = require(${JSON.stringify(require.resolve('../support/fixtures'))});
+      it('bad', async (t) => { t.after(() => { throw new Error(); }); await redisFor(t); });`;
+    assert.deepEqual(npmTest(code), [1, '0 passed, 1 failed, 0 skipped']);
+  });
+
+  it('prints the time of each file, and the details of a failure after all files', () => {
+    const { stdout } = runDriver([`it('bad', () => { throw new Error('why'); });`, `it('good', () => {});`]);
+    assert.match(stdout, /^# \S+\.test\.js: [\d.]+ s \(2 of 2\)\n+✖ failing tests:.*Error: why/ms);
+  });
+
+  it('starts the longest files first, and estimates the time of a new one', () => {
+    const files = ['client/short', 'client/new', 'failover/new', 'client/long'].map(
+      (name) => `__test__/${name}.test.js`
+    );
+    assert.deepEqual(longestFirst(files, { [files[0]]: 1, [files[3]]: 100 }), [...files].reverse());
   });
 
   it('runs only the tests that --name selects', () => {

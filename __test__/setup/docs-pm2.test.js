@@ -6,23 +6,19 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
 const { promisify } = require('node:util');
-const { npm } = require('../../scripts/lib');
-const { cached } = require('../../scripts/servers/cache');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { npmTool } = require('../consumers/project');
 const { pollUntil } = require('../support/poll-until');
 const { blocksOf } = require('./site');
 
 const PAGE = path.join(__dirname, '../../docs/high-availability.md');
-const PM2_VERSION = '6.0.14';
 
 it("the guide's pm2 commands replace an app's variables, also after a reboot", async (t) => {
-  const tools = await cached(`pm2-${PM2_VERSION}`, (staging) =>
-    npm('install', '--prefix', staging, `pm2@${PM2_VERSION}`)
-  );
+  const tools = await npmTool('pm2@6.0.14', '../.bin');
   const home = temporaryFolder('pm2-');
   const env = {
     HOME: home,
-    PATH: `${tools}/node_modules/.bin:${path.dirname(process.execPath)}:${process.env.PATH}`
+    PATH: `${tools}:${path.dirname(process.execPath)}:${process.env.PATH}`
   };
   const sh = (script) => promisify(exec)(`set -e\n${script}`, { cwd: home, env });
   const report = path.join(home, 'variables');

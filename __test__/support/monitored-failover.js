@@ -7,10 +7,10 @@ const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
-const { unpacked } = require('../../scripts/cross/debian');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePorts } = require('../../scripts/servers/free-ports');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
+const { monitoringPrograms } = require('../../scripts/test-downloads');
 const { pollUntil } = require('./poll-until');
 const { startStatsd } = require('./statsd-server');
 
@@ -46,13 +46,6 @@ const answers = (url) => () =>
     ({ ok }) => ok,
     () => false
   );
-
-/** @returns {Promise<string>} the folder of both programs */
-async function findPrograms() {
-  const cpu = process.arch === 'x64' ? 'amd64' : process.arch;
-  const packages = ['prometheus', 'influxdb'].map((name) => `${name}:${cpu}`);
-  return path.join(await unpacked('monitoring', 'bookworm', packages), 'usr/bin');
-}
 
 /** @param {string} folder @param {{app: number, http: number, rpc: number}} ports */
 function configure(folder, { app, http, rpc }) {
@@ -119,7 +112,7 @@ async function monitoredFailover(programs, fail) {
   const flags = [`--config.file=${folder}/prometheus.yml`, `--storage.tsdb.path=${folder}/tsdb`];
   start(path.join(programs, 'prometheus'), [...flags, `--web.listen-address=127.0.0.1:${web}`]);
   start(path.join(programs, 'influxd'), ['-config', `${folder}/influxdb.conf`]);
-  const starting = startSentinelDeployment();
+  const starting = startSentinelDeployment({ downAfter: 10_000 });
   await pollUntil(answers(`${influx}/ping`));
   await pollUntil(answers(`${prometheus}/query?query=1`));
   await ask(`${influx}/query?q=CREATE DATABASE telegraf`, { method: 'POST' });
@@ -160,4 +153,4 @@ async function monitoredFailover(programs, fail) {
   return { influx, prometheus, lines, stop };
 }
 
-module.exports = { ask, findPrograms, monitoredFailover };
+module.exports = { ask, findPrograms: monitoringPrograms, monitoredFailover };

@@ -2,7 +2,7 @@
 
 const INTERVAL_MS = 5;
 /** Far more than any condition needs on a busy machine, and less than the time limit of a test. */
-const TIMEOUT_MS = 180_000;
+const TIMEOUT_MS = 110_000;
 
 /**
  * Polls until `check` returns a truthy value, for conditions without an event, such as replication.

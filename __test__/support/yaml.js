@@ -1,19 +1,9 @@
 'use strict';
 
-const { execFile, execFileSync } = require('node:child_process');
-const { promisify } = require('node:util');
-const { cached } = require('../../scripts/servers/cache');
+const { execFileSync } = require('node:child_process');
+const { kubernetesValidate } = require('../../scripts/test-downloads');
 
-const run = promisify(execFile);
-
-/** This tool includes the Kubernetes schemas and a YAML parser. */
-const TOOL = 'kubernetes-validate==1.37.0';
 const KUBERNETES = '1.34';
-
-const tool = () =>
-  cached(`python-${TOOL.replace('==', '-')}`, async (staging) => {
-    await run('python3', ['-m', 'pip', 'install', '--quiet', '--target', staging, TOOL]);
-  });
 
 /**
  * @param {string} script for Python
@@ -21,7 +11,7 @@ const tool = () =>
  * @returns {Promise<string>}
  */
 async function python(script, input) {
-  const env = { ...process.env, PYTHONPATH: await tool() };
+  const env = { ...process.env, PYTHONPATH: await kubernetesValidate() };
   return execFileSync('python3', ['-c', script], { env, input, encoding: 'utf8', stdio: 'pipe' });
 }
 
