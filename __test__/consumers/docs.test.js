@@ -52,6 +52,8 @@ const ELSEWHERE = [
   commandsWith('docs/installation.md', 'docker run'),
   // The job `alpine` of the nightly workflow.
   'npm run pack:vendor -- --alpine\n',
+  // swap/upgrade.test.js
+  commandsWith('MIGRATION.md', 'git checkout'),
   // project/demo.test.js runs the demo. The second line runs tests.
   commandsWith('README.md', 'npm run demo')
 ];

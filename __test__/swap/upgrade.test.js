@@ -1,0 +1,67 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
+const { it } = require('node:test');
+const { binaryName } = require('../../lib/connection/native/find-native');
+const { host } = require('../../lib/connection/native/host');
+const { ROOT } = require('../../scripts/lib');
+const { packVendor } = require('../../scripts/pack-vendor');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { commandsWith } = require('../consumers/docs');
+const { createProject, onlyRegistry, run, write } = require('../consumers/project');
+const { startRegistry } = require('../consumers/registry');
+const { BIN } = require('../support/run-command');
+
+const HELPERS = '@jambonz/realtimedb-helpers';
+const UPGRADE = commandsWith('MIGRATION.md', 'git checkout');
+const [, NEW_TAG] = /^tag=(\S+)/.exec(UPGRADE);
+
+const GIT = {
+  GIT_CONFIG_GLOBAL: '/dev/null',
+  GIT_AUTHOR_NAME: 'Test',
+  GIT_AUTHOR_EMAIL: 'test@example.com',
+  GIT_COMMITTER_NAME: 'Test',
+  GIT_COMMITTER_EMAIL: 'test@example.com'
+};
+
+it('the commands of MIGRATION.md upgrade a swapped app to a new tag, and keep the swap', async (t) => {
+  const home = temporaryFolder('upgrade-');
+  const tarball = await packVendor({ [host().abi]: path.join(ROOT, binaryName()) }, home);
+  const original = createProject(undefined, { name: HELPERS, version: '0.8.21', private: false });
+  await run(original, ['npm', 'pack']);
+  const registry = await startRegistry([path.join(original, 'jambonz-realtimedb-helpers-0.8.21.tgz')]);
+  t.after(registry.stop);
+
+  const env = { ...onlyRegistry(`${registry.url}/`), ...GIT, TMPDIR: home, npm_config_audit: 'false' };
+  const sh = (folder, commands) => run(folder, ['sh', '-ec', commands], env);
+  const [upstream, app] = ['upstream', 'app'].map((name) => path.join(home, name));
+  const read = (file) => fs.readFileSync(path.join(app, file), 'utf8');
+
+  async function release(tag, range) {
+    const manifest = { name: 'app', version: tag.slice(1), dependencies: { [HELPERS]: range } };
+    write(upstream, 'package.json', JSON.stringify(manifest, null, 2));
+    await sh(upstream, `npm install --package-lock-only; git add .; git commit -m ${tag}; git tag ${tag}`);
+  }
+
+  write(upstream, '.gitignore', 'node_modules\n*.tgz\n');
+  write(upstream, 'Dockerfile', 'FROM node:24\nCOPY package.json package-lock.json ./\nRUN npm ci\n');
+  await sh(upstream, 'git init');
+  await release('v0.9.0', '^0.8.15');
+  await sh(home, 'git clone --branch v0.9.0 upstream app');
+  await run(app, [process.execPath, BIN, 'swap', '--yes', '--vendor', tarball]);
+  await sh(app, 'npm install; git add --force vendor; git commit --all -m swap');
+  // The only copy of the tarball is now in the app's repository.
+  fs.rmSync(tarball);
+
+  await release(NEW_TAG, '^0.8.21');
+  await sh(app, UPGRADE);
+
+  assert.equal(await sh(app, 'git status --porcelain'), '');
+  assert.equal(JSON.parse(read('package.json')).version, NEW_TAG.slice(1));
+  assert.match(read('Dockerfile'), /^COPY vendor /m);
+  // A deployment gets this package from the committed files alone.
+  await sh(app, 'git clean -dfx; npm ci');
+  assert.equal(JSON.parse(read(`node_modules/${HELPERS}/package.json`)).name, '@jambonz/redis-native');
+});
