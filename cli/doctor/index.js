@@ -10,7 +10,7 @@ const { exitCode, runChecks, verdict } = require('../shared/checks');
 const { findFixedAddressClients, isProxyExamined } = require('./fixed-address-clients');
 const { findOutdatedPm2Apps } = require('./pm2');
 const { adoptProcessEnv, inspectApp } = require('./running-app');
-const { findBlindSpots } = require('./running-app/blind-spots');
+const { compareWithApp } = require('./running-app/blind-spots');
 const { toText } = require('./report');
 
 const USAGE = `usage: redis-native doctor [options]
@@ -50,7 +50,7 @@ const OPTIONS = /** @type {const} */ ({
  */
 async function examine({ failover }, app, onProgress) {
   const { facts, options } = await (failover ? collect : collectForApps)(process.env, onProgress, app?.pid);
-  if (app) facts.app = { pid: Number(app.pid), blindSpots: await findBlindSpots(app, facts, options) };
+  if (app) facts.app = await compareWithApp(app, facts, options);
   facts.configuration.isProxy = isProxyExamined(facts);
   facts.fixedAddressClients = await findFixedAddressClients(facts, options);
   facts.outdatedPm2Apps = findOutdatedPm2Apps(facts, app?.pid);

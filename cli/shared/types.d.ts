@@ -254,6 +254,16 @@ export interface BlindSpot {
   advice: string;
 }
 
+/** The library of an app that does not run this package, or will not after a restart. */
+export interface AppLibrary {
+  /** `original` is realtimedb-helpers. With `not-loaded`, this package is installed, and with `unknown` neither is. */
+  state: 'original' | 'original-after-restart' | 'not-loaded' | 'unknown';
+  /** The app's variables that realtimedb-helpers ignores, and that a connection may need. */
+  ignored: string[];
+  /** The app ignores such variables and has no connection, although doctor can connect with them. */
+  cannotConnect?: boolean;
+}
+
 /** An app whose entry in pm2's saved process list differs from the running process. */
 export interface OutdatedPm2App {
   name: string;
@@ -278,7 +288,7 @@ export interface FixedAddressClient {
 export interface Facts {
   fixedAddressClients?: FixedAddressClient[];
   /** The process that `--pid` selected. */
-  app?: { pid: number; blindSpots: BlindSpot[] };
+  app?: { pid: number; blindSpots: BlindSpot[]; library?: AppLibrary };
   outdatedPm2Apps?: OutdatedPm2App[];
   configuration: ConfigurationFacts;
   client?: ClientFacts;

@@ -11,12 +11,14 @@ const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../.
 const { ifReadable, sharesNamespace } = require('../../shared/processes');
 const { locate } = require('./file-system');
 const { hasAddon } = require('./find-app');
+const { findOtherLibrary } = require('./library');
 const { connectionVariables } = require('./settings');
 
 /** @typedef {import('../../shared/types').Address} Address */
 /** @typedef {import('../../shared/types').BlindSpot} BlindSpot */
 /** @typedef {import('../../shared/types').Facts} Facts */
 /** @typedef {import('.').RunningApp} RunningApp */
+/** @typedef {Facts['nodes'][number] | Facts['sentinels'][number]} Server */
 
 /** A client that the server rejects loses its connection sooner than this. */
 const STABLE_CONNECTION_MS = 500;
@@ -82,41 +84,69 @@ function inSettings({ pid, settings, nodeFlags }) {
 
 /**
  * @param {RunningApp} app
+ * @param {Facts} facts
+ * @param {any} options
+ * @param {{peers: Address[], inUse: Server[]}} connections of an app that is not connected to a data node
+ * @returns {BlindSpot[]} the signs that it has other settings than those that doctor can see
+ */
+function findHiddenSettings(app, facts, options, { peers, inUse }) {
+  const spots = [...inContainer(app, facts), ...inSettings(app)];
+  for (const file of app.settings.staleEnvFiles) {
+    const text = `${file} (--env-file) has changed or disappeared since the app started`;
+    spots.push({ text, advice: 'Check the file. The app reads it again when it restarts.' });
+  }
+
+  const rejecting = inUse.find(({ reach }) => REJECTED.test(reach.code ?? '') && !reach.holders);
+  if (rejecting && facts.client?.error) {
+    spots.push({
+      text: `the app is connected to ${rejecting.address}, but a new connection with the settings that doctor can see fails`,
+      advice:
+        `${RUN_WITH_SETTINGS} ` +
+        'Otherwise the server has changed since the app connected, and the app will fail when it reconnects.'
+    });
+  }
+
+  const otherRedis = peers.find(({ port }) => isUsualRedisPort(port));
+  if (otherRedis && options && inUse.length === 0 && facts.configuration.mode === 'standalone') {
+    const text = `the app is connected to ${toText(otherRedis)}, which is not the server in its variables`;
+    spots.push({ text, advice: RUN_WITH_SETTINGS });
+  }
+  return spots;
+}
+
+/**
+ * @param {RunningApp} app
  * @param {Facts} facts collected with the app's visible settings
  * @param {any} options of the app; undefined if its variables are invalid
- * @returns {Promise<BlindSpot[]>}
+ * @returns {Promise<NonNullable<Facts['app']>>}
  */
-async function findBlindSpots(app, facts, options) {
+async function compareWithApp(app, facts, options) {
   const peers = await stablePeers(app.pid);
   const servers = [...facts.nodes, ...facts.sentinels];
   const matchers = await Promise.all(
     servers.map(({ address }) => addressMatcher(translated(fromText(address), options?.natMap)))
   );
   const inUse = servers.filter((_, i) => peers.some(matchers[i]));
-  if (facts.nodes.some((node) => node.reach.ok && inUse.includes(node))) return [];
+  const nodesInUse = facts.nodes.filter((node) => node.reach.ok && inUse.includes(node));
 
-  const spots = [...inContainer(app, facts), ...inSettings(app)];
-  for (const file of app.settings.staleEnvFiles) {
-    const text = `${file} (--env-file) has changed or disappeared since the app started`;
-    spots.push({ text, advice: 'Check the file. The app reads it again when it restarts.' });
-  }
-  const rejecting = inUse.find(({ reach }) => REJECTED.test(reach.code ?? '') && !reach.holders);
-  if (rejecting && facts.client?.error) {
-    spots.push({
-      text: `the app is connected to ${rejecting.address}, but a new connection with the settings that doctor can see fails`,
-      advice: `${RUN_WITH_SETTINGS} Otherwise the server has changed since the app connected, and the app will fail when it reconnects.`
-    });
-  }
-  const otherRedis = peers.find(({ port }) => isUsualRedisPort(port));
-  if (otherRedis && options && inUse.length === 0 && facts.configuration.mode === 'standalone') {
-    const text = `the app is connected to ${toText(otherRedis)}, which is not the server in its variables`;
-    spots.push({ text, advice: RUN_WITH_SETTINGS });
-  }
-  if (spots.length === 0 && facts.client?.readyAfter !== undefined && hasAddon(app.pid)) {
-    const text = `doctor can connect to ${facts.client.node}, but the app has no connection to it`;
-    spots.push({ text, advice: `Check the app's log. ${RUN_WITH_SETTINGS}` });
-  }
-  return spots;
+  const library = findOtherLibrary(app, facts.configuration);
+  const runsThisPackage = hasAddon(app.pid);
+  const known = { pid: Number(app.pid), library };
+
+  // After a failover, another library may stay connected to the old master, where its writes fail.
+  const isConnected = nodesInUse.some(({ expected }) => runsThisPackage || expected !== 'replica');
+  if (isConnected) return { ...known, blindSpots: [] };
+
+  const blindSpots = findHiddenSettings(app, facts, options, { peers, inUse });
+  const isApp = runsThisPackage || library !== undefined;
+  if (blindSpots.length > 0 || facts.client?.readyAfter === undefined || !isApp)
+    return { ...known, blindSpots };
+
+  // Doctor can connect with the same variables, but the app has not. Its library may explain that.
+  if (library?.state === 'original' && library.ignored.length > 0)
+    return { ...known, library: { ...library, cannotConnect: true }, blindSpots: [] };
+  const text = `doctor can connect to ${facts.client.node}, but the app has no connection to it`;
+  return { ...known, blindSpots: [{ text, advice: `Check the app's log. ${RUN_WITH_SETTINGS}` }] };
 }
 
-module.exports = { findBlindSpots };
+module.exports = { compareWithApp };

@@ -47,4 +47,4 @@ function locate(pid, file) {
   return root + resolved;
 }
 
-module.exports = { locate, sharesFileSystem };
+module.exports = { locate, sharesFileSystem, workingDirectoryOf };

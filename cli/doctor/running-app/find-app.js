@@ -90,4 +90,4 @@ function findApp(pid) {
   ]);
 }
 
-module.exports = { findApp, hasAddon };
+module.exports = { findApp, hasAddon, isNodeApp };

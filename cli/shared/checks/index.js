@@ -2,6 +2,7 @@
 
 const { checkAccess } = require('./access');
 const { checkAgreement } = require('./agreement');
+const { checkAppLibrary } = require('./app-library');
 const { checkConfiguration } = require('./configuration');
 const { checkFixedAddressClients } = require('./fixed-address-clients');
 const { checkPm2, withBlindSpots } = require('./local-apps');
@@ -25,6 +26,7 @@ const { checkOtherCertificates, checkTls } = require('./tls');
 function runChecks(facts, to) {
   const findings = [
     ...checkConfiguration(facts),
+    ...checkAppLibrary(facts),
     ...checkPm2(facts),
     ...checkSentinels(facts),
     ...checkAgreement(facts),

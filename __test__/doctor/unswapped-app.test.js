@@ -1,0 +1,134 @@
+'use strict';
+
+// An upgrade of jambonz restores realtimedb-helpers, which understands fewer variables than doctor does.
+
+const assert = require('node:assert/strict');
+const { spawn } = require('node:child_process');
+const { once } = require('node:events');
+const fs = require('node:fs');
+const path = require('node:path');
+const { after, before, describe, it } = require('node:test');
+const { binaryName } = require('../../lib/connection/native/find-native');
+const { ROOT } = require('../../scripts/lib');
+const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
+const { write } = require('../consumers/project');
+const { runCommand } = require('../support/run-command');
+
+const HELPERS = '@jambonz/realtimedb-helpers';
+const ORIGINAL = path.dirname(require.resolve(HELPERS));
+const PASSWORD = 'the-password';
+
+/** Prints the result of its first write, or that it cannot connect. */
+const APP = `
+  const { addKey, client } = require('${HELPERS}')({});
+  client.on('error', () => console.log('failed'));
+  addKey('key', 'value').then((reply) => console.log(reply === 'OK' ? 'works' : 'failed'));
+  setInterval(() => {}, 1000);`;
+
+/** Replaces the package that the app in `home` loads as the helpers. */
+function install(home, folder) {
+  const link = path.join(home, 'node_modules', HELPERS);
+  fs.mkdirSync(path.dirname(link), { recursive: true });
+  fs.rmSync(link, { force: true });
+  fs.symlinkSync(folder, link);
+}
+
+/** Starts an app outside its folder, as systemd does by default. */
+async function startApp(t, library, env) {
+  const home = temporaryFolder('unswapped-');
+  write(home, 'app.js', APP);
+  install(home, library);
+
+  const child = spawn(process.execPath, [path.join(home, 'app.js')], { cwd: '/', env });
+  adopt(child);
+  t.after(() => child.kill());
+  const [output] = await once(child.stdout, 'data');
+  return { home, pid: String(child.pid), works: String(output).startsWith('works') };
+}
+
+async function doctor({ pid }) {
+  const { stdout } = await runCommand(['doctor', '--json', '--pid', pid]);
+  assert.ok(!stdout.includes(PASSWORD));
+  const { works, exitCode, findings } = JSON.parse(stdout);
+  return { works, exitCode, finding: findings.find(({ id }) => id === 'app-not-swapped') };
+}
+
+const skip = process.platform !== 'linux' && 'needs /proc';
+
+describe('doctor --pid for an app with realtimedb-helpers', { skip }, () => {
+  const secrets = temporaryFolder('unswapped-secrets-');
+  const passwordFile = path.join(secrets, 'password');
+  let redis;
+  let address;
+  let withPassword;
+  before(async () => {
+    fs.writeFileSync(passwordFile, PASSWORD);
+    redis = await startRedis({ password: PASSWORD });
+    address = { JAMBONES_REDIS_HOST: redis.host, JAMBONES_REDIS_PORT: String(redis.port) };
+    withPassword = { ...address, JAMBONES_REDIS_PASSWORD: PASSWORD };
+  });
+  after(() => redis.stop());
+
+  it('names the library of an app that works, with the verdict and exit code of a swapped app', async (t) => {
+    const swapped = await doctor(await startApp(t, ROOT, withPassword));
+    const { works, exitCode, finding } = await doctor(await startApp(t, ORIGINAL, withPassword));
+
+    assert.equal(swapped.finding, undefined);
+    assert.deepEqual([works, exitCode], [true, swapped.exitCode]);
+    assert.match(finding.text, /runs @jambonz\/realtimedb-helpers, not this package/);
+  });
+
+  it('reports that it does not work with a password file', async (t) => {
+    const app = await startApp(t, ORIGINAL, { ...address, JAMBONES_REDIS_PASSWORD_FILE: passwordFile });
+    const { works, exitCode, finding } = await doctor(app);
+
+    assert.deepEqual([app.works, works, exitCode], [false, false, 2]);
+    assert.match(finding.text, /ignores JAMBONES_REDIS_PASSWORD_FILE/);
+  });
+
+  it('reports that it does not work with Sentinels that accept only TLS', async (t) => {
+    const { ca, server } = await makeCertificates(secrets);
+    const deployment = await startSentinelDeployment({ tls: { ca, ...server }, downAfter: 10_000 });
+    t.after(() => deployment.stop());
+    const env = { ...deployment.env, ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: ca };
+
+    const app = await startApp(t, ORIGINAL, env);
+    const { works, finding } = await doctor(app);
+
+    assert.deepEqual([app.works, works], [false, false]);
+    assert.match(finding.text, /ignores ENABLE_JAMBONES_REDIS_TLS/);
+  });
+
+  it('gives no verdict if it has no connection for another reason', async (t) => {
+    // realtimedb-helpers takes the quotation marks as a part of the name.
+    const app = await startApp(t, ORIGINAL, { ...withPassword, JAMBONES_REDIS_USERNAME: '"default"' });
+
+    assert.deepEqual([app.works, (await doctor(app)).works], [false, null]);
+  });
+
+  it('asks for a restart if the app was swapped while it ran', async (t) => {
+    const app = await startApp(t, ORIGINAL, { ...address, JAMBONES_REDIS_PASSWORD_FILE: passwordFile });
+    install(app.home, ROOT);
+    const { works, finding } = await doctor(app);
+
+    assert.equal(works, null);
+    assert.match(finding.advice, /^Restart the app/);
+  });
+
+  it('warns if the swap was undone while the app ran', async (t) => {
+    const copy = temporaryFolder('unswapped-copy-');
+    for (const name of ['package.json', 'index.js', 'lib', binaryName()])
+      fs.cpSync(path.join(ROOT, name), path.join(copy, name), { recursive: true });
+    const app = await startApp(t, copy, withPassword);
+
+    fs.rmSync(copy, { recursive: true });
+    install(app.home, ORIGINAL);
+    const { works, exitCode, finding } = await doctor(app);
+
+    assert.deepEqual([works, exitCode], [true, 1]);
+    assert.match(finding.text, /after a restart, the app will run @jambonz\/realtimedb-helpers/);
+  });
+});

@@ -1,0 +1,77 @@
+'use strict';
+
+// Doctor connects with this package. An app that is not swapped has realtimedb-helpers, which may fail with the same
+// variables.
+
+const fs = require('node:fs');
+const path = require('node:path');
+const { commandLineOf, ifReadable, readProc } = require('../../shared/processes');
+const { locate, workingDirectoryOf } = require('./file-system');
+const { hasAddon, isNodeApp } = require('./find-app');
+
+/** @typedef {import('../../shared/types').AppLibrary} AppLibrary */
+
+const HELPERS = '@jambonz/realtimedb-helpers';
+const OURS = require('../../../package.json').name;
+
+/**
+ * @param {import('.').RunningApp} app
+ * @returns {string[]} the folders from which the app may load its packages, the most likely first
+ */
+function foldersOf({ pid, settings }) {
+  const cwd = workingDirectoryOf(pid);
+  // pm2 overwrites the command line, but keeps the script in a variable.
+  const scripts = [...commandLineOf(pid), settings.env.pm_exec_path ?? ''].filter((arg) =>
+    /^[^-].*\.[cm]?js$/.test(arg)
+  );
+  return [...scripts.map((script) => path.dirname(path.resolve(cwd, script))), cwd];
+}
+
+/**
+ * Searches upwards, as Node.js does.
+ * @param {string} pid
+ * @param {string} folder as that process sees it
+ * @returns {string | undefined} the name of the package that is installed as the helpers
+ */
+function helpersFrom(pid, folder) {
+  const manifest = locate(pid, path.join(folder, 'node_modules', HELPERS, 'package.json'));
+  const name = ifReadable(() => JSON.parse(fs.readFileSync(manifest, 'utf8')).name);
+  return name ?? (folder === '/' ? undefined : helpersFrom(pid, path.dirname(folder)));
+}
+
+/**
+ * @param {import('../../shared/types').ConfigurationFacts} configuration
+ * @returns {string[]} the variables that decide whether a connection succeeds, and that realtimedb-helpers ignores
+ */
+function ignoredByOriginal({ mode, tls, variables, unused }) {
+  const inUse = Object.keys(variables).filter((name) => !unused.includes(name));
+  const ignored = inUse.filter((name) => /_(?:PASSWORD_FILE|SERVER_USERNAME|TLS_SERVERNAME)$/.test(name));
+  return mode === 'sentinel' && tls ? ['ENABLE_JAMBONES_REDIS_TLS', ...ignored] : ignored;
+}
+
+/**
+ * @param {import('.').RunningApp} app
+ * @param {import('../../shared/types').ConfigurationFacts} configuration
+ * @returns {AppLibrary | undefined} undefined if the app runs this package and keeps it after a restart, or if the
+ *   process is not an app, such as a shell
+ */
+function findOtherLibrary(app, configuration) {
+  const { pid } = app;
+  const name = foldersOf(app)
+    .map((folder) => helpersFrom(pid, folder))
+    .find(Boolean);
+  const ignored = ignoredByOriginal(configuration);
+
+  if (hasAddon(pid)) {
+    // An app may have both packages under their own names. The addon is deleted only if one has replaced the other.
+    const isReplaced =
+      name === HELPERS && /redis-native[^/\n]*\.node \(deleted\)/.test(readProc(`${pid}/maps`));
+    return isReplaced ? { state: 'original-after-restart', ignored } : undefined;
+  }
+
+  if (!isNodeApp(pid)) return undefined;
+  if (name === HELPERS) return { state: 'original', ignored };
+  return { state: name === OURS ? 'not-loaded' : 'unknown', ignored };
+}
+
+module.exports = { findOtherLibrary };

@@ -1,0 +1,41 @@
+'use strict';
+
+// Findings about an app that does not run this package.
+
+const { DOCS } = require('../docs');
+const { findingsAbout } = require('../finding');
+
+const { advisory, appFailure, warning } = findingsAbout('configuration');
+
+const HELPERS = '@jambonz/realtimedb-helpers';
+const GUIDE = new URL('MIGRATION.md#upgrade-jambonz', DOCS);
+const SWAP = `Swap the app and restart it. An upgrade of jambonz undoes the swap: see ${GUIDE}`;
+
+/**
+ * @param {import('../types').Facts} facts
+ * @returns {import('../types').Finding[]}
+ */
+function checkAppLibrary({ app }) {
+  if (!app?.library) return [];
+  const { state, ignored, cannotConnect } = app.library;
+  const ignores = ignored.length > 0 ? `; that library ignores ${ignored.join(', ')}` : '';
+
+  if (state === 'original-after-restart') {
+    const text = `after a restart, the app will run ${HELPERS}, which has replaced this package${ignores}`;
+    return [warning('app-not-swapped', text, SWAP)];
+  }
+
+  if (state === 'not-loaded') {
+    const advice = 'Restart the app if it was swapped after its start.';
+    return [advisory('app-not-swapped', 'this package is installed, but the app has not loaded it', advice)];
+  }
+
+  if (state === 'unknown') return [advisory('app-not-swapped', 'the app has not loaded this package', SWAP)];
+
+  const text = `the app runs ${HELPERS}, not this package${ignores}`;
+  return cannotConnect
+    ? [appFailure('app-not-swapped', `${text}, and has no connection to the master`, SWAP)]
+    : [advisory('app-not-swapped', text, SWAP)];
+}
+
+module.exports = { checkAppLibrary };
