@@ -956,7 +956,7 @@ declare namespace createHelpers {
      */
     latency: { count: number; sum: number; buckets: Array<{ upTo: number; count: number }> } | null;
     /**
-     * Non-blocking commands that exceeded `slowCommand`, in up to 100 groups by name and key prefix (up to 64 characters before the first `:`, or else none). Transactions and some pipelined reads have no prefix.
+     * Non-blocking commands that exceeded `slowCommand`, in up to 100 groups by name and key prefix (up to 64 characters before the first `:`, or else none). The last of the 100, `_OTHER`, counts all further names. Transactions and some pipelined reads have no prefix.
      */
     slow: Array<{ command: string; keys: string; count: number; longest: number }>;
   }

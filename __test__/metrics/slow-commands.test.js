@@ -81,6 +81,23 @@ describe('commands slower than slowCommand', () => {
     assert.equal(warnings.length, 2);
   });
 
+  it('are still reported and counted after more key prefixes than it keeps', () => {
+    const warnings = [];
+    const slow = new SlowCommands({ warn: (_code, message) => warnings.push(message) }, 100);
+    for (let n = 0; n < 1000; n++) slow.note('get', ['get', `tenant${n}:plan`], 200);
+    slow.note('get', ['get', 'slowest:plan'], 900);
+    slow.warn();
+    assert.match(warnings[1], /^GET slowest took 900 ms, .*, at least 95 more; /);
+
+    slow.note('hgetall', ['hgetall', 'call:1'], 150);
+    slow.warn();
+    assert.match(warnings[2], /^HGETALL call took 150 ms; /);
+
+    const groups = [...slow.found.values()];
+    assert.equal(groups.length, 100);
+    assert.deepEqual(groups.at(-1), { command: '_OTHER', keys: '_OTHER', count: 903, longest: 0.9 });
+  });
+
   it('do not include blocking commands', async () => {
     await client.blpop('call:none', 0.3);
     assert.deepEqual(client.stats().slow, []);

@@ -35,4 +35,4 @@ function errorCode({ name, code }) {
   return code ?? name;
 }
 
-module.exports = { commandName, errorCode };
+module.exports = { OTHER, commandName, errorCode };

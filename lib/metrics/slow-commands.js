@@ -2,6 +2,7 @@
 
 const { setTimeout } = require('../clock');
 const { keyPositions } = require('../commands/key-positions');
+const { OTHER } = require('./bounded-names');
 
 /** @typedef {{command: string, keys: string, count: number, longest: number}} Slow `longest` in seconds */
 
@@ -51,18 +52,44 @@ class SlowCommands {
    */
   note(name, args, elapsedMs) {
     if (elapsedMs < this.limit) return;
-    const [command, keys] = [name.toUpperCase(), keyPrefixOf(name, args)];
-    const id = `${command} ${keys}`;
-    let slow = this.found.get(id);
-    if (!slow) {
-      if (this.found.size >= MAX_TRACKED_NAMES) return;
-      slow = { command, keys, count: 0, longest: 0 };
-      this.found.set(id, slow);
-    }
-    slow.count++;
-    slow.longest = Math.max(slow.longest, elapsedMs / 1000);
-    this.#unreported.set(id.trim(), Math.max(elapsedMs, this.#unreported.get(id.trim()) ?? 0));
+
+    const command = name.toUpperCase();
+    const keys = keyPrefixOf(name, args);
+    const group = this.#groupOf(command, keys);
+    group.count++;
+    group.longest = Math.max(group.longest, elapsedMs / 1000);
+
+    this.#keepForWarning(`${command} ${keys}`.trim(), elapsedMs);
     if (!this.#warningTimer) this.warn();
+  }
+
+  /**
+   * Once all other groups are taken, the last one counts all further names.
+   * @param {string} command
+   * @param {string} keys
+   * @returns {Slow}
+   */
+  #groupOf(command, keys) {
+    const fits = this.found.has(`${command} ${keys}`) || this.found.size < MAX_TRACKED_NAMES - 1;
+    const names = fits ? { command, keys } : { command: OTHER, keys: OTHER };
+    const id = `${names.command} ${names.keys}`;
+    const group = this.found.get(id) ?? { ...names, count: 0, longest: 0 };
+    this.found.set(id, group);
+    return group;
+  }
+
+  /**
+   * A warning names only the slowest commands, so the fastest one is dropped if there are too many.
+   * @param {string} id
+   * @param {number} elapsedMs
+   */
+  #keepForWarning(id, elapsedMs) {
+    const unreported = this.#unreported;
+    unreported.set(id, Math.max(elapsedMs, unreported.get(id) ?? 0));
+    if (unreported.size <= MAX_TRACKED_NAMES) return;
+
+    const [fastest] = [...unreported].reduce((a, b) => (b[1] < a[1] ? b : a));
+    unreported.delete(fastest);
   }
 
   /** The first slow command is reported at once. Later ones are reported together after each interval. */
@@ -70,14 +97,18 @@ class SlowCommands {
     this.#warningTimer = undefined;
     if (this.#unreported.size === 0) return;
     this.#warningTimer = setTimeout(() => this.warn(), WARNING_INTERVAL_MS).unref();
+
     const longest = [...this.#unreported].sort(([, a], [, b]) => b - a);
     this.#unreported.clear();
+
     const listed = longest
       .slice(0, MAX_NAMES_PER_WARNING)
       .map(([id, elapsedMs]) => `${id} took ${Math.round(elapsedMs)} ms`);
-    const more =
-      longest.length > MAX_NAMES_PER_WARNING ? [`${longest.length - MAX_NAMES_PER_WARNING} more`] : [];
-    const message = `${[...listed, ...more].join(', ')}; stats().slow lists all commands slower than ${this.limit} ms`;
+    const unlisted = longest.length - listed.length;
+    if (unlisted > 0)
+      listed.push(`${longest.length === MAX_TRACKED_NAMES ? 'at least ' : ''}${unlisted} more`);
+
+    const message = `${listed.join(', ')}; stats().slow counts all commands slower than ${this.limit} ms`;
     this.#events.warn('REDIS_SLOW_COMMAND', message);
   }
 }
