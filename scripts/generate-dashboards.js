@@ -29,9 +29,12 @@ const influx = (what, measurement, tags, name) => ({
 const SUM = 'sum("value")';
 const PER_SECOND = `${SUM} * 1000 / $__interval_ms`;
 
+/** These tags identify a client. Without pm2, `instance_id` is normally absent, which InfluxDB groups as empty. */
+const CLIENT = ['app', 'hostname', 'instance_id', 'client'];
+
 /** Counts each client once in each interval. @returns {Query} */
 const clientsByNode = () => {
-  const each = `SELECT last("value") AS "one" ${from('redis_master')} GROUP BY ${groups(['app', 'hostname', 'client', 'node'])} fill(none)`;
+  const each = `SELECT last("value") AS "one" ${from('redis_master')} GROUP BY ${groups([...CLIENT, 'node'])} fill(none)`;
   return {
     query: `SELECT count("one") FROM (${each}) WHERE $timeFilter GROUP BY ${groups(['node'])} fill(none)`,
     legend: influxLegend(['node'])

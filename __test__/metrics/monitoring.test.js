@@ -71,6 +71,30 @@ describe('after a failover in an app without metrics code', async () => {
     }
   });
 
+  it('the InfluxDB dashboard counts each instance of an app, and shows the slowest', { skip }, async () => {
+    // The rows are a day old, so that the other tests do not see them.
+    const start = Math.floor(Date.now() / 10_000) * 10_000 - 86_400_000;
+    const senders = ['app=single', ...[0, 1, 2].map((id) => `app=several,instance_id=${id}`)];
+    const rows = senders.flatMap((sender, i) => [
+      `pm2_redis_master,${sender},hostname=a,client=1,node=n value=1 ${start + i}`,
+      `pm2_redis_ready,${sender},hostname=a,client=1 value=${i === 2 ? 0 : 1} ${start + i}`,
+      `pm2_redis_latency_p99,${sender},hostname=a,client=1 value=${i === 2 ? 400 : 1} ${start + i}`
+    ]);
+    await ask(`${stage.influx}/write?db=telegraf&precision=ms`, { method: 'POST', body: rows.join('\n') });
+
+    async function shown(measurement) {
+      const query = queriesOf('influxdb')
+        .find((text) => text.includes(measurement))
+        .replaceAll('$timeFilter', `time >= ${start}ms AND time < ${start + 10_000}ms`)
+        .replaceAll('$__interval', '10s');
+      const series = await influx(query);
+      return Object.fromEntries(series.map(({ tags, values }) => [tags.app ?? tags.node, values[0][1]]));
+    }
+    assert.deepEqual(await shown('redis_master'), { n: 4 });
+    assert.deepEqual(await shown('redis_ready'), { single: 1, several: 0 });
+    assert.deepEqual(await shown('redis_latency_p99'), { single: 0.001, several: 0.4 });
+  });
+
   it('every Prometheus query of the dashboard returns data', { skip }, async () => {
     const now = Date.now() / 1000;
     for (const query of queriesOf('prometheus')) {

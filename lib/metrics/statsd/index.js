@@ -108,7 +108,7 @@ function sendMetrics(client, log, env = process.env) {
   const problem = settingsError(settings);
   if (problem) return failed(new Error(problem));
   const core = coreOf(client);
-  const common = { prefix: settings.prefix, tags: tagsOf(core, settings.tags) };
+  const common = { prefix: settings.prefix, tags: tagsOf(core, settings.tags, env) };
   /** @type {import('./transport').Transport | undefined} */
   let transport;
   /** @type {NodeJS.Timeout | undefined} */

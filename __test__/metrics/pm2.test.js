@@ -1,0 +1,118 @@
+'use strict';
+
+// Runs the pm2 configuration of docs/monitoring/README.md with several instances of an app.
+
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
+const { after, before, describe, it } = require('node:test');
+const { ROOT } = require('../../scripts/lib');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { freePort } = require('../../scripts/servers/free-ports');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { textOf } = require('../consumers/docs');
+const { npmTool, run, write } = require('../consumers/project');
+const { pollUntil } = require('../support/poll-until');
+const { startStatsd } = require('../support/statsd-server');
+
+const [, DOCUMENTED] = /^```js\n(.*?)^```$/ms.exec(textOf('docs/monitoring/README.md'));
+const HOST = '127.0.0.1';
+
+/** The name of its second client shows which process a port belongs to. A logger may start such a thread. */
+const APP = `
+  const helpers = require('@jambonz/realtimedb-helpers');
+  helpers({});
+  new helpers.Redis({ lazyConnect: true, connectionName: 'pid-' + process.pid });
+  new (require('node:worker_threads').Worker)(__dirname + '/thread.js');`;
+
+/** @returns {Promise<number | undefined>} the process that serves the metrics of a connected client there */
+async function processAt(port, host = HOST) {
+  const text = await fetch(`http://${host}:${port}/metrics`).then(
+    (response) => response.text(),
+    () => ''
+  );
+  return /^redis_native_ready.* 1$/m.test(text) ? Number(/name="pid-(\d+)"/.exec(text)[1]) : undefined;
+}
+
+/** @returns {Promise<number>} the first of two consecutive free ports */
+async function freePortPair() {
+  for (;;) {
+    const first = await freePort();
+    if ((await freePort()) === first + 1) return first;
+  }
+}
+
+describe('two instances of an app under pm2', () => {
+  let redis;
+  let statsd;
+  let program;
+  before(async () => {
+    [redis, statsd, program] = await Promise.all([startRedis(), startStatsd(), npmTool('pm2@6', 'bin/pm2')]);
+  });
+  after(() => Promise.all([redis.stop(), statsd.stop()]));
+
+  /** Starts the app with the documented configuration and `changes`, under a private daemon. */
+  async function startApp(t, port, changes) {
+    const home = temporaryFolder('pm2-');
+    const app = path.join(home, 'sbc-inbound');
+    write(app, 'package.json', '{ "name": "sbc-inbound" }');
+    write(app, 'app.js', APP);
+    write(app, 'app.mjs', "import './app.js';");
+    write(app, 'thread.js', 'setInterval(() => {}, 1000);');
+    write(app, 'exporter.js', textOf('docs/monitoring/exporter.js'));
+    fs.mkdirSync(path.join(app, 'node_modules/@jambonz'), { recursive: true });
+    fs.symlinkSync(ROOT, path.join(app, 'node_modules/@jambonz/realtimedb-helpers'));
+
+    const env = {
+      JAMBONES_REDIS_HOST: redis.host,
+      JAMBONES_REDIS_PORT: redis.port,
+      ENABLE_METRICS: 1,
+      STATS_PORT: statsd.port
+    };
+    const config = `${DOCUMENTED.replace('10.0.0.5', HOST).replace('9464', port)}
+      Object.assign(module.exports.apps[0], ${JSON.stringify({ instances: 2, listen_timeout: 500, ...changes })});
+      Object.assign(module.exports.apps[0].env, ${JSON.stringify(env)});`;
+    write(home, 'ecosystem.config.js', config);
+
+    const daemon = { PM2_HOME: `${home}/.pm2`, PM2_DISABLE_VERSION_CHECK: 'true', PM2_DISCRETE_MODE: 'true' };
+    const pm2 = (...args) => run(home, [process.execPath, program, ...args], daemon);
+    t.after(() => pm2('kill'));
+    await statsd.received();
+    await pm2('start', 'ecosystem.config.js');
+    return pm2;
+  }
+
+  /** Waits until each instance serves its metrics on its own port, and has reported its own series. */
+  async function assertMonitored(pm2, port) {
+    const pids = JSON.parse(await pm2('jlist')).map(({ pid }) => pid);
+    assert.equal(pids.length, 2);
+    for (const [instance, pid] of pids.entries()) {
+      await pollUntil(async () => (await processAt(port + instance)) === pid, { timeout: 60_000 });
+      assert.equal(await processAt(port + instance, '127.0.0.2'), undefined);
+    }
+
+    const ready = [];
+    await pollUntil(async () => {
+      ready.push(...(await statsd.received()).filter((line) => line.startsWith('redis.ready:1')));
+      return ready.length >= 2;
+    });
+    const series = new Set(ready.map((line) => line.split('#')[1].replace(/hostname:[^,]+,/, '')));
+    assert.deepEqual(
+      [...series].sort(),
+      [0, 1].map((instance) => `app:sbc-inbound,instance_id:${instance},client:1`)
+    );
+  }
+
+  for (const [title, changes] of [
+    ['cluster mode, configured as in jambonz', { exec_mode: 'cluster', instance_var: 'INSTANCE_ID' }],
+    ['fork mode, as an ES module', { exec_mode: 'fork', script: 'app.mjs' }]
+  ])
+    it(`keep their own port and StatsD series over a reload in ${title}`, async (t) => {
+      const port = await freePortPair();
+      const pm2 = await startApp(t, port, changes);
+      await assertMonitored(pm2, port);
+
+      await pm2('reload', 'ecosystem.config.js');
+      await assertMonitored(pm2, port);
+    });
+});
