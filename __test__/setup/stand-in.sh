@@ -25,7 +25,7 @@ stop() {
 
 unit() { sed -n "s/^$1=//p" "/etc/systemd/system/$name.service"; }
 block() { sed -n "/^x-common:/,/^\$/p; /^  $name:/,/^\$/p" compose.yaml | tr -d "'"; }
-key() { block | sed -n "s/^ *$1: //p"; }
+key() { block | sed -n "s/^ *$1: //p" | tail -n 1; }
 
 start_unit() {
   cd /
@@ -82,6 +82,7 @@ dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)
   user=$(key user) entrypoint=$(key entrypoint)
   as_user="setpriv --reuid ${user%:*} --regid ${user#*:} --clear-groups"
   [ $# = 2 ] || exec $as_user env "${@:3}"
+  [ "$entrypoint" != '[sh, -c]' ] || exec $as_user sh -c "$(key command | sed 's/^\[\(.*\)]$/\1/')"
   # compose.yaml must set the entrypoint, because the image's script would load modules twice.
   # shellcheck disable=SC2046 # several arguments
   exec $as_user "/usr/bin/${entrypoint:?}" $(key command)

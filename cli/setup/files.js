@@ -88,13 +88,13 @@ function configurationFiles(request, server, flavour) {
   const values = {
     // The old Redis may be a Compose project that is called redis.
     name: `jambonz-redis-${server.port}`,
-    '  image': old && `${repository}:${old.version}`,
-    '  entrypoint': `${flavour}-server`
+    '  image': old && `${repository}:${old.version}`
   };
+  const services = template('compose.yaml').replaceAll('redis-server', `${flavour}-server`);
   return {
     [confPath(folder, 'redis')]: redis,
     [confPath(folder, 'sentinel')]: sentinel,
-    [`${folder}/compose.yaml`]: setLines(template('compose.yaml'), values, ': ')
+    [`${folder}/compose.yaml`]: setLines(services, values, ': ')
   };
 }
 

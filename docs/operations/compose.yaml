@@ -21,8 +21,11 @@ x-common: &common
 services:
   redis:
     <<: *common
+    # Only a crash leaves the pid file behind. The start then waits for longer than down-after-milliseconds. If a master
+    # restarted before the Sentinels detect its failure, the replicas would also lose the writes since its last snapshot.
     # In the image, /data belongs to user 999. A volume at another path would belong to root, and Redis could not write to it.
-    command: /etc/redis/redis.conf --dir /data
+    entrypoint: [sh, -c]
+    command: ['trap exit TERM; test ! -e /data/redis.pid || sleep 10; exec redis-server /etc/redis/redis.conf --dir /data --pidfile /data/redis.pid']
     volumes:
       - ./redis:/etc/redis
       - redis-data:/data
