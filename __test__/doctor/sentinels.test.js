@@ -32,7 +32,7 @@ describe('doctor with Sentinels', () => {
     deployment = await startSentinelDeployment({
       password: 'data',
       sentinelPassword: 'watch',
-      args: ['save 3600 1'],
+      args: ['appendonly yes'],
       sentinelUsers: [LEAST]
     });
   });

@@ -79,6 +79,7 @@ function node(address) {
     evicted: 0,
     snapshots: true,
     appendOnly: false,
+    configFile: '/etc/jambonz-redis/redis/redis.conf',
     lastSave: 'ok',
     lastAppend: 'ok',
     clients: 10,

@@ -183,6 +183,11 @@ export interface NodeFacts {
   /** `repl-diskless-sync-delay` in seconds, if the node replicates without a disk. */
   syncDelay?: number;
   appendOnly?: boolean;
+  configFile?: string;
+  /** `systemd`, `upstart` or `no`. */
+  supervisor?: string;
+  /** `repl-backlog-size` in bytes. */
+  backlogSize?: number;
   /** `ok` or `err`. */
   lastSave?: string;
   lastAppend?: string;

@@ -177,7 +177,7 @@ function checkPasswords({ configuration, nodes, sentinels }) {
       warning(
         'sentinel-no-password',
         `Sentinel ${sentinel.address} does not require a password`,
-        'Set requirepass and "sentinel sentinel-pass" on the Sentinels. Anyone who can reach the port can change the master.'
+        `Anyone who can reach the port can change the master. First give every app JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD, and only then require that password on the Sentinels: ${DOCS}/production.md#a-password-for-the-sentinels`
       )
     );
   }

@@ -10,6 +10,7 @@ const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
 const { checkNodes } = require('./nodes');
 const { checkPromotion } = require('./promotion');
+const { checkQuickRestart } = require('./quick-restart');
 const { checkSentinels } = require('./sentinels');
 const { checkFailoverReadiness } = require('./failover-readiness');
 const { checkClient, checkClocks, checkRoundTrips, checkWaitReplicas } = require('./client');
@@ -37,7 +38,8 @@ function runChecks(facts, to) {
     ...checkTls(facts),
     ...checkOtherCertificates(facts),
     ...checkNodes(facts),
-    ...checkMemory(facts)
+    ...checkMemory(facts),
+    ...checkQuickRestart(facts)
   ];
   findings.push(
     ...checkClient(facts, findings),

@@ -1,5 +1,6 @@
 'use strict';
 
+const { DOCS } = require('../docs');
 const { consequenceIf, findingsAbout } = require('../finding');
 
 const { advisory, ok, warning } = findingsAbout('memory');
@@ -92,7 +93,7 @@ function checkPersistence({ address, snapshots, appendOnly }, { configuration })
     warning(
       'no-persistence',
       `${address} has no persistence: if it restarts before the Sentinels fail over, it comes back as an empty master, and the replicas delete their data too`,
-      'Set "appendonly yes" or "save 300 1" on every node, or delay automatic restarts for longer than down-after-milliseconds.'
+      `Set "save 300 1" on every node, and delay automatic restarts for longer than down-after-milliseconds: ${DOCS}/production.md#if-the-master-crashes`
     )
   ];
 }

@@ -1,0 +1,157 @@
+'use strict';
+
+// Follows the advice of docs/production.md about servers, and doctor's advice that points to it.
+
+const assert = require('node:assert/strict');
+const { execFile, spawn } = require('node:child_process');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const { promisify } = require('node:util');
+const { runChecks, exitCode } = require('../../cli/shared/checks');
+const { adopt } = require('../../scripts/servers/child-registry');
+const { commandsWith, textOf } = require('../consumers/docs');
+const { healthyFacts, standaloneFacts } = require('../support/doctor-facts');
+const { examine } = require('../support/examine');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
+
+const WRITES = 100;
+const adviceIn = (findings) => findings.find(({ id }) => id === 'quick-restart');
+const roleOf = (node) => node.cli('ROLE').catch(() => []);
+
+describe('a master that crashes', { concurrency: true }, () => {
+  /** Makes writes that are in no snapshot, and that both replicas have confirmed. */
+  async function write(t, deployment) {
+    const { client } = clientFor(t, deployment, { waitReplicas: 2, waitTimeout: 30_000 });
+    await deployment.master.cli('SAVE');
+    await Promise.all(Array.from({ length: WRITES }, (_, n) => client.sadd('calls', n)));
+    client.disconnect();
+  }
+
+  /** @returns {Promise<number[]>} how many writes each node has, once all follow the current master */
+  async function keptBy(deployment, nodes) {
+    await (await deployment.masterNode()).cli('SET', 'marker', 'set');
+    const hasMarker = (node) => node.cli('GET', 'marker').catch(() => null);
+    for (const node of nodes) await pollUntil(() => hasMarker(node));
+    return Promise.all(nodes.map((node) => node.cli('SCARD', 'calls')));
+  }
+
+  it('erases confirmed writes if it restarts at once, and doctor gives advice', async (t) => {
+    const deployment = await sentinelsFor(t, { downAfter: 10_000, args: ['save 300 1'] });
+    assert.equal(adviceIn((await examine(deployment.env)).findings).advisory, true);
+
+    await write(t, deployment);
+    await deployment.master.restart();
+    assert.deepEqual(await keptBy(deployment, deployment.nodes), [0, 0, 0]);
+  });
+
+  it('keeps them with appendonly, for which doctor has no advice', async (t) => {
+    const deployment = await sentinelsFor(t, { downAfter: 10_000, args: ['save 300 1', 'appendonly yes'] });
+    await pollUntil(async () => !adviceIn((await examine(deployment.env)).findings));
+
+    await write(t, deployment);
+    // Only writes that wait for a slow disk are lost.
+    await pollUntil(async () => /aof_buffer_length:0\r/.test(await deployment.master.cli('INFO')));
+    await deployment.master.restart();
+    assert.deepEqual(await keptBy(deployment, deployment.nodes), [WRITES, WRITES, WRITES]);
+  });
+
+  it('keeps them if the command of compose.yaml is restarted at once', async (t) => {
+    const deployment = await sentinelsFor(t, { downAfter: 3000, args: ['save 300 1'] });
+    const { master, replicas } = deployment;
+    const [, template] = /^ {4}command: \['(.*)'\]$/m.exec(textOf('docs/operations/compose.yaml'));
+    const command = template
+      .replaceAll('/data', master.dir)
+      .replace('redis-server /etc/redis/redis.conf', `${master.binary} ${master.config}`);
+    const startContainer = () => {
+      const container = spawn('sh', ['-c', command], { stdio: 'ignore' });
+      adopt(container);
+      t.after(() => container.kill('SIGKILL'));
+      return container;
+    };
+
+    // A start after a normal stop does not wait, so the master keeps its role.
+    master.kill('SIGTERM');
+    await master.exited;
+    const container = startContainer();
+    await pollUntil(async () => (await roleOf(master))[2]?.length === replicas.length);
+    await deployment.waitUntilReady();
+    assert.equal(await deployment.masterPort(), master.port);
+
+    await write(t, deployment);
+    container.kill('SIGKILL');
+    await once(container, 'exit');
+    startContainer();
+    await pollUntil(async () => (await roleOf(master)).length > 0);
+    assert.deepEqual(await keptBy(deployment, replicas), [WRITES, WRITES]);
+  });
+
+  it('has the recommended delay in the unit of setup', () => {
+    const [, setting] = /^\| `(RestartSec=\d+)`/m.exec(textOf('docs/production.md'));
+    assert.ok(textOf('docs/operations/redis-node.service').includes(`\n${setting}\n`));
+  });
+});
+
+describe("doctor's advice about restarts", () => {
+  const usualPath = { configFile: '/etc/redis/redis.conf' };
+  const settingsOfSetup = { ...usualPath, user: 'app', backlogSize: 2 ** 26 };
+
+  for (const [name, node, isExpected] of [
+    ["Debian's unit", { ...usualPath, supervisor: 'systemd' }, true],
+    ["Debian's unit with the settings of setup", { ...settingsOfSetup, supervisor: 'systemd' }, true],
+    ['a container', { ...usualPath, supervisor: 'no', backlogSize: 2 ** 20 }, true],
+    ['hidden settings', { configFile: undefined, snapshots: undefined, appendOnly: undefined }, true],
+    ['the unit of setup', { supervisor: 'systemd', user: 'added' }, false],
+    ['a container of setup', { ...settingsOfSetup, supervisor: 'no' }, false]
+  ]) {
+    it(`is ${isExpected ? '' : 'not '}given for ${name}, and leaves the exit code at 0`, () => {
+      const facts = healthyFacts();
+      for (const each of facts.nodes) Object.assign(each, node);
+      const findings = runChecks(facts);
+      assert.deepEqual([Boolean(adviceIn(findings)), exitCode(findings)], [isExpected, 0]);
+    });
+  }
+
+  it('is not given without Sentinels', () => {
+    const facts = standaloneFacts();
+    Object.assign(facts.nodes[0], usualPath);
+    assert.equal(adviceIn(runChecks(facts)), undefined);
+  });
+});
+
+it('the Sentinels get a password without locking out an app', async (t) => {
+  const password = 'f00d';
+  const deployment = await sentinelsFor(t, { downAfter: 3000 });
+  const { sentinels } = deployment;
+  for (const sentinel of sentinels) {
+    for (const name of ['sentinel-user', 'sentinel-pass'])
+      await sentinel.cli('SENTINEL', 'CONFIG', 'SET', name, '');
+  }
+  const appsConnect = async () => {
+    for (const Client of [require('../..').Redis, require('ioredis')]) {
+      const client = new Client({ ...deployment.clientOptions, sentinelPassword: password });
+      t.after(() => client.disconnect());
+      assert.equal(await client.set('key', 'value'), 'OK');
+      client.disconnect();
+    }
+  };
+  await appsConnect();
+
+  const commands = commandsWith('docs/production.md', 'sentinel-pass')
+    .replace('10.0.0.11 10.0.0.12 10.0.0.13', sentinels.map(({ port }) => port).join(' '))
+    .replace('redis-cli -h $host -p 26379', `${sentinels[0].binary.replace(/server$/, 'cli')} -p $host`);
+  const env = { PATH: process.env.PATH, JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: password };
+  const { stdout } = await promisify(execFile)('sh', ['-c', commands], { env });
+  assert.equal(stdout, 'OK\n'.repeat(6));
+  await appsConnect();
+
+  for (const sentinel of sentinels) await sentinel.restart();
+  const { findings } = await examine(deployment.env);
+  assert.equal(findings.filter(({ id }) => id === 'sentinel-refuses-credentials').length, sentinels.length);
+
+  // The Sentinels can still vote.
+  await deployment.waitUntilReady();
+  deployment.master.kill();
+  await deployment.waitForMasterChange(deployment.master.port, { timeout: 60_000 });
+  await appsConnect();
+});
