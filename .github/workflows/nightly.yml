@@ -157,7 +157,55 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       node: 24
+      newest: true
       server: ${{ matrix.server }}
+
+  newest-node:
+    name: the client on the newest Node.js ${{ matrix.node }}
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24, 26]
+    uses: ./.github/workflows/test.yml
+    with:
+      node: ${{ matrix.node }}
+      newest: true
+      part: client
+
+  coverage:
+    name: coverage of ${{ matrix.language }}
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        language: [js, rust]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - if: matrix.language == 'js'
+        run: npm install --global c8@12.0.0
+      - if: matrix.language == 'rust'
+        run: |
+          rustup component add llvm-tools
+          cargo install cargo-llvm-cov --version 0.9.4 --locked
+      - env:
+          LANGUAGE_NAME: ${{ matrix.language }}
+        run: .ci/coverage "$LANGUAGE_NAME"
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: coverage-${{ matrix.language }}
+          path: coverage/${{ matrix.language }}
+          if-no-files-found: error
 
   deep:
     name: ${{ matrix.check }}

@@ -16,6 +16,10 @@ on:
         description: A server of scripts/servers/conda-forge.js
         type: string
         default: redis-7.0
+      newest:
+        description: Use the newest release of that major version, even if the runner has an older one
+        type: boolean
+        default: false
 
 permissions: {}
 
@@ -40,6 +44,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: ${{ inputs.node }}
+          check-latest: ${{ inputs.newest }}
       - run: |
           git config --system --add safe.directory "$PWD"
           rustup component add clippy rustfmt
