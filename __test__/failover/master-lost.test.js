@@ -4,7 +4,13 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
-const { PATIENT_SENTINELS, QUICK_SENTINELS, clientFor, sentinelsFor } = require('../support/fixtures');
+const {
+  PATIENT_SENTINELS,
+  QUICK_SENTINELS,
+  SHORT_PERIODS,
+  clientFor,
+  sentinelsFor
+} = require('../support/fixtures');
 const { withHeldAnnouncement } = require('./pause-leader');
 
 /**
@@ -13,7 +19,7 @@ const { withHeldAnnouncement } = require('./pause-leader');
  */
 async function survived(id) {
   const outcome = await runFault(withHeldAnnouncement(faultById(id)), 'native', {
-    deployment: { ...QUICK_SENTINELS, shortPeriods: true },
+    deployment: { ...QUICK_SENTINELS, periods: SHORT_PERIODS },
     tail: 300
   });
   const { acknowledged, lost, twice, unsettled, failed, firstWrite } = outcome;

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
-const { PATIENT_SENTINELS, QUICK_SENTINELS } = require('../support/fixtures');
+const { PATIENT_SENTINELS, QUICK_SENTINELS, SHORT_PERIODS } = require('../support/fixtures');
 const { withHeldAnnouncement } = require('./pause-leader');
 
 /**
@@ -23,7 +23,7 @@ describe('a failover of a healthy master', () => {
   const SHORT = { deployment: PATIENT_SENTINELS, limit: 2_500 };
 
   it('loses no write, fails no command, and resumes before the announcement', async () => {
-    const deployment = { ...PATIENT_SENTINELS, shortPeriods: true };
+    const deployment = { ...PATIENT_SENTINELS, periods: SHORT_PERIODS };
     const { firstWrite } = await runWithoutLoss('planned', { deployment }, withHeldAnnouncement);
     assert.ok(typeof firstWrite === 'number' && firstWrite < 0);
   });

@@ -14,6 +14,8 @@ const { SentinelDeployment, startSentinelDeployment } = require('../../scripts/s
 const PATIENT_SENTINELS = { downAfter: 10_000, failoverTimeout: 3_000 };
 /** For tests that kill or pause a master, and wait for the Sentinels to replace it. */
 const QUICK_SENTINELS = { downAfter: 500, failoverTimeout: 3_000 };
+/** For tests that would only wait for the Sentinels to refresh their data, or to demote an old master. */
+const SHORT_PERIODS = { info: 2_000, publish: 500 };
 
 const addressOf = ({ host, port }) => ({ host, port });
 
@@ -162,6 +164,7 @@ function withProxy() {
 module.exports = {
   PATIENT_SENTINELS,
   QUICK_SENTINELS,
+  SHORT_PERIODS,
   clientFor,
   clientGroup,
   proxiesFor,

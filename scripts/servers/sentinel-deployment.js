@@ -22,8 +22,8 @@ const { currentMaster, whyGroupIsNotReady, whyReplicasAreNotLinked } = require('
  * @property {number} [quorum] default 2, or the number of Sentinels if that is less
  * @property {number} [downAfter] ms, default 1000
  * @property {number} [failoverTimeout] ms; default 10000 with the `quick` settings
- * @property {boolean} [shortPeriods] Sentinels refresh their data and tell each other sooner, if the server has
- *   `SENTINEL DEBUG` (from Redis 7.0); default false
+ * @property {{info?: number, publish?: number}} [periods] ms between a Sentinel's INFO commands (default 10000) and its
+ *   hello messages (default 2000; an old master is demoted after four). Ignored before Redis 7.0
  * @property {string} [password] of the data nodes
  * @property {string[]} [users] ACL lines of the data nodes
  * @property {string[]} [args] further redis.conf lines of the data nodes
@@ -40,8 +40,6 @@ const HOST = '127.0.0.1';
 const READY_LIMIT_MS = 30_000;
 /** A little more than SENTINEL_PING_PERIOD, a constant of the server. */
 const RECONNECT_PERIOD_MS = 1_100;
-/** Instead of 10 s and 2 s. An old master is demoted after four times `PUBLISH-PERIOD`. */
-const SHORT_PERIODS = ['INFO-PERIOD', 2_000, 'PUBLISH-PERIOD', 500];
 
 class SentinelGroup {
   /**
@@ -285,9 +283,13 @@ async function introduce(sentinels, identities, { groups, address }) {
   await Promise.all(greetings);
 }
 
-/** @param {RedisServer} sentinel keeps its periods if it lacks the command */
-async function shortenPeriods(sentinel) {
-  await sentinel.cli('SENTINEL', 'DEBUG', ...SHORT_PERIODS).catch((error) => {
+/**
+ * @param {RedisServer} sentinel keeps its periods if it lacks the command
+ * @param {NonNullable<DeploymentOptions['periods']>} periods
+ */
+async function setPeriods(sentinel, periods) {
+  const settings = Object.entries(periods).flatMap(([name, ms]) => [`${name}-period`, ms]);
+  await sentinel.cli('SENTINEL', 'DEBUG', ...settings).catch((error) => {
     if (!/unknown subcommand/i.test(error.message)) throw error;
   });
 }
@@ -330,7 +332,8 @@ async function startSentinelDeployment(deploymentOptions = {}) {
   try {
     for (const name of names) groups.push(await startGroup(name, options));
     deployment = new SentinelDeployment(groups, await startSentinels(groups, options), options);
-    if (options.shortPeriods) await Promise.all(deployment.sentinels.map(shortenPeriods));
+    const { periods } = options;
+    if (periods) await Promise.all(deployment.sentinels.map((sentinel) => setPeriods(sentinel, periods)));
     await Promise.all(Object.values(deployment.groups).map((group) => group.waitUntilReady()));
     return deployment;
   } catch (error) {
