@@ -20,6 +20,14 @@ const REPORTERS = [
 /** Added to the nice value of a file that is not sensitive to delays, so that the sensitive ones get the CPU first. */
 const NICENESS = 5;
 
+/** @param {string} program a Node.js */
+function environmentFor(program) {
+  // With extra CAs, Node.js takes up to three times as long to start. Only the downloads need them, and they are done.
+  const { NODE_EXTRA_CA_CERTS, ...env } = process.env;
+  // For what the tests start by the name `node`, npm among it.
+  return { ...env, PATH: `${path.dirname(program)}${path.delimiter}${env.PATH}` };
+}
+
 /** Collects the lines of test-reporter.js. */
 class Progress {
   /** @type {Counts[]} */
@@ -57,11 +65,9 @@ class Progress {
  */
 async function runFile(file, { program, pattern, timeout, isOnlyFile }) {
   const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
-  // For what the tests start by the name `node`, npm among it.
-  const env = { ...process.env, PATH: `${path.dirname(program)}${path.delimiter}${process.env.PATH}` };
   const child = spawn(program, ['--test', ...REPORTERS, ...filter, file], {
     cwd: ROOT,
-    env,
+    env: environmentFor(program),
     stdio: ['ignore', isOnlyFile ? 'inherit' : 'pipe', 'pipe']
   });
   if (child.pid && !isOnlyFile && !isSensitiveToDelays(file))
