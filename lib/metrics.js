@@ -88,7 +88,7 @@ const PRESET_ERROR_COUNTS = Object.fromEntries(
 
 const METRICS = [
   gauge('ready', 'Whether the client is connected.', connected),
-  // A client that has given up is `idle`, and the alert RedisUnreachable ignores clients in that state.
+  // A client that has given up is `idle`, a state that the alert RedisUnreachable ignores. So it reports no state.
   metric('state', 'gauge', 'The state of the connection.', ({ state, hasGivenUp }) =>
     hasGivenUp ? [] : [{ labels: { state }, value: 1 }]
   ),

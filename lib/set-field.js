@@ -6,9 +6,9 @@
  * @param {unknown} value
  */
 function setField(object, field, value) {
+  // If the object already has the name, it may be `__proto__`, or an inherited property that is frozen or has a
+  // setter. An assignment would not store the value then, so the property is defined instead.
   if (!(field in object)) object[field] = value;
-  // Assigning `__proto__` would change the prototype, and inherited properties may be frozen or have a
-  // setter.
   else Object.defineProperty(object, field, dataDescriptor(value));
 }
 

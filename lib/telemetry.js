@@ -51,7 +51,8 @@ function errorAttributes(error) {
  * @returns {string} the operation and its target
  */
 function spanName(attributes) {
-  const [address, port] = [attributes['server.address'], attributes['server.port']];
+  const address = attributes['server.address'];
+  const port = attributes['server.port'];
   const target = port ? `${address}:${port}` : address;
   return target ? `${attributes['db.operation.name']} ${target}` : attributes['db.operation.name'];
 }
@@ -124,6 +125,7 @@ function durationObserver(meter, mapAttributes) {
     description: 'Duration of database client operations.',
     advice: { explicitBucketBoundaries: DURATION_BOUNDS }
   });
+
   return (command) => {
     const start = performance.now();
     return () => {
@@ -147,6 +149,7 @@ function poolMetrics(meter) {
   const pending = meter.createObservableUpDownCounter('db.client.connection.pending_requests', {
     unit: '{request}'
   });
+
   const observe = (/** @type {import('@opentelemetry/api').BatchObservableResult} */ result) => {
     for (const client of reportedClients()) {
       const stats = statsOf(coreOf(client));
@@ -156,6 +159,7 @@ function poolMetrics(meter) {
       result.observe(pending, stats.queue.commands, pool);
     }
   };
+
   meter.addBatchObservableCallback(observe, [connections, pending]);
   return () => meter.removeBatchObservableCallback(observe, [connections, pending]);
 }
@@ -171,6 +175,7 @@ function failoverMetrics(meter, isCurrent) {
     description: 'Time from the first sign of a failover until commands were sent again.',
     advice: { explicitBucketBoundaries: DURATION_BOUNDS }
   });
+
   const record = (/** @type {any} */ { client, report }) => {
     const { failovers, target } = coreOf(client).metrics;
     const system = isCurrent ? target['db.system.name'] : 'redis';
@@ -203,6 +208,7 @@ function subscribe(observers) {
     asyncStart: ignore,
     error: ignore
   };
+
   commands.subscribe(handlers);
   return () => commands.unsubscribe(handlers);
 }
@@ -226,16 +232,19 @@ function instrument({
   const observers = [];
   /** @type {Array<() => void>} */
   const stops = [];
+
   if (wantsSpans) {
     const observe = spanObserver(api, (tracerProvider ?? api.trace).getTracer(NAME, version), mapAttributes);
     observers.push(requireParentSpan ? insideSpans(api, observe) : observe);
   }
+
   if (wantsMetrics) {
     const meter = (meterProvider ?? api.metrics).getMeter(NAME, version);
-    // Dashboards select their series by these values, so they change only on request.
+    // Existing dashboards select their series by the former attributes, so the metrics keep them by default.
     observers.push(durationObserver(meter, formerAttributes === false ? current : withFormerAttributes));
     stops.push(poolMetrics(meter), failoverMetrics(meter, formerAttributes === false));
   }
+
   stops.push(subscribe(observers));
   for (const client of openClients()) coreOf(client).connection.refreshObservers();
   return () => {

@@ -96,11 +96,13 @@ function checkListLength({ length }) {
 function expandObject(name, given) {
   const at = OBJECT_POSITION.get(name);
   if (at === undefined || given.length > at + 1) return undefined;
-  // `flatArguments` handles arrays, except for one array around all arguments, as in `hset(['key', {}])`.
+  // One array may enclose all arguments, as in `hset(['key', {}])`. A longer one is a list of fields and values,
+  // which is left to `flatArguments`.
   if (given.some((value) => Array.isArray(value) && value.length > at + 1)) return undefined;
   const flat = given.some(Array.isArray) ? given.flat() : given;
   const last = flat[at];
   if (flat.length !== at + 1 || !isPlainObject(last)) return undefined;
+
   /** @type {import('../connection/encode').Argument[]} */
   const args = [name];
   for (let i = 0; i < at; i++) args.push(toArgument(flat[i]));

@@ -106,7 +106,7 @@ const CURSOR_AT = { scan: 1, hscan: 2, sscan: 2, zscan: 2 };
 function commandInfo(name) {
   const unsafeWith = Object.hasOwn(UNSAFE_WITH, name) ? UNSAFE_WITH[name] : undefined;
   const flags = classify(name);
-  // A script may access keys that it does not declare.
+  // A script may access keys that it does not declare, so it gets no flags about its keys.
   return { flags: flags & SCRIPT ? flags : flags | keyFlags(name), unsafeWith, reads: readerOf(name) };
 }
 
@@ -142,7 +142,7 @@ function flagsForArguments({ flags, unsafeWith, reads }, args) {
   if (reads?.(args)) {
     const name = String(args[0]).toLowerCase();
     if (flags & NAMES_KEYS || keyOfSubcommand(name, args).length > 0) return IDEMPOTENT | NAMES_KEYS;
-    // Functions and scripts are data that a waiting command may change.
+    // A waiting command may load or delete functions and scripts. So a read of those must not pass it as KEYLESS.
     return name === 'function' || name === 'script' ? IDEMPOTENT : IDEMPOTENT | KEYLESS;
   }
   if (flags & SCRIPT && REPLAYABLE_SCRIPTS.has(args[1])) return flags | REPLAYABLE;

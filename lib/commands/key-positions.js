@@ -81,7 +81,7 @@ function keysOfStreams(args) {
 function keysOfMigrate(args) {
   if (args[3] !== '') return [3];
   let at = 6;
-  // A user name or a password may be the word `keys`.
+  // A user name or a password may be the word `keys`, so the arguments of AUTH and AUTH2 are skipped.
   for (; at < args.length && !/^keys$/i.test(String(args[at])); at++)
     at += ['auth', 'auth2'].indexOf(String(args[at]).toLowerCase()) + 1;
   return range(at + 1, args.length);
@@ -101,7 +101,7 @@ const range = (start, end) => Array.from({ length: Math.max(0, end - start) }, (
 function keyPositions(name, args) {
   const counted = COUNTED_KEYS.get(name);
   if (counted !== undefined) {
-    // The count may exceed the number of arguments.
+    // A wrong count may exceed the number of arguments, so the positions end with the last argument.
     const keys = range(counted + 1, Math.min(args.length, counted + 1 + (Number(args[counted]) || 0)));
     return name.endsWith('store') || name.endsWith('.merge') ? [1, ...keys] : keys;
   }

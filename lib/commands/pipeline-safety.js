@@ -13,8 +13,8 @@ const { keyOfSubcommand, readerOf } = require('./read-only');
 
 /** These writes are safe to retry, but their effect or reply depends on existing data. */
 const READING_WRITES = new Set(
-  `bitfield expire expireat georadius georadiusbymember getex hexpire hexpireat hgetex hpexpire hpexpireat lset pexpire pexpireat pfmerge
-  setrange sinterstore sort sunionstore xsetid`.split(/\s+/)
+  `bitfield expire expireat georadius georadiusbymember getex hexpire hexpireat hgetex hpexpire hpexpireat
+  lset pexpire pexpireat pfmerge setrange sinterstore sort sunionstore xsetid`.split(/\s+/)
 );
 
 /** These commands change data, although the server flags them as neither reads nor writes. */
@@ -125,6 +125,7 @@ function writesAfterReads(queue) {
   const first = queue.findIndex((command) => effectsOf(command) & READS);
   const last = first < 0 ? -1 : queue.findLastIndex((command) => effectsOf(command) & CHANGES);
   if (last <= first) return undefined;
+
   /** @type {Set<T>} */
   const changes = new Set();
   const reads = new KeyEffects();
@@ -149,6 +150,8 @@ function unsafeToRetry(queue) {
   const changes = writesAfterReads(queue);
   if (!changes && queue.every((command) => !(effectsOf(command) & CHANGES) || isRetrySafe(command)))
     return undefined;
+
+  // Go backwards, so that each command is compared with the later writes that will not be retried.
   const unsafe = changes ?? new Set();
   const unretriedWrites = new KeyEffects();
   // A transaction in a pipeline is retried as a whole or not at all.
@@ -157,9 +160,11 @@ function unsafeToRetry(queue) {
     const command = queue[at];
     if (command.name === 'exec') isInTransaction = true;
     else if (command.name === 'multi') isInTransaction = false;
+
     const effects = effectsOf(command);
     const conflicting = ((effects << CHANGES_SHIFT) | effects) & CHANGES;
     if (unretriedWrites.has(command, conflicting)) unsafe.add(command);
+
     if (!(effects & CHANGES)) continue;
     if (isInTransaction || unsafe.has(command) || !isRetrySafe(command))
       unretriedWrites.add(command, effects & CHANGES);

@@ -87,15 +87,18 @@ class ClientMetrics {
    */
   constructor(client) {
     this.#client = client;
+
     /** Each command is measured or traced. */
     this.isObserved = false;
     /** The request that is being added is the client's own, not the application's. */
     this.isSendingInternal = false;
+
     this.submitted = 0;
     /** @type {Map<string, number>} */
     this.errors = new Map();
     this.connections = 0;
     this.failovers = { followed: 0, aborted: 0, seconds: 0, longest: 0, last: 0 };
+
     /** @type {Histogram | undefined} set while latency is measured */
     this.latency = undefined;
     const { slowCommand } = client.options;
@@ -169,7 +172,7 @@ class ClientMetrics {
    */
   groupAnswered(name, replies) {
     this.#otherTotals.answered += replies.length - 1;
-    // The commands before WAIT are the client's own (see `lib/client/handlers/wait.js`).
+    // The commands before WAIT are the client's own (see `lib/client/handlers/wait.js`), so their errors do not count.
     const counted = name === 'wait' || name === 'waitaof' ? replies.slice(-1) : replies;
     for (const reply of counted) if (reply instanceof ReplyError) this.failed(reply, 1);
   }
@@ -204,6 +207,7 @@ class ClientMetrics {
     const command = operations.size > 0 ? 'multi' : commandName(name);
     // If all commands of a transaction have the same name, the operation includes it.
     const operation = operations.size === 1 ? `${command} ${[...operations][0]}` : command;
+
     return {
       command,
       attributes: {

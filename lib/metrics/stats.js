@@ -13,12 +13,15 @@ function statsOf({ metrics, number, options, router, status }) {
   const [health] = healths;
   const sum = (/** @type {'inFlight' | 'waiting' | 'waitingBytes'} */ what) =>
     healths.reduce((n, one) => n + one[what], 0);
+
+  // Requests that wait for an auxiliary connection are still in JavaScript, so the addon has not counted them.
   const held = auxiliary.flatMap((aux) => aux.waitingRequests);
   const now = performance.now();
   const ages = held
     .filter(({ group }) => !(group.flags & BLOCKING))
     .map(({ since }) => Math.floor(now - since));
   const oldest = [...ages, ...healths.map((one) => one.oldest)].reduce((a, b) => Math.max(a, b));
+
   const totals = metrics.totals(healths);
   const { errors, connections, failovers, latency, submitted } = metrics;
   const { answered, retried, refused, maybeExecuted, expired, overflowed } = totals;

@@ -60,8 +60,10 @@ function observe(metrics, name, group, isBlocking) {
  * @returns {OnSettled}
  */
 function trace(metrics, name, group) {
-  const [isTraced, isTracedAsIoredis] = [hasSubscribers(commands), hasSubscribers(ioredisCommands)];
+  const isTraced = hasSubscribers(commands);
+  const isTracedAsIoredis = hasSubscribers(ioredisCommands);
   if (!isTraced && !isTracedAsIoredis) return ignore;
+
   const isTransaction = name === 'exec' && group.length > 1;
   const { target } = metrics;
   /** @type {OnSettled[]} */
@@ -73,9 +75,10 @@ function trace(metrics, name, group) {
     contexts.push(context);
     ends.push(begin(commands, context, outcomeOf));
   };
+
   if (isTraced && isTransaction) beginOwn(group, outcomeOfTransaction);
   group.forEach((args, at) => {
-    // The client precedes WAIT with a command of its own.
+    // The client may precede WAIT with a command of its own, which is not traced.
     if (!isTransaction && group.length > 1 && String(args[0]).toLowerCase() !== name) return;
     /** @type {Outcome} */
     const outcomeOf = (reply) => {
@@ -85,8 +88,9 @@ function trace(metrics, name, group) {
     if (isTraced && !isTransaction) beginOwn([args], outcomeOf);
     if (isTracedAsIoredis) ends.push(begin(ioredisCommands, metrics.ioredisContextOf(args), outcomeOf));
   });
+
   return (error, reply) => {
-    // The client has reconnected since the call, possibly to another node.
+    // If the client has reconnected since the call, possibly to another node, the spans name the current one.
     if (target !== metrics.target)
       for (const context of contexts) context.attributes = { ...context.attributes, ...metrics.target };
     for (const end of ends) end(error, reply);

@@ -107,6 +107,7 @@ function sendMetrics(client, log, env = process.env) {
   const failed = errorLogger(log, settings);
   const problem = settingsError(settings);
   if (problem) return failed(new Error(problem));
+
   const core = coreOf(client);
   const common = { prefix: settings.prefix, tags: tagsOf(core, settings.tags, env) };
   /** @type {import('./transport').Transport | undefined} */
@@ -115,6 +116,7 @@ function sendMetrics(client, log, env = process.env) {
   let timer;
   /** @type {import('./samples').Stats | undefined} */
   let before;
+
   const send = (/** @type {Sample[]} */ samples) =>
     transport?.send(samples.map((sample) => lineOf(sample, common)));
   const report = () => {
@@ -124,6 +126,7 @@ function sendMetrics(client, log, env = process.env) {
     send([...counterSamples(now, before), ...state]);
     before = now;
   };
+
   const start = () => {
     if (timer) return;
     transport = TRANSPORTS[settings.protocol]({ ...settings, port: Number(settings.port), failed });
@@ -138,6 +141,7 @@ function sendMetrics(client, log, env = process.env) {
     transport = undefined;
   };
   const reportOrStop = () => (isReported(client) ? report() : stop());
+
   core.metrics.measureLatency(true, core.connection);
   start();
   client.on('ready', () => {

@@ -49,13 +49,17 @@ function percentiles(now, before) {
   const counts = now.buckets.map(({ count }, i) => count - (before?.buckets[i].count ?? 0));
   const total = now.count - (before?.count ?? 0);
   if (total === 0) return [];
+
   const bounds = now.buckets.map(({ upTo }) => upTo);
   return [50, 95, 99].map((percent) => {
     const rank = (total * percent) / 100;
     const i = counts.findIndex((count) => count >= rank);
-    // The percentile is above the last bound.
+    // If the percentile is above the last bound, that bound is the best estimate.
     if (i < 0) return gauge(`redis.latency.p${percent}`, bounds[bounds.length - 1] * 1000);
-    const [below, from] = i > 0 ? [counts[i - 1], bounds[i - 1]] : [0, 0];
+
+    // Interpolate within the bucket.
+    const below = i > 0 ? counts[i - 1] : 0;
+    const from = i > 0 ? bounds[i - 1] : 0;
     const seconds = from + ((bounds[i] - from) * (rank - below)) / (counts[i] - below);
     return gauge(`redis.latency.p${percent}`, seconds * 1000);
   });
@@ -99,6 +103,7 @@ const outcomesOf = ({ failovers: { followed, aborted } }) => ({ followed, aborte
  */
 function gaugeSamples(now) {
   const { inFlight, queue, sentinels, status, state, node } = now;
+
   return [
     gauge('redis.commands.in_flight', inFlight),
     gauge('redis.queue.commands', queue.commands),
@@ -108,7 +113,7 @@ function gaugeSamples(now) {
     ...(status === 'wait' ? [] : [gauge('redis.ready', connected(now))]),
     gauge('redis.state', 1, { state }),
     ...(node ? [gauge('redis.master', 1, { node })] : []),
-    // StatsD reads a negative gauge as a decrement.
+    // An expired certificate is reported as 0, because StatsD reads a negative gauge as a decrement.
     ...Object.entries(now.certificateExpiry).map(([kind, seconds]) =>
       gauge('redis.certificate.expiry', Math.max(0, seconds), { kind })
     ),

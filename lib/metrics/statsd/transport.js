@@ -65,6 +65,7 @@ function overUdp({ host, port, failed }) {
       if (waiting.length > MAX_BACKLOG_PACKETS)
         return failed(new Error(`the DNS lookup of ${host} is too slow`));
       waiting.push(...packets(lines));
+
       // Only one lookup runs at a time, because each blocks a thread of libuv's small pool. The address is
       // not cached, because the collector may move.
       if (isLookingUp) return;
@@ -97,6 +98,7 @@ function overTcp({ host, port, failed }) {
     newSocket.resume();
     return newSocket;
   };
+
   return {
     send(lines) {
       socket ??= connect();
