@@ -71,6 +71,7 @@ async function main(args) {
   if (name === '--version' || name === '-v') return print(version);
   if (name === '--help' || name === '-h') return print(USAGE);
   if (!Object.hasOwn(COMMANDS, name)) throw new CommandLineError(`unknown command: ${name}`, USAGE);
+
   const command = COMMANDS[name]();
   const { values, positionals } = readFlags(rest, command);
   if (values.help || positionals[0] === 'help') return print(command.USAGE);

@@ -58,6 +58,7 @@ async function run(flags, positionals) {
     throw new CommandLineError(`Start the old Redis, and the Sentinels discover it: ${PAGE}#the-way-back`);
   }
   if (!Object.hasOwn(STEPS, name)) throw new CommandLineError(`unknown step: ${name}`, USAGE);
+
   const deployment = new Deployment();
   try {
     await refuseOutdatedFolder(deployment);
@@ -66,7 +67,8 @@ async function run(flags, positionals) {
   } catch (error) {
     if (error instanceof CommandLineError) throw error;
     throw new CommandLineError(
-      `The step is only partly applied: ${/** @type {Error} */ (error).message}. Fix the cause, and run redis-native move ${name} again.`
+      `The step is only partly applied: ${/** @type {Error} */ (error).message}. ` +
+        `Fix the cause, and run redis-native move ${name} again.`
     );
   } finally {
     deployment.close();

@@ -64,10 +64,12 @@ async function addUsers(deployment) {
   // When this step is repeated after `move lock`, the old credentials no longer work.
   const { instance } = await deployment.tryConnect(address);
   const old = instance ?? (await deployment.connectWithOldCredentials(address));
+
   for (const user of USERS) {
     await old.client.call('acl', 'setuser', user, ...folder.setting('redis', `user ${user}`).split(/\s+/));
   }
-  // The old Redis needs these once it becomes a replica.
+
+  // The failover will make the old Redis a replica, which must log in to the new master and announce its address.
   await configure(old, {
     masteruser: folder.setting('redis', 'masteruser'),
     masterauth: folder.setting('redis', 'masterauth'),
@@ -75,6 +77,8 @@ async function addUsers(deployment) {
     'replica-announce-port': old.port
   });
   await saveOld(old);
+
+  // The key tells doctor and the later steps that a migration is in progress.
   if ((await roleOf(old)).role === 'master') await old.client.set(KEY, old.address);
   return `${old.address} has the new users in addition to its own. Next: ./servers.sh install`;
 }
@@ -87,6 +91,7 @@ async function removeUsers(deployment) {
     'These use the new users. Give all clients their old variables, then run ./servers.sh stop.',
     whoIs(migrated)
   );
+
   await old.client.del(KEY);
   await old.client.call('acl', 'deluser', ...USERS);
   await configure(old, {
@@ -95,6 +100,7 @@ async function removeUsers(deployment) {
     'replica-announce-ip': '',
     'replica-announce-port': 0
   });
+
   await saveOld(old);
   return `${old.address} is a standalone Redis again.`;
 }
@@ -116,17 +122,23 @@ async function lock(deployment) {
   const oldRedis = oldRedisOf(deployment);
   const [old, ...nodes] = await deployment.connect([oldRedis, ...folder.servers]);
   const sentinels = await deployment.connect(folder.sentinels);
+
   await syncedMasterOf([old, ...nodes]);
   refuseIf(
-    `These still use ${old.address} with the old variables. Give apps app.env. Point clients without Sentinel support, such as drachtio and mediajam, to the proxy (./servers.sh proxy HOST).`,
+    `These still use ${old.address} with the old variables. ` +
+      'Give apps app.env. ' +
+      'Point clients without Sentinel support, such as drachtio and mediajam, to the proxy (./servers.sh proxy HOST).',
     whoIs((await acceptedConnectionsOf(old.client)).filter(hasOldLogin))
   );
+
   for (const user of oldRedis.users) {
     await old.client.call('acl', 'setuser', user, 'off');
     // A client that has connected since the check would stay logged in.
     await old.client.call('client', 'kill', 'user', user);
   }
   await saveOld(old);
+
+  // Enable failovers. Until now, the priority 0 has kept the Sentinels from promoting a new server.
   await setPriority(nodes, 100);
   await deployment.updateFolder();
   for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: true });
@@ -142,9 +154,12 @@ async function unlock(deployment) {
   if ((await syncedMasterOf([old, ...nodes])) !== old) {
     throw new Refusal('Make the old Redis the master first:', [`redis-native failover --to ${old.address}`]);
   }
+
+  // Disable failovers first, because clients with the old variables would not follow one.
   await setPriority(nodes, 0);
   await deployment.updateFolder();
   for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: false });
+
   for (const user of oldRedis.users) await old.client.call('acl', 'setuser', user, 'on');
   await saveOld(old);
   await old.client.set(KEY, old.address);
@@ -179,6 +194,7 @@ async function newMasterOf(deployment) {
 async function checkOldIsUnused(deployment) {
   const address = oldRedisOf(deployment);
   const master = await newMasterOf(deployment);
+
   const { instance: old, problem, rejectsLogin } = await deployment.tryConnect(address);
   if (rejectsLogin)
     throw new Refusal('The old Redis cannot be checked. Run redis-native move users.', [problem]);
@@ -186,6 +202,7 @@ async function checkOldIsUnused(deployment) {
   if ((await roleOf(old)).role !== 'slave') {
     throw new Refusal(`The old Redis ${old.address} is not a replica. redis-native doctor shows why.`);
   }
+
   const clients = async () =>
     (await acceptedConnectionsOf(old.client)).filter(
       ({ user, cmd }) => user !== 'sentinel' && user !== 'operator' && cmd !== 'NULL'
@@ -209,12 +226,14 @@ async function forget(deployment) {
     throw new Refusal('Stop the old Redis first:', [toText(folder.old)]);
   }
   await waitUntilLostReplicasAreDropped(master);
+
   // The Sentinels are reset one at a time, so that a majority can always lead a failover.
   for (const sentinel of await deployment.connect(folder.sentinels)) {
     await sentinel.client.call('sentinel', 'reset', MASTER_NAME);
     await waitForDiscovery(sentinel, folder, { allowsFailover: true });
     say(`The Sentinel on ${sentinel.host} now knows only the current servers.`);
   }
+
   const wasMigrating = (await master.client.del(KEY)) === 1;
   await deployment.updateFolder();
   return wasMigrating
@@ -233,6 +252,7 @@ async function setTlsOnly(deployment, isTlsOnly) {
   const nodes = await deployment.connect(folder.servers);
   const master = await masterOf(nodes);
   const connections = await acceptedConnectionsOf(master.client);
+
   if (isTlsOnly) {
     if (await master.client.exists(KEY)) {
       throw new Refusal('The old Redis has no TLS. First run:', ['redis-native move forget']);
@@ -241,12 +261,14 @@ async function setTlsOnly(deployment, isTlsOnly) {
       'These still use plain text. Give them tls.env.',
       whoIs(connections.filter(isPlainApp(master.port)))
     );
-    // After an interrupted attempt, the replicas may be unable to connect until this step is complete.
+    // If an interrupted attempt has closed the plain-text port, the replicas may be unable to connect until this
+    // step is complete. So they are checked only while that port is open.
     const [, plainPort] = await master.client.call('config', 'get', 'port');
     if (plainPort !== '0') await syncedMasterOf(nodes);
   }
   const sentinels = connections.filter(({ user }) => user === 'sentinel');
   refuseIf('These Sentinels would undo the change. Run ./servers.sh stop-sentinel.', whoIs(sentinels));
+
   const offset = isTlsOnly ? folder.tlsOffset : 0;
   const replicas = nodes.filter((node) => node !== master);
   for (const node of [master, ...replicas]) {
@@ -259,12 +281,15 @@ async function setTlsOnly(deployment, isTlsOnly) {
     await node.client.call('config', 'rewrite');
   }
   await deployment.updateFolder();
+
   const unlinked = await waitForReplicas(replicas);
   if (unlinked.length > 0) {
     throw new Error(
-      `${unlinked.join(' and ')} cannot connect to ${master.host}; check that port ${master.port + offset} is open, and run ./servers.sh start-sentinel in any case`
+      `${unlinked.join(' and ')} cannot connect to ${master.host}; ` +
+        `check that port ${master.port + offset} is open, and run ./servers.sh start-sentinel in any case`
     );
   }
+
   const result = isTlsOnly ? 'accept only TLS' : 'accept plain text again';
   return `The nodes ${result}, and app.env has the matching variables. Next: ./servers.sh start-sentinel`;
 }

@@ -64,9 +64,11 @@ async function failedLogins({ client, users }) {
  */
 async function withoutOldPasswords({ client, users, password }, action) {
   const hashes = await Promise.all(users.map((user) => passwordHashesOf(client, user)));
-  // An interruption would leave the old passwords removed.
+
+  // If a signal ended the process now, the old passwords would stay removed. So signals are ignored meanwhile.
   const ignore = () => {};
   for (const signal of SIGNALS) process.on(signal, ignore);
+
   try {
     for (const user of users) await client.call('acl', 'setuser', user, 'resetpass', `>${password}`);
     await action();
@@ -89,29 +91,38 @@ async function testLogins(instance, { list, close, endsAtRejection = false }) {
   const earlierFailures = await failedLogins(instance);
   const closed = await list();
   const known = new Set(closed.map(({ id }) => id));
+
   /** @type {Set<string>} */
   const rejected = new Set();
   let unproven = closed;
   await withoutOldPasswords(instance, async () => {
     await close(closed);
+
     const end = performance.now() + WATCH_MS;
     const isDecided = async () => {
       for (const addr of await failedLogins(instance)) {
         if (!earlierFailures.includes(addr)) rejected.add(fromText(addr).host);
       }
+
+      // A login is proven if the host has opened as many connections as were closed.
       const opened = (await list()).filter(({ id }) => !known.has(id));
       unproven = closed.filter((one) => countOnHostOf(opened, one) < countOnHostOf(closed, one));
+
       if (performance.now() < end) return endsAtRejection && rejected.size > 0;
       return rejected.size > 0 || unproven.length === 0;
     };
     await until(isDecided, RECONNECT_TIMEOUT_MS, POLL_INTERVAL_MS);
   });
+
   refuseIf(
-    'An app or a proxy on each of these hosts still has the old password, which remains valid. Give each app the new app.env; "pm2 restart" keeps the old variables.',
+    'An app or a proxy on each of these hosts still has the old password, which remains valid. ' +
+      'Give each app the new app.env; "pm2 restart" keeps the old variables.',
     [...rejected]
   );
   refuseIf(
-    'Not all of these logged in again, so it is not known whether they have the new password. The old one remains valid. Check them, and repeat this step.',
+    'Not all of these logged in again, so it is not known whether they have the new password. ' +
+      'The old one remains valid. ' +
+      'Check them, and repeat this step.',
     whoIs(unproven)
   );
 }
@@ -136,6 +147,7 @@ async function findTestedConnections(nodes, subscribers) {
   const list = async () =>
     (await Promise.all(nodes.map(directAppsAt))).flat().filter((one) => countOnHostOf(subscribers, one) > 0);
   const all = await list();
+
   const certain = all.filter((one) => countOnHostOf(all, one) === countOnHostOf(subscribers, one));
   const found = new Map(certain.map((one) => [one.addr, one]));
   const hasFoundAll = async () => {
@@ -143,7 +155,9 @@ async function findTestedConnections(nodes, subscribers) {
     return all.every(({ addr }) => found.has(addr));
   };
   await until(hasFoundAll, WATCH_MS, POLL_INTERVAL_MS);
-  // If too many connections of a host send ROLE, none of them counts.
+
+  // If more connections of a host send ROLE than it has subscriptions, one of them was not tested. It is not known
+  // which, so none of them counts.
   const candidates = [...found.values()].filter(({ addr }) => all.some((one) => one.addr === addr));
   const tested = candidates.filter(
     (one) => countOnHostOf(candidates, one) <= countOnHostOf(subscribers, one)
@@ -171,11 +185,13 @@ const withAppLogin = (instance, passwords) => ({
 async function refuseOldLogins(dataNodes, sentinels, { onNodes, onSentinels }) {
   const nodes = dataNodes.map((node) => withAppLogin(node, onNodes));
   const sentinel = withAppLogin(sentinels[0], onSentinels);
+
   // This package subscribes to every Sentinel, and the proxies poll them. A test at one Sentinel affects no command.
   await testLogins(sentinel, {
     list: () => subscribersAt(sentinel),
     close: (connections) => kill(sentinel, connections)
   });
+
   // Every other connection is tested at its node. ioredis keeps no connection to a Sentinel.
   const tested = await findTestedConnections(nodes, await subscribersAt(sentinel));
   for (const node of nodes) {

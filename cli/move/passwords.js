@@ -69,7 +69,9 @@ function replaceInFolder({ servers }, { replacements }) {
     confPath(folder, 'sentinel'),
     `${folder}/server.env`
   ]);
-  // Only server.env and haproxy.cfg have to be installed. A folder without a proxy has neither.
+
+  // The servers get their passwords at runtime, but server.env and haproxy.cfg must be installed. A folder without a
+  // proxy has neither file.
   const proxyConf = 'proxy/haproxy.cfg';
   if (fs.existsSync(proxyConf) && replace(readFile(proxyConf)) !== readFile(proxyConf)) {
     writeFiles({ [INSTALL_PENDING_FILE]: '' });
@@ -126,16 +128,20 @@ async function applyNewPasswords(folder, { nodes, sentinels }) {
     );
   const onNodes = newPasswords('redis');
   const onSentinels = newPasswords('sentinel');
+
   await setPasswords(nodes, onNodes);
   await setPasswords(sentinels, onSentinels);
   // No server may use a new password before all servers would accept it after a restart.
   await saveConfiguration(nodes, sentinels);
+
+  // Now the servers can log in to each other with the new passwords.
   for (const node of nodes) await configure(node, { masterauth: onNodes.replication });
   for (const { client } of sentinels) {
     await client.call('sentinel', 'set', MASTER_NAME, 'auth-pass', onNodes.sentinel);
     await client.call('sentinel', 'config', 'set', 'sentinel-pass', onSentinels.peer);
   }
   await saveConfiguration(nodes, sentinels);
+
   replaceInFolder(folder, rotation);
 }
 
@@ -157,10 +163,13 @@ async function forgetFinishedRotation(folder, { client }) {
  */
 async function addPasswords(deployment) {
   const servers = await connectToAll(deployment);
-  // `--finish` changes the Sentinels last.
+  // `--finish` changes the last Sentinel last, so that one shows whether an earlier rotation is complete.
   await forgetFinishedRotation(deployment.folder, servers.sentinels[servers.sentinels.length - 1]);
   await applyNewPasswords(deployment.folder, servers);
-  return 'The servers accept the old and the new passwords, and this folder has the new ones. Next: ./servers.sh install, restart each app with app.env, then redis-native move passwords --finish';
+  return (
+    'The servers accept the old and the new passwords, and this folder has the new ones. ' +
+    'Next: ./servers.sh install, restart each app with app.env, then redis-native move passwords --finish'
+  );
 }
 
 /**
@@ -172,6 +181,7 @@ async function removeOldPasswords(deployment) {
   const rotation = folder.rotation();
   if (!rotation) return 'No password change is in progress, so there is no old password to remove.';
   const { nodes, sentinels, master } = await connectToAll(deployment);
+
   // Redis does not show which password a connection has used, but an older connection cannot have used a new one.
   // It reports ages in whole seconds, which can be one too high.
   const maxAgeSeconds = (Date.now() - rotation.startedAt) / 1000 + 1;
@@ -179,16 +189,19 @@ async function removeOldPasswords(deployment) {
     ({ user, age }) => user === 'app' && Number(age) > maxAgeSeconds
   );
   refuseIf('These logged in with the old password. Restart them with app.env.', whoIs(outdated));
-  // This completes the first step if it was interrupted.
+
+  // `move passwords` may have been interrupted, so its changes are applied again.
   await applyNewPasswords(folder, { nodes, sentinels });
   if (fs.existsSync(INSTALL_PENDING_FILE)) {
     throw new Refusal('The proxies and the hand-over scripts need the new passwords first:', [
       './servers.sh install'
     ]);
   }
+
   const onNodes = generatedPasswords(folder, 'redis');
   const onSentinels = generatedPasswords(folder, 'sentinel');
   await refuseOldLogins(nodes, sentinels, { onNodes, onSentinels });
+
   await setPasswords(nodes, onNodes, ['resetpass']);
   await setPasswords(sentinels, onSentinels, ['resetpass']);
   await saveConfiguration(nodes, sentinels);

@@ -98,6 +98,7 @@ async function waitUntilLostReplicasAreDropped(master) {
       .map(([, text]) => parseFields(text, ','))
       .filter(({ state, lag }) => state === 'online' && Number(lag) > MAX_LIVE_LAG_SECONDS)
       .map(addressOf);
+
   const silent = await silentReplicas();
   if (silent.length === 0) return;
   say(`Waiting up to a minute for the master to drop ${silent.join(' and ')}.`);
@@ -122,6 +123,7 @@ async function waitForDiscovery({ address, client }, { servers, tlsOffset }, { a
       known.includes(toText({ host, port })) || known.includes(toText({ host, port: port + tlsOffset }));
     return Number(master['num-other-sentinels']) >= servers.length - 1 && servers.every(isKnown);
   };
+
   if (await until(hasDiscoveredAll, DISCOVERY_TIMEOUT_MS, POLL_INTERVAL_MS)) return;
   throw new Error(`the Sentinel ${address} does not see all servers; redis-native doctor shows why`);
 }

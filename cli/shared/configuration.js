@@ -39,6 +39,7 @@ function readAll(env, read) {
       return { value: read(rest), problems };
     } catch (error) {
       if (!(error instanceof ConfigurationError)) throw error;
+
       const { variable, message } = error;
       if (problems.some((problem) => problem.variable === variable)) return { value: undefined, problems };
       problems.push({ variable, message });
@@ -125,9 +126,11 @@ function readConfiguration(given) {
   const connection = readAll(env, usableOptions);
   const lifetimes = readAll(env, callLifetimes);
   const options = connection.problems.length > 0 ? undefined : connection.value;
+
   const set = setVariables(env);
   // A list that is only whitespace is an error, not a standalone Redis.
   const mode = set.JAMBONES_REDIS_SENTINELS || connection.value?.sentinels ? 'sentinel' : 'standalone';
+
   const facts = /** @type {import('./types').ConfigurationFacts} */ ({
     mode,
     variables: maskedVariables(set),

@@ -126,6 +126,7 @@ class DeploymentFolder {
     if (folders.length === 0 || !fs.existsSync('app.env')) {
       throw new CommandLineError('This is not a deployment folder. Run this in the folder that setup wrote.');
     }
+
     if (fs.existsSync('move.json')) this.old = JSON.parse(readFile('move.json')).old;
     /** How far each TLS port is above the port in `servers`. */
     this.tlsOffset = this.old ? TLS_ABOVE : 0;
@@ -185,9 +186,11 @@ class DeploymentFolder {
       const version = state.isMigrating ? this.old?.version : '';
       editFile(`${server.folder}/server.env`, (text) => setLines(text, { VERSION: version }, '='));
     }
+
     if (!this.old) return;
     editFile('app.env', (text) => this.#appEnv(text, state.isTlsOnly));
-    // Earlier instructions copy app.env to plain.env after `move tls`, and move it back on the way back.
+    // The instructions of earlier versions keep a copy of app.env as plain.env, and restore it to undo `move tls`.
+    // If that copy exists, it must have the plain-text variables.
     editFile('plain.env', (text) => this.#appEnv(text, false));
   }
 
@@ -203,6 +206,7 @@ class DeploymentFolder {
       ? text.replace(/^replicaof .*\n/m, '')
       : setLines(text, { replicaof: `${master.host} ${master.port}` });
     if (!this.old) return withMaster;
+
     const priority = Number(lineValue(text, 'replica-priority ')) || 100;
     return setLines(withMaster, {
       port: isTlsOnly ? 0 : port,

@@ -77,16 +77,20 @@ class Deployment {
     const results = await Promise.all(this.folder.servers.map((server) => this.tryConnect(server)));
     const nodes = results.flatMap(({ instance }) => instance ?? []);
     if (nodes.length === 0) return results[0].problem;
+
+    // Read the settings from the master. If that is the old Redis or unreachable, a replica names it.
     const infos = await Promise.all(nodes.map(replicationOf));
     const masterIndex = infos.findIndex(({ role }) => role === 'master');
     const index = Math.max(0, masterIndex);
     const { client, host } = nodes[index];
     const setting = async (/** @type {string} */ name) => (await client.call('config', 'get', name))[1];
+
     const master =
       index === masterIndex
         ? { host, port: Number(await setting('replica-announce-port')) }
         : { host: infos[index].master_host, port: Number(infos[index].master_port) };
     if (!master.host) return `${host} does not reply to INFO`;
+
     const { old } = this.folder;
     const isOldMaster = old !== undefined && toText(old) === toText(master);
     this.folder.record({

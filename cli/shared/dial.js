@@ -68,6 +68,7 @@ async function dial(options) {
       reconnectDelayMax: 60_000
     });
     client.on('error', () => {});
+
     await connectNow(client);
     return {
       client: client.withOptions({ retry: 'never' }),
@@ -75,6 +76,7 @@ async function dial(options) {
     };
   } catch (error) {
     client?.disconnect();
+
     const { code, message } = /** @type {any} */ (error);
     const reach = { ok: false, ms: performance.now() - start, code, message };
     const server = translated({ host: options.host, port: options.port }, options.natMap);

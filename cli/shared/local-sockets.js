@@ -106,15 +106,18 @@ const isUsualRedisPort = (port) => port >= 6379 && port < 6390;
 function nodesInUse(sentinels, app) {
   const all = allConnections();
   const pids = [...new Set(all.flatMap(({ pid }) => pid ?? []))];
-  // The second form is used by pm2's cluster mode.
+
+  // In cluster mode, pm2 passes the variables as JSON, so both forms are searched for.
   const forms = [`JAMBONES_REDIS_SENTINELS=${sentinels}\0`, `"JAMBONES_REDIS_SENTINELS":"${sentinels}"`];
   const apps = pids.filter(
     (pid) => pid === app || forms.some((form) => readProc(`${pid}/environ`).includes(form))
   );
+
   const servers = pids.filter((pid) => /^(?:redis|valkey)-server/.test(commandNameOf(pid)));
   const localServers = all.filter(({ pid = '' }) => servers.includes(pid)).map(({ local }) => local);
   const isRedis = (/** @type {Address} */ { host, port }) =>
     isUsualRedisPort(port) || localServers.some((one) => one.host === host && one.port === port);
+
   return all
     .filter(({ pid = '', remote }) => apps.includes(pid) && isRedis(remote))
     .map(({ remote }) => remote);

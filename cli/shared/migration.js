@@ -77,10 +77,11 @@ function whoIs(connections) {
     const { host, port } = fromText(addr);
     hosts.set(host, [...(hosts.get(host) ?? []), `${name ? `${name} at ` : ''}port ${port}, last ${cmd}`]);
   }
-  return [...hosts].map(
-    ([host, all]) =>
-      `${host} (${counted(all.length, 'connection')}: ${all.slice(0, 3).join('; ')}${all.length > 3 ? '; ...' : ''})`
-  );
+
+  return [...hosts].map(([host, all]) => {
+    const examples = `${all.slice(0, 3).join('; ')}${all.length > 3 ? '; ...' : ''}`;
+    return `${host} (${counted(all.length, 'connection')}: ${examples})`;
+  });
 }
 
 module.exports = {

@@ -58,9 +58,12 @@ async function settingsOf(client) {
   /** @type {Record<string, string>} */
   const settings = {};
   for (const name of COPIED_SETTINGS) [, settings[name] = ''] = await client.call('config', 'get', name);
+
   // Modules, such as those of Redis 8, may add their own data to each snapshot. Built-in ones have no absolute path.
   const loaded = /** @type {unknown[]} */ (await client.call('module', 'list'));
   const modules = loaded.map((one) => toObject(one).path).filter((file) => file?.startsWith('/'));
+
+  // These words are written into configuration files, where other characters could change the meaning.
   const unsafe = [...Object.values(settings), ...modules].find((word) => !/^[\w./-]+$/.test(word));
   if (unsafe !== undefined) throw new Error(`it has a setting that cannot be copied: "${unsafe}"`);
   return { settings, modules };
@@ -81,20 +84,25 @@ async function examine(client, memory) {
   if (mode !== 'standalone') throw new Error(`it runs in ${mode} mode`);
   if (!(Number(version) >= 6.2))
     throw new Error(
-      `it has version ${version}. Upgrade it to 6.2 or newer first, for example from https://packages.redis.io`
+      `it has version ${version}. ` +
+        'Upgrade it to 6.2 or newer first, for example from https://packages.redis.io'
     );
+
   if (info.role !== 'master') throw new Error(`it is a replica of ${info.master_host}:${info.master_port}`);
   if (info.connected_slaves !== '0')
     throw new Error('it has replicas already, which Sentinels would promote');
   if (memory && bytesOf(memory) < Number(info.used_memory)) {
     throw new Error(`it uses ${info.used_memory_human}, more than --memory ${memory}`);
   }
+
   const rules = /** @type {string[]} */ (await client.call('acl', 'list')).map((rule) => rule.split(' '));
   const taken = rules.find(([, name]) => USERS.includes(name));
   if (taken)
     throw new Error(
-      `it has a user "${taken[1]}" already. If move users has created it, continue in the existing folder`
+      `it has a user "${taken[1]}" already. ` +
+        'If move users has created it, continue in the existing folder'
     );
+
   const users = rules.filter((words) => words.includes('on')).map(([, name]) => name);
   return { flavour: info.valkey_version ? 'valkey' : 'redis', version, users, ...(await settingsOf(client)) };
 }

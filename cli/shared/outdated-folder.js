@@ -14,7 +14,9 @@ const { readFile } = require('./deployment-folder');
 /** @typedef {import('./deployment-folder').Server} Server */
 
 const ROTATION_ADVICE =
-  'Somebody has run redis-native move passwords in another copy, so use that copy. The copy on the servers is out of date too, until ./servers.sh install has been run there. Only then can you fetch it:';
+  'Somebody has run redis-native move passwords in another copy, so use that copy. ' +
+  'The copy on the servers is out of date too, until ./servers.sh install has been run there. ' +
+  'Only then can you fetch it:';
 
 /**
  * @param {Deployment} deployment
@@ -27,10 +29,12 @@ async function compareWith(deployment, server) {
   const { host } = server;
   const { instance, rejectsLogin } = await deployment.tryConnect(server);
   if (!instance) return rejectsLogin ? { host, hasSamePasswords: false, rejectsLogin } : { host };
+
   // The old passwords still work during a rotation, but the nodes already use the new ones with each other.
   const [, inUse] = await instance.client.call('config', 'get', 'masterauth');
   const own = folder.setting('redis', 'masterauth');
   const hasSamePasswords = [own, folder.rotation()?.replacements[own]].includes(inUse);
+
   const file = `${server.folder}/redis/tls/redis.crt`;
   // A folder that was fetched from a server has no certificates.
   if (!fs.existsSync(file)) return { host, hasSamePasswords };
@@ -48,7 +52,8 @@ function fetchCommand(host) {
   let target = '../redis-current';
   for (let number = 2; fs.existsSync(target); number++) target = `../redis-current-${number}`;
   const copyKey = fs.existsSync('ca.key') ? ` && cp ca.key ${target}` : '';
-  return `  mkdir -p -m 700 ${target} && ssh ${host} sudo cat /etc/jambonz-redis/deployment.tar | tar -C ${target} -xf -${copyKey}`;
+  const download = `ssh ${host} sudo cat /etc/jambonz-redis/deployment.tar`;
+  return `  mkdir -p -m 700 ${target} && ${download} | tar -C ${target} -xf -${copyKey}`;
 }
 
 /**
@@ -58,7 +63,8 @@ function fetchCommand(host) {
  */
 const outdated = (host, what, advice = 'Use the current folder, or fetch it:') =>
   new CommandLineError(
-    `Nothing was changed on the servers. This copy of the deployment folder is out of date: ${host} has ${what}. ${advice}`,
+    'Nothing was changed on the servers. ' +
+      `This copy of the deployment folder is out of date: ${host} has ${what}. ${advice}`,
     fetchCommand(host)
   );
 
@@ -69,6 +75,7 @@ async function refuseOutdatedFolder(deployment) {
   );
   const renewed = servers.find(({ hasNewerCertificate }) => hasNewerCertificate);
   if (renewed) throw outdated(renewed.host, 'a newer certificate');
+
   // If another server agrees with the folder, the one that differs may itself be out of date.
   if (servers.some(({ hasSamePasswords }) => hasSamePasswords)) return;
   const changed = servers.find(({ hasSamePasswords }) => hasSamePasswords === false);

@@ -54,7 +54,8 @@ function parentDockerfileWarnings(dir, { source }) {
       const copy = parseInstructions(text).find(({ body }) => body.includes(`${app}/package`));
       if (copy)
         warnings.push(
-          `${path.relative(dir, file)}:${copy.line}: this line copies the app's package.json. Copy ${app}/${source} next to it, or the install will fail.`
+          `${path.relative(dir, file)}:${copy.line}: this line copies the app's package.json. ` +
+            `Copy ${app}/${source} next to it, or the install will fail.`
         );
     }
   }
@@ -91,22 +92,27 @@ function editFor({ file, text }, neededFiles, change) {
 function planImages(dir, { added, removed }) {
   const { dockerfiles, ignoreFiles } = readBuildFiles(dir);
   const hasPackageIn = packagesIn(dir);
+
   const edits = ignoreFiles.map((ignoreFile) =>
     editFor(ignoreFile, [...removed, ...added], (text, needed) => [
       (added.includes(needed) ? withException : withoutException)(text, needed)
     ])
   );
+
   const warnings = added.flatMap((needed) => parentDockerfileWarnings(dir, needed));
   for (const dockerfile of dockerfiles) {
     const edit = editFor(dockerfile, [...removed, ...added], (text, needed) =>
       added.includes(needed) ? addCopyLines(text, { needed, hasPackageIn }) : removeCopyLines(text, needed)
     );
     edits.push(edit);
+
     const text = edit.texts[edit.texts.length - 1];
     for (const needed of added)
       for (const line of findMissingCopies(text, { needed, hasPackageIn }).uncertainLines)
         warnings.push(
-          `${dockerfile.name}:${line}: check this line. If it installs the app's dependencies, it needs ${needed.title} next to package.json: add a COPY instruction for ${needed.source} before it.`
+          `${dockerfile.name}:${line}: check this line. ` +
+            `If it installs the app's dependencies, it needs ${needed.title} next to package.json: ` +
+            `add a COPY instruction for ${needed.source} before it.`
         );
   }
   return { edits, warnings };

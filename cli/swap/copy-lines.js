@@ -134,10 +134,12 @@ class Build {
     const files = this.#filesIn(from).filter(
       (file) => !excluded.some((one) => copied([file], one, '/').length > 0)
     );
+
     for (const source of words.slice(0, -1)) {
       this.#stage.files.push(...copied(files, source, target));
       const folder = source.replace(/\/(?:package[^/]*|\*)?$/, '');
-      // The install of another package does not need the file.
+      // If the source is another package in a subfolder, its install does not need the file. So the file counts
+      // as present there.
       if (from === undefined && this.#app.hasPackageIn(folder))
         this.#stage.files.push(this.#neededIn(target));
     }
@@ -169,13 +171,17 @@ class Build {
     const mounted = this.#mountedFiles(flags);
     const has = (/** @type {string} */ file) => files.includes(file) || mounted.includes(file);
     const hasManifest = (/** @type {string} */ dir) => MANIFESTS.some((name) => has(posix.join(dir, name)));
+
     if (keyword === 'RUN' && hasManifest(workdir) && !has(this.#neededIn(workdir)))
       this.#possibleInstall ??= line;
+
     for (const { dir, manager, namesPackages } of installsIn(body, workdir)) {
       if (namesPackages && !hasManifest(dir)) continue;
       this.#hasInstall = true;
+
       const { source, manager: onlyManager = manager } = this.#app.needed;
       if (manager !== onlyManager || has(this.#neededIn(dir))) continue;
+
       const instruction = hasManifest(dir) ? copyInstruction(source, dir, workdir) : undefined;
       if (instruction) {
         this.additions.push({ line, instruction });

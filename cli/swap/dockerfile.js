@@ -60,21 +60,27 @@ function dockerfilesIn(dir, depth = MAX_FOLDER_DEPTH) {
 function parseInstructions(text) {
   const lines = text.replace(/^(?:\uFEFF|\xEF\xBB\xBF)/, '').split(/\r?\n/);
   const continuation = /^#\s*escape\s*=\s*`/im.test(text) ? /`\s*$/ : /\\\s*$/;
+
   const instructions = [];
   for (let index = 0; index < lines.length; index++) {
     if (COMMENT_OR_EMPTY.test(lines[index])) continue;
     const line = index + 1;
+
+    // Join the continuation lines.
     let source = lines[index];
     while (continuation.test(source) && index + 1 < lines.length) {
       index++;
       if (!COMMENT_OR_EMPTY.test(lines[index])) source = source.replace(continuation, '') + lines[index];
     }
+
+    // Append each here-document, whose lines are not instructions.
     for (const [, delimiter] of source.matchAll(HERE_DOCUMENT)) {
       const end = lines.findIndex((other, at) => at > index && other.trim() === delimiter);
       if (end < 0) continue;
       source += `\n${lines.slice(index + 1, end).join('\n')}`;
       index = end;
     }
+
     const [, keyword = '', flags = '', body = ''] = /^\s*(\S+)\s*((?:--\S+\s+)*)(.*)$/s.exec(source) ?? [];
     instructions.push({ keyword: keyword.toUpperCase(), flags: flags.match(/\S+/g) ?? [], body, line });
   }

@@ -68,19 +68,27 @@ function lockedVersion(dir) {
  */
 function checkHelpersVersion(dir, spec) {
   if (isSwapped(dir, spec)) return [];
+
   const allowed = newestAllowed(spec);
   const resolved = lockedVersion(dir) ?? installedHelpers(dir)?.version;
   // If the range allows only one minor version, a lock file that differs is out of date.
   const isOpenRange = allowed === undefined || /[<|]| - /.test(spec);
   const version = (isOpenRange ? resolved : undefined) ?? allowed ?? '';
+
   if (hasSpeechFunctions(version)) {
     throw new CommandLineError(
-      `This app uses ${HELPERS} ${version}, which is too old to be replaced. Versions before 0.7 include speech functions such as synthAudio, which this package does not have. Upgrade the app to ${HELPERS} ${LAST_RANGE} and @jambonz/speech-utils first. Nothing was changed.`
+      `This app uses ${HELPERS} ${version}, which is too old to be replaced. ` +
+        'Versions before 0.7 include speech functions such as synthAudio, which this package does not have. ' +
+        `Upgrade the app to ${HELPERS} ${LAST_RANGE} and @jambonz/speech-utils first. ` +
+        'Nothing was changed.'
     );
   }
+
   if (minorOf(version) >= FIRST_MINOR_WITH_IOREDIS) return [];
   return [
-    `This app uses ${HELPERS} ${version}, whose client is node-redis. After the swap, client has the API of ioredis: replace calls such as client.getAsync() with client.get(). If the app passes options to the helpers, they must include the username and password.`
+    `This app uses ${HELPERS} ${version}, whose client is node-redis. ` +
+      'After the swap, client has the API of ioredis: replace calls such as client.getAsync() with client.get(). ' +
+      'If the app passes options to the helpers, they must include the username and password.'
   ];
 }
 

@@ -43,19 +43,22 @@ function describe({ image, platform }, systems) {
   const name = path.posix.basename(image.split('@')[0]);
   const node = nodeIn(name);
   const { system, libc } = systemIn(name);
-  const summary = `${image} has Node.js ${node ?? `of an unknown version (needed: ${MIN_NODE_MAJOR} or newer)`} on ${system}.`;
+  const version = node ?? `of an unknown version (needed: ${MIN_NODE_MAJOR} or newer)`;
+  const summary = `${image} has Node.js ${version} on ${system}.`;
+
   const problems = [];
   const fails = 'the app would not start in this image:';
   if (node && Number.parseInt(node, 10) < MIN_NODE_MAJOR)
     problems.push(`${fails} this package needs Node.js ${MIN_NODE_MAJOR} or newer. Change the FROM line.`);
+
   const cpu = /amd64|arm64/.exec(platform)?.[0].replace('amd', 'x');
   const fitting = PLATFORMS.filter(
     (one) => one.os === 'linux' && one.libc === (libc ?? one.libc) && one.cpu === (cpu ?? one.cpu)
   ).map(({ abi }) => abi);
   if (systems.length > 0 && !fitting.some((abi) => systems.includes(abi)))
     problems.push(
-      `${fails} the image is ${system}, but the tarball supports only ${systems.join(', ')}. Use a tarball for ` +
-        `${fitting.join(' or ')}, from a release or from npm run pack:vendor -- --platform ${fitting[0]}.`
+      `${fails} the image is ${system}, but the tarball supports only ${systems.join(', ')}. ` +
+        `Use a tarball for ${fitting.join(' or ')}, from a release or from npm run pack:vendor -- --platform ${fitting[0]}.`
     );
   return { summary, problems };
 }
@@ -77,9 +80,11 @@ function describeRuntimes(dir, systems) {
     summaries.push(`${file}: ${image.summary}`);
     problems.push(...image.problems.map((problem) => `${file}: ${problem}`));
   }
+
   if (Number.parseInt(process.versions.node, 10) < MIN_NODE_MAJOR)
     problems.push(
-      `The app would not start with the Node.js of this shell, ${process.version}: this package needs ${MIN_NODE_MAJOR} or newer.`
+      `The app would not start with the Node.js of this shell, ${process.version}: ` +
+        `this package needs ${MIN_NODE_MAJOR} or newer.`
     );
   return { summaries, problems };
 }

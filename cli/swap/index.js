@@ -48,8 +48,10 @@ const OPTIONS = /** @type {const} */ ({
 const OVERRIDE_CONFLICT = 'If the two differ, npm fails with EOVERRIDE, and pnpm and yarn use the override.';
 
 const NO_TLS_WITH_SENTINELS =
-  `${HELPERS} cannot use TLS with Sentinels, so it never connects to a deployment that accepts only TLS, as those of redis-native setup do. ` +
-  "There, first run ./servers.sh proxy for the app's host, and replace the app's Redis variables with JAMBONES_REDIS_HOST=127.0.0.1 and JAMBONES_REDIS_PORT=6390.";
+  `${HELPERS} cannot use TLS with Sentinels, ` +
+  'so it never connects to a deployment that accepts only TLS, as those of redis-native setup do. ' +
+  "There, first run ./servers.sh proxy for the app's host, " +
+  "and replace the app's Redis variables with JAMBONES_REDIS_HOST=127.0.0.1 and JAMBONES_REDIS_PORT=6390.";
 
 /**
  * Reports versions that are pinned for the whole tree. These were written by hand, so they are not changed.
@@ -84,7 +86,8 @@ function printNextSteps(dir, undo) {
   say(`Now run: ${install}${named}`);
   if (lockFile)
     say(
-      `This updates ${path.relative(dir, lockFile)}. Commit it together with package.json, or npm ci and other frozen installs will fail.`
+      `This updates ${path.relative(dir, lockFile)}. ` +
+        'Commit it together with package.json, or npm ci and other frozen installs will fail.'
     );
   if (!undo) say('Then verify the installation with: node_modules/.bin/redis-native swap');
 }
@@ -148,6 +151,7 @@ async function run(values, positionals) {
   if (positionals.length > 1) throw new CommandLineError('swap takes at most one folder', USAGE);
   if (values.vendor !== undefined && (values.undo || values.spec !== undefined))
     throw new CommandLineError('--vendor cannot be combined with --undo or --spec', USAGE);
+
   const dir = path.resolve(positionals[0] ?? '.');
   const plan = planChange(dir, values);
   printPins(dir, plan.pins, values);
@@ -155,9 +159,11 @@ async function run(values, positionals) {
   if (!values.undo) printEffects(dir, plan.systems);
   else if (plan.edits.length > 0) say(NO_TLS_WITH_SENTINELS);
   for (const warning of plan.warnings) warn(warning);
+
   if (plan.edits.length === 0 && !plan.added) return reportUnchanged(dir, values.undo);
   if (values['dry-run']) return 0;
   if (!(await confirmed('Apply these changes?', values))) return 1;
+
   applyPlan(dir, plan);
   if (values.vendor && isIgnored(dir, values.vendor))
     say('.gitignore excludes the tarball. Add it with: git add --force vendor');

@@ -47,15 +47,21 @@ function installsIn(script, workdir) {
   // One entry for the shell, and one for each open subshell.
   const dirs = [workdir];
   const commands = script.replace(/^\s*#.*$/gm, '').replaceAll('\\\n', ' ');
+
   for (const command of commands.split(/&&|[;|\n]|(?=[()])|(?<=[()])/)) {
+    const words = wordsOf(command).map((word) => word.replace(/\]$/, ''));
+
+    // Follow the working directory.
     const dir = dirs[dirs.length - 1];
     if (command === '(') dirs.push(dir);
     if (command === ')' && dirs.length > 1) dirs.pop();
-    const words = wordsOf(command).map((word) => word.replace(/\]$/, ''));
     const cd = words.findIndex((word) => word === 'cd' || word === 'pushd');
     if (cd >= 0) dirs[dirs.length - 1] = resolveInImage(dir, words[cd + 1] ?? '~');
+
+    // Find a package manager that is run, not only named.
     const start = words.findIndex((word) => PACKAGE_MANAGER.test(word));
     if (start < 0 || words.slice(0, start).some((word) => TAKES_NAMES.test(word))) continue;
+
     const args = words.slice(start + 1).join(' ');
     const manager = words[start].replace(PACKAGE_MANAGER, '$1');
     const install = asInstall(manager, wordsOf(args.replace(DIRECTORY_OPTION, '')));

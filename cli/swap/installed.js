@@ -126,10 +126,13 @@ function findCopies(root) {
   const unresolved = [];
   const packages = allPackages(root);
   for (const dir of packages.filter(isHelpersFolder)) copies.set(dir, describe(dir));
+
+  // Record which copy each user of the helpers gets.
   for (const dir of packages) {
     const manifest = manifestIn(dir);
     const isApp = dir === packages[0];
     if (!isApp && !wantsHelpers(manifest)) continue;
+
     const user = isApp ? 'this app' : (manifest.name ?? dir);
     const target = resolvePackage(dir, HELPERS);
     if (target === undefined) unresolved.push(user);

@@ -76,8 +76,9 @@ function withOverrideLine(lines, end, spec) {
   if (!found) return undefined;
   const { section, overrides } = found;
   const ours = overrides.find(({ key }) => key === HELPERS);
-  // Another line may refer to an anchor.
+  // If the value has several lines, or an anchor to which another line may refer, an edit is not safe.
   if (ours && (ours.lines.length > 1 || ours.value.startsWith('&'))) return undefined;
+
   const heading = `overrides:${end}`;
   if (spec === undefined) {
     if (!ours) return lines;
@@ -85,6 +86,7 @@ function withOverrideLine(lines, end, spec) {
     const isWholeSection = overrides.length === 1 && lines[at - 1] === heading;
     return isWholeSection ? lines.toSpliced(at - 1, 2) : lines.toSpliced(at, 1);
   }
+
   const depth = overrides.length > 0 ? indentOf(lines[overrides[0].lines[0]]) : '  ';
   const line = depth + overrideLine(spec) + end;
   if (ours) return lines.with(ours.lines[0], line);

@@ -39,11 +39,14 @@ function readManifest(dir) {
     return { file, text, manifest: parse(text) };
   } catch (error) {
     const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
-    throw new CommandLineError(
-      code === undefined
-        ? `${file} cannot be read: ${message}. ${COMMENT.test(text) ? 'JSON does not allow comments: remove them.' : 'Correct the file.'}`
-        : `${file} cannot be read: ${code === 'ENOENT' ? 'there is no such file' : message}. Specify the folder that contains the app's package.json.`
-    );
+    const reason = code === 'ENOENT' ? 'there is no such file' : message;
+    const syntaxAdvice = COMMENT.test(text)
+      ? 'JSON does not allow comments: remove them.'
+      : 'Correct the file.';
+    // Unlike an error of the file system, a syntax error has no code.
+    const advice =
+      code === undefined ? syntaxAdvice : "Specify the folder that contains the app's package.json.";
+    throw new CommandLineError(`${file} cannot be read: ${reason}. ${advice}`);
   }
 }
 
@@ -94,6 +97,7 @@ function edited(text, wanted, replacements) {
       return false;
     }
   };
+
   for (const [pattern, replacement] of replacements) {
     for (const match of text.matchAll(pattern)) {
       const candidate =
@@ -150,7 +154,11 @@ function withNewResolutions(text, spec) {
 function withResolution(text, spec) {
   const manifest = parse(text);
   const { [HELPERS]: present, ...others } = manifest.resolutions ?? {};
+
+  // Change the entry.
   if (present !== undefined && spec !== undefined) return withDependency(text, 'resolutions', spec);
+
+  // Add the entry.
   if (spec !== undefined) {
     if (Object.keys(others).length === 0) return withNewResolutions(text, spec);
     const wanted = { ...manifest, resolutions: { [HELPERS]: spec, ...others } };
@@ -159,6 +167,8 @@ function withResolution(text, spec) {
     const add = ([, head, space]) => `${head}${space}"${HELPERS}": ${quoted(spec)},${space || ' '}`;
     return edited(text, wanted, [[start, add]]) ?? text;
   }
+
+  // Remove the entry, and its section if it has no other.
   if (present === undefined) return text;
   const { resolutions, ...rest } = manifest;
   const section = `"resolutions"\\s*:\\s*\\{\\s*${ENTRY}\\s*\\}`;

@@ -98,11 +98,15 @@ function planChange(dir, { undo, spec, vendor }) {
   const entries = helperDependencies(manifest);
   if (entries.length === 0) {
     throw new CommandLineError(
-      `${file} does not depend on ${HELPERS}, so there is nothing to swap. Specify the folder of a jambonz app.`
+      `${file} does not depend on ${HELPERS}, so there is nothing to swap. ` +
+        'Specify the folder of a jambonz app.'
     );
   }
+
   const warnings = undo ? [] : entries.flatMap(({ range }) => checkHelpersVersion(dir, range));
   const systems = vendor ? systemsIn(vendor) : systemsOfSpec(dir, spec ?? entries[0].range);
+
+  // Change the dependency in each section of package.json.
   const wanted = vendor ? specOf(vendor) : spec;
   let edited = text;
   for (const { section, range } of entries) {
@@ -111,6 +115,8 @@ function planChange(dir, { undo, spec, vendor }) {
     if (isUpToDate) continue;
     edited = withDependency(edited, section, wanted ?? (undo ? rangeBefore(dir, section) : ALIAS));
   }
+
+  // yarn and pnpm also need an override, and their lock file must lose an earlier one.
   const manager = managerOf(dir, packageManager(dir).lockFile);
   const edits = edited === text ? [] : [{ file, texts: [text, edited] }];
   const ranges = helperDependencies(parse(edited)).map(({ range }) => range);
@@ -126,6 +132,8 @@ function planChange(dir, { undo, spec, vendor }) {
     warnings.push(...pnpm.warnings);
     edits.push(editOf(dir, 'pnpm-lock.yaml', (lock) => lock.replace(IN_PNPM_LOCK, '')));
   }
+
+  // Remove the tarballs that are no longer referenced, and adapt the images.
   const kept = new Set(ranges.map((range) => vendored(dir, range)));
   const removed = entries.flatMap(({ range }) => vendored(dir, range) ?? []).filter((old) => !kept.has(old));
   const workspace = edits.find((edit) => path.basename(edit.file) === WORKSPACE_FILE);
@@ -133,6 +141,7 @@ function planChange(dir, { undo, spec, vendor }) {
     vendor || edits.length > 0
       ? planBuild(dir, { vendor, removed, workspace })
       : { edits: [], warnings: undo ? [] : checkBuild(dir, ranges[0]) };
+
   return {
     edits: [...edits, ...images.edits].filter(({ texts }) => texts.at(-1) !== texts[0]),
     warnings: [...warnings, ...images.warnings],
@@ -151,14 +160,16 @@ function planChange(dir, { undo, spec, vendor }) {
  */
 function planBuild(dir, { vendor, removed, workspace }) {
   const settings = workspace?.texts.at(-1) ?? readIfPresent(path.join(dir, WORKSPACE_FILE));
+
   /** @type {Parameters<typeof planImages>[1]} */
   const files = { added: [], removed: [] };
   if (vendor) files.added.push(neededTarball(path.basename(vendor)));
   else if (removed.length > 0 && !hasOtherFiles(dir, removed))
     files.removed.push(neededTarball(path.basename(removed[0])));
-  // The new tarball is not in vendor/ yet.
+  // `hasOurOverride` reads the tarball, but a new one is not in vendor/ yet. So its name is compared instead.
   const namesNewTarball = vendor !== undefined && presentOverride(settings) === specOf(vendor);
   files[namesNewTarball || hasOurOverride(dir, settings) ? 'added' : 'removed'].push(NEEDED_WORKSPACE);
+
   const { edits, warnings } = planImages(dir, files);
   if (workspace?.texts[0] && settings.trim() === '')
     warnings.push(...checkDeletion(dir, WORKSPACE_FILE, edits));

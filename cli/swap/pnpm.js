@@ -18,8 +18,10 @@ const { parse, readIfPresent, withResolution } = require('./package-json');
 const FOR_EVERY_VERSION = '# pnpm before 10.5 rejects this file without the next line.\npackages: [.]\n';
 
 const UNKNOWN_VERSION =
-  `The app has no "packageManager" and is not installed, so its version of pnpm is unknown, and both package.json and ${WORKSPACE_FILE} get ` +
-  'the override. With pnpm before 10.5, that file makes "pnpm add" require -w. To avoid this, run pnpm install before the swap.';
+  'The app has no "packageManager" and is not installed, so its version of pnpm is unknown, ' +
+  `and both package.json and ${WORKSPACE_FILE} get the override. ` +
+  'With pnpm before 10.5, that file makes "pnpm add" require -w. ' +
+  'To avoid this, run pnpm install before the swap.';
 
 /**
  * @param {string} dir of the app
@@ -82,10 +84,12 @@ function planOverride(dir, text, spec) {
   const file = path.join(dir, WORKSPACE_FILE);
   const before = readIfPresent(file);
   const { inManifest, inWorkspace } = placeOverride(dir, parse(text), before);
+
   const isForEveryVersion = spec !== undefined && inManifest && inWorkspace && !fs.existsSync(file);
   const wanted = inWorkspace ? spec : undefined;
   const after = withOverride(isForEveryVersion ? FOR_EVERY_VERSION : before, wanted, dir);
   if (after === undefined) throw editByHand(file, wanted);
+
   const isLeftOver = after.replaceAll('\r', '') === FOR_EVERY_VERSION;
   return {
     manifest: withResolution(text, inManifest ? spec : undefined),

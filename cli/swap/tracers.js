@@ -41,8 +41,8 @@ function checkTracers(dir) {
   if (found.length === 0) return undefined;
   const warning =
     `Redis spans from ${found.join(', ')} stop with the swap, because they come from a patch of ioredis. ` +
-    'This package creates spans through OpenTelemetry. To keep them, depend on @opentelemetry/api, and run ' +
-    'this after the tracer has registered its OpenTelemetry provider:';
+    'This package creates spans through OpenTelemetry. ' +
+    'To keep them, depend on @opentelemetry/api, and run this after the tracer has registered its OpenTelemetry provider:';
   return { warning, code: found.includes('dd-trace') ? DATADOG_CODE : OPEN_TELEMETRY_CODE };
 }
 

@@ -82,10 +82,12 @@ function systemsIn(file) {
     throw new CommandLineError(`${file} cannot be used: ${reason}`);
   }
   if (name !== OURS) throw new CommandLineError(`${file} contains ${name}, not ${OURS}`);
+
   const systems = [...files.matchAll(/^package\/redis-native\.(.+)\.node$/gm)].map(([, system]) => system);
   if (systems.length > 0) return systems;
   throw new CommandLineError(
-    `${file} contains no native addon. Use the tarball of a release, or run \`npm run pack:vendor\` in a checkout of ${OURS}.`
+    `${file} contains no native addon. ` +
+      `Use the tarball of a release, or run \`npm run pack:vendor\` in a checkout of ${OURS}.`
   );
 }
 
@@ -143,7 +145,8 @@ function isNew(dir, file) {
   if (!fs.existsSync(target)) return true;
   if (fs.readFileSync(target).equals(fs.readFileSync(file))) return false;
   throw new CommandLineError(
-    `${target} already exists with different contents. Package managers would keep their cached copy, so the new tarball needs a different name.`
+    `${target} already exists with different contents. ` +
+      'Package managers would keep their cached copy, so the new tarball needs a different name.'
   );
 }
 

@@ -40,14 +40,17 @@ function verify(root) {
     say(`Nothing is installed yet. Run: ${install}`);
     return 1;
   }
+
   const missing = unresolved.map((user) => `FAILED  ${user}: ${HELPERS} is not installed`);
   sayAsIs([...copies.map((copy) => line(copy, root)), ...missing]);
+
   const ok = missing.length === 0 && copies.every(({ ours }) => ours);
   if (ok) say(`Every require of ${HELPERS} gets this package.`);
   else write(`\nRun: ${install}\n${ADVICE}`);
   for (const { version, users } of copies.filter((copy) => !copy.ours && hasSpeechFunctions(copy.version)))
     say(
-      `Do not override version ${version}: it has speech functions such as synthAudio, which this package does not have. Upgrade ${users.join(', ') || 'the package that requires it'} first.`
+      `Do not override version ${version}: it has speech functions such as synthAudio, which this package does not have. ` +
+        `Upgrade ${users.join(', ') || 'the package that requires it'} first.`
     );
   return ok ? 0 : 1;
 }

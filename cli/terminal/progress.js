@@ -10,11 +10,13 @@ function startProgress() {
   const { stderr } = process;
   let step = '';
   let isShown = false;
+
   const show = () => {
     isShown = true;
     stderr.write(`\r\u001b[K${escapeControlChars(`${step} ...`).slice(0, (stderr.columns || 80) - 1)}`);
   };
   const timer = stderr.isTTY ? setTimeout(show, SHOW_AFTER_MS) : undefined;
+
   return {
     /** @param {string} now */
     tell(now) {

@@ -27,7 +27,8 @@ const REJECTED = /^(?:ERR_REDIS_AUTH|ERR_REDIS_TLS|ERR_REDIS_PROTOCOL|ECONNRESET
 
 const RUN_INSIDE = 'Run doctor inside the container, with docker exec or kubectl exec.';
 const RUN_WITH_SETTINGS =
-  'If the app sets variables itself (dotenv) or passes options in its code, run doctor without --pid and with those settings in its environment.';
+  'If the app sets variables itself (dotenv) or passes options in its code, ' +
+  'run doctor without --pid and with those settings in its environment.';
 
 /**
  * @param {string} pid
@@ -49,6 +50,7 @@ function inContainer({ pid }, { sentinels, nodes }) {
     return [
       { text: 'the app has its own network namespace, which doctor could not enter', advice: RUN_INSIDE }
     ];
+
   const hosts = [...sentinels, ...nodes].map(({ address }) => fromText(address).host);
   const name = hosts.find((host) => !isIP(host) && host !== 'localhost');
   const read = (/** @type {string} */ file) => ifReadable(() => fs.readFileSync(file, 'utf8'));
@@ -75,6 +77,7 @@ function inSettings({ pid, settings, nodeFlags }) {
     const text = 'the process was started without JAMBONES_REDIS_HOST and JAMBONES_REDIS_SENTINELS';
     spots.push({ text, advice: `Check that it is the app's process. ${RUN_WITH_SETTINGS}` });
   }
+
   for (const flag of nodeFlags.filter((one) => !process.allowedNodeEnvironmentFlags.has(one))) {
     const text = `the app runs with ${flag}, which Node.js ${process.version} does not support`;
     spots.push({ text, advice: 'Run doctor with the same version of Node.js as the app.' });

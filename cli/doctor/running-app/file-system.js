@@ -29,6 +29,7 @@ const workingDirectoryOf = (pid) =>
 function locate(pid, file) {
   const absolute = path.resolve(workingDirectoryOf(pid), file);
   if (sharesFileSystem(pid)) return absolute;
+
   const root = `/proc/${pid}/root`;
   const remaining = absolute.split('/');
   let resolved = '/';
@@ -40,6 +41,8 @@ function locate(pid, file) {
       resolved = next;
       continue;
     }
+
+    // Continue with the parts of the link's target.
     links++;
     remaining.unshift(...target.split('/'));
     if (path.isAbsolute(target)) resolved = '/';

@@ -62,6 +62,7 @@ function appsUnder(pid) {
   /** @type {(root: string, isApp: (pid: string) => boolean) => string[]} */
   const search = (root, isApp) =>
     isApp(root) ? [root] : others.filter((id) => parents.get(id) === root).flatMap((id) => search(id, isApp));
+
   const withAddon = search(pid, hasAddon);
   // pm2 modules, such as pm2-logrotate, are Node.js processes too.
   return withAddon.length > 0
@@ -81,6 +82,8 @@ function findApp(pid) {
       `--pid: ${describeProcess(pid)} is a launcher, and doctor can see no app that it runs.`
     );
   if (apps.length === 0) return pid;
+
+  // Several apps, such as the instances of one, count as one if their Redis variables are equal.
   for (const app of apps) assertReadable(app);
   const [first, ...rest] = apps.map((app) => connectionVariables(settingsOf(app).env));
   if (rest.every((variables) => differingNames(first, variables).length === 0)) return apps[0];

@@ -112,6 +112,7 @@ async function adoptProcessEnv(app) {
     process.env = env;
     return undefined;
   }
+
   const [program, ...args] = command;
   const child = spawn(program, [...args, ...process.argv.slice(1)], { env, stdio: 'inherit' });
   for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM']))

@@ -72,6 +72,7 @@ function startupSettings(pid) {
  */
 function settingsOf(pid) {
   const { env, nodeArgs, isClusterWorker } = startupSettings(pid);
+
   const fromFiles = {};
   const staleEnvFiles = [];
   for (const { file, isOptional } of envFilesIn(nodeArgs)) {
@@ -84,6 +85,8 @@ function settingsOf(pid) {
       : !isOptional;
     if (isStale) staleEnvFiles.push(file);
   }
+
+  // As in Node.js, a variable of the environment takes precedence over the files.
   /** @type {Record<string, string>} */
   const all = { ...fromFiles, ...env };
   return { env: all, nodeArgs: [...(all.NODE_OPTIONS?.split(/\s+/) ?? []), ...nodeArgs], staleEnvFiles };
