@@ -28,8 +28,8 @@ credentials of an operator.
   --yes             do not ask for confirmation
 
 Exit code: 0 success, 1 the master has changed but needs your attention,
-2 the command refused or saw no new master. If the Sentinels did not reply, they
-may still complete the failover, so check the master with doctor.`;
+2 the command refused or saw no new master. It says so if a Sentinel may still
+complete the failover.`;
 
 const OPTIONS = /** @type {const} */ ({
   to: { type: 'string' },

@@ -10,6 +10,7 @@ const { toObject } = require('../shared/replies');
 const { nodeAccess } = require('../shared/dial');
 const { connect, replicasAt, tryCall } = require('../shared/instance');
 const { until } = require('../shared/until');
+const { possibleLeaders } = require('./leader');
 const { INTERRUPTED } = require('./messages');
 
 /** @typedef {import('./topology').Topology} Topology */
@@ -53,10 +54,10 @@ function changesFor(current, to, isPreferred) {
 /**
  * @param {Topology} topology
  * @param {string} to
- * @returns {Promise<Instance | undefined>} a Sentinel that would select that replica
+ * @returns {Promise<Instance | undefined>} a possible leader that would select that replica
  */
 async function sentinelPreferring({ sentinels, name }, to) {
-  for (const sentinel of sentinels) {
+  for (const sentinel of await possibleLeaders(sentinels)) {
     const [first, second] = await replicasAt(sentinel, name);
     if (first?.address === to && first.priority !== second?.priority) return sentinel;
   }

@@ -3,6 +3,7 @@
 const { setTimeout: sleep } = require('node:timers/promises');
 const { demote, roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
+const { cancelIfInTilt } = require('./leader');
 
 /** @typedef {import('./topology').Topology} Topology */
 /** @typedef {import('../shared/instance').Instance} Instance */
@@ -28,37 +29,63 @@ async function promoteAgain({ master }, selected, pause) {
 }
 
 /**
- * Handles a failure after a replica was selected. The old master accepts writes again, unless the Sentinels
- * report the replica as the master. While a Sentinel may still promote the replica, each promotion is undone.
+ * @param {Topology} topology
+ * @returns {Promise<Instance | undefined>} the replica that the leader has selected, if any
+ */
+async function selectedReplica(topology) {
+  const { events, replicas } = topology;
+  if (!events.selected) return undefined;
+  // A Sentinel's data is up to ten seconds old, so it may select a replica that the plan has excluded.
+  return replicas.find(({ address }) => address === events.selected) ?? topology.connectNode(events.selected);
+}
+
+/**
+ * Handles a failure after SENTINEL FAILOVER was sent. The old master accepts writes again, unless the Sentinels
+ * report a replica as the master. While the leader may still promote one, each promotion is undone.
  * @param {Topology} topology
  * @param {object} context
- * @param {Instance} context.selected
+ * @param {Instance} context.leader
+ * @param {Instance} [context.selected] undefined if the leader may select one later
  * @param {Pause} context.pause
  * @param {number} context.timeoutMs the Sentinels' failover-timeout
  * @param {AbortSignal} context.signal
  * @param {(step: string) => void} context.log
- * @returns {Promise<boolean>} whether the replica has become the master after all
+ * @returns {Promise<{promoted: Instance, loss?: string} | undefined>} set if a replica has become the master after all
  */
-async function rollBack(topology, { selected, pause, timeoutMs, signal, log }) {
+async function rollBack(topology, { leader, selected, pause, timeoutMs, signal, log }) {
   const { master } = topology;
   const start = performance.now();
-  let isLogged = false;
+  let lastCommandsAt = start + LATE_COMMANDS_MS;
+  let isResumed = false;
+
   for (;;) {
-    const isPromoted = (await roleOf(selected)).role === 'master';
-    if ((await topology.reportedMasters()).includes(selected.address)) {
-      if (!isPromoted) await promoteAgain(topology, selected, pause);
-      return true;
+    if (selected) {
+      const isPromoted = (await roleOf(selected)).role === 'master';
+      if ((await topology.reportedMasters()).includes(selected.address)) {
+        if (!isPromoted) await promoteAgain(topology, selected, pause);
+        const loss = `${selected.address} was promoted after the write pause had ended`;
+        return { promoted: selected, loss: isPromoted && isResumed ? loss : undefined };
+      }
+      // If the old master is down, the promotion is needed.
+      if (isPromoted && (await roleOf(master)).role === 'master') await demote(selected, master);
     }
-    // If the old master is down, the promotion is needed.
-    if (isPromoted && (await roleOf(master)).role === 'master') await demote(selected, master);
+
     await pause.end();
-    if (!isLogged) log(`${master.address} stays the master and accepts writes`);
-    isLogged = true;
-    const elapsed = performance.now() - start;
-    if (signal.aborted || elapsed > timeoutMs) return false;
-    if (elapsed > LATE_COMMANDS_MS && !(await topology.isFailoverInProgress())) return false;
+    if (!isResumed) log(`${master.address} stays the master and accepts writes`);
+    isResumed = true;
+
+    if (await cancelIfInTilt(topology, leader)) {
+      log(`${leader.address} is in TILT mode, so its failover was cancelled`);
+      lastCommandsAt = performance.now() + LATE_COMMANDS_MS;
+    }
+
+    if (signal.aborted || performance.now() - start > timeoutMs) return undefined;
+    const hasEnded = performance.now() > lastCommandsAt && !(await topology.isFailoverInProgress());
+    const lateChoice = selected ? undefined : await selectedReplica(topology).catch(() => undefined);
+    if (hasEnded && !lateChoice) return undefined;
+    selected ??= lateChoice;
     await sleep(POLL_INTERVAL_MS);
   }
 }
 
-module.exports = { rollBack };
+module.exports = { rollBack, selectedReplica };

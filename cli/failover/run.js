@@ -3,6 +3,7 @@
 const { switchOver } = require('./switchover');
 const { unavailableCommands, blockingFindings, readinessProblems, planOf } = require('./preflight');
 const { roleOf } = require('../shared/instance');
+const { possibleLeaders, unfinishedFailover } = require('./leader');
 const { waitForBestStart } = require('./timing');
 const { Topology } = require('./topology');
 const { withPreferredReplica } = require('./replica-priority');
@@ -10,6 +11,7 @@ const { until } = require('../shared/until');
 
 /** @typedef {import('../shared/types').Facts} Facts */
 /** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../shared/instance').Instance} Instance */
 
 /**
  * How writes are protected. These values appear in the JSON output of `doctor --failover`.
@@ -60,6 +62,7 @@ async function prepare({ facts, findings, options }, { to, allowPlain } = {}) {
   const topology = new Topology(plan.name, options);
   try {
     await topology.connect(plan);
+    await possibleLeaders(topology.sentinels);
     const denied = [...plan.tooOld, ...(await unavailableCommands(topology))];
     problems.push(...(await readinessProblems(topology, plan, options, to)));
     const mode = modeFor(plan, denied, to);
@@ -116,17 +119,27 @@ async function bySentinel(topology, flags, { leader, log }) {
 async function changeMaster({ plan, topology, mode }, { to, ...context }, notes) {
   const { name, distantRttMs } = plan;
   // The best start time is a window of 100 ms, which cannot be hit with long round trips.
-  const waitForLeader = (/** @type {import('../shared/instance').Instance[]} */ sentinels) =>
-    distantRttMs > 0 ? sentinels[0] : waitForBestStart({ name, sentinels }, context);
-  if (to !== undefined) {
-    return withPreferredReplica(topology, { ...context, to, notes }, async (leader) => {
-      await waitForLeader([leader]);
-      return switchOver(topology, plan, { ...context, to, leader });
-    });
-  }
-  const leader = await waitForLeader(topology.sentinels);
-  if (mode === 'held') return switchOver(topology, plan, { ...context, leader });
-  return bySentinel(topology, mode === 'coordinated' ? ['coordinated'] : [], { ...context, leader });
+  const waitForLeader = async (/** @type {Instance[]} */ sentinels) =>
+    distantRttMs > 0 ? (await possibleLeaders(sentinels))[0] : waitForBestStart({ name, sentinels }, context);
+
+  const failOver = async (/** @type {Instance[]} */ sentinels) => {
+    const leader = await waitForLeader(sentinels);
+    try {
+      if (mode === 'held') return await switchOver(topology, plan, { ...context, to, leader });
+      return await bySentinel(topology, mode === 'coordinated' ? ['coordinated'] : [], {
+        ...context,
+        leader
+      });
+    } catch (error) {
+      // INPROG refers to a failover that this process has not started.
+      const isOwn = /** @type {any} */ (error).code !== 'INPROG';
+      if (isOwn) notes.push(...(await unfinishedFailover(topology, leader)));
+      throw error;
+    }
+  };
+
+  if (to === undefined) return failOver(topology.sentinels);
+  return withPreferredReplica(topology, { ...context, to, notes }, (leader) => failOver([leader]));
 }
 
 /**

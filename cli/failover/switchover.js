@@ -5,7 +5,7 @@ const { demote, replicationOf, roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
 const { Pause } = require('./pause');
 const { laggingReplicas } = require('./preflight');
-const { rollBack } = require('./rollback');
+const { rollBack, selectedReplica } = require('./rollback');
 
 /** @typedef {import('./topology').Topology} Topology */
 /** @typedef {import('../shared/instance').Instance} Instance */
@@ -41,11 +41,11 @@ class MissingWritesError extends Error {}
  * @returns {Promise<Instance>} the replica that the Sentinel will promote
  */
 async function waitForSelection(topology) {
-  const { events, replicas } = topology;
+  const { events } = topology;
   await until(() => events.selected ?? events.aborted, SELECTION_TIMEOUT_MS);
-  if (!events.selected) throw new Error(`the Sentinels selected no replica: ${events.aborted ?? 'timeout'}`);
-  // A Sentinel's data is up to ten seconds old, so it may select a replica that the plan has excluded.
-  return replicas.find(({ address }) => address === events.selected) ?? topology.connectNode(events.selected);
+  const selected = await selectedReplica(topology);
+  if (!selected) throw new Error(`the Sentinels selected no replica: ${events.aborted ?? 'timeout'}`);
+  return selected;
 }
 
 /**
@@ -161,6 +161,8 @@ async function switchOver(topology, plan, { leader, to, log, signal }) {
   let selected;
   let loss;
   let pausedOffset = Number.NaN;
+  let isRequested = false;
+
   try {
     if (isDistant) {
       if (!(await pause.begin()))
@@ -170,6 +172,8 @@ async function switchOver(topology, plan, { leader, to, log, signal }) {
       const [lag] = await laggingReplicas(topology, plan, to);
       if (lag) throw new Error(lag);
     }
+
+    isRequested = true;
     await leader.client.call('sentinel', 'failover', topology.name);
     log(`${leader.address} has started the failover`);
     if (!isDistant) {
@@ -179,21 +183,34 @@ async function switchOver(topology, plan, { leader, to, log, signal }) {
       log(pause.failure ?? `writes are paused at ${master.address}`);
       pausedOffset = await offsetOfMaster(master);
     }
+
     selected = await waitForSelection(topology);
     loss = await waitForPromotion(selected, pausedOffset, extraMs);
     log(loss ?? `${selected.address} is master, and has all writes`);
     await waitForAgreement(topology, selected, minReplicas, extraMs);
     log(`all Sentinels report ${selected.address}`);
   } catch (error) {
-    if (!selected) {
+    const { name, message } = /** @type {Error} */ (error);
+    // Without a reply, the leader may still execute the request. An error reply means that it has refused.
+    if (!isRequested || name === 'ReplyError') {
       await pause.end();
       throw error;
     }
-    log(/** @type {Error} */ (error).message);
-    const isPromoted = await rollBack(topology, { selected, pause, timeoutMs: failoverTimeout, log, signal });
-    if (!isPromoted) throw error;
-    if (error instanceof MissingWritesError) loss = error.message;
+
+    log(message);
+    const late = await rollBack(topology, {
+      leader,
+      selected,
+      pause,
+      timeoutMs: failoverTimeout,
+      log,
+      signal
+    });
+    if (!late) throw error;
+    selected = late.promoted;
+    loss = error instanceof MissingWritesError ? message : (loss ?? late.loss);
   }
+
   const notDemoted = await demoteOldMaster(master, selected);
   await pause.end();
   log(notDemoted ?? `${master.address} is a replica; all clients go to ${selected.address}`);

@@ -5,6 +5,7 @@
 const { setTimeout: sleep } = require('node:timers/promises');
 const { replicasAt } = require('../shared/instance');
 const { isLost } = require('../shared/server-state');
+const { possibleLeaders } = require('./leader');
 const { INTERRUPTED } = require('./messages');
 
 /** @typedef {import('../shared/instance').Instance} Instance */
@@ -50,7 +51,7 @@ function timeUntilBestStart(ages) {
 
 /**
  * Waits for the best start time, for ten seconds at most.
- * @param {{name: string, sentinels: Instance[]}} group the master's name, and the Sentinels that may lead
+ * @param {{name: string, sentinels: Instance[]}} group the master's name, and the Sentinels to choose from
  * @param {{log: (step: string) => void, signal: AbortSignal}} context
  * @returns {Promise<Instance>} the Sentinel that should lead the failover
  */
@@ -58,8 +59,9 @@ async function waitForBestStart({ name, sentinels }, { log, signal }) {
   const deadline = performance.now() + MAX_WAIT_MS;
   let isLogged = false;
   for (;;) {
+    const leaders = await possibleLeaders(sentinels);
     const waits = await Promise.all(
-      sentinels.map(async (sentinel) => ({
+      leaders.map(async (sentinel) => ({
         sentinel,
         ms: timeUntilBestStart(await infoAgesAt(sentinel, name))
       }))

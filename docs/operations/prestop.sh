@@ -76,12 +76,21 @@ reported_masters() { # prints HOST PORT, once for each different reply
   } | grep . | sort -u
 }
 
+# In TILT mode, a Sentinel accepts SENTINEL FAILOVER, but acts up to 30 s later, when writes are no longer paused.
+is_in_tilt() { query "$1" INFO sentinel 2>/dev/null | grep -q '^sentinel_tilt:1'; } # SENTINEL
+
 # The local Sentinel is the preferred leader, because the other servers may stop before the failover ends.
 start_failover() {
   refusal='no Sentinel replies.'
+  # A Sentinel that hangs is left out, because it would execute the command in TILT mode.
+  leaders="$(echo "$flags" | cut -d ' ' -f 1 | grep -xF "${LOCAL_SENTINEL:-none}") $live_sentinels"
   for _ in 1 2 3; do
     pause_writes
-    for leader in $LOCAL_SENTINEL $live_sentinels; do
+    for leader in $leaders; do
+      if is_in_tilt "$leader"; then
+        refusal="$leader is in TILT mode."
+        continue
+      fi
       reply=$(query "$leader" SENTINEL FAILOVER "$MASTER_NAME")
       [ "$reply" != OK ] || return 0
       refusal=${reply:-$refusal}
@@ -95,7 +104,8 @@ start_failover() {
 wait_for_agreement() {
   deadline=$(($(date +%s) + FAILOVER_TIMEOUT_SECONDS))
   until after=$(reported_masters) && [ "$after" != "$before" ] && [ "$(echo "$after" | wc -l)" -eq 1 ]; do
-    [ "$(date +%s)" -le "$deadline" ] || give_up "the Sentinels do not agree on a new master: $after"
+    [ "$(date +%s)" -le "$deadline" ] ||
+      give_up "the Sentinels do not agree on a new master: $after. $leader may still complete the failover."
     pause_writes
     sleep 0.05
   done
