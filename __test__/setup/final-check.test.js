@@ -22,7 +22,18 @@ async function missingReplies(site, servers = '') {
     1
   );
   const reports = [...output.matchAll(/The Sentinel on (\S+) has had no reply from (\S+)\./g)];
-  return reports.map(([, sentinel, address]) => `${sentinel} ${address}`).sort();
+  const missing = reports.map(([, sentinel, address]) => `${sentinel} ${address}`).sort();
+
+  // The summary names what is blocked, and does not blame the servers that have noticed it.
+  const summary = [
+    ...output.matchAll(/(\S+) is blocked or hangs: its replies do not reach ([\d. ]+?)\.(?: |$)/g)
+  ];
+  const summarised = summary.flatMap(([, address, hosts]) =>
+    hosts.split(' ').map((host) => `${host} ${address}`)
+  );
+  assert.deepEqual(summarised.sort(), missing);
+  assert.doesNotMatch(output, /final check failed/);
+  return missing;
 }
 
 describe('the check at the end of servers.sh install', { concurrency: true }, () => {

@@ -96,7 +96,7 @@ describe('servers.sh install', { concurrency: true }, () => {
 
     await site.sh('./servers.sh stop');
     assert.match(
-      await site.sh('./servers.sh install 10.0.0.12', 1),
+      await site.sh('./servers.sh install --without-master 10.0.0.12', 1),
       /master 10\.0\.0\.11:6379 does not reply/
     );
     assert.match(

@@ -42,7 +42,7 @@ describe('servers.sh stop, then install', { concurrency: true }, () => {
       const app = await site.app(OURS, APP);
       await site.sh(`./servers.sh stop ${list}`);
       // The master does not come back in time, so a replica takes over.
-      await site.sh(`./servers.sh install ${FIRST} ${SECOND} || true`);
+      await site.sh(`./servers.sh install --without-master ${FIRST} ${SECOND} || true`);
       await site.until(`cli -h ${FIRST} role; cli -h ${SECOND} role`, /master/);
       await site.sh('./servers.sh install');
       await assertKept(site, app);

@@ -11,8 +11,9 @@
 #   restore          restarts a replica with the saved files and without data, which it then copies from the master
 #   stop-sentinel
 #   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
-# redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, send-data, receive-data and load-data,
-# and install --checked-later, which leaves it to check-replies whether the Sentinels reach this server.
+# redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, master-replies, send-data,
+# receive-data and load-data, and install --checked-later, which leaves it to check-replies whether the Sentinels reach
+# this server.
 set -eu
 FOLDER=/etc/jambonz-redis
 MIN_VERSION=6.2
@@ -120,6 +121,13 @@ query() { # HOST PORT OPTION... COMMAND...
 
 query_node() { query 127.0.0.1 "$TLS_PORT" --tls --cacert "$CA_FILE" "$@"; }
 is_master() { [ "$(query_node ROLE | head -n 1)" = master ]; }
+
+query_master() { # HOST PORT COMMAND...
+  master_host=$1 master_port=$2
+  shift 2
+  if [ "$(setting redis/redis.conf tls-replication)" = yes ]; then set -- --tls --cacert "$CA_FILE" "$@"; fi
+  query "$master_host" "$master_port" "$@"
+}
 
 run_script() { # FILE [VARIABLE=VALUE...]
   script=$(cat "$1")
@@ -266,11 +274,8 @@ END
       fail "The Sentinels still report this server as the master, and an empty master would erase its replicas. Wait for the failover, or start one with SENTINEL FAILOVER."
     return
   fi
-  tls_options=
-  if [ "$(setting redis/redis.conf tls-replication)" = yes ]; then tls_options="--tls --cacert $CA_FILE"; fi
   # Valkey reports its own version after that of Redis.
-  # shellcheck disable=SC2086 # several options
-  needed=$(query "$host" "$port" $tls_options INFO server | sed -n 's/^\(redis\|valkey\)_version:\([0-9]*\.[0-9]*\).*/\2/p' | tail -n 1)
+  needed=$(query_master "$host" "$port" INFO server | sed -n 's/^\(redis\|valkey\)_version:\([0-9]*\.[0-9]*\).*/\2/p' | tail -n 1)
   is_at_least "$version" "$needed" ||
     fail "This server has version $version, and could not load the data of the master, which has $needed. Upgrade $PACKAGE, or the image in compose.yaml."
 }
@@ -409,6 +414,14 @@ print_status() {
   fi
 }
 
+# Succeeds if the last master that this server's Sentinel knows is running.
+master_replies() {
+  cd $FOLDER
+  load_settings
+  # shellcheck disable=SC2046 # the host and the port
+  query_master $(sentinel_setting 'monitor mymaster' | cut -d ' ' -f 1,2) PING | grep -q .
+}
+
 check_replies() { # SECONDS HOST:PORT...
   cd $FOLDER
   seconds=$1
@@ -488,7 +501,7 @@ load_settings() {
 
 [ "$(id -u)" = 0 ] || fail "Run this as root."
 case $action in
-check | status | check-replies | install)
+check | status | check-replies | master-replies | install)
   cd "$(dirname "$0")"
   SOURCE=$PWD
   # A folder that was copied through Windows may have CRLF line ends.
@@ -498,7 +511,7 @@ check | status | check-replies | install)
 esac
 load_settings
 case $action in
-check | status | check-replies | hand-over | is-master | send-data | receive-data) ;;
+check | status | check-replies | master-replies | hand-over | is-master | send-data | receive-data) ;;
 *) trap 'report_failure $?' EXIT ;;
 esac
 case $action in
@@ -511,6 +524,7 @@ check-replies)
   shift
   check_replies "$@"
   ;;
+master-replies) master_replies ;;
 install) install_server ;;
 stop)
   hand_over_container

@@ -4,6 +4,8 @@ set -eu
 SERVERS='10.0.0.11 10.0.0.12 10.0.0.13'
 USAGE='usage: servers.sh ACTION [SERVER...]    on all servers, or on those named; server.sh describes the actions:
          check|install|stop|restart|backup|restore|stop-sentinel|start-sentinel
+       servers.sh install --without-master [SERVER...]
+                                        starts servers although their master is gone for good
        servers.sh proxy HOST...         installs the proxy for clients without Sentinel support
        servers.sh stop-proxy [HOST...]
        servers.sh backup-data FILE      saves a snapshot of all data
@@ -60,6 +62,13 @@ read_status() { # SERVER
   sed "s/^/$1 /" "$temporary/reply" >>"$temporary/status"
 }
 
+# Unlike check_folder, this leaves out a server that refuses the folder.
+read_all_status() {
+  for server in $SERVERS; do
+    [ ! -d "./$server" ] || read_status "$server" 2>/dev/null || true
+  done
+}
+
 servers_with() { awk -v fact="$1" '$2 == fact { print $1 }' "$temporary/status"; } # FACT
 contains() { echo "$1" | tr ' ' '\n' | grep -qxF -e "$2"; } # LIST WORD
 without() { echo "$1" | tr ' ' '\n' | grep -vxF -e "$2" || true; } # LIST WORD
@@ -67,7 +76,6 @@ without() { echo "$1" | tr ' ' '\n' | grep -vxF -e "$2" || true; } # LIST WORD
 # An outdated copy of this folder would install old passwords and certificates. A new server or a proxy cannot detect
 # that, so every server that can be reached checks the folder before any host is changed.
 check_folder() {
-  : >"$temporary/status"
   for server in $SERVERS; do
     # Servers that share a host are installed by hand.
     [ -d "./$server" ] || continue
@@ -98,10 +106,36 @@ perform() { # ACTION HOST
   esac
 }
 
+# Prints SERVER HOST PORT: the master with the highest epoch in the Sentinels' files, after a server that has this entry.
+last_master() { awk '$2 == "master" { print $3, $1, $4, $5 }' "$temporary/status" | sort -n | tail -n 1 | cut -d ' ' -f 2-; }
+
+# If replicas and their Sentinels start while the master is stopped, one is promoted although it may lack writes. The
+# master then loses those too.
+require_master() { # SERVER
+  read -r witness last_host last_port <<END
+$(last_master)
+END
+  if $without_master || [ -z "$last_host" ] || [ "$1" = "$last_host" ]; then return; fi
+  # Nothing starts on a server that is running.
+  if contains "$(servers_with sentinel)" "$1" && ! contains "$(servers_with node-stopped)" "$1"; then return; fi
+  # A master that has lost its disk has no writes to keep.
+  if contains "$(servers_with not-installed) $installed" "$last_host"; then return; fi
+  if grep -qxF "$last_host node $last_host:$last_port" "$temporary/status"; then return; fi
+  # The master may be the old Redis of a migration, or run on a server that ssh does not reach.
+  if upload_server "$witness" master-replies; then return; fi
+
+  fail "$failures
+$1 was not started, because the last known master $last_host:$last_port is stopped or unreachable. A replica that
+lacks its last writes could be promoted. Start the master first, for example with: ./servers.sh install
+If it is gone for good, accept that loss, and name all remaining servers:
+  ./servers.sh install --without-master $(without "$SERVERS" "$last_host" | paste -s -d ' ' -)"
+}
+
 on_each() { # ACTION HOST...
   step=$1
   shift
   for host; do
+    case $step in install | restart | restore) require_master "$host" ;; esac
     echo "$host: $step"
     status=0
     perform "$step" "$host" || status=$?
@@ -125,7 +159,7 @@ $1 failed on $2."
 # A stopped master starts first, or the Sentinels would promote a replica that may lack writes. A master that has lost its
 # disk comes last, because it would erase its replicas.
 start_order() { # SERVERS
-  master=$(awk '$2 == "master" { print $3, $4 }' "$temporary/status" | sort -n | tail -n 1 | cut -d ' ' -f 2)
+  master=$(last_master | cut -d ' ' -f 2)
   if [ -z "$master" ] || ! contains "$1" "$master"; then
     echo "$1"
   elif contains "$(servers_with node-stopped)" "$master"; then
@@ -148,17 +182,25 @@ check_replies() {
   done
   addresses=$(awk '$2 == "node" || $2 == "sentinel" { printf " %s", $3 }' "$temporary/status")
   deadline=$(($(date +%s) + CHECK_SECONDS))
+  : >"$temporary/silent"
   for host in $(servers_with sentinel); do
     seconds=$((deadline - $(date +%s)))
     [ $seconds -gt $MIN_CHECK_SECONDS ] || seconds=$MIN_CHECK_SECONDS
-    upload_server "$host" "check-replies $seconds $addresses" || add_failure 'The final check' "$host"
+    silent=$(upload_server "$host" "check-replies $seconds $addresses") || [ -n "$silent" ] ||
+      add_failure 'The final check' "$host"
+    for address in $silent; do echo "$address $host"; done >>"$temporary/silent"
   done
+  blocked=$(awk '{ askers[$1] = askers[$1] " " $2 }
+    END { for (address in askers) print address " is blocked or hangs: its replies do not reach" askers[address] "." }
+  ' "$temporary/silent" | sort)
+  [ -z "$blocked" ] || failures="$failures
+$blocked"
 }
 
 # A server whose master starts later can only be checked at the end.
 # shellcheck disable=SC2046,SC2086 # lists of names
 install_servers() { # SERVERS
-  installed='' unconfirmed=''
+  unconfirmed=
   on_each install $(start_order "$1")
   set -- $unconfirmed
   unconfirmed=
@@ -212,6 +254,8 @@ restore_data() { # FILE
 [ $# -gt 0 ] || fail "$USAGE"
 action=$1
 shift
+without_master=false
+if [ "$action ${1:-}" = 'install --without-master' ]; then without_master=true && shift; fi
 if [ "$action" = backup-data ] || [ "$action" = restore-data ]; then
   [ $# = 1 ] || fail "$action needs one file name."
   snapshot=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
@@ -220,9 +264,14 @@ cd "$(dirname "$0")"
 umask 077
 temporary=$(mktemp -d)
 trap 'rm -r "$temporary"' EXIT
+: >"$temporary/status"
 failures=
+installed=
 
-case $action in check | install | proxy) check_folder ;; esac
+case $action in
+check | install | proxy) check_folder ;;
+restart | restore) read_all_status ;;
+esac
 
 # shellcheck disable=SC2046,SC2048,SC2086 # lists of names
 case $action in

@@ -5,7 +5,8 @@
 #   NODE_ADDRESS, SENTINEL_ADDRESS   HOST:PORT, as the installed files announce them
 #   TLS            yes if the node replicates with TLS
 #   ASK_SENTINELS  true if each Sentinel that reaches the master must have had a reply from this server
-#   EXPECTED       if set, waits only until the local Sentinel has had a reply from each HOST:PORT, for WAIT_SECONDS
+#   EXPECTED       if set, waits only until the local Sentinel has had a reply from each HOST:PORT, for WAIT_SECONDS.
+#                  stdout then has those that have not replied
 # If other settings might let the node join, stdout has the master's HOST and PORT, and whether it uses TLS.
 set -u
 # Exit codes.
@@ -79,15 +80,15 @@ replies_to() { # SENTINEL
 # A Sentinel does not list itself.
 seen_replies="$LOCAL_SENTINEL $SENTINEL_ADDRESS"
 
-# Sets problem if it returns 1. Replies that an earlier call has seen count too, because a PING may be under way.
+# Sets silent and problem if it returns 1. Replies that an earlier call has seen count too, as a PING may be under way.
 has_replies() { # SENTINEL HOST:PORT...
   asked=$1
   shift
   seen_replies=$({ echo "$seen_replies" && replies_to "$asked"; } | sort -u)
   if [ "$asked" = "$LOCAL_SENTINEL" ]; then asked_host=$HOST; else asked_host=${asked%:*}; fi
-  problem=$(for expected; do
-    echo "$seen_replies" | grep -qxF "$asked $expected" ||
-      echo "The Sentinel on $asked_host has had no reply from $expected. Check the firewall and the logs."
+  silent=$(for expected; do echo "$seen_replies" | grep -qxF "$asked $expected" || echo "$expected"; done)
+  problem=$(for address in $silent; do
+    echo "The Sentinel on $asked_host has had no reply from $address. Check the firewall and the log of ${address%:*}."
   done)
   [ -z "$problem" ]
 }
@@ -184,7 +185,7 @@ check_node() {
   if [ "$role" = master ]; then
     problem="This node is a master, but the Sentinels report $master. Check that they can reach $NODE_ADDRESS."
   elif [ -z "$master_tls" ]; then
-    problem="This server cannot connect to the master $master. Check the firewall."
+    problem="This server cannot connect to the master $master. Check the firewall of ${master%:*}."
   else
     problem="This node does not replicate from $master. Check its log, and the free space on its disk."
   fi
@@ -220,7 +221,7 @@ if [ -n "${EXPECTED:-}" ]; then
   deadline=$(($(date +%s) + WAIT_SECONDS))
   # shellcheck disable=SC2086 # a list of addresses
   until has_replies "$LOCAL_SENTINEL" $EXPECTED; do
-    [ "$(date +%s)" -lt "$deadline" ] || finish $NOT_JOINED "$problem"
+    [ "$(date +%s)" -lt "$deadline" ] || { echo "$silent" && finish $NOT_JOINED "$problem"; }
     sleep 0.3
   done
   exit 0
