@@ -218,6 +218,7 @@ jobs:
           - npm run chaos
           - npm run order
           - npm run combinations
+          - npm run verdicts
           - npm run soak -- --minutes 10
           - npm run leaks
           - cargo check --locked --benches --manifest-path bench/core/Cargo.toml

@@ -230,6 +230,7 @@ describe('the report', () => {
       (f) => {
         for (const one of f.sentinels) one.replicas[1].flags.push('s_down');
         f.nodes[2].reach = refused('ECONNREFUSED').reach;
+        for (const node of f.nodes) node.minReplicas = 0;
       },
       /1 replica cannot be promoted: 10\.0\.0\.3:6379 is down -> Start the replica/
     ],

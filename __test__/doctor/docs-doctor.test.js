@@ -20,7 +20,10 @@ const all = (text, pattern) => [...new Set([...text.matchAll(pattern)].map(([, i
 
 describe('docs/doctor.md', () => {
   const sources = [
-    ...fs.readdirSync(path.join(ROOT, 'cli/shared/checks')).map((name) => read('cli/shared/checks', name)),
+    ...fs
+      .readdirSync(path.join(ROOT, 'cli/shared/checks'), { recursive: true })
+      .filter((name) => name.endsWith('.js'))
+      .map((name) => read('cli/shared/checks', name)),
     read('cli/doctor/failover-findings.js')
   ];
   const source = sources.join('\n');

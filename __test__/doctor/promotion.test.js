@@ -27,6 +27,13 @@ const onAll = (servers, ...command) => Promise.all(servers.map((server) => serve
 const without = (rule, pattern) => rule.split(' ').filter((word) => !pattern.test(word));
 const renamed = (...pairs) => ({ args: pairs.map((pair) => `rename-command ${pair}`) });
 const findingOf = ({ findings }, id) => findings.find((finding) => finding.id === id);
+/** The conditions that were not checked, except the one that any CONFIG SET or ACL SETUSER of a test causes. */
+const uncheckedIn = (report) =>
+  (
+    findingOf(report, 'failover-unchecked')
+      ?.text.match(/: (.*?)\./)[1]
+      .split(', ') ?? []
+  ).filter((subject) => !subject.includes('auth-pass'));
 const isConnected = (server, user, count) => async () =>
   (await server.cli('CLIENT', 'LIST')).split(` user=${user} `).length > count;
 
@@ -177,14 +184,15 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
       await deployment.waitUntilReady();
       const report = await examine(deployment.env);
       assert.doesNotMatch(report.text, /tools-only|outdated|secret/);
-      assert.deepEqual([report.works, report.survives], [true, !failure], complaints(report).join('\n'));
+      const writes = outcome !== 'no promotion' && outcome !== 'no writes';
+      assert.deepEqual([report.works, report.survives], [true, writes], complaints(report).join('\n'));
       const { code, stderr } = await runCommand(['failover', '--dry-run'], { env: deployment.env });
       assert.equal(code, failure ? 2 : 0, stderr);
       if (failure) {
         const { id, text } = report.findings.find(({ level }) => level === 'failure');
         assert.match(`${id}: ${text}`, failure);
         assert.ok(inOneLine(stderr).includes(text), stderr);
-      } else assert.equal(findingOf(report, 'failover-unchecked'), undefined);
+      } else assert.deepEqual(uncheckedIn(report), []);
       assert.equal(await outcomeOfKill(deployment, outcome), outcome);
     });
   }
@@ -210,6 +218,35 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
       return after.survives !== false;
     });
     assert.deepEqual([after.survives, findingOf(after, 'commands-renamed')], [true, undefined]);
+  });
+
+  it("finds a renamed CONFIG in a category of the Sentinels' user", async (t) => {
+    const deployment = await start(t, {
+      ...renamed('CONFIG my-config'),
+      users: ['watcher on >secret &* +@admin +@connection +@transaction +@pubsub +info']
+    });
+    const settings = ['rename-command', 'config', 'my-config', 'auth-user', 'watcher', 'auth-pass', 'secret'];
+    await onAll(deployment.sentinels, 'SENTINEL', 'SET', 'mymaster', ...settings);
+    await onAll(deployment.nodes, 'CLIENT', 'KILL', 'USER', 'tools', 'TYPE', 'normal');
+    for (const node of deployment.nodes) await pollUntil(isConnected(node, 'watcher', 3));
+    await deployment.waitUntilReady();
+
+    const report = await examine(deployment.env);
+    assert.deepEqual([report.survives, findingOf(report, 'promotion-impossible')], [null, undefined]);
+    assert.equal(await outcomeOfKill(deployment, 'writes'), 'writes');
+  });
+
+  it("says that it cannot check the Sentinels' auth-pass once a password has changed", async (t) => {
+    const { env, replicas } = await start(t, { downAfter: 10_000 });
+    const before = await examine(env);
+    // Redis 6 counts doctor's CONFIG GET like a CONFIG SET.
+    if (!before.facts.nodes[0].version.startsWith('6.'))
+      assert.equal(findingOf(before, 'failover-unchecked'), undefined);
+
+    await replicas[0].cli('ACL', 'SETUSER', 'tools', '>another');
+    const after = await examine(env);
+    assert.match(findingOf(after, 'failover-unchecked').text, /auth-pass after a password change/);
+    assert.deepEqual([after.survives, after.exitCode], [true, before.exitCode]);
   });
 
   it('fails only for a replica that the Sentinels would choose', async (t) => {
@@ -248,6 +285,10 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
     const asApp = await examine(env);
     assert.deepEqual([complaints(asApp), asApp.survives], [[], true]);
     const { stdout } = await runCommand(['doctor'], { env });
+    assert.match(
+      inOneLine(stdout),
+      /^jambonz works .* would survive a failover, but some conditions were not checked\. Examined/
+    );
     assert.match(inOneLine(stdout), /Not checked.* the Sentinels' permissions.* doctor --failover/);
 
     const cwd = temporaryFolder('promotion-');
@@ -266,7 +307,7 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
     assert.match(findingOf(await asOperator(), 'promotion-impossible').text, /"sentinel" SLAVEOF/);
     await onAll(nodes, 'ACL', 'SETUSER', 'sentinel', '+slaveof');
     const repaired = await asOperator();
-    assert.deepEqual([complaints(repaired), findingOf(repaired, 'failover-unchecked')], [[], undefined]);
+    assert.deepEqual([complaints(repaired), uncheckedIn(repaired)], [[], []]);
   });
 
   it('sees min-replicas-to-write with one replica without CONFIG GET', async (t) => {

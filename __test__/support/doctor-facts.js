@@ -48,6 +48,7 @@ function sentinel(address) {
     })),
     quorumCheck: { ok: true, message: 'OK' },
     subscribed: true,
+    votesDenied: [],
     denied: []
   };
 }
@@ -71,6 +72,8 @@ function node(address) {
     replicas: isMaster
       ? REPLICAS.map((replica) => ({ address: replica, state: 'online', offset: 1000, lag: 0 }))
       : undefined,
+    followers: isMaster ? [...REPLICAS] : [],
+    promotion: { renamed: [], removed: [], denied: [], refuses: [], isLoginCurrent: true },
     loading: false,
     minReplicas: 1,
     maxmemory: 2 ** 31,

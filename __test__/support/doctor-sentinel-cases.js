@@ -94,8 +94,14 @@ const SENTINEL_CASES = {
     ['quorum-too-large', 'failure', /larger than the number/]
   ],
   'the Sentinels cannot reach each other': [
-    (f) => Object.assign(f.sentinels[0], { quorumCheck: { ok: false, message: '1 usable Sentinels' } }),
+    (f) => {
+      for (const one of f.sentinels) one.quorumCheck = { ok: false, message: '1 usable Sentinels' };
+    },
     ['quorum-check', 'failure', /1 usable Sentinels/]
+  ],
+  'one Sentinel cannot reach the others': [
+    (f) => Object.assign(f.sentinels[0], { quorumCheck: { ok: false, message: '1 usable Sentinels' } }),
+    ['quorum-check', 'warning', /1 usable Sentinels/]
   ],
   'the quorum is 1': [
     (f) => {
@@ -186,6 +192,7 @@ const SENTINEL_CASES = {
   'there is no replica': [
     (f) => {
       for (const one of f.sentinels) one.replicas = [];
+      for (const one of f.sentinels) one.master.replicas = 0;
     },
     ['no-candidate', 'failure', /there is none/]
   ],

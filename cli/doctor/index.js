@@ -54,7 +54,7 @@ async function examine({ failover }, app, onProgress) {
   facts.configuration.isProxy = isProxyExamined(facts);
   facts.fixedAddressClients = await findFixedAddressClients(facts, options);
   facts.outdatedPm2Apps = findOutdatedPm2Apps(facts, app?.pid);
-  const findings = runChecks(facts);
+  const findings = runChecks(facts, failover ? {} : undefined);
   return { facts, options, findings, verdict: verdict(facts, findings), exitCode: exitCode(findings) };
 }
 

@@ -89,7 +89,7 @@ async function run(typed, positionals) {
   const progress = startProgress();
   const { facts, options } = await collect(process.env, progress.tell).finally(progress.end);
   const flags = { ...typed, to: requested && nodeAt(requested, facts.nodes) };
-  const findings = runChecks(facts, flags.to);
+  const findings = runChecks(facts, { to: flags.to });
   const { problems, prepared } = await prepare({ facts, findings, options }, flags);
   if (!prepared) return refuse(problems, flags);
   try {

@@ -4,7 +4,7 @@
 
 const { randomUUID } = require('node:crypto');
 const { fromText } = require('../shared/address');
-const { candidateFor } = require('../shared/server-state');
+const { playFailover } = require('../shared/checks/failover');
 const { FAILOVER_NEAR } = require('../shared/checks/connection-errors');
 const { roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
@@ -42,10 +42,10 @@ const BLOCKING_TOPICS = ['configuration', 'sentinels', 'failover', 'tls', 'nodes
  * @param {Facts} facts the facts about a deployment without failures
  * @returns {Plan}
  */
-function planOf({ configuration, sentinels, nodes }) {
+function planOf(facts) {
+  const { configuration, sentinels, nodes } = facts;
   const informed = sentinels.filter(({ names }) => names);
-  const [best] = informed;
-  const { names, master, replicas = [] } = best;
+  const [{ names, master }] = informed;
   const versions = [...informed, ...nodes].map(({ version }) => Number.parseFloat(version ?? ''));
   const isValkey = nodes.every(({ flavour }) => flavour === 'Valkey');
   const roundTrip = Math.max(...[...informed, ...nodes].map(({ rtt = 0 }) => rtt));
@@ -53,7 +53,7 @@ function planOf({ configuration, sentinels, nodes }) {
     distantRttMs: roundTrip > MAX_NEAR_RTT_MS ? roundTrip : 0,
     name: String(configuration.masterName),
     master: String(names),
-    replicas: replicas.filter(candidateFor(best)).map(({ address }) => address),
+    replicas: playFailover(facts, {}).candidates,
     sentinels: informed.map(({ address }) => address),
     minReplicas: Math.max(0, ...nodes.map(({ minReplicas }) => minReplicas ?? 0)),
     failoverTimeout: master?.failoverTimeout ?? 180_000,

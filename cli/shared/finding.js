@@ -62,9 +62,19 @@ const consequenceIf = (isConsequence, finding) =>
   isConsequence ? { ...finding, consequence: true } : finding;
 
 /**
+ * Marks a failure that the apps would not notice in the next failover, but that leaves fewer replicas after it.
+ * @param {Finding} failure
+ * @returns {Finding}
+ */
+const afterwards = (failure) => ({ ...failure, afterwards: true });
+
+/** @param {Finding} finding */
+const breaksFailover = (finding) => finding.concerns === 'failover' && !finding.afterwards;
+
+/**
  * @param {number} count
  * @param {string} noun
  */
 const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-module.exports = { consequenceIf, counted, findingsAbout };
+module.exports = { afterwards, breaksFailover, consequenceIf, counted, findingsAbout };

@@ -12,6 +12,8 @@ const FAILOVER_FLAGS = new Set(['failover_in_progress', 'force_failover', 'coord
 
 /** Sentinels send a PING each second. */
 const MAX_PING_AGE_MS = 2000;
+/** Sentinels do not promote a replica that has missed five. */
+const MAX_SILENCE_MS = 5000;
 /** Sentinels send INFO every ten seconds, and do not promote a replica that has missed three. */
 const MAX_INFO_AGE_MS = 30_000;
 
@@ -28,6 +30,12 @@ const isLost = ({ flags }) => flags.some((flag) => DOWN_FLAGS.has(flag));
 const isResponding = (instance) => !isLost(instance) && instance.silence < MAX_PING_AGE_MS;
 
 /**
+ * @param {MonitoredInstance} instance
+ * @returns {boolean} whether the Sentinel can count on the instance in a failover
+ */
+const isAvailable = (instance) => !isLost(instance) && !(instance.silence > MAX_SILENCE_MS);
+
+/**
  * @param {MonitoredInstance} master
  * @returns {string[]} the flags that indicate a current or imminent failover
  */
@@ -42,7 +50,7 @@ const isFailoverNear = (sentinels) =>
   sentinels.some(({ master }) => master !== undefined && signsOfFailover(master).length > 0);
 
 /** @param {ReplicaFacts} replica */
-const lacksInfo = ({ infoAge = 0 }) => infoAge > MAX_INFO_AGE_MS;
+const lacksInfo = ({ infoAge = 0, isUnidentified }) => isUnidentified || infoAge > MAX_INFO_AGE_MS;
 
 /**
  * @param {SentinelFacts} sentinel
@@ -94,13 +102,14 @@ const isCluster = ({ cluster, failed }) =>
   cluster || /\b(?:MOVED|CLUSTERDOWN|CROSSSLOT)\b/.test(failed?.message ?? '');
 
 module.exports = {
-  candidateFor,
   hasCandidate,
+  isAvailable,
   isCluster,
   isNearMaxClients,
   isFailoverNear,
   isLost,
   isReachedBySentinels,
+  isResponding,
   lacksInfo,
   onlineReplicas,
   signsOfFailover

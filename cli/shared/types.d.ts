@@ -116,13 +116,19 @@ export interface ReplicaFacts extends MonitoredInstance {
   address: string;
   priority: number;
   link: string;
+  /** How long the link has been down. Negative if the replica has had none since it started. */
+  linkDownFor?: number;
   /** The time since the replica last replied to INFO. */
   infoAge?: number;
+  /** The replica has never replied to INFO. */
+  isUnidentified?: boolean;
 }
 
 /** Commands that the ACL denies another user. */
 export interface Denial {
   user: string;
+  /** The first characters of the ids of the Sentinels that log in as this user. */
+  sentinels?: string[];
   commands: string[];
 }
 
@@ -138,6 +144,10 @@ export interface PromotionFacts {
   denied?: Denial[];
   /** The nodes that could not log in to this one as its replicas. */
   refuses?: { address: string; reason: string }[];
+  /** Whether the Sentinels' connections prove that they could log in again. */
+  isLoginCurrent?: boolean;
+  /** Whether a failed snapshot makes the node reject writes. */
+  stopsAfterFailedSave?: boolean;
   tlsReplication?: boolean;
   /** `min-replicas-to-write`, which an operator may read even if the apps may not. */
   minReplicas?: number;
@@ -161,6 +171,10 @@ export interface NodeFacts {
   replicas?: { address: string; state: string; offset: number; lag: number }[];
   /** The number of online replicas that a master lists in ROLE. */
   replicasInRole?: number;
+  /** The addresses of the node's online replicas, also if it is a replica itself. */
+  followers?: string[];
+  /** The `replica-priority` of a replica. */
+  priority?: number;
   loading?: boolean;
   /** The server's estimate, in seconds. */
   loadingLeft?: number;
@@ -301,6 +315,10 @@ export interface Facts {
   /** Configured Sentinels of another deployment. */
   strangers?: SentinelFacts[];
   nodes: NodeFacts[];
+  /** Replicas that the Sentinels know, but do not list. */
+  unannounced?: NodeFacts[];
+  /** The IP addresses of the servers' host names. */
+  hosts?: { name: string; addresses: string[] }[];
   tls: TlsFacts[];
   /** Servers that were contacted in plain text but expect TLS. */
   speaksTls: string[];
@@ -331,6 +349,14 @@ export interface Finding {
   consequence?: boolean;
   /** This warning does not affect the exit code. */
   advisory?: boolean;
+  /** The apps would survive a failover despite this failure, but a node could not follow the new master. */
+  afterwards?: boolean;
+}
+
+/** A failover that an operator requests. */
+export interface PlannedFailover {
+  /** The replica to promote; by default, one that the Sentinels prefer. */
+  to?: string;
 }
 
 /** What happened to the test writes during a planned failover. */

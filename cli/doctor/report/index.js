@@ -3,6 +3,7 @@
 const { escapeControlChars } = require('../../../lib/escape-control-chars');
 const { paragraph } = require('../../terminal/text');
 const { counted } = require('../../shared/finding');
+const { isDoubt } = require('../../shared/checks/failover');
 const { migrationHint } = require('../../shared/checks/migration');
 const { mergeSimilar } = require('./merge-similar');
 
@@ -113,11 +114,18 @@ function verdictText({ works, survives }, findings) {
   if (!works) return 'jambonz does not work with this Redis.';
   if (findings.some(({ id }) => id === 'proxy'))
     return 'jambonz works with this Redis. To check failover, run doctor with the Sentinel variables.';
-  if (survives === null && findings.some(({ id }) => id === 'commands-renamed'))
+  if (survives === null && findings.some(isDoubt))
     return 'jambonz works with this Redis, but doctor cannot tell whether it would survive a failover.';
   if (survives === null)
     return 'jambonz works with this Redis. Without Sentinels, Redis is a single point of failure.';
-  return `jambonz works with this Redis, ${survives ? 'and would survive' : 'but would not survive'} a failover.`;
+  if (!survives) return 'jambonz works with this Redis, but would not survive a failover.';
+
+  const limits = [
+    ...(findings.some(({ afterwards }) => afterwards) ? ['not every node could follow the new master'] : []),
+    ...(findings.some(({ id }) => id === 'failover-unchecked') ? ['some conditions were not checked'] : [])
+  ];
+  const but = limits.length > 0 ? `, but ${limits.join(', and ')}` : '';
+  return `jambonz works with this Redis, and would survive a failover${but}.`;
 }
 
 /**
@@ -152,13 +160,13 @@ function toText({ findings, variables, verdict, pid }, colours, { verbose } = {}
   const examined = findings.find(({ id }) => id === 'configuration');
   if (examined)
     lines.push(paragraph(`Examined: ${examined.text}${pid ? `, as used by process ${pid}` : ''}.`));
-  const unchecked = findings.find(({ id }) => id === 'failover-unchecked');
-  if (unchecked && verdict.survives) lines.push(paragraph(unchecked.text));
+  const assumptions = findings.filter(({ id }) => id === 'failover-one-host' || id === 'failover-unchecked');
+  if (verdict.survives) lines.push(...assumptions.map(({ text }) => paragraph(text)));
   if (problems.length > 0) lines.push('', ...linesOf(problems, colours));
   lines.push(...migrationHint(verdict, findings).map((text) => paragraph(text)));
   const rest = findings.filter((finding) => !isProblem(finding));
   if (verbose) return [...lines, ...details(rest, variables, colours)].join('\n');
-  const passed = rest.filter((finding) => finding.level === 'ok' && finding !== unchecked).length;
+  const passed = rest.filter((finding) => finding.level === 'ok' && !assumptions.includes(finding)).length;
   if (passed > 0) lines.push('', `${counted(passed, 'check')} passed; --verbose lists them.`);
   return lines.join('\n');
 }

@@ -56,19 +56,10 @@ function checkClient({ client, sentinels, configuration }, others) {
  * @param {Facts} facts
  * @returns {Finding[]}
  */
-function checkWaitReplicas({ nodes, configuration: { mode, waitReplicas = 0 } }) {
+function checkWaitReplicas({ nodes, configuration: { waitReplicas = 0 } }) {
   const master = nodes.find(({ write }) => write === 'OK');
   if (!master) return [];
   const online = onlineReplicas(master);
-  if (mode === 'sentinel' && waitReplicas > 0 && online === waitReplicas) {
-    return [
-      failoverFailure(
-        'wait-replicas-tight',
-        `JAMBONES_REDIS_WAIT_REPLICAS is ${waitReplicas}, and a new master would have ${counted(online - 1, 'replica')}: the apps' writes would fail until the old master is back`,
-        'Add a replica, or lower JAMBONES_REDIS_WAIT_REPLICAS.'
-      )
-    ];
-  }
   if (online === undefined || online >= waitReplicas) return [];
   return [
     appFailure(

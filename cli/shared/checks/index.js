@@ -1,5 +1,6 @@
 'use strict';
 
+const { breaksFailover } = require('../finding');
 const { checkAccess } = require('./access');
 const { checkAgreement } = require('./agreement');
 const { checkAppLibrary } = require('./app-library');
@@ -9,8 +10,8 @@ const { checkPm2, withBlindSpots } = require('./local-apps');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
 const { checkNodes } = require('./nodes');
-const { checkPromotion } = require('./promotion');
 const { checkQuickRestart } = require('./quick-restart');
+const { playFailover } = require('./failover');
 const { checkSentinels } = require('./sentinels');
 const { checkFailoverReadiness } = require('./failover-readiness');
 const { checkClient, checkClocks, checkRoundTrips, checkWaitReplicas } = require('./client');
@@ -21,23 +22,24 @@ const { checkOtherCertificates, checkTls } = require('./tls');
 
 /**
  * @param {Facts} facts
- * @param {string} [to] the replica that a planned failover promotes
+ * @param {import('../types').PlannedFailover} [planned] by default, the findings are about a failure of the master's host
  * @returns {Finding[]} the findings, which depend only on the facts
  */
-function runChecks(facts, to) {
+function runChecks(facts, planned) {
+  const failover = playFailover(facts, planned);
   const findings = [
     ...checkConfiguration(facts),
     ...checkAppLibrary(facts),
     ...checkPm2(facts),
-    ...checkSentinels(facts),
+    ...checkSentinels(facts, failover.hasLeader),
     ...checkAgreement(facts),
+    ...failover.findings,
     ...checkFailoverReadiness(facts),
-    ...checkPromotion(facts, to),
     ...checkFixedAddressClients(facts),
     ...checkAccess(facts),
     ...checkTls(facts),
     ...checkOtherCertificates(facts),
-    ...checkNodes(facts),
+    ...checkNodes(facts, failover.successors),
     ...checkMemory(facts),
     ...checkQuickRestart(facts)
   ];
@@ -64,14 +66,15 @@ function exitCode(findings) {
  * @param {Facts} facts
  * @param {Finding[]} findings
  * @returns {{works: boolean | null, survives: boolean | null}} both are null if doctor could not see the app's
- *   settings, and `survives` is null without Sentinels or if it depends on their `rename-command`
+ *   settings, and `survives` is null without Sentinels or if it depends on a missing fact
  */
-function verdict({ configuration, app }, findings) {
+function verdict(facts, findings) {
+  const { configuration, app } = facts;
   if (app && app.blindSpots.length > 0) return { works: null, survives: null };
   const works = !findings.some(({ concerns }) => concerns === 'work');
-  const survives = works && !findings.some(({ concerns }) => concerns === 'failover');
-  const isInDoubt = survives && findings.some(({ id }) => id === 'commands-renamed');
-  return { works, survives: configuration.mode === 'sentinel' && !isInDoubt ? survives : null };
+  if (configuration.mode !== 'sentinel') return { works, survives: null };
+  // A failover that works is not enough if, for example, a client does not follow it.
+  return { works, survives: works && !findings.some(breaksFailover) && playFailover(facts).survives };
 }
 
 module.exports = { exitCode, runChecks, verdict };

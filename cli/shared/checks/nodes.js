@@ -4,7 +4,6 @@ const { fromText } = require('../address');
 const { DOCS } = require('../docs');
 const { consequenceIf, counted, findingsAbout } = require('../finding');
 const {
-  candidateFor,
   hasCandidate,
   isCluster,
   isNearMaxClients,
@@ -36,9 +35,10 @@ const MAX_LAG_BYTES = 10 * 1024 * 1024;
 /**
  * @param {NodeFacts} node
  * @param {Facts} facts
+ * @param {boolean} isSuccessor whether a failover may promote it
  * @returns {Finding}
  */
-function unreachable(node, facts) {
+function unreachable(node, facts, isSuccessor) {
   const { address, expected, reach } = node;
   const { configuration, sentinels, speaksTls } = facts;
   const isTlsFailure = hasTlsFailure(facts, address);
@@ -62,7 +62,7 @@ function unreachable(node, facts) {
     cause += '; the Sentinels cannot reach it either';
   const text = `${expected === 'any' ? '' : `${expected} `}${address} cannot be used: ${cause}`;
   if (expected === 'replica')
-    return consequenceIf(isTlsFailure, unreachableReplica(node, facts, text, advice));
+    return consequenceIf(isTlsFailure, unreachableReplica(node, facts, { text, advice, isSuccessor }));
   const isReplaced =
     UNREACHABLE_CODE.test(reach.code ?? '') && isFailoverNear(sentinels) && hasCandidate(sentinels);
   return consequenceIf(
@@ -74,27 +74,21 @@ function unreachable(node, facts) {
 /**
  * @param {NodeFacts} node
  * @param {Facts} facts
- * @param {string} text
- * @param {string} advice
+ * @param {{text: string, advice: string, isSuccessor: boolean}} problem
  * @returns {Finding}
  */
-function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advice) {
+function unreachableReplica({ address, reach }, { nodes, sentinels }, { text, advice, isSuccessor }) {
   if (reach.code === 'ERR_REDIS_AUTH') {
     return consequenceIf(
       nodes.some((node) => node.expected === 'master' && node.reach.code === 'ERR_REDIS_AUTH'),
-      failoverFailure(
+      (isSuccessor ? failoverFailure : warning)(
         'replica-refuses-credentials',
         `${text}; the apps could not authenticate after a failover to this replica`,
         advice
       )
     );
   }
-  const seen = sentinels.flatMap((sentinel) =>
-    (sentinel.replicas ?? [])
-      .filter((replica) => replica.address === address)
-      .map((replica) => ({ replica, isCandidate: candidateFor(sentinel)(replica) }))
-  );
-  if (seen.some(({ isCandidate }) => isCandidate)) {
+  if (isSuccessor) {
     return failoverFailure(
       'replica-unreachable',
       `${text}; the apps could not connect after a failover to this replica`,
@@ -102,7 +96,9 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, text, advi
     );
   }
   // A replica that is down is already reported as `replica-lost`.
-  const isDown = seen.some(({ replica }) => isLost(replica));
+  const isDown = sentinels.some(({ replicas }) =>
+    replicas?.some((one) => one.address === address && isLost(one))
+  );
   return consequenceIf(isDown, warning('replica-unreachable', text, advice));
 }
 
@@ -328,12 +324,14 @@ function checkVersions(nodes) {
 
 /**
  * @param {Facts} facts
+ * @param {string[]} successors the replicas that a failover may promote
  * @returns {Finding[]}
  */
-function checkNodes(facts) {
+function checkNodes(facts, successors) {
   const master = facts.nodes.find(({ role }) => role === 'master');
   const each = facts.nodes.flatMap((node) => {
-    if (!node.reach.ok) return [node.loading ? checkLoading(node) : unreachable(node, facts)];
+    if (!node.reach.ok && node.loading) return [checkLoading(node)];
+    if (!node.reach.ok) return [unreachable(node, facts, successors.includes(node.address))];
     if (isCluster(node)) return [inClusterMode(node)];
     return [checkRole(node, facts.configuration), ...checkVersion(node), ...checkWrites(node)];
   });

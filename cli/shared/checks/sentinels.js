@@ -26,9 +26,10 @@ const CONNECT_ROUND_TRIPS = 8;
 /**
  * Rates an unusable Sentinel by how many others are still usable.
  * @param {SentinelFacts[]} sentinels
+ * @param {boolean} hasLeader
  * @returns {{outcome: string, severity: Partial<Finding>}}
  */
-function impactOfUnreachable(sentinels) {
+function impactOfUnreachable(sentinels, hasLeader) {
   const { reachable, needed } = majorityOf(sentinels);
   if (areAllUnreachable(sentinels))
     return { outcome: '', severity: { level: 'failure', concerns: 'failover' } };
@@ -37,7 +38,7 @@ function impactOfUnreachable(sentinels) {
     return { outcome, severity: { level: 'failure', concerns: 'work' } };
   }
   // If no Sentinel monitors the master, `master-unknown` reports the failure.
-  if (reachable === 0 || reachable >= needed) return { outcome: '', severity: {} };
+  if (hasLeader || reachable === 0 || reachable >= needed) return { outcome: '', severity: {} };
   const outcome = `; ${majorityText(sentinels)}`;
   return { outcome, severity: { level: 'failure', concerns: 'failover' } };
 }
@@ -45,9 +46,10 @@ function impactOfUnreachable(sentinels) {
 /**
  * @param {SentinelFacts} sentinel
  * @param {Facts} facts
+ * @param {boolean} hasLeader
  * @returns {Finding}
  */
-function unreachable({ address, configured, reach, unknownToOthers }, facts) {
+function unreachable({ address, configured, reach, unknownToOthers }, facts, hasLeader) {
   const { configuration, sentinels, speaksTls } = facts;
   if (unknownToOthers) {
     const missing = sentinels.filter((one) => !one.configured).map((one) => one.address);
@@ -71,7 +73,7 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts) {
     isTlsFailure,
     announcedBy: !configured && isUp ? 'sentinel announce-ip' : undefined
   });
-  const { outcome, severity } = impactOfUnreachable(sentinels);
+  const { outcome, severity } = impactOfUnreachable(sentinels, hasLeader);
   const text = `Sentinel ${address}${by} cannot be used: ${connectionErrorText(address, reach, speaksTls)}${outcome}`;
   // A Sentinel that is down may return, but wrong credentials stay wrong.
   if (reach.code === 'ERR_REDIS_AUTH') {
@@ -198,7 +200,6 @@ function checkHealth(
  * @returns {Finding[]}
  */
 function checkSentinel(sentinel, facts) {
-  if (!sentinel.reach.ok) return [unreachable(sentinel, facts)];
   if (!isSentinel(sentinel)) {
     return [
       appFailure(
@@ -270,14 +271,17 @@ const foreignSentinel = ({ address, names }, { nodes }) =>
 
 /**
  * @param {Facts} facts
+ * @param {boolean} hasLeader whether the Sentinels could elect one
  * @returns {Finding[]}
  */
-function checkSentinels(facts) {
+function checkSentinels(facts, hasLeader) {
   const { sentinels, strangers = [] } = facts;
   return [
     ...strangers.map((sentinel) => foreignSentinel(sentinel, facts)),
     ...checkGroup(facts),
-    ...sentinels.flatMap((sentinel) => checkSentinel(sentinel, facts))
+    ...sentinels.flatMap((sentinel) =>
+      sentinel.reach.ok ? checkSentinel(sentinel, facts) : unreachable(sentinel, facts, hasLeader)
+    )
   ];
 }
 

@@ -13,8 +13,8 @@ const { parseFields } = require('../replies');
  * @property {string[]} rules the rules for commands, such as `+@all` and `-keys`
  */
 
-/** The name that a Sentinel gives its command connection. */
-const SENTINEL_NAME = /^sentinel-[\da-f]{8}-cmd$/;
+/** The name that a Sentinel gives its command connection, with the start of its id. */
+const SENTINEL_NAME = /^sentinel-([\da-f]{8})-cmd$/;
 /** A Sentinel sends one of these at least every second. */
 const SENTINEL_COMMAND = /^(?:ping|info|publish)$/;
 const MAX_IDLE_SECONDS = 2;
@@ -51,9 +51,10 @@ const hasPassword = ({ passwordHashes }, password) =>
 async function rulesAllow(client, user, [name, subcommand]) {
   for (const rule of (await readUser(client, user)).rules.toReversed()) {
     const subject = rule.slice(1);
-    const matches =
-      ['@all', name, `${name}|${subcommand}`].includes(subject) ||
-      (subject.startsWith('@') && (await client.call('acl', 'cat', subject.slice(1))).includes(name));
+    const isCategory = subject.startsWith('@') && subject !== '@all';
+    // From Redis 7.0 on, a category lists subcommands.
+    const covered = isCategory ? await client.call('acl', 'cat', subject.slice(1)) : [subject];
+    const matches = ['@all', name, `${name}|${subcommand}`].some((one) => covered.includes(one));
     if (matches) return rule.startsWith('+');
   }
   return false;
@@ -77,14 +78,18 @@ async function mayRun(client, user, command) {
 
 /**
  * @param {any} client of a node or a Sentinel
- * @returns {Promise<string[]>} the users as which Sentinels are connected; rejects if they cannot be identified
+ * @returns {Promise<{user: string, sentinels?: string[]}[]>} the users as which Sentinels are connected, with the
+ *   start of their ids; rejects if they cannot be identified
  */
 async function sentinelUsers(client) {
   const lines = String(await client.call('client', 'list', 'type', 'normal')).split('\n');
   const connections = lines.map((line) => parseFields(line, ' ')).filter(({ user }) => user);
   const usersOf = (/** @type {typeof connections} */ some) => [...new Set(some.map(({ user }) => user))];
-  const named = usersOf(connections.filter(({ name }) => SENTINEL_NAME.test(name)));
-  if (named.length > 0) return named;
+  const named = connections.filter(({ name }) => SENTINEL_NAME.test(name));
+  const idsOf = (/** @type {string} */ user) =>
+    named.filter((one) => one.user === user).map(({ name }) => name.replace(SENTINEL_NAME, '$1'));
+  if (named.length > 0) return usersOf(named).map((user) => ({ user, sentinels: idsOf(user) }));
+
   // A Sentinel that may not run CLIENT SETNAME is known only if no other user behaves like it.
   const unnamed = usersOf(
     connections.filter(
@@ -92,7 +97,7 @@ async function sentinelUsers(client) {
     )
   );
   if (unnamed.length !== 1) throw new Error("the Sentinels' connections cannot be identified");
-  return unnamed;
+  return [{ user: unnamed[0] }];
 }
 
 module.exports = { hasPassword, mayRun, readUser, sentinelUsers };

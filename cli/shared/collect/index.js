@@ -1,13 +1,15 @@
 'use strict';
 
-const { toText } = require('../address');
+const { isIP } = require('node:net');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { fromText, toText } = require('../address');
 const { counted } = require('../finding');
 const { areAllUnreachable } = require('../checks/connection-errors');
 const { collectClient } = require('./client');
 const { readConfiguration } = require('../configuration');
 const { TIMEOUT_MS } = require('../dial');
 const { collectGroup } = require('./sentinel-group');
-const { nodesInUse } = require('../local-sockets');
+const { addressesOf, nodesInUse } = require('../local-sockets');
 const { collectNode } = require('./node');
 const { collectPromotion } = require('./promotion');
 const { collectTls } = require('./tls');
@@ -68,6 +70,32 @@ function refreshLinkStatus({ sentinels, nodes }) {
 }
 
 /**
+ * The Sentinels may promote a replica with `replica-announced no`, although they do not list it.
+ * @param {import('../types').Facts} facts
+ * @param {any} options of the app
+ * @returns {Promise<import('../types').NodeFacts[] | undefined>}
+ */
+async function collectUnannounced({ sentinels, nodes }, options) {
+  if (!sentinels.some(({ master, replicas }) => master && replicas && master.replicas > replicas.length))
+    return undefined;
+  const unlisted = nodes[0]?.followers?.filter((address) => !nodes.some((node) => node.address === address));
+  return Promise.all((unlisted ?? []).map((address) => collectNode(address, options, 'replica')));
+}
+
+/**
+ * Resolves the host names, because a Sentinel and a node on one host may be known by its name and by its address.
+ * @param {import('../types').Facts} facts
+ * @returns {Promise<import('../types').Facts['hosts']>}
+ */
+function resolveHosts({ sentinels, nodes }) {
+  const servers = [...sentinels, ...sentinels.flatMap(({ peers = [] }) => peers), ...nodes];
+  const names = new Set(servers.map(({ address }) => fromText(address).host).filter((host) => !isIP(host)));
+  const resolve = (/** @type {string} */ name) =>
+    Promise.race([addressesOf(name).catch(() => []), sleep(TIMEOUT_MS, [], { ref: false })]);
+  return Promise.all([...names].map(async (name) => ({ name, addresses: await resolve(name) })));
+}
+
+/**
  * Tries TLS with each server that closed a plain-text connection.
  * @param {import('../types').Facts} facts
  * @param {any} options of the app
@@ -119,6 +147,8 @@ async function collect(env, onProgress = () => {}, pid = undefined, operator = u
       options
     );
   refreshLinkStatus(facts);
+  facts.unannounced = await collectUnannounced(facts, options);
+  if (facts.sentinels.some(({ names }) => names)) facts.hosts = await resolveHosts(facts);
   await collectPromotion(facts, operator ?? options);
   facts.speaksTls = await findTlsServers(facts, options);
   onProgress('connecting as an app does');

@@ -31,6 +31,18 @@ function replicasIn(info) {
 
 /**
  * @param {Record<string, string>} info
+ * @param {unknown} roleReply in which a master lists its online replicas
+ * @returns {NodeFacts['followers']}
+ */
+function followersIn(info, roleReply) {
+  if (info.role)
+    return replicasIn(info)?.flatMap(({ address, state }) => (state === 'online' ? address : []));
+  if (!Array.isArray(roleReply) || !Array.isArray(roleReply[2])) return undefined;
+  return roleReply[2].map((replica) => toText({ host: String(replica?.[0]), port: replica?.[1] }));
+}
+
+/**
+ * @param {Record<string, string>} info
  * @returns {Partial<NodeFacts>}
  */
 function factsOfInfo(info) {
@@ -39,6 +51,7 @@ function factsOfInfo(info) {
     flavour: info.valkey_version ? 'Valkey' : 'Redis',
     follows: info.master_host && toText({ host: info.master_host, port: info.master_port }),
     link: info.master_link_status,
+    priority: toNumber(info.slave_priority),
     offset: toNumber(info.slave_repl_offset ?? info.master_repl_offset),
     replicas: info.role === 'master' ? replicasIn(info) : undefined,
     needsReplicas: info.role ? 'min_slaves_good_slaves' in info : undefined,
@@ -167,6 +180,7 @@ async function examine(client, options, canWrite) {
     role: role === 'slave' ? 'replica' : role,
     user,
     replicasInRole: role === 'master' && Array.isArray(roleReply?.[2]) ? roleReply[2].length : undefined,
+    followers: followersIn(info, roleReply),
     minReplicas: minReplicas(config, info),
     snapshots: config.save === undefined ? undefined : config.save !== '',
     syncDelay:

@@ -27,6 +27,8 @@ const VOTE = {
 };
 /** The commands of the transaction that the apps do not need. Each is invalid without arguments. */
 const RENAMEABLE = ['slaveof', 'config', 'client'];
+/** The statistics of commands that can change a password, or hide a change. Redis 6 does not count subcommands. */
+const PASSWORD_CHANGE = /^cmdstat_(?:config(?:\|set|\|resetstat)?|acl(?:\|setuser|\|load)?):calls=[1-9]/m;
 
 /**
  * @template T
@@ -40,10 +42,10 @@ const ifKnown = (fact) => fact.catch(() => undefined);
  * @returns {Promise<Denial[]>} what the ACL denies the Sentinels
  */
 async function deniedToSentinels(client, needs) {
-  const denials = (await sentinelUsers(client)).map(async (user) => {
+  const denials = (await sentinelUsers(client)).map(async ({ user, sentinels }) => {
     const needed = Object.entries(await needs(user));
     const allowed = await Promise.all(needed.map(([, command]) => mayRun(client, user, command)));
-    return { user, commands: needed.filter((_, i) => !allowed[i]).map(([name]) => name) };
+    return { user, sentinels, commands: needed.filter((_, i) => !allowed[i]).map(([name]) => name) };
   });
   return (await Promise.all(denials)).filter(({ commands }) => commands.length > 0);
 }
@@ -79,11 +81,30 @@ async function missingCommands(client) {
 }
 
 /**
+ * A Sentinel does not report its auth-pass, and its connections stay authenticated when the password changes.
  * @param {any} client
- * @returns {Promise<Record<string, string | undefined>>} the settings for replication, including a password
+ * @returns {Promise<boolean>} true if no password has changed since the node started, or the Sentinels need none
+ */
+async function isLoginCurrent(client) {
+  const users = await Promise.all((await sentinelUsers(client)).map(({ user }) => readUser(client, user)));
+  if (!users.every(({ isEnabled }) => isEnabled)) return false;
+  if (users.every(({ acceptsAnyPassword }) => acceptsAnyPassword)) return true;
+  return !PASSWORD_CHANGE.test(await client.call('info', 'commandstats'));
+}
+
+/**
+ * @param {any} client
+ * @returns {Promise<Record<string, string | undefined>>} the settings that matter in a failover, including a password
  */
 async function readSettings(client) {
-  const names = ['masteruser', 'masterauth', 'tls-replication', 'min-replicas-to-write'];
+  const names = [
+    'masteruser',
+    'masterauth',
+    'tls-replication',
+    'min-replicas-to-write',
+    'save',
+    'stop-writes-on-bgsave-error'
+  ];
   const replies = await Promise.all(names.map((name) => ask(client, [], 'config', 'get', name)));
   return Object.assign({}, ...replies.map(toObject));
 }
@@ -155,16 +176,20 @@ async function examineNodes(nodes, transaction) {
     // If MULTI is denied, the other commands run one by one.
     const needs = async (/** @type {string} */ user) =>
       (await mayRun(client, user, ['multi'])) ? { ...ESSENTIAL, ...transaction } : ESSENTIAL;
-    const [missing, denied, refuses] = await Promise.all([
+    const [missing, denied, refuses, isCurrent] = await Promise.all([
       missingCommands(client),
       ifKnown(deniedToSentinels(client, needs)),
-      ifKnown(refusedReplicas(client, others))
+      ifKnown(refusedReplicas(client, others)),
+      ifKnown(isLoginCurrent(client))
     ]);
     const { 'tls-replication': tls, 'min-replicas-to-write': minReplicas } = settings[i];
+    const { save, 'stop-writes-on-bgsave-error': stops } = settings[i];
     server.promotion = {
       ...missing,
       denied,
       refuses,
+      isLoginCurrent: isCurrent,
+      stopsAfterFailedSave: stops === undefined ? undefined : stops === 'yes' && save !== '',
       tlsReplication: tls === undefined ? undefined : tls === 'yes',
       minReplicas: minReplicas === undefined ? undefined : Number(minReplicas)
     };
@@ -177,14 +202,14 @@ async function examineNodes(nodes, transaction) {
  * @param {import('../types').Facts} facts
  * @param {any} options with the credentials that may read the most
  */
-async function collectPromotion({ nodes, sentinels }, options) {
+async function collectPromotion({ nodes, unannounced = [], sentinels }, options) {
   const monitoring = sentinels.filter(({ names }) => names);
   if (monitoring.length === 0) return;
   const sendsAbort =
     nodes.some(({ flavour }) => flavour === 'Valkey') &&
     monitoring.some(({ version }) => version === '9.0.0');
   await Promise.all([
-    withConnections(nodes, nodeAccess(options), (connected) =>
+    withConnections([...nodes, ...unannounced], nodeAccess(options), (connected) =>
       examineNodes(connected, { ...IN_TRANSACTION, ...(sendsAbort && VALKEY_9_0_0) })
     ),
     withConnections(monitoring, sentinelAccess(options), (connected) =>

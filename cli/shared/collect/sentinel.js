@@ -3,11 +3,15 @@
 const { toText } = require('../address');
 const { addressOf, flagsOf, instancesIn, parseInfo, roleIn, toObject } = require('../replies');
 const { ask, dial, roundTrip, sentinelAccess } = require('../dial');
+const { until } = require('../until');
 
 /** @typedef {import('../types').SentinelFacts} SentinelFacts */
 
 /** The patterns that the client subscribes to. */
 const EVENTS = ['+*', '-*'];
+/** A Sentinel tries to connect once a second. */
+const RECONNECT_MS = 1200;
+const POLL_INTERVAL_MS = 100;
 
 /** @param {unknown} port */
 const isPort = (port) => Number.isInteger(Number(port)) && Number(port) >= 1 && Number(port) <= 65535;
@@ -118,9 +122,26 @@ async function groupFacts(client, name, denied) {
       silence: lastPingAge(replica),
       priority: Number(replica['slave-priority']),
       link: replica['master-link-status'],
-      infoAge: replica.runid ? Number(replica['info-refresh']) : undefined
+      linkDownFor: Number(replica['master-link-down-time'] ?? 0),
+      infoAge: replica.runid ? Number(replica['info-refresh']) : undefined,
+      isUnidentified: replica.runid === '' || undefined
     }))
   };
+}
+
+/**
+ * A Sentinel reconnects to each node whose role has changed, and could not promote it for a moment. Waiting for
+ * that keeps the verdict from depending on the moment.
+ * @param {any} client
+ * @param {string} name
+ */
+async function waitForConnections(client, name) {
+  const isConnecting = (/** @type {Record<string, string>} */ replica) =>
+    !flagsOf(replica).includes('s_down') &&
+    (flagsOf(replica).includes('disconnected') || replica.runid === '');
+  const isSettled = async () =>
+    !instancesIn(await ask(client, [], 'sentinel', 'replicas', name)).some(isConnecting);
+  await until(isSettled, RECONNECT_MS, POLL_INTERVAL_MS);
 }
 
 /**
@@ -147,6 +168,7 @@ async function examine(client, name) {
   const rtt = await roundTrip(client).catch(() => undefined);
   // A data node does not have the SENTINEL command.
   if (role !== undefined && role !== 'sentinel') return { role, rtt, denied };
+  await waitForConnections(client, name);
   const [group, info, check, id] = await Promise.all([
     groupFacts(client, name, denied),
     infoFacts(client, denied),

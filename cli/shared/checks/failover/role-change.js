@@ -1,0 +1,92 @@
+'use strict';
+
+// A Sentinel changes a node's role with one transaction (`sentinelSendSlaveOf`), which any of its commands can abort.
+
+const { afterwards, findingsAbout } = require('../../finding');
+const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
+
+const { advisory, failoverFailure } = findingsAbout('failover');
+
+/** @typedef {import('../../types').Finding} Finding */
+/** @typedef {import('../../types').NodeFacts} NodeFacts */
+/** @typedef {import('../../types').SentinelFacts} SentinelFacts */
+/** @typedef {import('./scene').Scene} Scene */
+
+const AUTH_PASS = "the Sentinels' auth-pass after a password change at run time";
+
+/**
+ * @param {NodeFacts} node
+ * @param {SentinelFacts} [sentinel] by default, any of them
+ * @returns {Finding[]} why that Sentinel cannot change the node's role
+ */
+function roleChangeFailures({ address, expected, promotion }, sentinel) {
+  const { removed = [], denied = [] } = promotion ?? {};
+  const outcome = `so the Sentinels cannot ${expected === 'master' ? 'make it a replica' : 'promote it'}`;
+  const failures = (sentinel ? deniedTo(denied, sentinel) : denied).map((denial) =>
+    failoverFailure(
+      'promotion-impossible',
+      `${address} denies the Sentinels' user "${denial.user}" ${denial.commands.join(', ')}, ${outcome}`,
+      `Add ${rulesFor(denial)} to that user's ACL rule on every node.`
+    )
+  );
+  if (removed.length > 0) {
+    failures.push(
+      failoverFailure(
+        'promotion-impossible',
+        `${address} has disabled ${removed.join(', ')} with rename-command, ${outcome}`,
+        'Remove that rename-command line from redis.conf on every node, and restrict the command with the ACL instead.'
+      )
+    );
+  }
+  return failures;
+}
+
+/**
+ * @param {NodeFacts | undefined} node the selected replica
+ * @param {SentinelFacts} leader
+ * @param {Scene} scene
+ * @returns {Finding[]}
+ */
+function checkPromotion(node, leader, { unchecked }) {
+  if (!node?.promotion?.denied) unchecked.add(PERMISSIONS);
+  // A Sentinel's connections outlast a password change, but the promotion closes them.
+  if (!node?.promotion?.isLoginCurrent) unchecked.add(AUTH_PASS);
+  return node ? roleChangeFailures(node, leader) : [];
+}
+
+/**
+ * The old master has to become a replica. A fault of a replica that no leader selects does not change the exit code.
+ * @param {Scene} scene
+ * @returns {Finding[]}
+ */
+const checkOtherRoleChanges = ({ facts, masterNode }) =>
+  facts.nodes.flatMap((node) =>
+    roleChangeFailures(node).map((failure) =>
+      node === masterNode ? afterwards(failure) : advisory(failure.id, failure.text, String(failure.advice))
+    )
+  );
+
+/**
+ * A Sentinel uses the same names for all nodes, and does not report them. Only an earlier promotion shows that they
+ * match.
+ * @param {Scene} scene
+ * @returns {Finding[]}
+ */
+function checkRenamed({ facts, masterNode, monitoring }) {
+  const nodes = [...facts.nodes, ...(facts.unannounced ?? [])].filter(({ promotion }) => promotion);
+  const wasPromoted = masterNode?.promotion?.hasChangedRole && monitoring.some(({ master }) => master?.epoch);
+  const isProven = (/** @type {string} */ name) =>
+    wasPromoted && nodes.every(({ promotion }) => promotion?.renamed.includes(name));
+
+  return nodes.flatMap(({ address, promotion }) => {
+    const doubtful = promotion?.renamed.filter((name) => !isProven(name)) ?? [];
+    if (doubtful.length === 0) return [];
+    return advisory(
+      'commands-renamed',
+      `${address} has renamed or disabled ${doubtful.join(', ')}: a failover works only if the Sentinels use the new names, which doctor cannot see`,
+      'Each sentinel.conf needs "sentinel rename-command <name> COMMAND NEW-NAME" for each of them, and all nodes need the same names. Test it with doctor --failover.'
+    );
+  });
+}
+
+module.exports = { checkOtherRoleChanges, checkPromotion, checkRenamed, roleChangeFailures };

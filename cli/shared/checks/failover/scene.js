@@ -1,0 +1,80 @@
+'use strict';
+
+const { fromText } = require('../../address');
+
+/** @typedef {import('../../types').PeerFacts} PeerFacts */
+/** @typedef {import('../../types').SentinelFacts} SentinelFacts */
+
+/** The deployment at the moment when its master fails. */
+class Scene {
+  /** @type {Set<string>} the conditions that doctor may not read, and assumes to hold */
+  unchecked = new Set();
+
+  /**
+   * @param {import('../../types').Facts} facts with a Sentinel that monitors the master
+   * @param {import('../../types').PlannedFailover} [planned]
+   */
+  constructor(facts, planned) {
+    this.facts = facts;
+    this.isPlanned = planned !== undefined;
+    this.to = planned?.to;
+    this.monitoring = facts.sentinels.filter(({ names }) => names);
+    this.peers = this.monitoring.flatMap(({ peers = [] }) => peers);
+    this.masterNode = facts.nodes.find(({ expected }) => expected === 'master');
+    this.master = this.masterNode?.address ?? String(this.monitoring[0].names);
+
+    // A configured address that no Sentinel knows may be misspelt, so it counts only if their lists are hidden.
+    const members = this.monitoring.some(({ peers }) => peers) ? this.monitoring : facts.sentinels;
+    const places = [...members.map((one) => this.placeOf(one)), ...this.peers.map(({ address }) => address)];
+    this.isOnOneHost = places.every((place) => this.#shareHost(place, places[0]));
+  }
+
+  /**
+   * @param {string} address of a replica or a Sentinel
+   * @returns {boolean} whether that server fails with the master
+   */
+  fails(address) {
+    return !this.isPlanned && !this.isOnOneHost && this.#shareHost(address, this.master);
+  }
+
+  /**
+   * @param {SentinelFacts} sentinel whose configured address may be that of a load balancer
+   * @returns {string} the address at which the other Sentinels know it
+   */
+  placeOf({ id, address }) {
+    return this.peers.find((peer) => id !== undefined && peer.id === id)?.address ?? address;
+  }
+
+  /** @param {string} address */
+  nodeAt(address) {
+    const { nodes, unannounced = [] } = this.facts;
+    return [...nodes, ...unannounced].find((node) => node.address === address);
+  }
+
+  /**
+   * @param {Pick<PeerFacts, 'id' | 'address'>} peer
+   * @returns {SentinelFacts | undefined} what that Sentinel has told doctor
+   */
+  sentinelOf({ id, address }) {
+    const { port } = fromText(address);
+    const { sentinels } = this.facts;
+    return (
+      sentinels.find((one) => one.id !== undefined && one.id === id) ??
+      sentinels.find((one) => fromText(one.address).port === port && this.#shareHost(one.address, address))
+    );
+  }
+
+  /**
+   * @param {string} one an address
+   * @param {string} other
+   */
+  #shareHost(one, other) {
+    const namesOf = (/** @type {string} */ address) => {
+      const { host } = fromText(address);
+      return [host, ...(this.facts.hosts?.find(({ name }) => name === host)?.addresses ?? [])];
+    };
+    return namesOf(one).some((name) => namesOf(other).includes(name));
+  }
+}
+
+exports.Scene = Scene;
