@@ -144,6 +144,33 @@ describe('without a connection', () => {
       });
     }
 
+    const ENDINGS = {
+      'disconnect()': (client) => client.disconnect(),
+      'quit()': (client) => client.quit(),
+      'disconnect() and connect()': async (client) => {
+        client.disconnect();
+        await nextEvent(client, 'end');
+        await client.connect();
+      }
+    };
+    for (const [ending, close] of Object.entries(ENDINGS))
+      it(`stops resending at ${ending}`, async () => {
+        const FAILING = 'redis.call("incr", KEYS[1]) return redis.error_reply("MINE never")';
+        const key = `attempts before ${ending}`;
+        let attempts = 0;
+        const reconnectOnError = () => {
+          // The client closes while the command waits for its next attempt.
+          if (++attempts === 3) setImmediate(() => close(client));
+          return 2;
+        };
+        const client = create({ reconnectOnError, commandDeadline: 5000 });
+        await assert.rejects(client.eval(FAILING, 1, key), { code: 'ERR_REDIS_CLOSED' });
+        // On a busy machine, quit() can take longer than that wait. No attempt follows the error in any case.
+        const executed = await create().get(key);
+        await new Promise((resolve) => setTimeout(resolve, 200));
+        assert.equal(await create().get(key), executed);
+      });
+
     it('is called for errors in pipelines and transactions', async () => {
       const client = create({ reconnectOnError: (error) => (error.code === 'MINE' ? 2 : false) });
       await client.ping();

@@ -63,7 +63,7 @@ function applyReconnectOnError(core, error) {
 }
 
 /**
- * Resends a command for as long as `reconnectOnError` asks for it, until the deadline.
+ * Resends a command for as long as `reconnectOnError` asks for it, until the deadline or until the client closes.
  * @param {CoreParts} core
  * @param {CommandSink} sink
  * @returns {CommandSink}
@@ -71,9 +71,10 @@ function applyReconnectOnError(core, error) {
 function withReconnectOnError(core, sink) {
   /** @type {CommandSink['request']} */
   const request = async (name, args, flags, timeout) => {
-    const { database } = core.router;
+    const { database, main } = core.router;
     const hasDeadline = flags & USER_TIMEOUT || !waitsWithoutLimit(core.options);
     const end = performance.now() + (hasDeadline ? timeout : NO_DEADLINE_MS);
+
     let send = () => sink.request(name, args, flags, timeout);
     for (let delay = 0; ; delay = RESEND_DELAY_MS) {
       try {
@@ -82,10 +83,15 @@ function withReconnectOnError(core, sink) {
         const left = Math.ceil(end - performance.now()) - delay;
         if (!applyReconnectOnError(core, error) || left < 1) throw error;
         if (delay > 0) await new Promise((resolve) => setTimeout(resolve, delay));
+
         // The command is resent on an auxiliary connection, because the main one may have selected another
         // database by now.
         send = () =>
-          core.router.runAlone((aux) => aux.request(name, args, flags, left), { limit: left, database });
+          core.router.runAlone((aux) => aux.request(name, args, flags, left), {
+            limit: left,
+            database,
+            main
+          });
       }
     }
   };

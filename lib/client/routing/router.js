@@ -3,7 +3,7 @@
 const { MAX_DEADLINE_MS, USER_TIMEOUT } = require('../../commands/delivery');
 const { Connection } = require('../../connection/connection');
 const { flushAtExit, forgetAtExit } = require('../../connection/exit');
-const { CommandError, ReplyError } = require('../../errors');
+const { CommandError, ReplyError, closedError } = require('../../errors');
 const { AuxPool } = require('./aux-pool');
 
 /** @typedef {import('./aux-connection').AuxConnection} AuxConnection */
@@ -41,6 +41,7 @@ class Router {
   #owner;
   #database;
   #isReferenced = true;
+  #isClosed = false;
   #main;
   #pool;
   /** @type {Redirect | undefined} */
@@ -141,12 +142,21 @@ class Router {
    * Runs a command on a dedicated connection, after all earlier commands of the client have their replies.
    * @template T
    * @param {(aux: AuxConnection) => Promise<T>} send
-   * @param {{timeLimit?: TimeLimit, limit?: number, database?: number}} [options] `limit` is a timeout of the
-   *   application for the earlier commands, in milliseconds
+   * @param {object} [options]
+   * @param {TimeLimit} [options.timeLimit]
+   * @param {number} [options.limit] a timeout of the application for the earlier commands, in milliseconds
+   * @param {number} [options.database]
+   * @param {Connection} [options.main] the main connection when the application issued the command
    * @returns {Promise<T>}
    */
-  async runAlone(send, { timeLimit, limit = timeLimit?.ms, database = this.#database } = {}) {
-    const { active, main } = this;
+  async runAlone(
+    send,
+    { timeLimit, limit = timeLimit?.ms, database = this.#database, main = this.#main } = {}
+  ) {
+    // A command that has waited must not open a connection for a client that was closed in the meantime.
+    if (this.#isClosed || main !== this.#main) return main.ended.then(() => Promise.reject(closedError()));
+
+    const { active } = this;
     // `reset()` may replace the pool before the reply arrives.
     const pool = this.#pool;
     const aux = pool.acquire(database);
@@ -210,6 +220,7 @@ class Router {
 
   /** Closes the auxiliary connections and rejects their pending commands. */
   mainEnded() {
+    this.#isClosed = true;
     this.#pool.close();
   }
 
@@ -220,6 +231,7 @@ class Router {
 
   /** @param {boolean} isConnected if true, commands that do not block get their replies first */
   close(isConnected) {
+    this.#isClosed = true;
     for (const aux of this.auxiliary) aux.finish();
     // The addon may have connected in the meantime, and would execute commands that are reported as rejected.
     if (!isConnected) this.#main.rejectUnsentBatch();
@@ -234,6 +246,7 @@ class Router {
     this.#main = this.#createMain();
     this.#pool = this.#createPool();
     this.#redirect = undefined;
+    this.#isClosed = false;
   }
 
   #canBlockMain() {
