@@ -6,10 +6,12 @@ const { once } = require('node:events');
 const { beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { condaServer } = require('../../scripts/servers/conda-forge');
+const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
-const { withClient } = require('../support/fixtures');
+const { clientFor, withClient } = require('../support/fixtures');
+const { HANDSHAKE_REPLIES, mockServerFor } = require('../support/mock-server');
 
 describe('a blocking command', () => {
   let server;
@@ -142,6 +144,27 @@ describe('a blocking command', () => {
     await pollUntil(() => blocked(0));
     bounded.disconnect();
   });
+
+  for (const [version, accepted] of [
+    ['5.0.14', /^\d+$/],
+    ['6.0.0', /^\d+\.\d+$/]
+  ])
+    it(`that has waited asks Redis ${version} for a shorter timeout in a form that it accepts`, async (t) => {
+      const info = `redis_version:${version}\r\n`;
+      const mock = await mockServerFor(t, {
+        handshake: { ...HANDSHAKE_REPLIES, info: `$${info.length}\r\n${info}\r\n` },
+        onCommand: (_, [, , timeout]) => `+${timeout}\r\n`
+      });
+      // The command waits for the handshake of a second connection.
+      const { host, port, stop } = await startDelayProxy(mock, 150);
+      t.after(stop);
+      const { client: bounded } = clientFor(t, { host, port, blockingTimeout: 60_000 });
+      await bounded.ping();
+
+      const timeout = await bounded.blpop('queue', 30);
+      assert.match(timeout, accepted);
+      assert.ok(timeout >= 1 && timeout < 30, timeout);
+    });
 
   it('with a timeout of its own waits for that and blockingTimeoutGrace, not for blockingTimeout', async (t) => {
     const bounded = client.duplicate({

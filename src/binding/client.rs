@@ -245,6 +245,13 @@ impl NativeClient {
             .is_none_or(|connection| connection.allowed(&[Probe::Ping]).is_some())
     }
 
+    /// True if there is a connection, and its server is known to accept a timeout such as `0.5` for blocking commands.
+    #[napi(catch_unwind)]
+    pub fn accepts_fractional_timeouts(&self) -> bool {
+        let dispatcher = self.session.client.dispatcher();
+        dispatcher.connection().is_some_and(|connection| connection.accepts_fractional_timeouts())
+    }
+
     /// True if there is a connection, and it uses RESP2.
     #[napi(catch_unwind)]
     pub fn uses_resp2(&self) -> bool {

@@ -67,6 +67,8 @@ pub struct Connection {
     subscribed: AtomicBool,
     /// The server has not accepted `HELLO 3`, or the client has not sent it.
     resp2: AtomicBool,
+    /// Blocking commands accept a timeout with a fraction of a second.
+    fractional_timeouts: AtomicBool,
     identity: OnceLock<Identity>,
     /// Has one bit for each [`Probe`] that the server has denied.
     denied: AtomicU8,
@@ -92,6 +94,7 @@ impl Connection {
             used: AtomicBool::new(false),
             subscribed: AtomicBool::new(false),
             resp2: AtomicBool::new(true),
+            fractional_timeouts: AtomicBool::new(false),
             identity: OnceLock::new(),
             denied: AtomicU8::new(0),
             round_trip: AtomicU64::new(0),
@@ -119,6 +122,14 @@ impl Connection {
 
     pub fn uses_resp2(&self) -> bool {
         self.resp2.load(Ordering::Relaxed)
+    }
+
+    pub fn set_fractional_timeouts(&self, are_accepted: bool) {
+        self.fractional_timeouts.store(are_accepted, Ordering::Relaxed);
+    }
+
+    pub fn accepts_fractional_timeouts(&self) -> bool {
+        self.fractional_timeouts.load(Ordering::Relaxed)
     }
 
     pub fn set_identity(&self, identity: Option<Identity>) {

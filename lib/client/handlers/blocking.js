@@ -43,22 +43,39 @@ const MIN_DEDUCTED_MS = 100;
 const MIN_SERVER_TIMEOUT_MS = 10;
 
 /**
+ * Redis 5 accepts only whole seconds.
+ * @param {Core} core
+ * @param {number} ms
+ * @returns {number} the timeout in seconds, which is never 0
+ */
+function secondsForServer({ router }, ms) {
+  const acceptsFraction = router.all.some(({ native }) => native.acceptsFractionalTimeouts());
+  return acceptsFraction ? ms / 1000 : Math.max(1, Math.floor(ms / 1000));
+}
+
+/**
  * If a command waits before it is sent, the server is asked to block for less. Cutting the wait for the reply
  * instead would lose an element that the server has just popped.
+ * @param {Core} core
  * @param {string} name
  * @param {Argument[]} args
  * @param {number} timeout the command's own timeout
  * @param {number} ms
  * @returns {TimeLimit}
  */
-function startTimeLimit(name, args, timeout, ms) {
+function startTimeLimit(core, name, args, timeout, ms) {
   const start = performance.now();
   const currentArgs = () => {
     const waited = performance.now() - start;
     if (waited < MIN_DEDUCTED_MS || !(timeout >= 0)) return args;
+
     const left = Math.max(Math.ceil(Math.min(timeout || ms, ms) - waited), MIN_SERVER_TIMEOUT_MS);
     const at = name.startsWith('xread') ? streamOption(args, 'block') : undefined;
-    return at ? args.with(at, `${left}`) : args.with(TIMEOUT_POSITION[name] ?? -1, `${left / 1000}`);
+    if (at) return args.with(at, `${left}`);
+
+    // If the caller has passed a fraction itself, its server must accept one.
+    const seconds = timeout % 1000 === 0 ? secondsForServer(core, left) : left / 1000;
+    return args.with(TIMEOUT_POSITION[name] ?? -1, `${seconds}`);
   };
   return { start, ms, args: currentArgs };
 }
@@ -92,7 +109,7 @@ function runBlocking(core, handle, name, args, flags) {
   const deadline = blockingDeadline(core, handle, timeout);
   const isBounded = (core.options.blockingTimeout ?? 0) > 0;
   const blockingFlags = flagsForRole(core, flags) | BLOCKING | BLOCKING_POP | (isBounded ? USER_TIMEOUT : 0);
-  const timeLimit = isBounded ? startTimeLimit(name, args, timeout, deadline) : undefined;
+  const timeLimit = isBounded ? startTimeLimit(core, name, args, timeout, deadline) : undefined;
   const send = (/** @type {Connection} */ connection) =>
     connection.request(name, timeLimit?.args() ?? args, blockingFlags, deadline);
   return core.reportUnhandled(core.router.runBlocking(send, timeLimit));
