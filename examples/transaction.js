@@ -1,30 +1,45 @@
 'use strict';
 
-// A pipeline, a transaction, and a transaction that is retried after a conflict.
+// A pipeline, a transaction, and two ways to update a value that depends on a read.
 //   REDIS_URL=redis://localhost:6379 node examples/transaction.js
 
 const { Redis } = require('@jambonz/redis-native');
 
 const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379');
 
+// A script runs atomically, so any number of callers can share the client. Prefer this.
+const WITHDRAW = `
+  if tonumber(redis.call('get', KEYS[1]) or 0) < tonumber(ARGV[1]) then return 0 end
+  redis.call('decrby', KEYS[1], ARGV[1])
+  return 1`;
+
 /**
- * Retries if the balance changes between the read and the write.
  * @param {string} key
  * @param {number} amount
  */
-async function withdraw(key, amount) {
-  for (;;) {
-    await client.watch(key);
-    const balance = Number(await client.get(key));
-    if (balance < amount) {
-      await client.unwatch();
-      return false;
+async function withdrawWithScript(key, amount) {
+  return (await client.eval(WITHDRAW, 1, key, amount)) === 1;
+}
+
+/**
+ * WATCH belongs to a connection, so each caller uses a client of its own. It retries if the balance changes
+ * between the read and the write.
+ * @param {string} key
+ * @param {number} amount
+ */
+async function withdrawWithWatch(key, amount) {
+  const own = client.duplicate();
+  try {
+    for (;;) {
+      await own.watch(key);
+      const balance = Number(await own.get(key));
+      if (balance < amount) return false;
+
+      const results = await own.multi().decrby(key, amount).exec();
+      if (results !== null) return true;
     }
-    const results = await client
-      .multi()
-      .set(key, balance - amount)
-      .exec();
-    if (results !== null) return true;
+  } finally {
+    own.disconnect();
   }
 }
 
@@ -33,13 +48,14 @@ async function main() {
   const results = await client.pipeline().set('word', 'hello').get('word').exec();
   console.log(results?.[1][1]);
 
-  // A transaction is atomic: no other client sees one write without the other.
-  await client.multi().set('balance', 100).incr('changes').exec();
-  // Each `watch` only applies to the function that called it, so these two can share a client.
-  console.log(
-    await Promise.all([withdraw('balance', 70), withdraw('balance', 70)]),
-    await client.get('balance')
-  );
+  for (const withdraw of [withdrawWithScript, withdrawWithWatch]) {
+    // A transaction is atomic: no other client sees one write without the other.
+    await client.multi().set('balance', 100).incr('changes').exec();
+
+    // Only one of these succeeds.
+    const outcomes = await Promise.all([withdraw('balance', 70), withdraw('balance', 70)]);
+    console.log(outcomes, await client.get('balance'));
+  }
 
   await client.del('word', 'balance', 'changes');
   await client.quit();

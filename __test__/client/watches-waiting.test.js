@@ -20,7 +20,11 @@ async function setUp(t, { roundTrip = 10, ...options } = {}) {
   const server = await startRedis();
   const proxy = await startDelayProxy(server, roundTrip);
   const helpers = createHelpers({ host: proxy.host, port: proxy.port, ...options });
-  t.after(() => helpers.client.disconnect() ?? proxy.stop() ?? server.stop());
+  t.after(() => {
+    helpers.client.disconnect();
+    proxy.stop();
+    return server.stop();
+  });
   helpers.client.on('error', () => {});
   return { server, ...helpers };
 }
@@ -66,12 +70,25 @@ describe('while watched transactions wait for each other', { concurrency: true }
     assert.deepEqual(await results, Array(40).fill(OK));
   });
 
-  it("another caller's WATCH delays no read", async (t) => {
-    const { client } = await setUp(t);
-    const { open } = await sendTransactions(client, 40);
-    await Promise.all([client.watch('late'), client.get('other')]);
-    assert.ok(open.size > 20, `${open.size} are left`);
-    assert.deepEqual(await client.multi().set('late', 'mine').exec(), OK);
+  it("a later caller's WATCH waits behind them, so a change of its key does not abort them", async (t) => {
+    const { client, server } = await setUp(t);
+    const { open, results } = await sendTransactions(client, 20);
+    const watched = client.watch('contended');
+    while (open.size > 1) await server.cli('INCR', 'contended');
+    assert.deepEqual(await results, Array(20).fill(OK));
+    assert.equal(await watched, 'OK');
+  });
+
+  it('a deadline holds for a read behind a waiting WATCH', async (t) => {
+    const { client, server } = await setUp(t);
+    await client.ping();
+    const { results } = await sendTransactions(client, 5);
+    server.pause();
+    client.watch('late');
+    const late = client.withOptions({ deadline: 100 });
+    await assert.rejects(late.get('other'), { code: 'ERR_REDIS_DEADLINE', executed: 'no' });
+    server.resume();
+    assert.deepEqual(await results, Array(5).fill(OK));
   });
 
   const BEHIND_THEM = {
@@ -80,7 +97,7 @@ describe('while watched transactions wait for each other', { concurrency: true }
     UNWATCH: ({ client }) => client.unwatch()
   };
   for (const [what, send] of Object.entries(BEHIND_THEM))
-    it(`a WATCH that has passed them and ${what} detects a change at any time`, async (t) => {
+    it(`a WATCH behind them and ${what} detects a change at any time`, async (t) => {
       const changeWhenLeft = async (left) => {
         const helpers = await setUp(t, { roundTrip: 40 });
         const { client, server } = helpers;

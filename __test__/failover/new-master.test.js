@@ -19,8 +19,14 @@ describe('a new master', { concurrency: true }, () => {
     const [promoted, other] = deployment.replicas;
     const { client } = clientFor(t, deployment);
     await client.ping();
+    const { client: reader } = clientFor(t, deployment);
+    await reader.ping();
     other.pause();
-    const [[report]] = await Promise.all([once(client, 'failover'), deployment.failover()]);
+    const [[report]] = await Promise.all([
+      once(client, 'failover'),
+      once(reader, 'failover'),
+      deployment.failover()
+    ]);
     assert.equal(report.to, `${promoted.host}:${promoted.port}`);
     let isWritten = false;
     const calls = Promise.all([
@@ -30,6 +36,10 @@ describe('a new master', { concurrency: true }, () => {
       client.publish('channel', 'message'),
       client.get('n')
     ]);
+    const script = "return redis.call('get', KEYS[1])";
+    const reads = Promise.all([reader.eval(script, 1, 'other'), reader.eval(script, 1, 'other')]);
+    await assert.rejects(reader.withOptions({ retry: 'never' }).incr('other'), { code: 'NOREPLICAS' });
+    assert.deepEqual(await reads, [null, null]);
     await sleep(3000);
     assert.deepEqual(await client.multi().get('other').exec(), [[null, null]]);
     assert.equal(isWritten, false);

@@ -156,9 +156,10 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   example('transaction.js', async () => {
-    const [greeting, withdrawals] = await outputOf('transaction.js', env);
+    const [greeting, scripted, watched] = await outputOf('transaction.js', env);
     assert.equal(greeting, 'hello');
-    assert.match(withdrawals, /^\[ (?:true, false|false, true) \] 30$/);
+    for (const withdrawals of [scripted, watched])
+      assert.match(withdrawals, /^\[ (?:true, false|false, true) \] 30$/);
   });
 
   example('open-telemetry.js', async () => {

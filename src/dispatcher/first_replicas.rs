@@ -1,9 +1,11 @@
 //! A new master has no replica at first, and that time is still part of the failover.
 //!
-//! If writes need replicas, because of `min-replicas-to-write` or `waitReplicas`, they wait unsent until the master has
-//! enough. Otherwise the master would refuse them, or `WAIT` would fail after their execution.
+//! With `waitReplicas`, writes wait unsent until the master has enough, because `WAIT` would fail after their execution.
+//!
+//! With `min-replicas-to-write` alone, writes are sent one at a time until the master refuses one, because a script may
+//! only read. That write then waits for the replicas, and so do the writes behind it.
 
-use super::{Queue, Request};
+use super::{Flags, Queue, Request};
 use crate::config::ReplicaWait;
 use crate::connection::{Connection, Probe, Replication};
 use crate::time::Millis;
@@ -99,6 +101,15 @@ impl FirstReplicas {
 
     pub fn holds_writes(&self) -> bool {
         self.awaited.is_some()
+    }
+
+    /// True if the oldest write is sent although the master lacks replicas. A transaction is not, because it cannot
+    /// be retried if it is watched, or if a script in it is refused.
+    pub fn lets_try(&self, write: &Request) -> bool {
+        let flags = write.flags;
+        self.needed == 0
+            && write.refusal.is_none()
+            && (flags.contains(Flags::NO_RETRY) || !flags.contains(Flags::TRANSACTION))
     }
 
     /// True if the hold ends with a successful `WAIT`.

@@ -334,11 +334,7 @@ impl Dispatcher {
         self.reply_search.take_if(|reply_search| reply_search.is_over(&self.queue));
         if self.sends_only_passing() {
             self.move_independent_first();
-            if self.hold_of_writes() == Some(Hold::Refused)
-                && self.refusals().is_some_and(Refusals::is_trial_due)
-            {
-                self.queue.let_one_write_pass();
-            }
+            self.let_one_write_try();
         } else {
             self.held.forget();
         }
@@ -354,10 +350,23 @@ impl Dispatcher {
         flushed
     }
 
+    /// While writes are held, the oldest one may be sent to find out whether the server accepts it.
+    fn let_one_write_try(&mut self) {
+        match self.hold_of_writes() {
+            Some(Hold::FirstReplicas) => {
+                self.queue.let_one_write_pass(|write| self.first_replicas.lets_try(write));
+            }
+            Some(Hold::Refused) if self.refusals().is_some_and(Refusals::is_trial_due) => {
+                self.queue.let_one_write_pass(|_| true);
+            }
+            _ => {}
+        }
+    }
+
     fn move_independent_first(&mut self) {
         let (writes, refusals) =
             (self.hold_of_writes(), self.link.as_ref().map(|link| &link.refusals));
-        self.held.move_independent_first(&mut self.queue, writes, refusals, &mut self.watched);
+        self.held.move_independent_first(&mut self.queue, writes, refusals);
     }
 
     fn admission(&self) -> Admission {
@@ -467,7 +476,7 @@ impl Dispatcher {
 
     /// The fast path: completes requests whose replies need no handling. Returns false if these are not such requests.
     fn complete_plain(&mut self, completed: &CompletedRequests, now: Millis) -> bool {
-        if self.refusals().is_some_and(Refusals::holds_writes)
+        if self.hold_of_writes().is_some()
             || !completed.notes.is_empty()
             || !completed.probes.is_empty()
         {
@@ -494,7 +503,7 @@ impl Dispatcher {
     ) -> bool {
         let mut replies =
             if is_direct { Vec::new() } else { tape.split_at(&completed.starts) }.into_iter();
-        let mut released = !is_direct || self.refusals().is_some_and(Refusals::holds_writes);
+        let mut released = !is_direct || self.hold_of_writes().is_some();
         let mut notes = completed.notes.drain(..).peekable();
         let mut probes = completed.probes.drain(..).peekable();
         for index in 0..completed.count {

@@ -6,7 +6,7 @@
 //! to those that were already in flight behind a refused one.
 
 use super::refused::Refusals;
-use super::{Flags, Hold, Queue, Request, WatchedKeys};
+use super::{Flags, Hold, Queue, Request};
 use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -77,20 +77,14 @@ pub struct Earlier {
     changes_connection: bool,
     /// An `EXEC` before these requests would end a watch that they need.
     uses_watch: bool,
-    /// Whether the first request that ends or begins a watch is an undecided transaction.
-    is_first_undecided: Option<bool>,
-    undecided: usize,
 }
 
 impl Earlier {
     pub fn add(&mut self, request: &Request) {
         let flags = request.flags;
         self.has_any = true;
-        self.undecided += usize::from(flags.contains(Flags::UNDECIDED));
         self.uses_watch |= flags.intersects(Flags::USES_WATCH);
-        if flags.intersects(Flags::AFFECTS_WATCH) {
-            self.is_first_undecided.get_or_insert_with(|| flags.contains(Flags::UNDECIDED));
-        }
+
         let leaves_reads_alone = Flags::KEYLESS | Flags::TRANSACTION | Flags::INTERRUPTS_WATCH;
         if request.changes_data() {
             self.written.add(request);
@@ -105,17 +99,6 @@ impl Earlier {
         let ends_watch = self.uses_watch && later.flags.contains(Flags::TRANSACTION);
         let is_barred = self.changes_connection || ends_watch;
         !self.has_any || (later.flags.may_pass() && !is_barred && !self.written.overlap(later))
-    }
-
-    /// True if `later` is a `WATCH` of the application that may begin before these requests, so that the reads behind
-    /// it need not wait. Its keys are watched again after each of these transactions (`watched_keys.rs`),
-    /// and a change of them aborts those too. So it does not pass a single transaction, which costs one round trip.
-    fn lets_watch_pass(&self, later: &Request) -> bool {
-        later.flags & (Flags::WATCH | Flags::INTERRUPTS_WATCH) == Flags::WATCH
-            && self.is_first_undecided == Some(true)
-            && self.undecided > 1
-            && !self.changes_connection
-            && !self.written.overlap(later)
     }
 }
 
@@ -145,7 +128,6 @@ impl HeldRequests {
         queue: &mut Queue,
         writes: Option<Hold>,
         refusals: Option<&Refusals>,
-        watched: &mut WatchedKeys,
     ) {
         let examined_for = Some((queue.revision(), writes));
         if self.examined_for != examined_for {
@@ -156,10 +138,6 @@ impl HeldRequests {
         }
         let examined = std::mem::replace(&mut self.examined, queue.sequence());
         queue.move_passing_first(examined, |request| {
-            if self.earlier.lets_watch_pass(request) {
-                watched.note_early(request);
-                return true;
-            }
             let must_wait = (writes.is_some() && request.changes_data())
                 || request.flags.contains(Flags::UNDECIDED)
                 || refusals.is_some_and(|refusals| refusals.awaits_replies(request));

@@ -169,11 +169,12 @@ impl Queue {
         }
     }
 
-    /// Marks the oldest waiting write as passing, unless it is undecided or another write is in flight.
-    pub fn let_one_write_pass(&mut self) {
+    /// Marks the oldest waiting write as passing if it `may_try`, unless it is undecided or another write is in flight.
+    pub fn let_one_write_pass(&mut self, may_try: impl FnOnce(&Request) -> bool) {
         if !self.sent.iter().any(Request::changes_data)
             && let Some(write) = self.waiting.iter_mut().find(|request| request.changes_data())
             && !write.flags.contains(Flags::UNDECIDED)
+            && may_try(write)
         {
             write.flags.insert(Flags::PASSES);
         }

@@ -101,11 +101,6 @@ impl Request {
         self.flags.set(Flags::AWAITS_REPLICAS, awaits_replicas);
     }
 
-    /// Replaces the commands of a request that has not been sent.
-    pub fn set_commands(&mut self, bytes: Vec<u8>) {
-        (self.range, self.batch) = (0..bytes.len(), bytes.into());
-    }
-
     /// The number of values that JavaScript reads. The confirmations of a subscription give one result.
     pub fn results(&self) -> u32 {
         if self.flags.contains(Flags::SUBSCRIPTION) { 1 } else { self.replies }

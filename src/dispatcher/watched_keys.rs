@@ -17,8 +17,6 @@ pub struct WatchedKeys {
     lost: bool,
     /// The undecided transactions up to this sequence were waiting while keys were not watched.
     last_interrupted: u64,
-    /// The keys of each `WATCH` that has passed undecided transactions, with its sequence.
-    early: Vec<(u64, Vec<u8>)>,
 }
 
 impl WatchedKeys {
@@ -64,63 +62,32 @@ impl WatchedKeys {
         }
     }
 
-    /// Records that this `WATCH` is sent before earlier transactions.
-    pub fn note_early(&mut self, watch: &Request) {
-        self.early.extend(watch.words().skip(1).map(|(_, key)| (watch.sequence, key.to_vec())));
-    }
-
     /// Releases the undecided transaction `id`, if it still waits. Unless its keys are unchanged, it loses its
     /// commands. Returns true in that case, because it then gets two replies.
-    pub fn decide(
-        &mut self,
-        queue: &mut Queue,
-        id: u32,
-        is_unchanged: bool,
-        tape: &mut Tape,
-    ) -> bool {
-        let (mut is_released, mut is_emptied) = (false, false);
+    pub fn decide(&self, queue: &mut Queue, id: u32, is_unchanged: bool, tape: &mut Tape) -> bool {
+        let mut is_emptied = false;
         queue.fail_waiting(tape, |request| {
-            if request.flags.contains(Flags::UNDECIDED) {
-                is_released = request.id == id;
-            }
-            if !is_released {
+            if request.id != id || !request.flags.contains(Flags::UNDECIDED) {
                 return None;
             }
-            if request.flags.contains(Flags::UNDECIDED) {
-                if request.sequence <= self.last_interrupted {
-                    return Some(Failure::Conflict);
-                }
-                request.flags.remove(Flags::UNDECIDED);
-                is_emptied = !is_unchanged;
-                if is_emptied {
-                    make_empty(request);
-                }
-            } else if request.flags.contains(Flags::WATCH | Flags::INTERRUPTS_WATCH) {
-                self.add_early_keys(request);
+            if request.sequence <= self.last_interrupted {
+                return Some(Failure::Conflict);
+            }
+
+            request.flags.remove(Flags::UNDECIDED);
+            if !is_unchanged {
+                make_empty(request);
+                is_emptied = true;
             }
             None
         });
-        if !queue.has_undecided() {
-            self.early = Vec::new();
-        }
         is_emptied
-    }
-
-    /// Extends the `WATCH` after an `EXEC` by the keys of later callers. If JavaScript had no key to watch, it has
-    /// submitted `UNWATCH` in its place.
-    fn add_early_keys(&mut self, rewatch: &mut Request) {
-        self.early.retain(|(sequence, _)| *sequence > rewatch.sequence);
-        if self.early.is_empty() {
-            return;
-        }
-        let own = rewatch.words().skip(1).map(|(_, key)| key);
-        let keys: Vec<_> = own.chain(self.early.iter().map(|(_, key)| key.as_slice())).collect();
-        rewatch.set_commands(redis::cmd("watch").arg(keys).get_packed_command());
     }
 }
 
 fn make_empty(transaction: &mut Request) {
-    transaction.set_commands(EMPTY_TRANSACTION.to_vec());
+    transaction.batch = EMPTY_TRANSACTION.to_vec().into();
+    transaction.range = 0..EMPTY_TRANSACTION.len();
     transaction.replies = 2;
     transaction.probe = None;
     transaction.flags.remove(Flags::AWAITS_REPLICAS);

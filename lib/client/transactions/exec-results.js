@@ -28,9 +28,14 @@ class ExecResults {
     return this.#waiting.length > 0;
   }
 
-  /** The number of EXEC commands that precede a WATCH that is sent now. It passes waiting transactions if there are several. */
-  get beforeNextWatch() {
-    return this.#waiting.length > 1 ? this.#waiting[0].last : this.#count;
+  /** Whether the result of an EXEC is still unknown. */
+  get isPending() {
+    return this.#pending !== undefined;
+  }
+
+  /** The number of EXEC commands so far. */
+  get count() {
+    return this.#count;
   }
 
   /**

@@ -1,10 +1,24 @@
 'use strict';
 
+// WATCH for callers that share a connection. In this example, A updates the key `a`, and B updates `b`:
+//
+//   caller   call                    commands on the wire    why
+//   A        watch('a')              WATCH a
+//   B        watch('b')              WATCH b
+//   A        get('a')                GET a
+//   B        get('b')                GET b
+//   A        multi().set().exec()    MULTI, SET a 1, EXEC    EXEC ends the watches of both callers,
+//                                    WATCH b                 so B's key is watched again.
+//   B        multi().set().exec()    (nothing yet)           Only the reply to A's EXEC shows whether `b` had changed.
+//            A's EXEC has succeeded  MULTI, SET b 1, EXEC
+//            or it has failed        MULTI, EXEC             Either key may have changed, so B gets null, too.
+//
+// If both had watched `a`, then A's transaction would invalidate that key, and B would get null (`watched-key.js`).
+
 const { clearTimeout, performance, setTimeout } = require('../../clock');
 const {
   IDEMPOTENT,
   INTERRUPTS_WATCH,
-  NAMES_KEYS,
   NO_DATA,
   TRANSACTION,
   UNWATCH,
@@ -16,7 +30,9 @@ const { keyPositions } = require('../../commands/key-positions');
 const { bytesOf } = require('../../connection/encode');
 const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../../connection/durations');
 const { ExecResults } = require('./exec-results');
+const { UnattributedUnwatches } = require('./unattributed-unwatches');
 const { WatchClock } = require('./watch-clock');
+const { WatchedKey } = require('./watched-key');
 
 /** @typedef {import('../../connection/encode').Argument} Argument */
 /**
@@ -31,11 +47,8 @@ const { WatchClock } = require('./watch-clock');
 const ROUND_TRIPS_BEFORE_EXEC = 10;
 /** A watch that a transaction may have consumed is forgotten after this many timeouts. */
 const CONSUMED_WATCH_TIMEOUTS = 3;
-/**
- * When a key is invalidated, watches older than this fraction of the timeout are dropped. It is below 1, so
- * that every watch from before the invalidation is dropped when the timeout ends.
- */
-const STALE_WATCH_FRACTION = 0.9;
+/** A held caller sends its transaction within this many timeouts of its WATCH. */
+const HELD_WATCH_TIMEOUTS = 3;
 /** The server runs commands of other clients while it reads a larger transaction, and no key is watched then. */
 const MAX_UNWATCHED_LENGTH = 4096;
 
@@ -55,56 +68,30 @@ const emptyTransaction = (flags, timeout) => ({
 /**
  * @param {number} end a time of `performance.now()`
  * @param {Promise<unknown>} promise
- * @returns {Promise<unknown>} resolves with `promise`, or at that time
+ * @returns {Promise<unknown>} resolves when `promise` has settled, or at that time
  */
 const waitUntil = (end, promise) =>
   new Promise((resolve) => {
     const timer = setTimeout(resolve, Math.min(Math.max(0, end - performance.now()), MAX_TIMER_MS));
-    promise.then(resolve).then(() => clearTimeout(timer));
+    promise.then(resolve, resolve).then(() => clearTimeout(timer));
   });
 
 /**
- * A key that callers have watched without having sent their transactions yet. Callers cannot be told apart,
- * so only the times of their WATCH commands are recorded.
+ * @param {Argument[][]} commands
+ * @returns {string[]} the bytes of their keys, each once
  */
-class WatchedKey {
-  /**
-   * @param {Argument} key
-   * @param {number} since the number of EXEC commands before the first WATCH of the key
-   */
-  constructor(key, since) {
-    this.key = key;
-    this.since = since;
-    /**
-     * The time of each outstanding WATCH.
-     * @type {number[]}
-     */
-    this.watchTimes = [];
-    /** Identifies the set of keys in the last WATCH of this key. */
-    this.keyGroup = '';
-    /** A transaction without this key followed the last WATCH, and may have come from the same caller. */
-    this.maybeConsumed = false;
-    /**
-     * This is set when the key may have changed. It resolves when no caller that read the old value is left.
-     * @type {Promise<void> | undefined}
-     */
-    this.invalidated = undefined;
-    /** @type {() => void} */
-    this.endInvalidation = () => undefined;
-  }
+function keyNamesOf(commands) {
+  const namesIn = (/** @type {Argument[]} */ args) =>
+    keyPositions(String(args[0]).toLowerCase(), args).map((at) => bytesOf(args[at]));
+  return [...new Set(commands.flatMap(namesIn))];
 }
 
 /**
- * Implements WATCH for callers that share a connection. EXEC clears all watches of the connection, so the
- * keys that other callers still need are watched again after each EXEC. If several callers have watched the
- * same key, the first transaction with that key succeeds and the others conflict.
+ * Keeps the watches of all callers of a client.
  *
  * Every command is queued when its caller asks for it, and none is sent twice. So the order of calls is kept,
  * and only a helper's transaction can come between a WATCH and the next transaction of the application.
- *
- * A transaction waits in the addon for the results of the EXEC commands since its WATCH. A later WATCH may pass
- * several, so that reads need not wait. While a transaction waits, each EXEC and UNWATCH is therefore followed by a
- * request to which the addon can add keys (src/dispatcher/watched_keys.rs).
+ * A transaction waits in the addon for the results of the EXEC commands since its WATCH (src/dispatcher/watched_keys.rs).
  */
 class Watches {
   #sink;
@@ -121,6 +108,16 @@ class Watches {
    * @type {number | undefined}
    */
   #openSince;
+  /** Until this time, a caller whose WATCH was held may send its transaction. */
+  #heldUntil = 0;
+  /**
+   * A transaction may depend on these keys although they have no watch, so it conflicts until the given time.
+   * A held caller may not have awaited its WATCH, or its earlier watch may have expired. An UNWATCH may have come
+   * from a caller without a watch.
+   * @type {Map<string, number>}
+   */
+  #uncounted = new Map();
+  #unwatches = new UnattributedUnwatches();
   #results = new ExecResults();
   #clock = new WatchClock();
   /**
@@ -154,7 +151,7 @@ class Watches {
   /** @param {WatchedKey[]} entries */
   #markChanged(entries) {
     if (entries.length > 0 && this.#openSince !== undefined) this.#openSince = -1;
-    for (const entry of entries) this.#invalidate(entry);
+    for (const entry of entries) entry.invalidate();
   }
 
   /** While keys are watched, transactions must stay on the same connection. */
@@ -169,29 +166,74 @@ class Watches {
    */
   async watch(keys, flags, deadline) {
     const start = performance.now();
-    const names = keys.map(bytesOf);
-    const since = this.#results.beforeNextWatch;
-    const watched = names.map((name, i) => {
-      const entry = this.#keys.get(name) ?? new WatchedKey(keys[i], since);
-      this.#keys.set(name, entry);
-      entry.watchTimes.push(this.#clock.now());
-      entry.keyGroup = names.join();
-      entry.maybeConsumed = false;
-      return entry;
-    });
-    this.#openSince ??= since;
+    const holds = keys.flatMap((key) => this.#keys.get(bytesOf(key))?.hold ?? []);
+    this.#openSince ??= this.#results.count;
     this.#serverWatch = {};
+
+    const watched = holds.length === 0 ? this.#addWatch(keys) : undefined;
+    const reply = this.#sink().request('watch', ['watch', ...keys], WATCH | flags, deadline);
+    this.#clock.observe(reply);
+    const added = watched ?? this.#addWatchAfter(Promise.all([reply, ...holds]), keys, start + deadline);
     try {
-      const request = this.#sink().request('watch', ['watch', ...keys], WATCH | NAMES_KEYS | flags, deadline);
-      this.#clock.observe(request);
-      const reply = await request;
-      const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
-      this.timeout = Math.max(MIN_WATCH_TIMEOUT_MS, ROUND_TRIPS_BEFORE_EXEC * roundTrip);
-      return reply;
+      await reply;
     } catch (error) {
-      for (const entry of watched) this.#releaseWatch(entry);
+      for (const entry of await added) entry.releaseWatch();
       throw error;
     }
+
+    const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
+    this.timeout = Math.max(MIN_WATCH_TIMEOUT_MS, ROUND_TRIPS_BEFORE_EXEC * roundTrip);
+    await added;
+    return reply;
+  }
+
+  /**
+   * @param {Argument[]} keys those of one WATCH
+   * @returns {WatchedKey[]}
+   */
+  #addWatch(keys) {
+    const names = keys.map(bytesOf);
+    const keyGroup = names.join();
+    return names.map((name, i) => {
+      const entry = this.#keys.get(name) ?? this.#createEntry(name, keys[i]);
+      entry.addWatch(keyGroup, names.length);
+      return entry;
+    });
+  }
+
+  /**
+   * Counts a held WATCH when its caller goes on. The keys were not watched all the time, so its transaction conflicts.
+   * @param {Promise<unknown>} hold
+   * @param {Argument[]} keys
+   * @param {number} end the deadline of the WATCH, as a time of `performance.now()`
+   */
+  async #addWatchAfter(hold, keys, end) {
+    this.#heldUntil = this.#clock.now() + HELD_WATCH_TIMEOUTS * this.timeout;
+    for (const key of keys) this.#uncounted.set(bytesOf(key), this.#heldUntil);
+
+    await waitUntil(end, hold);
+    const entries = this.#addWatch(keys);
+    this.#openSince = -1;
+    this.#markChanged(entries);
+    return entries;
+  }
+
+  /**
+   * @param {string} name the bytes of the key
+   * @param {Argument} key
+   */
+  #createEntry(name, key) {
+    const entry = new WatchedKey(key, this.#results.count, {
+      clock: this.#clock,
+      timeout: () => this.timeout,
+      onDropped: (callers) => {
+        this.#unwatches.onDropped(callers);
+        if (this.#clock.now() < this.#heldUntil) this.#uncounted.set(name, this.#heldUntil);
+      },
+      onUnused: () => this.#keys.delete(name)
+    });
+    this.#keys.set(name, entry);
+    return entry;
   }
 
   /**
@@ -200,19 +242,45 @@ class Watches {
    */
   unwatch(flags, deadline) {
     const sink = this.#sink();
-    // A WATCH that passes this command must not lose a change.
-    const check = this.#results.isAwaited && sink.requestGroup(emptyTransaction(IDEMPOTENT, this.#deadline));
+    // UNWATCH would hide that the key of another caller has changed, so an empty transaction checks that first.
+    const check =
+      this.#hasSeveralCallers() && sink.requestGroup(emptyTransaction(IDEMPOTENT, this.#deadline));
     const unwatchFlags = IDEMPOTENT | UNWATCH | (check ? INTERRUPTS_WATCH : 0) | flags;
     const reply = sink.request('unwatch', ['unwatch'], unwatchFlags, deadline);
-    const open = [...this.#keys.values()].filter(({ maybeConsumed }) => !maybeConsumed);
-    // UNWATCH can be attributed to a caller only if all callers have watched the same keys.
-    if (open.every(({ keyGroup }) => keyGroup === open[0].keyGroup))
-      for (const entry of open) this.#releaseWatch(entry);
+
+    const own = this.#keysOfUnwatch();
+    for (const entry of own) entry.releaseWatch();
+    if (own.length === 0) this.#unwatches.add();
+    this.#forgetAbandoned();
     this.#openSince = undefined;
     this.#serverWatch = undefined;
+
     if (check) this.#restoreAfter(check);
     else this.#rewatch().isWatched.then((isWatched) => isWatched || this.lose());
     return reply;
+  }
+
+  /** A single caller may watch several keys, too, and expects UNWATCH to forget their changes. */
+  #hasSeveralCallers() {
+    if (this.#results.isAwaited || (this.#results.isPending && this.isActive)) return true;
+    return [...this.#keys.values()].some(({ isShared }) => isShared);
+  }
+
+  /** @returns {WatchedKey[]} the keys of the caller that sends UNWATCH, or none if that could be any of several */
+  #keysOfUnwatch() {
+    const all = [...this.#keys.values()];
+    const open = all.filter(({ maybeConsumed }) => !maybeConsumed);
+    // A wrong guess on a shared key would let an outdated transaction pass for that of the next caller.
+    const candidates = open.some(({ isShared }) => isShared) ? all : open;
+    return candidates.every(({ keyGroup }) => keyGroup === open[0].keyGroup) ? open : [];
+  }
+
+  /** Ends the invalidations that only wait for callers that have sent UNWATCH. */
+  #forgetAbandoned() {
+    for (const entry of this.#unwatches.findAbandoned(this.#keys.values())) {
+      entry.forget();
+      this.#uncounted.set(bytesOf(entry.key), this.#clock.now() + this.timeout);
+    }
   }
 
   /**
@@ -221,20 +289,32 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
-    if (!this.#serverWatch && !this.isActive && (isHelper || this.#openSince === undefined))
+    const mayBeWatched = this.#openSince !== undefined || this.#uncounted.size > 0;
+    if (!this.#serverWatch && !this.isActive && (isHelper || !mayBeWatched))
       return this.#sink().requestGroup({ name: 'exec', commands, flags, timeout: deadline });
-    // A watch expires some time after a transaction that would have cleared it in ioredis.
-    const recently = this.#clock.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
-    for (const [name, { maybeConsumed, invalidated, watchTimes }] of this.#keys)
-      if (maybeConsumed && !invalidated && watchTimes[watchTimes.length - 1] < recently)
-        this.#keys.delete(name);
-    const used = this.#watchedKeysOf(commands);
-    const isConditional = !isHelper && (used.length > 0 || this.#openSince !== undefined);
+
+    this.#forgetOld();
+    const names = keyNamesOf(commands);
+    const used = names.flatMap((name) => this.#keys.get(name) ?? []);
+    if (isHelper) return this.#sendPlain(transaction, used);
+
+    if (names.some((name) => this.#uncounted.has(name) && !this.#keys.has(name))) this.#openSince = -1;
+    const isConditional = used.length > 0 || this.#openSince !== undefined;
     const replies = isConditional
       ? this.#sendConditional(transaction, used)
       : this.#sendPlain(transaction, used);
-    if (!isHelper) for (const entry of this.#keys.values()) entry.maybeConsumed = true;
+    for (const entry of this.#keys.values()) entry.maybeConsumed = true;
     return replies;
+  }
+
+  /** Forgets the watches that a transaction has ended a few seconds ago, as it would have at once in ioredis. */
+  #forgetOld() {
+    const now = this.#clock.now();
+    const oldest = now - CONSUMED_WATCH_TIMEOUTS * this.timeout;
+    for (const entry of this.#keys.values())
+      if (entry.maybeConsumed && !entry.invalidated && entry.lastWatchTime < oldest) entry.forget();
+
+    for (const [name, until] of this.#uncounted) if (until < now) this.#uncounted.delete(name);
   }
 
   /**
@@ -253,6 +333,7 @@ class Watches {
       flags: flags | INTERRUPTS_WATCH,
       timeout: deadline
     });
+
     const length = commands.flat().reduce((sum, argument) => sum + argument.length, 0);
     this.#markChanged(length > MAX_UNWATCHED_LENGTH ? [...this.#keys.values()] : used);
     this.#restoreAfter(check);
@@ -270,8 +351,9 @@ class Watches {
     const end = performance.now() + deadline;
     const since = used.reduce((first, entry) => Math.min(first, entry.since), this.#openSince ?? Infinity);
     const isUnchanged = used.every(({ invalidated }) => !invalidated) && this.#results.areUnchanged(since);
-    this.#openSince = undefined;
     const condition = typeof isUnchanged === 'boolean' ? undefined : isUnchanged;
+    this.#openSince = undefined;
+
     // The transaction is sent first, because the sink may change to another connection once nothing is
     // watched.
     const reply = this.#sink().requestGroup(
@@ -279,17 +361,32 @@ class Watches {
         ? { name: 'exec', commands, flags, timeout: deadline, condition }
         : emptyTransaction(flags, deadline)
     );
-    for (const entry of used) this.#releaseWatch(entry);
+    for (const entry of used) entry.releaseWatch();
+    this.#forgetAbandoned();
     this.#restoreAfter(reply);
-    const replies = await reply;
-    if (replies.at(-1) !== null && (condition?.isMet ?? isUnchanged)) return replies;
-    // The conflict is reported only when all callers that read the old value have sent their transactions.
-    // Otherwise this caller's next attempt could not be distinguished from theirs.
-    const invalidations = Promise.all(used.map((entry) => entry.invalidated));
-    const othersHaveSent = flags & USER_TIMEOUT ? waitUntil(end, invalidations) : invalidations;
+
+    try {
+      const replies = await reply;
+      if (replies.at(-1) !== null && (condition?.isMet ?? isUnchanged)) return replies;
+
+      await this.#waitForOthers(used, flags & USER_TIMEOUT ? end : undefined);
+      return [null];
+    } finally {
+      this.#unwatches.onExecResult();
+    }
+  }
+
+  /**
+   * Delays a conflict until all callers that read the old value have sent their transactions. Otherwise the next
+   * attempt of this caller could not be distinguished from theirs.
+   * @param {WatchedKey[]} used
+   * @param {number} [end] the deadline that the application has set
+   */
+  #waitForOthers(used, end) {
+    const invalidations = Promise.all(used.map((entry) => entry.onConflict()));
+    const othersHaveSent = end === undefined ? invalidations : waitUntil(end, invalidations);
     this.#keepAliveUntil(othersHaveSent);
-    await othersHaveSent;
-    return [null];
+    return othersHaveSent;
   }
 
   /**
@@ -300,8 +397,8 @@ class Watches {
   #restoreAfter(reply) {
     const serverWatch = this.#serverWatch;
     const { others, isWatched } = this.#rewatch();
-    const isOnlyForLaterKeys = others.length === 0 && this.#results.isAwaited;
     this.#clock.observe(reply);
+
     const isUnchanged = reply.then(
       (replies) => Array.isArray(replies.at(-1)) && isWatched,
       () => false
@@ -309,7 +406,7 @@ class Watches {
     this.#results.add(isUnchanged, (result) => {
       // Only this reply proves that the server has run the EXEC.
       if (result && this.#serverWatch === serverWatch) this.#serverWatch = undefined;
-      if (!result || isOnlyForLaterKeys) this.#giveUp(others);
+      if (!result) this.#giveUp(others);
     });
   }
 
@@ -319,7 +416,7 @@ class Watches {
    * @param {WatchedKey[]} entries
    */
   #giveUp(entries) {
-    for (const entry of entries) this.#invalidate(entry);
+    for (const entry of entries) entry.invalidate();
     const isNeeded = this.#openSince !== undefined || [...this.#keys.values()].some((it) => !it.invalidated);
     if (this.#serverWatch && !isNeeded && !this.#results.isAwaited) this.#clearServerWatch();
   }
@@ -335,15 +432,11 @@ class Watches {
    */
   #rewatch() {
     const others = [...this.#keys.values()].filter(({ invalidated }) => invalidated === undefined);
-    const keys = others.map(({ key }) => key);
-    if (keys.length === 0 && !this.#results.isAwaited) return { others, isWatched: Promise.resolve(true) };
+    if (others.length === 0) return { others, isWatched: Promise.resolve(true) };
+
     this.#serverWatch = {};
-    // WATCH needs a key. UNWATCH has no effect here, and the addon replaces it if it adds keys.
-    const isWatched = this.#send(
-      keys.length > 0 ? ['watch', ...keys] : ['unwatch'],
-      WATCH | INTERRUPTS_WATCH
-    );
-    return { others, isWatched };
+    const keys = others.map(({ key }) => key);
+    return { others, isWatched: this.#send(['watch', ...keys], WATCH | INTERRUPTS_WATCH) };
   }
 
   /**
@@ -360,56 +453,6 @@ class Watches {
         () => true,
         () => false
       );
-  }
-
-  /**
-   * @param {Argument[][]} commands
-   * @returns {WatchedKey[]}
-   */
-  #watchedKeysOf(commands) {
-    const names = new Set(
-      commands.flatMap((args) =>
-        keyPositions(String(args[0]).toLowerCase(), args).map((at) => bytesOf(args[at]))
-      )
-    );
-    return [...names].flatMap((name) => this.#keys.get(name) ?? []);
-  }
-
-  /**
-   * Removes one watch, because its caller has sent a transaction with the key or no longer needs it.
-   * @param {WatchedKey} entry
-   */
-  #releaseWatch(entry) {
-    entry.watchTimes.shift();
-    this.#invalidate(entry);
-  }
-
-  /**
-   * Records that the key may have changed since its remaining callers read it.
-   * @param {WatchedKey} entry
-   */
-  #invalidate(entry) {
-    const name = bytesOf(entry.key);
-    // The entry has expired, and a new one may have replaced it.
-    if (this.#keys.get(name) !== entry) return;
-    const recently = this.#clock.now() - STALE_WATCH_FRACTION * this.timeout;
-    entry.watchTimes = entry.watchTimes.filter((since) => since > recently);
-    if (entry.watchTimes.length === 0) {
-      this.#keys.delete(name);
-      entry.endInvalidation();
-    } else if (entry.invalidated === undefined) {
-      entry.invalidated = new Promise((resolve) => {
-        const cancel = this.#clock.setTimeout(() => {
-          entry.endInvalidation();
-          this.#invalidate(entry);
-        }, this.timeout);
-        entry.endInvalidation = () => {
-          cancel();
-          entry.invalidated = undefined;
-          resolve();
-        };
-      });
-    }
   }
 }
 

@@ -4,19 +4,26 @@ use super::harness::{Harness, READ, SET, bulk, promoted};
 use crate::dispatcher::Flags;
 
 const REFUSED: &str = "-NOREPLICAS Not enough good replicas to write.\r\n";
+const EVAL: Flags = Flags::WRITE.union(Flags::SCRIPT);
 const PUBLISH: Flags = Flags::WRITE.union(Flags::NO_DATA).union(Flags::KEYLESS);
 
 fn new_master(good_replicas: u32) -> String {
     format!("role:master\r\nmaster_replid:second\r\nmin_slaves_good_slaves:{good_replicas}\r\n")
 }
 
-/// A client that has just changed to a master without replicas. A write and `PUBLISH` wait.
-fn after_failover() -> Harness {
+/// A client that has just changed to a master without replicas.
+fn on_new_master() -> Harness {
     let mut harness = Harness::standalone();
     harness.connect(1, "other", &new_master(0));
-    harness.submit(&[("set k v", SET), ("publish c m", PUBLISH), ("get other", READ)]);
-    assert_eq!(harness.sent(), "info replication; get other");
-    harness.reply(&format!("{}:5\r\n", bulk(&new_master(0))));
+    harness
+}
+
+/// The same client, after the master has refused a write. That write and `PUBLISH` wait.
+fn after_failover() -> Harness {
+    let mut harness = on_new_master();
+    harness.submit(&[("get other", READ), ("set k v", SET), ("publish c m", PUBLISH)]);
+    assert_eq!(harness.sent(), "info replication; get other; set k v");
+    harness.reply(&format!("{}:5\r\n{REFUSED}", bulk(&new_master(0))));
     assert_eq!(harness.settled(), "get other = 5");
     harness
 }
@@ -30,7 +37,30 @@ fn reply_after(harness: &mut Harness, millis: u64, command: &str, reply: &str) {
 }
 
 #[test]
-fn writes_wait_unsent_until_the_master_has_a_good_replica() {
+fn writes_are_sent_one_at_a_time_until_one_is_refused() {
+    let mut harness = on_new_master();
+    harness.submit(&[("eval reads 0", EVAL), ("eval writes 0", EVAL), ("eval later 0", EVAL)]);
+    assert_eq!(harness.sent(), "info replication; eval reads 0");
+
+    harness.reply(&format!("{}:5\r\n", bulk(&new_master(0))));
+    assert_eq!(harness.settled(), "eval reads 0 = 5");
+    assert_eq!(harness.sent(), "eval writes 0");
+
+    harness.reply(REFUSED);
+    assert_eq!((harness.settled(), harness.sent()), (String::new(), String::new()));
+}
+
+#[test]
+fn a_transaction_waits_unsent_unless_its_caller_wants_no_retry() {
+    for (flags, sent) in [(Flags::empty(), ""), (Flags::NO_RETRY, "; multi; eval s 0; exec")] {
+        let mut harness = on_new_master();
+        harness.submit(&[("multi; eval s 0; exec", EVAL | Flags::TRANSACTION | flags)]);
+        assert_eq!(harness.sent(), format!("info replication{sent}"));
+    }
+}
+
+#[test]
+fn a_refused_write_waits_until_the_master_has_a_good_replica() {
     let mut harness = after_failover();
     reply_after(&mut harness, 5_000, "info replication", &bulk(&new_master(0)));
     reply_after(&mut harness, 1_000, "info replication", &bulk(&new_master(1)));
@@ -75,7 +105,7 @@ fn without_info_only_noreplicas_is_expected_from_a_new_master() {
 #[test]
 fn a_new_client_waits_for_the_replicas_of_a_promoted_master_only_while_one_is_syncing() {
     for (replica, sent) in
-        [("", "set k v"), ("slave0:ip=a,state=wait_bgsave\r\n", "info replication")]
+        [("", "set k v"), ("slave0:ip=a,state=wait_bgsave\r\n", "info replication; set k v")]
     {
         let info = format!("{}{replica}min_slaves_good_slaves:0\r\n", promoted(5));
         let mut harness = Harness::with(|_| {}, &info);
@@ -91,5 +121,5 @@ fn an_auxiliary_connection_that_opens_in_the_failover_waits_too() {
     auxiliary.client.make_auxiliary_of(&main.client);
     auxiliary.connect(1, "other", &format!("{}min_slaves_good_slaves:0\r\n", promoted(5)));
     auxiliary.submit(&[("set k v", SET)]);
-    assert_eq!(auxiliary.sent(), "info replication");
+    assert_eq!(auxiliary.sent(), "info replication; set k v");
 }

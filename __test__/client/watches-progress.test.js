@@ -1,0 +1,188 @@
+'use strict';
+
+// Callers share a client and arrive steadily. Some of them never send their transaction.
+
+const assert = require('node:assert/strict');
+const { after, before, describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
+const { seeded } = require('../../scripts/servers/seeded');
+const { clientFor, withClient } = require('../support/fixtures');
+
+const SEEDS = process.env.LONG_TESTS ? 12 : 4;
+/** Traffic goes on until the observed callers have finished, but for at most this long. */
+const TRAFFIC_LIMIT_MS = 30_000;
+
+/** The ways in which callers watch a key and read it. */
+const READERS = {
+  'await WATCH': (client, key) => client.watch(key).then(() => client.get(key)),
+  'await WATCH together with the read': (client, key) =>
+    Promise.all([client.watch(key), client.get(key)]).then(([, value]) => value),
+  'do not await WATCH': (client, key) => {
+    client.watch(key).catch(() => {});
+    return client.get(key);
+  }
+};
+
+/** Adds 1 to a key, and repeats that after a conflict. */
+async function increment(client, key, { read = READERS['await WATCH'], pause = 0 } = {}) {
+  for (;;) {
+    const value = Number(await read(client, key));
+    if (pause > 0) await sleep(pause);
+    const replies = await client
+      .multi()
+      .set(key, value + 1)
+      .exec();
+    if (replies !== null) return;
+  }
+}
+
+/**
+ * Starts a caller at each interval, until the first `count` of them have finished. Then waits for the others.
+ * @param {{count: number, interval: () => number}} traffic
+ * @param {(index: number) => Promise<unknown>} call
+ */
+async function underTraffic({ count, interval }, call) {
+  const end = performance.now() + TRAFFIC_LIMIT_MS;
+  const callers = [];
+  let finished = 0;
+  while (finished < count) {
+    assert.ok(performance.now() < end, `${finished} of the first ${count} callers have finished`);
+    const isObserved = callers.length < count;
+    const caller = call(callers.length).then(() => {
+      if (isObserved) finished++;
+    });
+    caller.catch(() => {});
+    callers.push(caller);
+    await sleep(interval());
+  }
+  await Promise.all(callers);
+}
+
+describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 120_000 }, () => {
+  let direct;
+  let other;
+  let far;
+
+  withClient(({ server, client }) => {
+    direct = { host: server.host, port: server.port };
+    other = client;
+  });
+  before(async () => {
+    far = await startDelayProxy(direct, 10);
+  });
+  after(() => far.stop());
+
+  async function connect(t, { host, port } = direct) {
+    const { client } = clientFor(t, { host, port });
+    await client.ping();
+    return client;
+  }
+
+  for (let seed = 1; seed <= SEEDS; seed++)
+    it(`lets every caller finish, and loses no update (seed ${seed})`, async (t) => {
+      const random = seeded(seed);
+      const isFar = seed % 2 === 0;
+      const client = await connect(t, isFar ? far : direct);
+      const hasty = client.withOptions({ deadline: 500 });
+      const keys = [0, 1, 2].map((index) => `seed${seed}:${index}`);
+      const added = keys.map(() => 0);
+
+      const KINDS = {
+        update: (index) => increment(client, keys[index]).then(() => added[index]++),
+        unwatch: (index) => READERS['await WATCH'](client, keys[index]).then(() => client.unwatch()),
+        'just return': (index) => READERS['await WATCH'](client, keys[index]),
+        // It has a key of its own, because an update that reaches its deadline may have been executed.
+        'short deadline': () => increment(hasty, `seed${seed}:hasty`).catch(() => {}),
+        'other client': () => other.incr(keys[0]).then(() => added[0]++)
+      };
+      const kinds = [...Array(12).fill('update'), ...Object.keys(KINDS)];
+
+      await Promise.all([client.watch(keys[1]), client.watch(`seed${seed}:hasty`)]);
+      const traffic = { count: 60, interval: () => random(isFar ? 160 : 60) };
+      await underTraffic(traffic, () => KINDS[kinds[random(kinds.length)]](random(keys.length)));
+      assert.deepEqual((await other.mget(keys)).map(Number), added);
+    });
+
+  it('makes progress although every second caller just returns', async (t) => {
+    const client = await connect(t);
+    await underTraffic({ count: 20, interval: () => 50 }, (index) =>
+      index % 2 === 0 ? READERS['await WATCH'](client, 'returns') : increment(client, 'returns')
+    );
+  });
+
+  it('is delayed only once by a caller that sends no transaction', async (t) => {
+    const client = await connect(t);
+    await client.watch('once');
+    await underTraffic({ count: 10, interval: () => 50 }, () => increment(client, 'once'));
+
+    for (let update = 0; update < 5; update++) {
+      await client.watch('once');
+      assert.notEqual(await client.multi().incr('once').exec(), null);
+    }
+  });
+
+  it('is not delayed by callers that send UNWATCH beside each other', async (t) => {
+    const client = await connect(t);
+    const keys = ['one', 'another'];
+    await Promise.all(keys.map((key) => client.watch(key).then(() => client.unwatch())));
+
+    for (const key of [...keys, ...keys]) {
+      await client.watch(key);
+      assert.notEqual(await client.multi().incr(key).exec(), null);
+    }
+  });
+
+  it('makes progress for a single caller whose deadline is short', async (t) => {
+    const client = await connect(t);
+    await client.watch('short');
+    for (let update = 0; update < 3; update++)
+      await increment(client.withOptions({ deadline: 400 }), 'short');
+    assert.equal(await other.get('short'), '3');
+  });
+
+  // At any time, one of these callers has yet to send its transaction. That looks like an abandoned WATCH.
+  for (const [how, read] of Object.entries(READERS))
+    it(`loses no update of slow callers that overlap and ${how}`, async (t) => {
+      const client = await connect(t);
+      const key = `slow ${how}`;
+      const callers = [];
+      for (let index = 0; index < 12; index++) {
+        callers.push(increment(client, key, { read, pause: 210 }), other.incr(key));
+        await sleep(200);
+      }
+      await Promise.all(callers);
+      assert.equal(await other.get(key), '24');
+    });
+
+  it('loses no update of callers that watch two keys one after the other', async (t) => {
+    const client = await connect(t);
+    const read = (redis, key) => READERS['await WATCH'](redis, key).finally(() => redis.watch('second'));
+    let added = 0;
+    await underTraffic({ count: 30, interval: () => 50 }, async (index) => {
+      if (index === 0 || index === 5) return increment(client, 'second');
+      await increment(client, 'first', { read: index % 2 === 1 ? read : undefined });
+      added++;
+    });
+    assert.equal(Number(await other.get('first')), added);
+  });
+
+  it("does not take a caller's UNWATCH for that of one of several callers of another key", async (t) => {
+    const client = await connect(t);
+    await client.watch('given up');
+    await client.multi().set('unrelated', 1).exec();
+
+    const watched = [client.watch('contended'), client.watch('contended')];
+    const reads = [client.get('contended'), client.get('contended')];
+    const changed = client.incr('contended');
+    await Promise.all(watched);
+    client.unwatch();
+    const write = (value) =>
+      client
+        .multi()
+        .set('contended', Number(value) + 1)
+        .exec();
+    const results = await Promise.all(reads.map((read) => read.then(write)));
+    assert.deepEqual([await changed, ...results], [1, null, null]);
+  });
+});

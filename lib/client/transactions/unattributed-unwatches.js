@@ -1,0 +1,52 @@
+'use strict';
+
+const { nextTick } = require('../../clock');
+
+/** @typedef {import('./watched-key').WatchedKey} WatchedKey */
+
+/** The shares of a caller with several keys are fractions, so their sum may be slightly off. */
+const ROUNDING = 1e-6;
+
+/**
+ * UNWATCH names no key, so with several callers it is unknown whose watch it ends. This class counts such commands.
+ * When there are as many as callers, all of those callers have given up.
+ */
+class UnattributedUnwatches {
+  #count = 0;
+  #isAfterExec = false;
+
+  /** Some callers send UNWATCH when they get the result of EXEC, although their watch has already ended. */
+  onExecResult() {
+    if (this.#isAfterExec) return;
+    this.#isAfterExec = true;
+    nextTick(() => {
+      this.#isAfterExec = false;
+    });
+  }
+
+  add() {
+    if (!this.#isAfterExec) this.#count++;
+  }
+
+  /** @param {number} callers whose watches were dropped. They may be the ones that had given up */
+  onDropped(callers) {
+    this.#count = Math.max(0, this.#count - callers);
+  }
+
+  /**
+   * @param {Iterable<WatchedKey>} keys all watched keys
+   * @returns {WatchedKey[]} the invalidated keys, if no caller is left that could send a transaction
+   */
+  findAbandoned(keys) {
+    if (this.#count === 0) return [];
+
+    const entries = [...keys];
+    const callers = entries.reduce((sum, entry) => sum + entry.callers, 0);
+    if (callers > this.#count + ROUNDING) return [];
+
+    this.#count = callers;
+    return entries.filter(({ invalidated }) => invalidated !== undefined);
+  }
+}
+
+exports.UnattributedUnwatches = UnattributedUnwatches;
