@@ -290,14 +290,14 @@ declare namespace createHelpers {
     url?: Unchecked;
     /**
      * Time after which a command fails. Without it, a command waits 60 s for a connection, 15 s while the
-     * server refuses it, and ten minutes for a reply. Blocking commands and scans can take longer. Range: 1
-     * to 2^31.
+     * server refuses it, and ten minutes for a reply. The helpers' client waits longer while nothing answers
+     * (docs/production.md). Blocking commands and scans can take longer. Range: 1 to 2^31.
      */
     commandDeadline?: number | undefined;
     /**
      * Gives a paused or busy server more time to reply. It is never below `commandDeadline`. Without
      * `commandDeadline`, a value that you set also limits the wait for a connection, and is at least 15 s.
-     * Range: 1 to 2^31. Default: `commandDeadline`, or else ten minutes.
+     * Range: 1 to 2^31. Default: `commandDeadline`, or else ten minutes (helpers: 20).
      */
     answerDeadline?: number | undefined;
     /**

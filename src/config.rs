@@ -72,6 +72,8 @@ pub struct QueueLimits {
     pub extra_reply_wait: Millis,
     /// How much longer they wait for a connection, or for the next master.
     pub extra_connection_wait: Millis,
+    /// True if that limit applies only while attempts to connect are rejected, and not while nothing answers.
+    pub waits_for_answer: bool,
 }
 
 #[cfg(any(test, feature = "bench"))]
@@ -83,6 +85,7 @@ impl QueueLimits {
         offline: true,
         extra_reply_wait: 0,
         extra_connection_wait: 0,
+        waits_for_answer: false,
     };
 }
 

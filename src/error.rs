@@ -211,6 +211,11 @@ impl Error {
         self.0.kind == Kind::Refused
     }
 
+    /// True if nothing has answered: the server, its host or the name server.
+    pub fn is_unanswered(&self) -> bool {
+        matches!(self.0.kind, Kind::TimedOut | Kind::Unreachable | Kind::NoNameService)
+    }
+
     /// True if the server is still loading its dataset.
     pub fn is_loading(&self) -> bool {
         self.0.kind == Kind::Loading

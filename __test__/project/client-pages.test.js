@@ -153,8 +153,8 @@ describe('docs/production.md', () => {
     );
     const program = `
       const { client } = require('.')({}, { error: console.error });
-      const { slowCommand, commandDeadline, waitReplicas } = client.options;
-      client.ping().then(() => client.quit()).then(() => console.log(slowCommand, commandDeadline, waitReplicas));`;
+      const { slowCommand, answerDeadline, waitReplicas } = client.options;
+      client.ping().then(() => client.quit()).then(() => console.log(slowCommand, answerDeadline, waitReplicas));`;
     const address = { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) };
     const env = { ...process.env, ...address, ...Object.fromEntries(variables), FORCE_COLOR: '0' };
     const output = await promisify(execFile)(process.execPath, ['-e', program], { cwd: ROOT, env });

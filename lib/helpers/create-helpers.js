@@ -9,6 +9,7 @@ const {
   environmentNotes,
   optionsFromEnvironment
 } = require('../options/environment');
+const { WAITS_FOR_ANSWER } = require('../options/implicit-defaults');
 const { deleteCall, retrieveCall, updateCallStatus } = require('./calls');
 const { withHints, logEvents } = require('./log-events');
 const { describeUnknownVariable, unknownVariables } = require('./variables');
@@ -26,6 +27,9 @@ const HELPERS = {
   ...require('./sets'),
   ...require('./sorted-sets')
 };
+
+/** What distinguishes the client of the helpers from `new Redis()`. */
+const CLIENT_DEFAULTS = { [WAITS_FOR_ANSWER]: true };
 
 /** These helpers reject on an error. The others log it and resolve to a fallback value. */
 const REJECTING_HELPERS = [
@@ -91,8 +95,8 @@ function createHelpers(opts, logger, ...rest) {
     for (const one of unknownVariables(process.env)) log.info(`redis: ${describeUnknownVariable(one)}`);
   // Only own properties count, as in realtimedb-helpers: otherwise a swapped app could use another database.
   const client = hasOptions(opts)
-    ? new Redis(typeof opts === 'string' ? opts : { ...opts })
-    : withVariableErrors(() => new Redis(optionsFromEnvironment()));
+    ? new Redis(typeof opts === 'string' ? opts : { ...opts }, CLIENT_DEFAULTS)
+    : withVariableErrors(() => new Redis(optionsFromEnvironment(), CLIENT_DEFAULTS));
   if (!hasOptions(opts)) for (const note of environmentNotes()) log.info(`redis: ${note}`);
   logEvents(client, log);
   // The variable is parsed as in @jambonz/stats-collector, which the apps use for their own metrics.

@@ -19,6 +19,18 @@ const IMPLICIT_DEFAULTS = {
  */
 const UNSET_RETRIES = false;
 
+/**
+ * Marks the options of the helpers' client, whose commands wait longer while nothing answers, as those of
+ * realtimedb-helpers do. Object spread copies a symbol, and ioredis ignores it.
+ */
+const WAITS_FOR_ANSWER = Symbol.for('@jambonz/redis-native/waits-for-answer');
+
+/**
+ * The `answerDeadline` of the helpers' client. If packets are dropped, ioredis keeps a command for about 19 minutes:
+ * Linux retransmits for 15, and then 20 attempts to connect time out.
+ */
+const HELPERS_ANSWER_DEADLINE_MS = 20 * 60_000;
+
 /** The largest deadline, 24 days, stands for no deadline. */
 const NO_DEADLINE_MS = 2 ** 31;
 
@@ -44,11 +56,20 @@ const PROPERTIES = Object.entries(IMPLICIT_DEFAULTS).map(([name, value]) => ({
   property: implicitProperty(name, value)
 }));
 
+/**
+ * @param {Record<string, any>} options
+ * @returns {number | undefined} the `answerDeadline` that follows from other options, if any
+ */
+function impliedAnswerDeadline(options) {
+  if (options.commandDeadline !== undefined) return options.commandDeadline;
+  // With ioredis, `maxRetriesPerRequest: null` is the way to wait for Redis for as long as it takes.
+  if (options.maxRetriesPerRequest === null) return NO_DEADLINE_MS;
+  return WAITS_FOR_ANSWER in options ? HELPERS_ANSWER_DEADLINE_MS : undefined;
+}
+
 /** @param {Record<string, any>} options */
 function addImplicitDefaults(options) {
-  // With ioredis, `maxRetriesPerRequest: null` is the way to wait for Redis for as long as it takes.
-  const deadline =
-    options.commandDeadline ?? (options.maxRetriesPerRequest === null ? NO_DEADLINE_MS : undefined);
+  const deadline = impliedAnswerDeadline(options);
   if (options.answerDeadline === undefined && deadline !== undefined)
     Object.defineProperty(options, 'answerDeadline', implicitProperty('answerDeadline', deadline));
   for (const { name, property } of PROPERTIES) {
@@ -64,4 +85,11 @@ function addImplicitDefaults(options) {
 const waitsWithoutLimit = ({ answerDeadline, commandDeadline }) =>
   answerDeadline === NO_DEADLINE_MS && commandDeadline === undefined;
 
-module.exports = { IMPLICIT_DEFAULTS, NO_DEADLINE_MS, UNSET_RETRIES, addImplicitDefaults, waitsWithoutLimit };
+module.exports = {
+  IMPLICIT_DEFAULTS,
+  NO_DEADLINE_MS,
+  UNSET_RETRIES,
+  WAITS_FOR_ANSWER,
+  addImplicitDefaults,
+  waitsWithoutLimit
+};

@@ -3,7 +3,12 @@
 const { checkOptions, isUnset } = require('./check-options');
 const { parseArguments } = require('./connection-string');
 const { withoutEmptyValues } = require('./empty-values');
-const { IMPLICIT_DEFAULTS, UNSET_RETRIES, addImplicitDefaults } = require('./implicit-defaults');
+const {
+  IMPLICIT_DEFAULTS,
+  UNSET_RETRIES,
+  WAITS_FOR_ANSWER,
+  addImplicitDefaults
+} = require('./implicit-defaults');
 const { readOrIgnore, warnOnce } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
 const { ACCEPTED, IGNORED } = require('./table');
@@ -35,7 +40,7 @@ const DEFAULT_DEADLINES_MS = {
   refused: 15_000,
   /**
    * Applies while there is no connection. It covers a failover with Sentinel's default
-   * `down-after-milliseconds` of 30 s.
+   * `down-after-milliseconds` of 30 s. The client of the helpers waits longer while nothing answers.
    */
   connection: 60_000,
   /** Applies while a connected server is paused or busy, because no other server could reply. */
@@ -95,6 +100,7 @@ function readOptions(args) {
   // `origins` has the variables that the options come from, for error messages.
   const { origins } = args.find((arg) => arg?.origins) ?? {};
   if (origins) Object.defineProperty(options, 'origins', { value: origins });
+  if (args.some((arg) => arg?.[WAITS_FOR_ANSWER])) options[WAITS_FOR_ANSWER] = true;
   options.sentinels = readSentinels(options);
   readAddress(options);
   if (options.sentinels) options.heartbeatInterval ??= SENTINEL_HEARTBEAT_MS;

@@ -1,5 +1,6 @@
 'use strict';
 
+const { WAITS_FOR_ANSWER } = require('./implicit-defaults');
 const { CLIENT } = require('./table');
 const { hiddenSecretsOf } = require('./secrets');
 
@@ -25,12 +26,16 @@ const isOptionName = (name) => CLIENT.taken.has(name) || CLIENT.refused.has(name
 
 /**
  * Copies the options that an application has passed into a plain object.
- * @param {Record<string, any>} given may inherit options, and may be the `options` of another client
+ * @param {Record<string | symbol, any>} given may inherit options, and may be the `options` of another client
  * @returns {Record<string, any>}
  */
 function copyOptions(given) {
   const visible = Object.fromEntries(entriesWithInherited(given, isOptionName));
-  return { ...hiddenSecretsOf(given), ...visible };
+  return {
+    ...hiddenSecretsOf(given),
+    ...visible,
+    ...(given[WAITS_FOR_ANSWER] && { [WAITS_FOR_ANSWER]: true })
+  };
 }
 
 module.exports = { copyOptions, entriesWithInherited };

@@ -27,10 +27,10 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
     description:
-      'Time after which a command fails. Without it, a command waits 60 s for a connection, 15 s while the server refuses it, and ten minutes for a reply. Blocking commands and scans can take longer.'
+      "Time after which a command fails. Without it, a command waits 60 s for a connection, 15 s while the server refuses it, and ten minutes for a reply. The helpers' client [waits longer while nothing answers](production.md#an-outage-of-more-than-60-seconds). Blocking commands and scans can take longer."
   },
   answerDeadline: {
-    implicit: '`commandDeadline`, or else ten minutes',
+    implicit: '`commandDeadline`, or else ten minutes (helpers: 20)',
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
     description:

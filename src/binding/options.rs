@@ -143,6 +143,8 @@ pub struct NativeOptions {
     pub extra_reply_wait: u32,
     /// How much longer than its deadline a command waits for a connection.
     pub extra_connection_wait: u32,
+    /// True if that limit applies only while attempts to connect are rejected.
+    pub waits_for_answer: bool,
     pub wait_replicas: u32,
     pub wait_timeout: u32,
     pub resp3: bool,
@@ -156,10 +158,24 @@ pub struct NativeOptions {
     pub max_retries: Option<u32>,
 }
 
+impl NativeOptions {
+    fn queue_limits(&self) -> QueueLimits {
+        QueueLimits {
+            commands: self.queue_max_commands.map_or(usize::MAX, |max| max as usize),
+            bytes: usize::try_from(self.queue_max_bytes).unwrap_or(usize::MAX),
+            offline: self.enable_offline_queue,
+            extra_reply_wait: self.extra_reply_wait.into(),
+            extra_connection_wait: self.extra_connection_wait.into(),
+            waits_for_answer: self.waits_for_answer,
+        }
+    }
+}
+
 impl TryFrom<NativeOptions> for Config {
     type Error = Error;
 
     fn try_from(options: NativeOptions) -> Result<Self, Error> {
+        let queue = options.queue_limits();
         let nat = options.nat_map.into_iter().map(|nat| (nat.from.into(), nat.to.into())).collect();
         let tls = options.tls.map(context).transpose()?;
         // Equal settings share one context, so that each warning is emitted once.
@@ -167,6 +183,7 @@ impl TryFrom<NativeOptions> for Config {
             (Some(own), Some(other)) if own.settings_hash == other.settings_hash => tls.clone(),
             (_, other) => other,
         };
+
         let endpoint = if options.sentinels.is_empty() {
             match options.path {
                 Some(path) => Endpoint::Unix(path),
@@ -183,6 +200,7 @@ impl TryFrom<NativeOptions> for Config {
                 learn: options.update_sentinels,
             })
         };
+
         Ok(Config {
             endpoint,
             login: Arc::new(options.login.into()),
@@ -196,13 +214,7 @@ impl TryFrom<NativeOptions> for Config {
             keep_alive: ms(options.keep_alive),
             no_delay: options.no_delay,
             nat: Arc::new(Nat::new(nat)),
-            queue: QueueLimits {
-                commands: options.queue_max_commands.map_or(usize::MAX, |max| max as usize),
-                bytes: usize::try_from(options.queue_max_bytes).unwrap_or(usize::MAX),
-                offline: options.enable_offline_queue,
-                extra_reply_wait: options.extra_reply_wait.into(),
-                extra_connection_wait: options.extra_connection_wait.into(),
-            },
+            queue,
             replica_wait: ReplicaWait::new(options.wait_replicas, options.wait_timeout.into()),
             protocol: match (options.listens, options.resp3) {
                 (true, _) => ProtocolMode::Monitor,

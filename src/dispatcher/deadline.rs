@@ -3,15 +3,43 @@
 //! A request's own deadline applies while the server rejects the command temporarily. Unless the application has set
 //! that deadline, a command waits longer for a connection, and longer still for a connected server, which may be paused
 //! or busy. The time starts again when the connection is lost or restored.
+//!
+//! The client of the helpers keeps a command wherever realtimedb-helpers keeps it, so its wait for a connection depends
+//! on the kind of [`Outage`].
 
 use super::hold::Admission;
 use super::node_status::NodeStatus;
 use super::refused::Refusals;
 use super::{Failure, Flags, Hold, Queue, Request};
 use crate::config::QueueLimits;
+use crate::error::Error;
 use crate::outbox::failure;
 use crate::resp::Tape;
 use crate::time::Millis;
+
+/// Why the last attempt to connect has failed.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Outage {
+    /// The server has not answered yet. Commands wait as long as for a connected server that hangs.
+    #[default]
+    Silent,
+    /// The attempt was rejected, as at a wrong port or host name. The deadline for a connection applies.
+    Rejected,
+    /// No Sentinel reports a master. Commands have no deadline, and their time starts again afterwards.
+    NoSentinel,
+}
+
+impl Outage {
+    pub fn of(error: &Error) -> Self {
+        if error.is_about_sentinels() {
+            Self::NoSentinel
+        } else if error.is_unanswered() || error.is_loading() {
+            Self::Silent
+        } else {
+            Self::Rejected
+        }
+    }
+}
 
 /// What decides when a request expires, and with which error.
 #[derive(Debug, Clone, Copy)]
@@ -34,16 +62,28 @@ pub struct Expired {
 pub struct Deadlines {
     /// No request expires before this time.
     next: Millis,
-    /// Whether commands waited for a connected server at the last check, and when that last changed.
+    /// Whether commands waited for a connected server at the last check.
     is_connected: bool,
+    /// The kind of the current outage, or of the next one. It changes only with [`QueueLimits::waits_for_answer`].
+    outage: Outage,
+    /// When the connection was last lost or restored, or the outage changed its kind.
     changed_at: Millis,
+    /// When the last [`Outage::NoSentinel`] ended.
+    sentinel_found_at: Millis,
     /// The total of the application's requests that have expired.
     expired: u64,
 }
 
 impl Default for Deadlines {
     fn default() -> Self {
-        Self { next: Millis::MAX, is_connected: false, changed_at: 0, expired: 0 }
+        Self {
+            next: Millis::MAX,
+            is_connected: false,
+            outage: Outage::default(),
+            changed_at: 0,
+            sentinel_found_at: 0,
+            expired: 0,
+        }
     }
 }
 
@@ -63,9 +103,34 @@ impl Deadlines {
 
     /// Records whether commands wait for a connected server, and not for a connection or for another master.
     pub fn note_connected(&mut self, is_connected: bool, now: Millis) {
-        if std::mem::replace(&mut self.is_connected, is_connected) != is_connected {
-            self.changed_at = now;
+        let outage = if is_connected { Outage::default() } else { self.outage };
+        self.change(is_connected, outage, now);
+    }
+
+    /// Records why an attempt to connect has failed.
+    pub fn note_outage(&mut self, outage: Outage, limits: &QueueLimits, now: Millis) {
+        if limits.waits_for_answer {
+            self.change(self.is_connected, outage, now);
         }
+    }
+
+    fn change(&mut self, is_connected: bool, outage: Outage, now: Millis) {
+        let before = self.current_outage();
+        self.is_connected = is_connected;
+        self.outage = outage;
+        if self.current_outage() == before {
+            return;
+        }
+
+        self.changed_at = now;
+        self.next = self.next.min(now);
+        if before == Some(Outage::NoSentinel) {
+            self.sentinel_found_at = now;
+        }
+    }
+
+    fn current_outage(&self) -> Option<Outage> {
+        (!self.is_connected).then_some(self.outage)
     }
 
     /// Rejects everything that is past its deadline.
@@ -102,8 +167,14 @@ impl Deadlines {
             });
         }
         self.expired += count;
+
+        // A connected server may begin to refuse a request at any time. In an outage, the times hold until the next
+        // change, so that a long queue is not examined at every tick.
+        let earliest = |request: &Request| {
+            if self.is_connected { request.deadline } else { self.expires_at(request, conditions) }
+        };
         let open = queue.iter().filter(|request| !request.flags.contains(Flags::EXPIRED));
-        self.next = open.map(|request| request.deadline).min().unwrap_or(Millis::MAX);
+        self.next = open.map(earliest).min().unwrap_or(Millis::MAX);
         expired
     }
 
@@ -115,14 +186,21 @@ impl Deadlines {
         if request.flags.intersects(Flags::USER_TIMEOUT | Flags::INTERNAL) {
             return request.deadline;
         }
-        let last = request.deadline.saturating_add(conditions.limits.extra_reply_wait);
-        let more = match conditions.refusal_of(request) {
-            _ if !self.is_connected => conditions.limits.extra_connection_wait,
-            Some(_) => 0,
+
+        let limits = conditions.limits;
+        let deadline_from = |start: Millis, extra: Millis| {
+            request.deadline.saturating_add(start.saturating_sub(request.submitted) + extra)
+        };
+        // This limit also holds if the state keeps changing.
+        let last = deadline_from(self.sentinel_found_at, limits.extra_reply_wait);
+        let extra = match self.current_outage() {
+            Some(Outage::NoSentinel) => return Millis::MAX,
+            Some(Outage::Silent) if limits.waits_for_answer => return last,
+            Some(Outage::Silent | Outage::Rejected) => limits.extra_connection_wait,
+            None if conditions.refusal_of(request).is_some() => 0,
             None => return last,
         };
-        let later = self.changed_at.saturating_sub(request.submitted);
-        last.min(request.deadline.saturating_add(later + more))
+        last.min(deadline_from(self.changed_at, extra))
     }
 }
 

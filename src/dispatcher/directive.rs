@@ -1,6 +1,6 @@
 //! What the session tells the dispatcher. Apart from a change of the connection, it has no other way to change it.
 
-use super::{FailoverStatus, Gate};
+use super::{FailoverStatus, Gate, Outage};
 
 #[derive(Debug, Clone)]
 pub enum Directive {
@@ -10,6 +10,8 @@ pub enum Directive {
     Abandon,
     /// Why there is no connection. The errors of expired commands include it.
     Cause(String),
+    /// The kind of the outage, which decides how long commands wait.
+    Outage(Outage),
     /// The process was paused. Writes wait until the session has handled that.
     Paused,
     PauseHandled,
@@ -31,6 +33,7 @@ impl Directive {
             self,
             Self::Failover(_)
                 | Self::Abandon
+                | Self::Outage(_)
                 | Self::Paused
                 | Self::Retire(Retired::Reconnecting)
                 | Self::ReplyLimit(_)

@@ -48,6 +48,7 @@ mod tests;
 mod watched_keys;
 mod withhold;
 
+pub use deadline::Outage;
 pub use diagnostics::Counters;
 pub use directive::{Directive, Retired};
 pub use flags::Flags;
@@ -661,6 +662,9 @@ impl Dispatcher {
                 self.replay.confirm(&self.tracker, now);
             }
             Directive::Abandon => self.replay.abandon(),
+            Directive::Outage(outage) => {
+                self.deadlines.note_outage(outage, &self.settings.limits, now);
+            }
             Directive::Retire(retired) => {
                 self.link.iter_mut().for_each(|link| link.retire(retired));
             }

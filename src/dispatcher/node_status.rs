@@ -38,6 +38,7 @@ impl NodeStatus {
             Directive::Ending if self.gate < Gate::Replaced => self.gate = Gate::Open,
             Directive::Ending
             | Directive::Abandon
+            | Directive::Outage(_)
             | Directive::Retire(_)
             | Directive::ReplyLimit(_) => {}
         }

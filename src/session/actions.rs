@@ -2,7 +2,7 @@
 
 use crate::address::Address;
 use crate::client::Generation;
-use crate::dispatcher::{FailoverStatus, FailureCodes, Gate};
+use crate::dispatcher::{FailoverStatus, FailureCodes, Gate, Outage};
 use crate::outbox::Notice;
 use crate::time::Millis;
 
@@ -49,6 +49,8 @@ pub enum Action {
     FailWaiting { codes: FailureCodes, message: String },
     /// Set the reason for the missing connection, which the errors of expired commands include.
     Cause(String),
+    /// Pass the kind of the outage to the dispatcher.
+    Outage(Outage),
     /// Send a notice to the application.
     Notify(Notice),
     /// Reject all commands and end the session.

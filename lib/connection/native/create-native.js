@@ -5,7 +5,7 @@ const { arena, entries } = require('../batch');
 const { TCP_KEEP_ALIVE_MS } = require('../durations');
 const { DEFAULT_DEADLINES_MS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
-const { NO_DEADLINE_MS, waitsWithoutLimit } = require('../../options/implicit-defaults');
+const { NO_DEADLINE_MS, WAITS_FOR_ANSWER, waitsWithoutLimit } = require('../../options/implicit-defaults');
 const { entriesWithInherited } = require('../../options/inherited');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
 const { passDefaultCas } = require('./default-cas');
@@ -61,6 +61,8 @@ function nativeOptions(options, hasOwnTls = true) {
   const same = {};
   for (const name in options) same[name] = /** @type {any} */ (options)[name];
   const deadline = options.commandDeadline ?? DEFAULT_DEADLINES_MS.refused;
+  // `same` lacks the implicit default of `answerDeadline`.
+  const ownDeadline = options.commandDeadline ?? same.answerDeadline;
   const connectionDeadline = waitsWithoutLimit(options) ? NO_DEADLINE_MS : DEFAULT_DEADLINES_MS.connection;
   const beyondDeadline = (/** @type {number} */ ms) => Math.max(0, ms - deadline);
   return {
@@ -86,7 +88,8 @@ function nativeOptions(options, hasOwnTls = true) {
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
     extraReplyWait: beyondDeadline(options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply),
-    extraConnectionWait: beyondDeadline(options.commandDeadline ?? same.answerDeadline ?? connectionDeadline),
+    extraConnectionWait: beyondDeadline(ownDeadline ?? connectionDeadline),
+    waitsForAnswer: WAITS_FOR_ANSWER in options && ownDeadline === undefined,
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
     maxRetries: typeof options.maxRetriesPerRequest === 'number' ? options.maxRetriesPerRequest : undefined,
     resp3: options.protocol === 3,

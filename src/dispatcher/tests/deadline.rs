@@ -2,14 +2,21 @@
 
 use super::harness::{Harness, READ};
 use crate::config::{Config, Endpoint, QueueLimits};
-use crate::dispatcher::{Batch, Directive, Dispatcher, Flags, Gate, Request, Settings};
+use crate::dispatcher::{Batch, Directive, Dispatcher, Flags, Gate, Outage, Request, Settings};
 use crate::resp::Tape;
 
 const DEADLINE: u64 = 15_000;
 
-/// Returns when a command without a connection is rejected, if deadlines are checked every 100 ms.
-fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
-    let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
+const HELPERS: QueueLimits = QueueLimits {
+    extra_reply_wait: 585_000,
+    extra_connection_wait: 45_000,
+    waits_for_answer: true,
+    ..QueueLimits::NONE
+};
+
+/// Returns when a command without a connection is rejected, if that happens within two hours. `outages` has the times
+/// from which attempts to connect fail in each way. Attempts are made, and deadlines are checked, every 100 ms.
+fn rejected_at(limits: QueueLimits, outages: &[(u64, Outage)]) -> Option<u64> {
     let config = Config { queue: limits, ..Config::for_tests(Endpoint::Unix("none".into())) };
     let mut dispatcher = Dispatcher::new(Settings::new(&config), 0, None);
     let mut tape = Tape::default();
@@ -17,13 +24,74 @@ fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
     let request =
         Request { flags: Flags::empty(), deadline: DEADLINE, ..Request::internal(batch, 0) };
     dispatcher.submit([request], &mut tape);
-    let mut checks = (0..=1_000_000).step_by(100);
-    checks
-        .find(|now| {
-            dispatcher.tick(*now, &mut tape);
-            !tape.is_empty()
-        })
-        .expect("an end")
+
+    (0..=7_200_000).step_by(100).find(|&now| {
+        if let Some(&(_, outage)) = outages.iter().rfind(|(from, _)| *from <= now) {
+            dispatcher.apply(Directive::Outage(outage), now);
+        }
+        dispatcher.tick(now, &mut tape);
+        !tape.is_empty()
+    })
+}
+
+fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
+    let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
+    rejected_at(limits, &[]).expect("an end")
+}
+
+#[test]
+fn the_kind_of_an_outage_decides_how_long_only_the_helpers_wait() {
+    use Outage::{NoSentinel, Rejected, Silent};
+    let flapping: Vec<_> =
+        (0..720).map(|n| (n * 10_000, if n % 2 == 0 { Rejected } else { Silent })).collect();
+    let cases = [
+        (&[][..], Some(600_000)),
+        (&[(10_000, Silent)], Some(600_000)),
+        (&[(0, Rejected)], Some(60_000)),
+        (&[(0, NoSentinel)], None),
+        (&[(10_000, Silent), (200_000, Rejected)], Some(260_000)),
+        (&[(0, Rejected), (50_000, Silent)], Some(600_000)),
+        (&[(0, Rejected), (50_000, NoSentinel)], None),
+        (&[(0, NoSentinel), (3_600_000, Rejected)], Some(3_660_000)),
+        (&[(0, NoSentinel), (3_600_000, Silent)], Some(4_200_000)),
+        (&flapping, Some(600_000)),
+    ];
+    for (outages, expected) in cases {
+        assert_eq!(rejected_at(HELPERS, outages), expected, "{outages:?}");
+        let other = QueueLimits { waits_for_answer: false, ..HELPERS };
+        assert_eq!(rejected_at(other, outages), Some(60_000), "{outages:?}");
+    }
+}
+
+#[test]
+fn a_command_that_has_waited_hours_for_a_sentinel_has_time_for_its_reply() {
+    let mut harness = Harness::unconnected(|settings| settings.limits = HELPERS);
+    harness.submit(&[("get k", READ)]);
+    harness.client.direct(Directive::Outage(Outage::NoSentinel));
+    harness.advance(7_200_000);
+    harness.tick(0);
+
+    harness.connect(0, "process", "role:master");
+    harness.tick(0);
+    harness.tick(500_000);
+    assert_eq!(harness.settled(), "");
+    harness.reply(":1\r\n");
+    assert_eq!(harness.settled(), "get k = 1");
+}
+
+#[test]
+fn failed_attempts_beside_a_connection_do_not_extend_the_wait_of_a_refused_command() {
+    let mut harness = Harness::with(|settings| settings.limits = HELPERS, "role:slave");
+    harness.tick(0);
+    harness.submit(&[("get k", READ)]);
+    harness.client.direct(Directive::Gate(Gate::Refusing));
+    harness.reply("-MASTERDOWN Link with MASTER is down\r\n");
+
+    harness.advance(900_000);
+    harness.client.direct(Directive::Outage(Outage::Rejected));
+    harness.tick(0);
+    harness.tick(110_000);
+    assert_eq!(harness.settled(), "get k = MASTERDOWN");
 }
 
 #[test]

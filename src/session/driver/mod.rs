@@ -175,6 +175,7 @@ impl Driver {
             Action::Cause(cause) => {
                 self.client.direct(Directive::Cause(cause));
             }
+            Action::Outage(outage) => self.client.direct(Directive::Outage(outage)),
             Action::Notify(Notice::Failover(report)) => {
                 self.reports.failover = Some(report);
                 self.report();

@@ -6,7 +6,7 @@ use crate::address::Address;
 use crate::client::Generation;
 use crate::config::WantedRole;
 use crate::connection::Role;
-use crate::dispatcher::FailureCodes;
+use crate::dispatcher::{FailureCodes, Outage};
 use crate::error::Error;
 use crate::outbox::{Notice, Step, failure};
 use crate::session::actions::{Action, Purpose};
@@ -60,6 +60,7 @@ impl Machine {
         // Sentinels that report a node with the wrong role are outdated, and need time.
         let extra_delay = if error.is_wrong_role() { WRONG_ROLE_DELAY_MS } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
+        self.actions.push(Action::Outage(Outage::of(&error)));
         if error.is_auth() {
             let codes = FailureCodes { unsent: failure::AUTH, sent: failure::AUTH_SENT };
             self.actions.push(Action::FailWaiting { codes, message: error.brief() });
@@ -274,6 +275,12 @@ impl Machine {
     pub(super) fn on_node_loading(&mut self, error: Error) {
         self.warn("REDIS_NODE_LOADING", error.message());
         self.actions.push(Action::Cause(error.brief()));
+        self.note_node_error(error);
+    }
+
+    /// Records why a node cannot be used. While the old master stays connected, no search fails that would report it.
+    fn note_node_error(&mut self, error: Error) {
+        self.actions.push(Action::Outage(Outage::of(&error)));
         self.last_error = Some(error);
     }
 
@@ -284,7 +291,7 @@ impl Machine {
             Purpose::CheckLiveness => self.on_liveness_check_failed(now),
             Purpose::Serve => {
                 self.last_node.take_if(|node| *node == dial.node);
-                self.last_error = Some(error);
+                self.note_node_error(error);
             }
         }
         self.retry_if_exhausted(now);
