@@ -1448,6 +1448,7 @@ declare namespace createHelpers {
     | 'EAI_AGAIN'
     | 'EHOSTUNREACH'
     | 'EIO'
+    | 'EMFILE'
     | 'ENOENT'
     /** The TLS handshake failed, or the certificate is not trusted. */
     | 'ERR_REDIS_TLS'

@@ -96,6 +96,7 @@ const SYSCALLS = {
   ETIMEDOUT: 'connect',
   EHOSTUNREACH: 'connect',
   ENOENT: 'connect',
+  EMFILE: 'connect',
   ECONNRESET: 'read',
   ENOTFOUND: 'getaddrinfo',
   EAI_AGAIN: 'getaddrinfo'

@@ -1,8 +1,12 @@
 //! The one error type of the core.
 
 use crate::address::Address;
+use dns_lookup::{LookupError, LookupErrorKind};
 use std::time::Duration;
 use std::{fmt, io};
+
+/// The error number for "too many open files" on Linux and macOS. It has no `io::ErrorKind`.
+const EMFILE: i32 = 24;
 
 /// Why something failed, with a stable code for JavaScript.
 ///
@@ -24,7 +28,9 @@ enum Kind {
     TimedOut,
     NotFound,
     NoNameService,
+    LookupTimedOut,
     NoSuchFile,
+    TooManyFiles,
     Unreachable,
     Io,
     Tls,
@@ -44,10 +50,11 @@ impl Kind {
         match self {
             Self::Refused => "ECONNREFUSED",
             Self::Reset => "ECONNRESET",
-            Self::TimedOut => "ETIMEDOUT",
+            Self::TimedOut | Self::LookupTimedOut => "ETIMEDOUT",
             Self::NotFound => "ENOTFOUND",
             Self::NoNameService => "EAI_AGAIN",
             Self::NoSuchFile => "ENOENT",
+            Self::TooManyFiles => "EMFILE",
             Self::Unreachable => "EHOSTUNREACH",
             Self::Io => "EIO",
             Self::Tls => "ERR_REDIS_TLS",
@@ -80,6 +87,7 @@ impl Error {
             io::ErrorKind::NetworkUnreachable | io::ErrorKind::HostUnreachable => Kind::Unreachable,
             io::ErrorKind::NotFound => Kind::NoSuchFile,
             io::ErrorKind::InvalidData => Kind::Tls,
+            _ if error.raw_os_error() == Some(EMFILE) => Kind::TooManyFiles,
             _ => Kind::Io,
         };
         let message = match kind {
@@ -95,18 +103,22 @@ impl Error {
         Self::unresolved(Kind::NotFound, host, why)
     }
 
-    /// The resolver's error: the name does not exist, or no name server has replied.
-    pub fn lookup(host: &str, error: &io::Error) -> Self {
-        let why = error.to_string();
-        // The standard library keeps only the text of `EAI_AGAIN`: the first is that of glibc and macOS, the second
-        // that of musl.
-        let is_down = ["emporary failure in name resolution", "Try again"];
-        let kind = if is_down.iter().any(|text| why.contains(text)) {
-            Kind::NoNameService
-        } else {
-            Kind::NotFound
+    /// The resolver's error: the name does not exist, no name server has replied, or the resolver has no socket.
+    pub fn lookup(host: &str, error: LookupError) -> Self {
+        let is_temporary = matches!(error.kind(), LookupErrorKind::Again);
+        let error = io::Error::from(error);
+        let kind = match error.raw_os_error() {
+            Some(EMFILE) => Kind::TooManyFiles,
+            _ if is_temporary => Kind::NoNameService,
+            _ => Kind::NotFound,
         };
-        Self::unresolved(kind, host, why)
+        Self::unresolved(kind, host, error)
+    }
+
+    /// The resolver has not returned within this time limit.
+    pub fn lookup_timed_out(host: &str, limit: Duration) -> Self {
+        let message = format!("the DNS lookup of {host} timed out after {limit:?} (ETIMEDOUT)");
+        Self::new(Kind::LookupTimedOut, message)
     }
 
     fn unresolved(kind: Kind, host: &str, why: impl fmt::Display) -> Self {
@@ -213,7 +225,10 @@ impl Error {
 
     /// True if nothing has answered: the server, its host or the name server.
     pub fn is_unanswered(&self) -> bool {
-        matches!(self.0.kind, Kind::TimedOut | Kind::Unreachable | Kind::NoNameService)
+        matches!(
+            self.0.kind,
+            Kind::TimedOut | Kind::Unreachable | Kind::NoNameService | Kind::LookupTimedOut
+        )
     }
 
     /// True if the server is still loading its dataset.
@@ -253,7 +268,8 @@ impl Error {
             Kind::Reset => "the connection was closed",
             Kind::TimedOut => "the server does not reply",
             Kind::NotFound => "the host name of the server is not found",
-            Kind::NoNameService => "no name server replies",
+            Kind::NoNameService | Kind::LookupTimedOut => "no name server replies",
+            Kind::TooManyFiles => "the process has too many open files",
             Kind::NoSuchFile => "the socket of the server does not exist",
             Kind::Unreachable => "there is no route to the server",
             Kind::Io => "the system reports an error",

@@ -9,7 +9,8 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it, test } = require('node:test');
-const { clientFor } = require('../support/fixtures');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { findRedis } = require('../../scripts/servers/redis-binary');
@@ -72,6 +73,15 @@ function inside() {
 
   const open = (t, host, more) => clientFor(t, { host, port: redis.port, ...QUICK, ...more });
   const complaint = (client) => nextEvent(client, 'error');
+
+  /** Returns a list that collects the queries for matching names, until the end of the test. */
+  function questionsDuring(t, pattern) {
+    const asked = [];
+    const note = (name, type) => pattern.test(name) && asked.push(`${name} ${type}`);
+    resolver.on('question', note);
+    t.after(() => resolver.off('question', note));
+    return asked;
+  }
 
   describe('a name', () => {
     it('that does not resolve is named in the error, and used once it resolves', async (t) => {
@@ -148,6 +158,50 @@ function inside() {
         code: 'ERR_REDIS_DEADLINE',
         executed: 'no'
       });
+    });
+
+    it('whose lookup takes too long is named in the error, for a server and for a Sentinel', async (t) => {
+      names.set('mute.test', { silent: true });
+      const server = open(t, 'mute.test', { connectTimeout: 200 });
+      const sentinel = clientFor(t, { sentinels: [{ host: 'mute.test' }], name: 'm', sentinelTimeout: 200 });
+      const errors = await Promise.all([server, sentinel].map(({ client }) => complaint(client)));
+      assert.equal(errors[0].code, 'ETIMEDOUT');
+      for (const { message } of errors) assert.match(message, /the DNS lookup of mute\.test timed out/);
+    });
+
+    it('is looked up only in the family that is set', async (t) => {
+      const six = await startRedis({ host: '::1' });
+      t.after(() => six.stop());
+      names.set('only4.test', { a: ['127.0.0.1'], silent: 'aaaa' });
+      names.set('only6.test', { aaaa: ['::1'], silent: 'a' });
+      const asked = questionsDuring(t, /^only/);
+
+      assert.equal(await open(t, 'only4.test', { family: 4 }).client.ping(), 'PONG');
+      assert.equal(await open(t, 'only6.test', { family: 6, port: six.port }).client.ping(), 'PONG');
+      assert.deepEqual(new Set(asked), new Set(['only4.test a', 'only6.test aaaa']));
+    });
+
+    it('of a Sentinel that is gone is looked up once a second, and more often if no other answers', async (t) => {
+      const deployment = await sentinelsFor(t, { sentinels: 1, quorum: 1, replicas: 0, downAfter: 10_000 });
+      const [{ host, port }] = deployment.sentinels;
+      const gone = { host: 'gone.test', port };
+      const { client } = clientFor(t, deployment, { sentinels: [{ host, port }, gone], family: 4 });
+      await client.ping();
+      const asked = questionsDuring(t, /^gone\.test$/);
+      const lookupsPerSecond = async () => {
+        const start = performance.now();
+        asked.length = 0;
+        await sleep(3_000);
+        // The first lookup begins the first interval.
+        return ((asked.length - 1) * 1000) / (performance.now() - start);
+      };
+
+      const beside = await lookupsPerSecond();
+      assert.ok(beside > 0 && beside <= 1, `${beside} lookups a second`);
+
+      deployment.sentinels[0].kill();
+      const alone = await lookupsPerSecond();
+      assert.ok(alone > 1, `${alone} lookups a second`);
     });
 
     it('that has only an IPv6 address', async (t) => {

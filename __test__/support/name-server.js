@@ -52,15 +52,17 @@ function answerTo(query, end, code, addresses) {
 
 /**
  * Starts the server on 127.0.0.1:53.
- * @param {Map<string, {a?: string[], aaaa?: string[], delay?: number, silent?: boolean, fails?: boolean}>}
+ * @param {Map<string, {a?: string[], aaaa?: string[], delay?: number, silent?: boolean | 'a' | 'aaaa', fails?: boolean}>}
  *   names the records, which the test may change
+ * @returns {Promise<dgram.Socket>} emits `question` with the name and the type of each query
  */
 async function startNameServer(names) {
   const socket = dgram.createSocket('udp4');
   socket.on('message', (query, { port, address }) => {
     const { name, type, end } = questionOf(query);
     const entry = names.get(name);
-    if (entry?.silent) return;
+    socket.emit('question', name, type);
+    if (entry?.silent === true || (type && entry?.silent === type)) return;
     const answer = answerTo(query, end, entry?.fails ? SERVFAIL : entry ? 0 : NXDOMAIN, entry?.[type] ?? []);
     setTimeout(() => socket.send(answer, port, address), entry?.delay ?? 0);
   });

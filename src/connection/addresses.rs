@@ -1,13 +1,14 @@
-//! Resolves a host name, and tries its addresses until one is suitable.
+//! Tries the addresses of a host until one is suitable.
 
+use super::resolve;
 use crate::address::Address;
 use crate::error::Error;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use std::collections::VecDeque;
-use std::net::{Ipv6Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::pin::pin;
 use std::time::Duration;
-use tokio::net::{TcpStream, lookup_host};
+use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, sleep_until};
 
 /// How long an address may take to accept the connection before the next one is also tried (RFC 8305).
@@ -19,19 +20,9 @@ const RESOLVE_INTERVAL: Duration = Duration::from_millis(500);
 /// How long a connection that is second best waits for the attempts at other addresses.
 const BETTER_ADDRESS_WAIT: Duration = Duration::from_secs(2);
 
-/// Connects to `address`, and passes each TCP connection to `set_up`. Returns the first result that `is_preferred`, or
-/// otherwise the first that succeeded. `family` is 4, 6, or 0 for both.
+/// Connects to the `known` socket addresses of `address`, and passes each TCP connection to `set_up`. Returns the first
+/// result that `is_preferred`, or otherwise the first that succeeded. `family` is 4, 6, or 0 for both.
 pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
-    address: &Address,
-    family: u8,
-    set_up: impl Fn(TcpStream, SocketAddr) -> F,
-    is_preferred: impl Fn(&T) -> bool,
-) -> Result<T, Error> {
-    let found = resolve(address, family).await?;
-    try_each(found, address, family, set_up, is_preferred).await
-}
-
-async fn try_each<T, F: Future<Output = Result<T, Error>>>(
     mut known: Vec<SocketAddr>,
     address: &Address,
     family: u8,
@@ -119,26 +110,6 @@ async fn resolve_later(address: &Address, family: u8) -> Vec<SocketAddr> {
     resolve(address, family).await.unwrap_or_default()
 }
 
-async fn resolve(address: &Address, family: u8) -> Result<Vec<SocketAddr>, Error> {
-    let found = lookup_host((without_needless_zone(&address.host), address.port))
-        .await
-        .map_err(|error| Error::lookup(&address.host, &error))?;
-    let is_wanted = |found: &SocketAddr| match family {
-        4 => found.is_ipv4(),
-        6 => found.is_ipv6(),
-        _ => true,
-    };
-    Ok(found.filter(is_wanted).collect())
-}
-
-/// Returns `::1` for `::1%lo`. The resolver accepts a zone only with link-local addresses.
-fn without_needless_zone(host: &str) -> &str {
-    match host.split_once('%') {
-        Some((ip, _)) if ip.parse().is_ok_and(|ip: Ipv6Addr| !ip.is_unicast_link_local()) => ip,
-        _ => host,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -179,7 +150,7 @@ mod tests {
         let name = Address::new("127.0.0.1", list[0].port());
         let set_up =
             |_, ip| async move { if Some(ip) == stalled { pending().await } else { Ok(ip) } };
-        try_each(list.to_vec(), &name, 0, set_up, |ip| Some(*ip) == preferred).await
+        connect_any(list.to_vec(), &name, 0, set_up, |ip| Some(*ip) == preferred).await
     }
 
     #[tokio::test]

@@ -3,7 +3,7 @@
 use super::addresses::connect_any;
 use super::handshake::Handshake;
 use super::stream::{RawIo, Stream};
-use super::{Connection, Replication};
+use super::{Connection, Replication, resolve};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::error::Error;
@@ -44,10 +44,14 @@ pub async fn dial(
 ) -> Result<(Connection, Replication), Error> {
     let dial = Dial { config, node, database, generation, progress: Progress::default() };
     let result = timeout(config.timings.connect, Box::pin(dial.run())).await;
-    match result.unwrap_or_else(|_| Err(dial.timeout_error())) {
-        Err(error) => Err(error.reaching(config.nat.reachable(&dial.node).await)),
-        connected => connected,
-    }
+    let error = match result {
+        Ok(Ok(connected)) => return Ok(connected),
+        Ok(Err(error)) => Some(error),
+        Err(_) => None,
+    };
+
+    let reachable = config.nat.reachable(&dial.node).await;
+    Err(error.unwrap_or_else(|| dial.timeout_error(&reachable)).reaching(reachable))
 }
 
 /// One attempt to connect to a node.
@@ -62,6 +66,7 @@ struct Dial<'a> {
 /// How far an attempt has come, for the error at a timeout.
 #[derive(Default)]
 struct Progress {
+    is_resolving: AtomicBool,
     is_in_tls_handshake: AtomicBool,
     was_connected: AtomicBool,
     has_credentials: AtomicBool,
@@ -74,7 +79,12 @@ impl Dial<'_> {
         if let Endpoint::Unix(path) = &config.endpoint {
             return self.handshake(open_unix(path).await?, || open_unix(path)).await;
         }
+
         let reachable = &config.nat.reachable(&self.node).await;
+        self.progress.is_resolving.store(true, Ordering::Relaxed);
+        let found = resolve(reachable, config.family).await?;
+        self.progress.is_resolving.store(false, Ordering::Relaxed);
+
         let set_up = |tcp, ip: SocketAddr| async move {
             let reopen = || async move {
                 let tcp =
@@ -88,7 +98,7 @@ impl Dial<'_> {
         let is_preferred = |(_, replication): &(Connection, Replication)| {
             !(wants_master && replication.role.is_replica())
         };
-        connect_any(reachable, config.family, set_up, is_preferred).await
+        connect_any(found, reachable, config.family, set_up, is_preferred).await
     }
 
     /// `reopen` makes another connection to the same server, if the handshake needs one.
@@ -127,9 +137,11 @@ impl Dial<'_> {
         Ok(stream.with_tls(tls))
     }
 
-    fn timeout_error(&self) -> Error {
+    fn timeout_error(&self, reachable: &Address) -> Error {
         let limit = self.config.timings.connect;
-        if self.progress.is_in_tls_handshake.load(Ordering::Relaxed) {
+        if self.progress.is_resolving.load(Ordering::Relaxed) {
+            Error::lookup_timed_out(&reachable.host, limit)
+        } else if self.progress.is_in_tls_handshake.load(Ordering::Relaxed) {
             handshake_timed_out(limit)
         } else if self.progress.has_credentials.load(Ordering::Relaxed) {
             Error::unanswered(limit)
@@ -143,7 +155,16 @@ impl Dial<'_> {
 
 /// A TCP connection for Sentinels and for short checks. `address` is translated by `natMap` already.
 pub async fn connect_stream(config: &Config, address: &Address) -> Result<TcpStream, Error> {
-    let stream = connect_any(address, config.family, |tcp, _| ok(tcp), |_| true).await?;
+    connect_resolved(config, address, resolve(address, config.family).await?).await
+}
+
+/// The same, if `address` is resolved already.
+pub async fn connect_resolved(
+    config: &Config,
+    address: &Address,
+    found: Vec<SocketAddr>,
+) -> Result<TcpStream, Error> {
+    let stream = connect_any(found, address, config.family, |tcp, _| ok(tcp), |_| true).await?;
     let keepalive =
         TcpKeepalive::new().with_time(SENTINEL_KEEPALIVE).with_interval(SENTINEL_KEEPALIVE);
     configure(&stream, config, keepalive)?;

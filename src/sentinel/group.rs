@@ -180,9 +180,14 @@ impl Group {
                 group.apply(id, report);
             }
         });
+        let group = Arc::downgrade(self);
+        let has_answer =
+            Box::new(move || group.upgrade().is_some_and(|group| group.state().view.has_answer()));
+
         let wake = Arc::new(Notify::new());
         let (config, settings) = (Arc::clone(&self.config), self.settings.clone());
-        let peer = Peer::new(config, settings, address.clone(), reports, Arc::clone(&wake));
+        let peer =
+            Peer::new(config, settings, address.clone(), reports, has_answer, Arc::clone(&wake));
         PeerTask { wake, task: tokio::spawn(peer.run()).abort_handle() }
     }
 

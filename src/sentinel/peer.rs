@@ -5,7 +5,7 @@ use super::event::{SentinelEvent, parse};
 use super::query::{Answer, Directory, Queries};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
-use crate::connection::connect_stream;
+use crate::connection::{connect_resolved, resolve};
 use crate::contain::contain_task;
 use crate::error::Error;
 use crate::faults::Faults;
@@ -15,6 +15,7 @@ use crate::sync::Lock;
 use crate::time::{Millis, duration, millis, timeout_with_rtt};
 use crate::tls::{handshake_error, handshake_timed_out};
 use futures_util::{FutureExt, StreamExt};
+use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
@@ -37,6 +38,8 @@ const MAX_ROUND_TRIP_MS: Millis = 1_000;
 /// The delay between attempts to connect doubles within these bounds.
 const MIN_RECONNECT_DELAY_MS: Millis = 100;
 const MAX_RECONNECT_DELAY_MS: Millis = 400;
+/// While other Sentinels answer, a name that does not resolve is looked up again after this time.
+const FAILED_LOOKUP_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest time between two logins with new credentials.
 const REAUTH_INTERVAL: Duration = Duration::from_secs(1);
 /// The additional wait after such a login has failed doubles within these bounds.
@@ -88,11 +91,15 @@ pub enum PeerReport {
 /// Passes a report to the group.
 pub type Reporter = Box<dyn Fn(PeerReport) + Send + Sync>;
 
+/// Tells whether any Sentinel of the group answers.
+pub type HasAnswer = Box<dyn Fn() -> bool + Send + Sync>;
+
 pub struct Peer {
     config: Arc<Config>,
     group: SentinelGroup,
     address: Address,
     reports: Reporter,
+    has_answer: HasAnswer,
     /// Makes the task poll now, or reconnect now.
     wake: Arc<Notify>,
     state: Mutex<State>,
@@ -106,6 +113,8 @@ struct State {
     is_up: bool,
     /// The shorter of the two is taken as the latency of the network.
     last_round_trips: Option<[Millis; 2]>,
+    /// When and how the last lookup of the name has failed, if it has.
+    failed_lookup: Option<(Instant, Error)>,
 }
 
 /// A Sentinel needs two connections, because in RESP2 a connection with subscriptions accepts no queries.
@@ -123,9 +132,10 @@ impl Peer {
         group: SentinelGroup,
         address: Address,
         reports: Reporter,
+        has_answer: HasAnswer,
         wake: Arc<Notify>,
     ) -> Self {
-        Self { config, group, address, reports, wake, state: Mutex::default() }
+        Self { config, group, address, reports, has_answer, wake, state: Mutex::default() }
     }
 
     /// Runs until its task is aborted.
@@ -207,7 +217,11 @@ impl Peer {
 
     /// Opens both connections. Without `credentials`, the application is asked for them.
     async fn connect(&self, credentials: Option<Credentials>) -> Result<Connections, Error> {
-        let (for_queries, for_events) = tokio::try_join!(self.open(), self.open())?;
+        let reachable = self.config.nat.reachable(&self.address).await;
+        let found = self.resolve(&reachable).await?;
+        let (for_queries, for_events) =
+            tokio::try_join!(self.open(&reachable, &found), self.open(&reachable, &found))?;
+
         let credentials = match credentials {
             Some(credentials) => credentials,
             // This has a longer timeout, because the application may have to fetch the password.
@@ -236,10 +250,32 @@ impl Peer {
         Ok(Connections { queries, messages, credentials })
     }
 
-    async fn open(&self) -> Result<Box<dyn Transport>, Error> {
-        let reachable = self.config.nat.reachable(&self.address).await;
-        // The durations of the name lookup and of a round trip are not known yet, so the longest timeout applies.
-        let connecting = Box::pin(connect_stream(&self.config, &reachable));
+    /// A name may stay in the configuration long after its Sentinel is gone. While other Sentinels answer, a recent
+    /// failure is returned again, so that the name server is not asked at every attempt.
+    async fn resolve(&self, reachable: &Address) -> Result<Vec<SocketAddr>, Error> {
+        let failed_lookup = self.state().failed_lookup.clone();
+        if let Some((at, error)) = failed_lookup
+            && at.elapsed() < FAILED_LOOKUP_INTERVAL
+            && (self.has_answer)()
+        {
+            return Err(error);
+        }
+
+        let lookup = resolve(reachable, self.config.family);
+        let late = |limit| Error::lookup_timed_out(&reachable.host, limit);
+        let found = self.with_timeout(GIVE_UP_TIMEOUT_MS, lookup, late).await;
+        self.state().failed_lookup =
+            found.as_ref().err().map(|error| (Instant::now(), error.clone()));
+        found
+    }
+
+    async fn open(
+        &self,
+        reachable: &Address,
+        found: &[SocketAddr],
+    ) -> Result<Box<dyn Transport>, Error> {
+        // The duration of a round trip is not known yet, so the longest timeout applies.
+        let connecting = Box::pin(connect_resolved(&self.config, reachable, found.to_vec()));
         let late = |limit| Error::timed_out_after("connecting", limit, "");
         let tcp = self.with_timeout(GIVE_UP_TIMEOUT_MS, connecting, late).await?;
         let Some(tls) = &self.group.tls else { return Ok(Box::new(tcp)) };
@@ -249,7 +285,7 @@ impl Peer {
         let stream =
             self.with_timeout(SETUP_TIMEOUT_MS, Box::pin(handshake), handshake_timed_out).await?;
         // The application may be busy, which says nothing about the Sentinel.
-        let accepting = tls.accept(Server::Sentinel, &reachable, stream.get_ref().1);
+        let accepting = tls.accept(Server::Sentinel, reachable, stream.get_ref().1);
         let accepted = timeout(self.config.timings.connect, accepting).await;
         accepted.map_err(|_| Error::timed_out("checkServerIdentity"))??;
         Ok(Box::new(stream))
@@ -357,7 +393,7 @@ mod tests {
         for _ in 0..1000 {
             wake.notify_one();
         }
-        let peer = Peer::new(config, group, address, reports, wake);
+        let peer = Peer::new(config, group, address, reports, Box::new(|| false), wake);
         let three = async {
             failed.recv().await;
             (failed.recv().await, failed.recv().await)

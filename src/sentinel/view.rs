@@ -298,6 +298,11 @@ impl View {
         self.sentinels.values().any(|it| it.answer.is_none() && it.outage.is_none())
     }
 
+    /// True if a trusted Sentinel has replied on its current connection.
+    pub fn has_answer(&self) -> bool {
+        self.answers().next().is_some()
+    }
+
     /// True if the same Sentinel is reachable at another address.
     pub fn is_reachable_elsewhere(&self, id: SentinelId) -> bool {
         self.sentinels.iter().any(|(&other, sentinel)| {
