@@ -9,10 +9,7 @@ use crate::time::Millis;
 impl Machine {
     pub(super) fn on_connect(&mut self, now: Millis) {
         if self.phase == Phase::Idle {
-            // Other connections of the process have learned this, such as the main one before an auxiliary one.
-            if let Some((epoch, node)) = self.view.newer_than_reachable() {
-                (self.epoch, self.last_node) = (*epoch, Some(node.clone()));
-            }
+            self.trust.inherit(&self.view);
             self.seek(now);
             self.actions.extend(self.view.foreign_warnings(&View::default()).map(Action::Notify));
             for (id, report) in self.view.snapshot() {

@@ -178,7 +178,11 @@ impl Machine {
         if !self.is_current(generation) {
             return;
         }
-        let is_replica = matches!(refusal, Refusal::ReadOnly | Refusal::NotMaster);
+
+        let is_replica = match refusal {
+            Refusal::ReadOnly | Refusal::NotMaster => true,
+            Refusal::NotReady | Refusal::NoReplicas => false,
+        };
         if is_replica && self.policy.fixed.is_none() {
             // The node also refuses reads if it may not return stale data (`MASTERDOWN`).
             return self.on_demoted(now, "refusal");
@@ -187,13 +191,16 @@ impl Machine {
         if is_replica {
             connection.start_address_poll(now);
         }
-        if matches!(refusal, Refusal::ReadOnly | Refusal::NoReplicas) {
+
+        match refusal {
             // The dispatcher holds writes. A master without replicas may have been replaced.
-            return self.actions.push(Action::AskSentinels);
-        }
-        if connection.resume_at.is_none() {
-            connection.resume_at = Some(now + REFUSAL_RETRY_MS);
-            self.actions.push(Action::AskSentinels);
+            Refusal::ReadOnly | Refusal::NoReplicas => self.actions.push(Action::AskSentinels),
+            Refusal::NotMaster | Refusal::NotReady => {
+                if connection.resume_at.is_none() {
+                    connection.resume_at = Some(now + REFUSAL_RETRY_MS);
+                    self.actions.push(Action::AskSentinels);
+                }
+            }
         }
     }
 }

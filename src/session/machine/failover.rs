@@ -61,8 +61,8 @@ impl Machine {
         if self.view.majority_reports(node) {
             return announced.is_some_and(|failover| now < failover.step_at + self.policy.hold);
         }
-        let has_newer_master = self.policy.wanted == WantedRole::Master
-            && self.view.epoch_of_others(node) > self.epoch;
+        let has_newer_master =
+            self.policy.wanted == WantedRole::Master && self.trust.is_superseded(&self.view, node);
         announced.is_some() || has_newer_master
     }
 

@@ -28,7 +28,7 @@ impl Machine {
         Health {
             state,
             node: self.connection.as_ref().map(|connection| connection.node.clone()),
-            epoch: self.epoch,
+            epoch: self.trust.epoch(),
             sentinels: self.view.list(),
         }
     }

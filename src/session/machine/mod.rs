@@ -14,6 +14,7 @@ mod report;
 mod retry;
 mod seek;
 mod silence;
+mod trust;
 mod updates;
 
 #[cfg(test)]
@@ -35,6 +36,7 @@ use retry::Retries;
 use silence::Silence;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use trust::Trust;
 
 /// The leader of a failover takes a step every 100 ms, so it is late after this time.
 const LEADER_STEP_MS: Millis = 150;
@@ -111,10 +113,7 @@ pub struct Machine {
     failover: Option<Failover>,
     provisional: Option<Provisional>,
     report: Option<FailoverReport>,
-    /// The highest epoch of a confirmed master.
-    epoch: u64,
-    /// The node of the latest connection, until an attempt to connect to it again fails.
-    last_node: Option<Address>,
+    trust: Trust,
     retries: Retries,
     /// Why the last dial of this search has failed.
     last_error: Option<Error>,

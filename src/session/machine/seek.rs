@@ -138,7 +138,7 @@ impl Machine {
         let Some(dial) = self.take_dial(generation) else { return };
         if !self.is_wanted(role) {
             self.actions.push(Action::CancelDial(generation));
-            self.last_node.take_if(|node| *node == dial.node);
+            self.trust.on_unusable(&dial.node);
             let problem = match self.policy.wanted {
                 WantedRole::Master => {
                     "is a replica, although the Sentinels report it as the master"
@@ -164,15 +164,17 @@ impl Machine {
             self.actions.push(Action::CancelDial(generation));
             return self.end_wait_for(&dial.node);
         }
-        if let Some(epoch) = dial.epoch {
-            if epoch < self.epoch || self.dials.iter().any(|other| other.epoch > dial.epoch) {
-                // An outdated Sentinel reported this node. The role proves nothing, because an old master also reports
-                // itself as master.
-                self.actions.push(Action::CancelDial(generation));
-                return self.retry_if_exhausted(now);
-            }
-            self.epoch = epoch;
+
+        let has_newer_dial =
+            dial.epoch.is_some() && self.dials.iter().any(|other| other.epoch > dial.epoch);
+        if self.trust.is_older(dial.epoch) || has_newer_dial {
+            // An outdated Sentinel reported this node. The role proves nothing, because an old master also reports
+            // itself as master.
+            self.actions.push(Action::CancelDial(generation));
+            return self.retry_if_exhausted(now);
         }
+        self.trust.raise_epoch(dial.epoch);
+
         if dial.purpose == Purpose::Promote
             && let Some(failover) = self.failover.as_mut().filter(|it| now < it.promoted_by)
         {
@@ -250,7 +252,7 @@ impl Machine {
             address_check: None,
         });
         self.phase = Phase::Serving;
-        self.last_node = Some(node.clone());
+        self.trust.on_connected(&node);
         self.retries.connected();
         self.last_error = None;
         self.failover.take_if(|_| !awaits_other);
@@ -290,7 +292,7 @@ impl Machine {
             Purpose::Promote => self.on_candidate_failed(now, &dial.node, &error),
             Purpose::CheckLiveness => self.on_liveness_check_failed(now),
             Purpose::Serve => {
-                self.last_node.take_if(|node| *node == dial.node);
+                self.trust.on_unusable(&dial.node);
                 self.note_node_error(error);
             }
         }

@@ -88,26 +88,27 @@ impl Machine {
     /// stays.
     fn on_sentinel_reply(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
         self.pending_sentinels.remove(&id);
-        self.learn_epoch_before();
+        if let Some(provisional) = &self.provisional {
+            self.trust.learn_epoch_before(&self.view, &provisional.node);
+        }
         self.on_leader_reply(now, id, answer);
         let Some(node) = answer.node.clone() else {
             return self.retry_if_exhausted(now);
         };
+
+        // A lower epoch is outdated, unless the Sentinels were set up again.
         if let Some(epoch) = answer.epoch
-            && epoch < self.epoch
+            && self.trust.is_older(answer.epoch)
         {
-            // Epochs restart at zero when the Sentinels are set up again.
-            let may_have_restarted = self.provisional.is_none()
-                && self.view.all_epochs_below(self.epoch)
-                && self.view.majority_reports(&node);
-            if !may_have_restarted {
+            if self.provisional.is_some() || !self.trust.may_have_restarted(&self.view, &node) {
                 return;
             }
             if !self.is_credible(&node) {
-                return self.return_to_last_node(Some(self.epoch));
+                return self.return_to_last_node(Some(self.trust.epoch()));
             }
-            self.epoch = epoch;
+            self.trust.restart_at(epoch);
         }
+
         match self.serving() {
             Some(current) if *current == node => self.on_agreement(now, id, answer),
             Some(_) if self.policy.wanted == WantedRole::Replica => {
@@ -123,7 +124,7 @@ impl Machine {
             Some(_) => {
                 if self.outvotes_current(&node, answer.epoch) {
                     self.note(now, Step::Announced, id);
-                    let epoch = answer.epoch.filter(|&epoch| epoch > self.epoch);
+                    let epoch = answer.epoch.filter(|_| self.trust.is_newer(answer.epoch));
                     if epoch.is_some() || self.provisional.is_none() {
                         self.announce(now, id, &node);
                     }
@@ -142,22 +143,16 @@ impl Machine {
     /// Whether one reply is not enough to leave the last master. An equal epoch is enough to leave a provisional one.
     fn needs_majority(&self, epoch: Option<u64>) -> bool {
         self.policy.wanted == WantedRole::Master
-            && epoch.is_none_or(|epoch| epoch == self.epoch && self.provisional.is_none())
+            && epoch.is_none_or(|epoch| epoch == self.trust.epoch() && self.provisional.is_none())
     }
 
-    /// Whether to believe Sentinels that report `node` without a higher epoch. A minority may have restarted with an
-    /// outdated configuration, so it counts only if the current master is gone.
     fn is_credible(&self, node: &Address) -> bool {
-        let is_master_gone = match &self.connection {
-            Some(connection) => connection.is_demoted || connection.silence.has_failed_check(),
-            None => self.last_node.is_none(),
-        };
-        is_master_gone || self.view.majority_of_all_reports(node)
+        self.trust.is_credible(&self.view, self.connection.as_ref(), node)
     }
 
     /// Without a connection, tries the last node, because no credible Sentinel is reachable.
     fn return_to_last_node(&mut self, epoch: Option<u64>) {
-        if let Some(node) = self.last_node.clone().filter(|_| self.connection.is_none()) {
+        if let Some(node) = self.trust.last_node().cloned().filter(|_| self.connection.is_none()) {
             self.dial_when_seeking(node, epoch);
         }
     }
@@ -169,16 +164,14 @@ impl Machine {
     }
 
     pub(super) fn dial_when_seeking(&mut self, node: Address, epoch: Option<u64>) {
-        if self.expected().is_some_and(|it| it.node != node)
-            && epoch.is_none_or(|epoch| epoch <= self.epoch)
-        {
+        if self.expected().is_some_and(|it| it.node != node) && !self.trust.is_newer(epoch) {
             // Until the announcement, the Sentinels report the old master. See `on_connection_closed`.
             return;
         }
         let wanted = match self.phase {
             Phase::Seeking { .. } => true,
             // Only a Sentinel with a higher epoch ends the wait.
-            Phase::Waiting { .. } => epoch.is_some_and(|epoch| epoch > self.epoch),
+            Phase::Waiting { .. } => self.trust.is_newer(epoch),
             Phase::Idle | Phase::Serving => false,
         };
         if wanted {
@@ -188,7 +181,7 @@ impl Machine {
 
     /// Whether a Sentinel that reports `node` may replace the current node.
     pub(super) fn outvotes_current(&self, node: &Address, epoch: Option<u64>) -> bool {
-        if epoch.is_some_and(|epoch| epoch > self.epoch) {
+        if self.trust.is_newer(epoch) {
             return true;
         }
         if self.provisional.is_some() {

@@ -53,18 +53,8 @@ impl Machine {
             since: now,
             ask_at: now + MIN_QUERY_INTERVAL_MS,
         });
-        self.learn_epoch_before();
+        self.trust.learn_epoch_before(&self.view, node);
         self.actions.push(Action::AskSentinels);
-    }
-
-    /// A client that connects during a failover has to learn the epoch of the previous master, because only a higher
-    /// epoch confirms the promotion.
-    pub fn learn_epoch_before(&mut self) {
-        if self.epoch == 0
-            && let Some(provisional) = &self.provisional
-        {
-            self.epoch = self.view.epoch_of_others(&provisional.node);
-        }
     }
 
     /// Abandons a provisional master if `node` replaces it.
@@ -105,13 +95,13 @@ impl Machine {
     pub fn on_agreement(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
         if let Some(provisional) = &self.provisional {
             let has_newer_epoch = !self.view.is_same_sentinel(id, provisional.leader)
-                && answer.epoch.is_some_and(|epoch| epoch > self.epoch);
+                && self.trust.is_newer(answer.epoch);
             let agreed = answer.node.as_ref().is_some_and(|node| self.view.majority_reports(node));
             if !has_newer_epoch && !agreed {
                 return;
             }
         }
-        self.epoch = self.epoch.max(answer.epoch.unwrap_or(0));
+        self.trust.raise_epoch(answer.epoch);
         self.confirm(now, id, answer.epoch);
     }
 

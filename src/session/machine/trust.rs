@@ -1,0 +1,97 @@
+//! What the client remembers of the last confirmed master, and which replies of Sentinels it believes because of that.
+
+use super::ConnectionState;
+use crate::address::Address;
+use crate::sentinel::View;
+
+#[derive(Debug, Default)]
+pub(super) struct Trust {
+    /// The highest epoch of a confirmed master.
+    epoch: u64,
+    /// The node of the latest connection, until an attempt to connect to it again fails.
+    last_node: Option<Address>,
+}
+
+/// Updates.
+impl Trust {
+    /// Other connections of the process may have seen a master that no reachable Sentinel knows, such as the main
+    /// connection before an auxiliary one. A new connection starts from that master.
+    pub fn inherit(&mut self, view: &View) {
+        if let Some((epoch, node)) = view.newer_than_reachable() {
+            self.epoch = *epoch;
+            self.last_node = Some(node.clone());
+        }
+    }
+
+    /// A client that connects during a failover has no epoch yet. It takes that of the previous master, because only a
+    /// higher one confirms the promotion of `provisional`.
+    pub fn learn_epoch_before(&mut self, view: &View, provisional: &Address) {
+        if self.epoch == 0 {
+            self.epoch = view.epoch_of_others(provisional);
+        }
+    }
+
+    /// Records the epoch under which a Sentinel reports the node that the client uses.
+    pub fn raise_epoch(&mut self, epoch: Option<u64>) {
+        self.epoch = self.epoch.max(epoch.unwrap_or(0));
+    }
+
+    /// Accepts a lower epoch from Sentinels that were set up again.
+    pub fn restart_at(&mut self, epoch: u64) {
+        self.epoch = epoch;
+    }
+
+    pub fn on_connected(&mut self, node: &Address) {
+        self.last_node = Some(node.clone());
+    }
+
+    /// Records that `node` cannot be reached, or has the wrong role.
+    pub fn on_unusable(&mut self, node: &Address) {
+        self.last_node.take_if(|last| last == node);
+    }
+}
+
+/// Rules. If the ACL hides the epoch, a reply is neither newer nor older.
+impl Trust {
+    pub fn epoch(&self) -> u64 {
+        self.epoch
+    }
+
+    pub fn last_node(&self) -> Option<&Address> {
+        self.last_node.as_ref()
+    }
+
+    pub fn is_newer(&self, epoch: Option<u64>) -> bool {
+        epoch.is_some_and(|epoch| epoch > self.epoch)
+    }
+
+    pub fn is_older(&self, epoch: Option<u64>) -> bool {
+        epoch.is_some_and(|epoch| epoch < self.epoch)
+    }
+
+    /// Whether a Sentinel reports another master than `node` under a higher epoch.
+    pub fn is_superseded(&self, view: &View, node: &Address) -> bool {
+        view.epoch_of_others(node) > self.epoch
+    }
+
+    /// Epochs restart at zero when the Sentinels are set up again. That may have happened if all reachable ones have a
+    /// lower epoch, and most of them report `node`.
+    pub fn may_have_restarted(&self, view: &View, node: &Address) -> bool {
+        view.all_epochs_below(self.epoch) && view.majority_reports(node)
+    }
+
+    /// Whether to believe Sentinels that report `node` without a higher epoch. A minority may have restarted with an
+    /// outdated configuration, so it counts only if the current master is gone.
+    pub fn is_credible(
+        &self,
+        view: &View,
+        connection: Option<&ConnectionState>,
+        node: &Address,
+    ) -> bool {
+        let is_master_gone = match connection {
+            Some(connection) => connection.is_demoted || connection.silence.has_failed_check(),
+            None => self.last_node.is_none(),
+        };
+        is_master_gone || view.majority_of_all_reports(node)
+    }
+}
