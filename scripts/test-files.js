@@ -65,14 +65,15 @@ const quickFiles = () =>
 
 /** These files measure time or memory under load, or use all processors. */
 const ALONE = /\/(?:combinations|demo|fleet|outage-memory)\.test\.js$/;
-/** With LONG_TESTS, this file runs five deployments at the same time, which would disturb other tests. */
-const LONG = '__test__/setup/docs-high-availability.test.js';
+/** The longest file. With LONG_TESTS, it runs six deployments at the same time, which would disturb other tests. */
+const MIGRATION = '__test__/setup/docs-high-availability.test.js';
 
 /** @param {string} file */
-const runsAlone = (file) => ALONE.test(file) || (Boolean(process.env.LONG_TESTS) && file === LONG);
+const runsAlone = (file) => ALONE.test(file) || (Boolean(process.env.LONG_TESTS) && file === MIGRATION);
 
 /** @param {string} file */
-const isSensitiveToDelays = (file) => runsAlone(file) || /^__test__\/(?:chaos|failover)\//.test(file);
+const isSensitiveToDelays = (file) =>
+  file === MIGRATION || runsAlone(file) || /^__test__\/(?:chaos|failover)\//.test(file);
 
 /** A single test of these files may install servers, make a release build or run a whole program. */
 const SLOW =

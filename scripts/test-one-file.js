@@ -22,10 +22,11 @@ const NICENESS = 5;
 
 /** @param {string} program a Node.js */
 function environmentFor(program) {
-  // With extra CAs, Node.js takes up to three times as long to start. Only the downloads need them, and they are done.
+  // With extra CAs, Node.js takes up to three times as long to start. Only a download needs them (see `cached`).
   const { NODE_EXTRA_CA_CERTS, ...env } = process.env;
   // For what the tests start by the name `node`, npm among it.
-  return { ...env, PATH: `${path.dirname(program)}${path.delimiter}${env.PATH}` };
+  const PATH = `${path.dirname(program)}${path.delimiter}${env.PATH}`;
+  return { DOWNLOAD_CA_CERTS: NODE_EXTRA_CA_CERTS, ...env, PATH };
 }
 
 /** Collects the lines of test-reporter.js. */

@@ -39,8 +39,7 @@ function recordTimes(times) {
 
 /** @param {string} file @returns {number} seconds, for a file without a recorded time */
 function estimatedTime(file) {
-  if (isSensitiveToDelays(file)) return 60;
-  return isSlow(file) ? 40 : 10;
+  return 10 + (isSlow(file) ? 40 : 0) + (isSensitiveToDelays(file) ? 30 : 0);
 }
 
 /** @param {string[]} files @param {Record<string, number>} times */

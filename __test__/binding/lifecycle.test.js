@@ -10,6 +10,7 @@ const { beforeEach, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
 const { withServer } = require('../support/fixtures');
+const { isLongRun } = require('../support/long-tests');
 
 const ROOT = JSON.stringify(path.join(__dirname, '../..'));
 const LIMIT = 90_000;
@@ -80,7 +81,7 @@ describe('worker threads', () => {
       };
       (async () => {
         const client = new Redis(options);
-        for (let round = 0; round < 20; round++) await Promise.all(Array.from({ length: 5 }, one));
+        for (let round = 0; round < ${isLongRun ? 20 : 2}; round++) await Promise.all(Array.from({ length: 5 }, one));
         while (/cmd=incr/.test(await client.client('LIST', 'TYPE', 'normal')))
           await new Promise((resolve) => setTimeout(resolve, 20));
         console.log(await client.echo('well'));

@@ -5,6 +5,7 @@
 const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const { it } = require('node:test');
+const { LONG } = require('../support/long-tests');
 
 /** @param {string} id @returns {Promise<import('./types').Summary>} */
 async function chaos(id) {
@@ -30,7 +31,7 @@ it('when a master with lagging replicas is killed, lost writes are reported and 
   );
 });
 
-it('when the master hangs under open-loop load, no incrKey or decrKey is dropped', async () => {
+it('when the master hangs under open-loop load, no incrKey or decrKey is dropped', LONG, async () => {
   const { counterError, counterLost, outOfOrder } = await chaos('stop');
   // Each of the three apps may count one call of each helper twice, if the master stops between replicating it and replying.
   assert.ok(counterError - counterLost <= 6, `the counters are off by ${counterError}`);

@@ -5,13 +5,17 @@
 const { after, before, describe, it } = require('node:test');
 const { CASES, prepare } = require('.');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { LONG } = require('../support/long-tests');
 
 const OFFLINE = [
   'npm install, then npm ci --ignore-scripts',
-  'npm, in the place of @jambonz/realtimedb-helpers',
-  'npm, and back to @jambonz/realtimedb-helpers',
   'two copies in one process',
   'twenty worker threads'
+];
+/** docs.test.js also replaces the helpers, and undoes that. */
+const VARIANTS = [
+  'npm, in the place of @jambonz/realtimedb-helpers',
+  'npm, and back to @jambonz/realtimedb-helpers'
 ];
 
 describe('the packed tarballs, installed from a registry, work with', () => {
@@ -22,7 +26,7 @@ describe('the packed tarballs, installed from a registry, work with', () => {
   });
   after(() => stop());
 
-  for (const name of OFFLINE) {
-    it(name, () => CASES.find((one) => one.name === name).try(context));
+  for (const name of [...OFFLINE, ...VARIANTS]) {
+    it(name, VARIANTS.includes(name) ? LONG : {}, () => CASES.find((one) => one.name === name).try(context));
   }
 });

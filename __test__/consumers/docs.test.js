@@ -18,6 +18,7 @@ const SLOW_CASES = require('./cases/docs');
 const { PAGES, commandsOf, commandsWith, textOf } = require('./docs');
 const { createProject, run, write } = require('./project');
 const { startRegistry } = require('./registry');
+const { LONG } = require('../support/long-tests');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
 const OURS = '@jambonz/redis-native';
@@ -162,7 +163,7 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
     }
   );
 
-  it('build an image that runs on a read-only file system', async () => {
+  it('build an image that runs on a read-only file system', LONG, async () => {
     const app = makeApp('image', empty);
     assert.equal((await type(app, printed.swap)).code, 0);
     const [, lines] = /^```dockerfile\n(.*?)^```$/ms.exec(textOf('MIGRATION.md')) ?? [];
@@ -188,15 +189,20 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
     await works(image, HELPERS, isRoot ? AS_USER : []);
   });
 
-  itRuns('swap all jambonz apps of a server, and leave other apps unchanged', [BLOCKS.swapAll], async () => {
-    const apps = ['inbound', 'outbound'].map((name) => makeApp(`apps/${name}`, empty));
-    const other = makeApp('apps/webapp', empty, {});
-    fs.copyFileSync(tarball, path.join(home, 'apps', path.basename(tarball)));
-    const { text } = await type(path.join(home, 'apps'), BLOCKS.swapAll);
-    assert.equal(text.match(/Every require of/g)?.length, 2, text);
-    for (const app of apps) await works(app, HELPERS);
-    assert.ok(!fs.existsSync(path.join(other, 'node_modules')));
-  });
+  itRuns(
+    'swap all jambonz apps of a server, and leave other apps unchanged',
+    [BLOCKS.swapAll],
+    async () => {
+      const apps = ['inbound', 'outbound'].map((name) => makeApp(`apps/${name}`, empty));
+      const other = makeApp('apps/webapp', empty, {});
+      fs.copyFileSync(tarball, path.join(home, 'apps', path.basename(tarball)));
+      const { text } = await type(path.join(home, 'apps'), BLOCKS.swapAll);
+      assert.equal(text.match(/Every require of/g)?.length, 2, text);
+      for (const app of apps) await works(app, HELPERS);
+      assert.ok(!fs.existsSync(path.join(other, 'node_modules')));
+    },
+    LONG
+  );
 
   it('install the tarball in any other app without a registry', async () => {
     const app = makeApp('other', empty, {});
@@ -207,7 +213,7 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
     await works(app, OURS);
   });
 
-  it('swap an app from a clone whose path needs quoting', async () => {
+  it('swap an app from a clone whose path needs quoting', LONG, async () => {
     const app = makeApp('quoted', empty);
     const { code, text } = await type(app, (await packInto(path.join(home, "Ann's $code"))).swap);
     assert.equal(code, 0, text);
@@ -227,7 +233,8 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
       await works(other, OURS);
       const { text } = await type(other, BLOCKS.findAddon);
       assert.match(text, /redis-native-linux-x64-musl/);
-    }
+    },
+    LONG
   );
 
   it('are all run by a test', () => {

@@ -13,6 +13,7 @@ const { startSentinelDeployment } = require('../../scripts/servers/sentinel-depl
 const { complaints, examine } = require('../support/examine');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
+const { unlessLongRun } = require('../support/long-tests');
 
 /** A deployment that has not recovered after this time, or after three attempts to fail over, never will. */
 const NEVER_MS = 6000;
@@ -177,8 +178,11 @@ const DEPLOYMENTS = {
 };
 
 describe('doctor predicts a failover', { concurrency: 4 }, () => {
+  const tested = new Set();
   for (const [title, [options, change, outcome, failure]] of Object.entries(DEPLOYMENTS)) {
-    it(`${title}: ${outcome}`, async (t) => {
+    const skip = tested.has(outcome) && unlessLongRun;
+    tested.add(outcome);
+    it(`${title}: ${outcome}`, { skip }, async (t) => {
       const deployment = await start(t, options);
       await change?.(deployment);
       await deployment.waitUntilReady();

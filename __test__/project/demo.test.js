@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const { spawnSync } = require('node:child_process');
 const path = require('node:path');
 const { test } = require('node:test');
+const { LONG } = require('../support/long-tests');
 
 function runDemo(...args) {
   const clean = Object.entries(process.env).filter(([name]) => !/^(ENABLE_)?JAMBONES_REDIS_/.test(name));
@@ -33,7 +34,7 @@ test('the apps of the demo keep working when the master is killed', () => {
   assert.equal(code, ok ? 0 : 1);
 });
 
-test('--compare shows both clients side by side in 80 columns', () => {
+test('--compare shows both clients side by side in 80 columns', LONG, () => {
   const { code, stdout, stderr } = runDemo('--compare', '--seconds', '8');
   // The master may be stopped between the reply to a write and its replication, in either order.
   const [, lost, twice] = /^acknowledged writes lost +(\d+) .*\nexecuted twice +(\d+) /m.exec(stdout) ?? [];

@@ -3,13 +3,14 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noProxy, notNightly } = require('./site');
+const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, lacksProxy, noProxy } = require('./site');
+const { isLongRun } = require('../support/long-tests');
 
 const OLD = 'JAMBONES_REDIS_HOST=10.0.0.11 JAMBONES_REDIS_PORT=6379';
 const NEW = '. ./app.env';
 const TLS = `${NEW}; . ./tls.env`;
 /** Longer than down-after-milliseconds, so that the Sentinels would react to a wrong state. */
-const HOLD_MS = process.env.LONG_TESTS ? 4000 : 0;
+const HOLD_MS = isLongRun ? 4000 : 0;
 
 const step = (heading) => blocksOf('high-availability.md', heading);
 const [DOCTOR] = step('Check');
@@ -117,8 +118,24 @@ async function turnOnTls(site, [first, second]) {
   return apps;
 }
 
+/** The regular tasks of operations.md. With LONG_TESTS, docs-operations.test.js also tries their faults. */
+async function maintain(site) {
+  const task = (heading) => site.sh(blocksOf('operations.md', heading).join('\n'));
+  const credentials = () => site.sh('cksum < app.env; cksum < 10.0.0.11/redis/tls/redis.crt');
+  const before = (await credentials()).split(' ');
+  for (const heading of ['Change the passwords', 'Renew']) await task(heading);
+  const after = (await credentials()).split(' ');
+  assert.ok(before[0] !== after[0] && before[2] !== after[2], 'the passwords and the certificate are new');
+
+  const [backUp, restore] = blocksOf('operations.md', 'Back up');
+  await site.sh(backUp);
+  assert.deepEqual(await site.ask(NEW, ['set', 'after-backup', 'x']), ['OK']);
+  await site.sh(restore);
+  assert.deepEqual(await site.ask(NEW, ['exists', 'after-backup'], ['exists', 'call:20000']), [0, 1]);
+}
+
 describe('docs/high-availability.md, while apps write and count', { concurrency: true }, () => {
-  it('migrates to three servers with TLS, and replaces a crashed master', { skip: noProxy }, async (t) => {
+  it('migrates to three servers with TLS, and replaces a crashed master', { skip: lacksProxy }, async (t) => {
     const site = await oneRedis(t, 'redis-7.0');
     const { apps, stopProxyClient } = await migrate(site);
     await site.sh('cp -R . ~/after-step-7');
@@ -158,6 +175,7 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
     // As MIGRATION.md says, realtimedb-helpers reaches this deployment through the proxy.
     const undone = await site.app(ORIGINAL, 'JAMBONES_REDIS_HOST=127.0.0.1 JAMBONES_REDIS_PORT=6390');
     assert.match((await undone.end()).text, /"written":[1-9].*"failed":\[\]/);
+    await maintain(site);
   });
 
   it('says to start the old Redis again if it was stopped too early', { skip: noProxy }, async (t) => {
@@ -173,7 +191,7 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
   });
 
   for (const server of ['redis-6.2', 'redis-8.8', 'valkey-9.1']) {
-    it(`undoes each step: ${server}`, { skip: notNightly }, async (t) => {
+    it(`undoes each step: ${server}`, { skip: noProxy }, async (t) => {
       const site = await oneRedis(t, server);
       const { apps, stopProxyClient } = await migrate(site, server === 'redis-8.8' ? '--compose' : '');
       let [ours, original] = await turnOnTls(site, apps);
@@ -193,7 +211,7 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
   }
 
   it('upgrades from Redis 6.2 to 8.8, and downgrades before the last server', {
-    skip: notNightly
+    skip: noProxy
   }, async (t) => {
     const site = await oneRedis(t, 'redis-6.2', 'redis-8.8');
     await migrate(site);

@@ -14,17 +14,21 @@ const { packWithBinary } = require('../../scripts/pack');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { condaServer } = require('../../scripts/servers/conda-forge');
 const { complaints } = require('../support/examine');
+const { unlessLongRun } = require('../support/long-tests');
 
 const OURS = '@jambonz/redis-native';
 const ORIGINAL = require.resolve('@jambonz/realtimedb-helpers');
 const SERVERS = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
 const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env;';
 
-const noSite =
+const lacksNamespaces =
   spawnSync('unshare', ['--net', '--mount', 'ip', 'link', 'add', 'type', 'veth']).status !== 0 &&
   'it needs root, Linux namespaces and iproute2';
-const noProxy = noSite || (!fs.existsSync('/usr/sbin/haproxy') && 'it needs the package haproxy');
-const notNightly = noProxy || (!process.env.LONG_TESTS && 'it takes minutes: set LONG_TESTS=1');
+const lacksProxy = lacksNamespaces || (!fs.existsSync('/usr/sbin/haproxy') && 'it needs the package haproxy');
+
+// Reasons to skip a test. A site takes much CPU, so only the test that uses `lacksProxy` runs without LONG_TESTS.
+const noSite = lacksNamespaces || unlessLongRun;
+const noProxy = lacksProxy || unlessLongRun;
 
 /** @returns {string[]} the shell commands of the section whose heading starts with this text */
 function blocksOf(page, heading) {
@@ -196,4 +200,4 @@ function follow(child) {
   };
 }
 
-module.exports = { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noProxy, noSite, notNightly };
+module.exports = { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, lacksProxy, noProxy, noSite };

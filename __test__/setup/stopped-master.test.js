@@ -8,9 +8,8 @@ const { SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const [MASTER, SECOND, LAST] = SERVERS;
 const REFUSAL = /was not started, because the last known master 10\.0\.0\.11:6379 is stopped or unreachable/;
-const skip = noSite || (!process.env.LONG_TESTS && 'it takes minutes: set LONG_TESTS=1');
 
-it('servers.sh waits for a stopped master, unless it is gone for good', { skip }, async (t) => {
+it('servers.sh waits for a stopped master, unless it is gone for good', { skip: noSite }, async (t) => {
   const site = await Site.start(t, 'redis-7.0');
   await site.sh(blocksOf('operations.md', 'Set it up')[0]);
   await site.sh(blocksOf('operations.md', 'Log in with')[0]);

@@ -20,10 +20,11 @@ function runList() {
      * @param {string} title
      * @param {string[]} items blocks of code, or names of files
      * @param {(t: import('node:test').TestContext) => Promise<void>} test
+     * @param {import('node:test').TestOptions} [options]
      */
-    itRuns(title, items, test) {
+    itRuns(title, items, test, options = {}) {
       for (const item of items) listed.add(item);
-      it(title, async (t) => {
+      it(title, options, async (t) => {
         await test(t);
         for (const item of items) assert.ok(ran.has(item), `the test did not run ${item}`);
       });

@@ -11,6 +11,7 @@ const { packRoot, unpack } = require('../../scripts/pack');
 const { packVendor } = require('../../scripts/pack-vendor');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { inOneLine, runCommand } = require('../support/run-command');
+const { LONG } = require('../support/long-tests');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
 const BINARY = path.join(__dirname, '../..', binaryName());
@@ -110,25 +111,29 @@ describe('redis-native swap --vendor', () => {
   }
 
   for (const lockFile of ['package-lock.json', 'yarn.lock', 'pnpm-lock.yaml']) {
-    it(`recognises a renamed tarball in an app with ${lockFile}`, async () => {
-      const dir = makeApp(`renamed-${lockFile}`, { [lockFile]: '', Dockerfile: DOCKERFILE.join('\n') });
-      await swap(dir, '--vendor', tarball);
-      const withUsualName = JSON.stringify(filesOf(dir)).replaceAll(path.basename(tarball), 'first.tgz');
-      await swap(dir, '--undo');
-      const undone = filesOf(dir);
+    it(
+      `recognises a renamed tarball in an app with ${lockFile}`,
+      lockFile === 'package-lock.json' ? {} : LONG,
+      async () => {
+        const dir = makeApp(`renamed-${lockFile}`, { [lockFile]: '', Dockerfile: DOCKERFILE.join('\n') });
+        await swap(dir, '--vendor', tarball);
+        const withUsualName = JSON.stringify(filesOf(dir)).replaceAll(path.basename(tarball), 'first.tgz');
+        await swap(dir, '--undo');
+        const undone = filesOf(dir);
 
-      await swap(dir, '--vendor', renamed('first.tgz'));
-      assert.ok(JSON.stringify(filesOf(dir)) === withUsualName);
-      assert.match((await runCommand(['swap', dir, '--dry-run'])).stdout, /already\s+depends/);
-      // The last commit names a tarball that the next swap removes.
-      const commit =
-        'git init -q; git add --all; git -c user.name=t -c user.email=t@example.org commit -qm first';
-      execFileSync('sh', ['-ec', commit], { cwd: dir });
-      await swap(dir, '--vendor', renamed('second.tgz'));
-      await swap(dir, '--undo');
-      assert.deepEqual(Object.keys(filesOf(dir)), Object.keys(undone));
-      assert.deepEqual(filesOf(dir), undone);
-    });
+        await swap(dir, '--vendor', renamed('first.tgz'));
+        assert.ok(JSON.stringify(filesOf(dir)) === withUsualName);
+        assert.match((await runCommand(['swap', dir, '--dry-run'])).stdout, /already\s+depends/);
+        // The last commit names a tarball that the next swap removes.
+        const commit =
+          'git init -q; git add --all; git -c user.name=t -c user.email=t@example.org commit -qm first';
+        execFileSync('sh', ['-ec', commit], { cwd: dir });
+        await swap(dir, '--vendor', renamed('second.tgz'));
+        await swap(dir, '--undo');
+        assert.deepEqual(Object.keys(filesOf(dir)), Object.keys(undone));
+        assert.deepEqual(filesOf(dir), undone);
+      }
+    );
   }
 
   it('--undo keeps a tarball of another package', async () => {

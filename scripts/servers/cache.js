@@ -35,6 +35,9 @@ async function cached(name, fill) {
   const reason = failedDownloads()[name];
   if (reason !== undefined) throw new Error(reason);
 
+  // `npm test` renames the variable, but npm may need it behind a proxy.
+  if (process.env.DOWNLOAD_CA_CERTS) process.env.NODE_EXTRA_CA_CERTS ??= process.env.DOWNLOAD_CA_CERTS;
+
   await fs.mkdir(cacheFolder(), { recursive: true });
   // Filled under a temporary name and then renamed, so that concurrent or interrupted runs leave no partial folder.
   const staging = await fs.mkdtemp(path.join(cacheFolder(), 'staging-'));

@@ -51,7 +51,10 @@ async function addressSeenBy(sentinel, name) {
  */
 async function currentMaster(sentinels, name) {
   const running = sentinels.filter((sentinel) => sentinel.alive);
-  const answers = await Promise.all(running.map((sentinel) => within(addressSeenBy(sentinel, name))));
+  const questions = running.map((sentinel) => addressSeenBy(sentinel, name));
+  // On a busy machine all answers are late, so the limit counts from the first one.
+  await Promise.any(questions).catch(() => undefined);
+  const answers = await Promise.all(questions.map(within));
   const known = answers.filter((answer) => answer !== undefined);
   if (known.length === 0) throw new Error(`no Sentinel replies for ${name}`);
   return known.reduce((a, b) => (b.epoch > a.epoch ? b : a)).port;
