@@ -102,6 +102,15 @@ async function outcomeOfKill(deployment, expected) {
 /** The options, a change after the start, the outcome of a kill, and the failure that predicts it. */
 const DEPLOYMENTS = {
   'CONFIG is removed': [renamed('CONFIG ""'), undefined, 'no promotion', /promotion-impossible: .* CONFIG/],
+  'only the replica has renamed EXEC': [
+    {},
+    ({ replicas: [replica] }) => {
+      fs.appendFileSync(replica.config, 'rename-command EXEC my-exec\n');
+      return replica.restart();
+    },
+    'no promotion',
+    /promoted-rejects-writes: .*EXEC/
+  ],
   "the Sentinels' user lacks CONFIG REWRITE": [
     {},
     watchAs(without(WATCHER, /config/)),

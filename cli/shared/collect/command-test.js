@@ -161,7 +161,7 @@ async function queueCommands(client) {
     .exec()
     .then(
       () => [],
-      (/** @type {any} */ error) => error.previousErrors ?? []
+      (/** @type {any} */ error) => [...(error.previousErrors ?? []), error]
     );
   /** @type {Outcome[]} */
   const outcomes = errors
