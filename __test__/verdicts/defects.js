@@ -108,7 +108,8 @@ const DEFECTS = {
       sentinel.pause();
       await sleep(TILT_STALL_MS);
       sentinel.resume();
-    }
+    },
+    leads: false
   },
   'a Sentinel cannot log in to a replica': {
     apply: ({ deployment, replica, sentinel }) => replica.cli('ACL', 'DELUSER', deployment.userOf(sentinel)),
