@@ -25,7 +25,7 @@ const ROOT = path.join(__dirname, '../..');
 const FOLDER = path.join(ROOT, 'examples');
 const ALL = fs.readdirSync(FOLDER);
 const readme = fs.readFileSync(path.join(ROOT, 'README.md'), 'utf8');
-const readmeExamples = Array.from(readme.matchAll(/^```js\n(.+?)^```/gms), ([, code]) => code);
+const readmeExamples = Array.from(readme.matchAll(/^```(?:js|ini)\n(.+?)^```/gms), ([, code]) => code);
 const LIMIT_MS = 60_000;
 const HOST = '127.0.0.1';
 
@@ -52,16 +52,22 @@ async function outputOf(name, env) {
 }
 
 /**
- * @param {string} block of the README
- * @param {Record<string, string>} env
- * @param {number} [sentinelPort] replaces the default port in the code
+ * @param {string} code
+ * @param {Record<string, string>} [env]
  */
-async function outputOfCode(block, env, sentinelPort) {
-  markAsRun(block);
-  const code = sentinelPort ? block.replace('26379', String(sentinelPort)) : block;
+async function outputOfCode(code, env) {
   const options = { cwd: project, env: { ...process.env, ...env }, timeout: LIMIT_MS };
   return (await promisify(execFile)(process.execPath, ['-e', code], options)).stdout;
 }
+
+/** @param {string} block lines of the form NAME=value */
+const variablesIn = (block) =>
+  Object.fromEntries(
+    block
+      .trim()
+      .split('\n')
+      .map((line) => line.split('='))
+  );
 
 /**
  * @param {string} name of an example that is a server
@@ -109,15 +115,32 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines.slice(-3), ['hello null', 'in-progress 200', 'alice']);
   });
 
-  itRuns('of the helpers in the README', [readmeExamples[1]], async () => {
-    const lines = await outputOfCode(readmeExamples[1], env);
-    assert.match(lines, /^redis connected to \S+:\d+\n(?:.*\n)*^hello 60$/m);
+  const [standalone, withSentinels, standaloneVariables, sentinelVariables, helpers] = readmeExamples;
+  const HELPERS_OUTPUT = /^redis connected to \S+:\d+\n(?:.*\n)*^hello 60$/m;
+
+  const onOneRedis = [standalone, standaloneVariables, helpers];
+  itRuns('for one Redis in the README', onOneRedis, async (t) => {
+    onOneRedis.forEach(markAsRun);
+    const server = await startRedis();
+    t.after(() => server.stop());
+    const local = (block) => block.replace('10.0.0.11', server.host).replace('6379', server.port);
+    assert.equal(await outputOfCode(local(standalone)), '1\n');
+    assert.match(await outputOfCode(helpers, variablesIn(local(standaloneVariables))), HELPERS_OUTPUT);
   });
 
-  itRuns('of Sentinels in the README', [readmeExamples[0]], async (t) => {
-    const deployment = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1 });
-    t.after(() => deployment.stop());
-    assert.equal(await outputOfCode(readmeExamples[0], {}, deployment.sentinels[0].port), '1\n');
+  const onSentinels = [withSentinels, sentinelVariables];
+  itRuns('for Sentinels in the README', onSentinels, async (t) => {
+    onSentinels.forEach(markAsRun);
+    const start = async (options) => {
+      const deployment = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1, ...options });
+      t.after(() => deployment.stop());
+      return (block) =>
+        block.replace(/10\.0\.0\.\d+/g, HOST).replaceAll('26379', deployment.sentinels[0].port);
+    };
+    const [open, guarded] = await Promise.all([start(), start({ password: 'change-me' })]);
+
+    assert.equal(await outputOfCode(standalone.replace(/^const redis.*/m, open(withSentinels))), '1\n');
+    assert.match(await outputOfCode(helpers, variablesIn(guarded(sentinelVariables))), HELPERS_OUTPUT);
   });
 
   example('client.js', async () => {
