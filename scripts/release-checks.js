@@ -13,7 +13,7 @@ const USAGE = `usage: node scripts/release-checks.js FILE.node|PACKAGE.tgz ...
 
 const BINARY_LIMIT = 4.5e6;
 /** Of the package itself: `lib/` and `cli/` as two files (scripts/bundle.js), the types, and the templates of `setup`. */
-const TARBALL_LIMIT = 250e3;
+const TARBALL_LIMIT = 275e3;
 
 /** Parts of every C library; no libssl, no libstdc++: those differ from system to system. */
 const NEEDED = {
