@@ -66,6 +66,7 @@ class Core {
      * @readonly
      */
     this.hasLegacyShapes = needsLegacyShapes(options);
+
     const { deadline, events } = this;
     /** @readonly */
     this.metrics = new ClientMetrics({
@@ -79,10 +80,12 @@ class Core {
      * @readonly
      */
     this.number = register(client);
+
     /** @readonly */
     this.router = this.#createRouter();
     /** @readonly */
     this.lifecycle = this.#createLifecycle();
+
     const { lifecycle, metrics, router } = this;
     /** @readonly */
     this.subscriber = new Subscriber({ options, deadline, events, router }, () => this.#updateSink());
@@ -99,6 +102,7 @@ class Core {
     );
     /** @readonly */
     this.scripts = new Scripts();
+
     this.#nativeCallbacks = new NativeCallbacks({ options, deadline, events, lifecycle, router, subscriber });
     this.#watches = this.#createWatches();
     this.#sink = this.#chooseSink();
@@ -175,8 +179,8 @@ class Core {
   #chooseSink() {
     const { options } = this;
     if (this.lifecycle.status === 'wait') return lazyConnectSink(this);
-    // Reject only after the `end` event, as ioredis does, so that the caller can call `connect()` in its
-    // error handler.
+    // A caller may call `connect()` in its error handler. So commands are rejected only after the `end`
+    // event, as in ioredis.
     if (this.lifecycle.isClosing) return rejectingSink(this, 'closed', this.router.main.ended);
     if (options.monitor) return rejectingSink(this, 'monitoring');
     if (!options.enableOfflineQueue && !this.lifecycle.isConnected) return rejectingSink(this, 'offline');
@@ -227,7 +231,8 @@ class Core {
         onChange: () => this.#updateSink(),
         onConnected: (isReconnect) => {
           if (isReconnect) this.cursors.reconnected();
-          // The server drops the invalidations for a client that has not subscribed yet.
+          // The server drops invalidations for a client that has not subscribed yet, so tracking is restored
+          // after the subscriptions.
           this.subscriber.connected().then(() => restoreTracking(this));
         },
         afterConnectEvent: () => this.postponedSubscriptions.resume(),

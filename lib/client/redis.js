@@ -31,11 +31,14 @@ class Redis extends ClientHandle {
     checkNode();
     this.options = hideSecrets(readOptions(args));
     this.status = 'wait';
+
     const core = new Core(this, this.options);
     const { retry, scripts } = this.options;
     setState(this, { core, retry, deadline: core.deadline, commandFlags: 0, isHelper: false });
+
     this.options.scripts = {};
     for (const name of Object.keys(scripts)) this.defineCommand(name, scripts[name]);
+
     if (this.options.lazyConnect) nextTick(() => this.emit('wait'));
     else core.lifecycle.open();
   }

@@ -97,6 +97,7 @@ function addIoredisMembers(Class) {
     const member = Object.getOwnPropertyDescriptor(MEMBERS, name);
     Object.defineProperty(Class.prototype, name, { ...member, enumerable: false });
   }
+
   Object.assign(Class, {
     createClient: (/** @type {any[]} */ ...args) => new Class(...args),
     Cluster,

@@ -90,7 +90,7 @@ function startTimeLimit(core, name, args, timeout, ms) {
  */
 function blockingDeadline(core, handle, timeout, limits = core.options) {
   const { blockingTimeout = 0, blockingTimeoutGrace = DEFAULT_BLOCKING_GRACE_MS } = limits;
-  // The server rejects an invalid timeout at once.
+  // The server rejects an invalid timeout at once, so the usual deadline applies.
   if (Number.isNaN(timeout) || timeout < 0) return handle.deadline;
   if (timeout === 0) return blockingTimeout > 0 ? blockingTimeout : MAX_DEADLINE_MS;
   // Without a connection, no server ends the command when its timeout expires.
@@ -106,10 +106,12 @@ function blockingDeadline(core, handle, timeout, limits = core.options) {
 function runBlocking(core, handle, name, args, flags) {
   const timeout = blockingTimeoutOf(name, args);
   if (timeout === undefined) return core.sink.request(name, args, flags, handle.deadline);
+
   const deadline = blockingDeadline(core, handle, timeout);
   const isBounded = (core.options.blockingTimeout ?? 0) > 0;
   const blockingFlags = flagsForRole(core, flags) | BLOCKING | BLOCKING_POP | (isBounded ? USER_TIMEOUT : 0);
   const timeLimit = isBounded ? startTimeLimit(core, name, args, timeout, deadline) : undefined;
+
   const send = (/** @type {Connection} */ connection) =>
     connection.request(name, timeLimit?.args() ?? args, blockingFlags, deadline);
   return core.reportUnhandled(core.router.runBlocking(send, timeLimit));

@@ -22,12 +22,13 @@ async function selectDatabase(core, { deadline }, _, args, flags) {
   const chosen = Number(String(args[1]));
   const replied = core.router.changeState('select', args, flags | SELECT, deadline);
   if (!Number.isNaN(chosen)) core.router.setDatabase(chosen);
+
   try {
     const reply = await replied;
     if (chosen !== before) core.events.emit('select', chosen);
     return reply;
   } catch (error) {
-    // A later SELECT takes precedence.
+    // The failed SELECT is undone, unless a later one has chosen another database.
     if (core.router.database === chosen) core.router.setDatabase(before);
     throw error;
   }
@@ -45,6 +46,7 @@ async function authenticate(core, { deadline }, _, args, flags) {
     IDEMPOTENT | CHANGES_USER | (flags & (BYTES | USER_TIMEOUT)),
     deadline
   );
+
   const [username, password] = args.length > 2 ? args.slice(1, 3).map(asText) : [undefined, asText(args[1])];
   core.options.username = username;
   core.options.password = password;

@@ -67,6 +67,7 @@ class Cursors {
     let cursor = String(args[at]);
     /** @type {any[][]} */
     let pages = [];
+
     for (;;) {
       const isKnown = this.#process !== undefined;
       const processAtSend = this.#identify();
@@ -74,6 +75,7 @@ class Cursors {
       // cannot overtake them.
       if (!isKnown && cursor !== '0' && this.#own.size > 0) await processAtSend;
       if (pages.length === 0 && this.#stale.has(`${scanId} ${cursor}`)) cursor = '0';
+
       const reply = await send(args.with(at, cursor));
       const isWholeScan = cursor === '0' && String(reply[0]) === '0';
       // The connection was replaced in the meantime, so it is unknown which process has replied.
@@ -82,10 +84,11 @@ class Cursors {
         pages = [];
         continue;
       }
+
       cursor = String(reply[0]);
       pages.push(reply[1]);
-      // An older scan may still hold the same cursor from an earlier process, so this cursor must not be
-      // returned.
+      // An older scan may hold the same cursor from an earlier process, and the two could not be told apart.
+      // So the next page is read, too.
       if (this.#stale.has(`${scanId} ${cursor}`)) continue;
       if (cursor !== '0') remember(this.#own, `${scanId} ${cursor}`);
       return [reply[0], pages.length > 1 ? pages.flat() : reply[1]];
@@ -112,6 +115,7 @@ class Cursors {
     const runId = isSameConnection ? (/^run_id:(\w+)/m.exec(info)?.[1] ?? '') : '';
     const known = await previousProcess;
     if (known !== undefined && runId !== '' && known.runId === runId) return known;
+
     for (const cursor of this.#own) remember(this.#stale, cursor);
     this.#own.clear();
     return { runId };

@@ -196,16 +196,19 @@ function sendCommand(command) {
 function dispatch(handle, name, args, asBytes, given) {
   const { core } = handle;
   const route = routeOf(name);
+
   let flags = given ?? flagsForArguments(route, args);
   if (handle.retry !== 'idempotent') flags = withRetry(flags, handle.retry);
   flags |= replyFlags(name, asBytes) | handle.commandFlags;
   const transform = replyTransformer(name);
   // As in ioredis, a transformer receives a hash as a flat array.
   if (transform !== undefined) flags &= ~OBJECT;
+
   const reply =
     route.run === undefined
       ? core.sink.request(name, args, flags, handle.deadline)
       : runHandler(core, handle, name, args, flags);
+
   if (!core.hasLegacyShapes && transform === undefined) return reply;
   const shaped = core.hasLegacyShapes ? reply.then((value) => legacyShape(name, value)) : reply;
   return core.reportUnhandled(transform === undefined ? shaped : shaped.then(transform));
@@ -241,6 +244,7 @@ function flagsInTransaction(name, args) {
   if (name === 'auth') throw unsupportedCommand('AUTH', 'call auth() outside a transaction');
   if (name === 'client' && /^reply$/i.test(String(args[1])))
     throw unsupportedCommand('CLIENT REPLY', CLIENT_REPLY_ADVICE);
+
   if (run === undefined || !NOT_IN_TRANSACTION.has(run)) return flagsForArguments(route, args);
   throw new RedisError(
     `${name.toUpperCase()} in a transaction would change the connection that all commands of this client share`,

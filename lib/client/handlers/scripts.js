@@ -86,13 +86,15 @@ class Scripts {
   async run(client, script, evalsha, asBytes, flags = script.flags) {
     const { transaction } = coreOf(client);
     if (transaction !== undefined) return transaction.add('evalsha', evalsha, asBytes, script);
+
     const start = performance.now();
     this.load(client, script);
     try {
       return await send(client, 'evalsha', evalsha, asBytes, flags);
     } catch (error) {
       if (!isUnknownScript(error)) throw error;
-      // The default deadlines allow longer waits than `deadline`, so they start again.
+      // A default deadline allows longer waits than `deadline`, so EVAL gets a new one. Under a deadline of
+      // the application, it gets only the time that remains.
       if (!(stateOf(client).commandFlags & USER_TIMEOUT) && client.options.commandDeadline === undefined)
         return send(client, 'eval', script.eval(evalsha), asBytes, flags);
       const deadline = Math.max(1, Math.ceil(stateOf(client).deadline - (performance.now() - start)));
@@ -110,6 +112,7 @@ class Scripts {
     const target = router.next();
     const loaded = this.loaded.get(target) ?? new Set();
     if (loaded.has(sha)) return;
+
     this.loaded.set(target, loaded.add(sha));
     const flags = IDEMPOTENT | KEYLESS | LOADS_SCRIPT;
     sink.request('script', ['script', 'load', lua], flags, deadline).catch(() => loaded.delete(sha));
@@ -160,7 +163,7 @@ function checkDefinition(client, name, definition) {
 function defineScript(client, name, given) {
   const script = new Script(checkDefinition(client, name, given));
   addMethods(client, name, scriptMethod(script, false), scriptMethod(script, true));
-  // `duplicate()` copies the options.
+  // `duplicate()` copies the options, and so gets the script, too.
   client.options.scripts[name] = given;
 }
 
@@ -178,11 +181,12 @@ function addMethods(client, name, method, bufferMethod) {
       'is not a valid command name; it must begin with a letter'
     );
   }
+
   const pipelinePrototype = scripts.pipelineMethods ?? Object.create(Pipeline.prototype);
   scripts.pipelineMethods = pipelinePrototype;
   const methods = { [name]: method, [`${name}Buffer`]: bufferMethod };
   Object.assign(client, methods);
-  // A pipeline needs its own members, such as `length` and `addBatch`.
+  // A script may have the name of a pipeline's own member, such as `length`. The member then stays.
   if (isReplaceable(name) || !(name in Pipeline.prototype)) Object.assign(pipelinePrototype, methods);
 }
 

@@ -33,6 +33,7 @@ async function waitForReplicas(core, handle, name, args, flags) {
   // `blockingTimeout` does not apply, because WAIT has no null reply that could stand for a timeout.
   const deadline = blockingDeadline(core, handle, timeout, {});
   const { node } = core.lifecycle;
+
   /** @type {number | undefined} */
   let start;
   // If a marker fails, WAIT is sent again with the rest of its timeout.
@@ -48,6 +49,7 @@ async function waitForReplicas(core, handle, name, args, flags) {
       ? [await connection.request(name, commands[0], flags | BLOCKING, deadline)]
       : connection.requestGroup({ name, commands, flags: flags | BLOCKING, timeout: deadline });
   };
+
   const waitAfter = (/** @type {string[][]} */ marker) =>
     core.router.runWait(
       (main, hasAllWrites) => sendWait(main, hasAllWrites ? [] : marker),
@@ -56,13 +58,16 @@ async function waitForReplicas(core, handle, name, args, flags) {
         return aux.node === node || node === '' ? auxReplies : [undefined];
       }
     );
+
+  // Use the first marker that the ACL allows.
   let replies = await waitAfter(MESSAGE_MARKER);
   if (replies[0]?.code === 'NOPERM') {
     replies = await waitAfter(KEY_MARKER);
-    // Without a marker, WAIT uses the connection that has most likely carried the writes, and it delays other
-    // commands.
+    // The ACL denies both markers. So WAIT goes to the connection that has most likely carried the writes,
+    // although it delays other commands there.
     if (replies[0] instanceof ReplyError) replies = await sendWait(core.router.lastUsed, []);
   }
+
   const reply = replies[replies.length - 1];
   if (reply instanceof ReplyError) throw withCommandName(reply, name);
   if (reply !== undefined && (node === '' || core.lifecycle.node === node)) return reply;

@@ -44,11 +44,13 @@ function applyOptionChanges(options, router, { onCredentialsChange, onMiddleware
     onAssignment(options, name, () => router.main.native.askRetry());
   onAssignment(options, 'reconnectOnError', onMiddlewareChange);
   if (options.sentinels || options.path) return;
+
   // The addon keeps its original address, so all earlier addresses are mapped to the new one.
   const used = new Map();
   const use = (/** @type {import('../../..').Address} */ address) =>
     used.set(`${address.host}:${address.port}`, address);
   use(addressOf(options));
+
   const move = () => {
     const host = readHost('host', options.host);
     const next = addressOf({ ...options, host, port: readRange('port', options.port, 1, 65_535) });

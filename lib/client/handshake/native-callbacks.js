@@ -68,11 +68,12 @@ class NativeCallbacks {
   #currentPassword(names, isPoll = false) {
     const state = this.#stateOf(names);
     if (state.next) return state.next;
+
     const calledAt = performance.now();
     state.silentSince ??= calledAt;
     const next = callPasswordFunction(this.#client.options, names)
       .then((password) => {
-        // A call that has hung may return a token that a later call has replaced.
+        // A call that has hung may return an older token than a later call did. That result is dropped.
         if (calledAt < (state.lastCalledAt ?? 0)) return;
         Object.assign(state, { last: password, lastCalledAt: calledAt, error: undefined });
       })
@@ -85,6 +86,7 @@ class NativeCallbacks {
         forget();
         return state.last;
       });
+
     const forget = () => {
       clearTimeout(timer);
       if (state.next === next) state.next = undefined;
@@ -103,8 +105,10 @@ class NativeCallbacks {
    * @returns {Promise<string | undefined>}
    */
   #passwordForConnection(names) {
-    const [state, current] = [this.#stateOf(names), this.#currentPassword(names)];
+    const state = this.#stateOf(names);
+    const current = this.#currentPassword(names);
     if (state.last === undefined) return current;
+
     const silence = performance.now() - Number(state.silentSince);
     return new Promise((resolve) => {
       const useLast = () => {

@@ -84,7 +84,8 @@ class Reauthentication {
   watch(connection, names, password) {
     if (names !== SENTINEL && password !== undefined) {
       this.#newest = password;
-      // A later login may be that of a short-lived check, while the connection itself keeps the old password.
+      // A connection also asks for the password for a short-lived check, and then keeps its old login. So if
+      // the password has changed, the one in use is unknown.
       const isCertain = !this.#inUse.has(connection) || this.#inUse.get(connection) === password;
       this.#inUse.set(connection, isCertain ? password : null);
     }
@@ -123,7 +124,7 @@ class Reauthentication {
       this.#polled.delete(names);
       return;
     }
-    // This comes first, because the function may never return.
+    // The password function may never return, so the next poll is scheduled first.
     this.#schedulePoll(interval, names);
     const password = await this.#fetchPassword(names);
     if (password !== undefined && this.#intervalOf(names) > 0) this.#applyPassword(names, password);
@@ -163,6 +164,7 @@ class Reauthentication {
       connection.requestInternal('auth', args, IDEMPOTENT | KEYLESS | RENEWS_LOGIN, NO_DEADLINE_MS);
     const { router } = this.#client;
     const mayBeSubscriber = connection === router.main && router.usesResp2;
+
     this.#awaitingReply.add(connection);
     try {
       await (mayBeSubscriber ? this.#outsideSubscriberMode(args, send) : send());
@@ -176,6 +178,7 @@ class Reauthentication {
     } finally {
       this.#awaitingReply.delete(connection);
     }
+
     // The password may have changed again while AUTH waited behind a blocking command.
     const current = this.#newest ?? password;
     if (current !== password && this.#needsAuth(connection, current))
@@ -196,6 +199,7 @@ class Reauthentication {
       MAX_RETRY_DELAY_MS
     );
     this.#rejections.set(connection, { password, delay, retryAt: performance.now() + delay });
+
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     // Only the code is quoted, because the rest of the reply may contain the password.
@@ -215,6 +219,7 @@ class Reauthentication {
   #outsideSubscriberMode(auth, send) {
     const { deadline, events, router, subscriber } = this.#client;
     const connection = router.main;
+
     /** @param {string} name @param {import('../../connection/encode').Argument[]} channels */
     const request = (name, channels) =>
       connection.requestInternal(
@@ -228,15 +233,18 @@ class Reauthentication {
     const resubscribe = (kind, channels) =>
       request(kind, channels).catch((error) => {
         if (!(error instanceof ReplyError)) return;
-        // One channel that the ACL denies fails the command for all.
+        // One channel that the ACL denies fails the whole command, so the channels are tried one by one.
         if (channels.length === 1) events.emitError(error);
         else for (const channel of channels) void resubscribe(kind, [channel]);
       });
+
     const subscriptions = subscriber.list();
     if (subscriptions.length === 0) return send();
+
+    // The flushes give these commands a write of their own.
     connection.batch.flush();
     for (const [kind, channels] of subscriptions) {
-      // If this fails, so does AUTH, which reports it.
+      // If UNSUBSCRIBE fails, so does AUTH, which reports the error.
       request(kind.replace('subscribe', 'unsubscribe'), channels).catch(() => undefined);
     }
     const reply = send();
@@ -244,6 +252,8 @@ class Reauthentication {
       void resubscribe(kind, channels);
     }
     connection.batch.flush();
+
+    // The server may read a longer write in parts, and publish in between.
     const names = subscriptions.flatMap(([kind, channels]) => [kind, ...channels]);
     if (sizeOf(auth) + 2 * sizeOf(names) > SEGMENT_BYTES) {
       events.warn(

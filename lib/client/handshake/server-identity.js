@@ -34,6 +34,7 @@ function checkIdentity(options, { sentinels, name, chain, respond }) {
   } catch (error) {
     rejection = error || true;
   }
+
   if (!rejection) return respond(undefined);
   const reason = rejection.message ?? rejection;
   const detail = typeof reason === 'string' ? reason : 'its result is not undefined';

@@ -34,6 +34,7 @@ function waitUntilReady(client, state, connectTimeout) {
   let hasStarted = false;
   /** @type {NodeJS.Timeout | undefined} */
   let timer;
+
   return new Promise((resolve, reject) => {
     const settle = () => {
       clearTimeout(timer);
@@ -41,7 +42,7 @@ function waitUntilReady(client, state, connectTimeout) {
       if (state.status === 'ready') resolve();
       else reject(currentError());
     };
-    // A connection that exists is about to be ready or lost.
+    // If a connection exists when the time is up, it is about to be ready or lost, and that decides.
     const onTimeout = () => state.isConnected || settle();
     const onStatus = () => {
       if (state.status === 'connecting') hasStarted = true;
@@ -55,6 +56,7 @@ function waitUntilReady(client, state, connectTimeout) {
       clearTimeout(timer);
       timer = setTimeout(onTimeout, Math.min(remaining, MAX_TIMER_MS)).unref();
     };
+
     for (const event of EVENTS) client.on(event, onStatus);
   });
 }

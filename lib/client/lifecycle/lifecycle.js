@@ -130,6 +130,7 @@ class Lifecycle {
   connect() {
     if (!['wait', 'reconnecting', 'end'].includes(this.status))
       return Promise.reject(new RedisError('Redis is already connecting/connected', 'ERR_REDIS_CONNECTING'));
+
     const isClosed = this.#isClosing;
     if (isClosed) this.#reset();
     const attempt = waitUntilReady(this.#client, this, this.#options.connectTimeout);
@@ -167,17 +168,20 @@ class Lifecycle {
 
   /** @param {Notice} notice from the main connection */
   onNotice(notice) {
-    // A planned failover replaces a connection that was never lost. Only local caches have to know.
+    // A planned failover replaces a connection that was never lost. A local cache misses invalidations all
+    // the same, so its client reports a disconnection.
     if (notice.kind === 'ready' && !this.#isConnectionLost && this.#listener.servesCache()) {
       const { main } = this.#router;
       this.onNotice({ kind: 'disconnected', message: 'the client switched to another server' });
       if (main !== this.#router.main) return;
     }
+
     this.#metrics.notice(notice);
     if (notice.kind === 'disconnected') this.#isConnectionLost = true;
     else if (notice.kind === 'ready') this.#isConnectionLost = false;
     else if (notice.kind === 'error')
       this.#lastError = new ConnectionError(notice.message, notice.code, notice.node);
+
     if (!this.#isClosing || this.#isHandledWhileClosing(notice)) this.#handle(notice);
     if (notice.kind === 'ready' && this.#options.monitor) void this.#startMonitoring();
   }
@@ -242,6 +246,7 @@ class Lifecycle {
     const isReconnect = this.#node !== '';
     this.#node = node;
     if (this.#options.connectionName !== this.#router.main.name) this.#sendConnectionName();
+
     this.#listener.onConnected(isReconnect);
     this.#events.emit('node', node);
     this.#emitStatus('connect');
@@ -271,6 +276,7 @@ class Lifecycle {
         .catch(next);
       return;
     }
+
     // `ready` gets its own event loop iteration. Code that awaits `connect` can then listen for it, and code
     // that awaits `ready` resumes before any reply is delivered.
     main.pushes.unshift(() => {
@@ -326,6 +332,7 @@ class Lifecycle {
       this.#beginClosing();
       await waitWhileProgressing(reply, this, this.#router);
     }
+
     // Bull calls `disconnect()` and `connect()` if `quit()` takes long. The new connection must stay open.
     if (this.#router.main === main) this.disconnect();
     return 'OK';
@@ -340,6 +347,7 @@ class Lifecycle {
   #close() {
     this.#beginClosing();
     if (this.status !== 'wait') return this.#router.close(this.isConnected);
+
     // A lazy client that has never connected has no socket to wait for.
     this.#router.main.markEnded();
     this.#setStatus('end');
@@ -355,6 +363,7 @@ class Lifecycle {
     this.#beginClosing();
     this.#listener.onEnded();
     this.#router.mainEnded();
+
     const hasEmittedClose = this.status === 'reconnecting';
     this.#setStatus('end');
     if (!hasEmittedClose) this.#events.emit('close');

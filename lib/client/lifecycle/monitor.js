@@ -34,6 +34,7 @@ function monitor(client) {
       second.disconnect();
       reject(error);
     };
+
     second.on('monitoring', onMonitoring).on('end', onEnd).on('error', onError);
   });
 }
@@ -72,6 +73,7 @@ function readArguments(line, at) {
       }
       line[end++] = byte;
     }
+
     args.push(line.toString('utf8', start, Math.min(end, start + constants.MAX_STRING_LENGTH)));
     // Skip the closing quote and the space.
     at += 2;

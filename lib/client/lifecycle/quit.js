@@ -21,6 +21,7 @@ async function waitWhileProgressing(reply, state, connections) {
     // The timer must not keep the process alive after the connection has ended.
     const timeout = new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref());
     if (await Promise.race([settled, timeout])) return;
+
     const isFirstAttempt = state.node === '' && state.lastError === undefined;
     if (!isFirstAttempt && state.node === node && !checks.some((hasProgressed) => hasProgressed())) return;
   }

@@ -41,15 +41,18 @@ async function execPipeline(client, queue) {
   const sent = [];
   const unsafe = unsafeToRetry(queue);
   const lastExec = queue.findLastIndex(({ name }) => name === 'exec');
+
   for (let at = 0; at < queue.length; ) {
     const isTransaction = queue[at].name === 'multi' && at < lastExec;
     let end = endOfReadGroup(client, queue, at, unsafe);
     while (isTransaction && queue[end - 1].name !== 'exec') end++;
+
     if (isTransaction) sent.push(sendNestedTransaction(client, queue.slice(at, end), unsafe));
     else if (end > at + 1) sent.push(sendReadGroup(client, queue.slice(at, end), unsafe));
     else sent.push(sendOne(client, queue[at], unsafe));
     at = end;
   }
+
   const [first, ...others] = await Promise.all(sent);
   for (const results of others) for (const one of results) first.push(one);
   return invokeCallbacks(queue, first, 0);
@@ -92,6 +95,7 @@ function sendOne(client, queued, unsafe) {
 async function sendNestedTransaction(client, queue, unsafe) {
   try {
     const replies = inspectErrors(client, queue, await requestTransaction(client, queue, unsafe));
+
     const executed = replies.pop();
     const results = replies.map((reply, i) =>
       toResult(Buffer.isBuffer(reply) && !queue[i].asBytes ? String(reply) : reply)
@@ -136,6 +140,7 @@ function settleTransaction(client, queue, replies) {
     for (let i = 0; i < results.length; i++) results[i] = toResult(results[i]);
     return invokeCallbacks(queue, results, 1);
   }
+
   // The transaction was not executed, so each command has only the reply that it got when it was queued.
   const queued = queue.map((_, i) =>
     replies[i] instanceof Error ? replies[i] : String(replies[i] ?? 'QUEUED')
@@ -197,6 +202,7 @@ function toTransactionRequest(queue, unsafe) {
   const commands = [];
   let flags = TRANSACTION | REPLAYABLE | ONE_KEY | NAMES_KEYS;
   if (unsafe === undefined || !queue.some((queued) => unsafe.has(queued))) flags |= IDEMPOTENT;
+
   /**
    * @type {Set<string> | undefined} the digests of the scripts that the transaction has already sent with
    *   EVAL
@@ -205,6 +211,7 @@ function toTransactionRequest(queue, unsafe) {
   const last = queue.length - 1;
   for (let i = 0; i <= last; i++) {
     const { name, args, script } = queue[i];
+    // Each command between MULTI and EXEC may take a flag from the transaction, or make it a write.
     if (i > 0 && i < last) {
       const commandFlags = script ? script.flags : flagsInTransaction(name, args);
       if (!(commandFlags & IDEMPOTENT)) flags &= ~IDEMPOTENT;
@@ -213,6 +220,7 @@ function toTransactionRequest(queue, unsafe) {
       if (!(commandFlags & ONE_KEY) && args.length > 2) flags &= ~ONE_KEY;
       if (commandFlags & WRITE) flags |= WRITE;
     }
+
     if (script && !sentScripts?.has(script.sha)) {
       // EVALSHA of an unknown script would fail in the middle of the transaction, and the other commands
       // would still be executed.
@@ -247,9 +255,11 @@ function convertExecReply(client, queue, executed) {
       tagError(reply, queued);
       return reply;
     }
+
     // If one command wants Buffers, the whole reply to EXEC has Buffers.
     const text = asBytes && !queued.asBytes ? toText(reply) : reply;
     const value = legacy ? legacyShape(queued.name, text) : text;
+
     const transform = replyTransformer(queued.name);
     if (transform === undefined)
       return queued.name === 'hgetall' && Array.isArray(value) ? toObject(value) : value;

@@ -58,9 +58,11 @@ class Pipeline {
     this._resolveEarlyPromise = undefined;
     /** The number of `multi()` calls that no `exec()` has closed yet. */
     this._openTransactions = 0;
+
     // The scripts of this client are methods, too.
     const scriptMethods = stateOf(client)?.core.scripts.pipelineMethods;
     if (scriptMethods) Object.setPrototypeOf(this, scriptMethods);
+
     // As in ioredis, `length` includes MULTI.
     if (atomic) {
       this._openTransactions = 1;
@@ -177,6 +179,7 @@ class Pipeline {
       if (!this._atomic) return this._add('exec', callback ? [callback] : []);
       this._queue.push(EXEC);
     }
+
     const queue = this._queue;
     if (queue.length > 0 || this._result === undefined) {
       this._queue = [];

@@ -47,6 +47,7 @@ function endOfReadGroup(client, queue, start, unsafe) {
   const { name, asBytes } = queue[start];
   let end = start + 1;
   if (!isPlainRead(name) || !canCoalesce(client) || replyTransformer(name)) return end;
+
   const limit = Math.min(queue.length, start + MAX_COALESCED_READS);
   const isUnsafe = unsafe?.has(queue[start]);
   while (

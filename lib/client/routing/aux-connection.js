@@ -94,12 +94,13 @@ class AuxConnection extends Connection {
    * @param {AuxListener} listener
    */
   constructor(owner, database, listener) {
-    // The options are inherited, so that the connection sees values that are assigned later. The sink has
-    // already applied `enableOfflineQueue`.
+    // The application may assign options later, so they are inherited instead of copied. The sink has already
+    // applied `enableOfflineQueue`.
     const options = Object.assign(Object.create(owner.options), { enableOfflineQueue: true, db: database });
-    // Only the main connection has the configured name, because Bull and BullMQ count workers by it in CLIENT
-    // LIST.
+    // Bull and BullMQ count workers by their name in CLIENT LIST, so only the main connection has the
+    // configured name.
     if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
+
     super(
       options,
       (notice) => this.#onAuxNotice(notice),
@@ -107,6 +108,7 @@ class AuxConnection extends Connection {
       owner.metrics,
       owner.main().native
     );
+
     this.#owner = owner;
     this.#listener = listener;
     this.#database = database;
@@ -184,6 +186,7 @@ class AuxConnection extends Connection {
     this.#limit = limit;
     this.#isMainSilent = limit !== undefined && this.#state === 'new' && this.#owner.isConnected();
     if (limit === undefined || !this.#isMainSilent) return;
+
     const onReply = () => {
       if (this.#limit === limit) this.#isMainSilent = false;
     };
@@ -210,15 +213,20 @@ class AuxConnection extends Connection {
     const { flags, timeout } = group;
     const database = this.#hasSelected ? this.#owner.database() : this.#database;
     if (flags & SELECT) this.#hasSelected = true;
-    // The clock is read only once for each batch, to save time.
+
+    // Reading the clock for each command would be slow, so the commands of a batch share one reading.
     if (this.batch.size === 0) this.#now = performance.now();
     /** @type {Request} */
     const request = { pending, group, database, since: this.#limit?.start ?? this.#now };
     pending.request = request;
+
     if (state === 'open' || state === 'closed') return super.submit(pending, group);
     this.#held.add(request);
     if (state === 'failed') return this.moveRequestsToMain();
+
     updateReference(this);
+
+    // The addon cannot enforce the deadline of a request that it does not have, so a timer does.
     const limit =
       flags & USER_TIMEOUT
         ? Math.max(1, timeout - (this.#now - request.since))
@@ -242,10 +250,12 @@ class AuxConnection extends Connection {
     const requests = [...this.#returned.splice(0), ...this.#held];
     const now = performance.now();
     this.#held.clear();
+
     for (const request of requests) {
       clearTimeout(request.timer);
       if (this.#limit) request.group = { ...request.group, commands: [this.#limit.args()] };
-      // The server starts the timeout of a blocking command when the command arrives.
+      // A blocking command's timeout starts only when the server gets it. So nothing is deducted, unless the
+      // client has no connection at all.
       if (request.group.flags & BLOCKING && this.#owner.isConnected()) continue;
       const timeout = Math.max(1, Math.ceil(request.group.timeout - (now - request.since)));
       request.group = { ...request.group, timeout };
@@ -276,6 +286,7 @@ class AuxConnection extends Connection {
     const connection = this.#owner.main();
     const current = this.#owner.database();
     let selected = current;
+
     const select = (/** @type {number} */ database) => {
       if (database === selected) return;
       selected = database;
@@ -283,6 +294,7 @@ class AuxConnection extends Connection {
         .requestInternal('select', ['select', `${database}`], IDEMPOTENT | SELECT, MAX_DEADLINE_MS)
         .catch(() => undefined);
     };
+
     for (const one of this.#takeRequests()) {
       select(one.database);
       connection.submit(one.pending, one.group);
@@ -312,9 +324,10 @@ class AuxConnection extends Connection {
     const { flags } = request.group;
     const isConnectFailure = CONNECT_FAILURES.has(error.code);
     if (isConnectFailure && this.#owner.main().native.health().node) this.fallBackToMain();
+
     const isReturned = this.#state === 'failing' && (isConnectFailure || error.code === 'ERR_REDIS_CLOSED');
     const canResend = () => error.executed === 'no' || (flags & (IDEMPOTENT | BLOCKING_POP)) !== 0;
-    // The token of a waiting AUTH may be older than the one that the main connection has.
+    // An AUTH that renews the login may have an older token than the main connection, so it is not moved.
     if (isReturned && canResend() && !('reply' in error) && !(flags & RENEWS_LOGIN))
       this.#returned.push(request);
     else super.fail(pending, error, this.#owner.isClosing() ? this.#owner.main().ended : this.ended);
@@ -340,6 +353,7 @@ class AuxConnection extends Connection {
   #onAuxNotice(notice) {
     const { state } = this;
     const { kind } = notice;
+
     if (kind === 'login' || kind === 'translate') this.#owner.onNativeRequest(notice, this);
     else if (kind === 'ready') {
       this.#node = notice.message;
@@ -354,6 +368,7 @@ class AuxConnection extends Connection {
     // The main connection reports all other warnings.
     else if (kind === 'warning' && notice.code === 'REDIS_READING_PAUSED')
       this.#owner.warn(notice.code, notice.message);
+
     if (kind === 'error' || kind === 'disconnected') this.#listener.onDown();
   }
 

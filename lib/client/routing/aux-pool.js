@@ -54,6 +54,7 @@ class AuxPool {
     const aux = idle?.aux ?? this.#create(database);
     clearTimeout(idle?.timer);
     this.#all.add(aux);
+
     if (after === undefined) aux.open();
     else {
       after.then(() => {

@@ -104,7 +104,7 @@ class Router {
    * @type {CommandSink['request']}
    */
   changeState(name, args, flags, deadline) {
-    // The reply arrives only after that of the blocking command, so there is no deadline.
+    // On the main connection, the reply waits for that of the blocking command, so it has no deadline.
     if (this.#redirect !== undefined)
       this.#main.requestInternal(name, args, flags, MAX_DEADLINE_MS).catch(() => undefined);
     return this.next().request(name, args, flags, deadline);
@@ -116,12 +116,14 @@ class Router {
    * @param {TimeLimit} [timeLimit] the result is null when this time is up
    */
   runBlocking(send, timeLimit) {
-    // With a time limit, the connection is closed when the time is up, so it must not be the main one. An idle
-    // auxiliary connection is preferred if it is connected, because other commands can then stay where they are.
+    // A connection is closed when a time limit is up, so a command with one never uses the main connection.
+    // Nor does any command if an idle auxiliary one is connected, because the others can then stay where they
+    // are.
     if (!timeLimit && this.#canBlockMain() && !this.#pool.hasIdleConnection) return this.#blockMain(send);
     return this.runAlone(send, { timeLimit }).catch((error) => {
       const hasTimedOut = error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE';
-      // An error with a reply has the popped item.
+      // The item may have been popped before the deadline. The error then carries it, and must not become
+      // null.
       if (timeLimit && hasTimedOut && !('reply' in error)) return null;
       throw error;
     });
@@ -160,6 +162,7 @@ class Router {
     // `reset()` may replace the pool before the reply arrives.
     const pool = this.#pool;
     const aux = pool.acquire(database);
+
     try {
       const flags = limit === undefined ? 0 : USER_TIMEOUT;
       const earlier =
@@ -168,8 +171,8 @@ class Router {
       pool.release(aux);
       return reply;
     } catch (/** @type {any} */ error) {
-      // Without a reply, the command may still be blocking on the server, where it would pop an element that
-      // no caller receives.
+      // The command may have fallen back to the main connection, and expired there. The server would still
+      // pop an element that no caller receives, so that connection is replaced.
       if (aux.state === 'failed' && error.code === 'ERR_REDIS_DEADLINE') main.native.reconnect();
       if (error instanceof ReplyError) pool.release(aux);
       else pool.discard(aux);
@@ -268,8 +271,10 @@ class Router {
       ? main.waitForPending(MAX_DEADLINE_MS).catch(() => undefined)
       : undefined;
     const reply = send(main);
-    // The command is sent at once, because XREAD would miss entries that are added before the end of the tick.
+    // XREAD would miss entries that are added before the end of the tick, so the command is sent at once.
     main.batch.flush();
+
+    // Until the reply arrives, other commands go through a sink that chooses their connection.
     /** @type {CommandSink} */
     const sink = {
       request: (name, args, flags, timeout) => this.#nextDuring(redirect).request(name, args, flags, timeout),
@@ -279,12 +284,14 @@ class Router {
     const redirect = { sink, earlier, isBlocked: true, aux: undefined };
     this.#redirect = redirect;
     this.#owner.onSinkChange();
+
     const unblock = () => {
       redirect.isBlocked = false;
       this.#tryEnd(redirect);
     };
     reply.then(unblock, (error) => {
-      // The server is still running the expired command, and would pop an element that no caller receives.
+      // The server still runs an expired command, and would pop an element that no caller receives. So the
+      // connection is replaced.
       if (error.code === 'ERR_REDIS_DEADLINE') main.native.reconnect();
       unblock();
     });
@@ -316,6 +323,7 @@ class Router {
     if (this.#redirect !== redirect) return true;
     this.#redirect = undefined;
     this.#owner.onSinkChange();
+
     if (aux !== undefined) {
       if (aux.state === 'new') aux.moveRequestsToMain();
       forgetAtExit(aux);
@@ -344,7 +352,8 @@ class Router {
       // `connect()` may have replaced the connection while it was closing.
       if (connection === this.#main) this.#owner.onNotice(notice);
     };
-    // The options are inherited, so that the connection sees values that are assigned later.
+
+    // The application may assign options later, so they are inherited instead of copied.
     const db = this.#database;
     const withDatabase = db === options.db ? options : Object.assign(Object.create(options), { db });
     const connection = new Connection(withDatabase, onNotice, onUnhandled, metrics);

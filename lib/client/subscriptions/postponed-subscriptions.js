@@ -57,6 +57,7 @@ class PostponedSubscriptions {
   record(name, [, ...channels], reply) {
     const kind = /** @type {Kind} */ (name.replace('unsubscribe', 'subscribe'));
     if (kind !== name) return this.#cancel(kind, channels);
+
     const call = {
       kind,
       channels: new Map(channels.map((channel) => [bytesOf(channel), channel])),
@@ -65,11 +66,13 @@ class PostponedSubscriptions {
     const calls = this.#open[kind];
     for (const channel of call.channels.keys())
       calls.set(channel, (calls.get(channel) ?? new Set()).add(call));
+
     reply.then(
       () => this.#forget(call),
       (error) => {
         if (isTemporary(error)) this.#failedWith.set(error, call);
-        // Node.js reports unhandled rejections before it runs the next callback of the event loop.
+        // Node.js reports unhandled rejections before it runs the next callback of the event loop. A call
+        // that was not reported by then was handled.
         setImmediate(() => call.isUnhandled || this.#forget(call));
       }
     );
@@ -108,7 +111,7 @@ class PostponedSubscriptions {
   /** @param {Call} call */
   #postpone(call) {
     this.#postponed.add(call);
-    // A connection that was only slow is not followed by a new one.
+    // If the connection was only slow, no `connect` event follows to call `resume`. A timer does.
     if (this.#state.isConnected)
       this.#timer ??= setTimeout(() => this.resume(), RESUBSCRIBE_DELAY_MS).unref();
   }

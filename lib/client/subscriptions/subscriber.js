@@ -93,7 +93,8 @@ class Subscriber {
     if (kind === undefined) return this.#subscribe(/** @type {Kind} */ (name), args, deadline, flags);
     const desired = this.#desired[kind];
     const channels = args.length > 1 ? args.slice(1) : [...desired.values()];
-    // The channels are removed before the reply, so that they are not restored if the connection is lost now.
+    // The connection may be lost before the reply. The channels are removed first, so that they are not
+    // restored.
     const ended = channels.filter((channel) => desired.delete(bytesOf(channel)));
     if (ended.length > 0) return this.#send(name, ended, deadline, flags);
     return this.#options.stringNumbers ? String(this.size) : this.size;
@@ -127,6 +128,7 @@ class Subscriber {
   #send(name, channels, deadline, moreFlags = 0) {
     const counts = this.#counts;
     const flags = IDEMPOTENT | SUBSCRIPTION | moreFlags;
+
     // The server confirms each channel separately. The last confirmation has the final count.
     const read = (/** @type {unknown} */ reply) => {
       if (!Array.isArray(reply)) {
@@ -138,10 +140,10 @@ class Subscriber {
       this.#onCountChange();
       return count;
     };
+
     const connection = this.#router.main;
     const reply = connection.request(name, [name, ...channels], flags, deadline, channels.length, read);
-    // The command is sent at once, because messages that are published before the end of the tick would be
-    // missed.
+    // Messages that are published before the end of the tick would be missed, so the command is sent at once.
     connection.batch.flush();
     return reply;
   }
@@ -170,7 +172,8 @@ class Subscriber {
 
   /** Corrects the counts for a new connection. An `unsubscribe()` that has failed has not updated them. */
   #forgetUnsubscribed() {
-    const [counts, desired] = [this.#counts, this.#desired];
+    const counts = this.#counts;
+    const desired = this.#desired;
     if (desired.subscribe.size + desired.psubscribe.size === 0) counts.shared = 0;
     if (desired.ssubscribe.size === 0) counts.sharded = 0;
     this.#onCountChange();
@@ -182,8 +185,10 @@ class Subscriber {
     // In a failover, a connection may be replaced without a notice that the old one was lost.
     if (this.#loss === undefined) this.lost('the client switched to another server');
     this.#forgetUnsubscribed();
+
     const loss = this.#loss;
-    let [restored, failed] = [0, 0];
+    let restored = 0;
+    let failed = 0;
     const resubscribe = async (/** @type {Kind} */ kind, /** @type {Argument[]} */ channels) => {
       try {
         await this.#send(kind, channels, this.#deadline);
@@ -199,9 +204,11 @@ class Subscriber {
       }
     };
     await Promise.all(this.list().map(([kind, channels]) => resubscribe(kind, channels)));
+
     if (this.#loss !== loss) return;
     this.#loss = undefined;
     if (!loss) return;
+
     this.#events.warn(
       'REDIS_MESSAGES_MISSED',
       `messages may have been missed: the connection was lost (${loss.reason}) ` +

@@ -37,12 +37,14 @@ class TrackingCommand {
      * @type {import('./tracking').TrackedClient | undefined}
      */
     this.listener = undefined;
+
     for (let at = 3; at < args.length; at++) {
       const word = wordAt(at);
       if (word === 'redirect') this.redirectId = wordAt(++at);
       else if (word !== 'prefix') this.options.push(word);
       else if (++at < args.length) this.prefixes.set(bytesOf(args[at]), args[at]);
     }
+
     if (!this.isOn || !this.options.includes('bcast')) this.prefixes.clear();
     else if (this.prefixes.size === 0) this.prefixes.set(ALL_KEYS, ALL_KEYS);
   }

@@ -108,15 +108,19 @@ class Tracking {
     const commands = this.#commands;
     const command = new TrackingCommand(args, this.#interruptions);
     command.listener = findListener(this.#core, command.redirectId);
-    // An application that was written for ioredis restores tracking itself, and expects a connection without it.
+    // An application that was written for ioredis restores tracking itself after a reconnection, and the
+    // server would reject the repeated prefix. So tracking is turned off first, and the other prefixes are
+    // added again.
     const others = commands.othersIfRepeated(command);
     commands.pending.add(command);
+
     try {
       if (others) this.#request(TURN_OFF);
       const replied = send();
       for (const other of others ?? []) this.#request(other);
       const reply = await replied;
-      // The previous listener is told about the keys that it may have stale values of.
+      // The listener may have stale values of the keys that were not tracked. It is told before it stops
+      // listening.
       if (!command.isOn || command.listener !== this.#listener) this.#invalidateUntracked();
       commands.accept(command);
       return reply;
@@ -152,18 +156,23 @@ class Tracking {
 
   /** Turns tracking on again, unless the client or its listener has yet to reconnect, or a change is pending. */
   async restore() {
-    const [core, listener, interruptions] = [this.#core, this.#listener, this.#interruptions];
+    const core = this.#core;
+    const listener = this.#listener;
+    const interruptions = this.#interruptions;
+
     if (this.#untracked === undefined || interrupted.has(core) || core.lifecycle.isClosing) return;
     if (this.#commands.pending.size > 0) return;
     if (listener !== undefined && !listener.lifecycle.isClosing) {
       const willFollow = core.options.role === 'master' && useDifferentServers(core, listener);
       if (interrupted.has(listener) || willFollow) return;
     }
+
     const id = listener && this.#commands.accepted.at(-1)?.redirectId && clientIdOf(listener);
     const commands = this.#commands.toRestore(id);
-    // The server rejects a prefix that the connection already has.
+    // The server rejects a prefix that the connection already has, so tracking is turned off first.
     this.#request(TURN_OFF);
     const error = (await Promise.all(commands.map((args) => this.#request(args)))).find(Boolean);
+
     if (interruptions !== this.#interruptions) return;
     if (error) core.events.emitError(error);
     this.#invalidateUntracked();
@@ -176,10 +185,11 @@ class Tracking {
     const listener = this.#listener;
     if (listener === undefined || keys.length === 0) return;
     this.#untracked?.clear();
+
     const start = (listener.router.usesResp2 ? ['message', INVALIDATION_CHANNEL] : ['invalidate']).map(
       (word) => Buffer.from(word)
     );
-    // The application first receives the values and stores them.
+    // The application has yet to receive and store these values, so the invalidations wait for that.
     setImmediate(() => {
       for (const key of keys) listener.router.main.pushes.onFrame([...start, [key]]);
     });

@@ -85,6 +85,7 @@ function beginTransaction(core, pipeline) {
   if (core.lifecycle.status === 'wait') core.lifecycle.open();
   const { deadline, sink } = core;
   if (sink.allowedCommands !== undefined) return sink.request('multi', ['multi'], 0, deadline);
+
   // If the server does not reply, `exec()` reports the error.
   const started = core.router
     .next()
