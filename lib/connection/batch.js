@@ -56,6 +56,7 @@ class Batch {
      * @type {any}
      */
     this.native = undefined;
+
     /** When this many commands are collected, they are sent without waiting for the end of the tick. */
     this.flushThreshold = Infinity;
     this.scheduled = false;
@@ -83,6 +84,7 @@ class Batch {
     if (currentBatch !== this) this.acquireArena();
     if (bound > ARENA_BYTES) return this.addLarge(id, commands, flags, timeout, bound);
     this.reserve(bound);
+
     let bytes = 0;
     const start = encoder.at;
     try {
@@ -91,6 +93,7 @@ class Batch {
       encoder.at = start;
       throw error;
     }
+
     this.addEntry(id, bytes, flags, commands.length, timeout);
     this.schedule();
   }
@@ -124,15 +127,18 @@ class Batch {
   addLarge(id, commands, flags, timeout, bound, replies = commands.length) {
     if (bound > SIZE_CHECK_BYTES) checkArgumentSizes(commands);
     this.flush();
+
     const parts = commands.some(hasLargeArgument)
       ? encodeInParts(commands)
       : encodeInOneBuffer(commands, bound);
     this.addEntry(id, parts.bytes, flags, replies, timeout);
     entries[COUNT_INDEX] = 0;
+
     try {
       this.native.submitLarge(parts.list);
     } catch (error) {
-      // After any other error, the addon may have accepted the request.
+      // With InvalidArg, the addon has rejected only this request. After any other error, it may have
+      // accepted it, so the whole connection fails.
       if (/** @type {any} */ (error).code === 'InvalidArg') throw error;
       this.onFailure(/** @type {Error} */ (error));
     }

@@ -62,6 +62,7 @@ class Connection {
     /** The connection closes when all pending requests have their replies. */
     this.isFinishing = false;
     this.metrics = metrics;
+
     /**
      * Notices from the addon that `onNotice` has not received yet.
      * @type {import('../types').Notice[]}
@@ -71,12 +72,14 @@ class Connection {
     /** The name that the addon gives each new socket with CLIENT SETNAME. */
     this.name = options.connectionName;
     this.showFriendlyErrorStack = Boolean(options.showFriendlyErrorStack);
+
     this.reader = createReader(options, tape, (number) => this.native.fieldsOfShape(number));
     /** @type {import('../types').Native} */
     this.native = createNative(options, this.batch, tape, main);
     this.batch.native = this.native;
     /** Holds push messages, and the replies after them, until they can be delivered. */
     this.pushes = new PushQueue(() => this.resume());
+
     /**
      * Stops keeping the process alive.
      * @type {(() => void) | undefined}
@@ -171,7 +174,7 @@ class Connection {
     settle();
     // Later `exit` listeners may send more commands, and no tick follows them.
     batch.flushAtExit = settle;
-    // A tick does follow if a test has only emitted the event.
+    // A test may only emit the event. A tick then does follow, and batching resumes.
     nextTick(() => {
       batch.flushAtExit = undefined;
     });
@@ -222,6 +225,7 @@ class Connection {
         }
       };
     }
+
     const id = this.pending.add(pending);
     try {
       this.batch.addOne(id, args, flags, timeout, replies);
@@ -296,10 +300,10 @@ class Connection {
    * @param {number} timeout
    */
   waitForPending(timeout, flags = 0) {
-    // Every proxy supports EXISTS.
+    // Some proxies do not support PING, but all support EXISTS.
     const args = this.native.supportsPing() ? ['ping'] : ['exists', 'redis-native:handshake'];
     return this.requestInternal(args[0], args, IDEMPOTENT | flags, timeout).catch((error) => {
-      // Replies arrive in order, so an error reply proves this, too.
+      // Replies arrive in order, so an error reply also shows that the earlier requests have theirs.
       if (!(error instanceof ReplyError)) throw error;
     });
   }
@@ -309,9 +313,10 @@ class Connection {
    * @param {import('../types').Texts} [texts] the result of the addon's `drain`, if that was already called
    */
   drain(texts) {
-    // Earlier messages are delivered first, and `resume` then calls this method again. A batch with messages
-    // never arrives with `texts`.
+    // While earlier messages wait, nothing more is fetched: `resume` calls this method again when they are
+    // delivered. A batch that arrives with `texts` has no messages, so it need not wait.
     if (texts === undefined && this.pushes.isBusy) return;
+
     const { reader } = this;
     try {
       reader.load(texts === undefined ? this.native.drain() : texts);
@@ -319,17 +324,22 @@ class Connection {
     } catch (error) {
       this.abort(/** @type {Error} */ (error));
     }
+
     if (reader.hasMore && this.splitsBatches) this.batch.onReplies(this.pending.size);
-    // The application is notified of a new connection before it receives replies from it.
+    // The application must learn of a new connection before it gets replies from it, so those wait in the
+    // queue.
     const isNewConnection = reader.notices > 0 && this.notices.some(({ kind }) => kind === 'ready');
     if (isNewConnection) this.pushes.pause();
+
     try {
       while (reader.hasMore) this.readReply(reader.nextId(), isNewConnection);
     } catch (error) {
       this.rejectAllAsInternal(/** @type {Error} */ (error));
     }
     reader.release();
-    // Listeners run only after the reader is done, because they may call any method and it is not re-entrant.
+
+    // A listener may call any method, and the reader is not re-entrant. So listeners run only after it is
+    // done.
     if (isNewConnection || this.pushes.deliver()) this.handleNotices();
     if (this.isFinishing && this.pending.size === 0) this.close();
     if (!this.isReferenced) updateReference(this);
@@ -347,7 +357,7 @@ class Connection {
     refreshDefaultCas();
     for (const notice of this.notices.splice(0)) {
       if (notice.kind === 'ended') this.markEnded();
-      // The pending replies can no longer arrive.
+      // After a disconnection, the replies that `finish` waits for can no longer arrive.
       if (this.isFinishing && notice.kind === 'disconnected') this.close();
       this.onNotice(notice);
     }
@@ -393,12 +403,14 @@ class Connection {
       if (id === PUSH_MESSAGE_ID) this.pushes.push(value);
       return;
     }
+
     const isGroup = pending.replies > 1 && !(value instanceof NativeFailure);
     const values = isGroup ? this.readGroup(value, pending) : undefined;
-    // The entry is removed only after decoding, so that `rejectAllAsInternal` still finds it if decoding
-    // fails.
+    // If decoding fails, `rejectAllAsInternal` must still find the entry. So it is removed only now.
     this.pending.take(id);
-    // The errors of a lost connection precede `ready`, which tells applications that the errors are over.
+
+    // Applications take `ready` to mean that the errors are over. So the errors of a lost connection do not
+    // wait in the queue, but precede it.
     const mustWait = this.pushes.isBusy && !(isNewConnection && value instanceof NativeFailure);
     if (mustWait) this.pushes.push(() => this.settle(pending, values ?? value));
     else this.settle(pending, values ?? value);
@@ -426,8 +438,8 @@ class Connection {
   fail(pending, error, ended = this.ended) {
     if (!pending.isInternal) this.metrics.failed(error, pending.replies);
     applyCallerStack(pending, error);
-    // Reject only after the `end` event, as ioredis does, so that the caller can call `connect()` in its
-    // error handler.
+    // A caller may call `connect()` in its error handler. So the promise is rejected only after the `end`
+    // event, as in ioredis.
     if (error.code === 'ERR_REDIS_CLOSED') ended.then(() => this.reject(pending, error));
     else this.reject(pending, error);
   }

@@ -14,6 +14,7 @@ function encodeInParts(commands) {
   /** @type {Array<string | Uint8Array>} */
   const list = [];
   let text = '';
+
   for (const args of commands) {
     text += `*${args.length}\r\n`;
     for (const arg of args) {
@@ -28,6 +29,7 @@ function encodeInParts(commands) {
       }
     }
   }
+
   list.push(text);
   return { bytes: list.reduce((sum, { length }) => sum + length, 0), list };
 }

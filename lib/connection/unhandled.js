@@ -15,6 +15,7 @@ function hasDomains() {
   // A runtime without the property has no domains. The property is not configurable if the `domain` module is
   // in use.
   if (!own?.configurable) return own !== undefined;
+
   let isAsked = false;
   const get = () => {
     isAsked = true;

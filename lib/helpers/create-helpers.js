@@ -88,20 +88,25 @@ const hasOptions = (opts) => Boolean(opts) && Object.keys(opts).length > 0;
 function createHelpers(opts, logger, ...rest) {
   checkNode();
   if (new.target) return Reflect.construct(Redis, [opts, logger, ...rest], new.target);
-  // This comes first, so that a malformed variable does not leave an open client.
+
+  // A malformed variable throws. It is read before the client exists, so that no open client is left.
   const lifetimes = callLifetimes();
   const log = withHints(tolerantLogger(logger));
   if (!hasOptions(opts))
     for (const one of unknownVariables(process.env)) log.info(`redis: ${describeUnknownVariable(one)}`);
-  // Only own properties count, as in realtimedb-helpers: otherwise a swapped app could use another database.
+
+  // realtimedb-helpers ignores inherited options. They are ignored here, too, or a swapped app could use
+  // another database.
   const client = hasOptions(opts)
     ? new Redis(typeof opts === 'string' ? opts : { ...opts }, CLIENT_DEFAULTS)
     : withVariableErrors(() => new Redis(optionsFromEnvironment(), CLIENT_DEFAULTS));
   if (!hasOptions(opts)) for (const note of environmentNotes()) log.info(`redis: ${note}`);
+
   logEvents(client, log);
   // The variable is parsed as in @jambonz/stats-collector, which the apps use for their own metrics.
   if (Number.parseInt(process.env.ENABLE_METRICS ?? '', 10) === 1)
     require('../metrics/statsd').sendMetrics(client, log);
+
   // An application's WATCH must not affect transactions of the helpers. The cast is needed because the
   // command methods are generated from a table.
   const commands = /** @type {any} */ (deriveHandle(client, { isHelper: true }));

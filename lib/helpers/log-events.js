@@ -141,12 +141,14 @@ class ErrorLog {
  */
 function logEvents(client, logger) {
   const errors = new ErrorLog(logger, Boolean(client.options?.sentinels));
-  let isFirst = true;
-  /** The time at which the connection was lost. @type {number | undefined} */
-  let lostAt;
+
   for (const event of LIFECYCLE_EVENTS) {
     client.on(event, (...args) => logger.debug({ args }, `redis event ${event}`));
   }
+
+  let isFirst = true;
+  /** The time at which the connection was lost. @type {number | undefined} */
+  let lostAt;
   client.on('lost', () => {
     lostAt ??= performance.now();
   });
@@ -162,11 +164,13 @@ function logEvents(client, logger) {
     lostAt = undefined;
     errors.reset();
   });
+
   client.on('error', (err) => {
     if (isMuted(err)) return;
     if (err instanceof ConnectionError) errors.report(err);
     else errors.write(err);
   });
+
   client.on('failover', (report) => {
     const level = report.commands.abandoned > 0 ? 'error' : 'info';
     logger[level]({ failover: report }, `redis failover: ${summarizeFailover(report)}`);

@@ -31,6 +31,7 @@ function haveSameMembers(a, b) {
 async function monitorSet(client, logger, setName, interval, callback) {
   assertThat(Number.isInteger(interval), `monitorSet: interval is not an integer: ${interval}`);
   assertThat(typeof callback === 'function', 'monitorSet: callback is not a function');
+
   /** @type {string[] | undefined} */
   let members;
   let isReading = false;
@@ -49,6 +50,7 @@ async function monitorSet(client, logger, setName, interval, callback) {
       isReading = false;
     }
   };
+
   await check();
   const timer = setInterval(check, periodInMs(interval));
   const stop = () => {

@@ -80,6 +80,7 @@ function fromUrl(text) {
     throw new ConfigurationError('the URL', `begins with ${url.protocol}, but redis: or rediss: is expected`);
   }
   checkQuery(url);
+
   const db = url.pathname.replace(/^\/|\/$/g, '');
   return {
     ...Object.fromEntries(url.searchParams),

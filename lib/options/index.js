@@ -91,21 +91,24 @@ const FAMILIES = { ipv4: 4, ipv6: 6 };
 function readOptions(args) {
   const raw = parseArguments(args);
   const given = withoutEmptyValues(raw);
-  // A default strategy comes from `duplicate()`. It is recreated, because the new client may have other
-  // delays.
+  // `duplicate()` passes on the default strategy of its client. That is recreated, because the new client may
+  // have other delays.
   if (isDefaultStrategy(given.retryStrategy)) delete given.retryStrategy;
   if (given.maxRetriesPerRequest === UNSET_RETRIES) delete given.maxRetriesPerRequest;
   checkSupport(given);
+
   const options = /** @type {any} */ ({ ...DEFAULTS, ...given });
   // `origins` has the variables that the options come from, for error messages.
   const { origins } = args.find((arg) => arg?.origins) ?? {};
   if (origins) Object.defineProperty(options, 'origins', { value: origins });
   if (args.some((arg) => arg?.[WAITS_FOR_ANSWER])) options[WAITS_FOR_ANSWER] = true;
+
   options.sentinels = readSentinels(options);
   readAddress(options);
   if (options.sentinels) options.heartbeatInterval ??= SENTINEL_HEARTBEAT_MS;
-  // ioredis needs this to use TLS with a copy of the options.
+  // An application may pass a copy of these options to ioredis, which needs this one to use TLS.
   if (options.sentinels && options.tls) options.enableTLSForSentinelMode = true;
+
   readNumbers(options);
   for (const option of BOOLEAN_OPTIONS) options[option] = readBoolean(options[option]);
   for (const option of FUNCTION_OPTIONS) options[option] = readOrIgnore(options, option, readFunction);
@@ -113,6 +116,7 @@ function readOptions(args) {
   options.natMap = readOrIgnore(options, 'natMap', readNatMap);
   readOptional(options, raw);
   readChoices(options);
+
   addImplicitDefaults(options);
   return options;
 }
@@ -167,14 +171,17 @@ function readNumbers(options) {
  * @param {Record<string, any>} raw the options before empty values were removed
  */
 function readOptional(options, raw) {
-  // As in ioredis, `null` differs from an absent option only here.
+  // Elsewhere, `null` is the same as an absent option. For the strategies and `maxRetriesPerRequest` it has a
+  // meaning, as in ioredis.
   const isOff = (/** @type {string} */ strategy) => raw[strategy] === null || raw[strategy] === false;
   options.retryStrategy ??= isOff('retryStrategy') ? null : defaultStrategy(options);
   if (isOff('sentinelRetryStrategy')) options.sentinelRetryStrategy = null;
+
   for (const option of OPTIONAL_LIMITS) {
     options[option] = readOrIgnore(options, option, readLimit);
     if (options[option] === undefined) delete options[option];
   }
+
   const readRetries = (/** @type {string} */ name, /** @type {unknown} */ value) =>
     readLimit(name, value) ?? null;
   options.maxRetriesPerRequest =
@@ -193,14 +200,17 @@ function readChoices(options) {
     const read = (/** @type {string} */ _, /** @type {any} */ value) => oneOf(option, value, allowed);
     options[option] = readOrIgnore(options, option, read) ?? DEFAULTS[option];
   };
+
   const roles = ['master', 'slave', 'replica', 'slave-master'];
-  // Without Sentinels, an invalid role is only ignored.
+  // Without Sentinels, `role` has no effect, so an invalid one causes only a warning.
   if (options.sentinels) oneOf('role', options.role, roles);
   else choose('role', roles);
+
   choose('protocol', [2, 3]);
   if (options.replyMapping === 'resp3')
     oneOf('replyMapping', 'resp3', options.protocol === 3 ? ['resp3'] : ['legacy']);
   else choose('replyMapping', ['legacy']);
+
   if (typeof options.family === 'string')
     options.family = FAMILIES[options.family.toLowerCase()] ?? options.family;
   choose('family', [0, 4, 6]);
@@ -222,6 +232,7 @@ function readSentinels({ sentinels, name }) {
       'with sentinels the master name is required (`sentinel monitor NAME ...`)'
     );
   }
+
   return sentinels.map((sentinel, i) => {
     const { host, port } = typeof sentinel === 'string' ? parseArguments([sentinel]) : (sentinel ?? {});
     const isBlank = !host || (typeof host === 'string' && host.trim() === '');

@@ -13,7 +13,8 @@ function readPemFile(source, file, kind) {
   try {
     return fs.readFileSync(file);
   } catch (cause) {
-    // The file system's error quotes the path, which may be a key by mistake.
+    // The variable or option may hold a key instead of a path. The file system's error would quote it, so it
+    // is left out.
     if (looksLikeKeyMaterial(String(file))) {
       throw new ConfigurationError(
         source,
@@ -21,6 +22,7 @@ function readPemFile(source, file, kind) {
           'may read, and set the path.'
       );
     }
+
     const { code, message } = /** @type {NodeJS.ErrnoException} */ (cause);
     const shown = maskedPath(String(file));
     const isShown = shown === file;

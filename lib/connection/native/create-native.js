@@ -56,15 +56,18 @@ function libraryName({ disableClientInfo, clientInfoTag: tag }) {
  * @param {boolean} [hasOwnTls] false for an auxiliary connection, which uses the TLS contexts of the main one
  */
 function nativeOptions(options, hasOwnTls = true) {
-  // The options, including inherited ones, are copied, because V8 keeps 20 kB for each prototype object.
+  // V8 keeps 20 kB for each object that is used as a prototype. So the options, including inherited ones, are
+  // copied instead of inherited.
   /** @type {any} */
   const same = {};
   for (const name in options) same[name] = /** @type {any} */ (options)[name];
+
   const deadline = options.commandDeadline ?? DEFAULT_DEADLINES_MS.refused;
-  // `same` lacks the implicit default of `answerDeadline`.
+  // `options` also has the implicit default of `answerDeadline`, while `same` has only a value that was set.
   const ownDeadline = options.commandDeadline ?? same.answerDeadline;
   const connectionDeadline = waitsWithoutLimit(options) ? NO_DEADLINE_MS : DEFAULT_DEADLINES_MS.connection;
   const beyondDeadline = (/** @type {number} */ ms) => Math.max(0, ms - deadline);
+
   return {
     ...same,
     ...addressOf(options),
@@ -108,11 +111,13 @@ function nativeOptions(options, hasOwnTls = true) {
 function createNative(options, batch, tape, main) {
   const { NativeClient } = loadNative();
   const settings = nativeOptions(options, main === undefined);
-  // The CAs also complete the chain of a client certificate.
+
+  // The default CAs verify a server, and also complete the chain of a client certificate.
   if (
     [settings.tls, settings.sentinelTls].some((tls) => tls && !tls.ca && (tls.rejectUnauthorized || tls.cert))
   )
     passDefaultCas();
+
   try {
     return new NativeClient(settings, arena, entries, tape, batch.number, main);
   } catch (error) {
@@ -120,13 +125,16 @@ function createNative(options, batch, tape, main) {
     const { message } = cause;
     const [, refused] = /^no runtime: (.+)$/.exec(message) ?? [];
     if (refused) throw loadError({ reason: 'threads', what: `its thread cannot start: ${refused}`, cause });
+
     // If a value has the wrong type, the message quotes it.
     const mistyped = /Failed to convert[\s\S]* on Native(?:Options|Login|Tls|Address|Nat)\.(\w+)$/.exec(
       message
     );
     if (mistyped) throw new ConfigurationError(`option ${mistyped[1]}`, 'has the wrong type');
+
     const [pem] = /^tls\.\w+/.exec(message) ?? [];
     if (pem) throw new ConfigurationError(`option ${pem}`, `cannot be used: ${message}`, { cause: error });
+
     // Other messages name the option, and never quote a secret.
     throw new ConfigurationError('option', message, { cause: error });
   }

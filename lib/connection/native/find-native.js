@@ -86,14 +86,16 @@ function absent() {
   }
   if (isBundled())
     return { reason: 'bundled', what: `a bundler put its JavaScript into ${__filename}, without the binary` };
+
   if (isVendored()) {
     const present = PLATFORMS.filter((platform) => find(platform.abi)).map((platform) => platform.abi);
-    // Every such tarball has at least one addon.
+    // Every such tarball has at least one addon, so without any the copy is incomplete.
     if (present.length === 0)
       return { reason: 'corrupt', what: `its JavaScript was copied without ${fileName(abi)}` };
     const what = `the file that it was installed from has no binary for ${abi}, only for ${present.join(', ')}`;
     return { reason: 'vendor', what };
   }
+
   const foreign = PLATFORMS.filter((platform) => find(platform.abi));
   if (foreign.length === 0) {
     // Only a published package has its binary in another package.
@@ -103,6 +105,7 @@ function absent() {
       : 'its binary was not compiled';
     return { reason: isPackage ? 'missing' : 'uncompiled', what };
   }
+
   const sibling = foreign.find(({ os, cpu }) => os === own.os && cpu === own.cpu);
   if (sibling) {
     const what = `this Node.js runs on ${libc}, and the binary that is installed is for ${sibling.libc}`;
@@ -129,7 +132,8 @@ function damage({ file, version: theirs }) {
   }
   if (!fs.existsSync(file)) return { reason: 'corrupt', what: `its package is there, but without ${file}` };
   if (process.platform !== 'linux') return undefined;
-  // Checked before loading, because an incomplete file would crash the process.
+
+  // Loading an incomplete file would crash the process, so its header is checked first.
   const elf = readElf(file);
   if (!elf) return { reason: 'corrupt', what: `${file} is not a binary (${fs.statSync(file).size} bytes)` };
   if (!elf.complete)

@@ -83,7 +83,8 @@ function readElf(file) {
 /** @param {number} descriptor @param {DataView} header */
 function interpreterOf(descriptor, header) {
   const at = Number(header.getBigUint64(32, true));
-  const [size, count] = [header.getUint16(54, true), header.getUint16(56, true)];
+  const size = header.getUint16(54, true);
+  const count = header.getUint16(56, true);
   const table = read(descriptor, at, size * count);
   for (let entry = 0; entry + size <= table.byteLength; entry += size) {
     if (table.getUint32(entry, true) !== PT_INTERP) continue;

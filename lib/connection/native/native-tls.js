@@ -56,10 +56,12 @@ function contentOf(option, { files = {}, ...given }, part) {
 function privateKey(option, tls) {
   const [first] = list(contentOf(option, tls, 'key'));
   if (first === undefined) return undefined;
+
   const key = first.pem ?? first;
   const passphrase = first.passphrase || tls.passphrase || undefined;
   const isObject = typeof key === 'object' && typeof key.export === 'function';
   if (passphrase === undefined && !isObject) return pem(key);
+
   if (tls.files?.key) {
     throw new ConfigurationError(
       `option ${option}.passphrase`,
@@ -87,6 +89,7 @@ function versions(option, { minVersion, maxVersion, secureProtocol }) {
     if (at >= 0) return at;
     throw new ConfigurationError(`option ${option}.${name}`, 'is unknown; TLSv1.2 or TLSv1.3 is expected');
   };
+
   let min = versionIndex('minVersion', minVersion ?? DEFAULT_MIN_VERSION);
   let max = versionIndex('maxVersion', maxVersion ?? DEFAULT_MAX_VERSION);
   if (secureProtocol !== undefined) {
@@ -97,6 +100,7 @@ function versions(option, { minVersion, maxVersion, secureProtocol }) {
     max = Math.min(max, versionIndex('secureProtocol', newest));
     if (newest === 'TLSv1.2') min = max;
   }
+
   const tls12 = min <= TLS_1_2 && max >= TLS_1_2;
   const tls13 = max > TLS_1_2;
   if (tls12 || tls13) return { tls12, tls13 };
@@ -138,17 +142,20 @@ function nativeTls(option, given) {
     const reason = `is '${masked(given)}', but an object is expected; ${TLS.refused.get('profile')}`;
     throw new ConfigurationError(`option ${option}`, reason);
   }
+
   const tls = Object.fromEntries(
     Object.entries(typeof given === 'object' ? given : {}).filter(
       ([name, value]) => value !== undefined && value !== null && !isDefault(name, value)
     )
   );
+
   checkOptions(tls, TLS, `${option}.`);
   checkTlsFiles(`${option}.files`, tls.files);
   if (tls.checkServerIdentity && typeof tls.checkServerIdentity !== 'function') {
     const reason = `is of type ${typeof tls.checkServerIdentity}, but a function is expected`;
     throw new ConfigurationError(`option ${option}.checkServerIdentity`, reason);
   }
+
   const rejectUnauthorized = verifiesCertificates(given);
   const files = tls.files ?? {};
   const ca = contentOf(option, tls, 'ca');

@@ -46,6 +46,7 @@ function offeredByNode() {
       done();
     }
   });
+
   try {
     require('node:tls')
       .connect({ socket, ca: [], minVersion: 'TLSv1.2', maxVersion: 'TLSv1.3' })

@@ -72,11 +72,13 @@ class TapeReader {
      * @type {import('./hash-object').Shape[]}
      */
     this.shapes = [];
+
     this.words = memory;
     this.at = 0;
     this.end = 0;
     this.notices = 0;
     this.depth = 0;
+
     this.narrow = new TextCursor(1);
     this.wide = new TextCursor(2);
     /** @type {Buffer[]} */

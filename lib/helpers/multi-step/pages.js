@@ -101,12 +101,14 @@ function scorePages(client, sortedSet, wanted) {
       .zrangebyscore(sortedSet, from, '+inf', 'LIMIT', 0, size)
       .zrangebyscore(sortedSet, from, '+inf', 'WITHSCORES', 'LIMIT', size - 1, 1);
     const [members, end] = ((await pipeline.exec()) ?? []).map(unwrap);
+
     const found = members.filter(wanted);
     if (end.length === 0 && members.length < size) return { found };
     // RESP3 returns pairs, with numbers as scores.
     const [lastMember, score] = end.flat();
     // If the set has changed between the two commands, the page is read again.
     if (lastMember !== members.at(-1)) return { found, next: { from, size } };
+
     const last = String(score);
     // If all members of a page have the same score, the next page must be larger to make progress.
     return { found, next: { from: last, size: last === from ? 2 * size : PIPELINE_SIZE } };

@@ -90,6 +90,7 @@ async function purgeByRank(client, progress) {
       return 0;
     }
   };
+
   const pages = pagesFromTheEnd(Number(await client.zcard(CALL_SET)));
   for await (const purged of runAhead(pages, SCRIPTS_IN_FLIGHT, purgePage)) progress.purged += purged;
   return !isRefused;
@@ -105,11 +106,13 @@ async function purgeWithDeclaredKeys(client, progress) {
     const pipeline = client.pipeline();
     for (const key of keys) pipeline.exists(key);
     const results = (await pipeline.exec()) ?? [];
+
     const expired = [];
     for (const [i, [error, count]] of results.entries()) {
       if (error) progress.error ??= error;
       else if (Number(count) === 0) expired.push(keys[i]);
     }
+
     if (expired.length === 0) continue;
     const purged = await client.eval(PURGE_DECLARED_KEYS, 1 + expired.length, CALL_SET, expired, expired);
     progress.purged += Number(purged);

@@ -82,6 +82,7 @@ async function readCalls(client, query) {
   const calls = [];
   /** @type {string[]} */
   const expired = [];
+
   try {
     const keys = candidates(client, query, callPages(client, query.accountSid));
     const read = pipelined(

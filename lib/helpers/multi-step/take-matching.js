@@ -22,6 +22,7 @@ async function takeMatching(client, sortedSet, pattern) {
   const members = [];
   let error;
   const withoutRetry = client.withOptions({ retry: 'never' });
+
   try {
     for await (const page of memberPages(client, sortedSet, pattern)) {
       for await (const { slice, results } of pipelined(withoutRetry, [page], PIPELINE_SIZE, (batch, m) =>
@@ -32,6 +33,8 @@ async function takeMatching(client, sortedSet, pattern) {
         );
         members.push(...slice.filter((_, i) => outcomes[i].isTaken));
         error ??= outcomes.find((outcome) => outcome.error)?.error;
+
+        // If an error has left a member in the set, the others are not tried.
         if (outcomes.some((outcome) => outcome.error && !outcome.isTaken)) return { members, error };
       }
     }
@@ -54,10 +57,12 @@ async function outcomeOf(client, sortedSet, member, [firstError, count]) {
   if (!error) return { isTaken: isOne(count) };
   const isReplyLost = error.executed === 'maybe' && error.reply === undefined;
   if (!isReplyLost && !(error instanceof ReplyError)) return { isTaken: isOne(error.reply), error };
-  // Unless the member is known to be left, this process is taken to have removed it. Serving a caller twice is
-  // better than dropping the call.
+
+  // After a lost reply, a member that is gone or cannot be checked counts as removed by this process. Serving
+  // a caller twice is better than dropping the call.
   if (isReplyLost && (await client.zscore(sortedSet, member).catch(() => null)) === null)
     return { isTaken: true, error };
+
   try {
     return { isTaken: isOne(await client.zrem(sortedSet, member)) };
   } catch (/** @type {any} */ err) {

@@ -133,13 +133,14 @@ const haveNoEffect = (names) => `${names.join(', ')} ${names.length === 1 ? 'has
 function environmentNotes(given = process.env) {
   const env = normalizeNames(given);
   const set = Object.keys(env).filter((name) => name.startsWith('JAMBONES_REDIS_') && env[name]?.trim());
-  const [standaloneNames, sentinelNames] = [STANDALONE_VARIABLE, SENTINEL_VARIABLE].map((kind) =>
-    set.filter((name) => kind.test(name))
-  );
+  const standaloneNames = set.filter((name) => STANDALONE_VARIABLE.test(name));
+  const sentinelNames = set.filter((name) => SENTINEL_VARIABLE.test(name));
+
   if (set.includes('JAMBONES_REDIS_SENTINELS'))
     return standaloneNames.length > 0
       ? [`JAMBONES_REDIS_SENTINELS is set, so ${haveNoEffect(standaloneNames)}`]
       : [];
+
   const notes = [];
   if (set.length === 0)
     notes.push('no JAMBONES_REDIS_* variable is set, so Redis is expected at localhost:6379');

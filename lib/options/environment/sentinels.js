@@ -97,6 +97,7 @@ function sentinelOptions(env, list) {
         'Set it to the name in their "sentinel monitor <name> ..." line, or unset the list of Sentinels.'
     );
   }
+
   return omitUndefined({
     sentinels,
     name,

@@ -22,7 +22,7 @@ const PRIVATE_KEY = { name: 'a PEM private key', mark: /-----BEGIN [A-Z0-9 ]*PRI
  */
 function readPath(env, variable) {
   const raw = env[variable]?.trim();
-  // A # may be part of a path.
+  // `word` would take a # in a path for the start of a comment. So a path that exists is used as it is.
   if (raw && fs.existsSync(raw)) return raw;
   return word(env, variable)?.replace(/^file:\/\//, '');
 }
@@ -69,12 +69,15 @@ function throwIncompletePair(present, file, missing) {
 /** @param {import('./read').Environment} env */
 function readCertificates(env) {
   const ca = readPath(env, CA_FILE);
-  let [cert, key] = [readPath(env, CERT_FILE), readPath(env, KEY_FILE)];
+  let cert = readPath(env, CERT_FILE);
+  let key = readPath(env, KEY_FILE);
+
   // The certificate and the key may be in one file.
   if (cert && !key && fileContains(CERT_FILE, cert, PRIVATE_KEY)) key = cert;
   if (key && !cert && fileContains(KEY_FILE, key, CERTIFICATE)) cert = key;
   if (cert && !key) throwIncompletePair(CERT_FILE, cert, KEY_FILE);
   if (key && !cert) throwIncompletePair(KEY_FILE, key, CERT_FILE);
+
   const files = omitUndefined({ ca, key, cert });
   return omitUndefined({
     ca: readPem(CA_FILE, ca, CERTIFICATE),
