@@ -152,7 +152,13 @@ describe('a client', () => {
     'an XREAD without BLOCK': [(client) => void client.xread('STREAMS', 'text', 0), /^WRONGTYPE/],
     'a scan': [(client) => void client.hscan('text', 0), /^WRONGTYPE/],
     'a command that is not supported': [(client) => void client.client('REPLY', 'OFF'), /would break/],
-    'a command of a closed client': [(client) => client.disconnect() ?? void client.get('k'), /is closed/]
+    'a command of a closed client': [
+      (client) => {
+        client.disconnect();
+        void client.get('k');
+      },
+      /is closed/
+    ]
   };
   for (const [name, [call, message]] of Object.entries(UNAWAITED)) {
     it(`emits the unhandled error of ${name}`, async () => {

@@ -128,7 +128,10 @@ describe('scripts and a failover', () => {
   it('keep their place among the commands that wait for a server that lacks them', async (t) => {
     const server = await startRedis();
     const client = new Redis({ host: server.host, port: server.port, scripts }).on('error', () => undefined);
-    t.after(() => client.disconnect() ?? server.stop());
+    t.after(() => {
+      client.disconnect();
+      return server.stop();
+    });
     await client.count('n', 1);
     const closed = nextEvent(client, 'close');
     server.kill();

@@ -216,7 +216,10 @@ describe('WATCH', () => {
   it('loses no update if the round trips add up to more than a second', async (t) => {
     const line = await startProxy({ target: server });
     const far = client.duplicate({ port: line.port });
-    t.after(() => far.disconnect() ?? line.stop());
+    t.after(() => {
+      far.disconnect();
+      return line.stop();
+    });
     await far.ping();
     await line.setMode('delay', 150);
     const addOne = async () => {
