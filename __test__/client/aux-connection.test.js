@@ -155,7 +155,7 @@ it('commands stay on their auxiliary connection while a second blocking command 
   await client.ping();
   await admin.config('SET', 'maxclients', 3);
   client.blpop('second', 0).catch(() => {});
-  await pollUntil(() => stateOf(client).core.connection.pending.size === 2);
+  await pollUntil(() => stateOf(client).core.connection.pendingCount === 2);
   await admin.rpush('first', 'job');
   await first;
   assert.equal(await client.withOptions({ deadline: 5000 }).get('k'), 'v');

@@ -28,9 +28,9 @@ const VERSIONS = `
     native: { settleBeforeExit: () => console.log(name, 'waited') },
     pending: { size: 1 }
   });
-  const settleFields = ({ batch, native }) => {
+  const settleFields = ({ batch, native, pending }) => {
     batch.flush();
-    native.settleBeforeExit(1000);
+    if (pending.size > 0) native.settleBeforeExit(1000);
   };
   const clients = [];
   const open = {

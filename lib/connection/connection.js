@@ -44,6 +44,10 @@ const EMPTY_TRANSACTION_REPLIES = 2;
  * it reconnects, so a Connection outlives its sockets.
  */
 class Connection {
+  #pending = new PendingTable();
+  /** Holds push messages, and the replies after them, until they can be delivered. */
+  #pushes = new PushQueue(() => this.resume());
+
   /**
    * @param {import('../types').Options} options
    * @param {(notice: import('../types').Notice) => void} onNotice
@@ -53,7 +57,6 @@ class Connection {
    * @param {import('../types').Native} [main] for an auxiliary connection, the addon's client of the main one
    */
   constructor(options, onNotice, onUnhandled, metrics, main) {
-    this.pending = new PendingTable();
     this.batch = new Batch((error) => this.abort(error));
     /** With `waitReplicas`, the second half of a batch would wait for the WAIT of the first. */
     this.splitsBatches = !options.waitReplicas;
@@ -77,8 +80,6 @@ class Connection {
     /** @type {import('../types').Native} */
     this.native = createNative(options, this.batch, tape, main);
     this.batch.native = this.native;
-    /** Holds push messages, and the replies after them, until they can be delivered. */
-    this.pushes = new PushQueue(() => this.resume());
 
     /**
      * Stops keeping the process alive.
@@ -142,7 +143,7 @@ class Connection {
   /** Closes when all sent commands have their replies, or after CLOSE_TIMEOUT_MS. */
   finish() {
     this.batch.flush();
-    if (this.pending.size === 0 || this.allowExit === undefined) return this.close();
+    if (this.#pending.size === 0 || this.allowExit === undefined) return this.close();
     this.isFinishing = true;
     this.keepAliveUntilTimeout(() => this.close());
   }
@@ -166,10 +167,11 @@ class Connection {
    * @param {number} deadline a time of `performance.now()`
    */
   settleBeforeExit(deadline) {
-    const { batch, native, pending } = this;
+    const { batch, native } = this;
     const settle = () => {
       batch.flush();
-      if (pending.size > 0) native.settleBeforeExit(Math.max(0, Math.round(deadline - performance.now())));
+      if (this.#pending.size > 0)
+        native.settleBeforeExit(Math.max(0, Math.round(deadline - performance.now())));
     };
     settle();
     // Later `exit` listeners may send more commands, and no tick follows them.
@@ -182,7 +184,7 @@ class Connection {
 
   /** Drops the unsent commands of this tick. They are rejected when the connection has ended. */
   rejectUnsentBatch() {
-    for (const pending of this.batch.end().flatMap((id) => this.pending.take(id) ?? []))
+    for (const pending of this.batch.end().flatMap((id) => this.#pending.take(id) ?? []))
       this.fail(pending, commandError(FAILURES.CLOSED, closedError().message, pending.name));
   }
 
@@ -226,11 +228,11 @@ class Connection {
       };
     }
 
-    const id = this.pending.add(pending);
+    const id = this.#pending.add(pending);
     try {
       this.batch.addOne(id, args, flags, timeout, replies);
     } catch (error) {
-      this.reject(this.pending.take(id), error);
+      this.reject(this.#pending.take(id), error);
     }
     if (!this.isReferenced) updateReference(this);
     return promise;
@@ -264,11 +266,11 @@ class Connection {
    * @param {Group} group
    */
   submit(pending, { commands, flags, timeout, condition }) {
-    const id = this.pending.add(pending);
+    const id = this.#pending.add(pending);
     try {
       this.batch.add(id, commands, condition === undefined ? flags : flags | UNDECIDED, timeout);
     } catch (error) {
-      this.reject(this.pending.take(id), error);
+      this.reject(this.#pending.take(id), error);
     }
     condition?.whenDecided((isMet) => this.decide(id, pending, isMet));
     if (!this.isReferenced) updateReference(this);
@@ -281,7 +283,7 @@ class Connection {
    * @param {boolean} isMet
    */
   decide(id, pending, isMet) {
-    if (this.pending.get(id) !== pending) return;
+    if (this.#pending.get(id) !== pending) return;
     this.batch.flush();
     try {
       if (this.native.decide(id, isMet)) pending.replies = EMPTY_TRANSACTION_REPLIES;
@@ -290,8 +292,39 @@ class Connection {
     }
   }
 
+  /** The number of requests that are in the batch or in the addon. */
+  get pendingCount() {
+    return this.#pending.size;
+  }
+
   get hasPendingRequests() {
-    return this.pending.size > 0;
+    return this.#pending.size > 0;
+  }
+
+  /** No request waits for its reply, and no reply or message waits for its delivery. */
+  get isIdle() {
+    return !this.hasPendingRequests && this.#pushes.isEmpty;
+  }
+
+  /** @param {(frame: any) => void} listener receives each push message, instead of the previous listener */
+  setPushListener(listener) {
+    this.#pushes.onFrame = listener;
+  }
+
+  /** @param {unknown} frame is passed to the listener at once, as if the server had pushed it */
+  emitPush(frame) {
+    this.#pushes.onFrame(frame);
+  }
+
+  /**
+   * Calls a function in an event loop iteration of its own, before all undelivered replies and messages.
+   * @param {() => void} callback
+   */
+  runBeforeDelivery(callback) {
+    this.#pushes.unshift(() => {
+      callback();
+      this.#pushes.pause();
+    });
   }
 
   /**
@@ -315,7 +348,7 @@ class Connection {
   drain(texts) {
     // While earlier messages wait, nothing more is fetched: `resume` calls this method again when they are
     // delivered. A batch that arrives with `texts` has no messages, so it need not wait.
-    if (texts === undefined && this.pushes.isBusy) return;
+    if (texts === undefined && this.#pushes.isBusy) return;
 
     const { reader } = this;
     try {
@@ -325,11 +358,11 @@ class Connection {
       this.abort(/** @type {Error} */ (error));
     }
 
-    if (reader.hasMore && this.splitsBatches) this.batch.onReplies(this.pending.size);
+    if (reader.hasMore && this.splitsBatches) this.batch.onReplies(this.#pending.size);
     // The application must learn of a new connection before it gets replies from it, so those wait in the
     // queue.
     const isNewConnection = reader.notices > 0 && this.notices.some(({ kind }) => kind === 'ready');
-    if (isNewConnection) this.pushes.pause();
+    if (isNewConnection) this.#pushes.pause();
 
     try {
       while (reader.hasMore) this.readReply(reader.nextId(), isNewConnection);
@@ -340,8 +373,8 @@ class Connection {
 
     // A listener may call any method, and the reader is not re-entrant. So listeners run only after it is
     // done.
-    if (isNewConnection || this.pushes.deliver()) this.handleNotices();
-    if (this.isFinishing && this.pending.size === 0) this.close();
+    if (isNewConnection || this.#pushes.deliver()) this.handleNotices();
+    if (this.isFinishing && this.#pending.size === 0) this.close();
     if (!this.isReferenced) updateReference(this);
   }
 
@@ -369,7 +402,7 @@ class Connection {
     this.batch = CLOSED_BATCH;
     this.release();
     this.end();
-    for (const id of this.pending.ids()) this.reject(this.pending.retire(id), closedError());
+    for (const id of this.#pending.ids()) this.reject(this.#pending.retire(id), closedError());
   }
 
   /**
@@ -387,7 +420,7 @@ class Connection {
    */
   rejectAllAsInternal(cause) {
     const error = new RedisError(`internal error, please report it: ${cause.message}`, 'ERR_REDIS_INTERNAL');
-    for (const id of this.pending.ids()) this.reject(this.pending.retire(id), error);
+    for (const id of this.#pending.ids()) this.reject(this.#pending.retire(id), error);
     this.reader.at = this.reader.end;
   }
 
@@ -397,22 +430,22 @@ class Connection {
    */
   readReply(id, isNewConnection) {
     const { reader } = this;
-    const pending = this.pending.get(id);
+    const pending = this.#pending.get(id);
     const value = reader.value();
     if (pending === undefined) {
-      if (id === PUSH_MESSAGE_ID) this.pushes.push(value);
+      if (id === PUSH_MESSAGE_ID) this.#pushes.push(value);
       return;
     }
 
     const isGroup = pending.replies > 1 && !(value instanceof NativeFailure);
     const values = isGroup ? this.readGroup(value, pending) : undefined;
     // If decoding fails, `rejectAllAsInternal` must still find the entry. So it is removed only now.
-    this.pending.take(id);
+    this.#pending.take(id);
 
     // Applications take `ready` to mean that the errors are over. So the errors of a lost connection do not
     // wait in the queue, but precede it.
-    const mustWait = this.pushes.isBusy && !(isNewConnection && value instanceof NativeFailure);
-    if (mustWait) this.pushes.push(() => this.settle(pending, values ?? value));
+    const mustWait = this.#pushes.isBusy && !(isNewConnection && value instanceof NativeFailure);
+    if (mustWait) this.#pushes.push(() => this.settle(pending, values ?? value));
     else this.settle(pending, values ?? value);
   }
 

@@ -35,7 +35,7 @@ function sweepAll() {
   for (const connection of connections) {
     connection.refreshObservers();
     updateReference(connection);
-    if (connection.pending.size === 0) continue;
+    if (connection.pendingCount === 0) continue;
     // If a callback runs the event loop while it waits for a reply, nothing else would send the command.
     connection.batch.flush();
     connection.native.expire();

@@ -268,8 +268,7 @@ class Lifecycle {
   #emitReadyAfter(roundTrips) {
     const { main } = this.#router;
     // `ready` must precede all replies to the application, so it is not delayed while any are pending.
-    const isIdle = main.pending.size === 0 && main.pushes.isEmpty;
-    if (roundTrips > 0 && !this.#isClosing && isIdle && main.native.supportsPing()) {
+    if (roundTrips > 0 && !this.#isClosing && main.isIdle && main.native.supportsPing()) {
       const next = () => this.#emitReadyAfter(roundTrips - 1);
       main
         .requestInternal('ping', ['ping'], IDEMPOTENT | KEYLESS | NO_RETRY, this.#deadline, 1, next)
@@ -279,10 +278,9 @@ class Lifecycle {
 
     // `ready` gets its own event loop iteration. Code that awaits `connect` can then listen for it, and code
     // that awaits `ready` resumes before any reply is delivered.
-    main.pushes.unshift(() => {
+    main.runBeforeDelivery(() => {
       const isDisconnecting = this.#isClosing && !this.#isQuitting;
       if (this.status === 'connect' && !isDisconnecting) this.#emitStatus('ready');
-      main.pushes.pause();
     });
   }
 

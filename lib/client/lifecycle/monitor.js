@@ -8,10 +8,10 @@ const { closedError } = require('../../errors');
  * @param {import('../events').ClientEvents} events
  */
 function emitMonitorLines(connection, events) {
-  connection.pushes.onFrame = (/** @type {Buffer} */ line) => {
+  connection.setPushListener((/** @type {Buffer} */ line) => {
     const { time, args, source, database } = readMonitorLine(line);
     events.emit('monitor', time, args, source, database);
-  };
+  });
 }
 
 /**

@@ -145,7 +145,7 @@ class AuxConnection extends Connection {
   /** @override */
   get hasPendingRequests() {
     if (this.#state === 'failed') return this.#owner.main().hasPendingRequests;
-    return this.pending.size + this.#held.size + this.#returned.length > 0;
+    return this.pendingCount + this.#held.size + this.#returned.length > 0;
   }
 
   /** @returns {Request[]} the requests that wait in JavaScript, which the addon's counters lack */

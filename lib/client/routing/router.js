@@ -358,7 +358,7 @@ class Router {
     const withDatabase = db === options.db ? options : Object.assign(Object.create(options), { db });
     const connection = new Connection(withDatabase, onNotice, onUnhandled, metrics);
     connection.setReferenced(this.#isReferenced);
-    connection.pushes.onFrame = onPush;
+    connection.setPushListener(onPush);
     return connection;
   }
 

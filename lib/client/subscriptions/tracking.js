@@ -191,7 +191,7 @@ class Tracking {
     );
     // The application has yet to receive and store these values, so the invalidations wait for that.
     setImmediate(() => {
-      for (const key of keys) listener.router.main.pushes.onFrame([...start, [key]]);
+      for (const key of keys) listener.router.main.emitPush([...start, [key]]);
     });
   }
 
