@@ -210,6 +210,6 @@ describe('many clients', { concurrency: true }, () => {
       });
     });
     assert.equal(code, 0);
-    assert.match(stdout, /too many open files/i);
+    assert.match(stdout, /^connect EMFILE 127\.0\.0\.1:\d+$/m);
   });
 });
