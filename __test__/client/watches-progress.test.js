@@ -11,7 +11,9 @@ const { clientFor, withClient } = require('../support/fixtures');
 
 const SEEDS = process.env.LONG_TESTS ? 12 : 4;
 /** Traffic goes on until the observed callers have finished, but for at most this long. */
-const TRAFFIC_LIMIT_MS = 30_000;
+const TRAFFIC_LIMIT_MS = 80_000;
+/** Callers also arrive this many round trips apart, so that a busy machine gets no more updates than it can run. */
+const ROUND_TRIPS_BETWEEN_CALLERS = 4;
 
 /** The ways in which callers watch a key and read it. */
 const READERS = {
@@ -39,10 +41,11 @@ async function increment(client, key, { read = READERS['await WATCH'], pause = 0
 
 /**
  * Starts a caller at each interval, until the first `count` of them have finished. Then waits for the others.
+ * @param {import('../..').Redis} client
  * @param {{count: number, interval: () => number}} traffic
  * @param {(index: number) => Promise<unknown>} call
  */
-async function underTraffic({ count, interval }, call) {
+async function underTraffic(client, { count, interval }, call) {
   const end = performance.now() + TRAFFIC_LIMIT_MS;
   const callers = [];
   let finished = 0;
@@ -54,7 +57,9 @@ async function underTraffic({ count, interval }, call) {
     });
     caller.catch(() => {});
     callers.push(caller);
+
     await sleep(interval());
+    for (let trip = 0; trip < ROUND_TRIPS_BETWEEN_CALLERS; trip++) await client.ping();
   }
   await Promise.all(callers);
 }
@@ -82,8 +87,7 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
   for (let seed = 1; seed <= SEEDS; seed++)
     it(`lets every caller finish, and loses no update (seed ${seed})`, async (t) => {
       const random = seeded(seed);
-      const isFar = seed % 2 === 0;
-      const client = await connect(t, isFar ? far : direct);
+      const client = await connect(t, seed % 2 === 0 ? far : direct);
       const hasty = client.withOptions({ deadline: 500 });
       const keys = [0, 1, 2].map((index) => `seed${seed}:${index}`);
       const added = keys.map(() => 0);
@@ -99,14 +103,14 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
       const kinds = [...Array(12).fill('update'), ...Object.keys(KINDS)];
 
       await Promise.all([client.watch(keys[1]), client.watch(`seed${seed}:hasty`)]);
-      const traffic = { count: 60, interval: () => random(isFar ? 160 : 60) };
-      await underTraffic(traffic, () => KINDS[kinds[random(kinds.length)]](random(keys.length)));
+      const traffic = { count: 60, interval: () => random(60) };
+      await underTraffic(client, traffic, () => KINDS[kinds[random(kinds.length)]](random(keys.length)));
       assert.deepEqual((await other.mget(keys)).map(Number), added);
     });
 
   it('makes progress although every second caller just returns', async (t) => {
     const client = await connect(t);
-    await underTraffic({ count: 20, interval: () => 50 }, (index) =>
+    await underTraffic(client, { count: 20, interval: () => 50 }, (index) =>
       index % 2 === 0 ? READERS['await WATCH'](client, 'returns') : increment(client, 'returns')
     );
   });
@@ -114,7 +118,7 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
   it('is delayed only once by a caller that sends no transaction', async (t) => {
     const client = await connect(t);
     await client.watch('once');
-    await underTraffic({ count: 10, interval: () => 50 }, () => increment(client, 'once'));
+    await underTraffic(client, { count: 10, interval: () => 50 }, () => increment(client, 'once'));
 
     for (let update = 0; update < 5; update++) {
       await client.watch('once');
@@ -131,6 +135,16 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
       await client.watch(key);
       assert.notEqual(await client.multi().incr(key).exec(), null);
     }
+  });
+
+  it('aborts at most one transaction for an UNWATCH that no caller could be found for', async (t) => {
+    const client = await connect(t);
+    await Promise.all(['left', 'right'].map((key) => client.watch(key).then(() => client.unwatch())));
+    await increment(client, 'left');
+
+    const plain = () => client.multi().incr('left').exec();
+    await plain();
+    assert.notEqual(await plain(), null);
   });
 
   it('makes progress for a single caller whose deadline is short', async (t) => {
@@ -159,7 +173,7 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
     const client = await connect(t);
     const read = (redis, key) => READERS['await WATCH'](redis, key).finally(() => redis.watch('second'));
     let added = 0;
-    await underTraffic({ count: 30, interval: () => 50 }, async (index) => {
+    await underTraffic(client, { count: 30, interval: () => 50 }, async (index) => {
       if (index === 0 || index === 5) return increment(client, 'second');
       await increment(client, 'first', { read: index % 2 === 1 ? read : undefined });
       added++;

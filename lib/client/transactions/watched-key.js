@@ -7,7 +7,7 @@ const LIFETIME_FRACTION = 0.9;
  * @typedef {object} KeyOwner
  * @property {import('./watch-clock').WatchClock} clock
  * @property {() => number} timeout
- * @property {(callers: number) => void} onDropped watches have ended without a transaction
+ * @property {(count: number, callers: number) => void} onDropped watches have ended without a transaction
  * @property {() => void} onUnused the key has no watch left
  */
 
@@ -65,6 +65,10 @@ class WatchedKey {
     this.key = key;
     this.since = since;
     this.#owner = owner;
+  }
+
+  get count() {
+    return this.#times.length;
   }
 
   get lastWatchTime() {
@@ -137,7 +141,7 @@ class WatchedKey {
   #keepOnly(times) {
     const dropped = this.#times.length - times.length;
     this.#times = times;
-    if (dropped > 0) this.#owner.onDropped(dropped / this.#fewestKeys);
+    if (dropped > 0) this.#owner.onDropped(dropped, dropped / this.#fewestKeys);
   }
 
   /** @param {number} ms */

@@ -31,6 +31,7 @@ const { bytesOf } = require('../../connection/encode');
 const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../../connection/durations');
 const { ExecResults } = require('./exec-results');
 const { UnattributedUnwatches } = require('./unattributed-unwatches');
+const { UncountedWatches } = require('./uncounted-watches');
 const { WatchClock } = require('./watch-clock');
 const { WatchedKey } = require('./watched-key');
 
@@ -110,13 +111,7 @@ class Watches {
   #openSince;
   /** Until this time, a caller whose WATCH was held may send its transaction. */
   #heldUntil = 0;
-  /**
-   * A transaction may depend on these keys although they have no watch, so it conflicts until the given time.
-   * A held caller may not have awaited its WATCH, or its earlier watch may have expired. An UNWATCH may have come
-   * from a caller without a watch.
-   * @type {Map<string, number>}
-   */
-  #uncounted = new Map();
+  #uncounted = new UncountedWatches();
   #unwatches = new UnattributedUnwatches();
   #results = new ExecResults();
   #clock = new WatchClock();
@@ -209,9 +204,12 @@ class Watches {
    */
   async #addWatchAfter(hold, keys, end) {
     this.#heldUntil = this.#clock.now() + HELD_WATCH_TIMEOUTS * this.timeout;
-    for (const key of keys) this.#uncounted.set(bytesOf(key), this.#heldUntil);
-
+    // A caller that does not await its WATCH sends its transaction during the hold.
+    const names = keys.map(bytesOf);
+    for (const name of names) this.#uncounted.add(name, 1, this.#heldUntil);
     await waitUntil(end, hold);
+    for (const name of names) this.#uncounted.take(name);
+
     const entries = this.#addWatch(keys);
     this.#openSince = -1;
     this.#markChanged(entries);
@@ -226,9 +224,10 @@ class Watches {
     const entry = new WatchedKey(key, this.#results.count, {
       clock: this.#clock,
       timeout: () => this.timeout,
-      onDropped: (callers) => {
+      onDropped: (count, callers) => {
         this.#unwatches.onDropped(callers);
-        if (this.#clock.now() < this.#heldUntil) this.#uncounted.set(name, this.#heldUntil);
+        // A held caller may have watched this key first, and cannot go on.
+        if (this.#clock.now() < this.#heldUntil) this.#uncounted.add(name, count, this.#heldUntil);
       },
       onUnused: () => this.#keys.delete(name)
     });
@@ -278,8 +277,9 @@ class Watches {
   /** Ends the invalidations that only wait for callers that have sent UNWATCH. */
   #forgetAbandoned() {
     for (const entry of this.#unwatches.findAbandoned(this.#keys.values())) {
+      // One of the UNWATCH commands may have come from a caller without a watch.
+      this.#uncounted.add(bytesOf(entry.key), entry.count, this.#clock.now() + this.timeout);
       entry.forget();
-      this.#uncounted.set(bytesOf(entry.key), this.#clock.now() + this.timeout);
     }
   }
 
@@ -289,7 +289,7 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
-    const mayBeWatched = this.#openSince !== undefined || this.#uncounted.size > 0;
+    const mayBeWatched = this.#openSince !== undefined || !this.#uncounted.isEmpty;
     if (!this.#serverWatch && !this.isActive && (isHelper || !mayBeWatched))
       return this.#sink().requestGroup({ name: 'exec', commands, flags, timeout: deadline });
 
@@ -298,7 +298,7 @@ class Watches {
     const used = names.flatMap((name) => this.#keys.get(name) ?? []);
     if (isHelper) return this.#sendPlain(transaction, used);
 
-    if (names.some((name) => this.#uncounted.has(name) && !this.#keys.has(name))) this.#openSince = -1;
+    for (const name of names) if (!this.#keys.has(name) && this.#uncounted.take(name)) this.#openSince = -1;
     const isConditional = used.length > 0 || this.#openSince !== undefined;
     const replies = isConditional
       ? this.#sendConditional(transaction, used)
@@ -314,7 +314,7 @@ class Watches {
     for (const entry of this.#keys.values())
       if (entry.maybeConsumed && !entry.invalidated && entry.lastWatchTime < oldest) entry.forget();
 
-    for (const [name, until] of this.#uncounted) if (until < now) this.#uncounted.delete(name);
+    this.#uncounted.expire(now);
   }
 
   /**
