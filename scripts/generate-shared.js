@@ -31,11 +31,8 @@ function object(comment, name, numbers) {
 
 /** @returns {string} the file as it should be */
 function shared() {
-  const flags = numbersIn('src/dispatcher/flags.rs');
-  // JavaScript sends none of the flags from this one on.
-  const { PASSES } = Object.fromEntries(flags);
-  if (!PASSES) throw new Error('src/dispatcher/flags.rs has no flag PASSES');
-  const sent = flags.filter(([, value]) => value < PASSES);
+  // JavaScript sends 32 bits of flags. The higher ones belong to the Rust core.
+  const sent = numbersIn('src/dispatcher/flags.rs').filter(([, value]) => value < 2 ** 32);
   const outbox = 'src/outbox/mod.rs';
   const [, failures] = mustMatch(read(outbox), /pub mod failure \{([\s\S]*?)\n\}/, outbox);
   return [

@@ -90,6 +90,7 @@ impl Error {
             _ if error.raw_os_error() == Some(EMFILE) => Kind::TooManyFiles,
             _ => Kind::Io,
         };
+
         let message = match kind {
             Kind::Io | Kind::Tls => format!("{what}: {error}"),
             // This uses the wording of Node.js, which operators search their logs for: `connect ECONNREFUSED`.
@@ -285,6 +286,7 @@ impl Error {
             | Kind::Configuration
             | Kind::Internal => return self.without_node().to_owned(),
         };
+
         format!("{what} ({})", self.code())
     }
 
@@ -352,9 +354,11 @@ pub fn is_unavailable_command(reply: &str) -> bool {
         "unsupported",
         "disabled",
     ];
+
     if reply.starts_with("NOPERM") {
         return true;
     }
+
     // Some proxies send no code. Any other code remains part of the text, so that nothing matches.
     let text = reply.strip_prefix("ERR ").unwrap_or(reply).to_ascii_lowercase();
     // Quoted names of commands are at the odd positions.
@@ -363,6 +367,7 @@ pub fn is_unavailable_command(reply: &str) -> bool {
     let words = unquoted.split_whitespace().skip_while(|word| word.ends_with(':'));
     let words = words.filter(|word| !["the", "this", "is"].contains(word));
     let text = words.collect::<Vec<_>>().join(" ");
+
     let verdict = text.strip_prefix("command ").unwrap_or(&text);
     BEGINNINGS.iter().any(|beginning| text.starts_with(beginning))
         || VERDICTS.iter().any(|known| verdict.starts_with(known))
@@ -396,6 +401,7 @@ mod tests {
         ] {
             assert!(is_unavailable_command(reply), "{reply}");
         }
+
         for reply in [
             "MISCONF Redis is configured to save RDB snapshots. Commands that may modify the data set are disabled",
             "MISCONF Errors writing to the AOF file: Unknown error 512",
@@ -409,6 +415,7 @@ mod tests {
                 "{reply}"
             );
         }
+
         assert!(Error::from_reply("ERR invalid password").is_auth());
     }
 

@@ -60,6 +60,7 @@ impl Nat {
         }
         let Some(ask) = self.ask.get() else { return announced.clone() };
         ask(announced.clone());
+
         let answer = async {
             loop {
                 let learnt = self.learnt.notified();

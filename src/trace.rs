@@ -24,7 +24,8 @@ impl Trace {
     /// Prints one line with the prefix of `util.debuglog`.
     pub fn print(self, text: Arguments<'_>) {
         let time = millis(UNIX_EPOCH.elapsed().unwrap_or_default());
-        let (pid, client) = (std::process::id(), self.client);
+        let pid = std::process::id();
+        let client = self.client;
         let line = format!("REDIS-NATIVE {pid}: {time} client {client}: {text}\n");
         // A closed or full stderr must not end the session.
         let _ = std::io::stderr().write_all(line.as_bytes());

@@ -52,6 +52,7 @@ impl NativeClient {
         if let Some(main) = main {
             config.use_tls_of(&main.config);
         }
+
         let runtime =
             runtime::handle().map_err(|error| invalid(&format!("no runtime: {error}")))?;
         let has_own_tls = main.is_none() && config.tls_contexts().next().is_some();
@@ -60,11 +61,14 @@ impl NativeClient {
             let _context = runtime.enter();
             run(config.clone())
         };
+
         if let Some(main) = main {
             session.client.make_auxiliary_of(&main.session.client);
         }
         let exchange =
             Rc::new(Exchange::new(Arc::clone(&session.client), arena, table, tape, number));
+
+        // Translations, passwords and certificate checks that need the application are requested by notices.
         let client = Arc::downgrade(&session.client);
         let notify = move |notice| {
             if let Some(client) = client.upgrade() {
@@ -82,6 +86,7 @@ impl NativeClient {
         for context in config.tls_contexts() {
             context.notify_with(Box::new(notify.clone()));
         }
+
         let certificates = certificates.map(|task| runtime.spawn(task).abort_handle());
         supervise(runtime, session.clone(), task, certificates);
         Ok(Self { session, config, exchange, listening: false, loop_reader: None })
@@ -99,12 +104,14 @@ impl NativeClient {
         }
         let client = &self.session.client;
         self.loop_reader = LoopReader::start(&env, client, &self.exchange, &wake);
+
         // Weak, because a timer in JavaScript decides whether the process stays alive.
         let wake = wake
             .build_threadsafe_function::<()>()
             .callee_handled::<false>()
             .weak::<true>()
             .build()?;
+
         client.outbox.set_wake(Box::new(move || {
             // This only fails while the environment ends.
             wake.call((), ThreadsafeFunctionCallMode::NonBlocking);

@@ -74,6 +74,7 @@ impl LoopReader {
         if created != sys::Status::napi_ok {
             return None;
         }
+
         let id = poller.next_id.get();
         poller.next_id.set(id + 1);
         let registration = Registration {
@@ -82,6 +83,7 @@ impl LoopReader {
             exchange: Rc::downgrade(exchange),
             drain: Cell::new(reference),
         };
+
         poller.registrations.borrow_mut().insert(id, Rc::new(registration));
         client.set_event_loop(Some(LoopRegistration { sockets: Arc::clone(&poller.sockets), id }));
         Some(Self(id))
@@ -113,9 +115,11 @@ impl UvPoller {
         if is_other_runtime(*env) {
             return None;
         }
+
         let uv = Uv::find()?;
         let sockets = Arc::new(SocketSet::new()?);
         let event_loop = env.get_uv_event_loop().ok()?;
+
         // SAFETY: called on the thread of `env`; the handle is as large as libuv says, is not moved,
         // and is freed only in `on_closed`, or here if libuv has not taken it.
         unsafe {
@@ -126,6 +130,7 @@ impl UvPoller {
                 drop(Box::from_raw(memory));
                 return None;
             }
+
             let poller = Rc::new(Self {
                 uv,
                 env: env.raw(),
@@ -135,11 +140,13 @@ impl UvPoller {
                 registrations: RefCell::default(),
                 next_id: Cell::new(0),
             });
+
             // `data`, the first field of each handle, belongs to the user. It has its own reference.
             *handle.cast::<*const Self>() = Rc::into_raw(Rc::clone(&poller));
             // A timer in JavaScript decides whether the process stays alive.
             (uv.unref)(handle);
             POLLER.set(Some(Rc::clone(&poller)));
+
             let prepared = sys::napi_add_async_cleanup_hook(
                 env.raw(),
                 Some(on_cleanup),
@@ -207,10 +214,12 @@ impl Registration {
     /// Calls JavaScript to settle the replies that are ready.
     #[allow(unsafe_code, reason = "Node-API is a C library")]
     fn settle(&self, exchange: &Exchange) {
-        let (env, function) = (self.env, self.drain.get());
+        let env = self.env;
+        let function = self.drain.get();
         if function.is_null() {
             return;
         }
+
         // SAFETY: `env` is alive as long as there is a function, this is its thread, and libuv calls
         // with no JavaScript running; the values do not leave their scope.
         unsafe {
@@ -218,6 +227,7 @@ impl Registration {
             if sys::napi_open_handle_scope(env, &raw mut scope) != sys::Status::napi_ok {
                 return;
             }
+
             let safe_env = Env::from_raw(env);
             let argument = match catch_unwind(AssertUnwindSafe(|| exchange.drain(&safe_env))) {
                 Ok(Ok(Some(texts))) => Some(texts.raw()),
@@ -232,6 +242,7 @@ impl Registration {
                     None
                 }
             };
+
             call(env, function, argument.as_slice());
             sys::napi_close_handle_scope(env, scope);
         }

@@ -116,9 +116,11 @@ impl Exchange {
         if let Some(failure) = failure.take() {
             return Err(invalid(failure));
         }
+
         let (mut tape, mut new_notices) = self.client.outbox.drain(std::mem::take(spare));
         self.client.faults.at("drain");
         notices.append(&mut new_notices);
+
         let fits = tape.words.len() + TAPE_HEADER_WORDS <= shared.len();
         let memory = memory(shared);
         memory[0] = u32::try_from(tape.words.len()).unwrap_or(u32::MAX);
@@ -127,6 +129,7 @@ impl Exchange {
             memory[TAPE_HEADER_WORDS..TAPE_HEADER_WORDS + tape.words.len()]
                 .copy_from_slice(&tape.words);
         }
+
         let texts = texts_to_js(env, &mut tape, fits)?;
         *spare = tape;
         spare.clear(RETAINED_ARENA_BYTES);
@@ -161,6 +164,7 @@ fn entries(table: &[u32], count: usize) -> Result<(impl Iterator<Item = Entry>, 
         .get(TABLE_HEADER_WORDS..end)
         .ok_or_else(|| invalid("the table ends before `count`"))?;
     let words = words.chunks_exact(ENTRY_WORDS);
+
     let mut total = 0;
     for words in words.clone() {
         // An empty request could never be completed. It means that JavaScript and binary are from different
@@ -172,6 +176,7 @@ fn entries(table: &[u32], count: usize) -> Result<(impl Iterator<Item = Entry>, 
         }
         total += words[1] as usize;
     }
+
     let entries = words.map(|words| Entry {
         id: words[0],
         length: words[1] as usize,
@@ -193,6 +198,7 @@ fn texts_to_js<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Opti
             _ => {}
         }
     }
+
     let mut all = env.create_array(5)?;
     let is_large_drain = tape.narrow.len() > LARGE_DRAIN_BYTES;
     all.set(
@@ -212,11 +218,13 @@ fn texts_to_js<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Opti
         2,
         strings(env, &tape.bytes, |chunk| Ok(BufferSlice::copy_from(env, chunk)?.to_unknown()))?,
     )?;
+
     let mut large = env.create_array(0)?;
     for value in tape.large.drain(..) {
         large.insert(large::to_js(env, value)?)?;
     }
     all.set(3, large)?;
+
     if !fits {
         all.set(4, Uint32Array::new(tape.words.clone()))?;
     }

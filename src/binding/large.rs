@@ -63,6 +63,7 @@ fn external_string(env: &Env, create: CreateExternal, text: Vec<u8>) -> Result<U
     let extra = if EXTRA_BYTES.get() < DOUBLE_COUNTED_BYTES { size } else { 0 };
     let owner = Box::into_raw(Box::new(Owner { text, extra }));
     let mut value = null_mut();
+
     adjust_external_memory(env.raw(), size, extra);
     // SAFETY: `owner` keeps the text where it is until `free`, which is called exactly once: when
     // the string is collected, or at once if Node.js preferred to copy. After a failure nothing
@@ -115,6 +116,7 @@ fn adjust_external_memory(env: sys::napi_env, size: i64, extra: i64) {
 pub(super) fn join(env: &Env, parts: &Array<'_>, total: usize) -> Result<Vec<u8>> {
     // One more byte for the zero that Node-API writes after a string.
     let mut joined = Vec::with_capacity(total + 1);
+
     for index in 0..parts.len() {
         let part: Unknown<'_> =
             parts.get(index)?.ok_or_else(|| invalid("the list of parts has a hole"))?;
@@ -127,6 +129,7 @@ pub(super) fn join(env: &Env, parts: &Array<'_>, total: usize) -> Result<Vec<u8>
             joined.extend_from_slice(&bytes);
         }
     }
+
     if joined.len() == total { Ok(joined) } else { Err(invalid("the parts differ from the entry")) }
 }
 

@@ -57,6 +57,7 @@ fn identity_check(env: &Env, check: IdentityCheck) -> Result<Object<'_>> {
             let _ = respond.send(call.first_arg()?);
             Ok(())
         })?;
+
     Ok(object!(
         env,
         kind = "identity",
@@ -72,6 +73,7 @@ fn report<'env>(env: &'env Env, report: &FailoverReport) -> Result<Object<'env>>
         let step = format!("{:?}", moment.step).to_lowercase();
         Ok(object!(env, step = step, at = number(moment.at), by = moment.by.as_str()))
     });
+
     let counts = report.commands;
     let commands = object!(
         env,
@@ -85,6 +87,7 @@ fn report<'env>(env: &'env Env, report: &FailoverReport) -> Result<Object<'env>>
         differing = number(counts.replays.differing),
         abandoned = number(counts.replays.lost),
     );
+
     Ok(object!(
         env,
         from => report.from.as_ref().map(Address::to_string),
@@ -99,7 +102,8 @@ fn report<'env>(env: &'env Env, report: &FailoverReport) -> Result<Object<'env>>
 }
 
 pub(super) fn health<'env>(env: &'env Env, session: &SessionHandle) -> Result<Object<'env>> {
-    let (health, load) = (session.health(), session.client.load());
+    let health = session.health();
+    let load = session.client.load();
     let sentinels = health.sentinels.into_iter().map(|sentinel| {
         Ok(object!(
             env,
@@ -109,6 +113,7 @@ pub(super) fn health<'env>(env: &'env Env, session: &SessionHandle) -> Result<Ob
             names => sentinel.node.as_ref().map(Address::to_string),
         ))
     });
+
     Ok(object!(
         env,
         state = health.state,

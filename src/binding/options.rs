@@ -282,10 +282,12 @@ fn context(tls: NativeTls) -> Result<Arc<TlsContext>, Error> {
         tls12: tls.tls12,
         tls13: tls.tls13,
     };
+
     let files = TlsFiles {
         ca: tls.ca_file.map(PathBuf::from),
         cert: tls.cert_file.map(PathBuf::from),
         key: tls.key_file.map(PathBuf::from),
     };
+
     TlsContext::new(options, files, default_cas(), openssl::find()).map(Arc::new)
 }

@@ -46,7 +46,7 @@ pub enum Input {
     /// The process continues after a pause.
     ProcessResumed,
     /// It is known whether the commands of the replaced connection were executed.
-    Drained,
+    ExecutionChecked,
     /// The current connection ended.
     ConnectionClosed(Generation, String),
     /// The reply to a heartbeat.

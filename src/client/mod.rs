@@ -152,6 +152,7 @@ impl Client {
         self.detect_process_pause(now);
         let mut rejected = Tape::default();
         let mut dispatcher = self.dispatcher();
+
         // The server may have closed the connection while the process was busy. A command written then would get no
         // reply, and the client could not know that it was not executed.
         if dispatcher.connection().is_some_and(|connection| {
@@ -165,7 +166,9 @@ impl Client {
                 dispatcher.hold_writes_if_silent(now);
             }
         }
+
         self.check_role_if_idle(&mut dispatcher, now);
+
         let mut end = 0;
         let requests = entries.map(|entry| {
             let start = end;
@@ -185,10 +188,12 @@ impl Client {
                 history: None,
             }
         });
+
         dispatcher.submit(requests, &mut rejected);
         self.faults.at("submit");
         flush_or_wait(&mut dispatcher);
         drop(dispatcher);
+
         self.wake_session();
         self.outbox.push(&mut rejected);
     }
@@ -231,17 +236,20 @@ impl Client {
         // This happens under the dispatcher's lock, so that no reply is accepted after its connection was detached.
         self.faults.at("settle");
         let outcome = dispatcher.complete(generation, completed, tape);
+
         match outcome {
             ReplyOutcome::InSync => {}
             ReplyOutcome::Released => flush_or_wait(&mut dispatcher),
             ReplyOutcome::Premature => {
-                // The connection is detached here, because a submitting thread would be faster than the session.
+                // Another command must not be written to this connection before the session reacts, so it is detached
+                // here.
                 if let Some(connection) = dispatcher.connection() {
                     connection.give_up(PREMATURE_REPLY.to_owned());
                 }
                 dispatcher.detach(PREMATURE_REPLY, tape);
             }
         }
+
         if let Some(warning) = dispatcher.take_warning() {
             self.outbox.notify(warning);
         }
@@ -266,10 +274,12 @@ impl Client {
         let mut conflicts = Tape::default();
         self.dispatcher().drop_undecided(&mut conflicts);
         self.outbox.push(&mut conflicts);
+
         loop {
             // The event loop has ended, so nobody waits for replies.
             self.outbox.discard_if_full();
             self.catch_up();
+
             {
                 let mut dispatcher = self.dispatcher();
                 if dispatcher.connection().is_none() {
@@ -277,6 +287,7 @@ impl Client {
                 }
                 dispatcher.end_hold_for_silence();
                 flush_or_wait(&mut dispatcher);
+
                 let queue = dispatcher.queue();
                 let first = queue.sent().front();
                 // Commands after a blocking command may never get a reply.
@@ -288,6 +299,7 @@ impl Client {
                     return true;
                 }
             }
+
             if Instant::now() >= until {
                 // Sends held writes, as ioredis would have done: the server may only be busy.
                 self.direct(Directive::Ending);

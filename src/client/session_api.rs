@@ -101,6 +101,7 @@ impl Client {
             old.close(true);
             dispatcher.detach(cause, &mut tape);
         }
+
         *inbox = Inbox::new(connection.generation);
         connection.received_at(self.now());
         dispatcher.attach(Arc::clone(connection), replication, &mut tape);
@@ -209,6 +210,7 @@ impl Client {
         // With both locks held, no reply is between the inbox and the dispatcher.
         let mut inbox = self.inbox();
         let mut dispatcher = self.dispatcher();
+
         let tick = dispatcher.tick(now, &mut tape);
         if tick.has_expired {
             inbox.refresh_expected(&dispatcher);
@@ -235,6 +237,7 @@ impl Client {
             dispatcher.apply(Directive::Ending, self.now());
             dispatcher.flush_if_open();
         }
+
         if let Some(connection) = dispatcher.connection() {
             connection.close(false);
         }
@@ -274,6 +277,7 @@ impl Client {
             !request.flags.has_no_caller() && !request.flags.contains(Flags::BLOCKING)
         };
         let oldest = queue.iter().find(waits);
+
         Load {
             in_flight: queue.withheld().len() + queue.sent().len(),
             waiting: queue.waiting().len(),
@@ -300,7 +304,7 @@ impl Client {
     }
 
     /// Returns the current connection if a non-idempotent command is in flight.
-    pub fn connection_to_drain(&self) -> Option<Arc<Connection>> {
+    pub fn connection_to_check(&self) -> Option<Arc<Connection>> {
         let dispatcher = self.dispatcher();
         dispatcher.connection().filter(|_| dispatcher.queue().has_non_idempotent()).cloned()
     }

@@ -27,6 +27,7 @@ impl ExecutionStatus {
             self.is_marker_denied |= is_marker && text.starts_with(b"NOPERM ");
             return;
         }
+
         let transaction = flags.contains(Flags::TRANSACTION);
         if !transaction && missing > 1 && flags.contains(Flags::WRITE) {
             // This is the marker before the application's `WAIT`, and only the reply to that counts.

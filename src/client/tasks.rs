@@ -70,10 +70,12 @@ async fn read_until_end(client: &Client, connection: &Connection) -> String {
             },
             () = connection.read_wanted() => {}
         }
+
         loop {
             if wait_for_capacity(client, connection).await {
                 last_pause = Some(client.now());
             }
+
             let is_awake = client.outbox.is_collected();
             match client.receive_from(connection) {
                 Received::End(reason) if reason == CLOSED_BY_SERVER => {
@@ -84,7 +86,8 @@ async fn read_until_end(client: &Client, connection: &Connection) -> String {
                 Received::End(reason) => return reason,
                 Received::Part => tokio::task::yield_now().await,
                 Received::Everything => {
-                    // While JavaScript is busy, nobody else would read before the next tick.
+                    // Reading returns to the event loop only if JavaScript keeps up. While it is busy, nobody would
+                    // read.
                     if is_awake {
                         client.move_to_event_loop(connection);
                     }
@@ -100,6 +103,7 @@ async fn wait_for_capacity(client: &Client, connection: &Connection) -> bool {
     if !client.outbox.is_full() {
         return false;
     }
+
     let since = client.now();
     connection.pause_reading(true);
     client.outbox.capacity().await;
@@ -107,6 +111,7 @@ async fn wait_for_capacity(client: &Client, connection: &Connection) -> bool {
     // The pause does not count as silence of the server.
     connection.received_at(now);
     connection.pause_reading(false);
+
     let paused = now.saturating_sub(since);
     client.pauses.add(paused);
     if paused >= READ_PAUSE_WARNING_MS {

@@ -30,10 +30,12 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
     is_preferred: impl Fn(&T) -> bool,
 ) -> Result<T, Error> {
     let mut untried = VecDeque::from(known.clone());
-    let (mut connecting, mut setting_up) = (FuturesUnordered::new(), FuturesUnordered::new());
+    let mut connecting = FuturesUnordered::new();
+    let mut setting_up = FuturesUnordered::new();
     let mut outcome = Outcome::default();
     let mut next_start = Instant::now();
     let mut resolving = pin!(resolve_later(address, family));
+
     loop {
         let is_idle = connecting.is_empty() && setting_up.is_empty();
         if is_idle || next_start <= Instant::now() {
@@ -46,6 +48,7 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
                 None => {}
             }
         }
+
         let give_up_at = outcome.second_best.as_ref().map(|(_, at)| *at + BETTER_ADDRESS_WAIT);
         tokio::select! {
             Some((connected, ip)) = connecting.next() => match connected {

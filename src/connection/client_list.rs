@@ -31,6 +31,7 @@ pub async fn query_activity(checker: &Connection, other: &Connection) -> Result<
     let Some((id, own)) = same_server(checker, other).zip(checker.identity()) else {
         return Ok(Activity::Unknown);
     };
+
     let mut setup = SetupConnection::new(checker);
     let mut both = redis::cmd("client");
     both.arg("LIST").arg("ID").arg(id).arg(own.client_id);
@@ -41,6 +42,7 @@ pub async fn query_activity(checker: &Connection, other: &Connection) -> Result<
         all.arg("LIST");
         replies = setup.ask(&[all]).await?;
     }
+
     Ok(match replies.first() {
         // If the checker itself is not in the list, a proxy is in between, whose connections have other ids.
         Some(Reply::Text(list)) if line_of(list, own.client_id).is_some() => activity(list, id),
@@ -56,6 +58,7 @@ pub async fn close_postponed(
     other: &Connection,
 ) -> Result<Option<bool>, Error> {
     let Some(id) = same_server(checker, other) else { return Ok(None) };
+
     let command = |words: [&str; 2]| {
         let mut command = redis::cmd("client");
         command.arg(&words).arg(id);
@@ -64,6 +67,7 @@ pub async fn close_postponed(
     let (list, kill) = (command(["LIST", "ID"]), command(["KILL", "ID"]));
     let all = [redis::cmd("multi"), list, kill, redis::cmd("exec")];
     let replies = SetupConnection::new(checker).ask(&all).await?;
+
     let Some(Reply::Array(results)) = replies.last() else { return Ok(None) };
     Ok(match results.as_slice() {
         [Reply::Text(list), Reply::Integer(1)] => Some(is_postponed(list, id)),

@@ -42,20 +42,20 @@ pub async fn dial(
     database: u32,
     generation: u64,
 ) -> Result<(Connection, Replication), Error> {
-    let dial = Dial { config, node, database, generation, progress: Progress::default() };
-    let result = timeout(config.timings.connect, Box::pin(dial.run())).await;
+    let connector = Connector { config, node, database, generation, progress: Progress::default() };
+    let result = timeout(config.timings.connect, Box::pin(connector.run())).await;
     let error = match result {
         Ok(Ok(connected)) => return Ok(connected),
         Ok(Err(error)) => Some(error),
         Err(_) => None,
     };
 
-    let reachable = config.nat.reachable(&dial.node).await;
-    Err(error.unwrap_or_else(|| dial.timeout_error(&reachable)).reaching(reachable))
+    let reachable = config.nat.reachable(&connector.node).await;
+    Err(error.unwrap_or_else(|| connector.timeout_error(&reachable)).reaching(reachable))
 }
 
 /// One attempt to connect to a node.
-struct Dial<'a> {
+struct Connector<'a> {
     config: &'a Config,
     node: Address,
     database: u32,
@@ -72,7 +72,7 @@ struct Progress {
     has_credentials: AtomicBool,
 }
 
-impl Dial<'_> {
+impl Connector<'_> {
     async fn run(&self) -> Result<(Connection, Replication), Error> {
         let config = self.config;
         Faults::of(config).at("dial");
@@ -110,6 +110,7 @@ impl Dial<'_> {
         self.progress.was_connected.store(true, Ordering::Relaxed);
         let mut handshake = Handshake::new(self.config).await?;
         self.progress.has_credentials.store(true, Ordering::Relaxed);
+
         loop {
             let connection =
                 Connection::new(self.generation, self.node.clone(), self.database, stream);
@@ -127,12 +128,14 @@ impl Dial<'_> {
         configure(&tcp, self.config, keepalive)?;
         let stream = Stream::tcp(tcp).map_err(|error| Error::io("connect", &error))?;
         let Some(context) = &self.config.tls else { return Ok(stream) };
+
         self.progress.is_in_tls_handshake.store(true, Ordering::Relaxed);
         let tls = tokio::select! {
             result = tls_handshake(&stream, context, &reachable.host) => result?,
             () = replies_in_plain_text(self.config, reachable) => return Err(plain_text(&reachable.host)),
         };
         self.progress.is_in_tls_handshake.store(false, Ordering::Relaxed);
+
         context.accept(Server::Node, reachable, &tls).await?;
         Ok(stream.with_tls(tls))
     }
@@ -226,6 +229,7 @@ async fn step(stream: &Stream, tls: &mut ClientConnection) -> io::Result<()> {
             other => other.map(drop),
         };
     }
+
     // rustls reads 4,096 bytes at a time, and the rest causes no further event. So this reads before it waits.
     match tls.read_tls(&mut RawIo(stream)) {
         Ok(0) => Err(io::ErrorKind::UnexpectedEof.into()),

@@ -106,16 +106,20 @@ impl<'a> Handshake<'a> {
         let batch_size = if self.first_error.is_some() { 1 } else { commands.len() };
         let mut setup = SetupConnection::new(connection);
         let mut replies = Vec::with_capacity(commands.len());
+
         for batch in commands.chunks(batch_size) {
             let parts: Vec<&[u8]> = batch.iter().map(|command| &command.bytes[..]).collect();
-            let (bytes, sent_at) = (Zeroizing::new(parts.concat()), Instant::now());
+            let bytes = Zeroizing::new(parts.concat());
+            let sent_at = Instant::now();
             if let Err(error) = setup.exchange(&bytes, batch.len(), &mut replies).await {
                 return self.plan_retry(connection, &commands, &replies, error).map(|()| None);
             }
             connection.set_round_trip(sent_at.elapsed());
         }
+
         self.check_replies(connection, &commands, &replies)?;
         self.check_skipped()?;
+
         let reply_to = |step| {
             commands.iter().zip(&replies).find(|(it, _)| it.step == step).map(|(_, reply)| reply)
         };
@@ -128,6 +132,8 @@ impl<'a> Handshake<'a> {
         if commands.iter().zip(&replies).any(is_accepted_hello) {
             connection.set_resp3();
         }
+
+        // A probe that is unavailable in the handshake is never sent on this connection.
         let steps = [
             (Probe::Ping, Step::Probe(Probe::Ping)),
             (Probe::Role, Step::Probe(Probe::Role)),
@@ -138,16 +144,19 @@ impl<'a> Handshake<'a> {
                 connection.deny(probe);
             }
         }
+
         let role = reply_to(Step::Probe(Probe::Role));
         if role.is_some_and(is_sentinel) {
             connection.warn(Notice::sentinel_as_node(&connection.node));
         }
+
         let reports = [reply_to(Step::Probe(Probe::Info)), role].into_iter().flatten();
         let mut replication =
             reports.map(Replication::parse).find(|it| it.role != Role::Unknown).unwrap_or_default();
         if replication.role == Role::Unknown && connection.allowed(&[Probe::Info]).is_some() {
             replication = setup.probe(Probe::Info).await?;
         }
+
         self.warn(connection, &replication, reply_to(Step::ClientId));
         Ok(Some(replication))
     }
@@ -157,6 +166,7 @@ impl<'a> Handshake<'a> {
         let auth = self.credentials.auth_command();
         let mut commands =
             Vec::from_iter(auth.map(|bytes| Command { name: "auth", step: Step::Auth, bytes }));
+
         if self.first_error.is_some() {
             commands.push(Command::new("exists", &["redis-native:handshake"], Step::Liveness));
         }
@@ -177,15 +187,18 @@ impl<'a> Handshake<'a> {
         if config.read_only {
             commands.push(Command::requested("READONLY", &[]));
         }
+
         // These two identify the connection, so that the server can be asked about it when it stalls.
         commands.push(Command::new("client", &["ID"], Step::ClientId));
         commands.push(Command::new("info", &["server"], Step::ServerInfo));
+
         // A server that is loading its dataset rejects PING, but not ROLE.
         commands.push(Command::probe(Probe::Ping));
         if config.follows_master() {
             commands.push(Command::probe(Probe::Info));
         }
         commands.push(Command::probe(Probe::Role));
+
         commands.retain(|command| !self.skipped.contains(&command.name));
         commands
     }
@@ -203,11 +216,14 @@ impl<'a> Handshake<'a> {
         {
             return Err(reason);
         }
+
         // A server may close the connection after it has rejected the credentials.
         self.check_replies(connection, commands, replies)?;
         if !error.is_reset() {
             return Err(error);
         }
+
+        // The server has closed the connection. After the first time, the handshake is repeated one command at a time.
         let Some(first_error) = &self.first_error else {
             self.first_error = Some(match replies {
                 [Reply::Error(text)] => error.hint(self.credentials.redact(text)),
@@ -217,7 +233,9 @@ impl<'a> Handshake<'a> {
             });
             return Ok(());
         };
-        // A single error reply may be the server's reason for closing, and not a reply to the first command.
+
+        // It has closed the connection again, at the first command without a reply. An earlier reply shows that this
+        // command is the cause. A single error reply does not, because it may be the server's reason for closing.
         let is_alive = !matches!(replies, [] | [Reply::Error(_)]);
         match commands.get(replies.len()) {
             Some(command) if is_alive && command.is_optional() => {
@@ -287,6 +305,7 @@ impl<'a> Handshake<'a> {
         if expects_master && let Some(master) = &replication.master {
             connection.warn(Notice::replica_as_node(&connection.node, master));
         }
+
         let lacks = |probe| connection.allowed(&[probe]).is_none();
         let lacks_id = client_id.is_none_or(|reply| Replication::parse(reply).is_denied);
         let costs = [
@@ -303,6 +322,7 @@ impl<'a> Handshake<'a> {
             ),
             (lacks(Probe::Ping), "PING", "a subscriber sends no heartbeats"),
         ];
+
         let costs = costs.into_iter().filter(|cost| cost.0).map(|(_, name, cost)| (name, cost));
         let costs: Vec<_> =
             self.skipped_requests().map(|(name, _, cost)| (name, cost)).chain(costs).collect();

@@ -96,7 +96,7 @@ pub struct LoopRegistration {
 #[derive(Debug)]
 pub struct Poller {
     socket: RawFd,
-    runtime: Arc<Dispatcher>,
+    runtime: Arc<RuntimePoller>,
     id: SocketId,
     readable: Arc<Notify>,
     /// Set while the event loop waits for the socket.
@@ -106,7 +106,7 @@ pub struct Poller {
 impl Poller {
     /// Lets the current runtime wait for `socket`.
     pub fn new(socket: RawFd) -> io::Result<Self> {
-        let runtime = Dispatcher::of_this_thread()?;
+        let runtime = RuntimePoller::of_this_thread()?;
         let readable = Arc::new(Notify::new());
         let id = runtime.add(&readable);
         let poller = Self { socket, runtime, id, readable, by_loop: Mutex::new(None) };
@@ -162,12 +162,12 @@ impl Drop for Poller {
 
 thread_local! {
     /// The runtime has one thread.
-    static DISPATCHER: RefCell<Weak<Dispatcher>> = const { RefCell::new(Weak::new()) };
+    static RUNTIME_POLLER: RefCell<Weak<RuntimePoller>> = const { RefCell::new(Weak::new()) };
 }
 
 /// Wakes the tasks of a runtime whose sockets are readable.
 #[derive(Debug)]
-struct Dispatcher {
+struct RuntimePoller {
     sockets: Arc<SocketSet>,
     members: Arc<Mutex<Members>>,
     task: AbortHandle,
@@ -180,20 +180,21 @@ struct Members {
     wakers: HashMap<SocketId, Arc<Notify>>,
 }
 
-impl Dispatcher {
+impl RuntimePoller {
     fn of_this_thread() -> io::Result<Arc<Self>> {
-        let known = DISPATCHER.with_borrow(Weak::upgrade);
-        // The runtime may have ended.
+        let known = RUNTIME_POLLER.with_borrow(Weak::upgrade);
+        // The runtime of an earlier poller may have ended, and its task with it.
         if let Some(known) = known.filter(|known| !known.task.is_finished()) {
             return Ok(known);
         }
+
         let sockets = Arc::new(SocketSet::open()?);
         let members = Arc::default();
         let readiness = on_runtime(Arc::clone(&sockets), RuntimeInterest::READABLE)?;
-        let task = tokio::spawn(dispatch(readiness, Arc::clone(&members))).abort_handle();
-        let dispatcher = Arc::new(Self { sockets, members, task });
-        DISPATCHER.set(Arc::downgrade(&dispatcher));
-        Ok(dispatcher)
+        let task = tokio::spawn(wake_readable(readiness, Arc::clone(&members))).abort_handle();
+        let poller = Arc::new(Self { sockets, members, task });
+        RUNTIME_POLLER.set(Arc::downgrade(&poller));
+        Ok(poller)
     }
 
     fn add(&self, readable: &Arc<Notify>) -> SocketId {
@@ -209,13 +210,13 @@ impl Dispatcher {
     }
 }
 
-impl Drop for Dispatcher {
+impl Drop for RuntimePoller {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-async fn dispatch(readiness: AsyncFd<Arc<SocketSet>>, members: Arc<Mutex<Members>>) {
+async fn wake_readable(readiness: AsyncFd<Arc<SocketSet>>, members: Arc<Mutex<Members>>) {
     let mut ready = Vec::new();
     while let Ok(mut readable) = readiness.readable().await {
         // This comes first, so that events which arrive during the poll are reported again.

@@ -95,6 +95,7 @@ impl Replication {
     fn from_role(items: &[Reply]) -> Self {
         let text = |index| items.get(index).and_then(Reply::as_text);
         let mut replication = Self::default();
+
         if text(0) == Some("master") {
             replication.role = Role::Master;
             if let [_, Reply::Integer(offset), Reply::Array(replicas)] = items {
@@ -118,6 +119,7 @@ impl Replication {
         let field =
             |name: &str| info.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':'));
         let number = |name| field(name)?.parse::<u64>().ok();
+
         let role = match field("role") {
             Some("master") => Role::Master,
             Some("slave") if number("master_sync_in_progress") == Some(1) => Role::Syncing,
@@ -125,11 +127,13 @@ impl Replication {
             Some("slave") => Role::Replica,
             _ => Role::Unknown,
         };
+
         // `second_repl_offset` is the first offset that the node does not have, or -1.
         let branched_at = number("second_repl_offset").and_then(|next| next.checked_sub(1));
         let before = field("master_replid2").map(Box::from).zip(branched_at);
         let port = field("master_port").and_then(|port| port.parse().ok());
         let online = info.matches(",state=online").count();
+
         Self {
             is_denied: false,
             role,

@@ -14,6 +14,7 @@ pub async fn ask_reply_limit(connection: &Connection) -> Result<Option<bool>, Er
     let names = ["client-output-buffer-limit", "maxmemory-clients"];
     let commands = names.map(|name| redis::cmd("config").arg("GET").arg(name).clone());
     let replies = SetupConnection::new(connection).ask(&commands).await?;
+
     let value = |index: usize| match replies.get(index)? {
         Reply::Array(pair) => pair.get(1)?.as_text(),
         Reply::Map(fields) => fields.first()?.1.as_text(),

@@ -55,6 +55,7 @@ impl<'a> SetupConnection<'a> {
                 Err(error) => return sent.and(Err(error)),
             }
         }
+
         if !self.unread.is_empty() {
             return Err(Error::protocol("protocol error: the server sent a reply to nothing"));
         }
@@ -87,6 +88,7 @@ impl<'a> SetupConnection<'a> {
                 }
                 Progress::Partial(more) => used += more,
             }
+
             if self.unread.len() > MAX_REPLY_BYTES {
                 return Err(Error::protocol("protocol error: handshake reply exceeds 256 KiB"));
             }

@@ -205,24 +205,28 @@ impl Connection {
         after_oldest: impl FnOnce() -> u64,
     ) -> Option<String> {
         let outgoing = &self.outgoing;
-        let (written, before) =
-            (self.stream.written(), outgoing.acknowledged.load(Ordering::Relaxed));
+        let written = self.stream.written();
+        let before = outgoing.acknowledged.load(Ordering::Relaxed);
         let last_query = outgoing.last_query.load(Ordering::Relaxed);
         let silence = now.saturating_sub(self.last_moved());
         let interval = (silence / 4).clamp(MIN_ACK_QUERY_INTERVAL_MS, MAX_ACK_QUERY_INTERVAL_MS);
+
         if written == before || silence < MIN_ACK_QUERY_INTERVAL_MS || now < last_query + interval {
             return None;
         }
+
         outgoing.last_query.store(now, Ordering::Relaxed);
         let tcp_acks = self.stream.tcp_acks()?;
         let acknowledged = written.saturating_sub(u64::from(tcp_acks.queued));
         outgoing.acknowledged.store(acknowledged, Ordering::Relaxed);
+
         // An acknowledgement is progress only while the oldest request is still being transmitted, because the kernel
         // of a hung server also acknowledges new commands. The first query after a reply has nothing to compare with.
         let is_transmitting_oldest = u64::from(tcp_acks.queued) > after_oldest();
         if acknowledged > before && is_transmitting_oldest && last_query > self.last_received() {
             outgoing.last_moved.store(now, Ordering::Relaxed);
         }
+
         (tcp_acks.retransmits >= MAX_UNACKNOWLEDGED_TRANSMISSIONS).then(|| {
             format!(
                 "TCP got no acknowledgement for {} consecutive transmissions",

@@ -51,8 +51,10 @@ mod linux {
         let (domain, protocol) = NETLINK;
         let socket =
             Socket::new(Domain::from(domain), Type::DGRAM, Some(Protocol::from(protocol))).ok()?;
+
         socket.set_nonblocking(true).ok()?;
         socket.send(&request(local, peer)).ok()?;
+
         let mut response = [0; 1024];
         let length = (&socket).read(&mut response).ok()?;
         read(response.get(..length)?)
@@ -66,12 +68,14 @@ mod linux {
         bytes.extend(BY_FAMILY.to_ne_bytes());
         bytes.extend(REQUEST.to_ne_bytes());
         bytes.extend([0; 8]);
+
         let family = if local.is_ipv4() { Domain::IPV4 } else { Domain::IPV6 };
         bytes.extend([u8::try_from(i32::from(family)).unwrap_or_default(), TCP, 0, 0]);
         // Match a socket in any state.
         bytes.extend(u32::MAX.to_ne_bytes());
         bytes.extend(local.port().to_be_bytes());
         bytes.extend(peer.port().to_be_bytes());
+
         for address in [local.ip(), peer.ip()] {
             match address {
                 IpAddr::V4(address) => {
@@ -81,6 +85,7 @@ mod linux {
                 IpAddr::V6(address) => bytes.extend(address.octets()),
             }
         }
+
         // Match any interface and any cookie.
         bytes.extend([0; 4]);
         bytes.extend([u8::MAX; 8]);
@@ -115,12 +120,14 @@ mod tests {
             let mut near = TcpStream::connect(address).expect("a connection to the listener");
             let (mut far, _) = listener.accept().expect("a connection");
             near.set_nonblocking(true).expect("a mode");
+
             let mut written = 0;
             while let Ok(length) = near.write(&[0; 4096]) {
                 written += length;
             }
             let before = TcpAcks::of(&near).expect("Linux tells");
             assert!(before.queued > 0 && before.retransmits < 2, "{before:?}");
+
             let mut left = vec![0; written];
             far.read_exact(&mut left).expect("all of it");
             let started = Instant::now();

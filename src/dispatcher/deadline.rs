@@ -9,7 +9,7 @@
 
 use super::hold::Admission;
 use super::node_status::NodeStatus;
-use super::refused::Refusals;
+use super::refused::RefusedRequests;
 use super::{Failure, Flags, Hold, Queue, Request};
 use crate::config::QueueLimits;
 use crate::error::Error;
@@ -47,7 +47,7 @@ pub struct Conditions<'a> {
     pub limits: &'a QueueLimits,
     pub admission: &'a Admission,
     pub node: &'a NodeStatus,
-    pub refusals: Option<&'a Refusals>,
+    pub refusals: Option<&'a RefusedRequests>,
 }
 
 /// What a check of the deadlines has rejected.
@@ -142,11 +142,13 @@ impl Deadlines {
         tape: &mut Tape,
     ) -> Expired {
         let is_overdue = |request: &Request| self.expires_at(request, conditions) <= now;
-        let (mut expired, mut count) = (Expired::default(), 0);
+        let mut expired = Expired::default();
+        let mut count = 0;
         for request in queue.iter().filter(|request| is_overdue(request)) {
             expired.has_any = true;
             count += u64::from(!request.flags.contains(Flags::REPLAY));
         }
+
         if expired.has_any {
             let message_of = |request: &Request| {
                 is_overdue(request).then(|| conditions.no_reply(request, now).into())
@@ -158,6 +160,7 @@ impl Deadlines {
             queue.fail_sent(tape, |request| {
                 Some(Failure::Error(failure::DEADLINE_SENT, message_of(request)?))
             });
+
             let first = queue.waiting().front().and_then(|first| conditions.admission.hold(first));
             queue.fail_waiting(tape, |request| {
                 is_overdue(request).then(|| {
@@ -166,6 +169,7 @@ impl Deadlines {
                 })
             });
         }
+
         self.expired += count;
 
         // A connected server may begin to refuse a request at any time. In an outage, the times hold until the next
@@ -191,7 +195,7 @@ impl Deadlines {
         let deadline_from = |start: Millis, extra: Millis| {
             request.deadline.saturating_add(start.saturating_sub(request.submitted) + extra)
         };
-        // This limit also holds if the state keeps changing.
+        // Each change of the outage starts the time again. This overall limit applies however often that happens.
         let last = deadline_from(self.sentinel_found_at, limits.extra_reply_wait);
         let extra = match self.current_outage() {
             Some(Outage::NoSentinel) => return Millis::MAX,
@@ -207,7 +211,8 @@ impl Deadlines {
 impl<'a> Conditions<'a> {
     /// The error with which the server has refused this request, or would refuse it.
     fn refusal_of(self, request: &'a Request) -> Option<&'a str> {
-        let of_writes = self.refusals.filter(|_| request.changes_data()).and_then(Refusals::error);
+        let of_writes =
+            self.refusals.filter(|_| request.changes_data()).and_then(RefusedRequests::error);
         request.refusal.as_deref().or(of_writes)
     }
 
@@ -219,6 +224,7 @@ impl<'a> Conditions<'a> {
         now: Millis,
     ) -> Failure<'static> {
         let refusal = self.refusal_of(request).map(str::to_owned);
+
         if request.attempts > 0 {
             let message = refusal.unwrap_or_else(|| self.no_reply(request, now));
             return Failure::Error(failure::DEADLINE_SENT, message.into());
@@ -226,6 +232,7 @@ impl<'a> Conditions<'a> {
         if let Some(refusal) = refusal {
             return Failure::Refusal(refusal.into());
         }
+
         let waited = now.saturating_sub(request.submitted);
         let hold = self.admission.why_waiting(request, first);
         let reason = hold.map_or("the server has not read the earlier commands", Hold::describe);

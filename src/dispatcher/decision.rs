@@ -44,6 +44,7 @@ impl Interrupted {
                 AfterLoss::Retry
             };
         }
+
         let next_node_decides = (is_failover || flags.intersects(Flags::HELPER | Flags::REPLAY))
             && !flags.intersects(Flags::WATCHED | Flags::ADMIN | Flags::NO_RETRY);
         if !flags.is_repeatable() && !next_node_decides {
@@ -96,6 +97,7 @@ impl Executed {
         let is_missing = replicated == Replicated::No;
         let retry =
             if flags.contains(Flags::WATCHED) { OnNextNode::Conflict } else { OnNextNode::Retry };
+
         if reply != EarlierReply::Withheld {
             // The helpers cannot pass an error to their callers, and a master that did not reply has almost never
             // replicated the write. So they retry, as in realtimedb-helpers, unless the server is the same.
@@ -104,14 +106,17 @@ impl Executed {
             let is_retried = is_missing || flags.is_repeatable() || helper_retries;
             return if is_retried { retry } else { OnNextNode::MaybeExecuted };
         }
+
         if flags.intersects(Flags::CHANGES_STATE) {
             // The new connection lacks this change, and the retries before it need the earlier state.
             return OnNextNode::Retry;
         }
+
         let is_repeatable_read = flags.is_read() && flags.is_repeatable();
         if replicated == Replicated::Yes || !(is_repeatable_read || flags.changes_data()) {
             return OnNextNode::Deliver;
         }
+
         let is_reordered = is_before_kept_write || (flags.is_read() && is_before_possible_write);
         let is_safe = is_missing || (flags.is_repeatable() && !is_reordered);
         if is_safe {

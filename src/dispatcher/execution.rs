@@ -2,7 +2,7 @@
 
 use super::{Flags, Request};
 use crate::connection::ServerId;
-use crate::replication::{Position, Replicated, Tracker};
+use crate::replication::{OffsetTracker, Position, Replicated};
 use crate::resp::Tape;
 
 /// A node has executed a request, or may have.
@@ -72,7 +72,7 @@ impl Request {
     }
 
     /// Moves the execution that the current node most likely has to the end, and returns whether the node has it.
-    pub(super) fn select_execution(&mut self, tracker: &Tracker) -> Option<Replicated> {
+    pub(super) fn select_execution(&mut self, tracker: &OffsetTracker) -> Option<Replicated> {
         let executions = &mut self.history.as_mut()?.executions;
         let replicated = |execution: &Execution| match tracker.has(&execution.position) {
             Replicated::Yes if execution.server.is_some() => Replicated::Maybe,

@@ -75,16 +75,19 @@ impl FirstReplicas {
     ) {
         self.needed = wait.map_or(0, |wait| wait.replicas);
         let lacks_replicas = node.replicas.unwrap_or(0) < self.needed;
+
         self.until = match change {
             NodeChange::None => 0,
-            // A refusal that is no part of a failover is not waited for.
+            // The master was promoted long ago and no replica is on its way, so this is no failover to wait for.
             NodeChange::Promoted if !lacks_replicas && !node.is_syncing_replica => self.until,
-            // A promotion closes the connections of the new master, so the time goes on.
+            // A promotion closes the connections of the new master. After that reconnection, the same time limit
+            // applies.
             NodeChange::SameMaster if !lacks_replicas => self.until,
             NodeChange::Promoted | NodeChange::SameMaster | NodeChange::NewMaster => {
                 now + MAX_HOLD_MS
             }
         };
+
         self.awaited = if now >= self.until {
             None
         } else if node.refuses_writes {

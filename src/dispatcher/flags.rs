@@ -1,10 +1,10 @@
 //! The flags of a request.
 
 bitflags::bitflags! {
-    /// Properties of a request that decide how it is sent and retried. `scripts/generate-shared.js` copies them to
-    /// JavaScript.
+    /// Properties of a request that decide how it is sent and retried. JavaScript sets bits 0 to 31, which
+    /// `scripts/generate-shared.js` copies to it. Only the Rust core sets the higher ones.
     #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-    pub struct Flags: u32 {
+    pub struct Flags: u64 {
         /// The request can be retried without changing the result.
         const IDEMPOTENT = 1 << 0;
         /// The request may change data, so it is held during a failover.
@@ -61,17 +61,17 @@ bitflags::bitflags! {
         const UNDECIDED = 1 << 25;
         /// The request is the application's `AUTH`, which changes the user of later commands.
         const CHANGES_USER = 1 << 26;
-        /// The request may be sent although earlier ones wait (`order.rs`). JavaScript cannot set this flag or the following
-        /// ones.
-        const PASSES = 1 << 27;
+
+        /// The request may be sent although earlier ones wait (`order.rs`).
+        const PASSES = 1 << 32;
         /// The write is being replayed, so no caller waits for its reply.
-        const REPLAY = 1 << 28;
+        const REPLAY = 1 << 33;
         /// The request is a transaction under a `WATCH`.
-        const WATCHED = 1 << 29;
+        const WATCHED = 1 << 34;
         /// The Rust core itself sends the request, so the reply does not go to JavaScript.
-        const INTERNAL = 1 << 30;
+        const INTERNAL = 1 << 35;
         /// The request has failed, normally at its deadline, but the reply will still arrive.
-        const EXPIRED = 1 << 31;
+        const EXPIRED = 1 << 36;
     }
 }
 
@@ -90,9 +90,9 @@ impl Flags {
     pub const CHANGES_STATE: Self =
         Self::SELECT.union(Self::SUBSCRIPTION).union(Self::CHANGES_USER);
 
-    /// Converts flags from JavaScript, and ignores the internal ones.
+    /// Converts flags from JavaScript, and ignores unknown bits.
     pub fn from_js(bits: u32) -> Self {
-        Self::from_bits_truncate(bits & (Self::PASSES.bits() - 1))
+        Self::from_bits_truncate(bits.into())
     }
 
     /// The flags of an internal request.

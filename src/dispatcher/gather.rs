@@ -15,23 +15,29 @@ pub fn gather<'a>(
     requests: impl Iterator<Item = (&'a Request, usize)>,
     slices: &mut [IoSlice<'a>; MAX_WRITE_SLICES],
 ) -> usize {
-    let (mut count, mut total) = (0, 0);
+    let mut count = 0;
+    let mut total = 0;
     // The batch of the last slice, and its range there.
     let mut open: Option<(&'a Batch, usize, usize)> = None;
     for (request, written) in requests {
-        // A write and its probe are sent in the same system call.
+        // A write and its probe are sent in the same system call, so a request may need two slices.
         if total >= MAX_WRITE_BYTES || count + 2 > MAX_WRITE_SLICES {
             break;
         }
-        let (batch, end) = (&request.batch, request.range.end);
+
+        let batch = &request.batch;
+        let end = request.range.end;
         let mut start = end.min(request.range.start + written);
         total += end - start;
+
+        // If the request continues the last slice, that slice is extended.
         match open {
             Some((last, from, to)) if to == start && Arc::ptr_eq(last, batch) => start = from,
             _ => count += 1,
         }
         slices[count - 1] = IoSlice::new(&batch[start..end]);
         open = Some((batch, start, end));
+
         if let Some(probe) = request.probe {
             slices[count] = IoSlice::new(&probe.bytes()[written.saturating_sub(request.len())..]);
             (count, open) = (count + 1, None);

@@ -1,7 +1,7 @@
 //! Decides why a request waits. Sending, the queue limits, deadlines, error messages and the debug trace all use
 //! [`Admission::hold`].
 
-use super::{Flags, Gate, Request, Silence};
+use super::{Flags, Gate, Request, SilenceHold};
 
 /// A reason why a request is not sent. A held request also holds all that are behind it in the queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -83,7 +83,7 @@ pub struct Admission {
     pub is_replay_log_full: bool,
     /// Why writes wait while independent requests pass them.
     pub writes: Option<Hold>,
-    pub silence: Option<Silence>,
+    pub silence: Option<SilenceHold>,
     pub was_paused: bool,
     pub is_withholding: bool,
     pub has_undecided: bool,
@@ -104,12 +104,14 @@ impl Admission {
     pub fn hold(&self, request: &Request) -> Option<Hold> {
         let Request { flags, sequence, .. } = *request;
         let is_write = flags.contains(Flags::WRITE);
+
         if !self.is_connected {
             return Some(Hold::NoConnection);
         }
         if flags.contains(Flags::INTERNAL) {
             return self.is_ending.then_some(Hold::Reconnecting);
         }
+
         let is_admitted = match self.gate {
             Gate::Open => true,
             Gate::Provisional => {
@@ -119,6 +121,7 @@ impl Admission {
             Gate::Reads | Gate::Replaced => !is_write,
             Gate::Refusing | Gate::Closed | Gate::CheckingAddress => false,
         };
+
         if !is_admitted {
             self.gate.hold()
         } else if self.needs_select {
@@ -133,7 +136,7 @@ impl Admission {
         } else if self.was_paused && is_write {
             Some(Hold::ProcessPaused)
         } else if self.is_withholding {
-            // The reply would only be withheld, too.
+            // Earlier replies are withheld, so the reply to this request could not be delivered either.
             Some(Hold::Withholding)
         } else if sequence > self.end_of_group {
             Some(Hold::GroupCommit)

@@ -1,9 +1,9 @@
 //! The current connection, with all state that ends when it does.
 
 use super::hold::Admission;
-use super::refused::Refusals;
+use super::refused::RefusedRequests;
 use super::replica_wait::GroupCommit;
-use super::silence::Silence;
+use super::silence::SilenceHold;
 use super::{Flushed, ProbeReply, Queue, Request, Retired};
 use crate::connection::{Connection, Role};
 use crate::time::Millis;
@@ -17,12 +17,12 @@ pub struct Link {
     /// The connection uses another database than the application. Nothing is sent until `SELECT` has succeeded.
     needs_select: bool,
     /// Set while writes wait for the next reply.
-    silence: Option<Silence>,
+    silence: Option<SilenceHold>,
     /// The role that the node has reported last.
     role: Role,
     /// Set when another connection is about to replace this one. Nothing more is sent then.
     retired: Option<Retired>,
-    pub refusals: Refusals,
+    pub refusals: RefusedRequests,
     pub group_commit: GroupCommit,
 }
 
@@ -31,7 +31,7 @@ impl Link {
         connection: Arc<Connection>,
         role: Role,
         needs_select: bool,
-        refusals: Refusals,
+        refusals: RefusedRequests,
     ) -> Self {
         let group_commit = GroupCommit::default();
         Self {
@@ -106,13 +106,14 @@ impl Link {
         was_demoted
     }
 
-    pub fn silence(&self) -> Option<Silence> {
+    pub fn silence(&self) -> Option<SilenceHold> {
         self.silence
     }
 
     /// Holds the non-idempotent writes that are submitted from now on, if the server is silent.
     pub fn check_silence(&mut self, queue: &Queue, suspect_after: Millis, now: Millis) {
-        self.silence = Silence::detect(self.silence, queue, &self.connection, suspect_after, now);
+        self.silence =
+            SilenceHold::detect(self.silence, queue, &self.connection, suspect_after, now);
     }
 
     /// Lets the held writes be sent. Returns true if there may be any.

@@ -21,6 +21,7 @@ mod deadline;
 mod decision;
 mod diagnostics;
 mod directive;
+mod error_replies;
 mod execution;
 mod failure;
 mod first_replicas;
@@ -35,7 +36,6 @@ mod oversized_reply;
 mod probes;
 mod queue;
 mod reconnect;
-mod refusal;
 mod refused;
 mod replay;
 mod replica_wait;
@@ -51,18 +51,18 @@ mod withhold;
 pub use deadline::Outage;
 pub use diagnostics::Counters;
 pub use directive::{Directive, Retired};
+pub use error_replies::{Refusal, is_exec_abort, refusal};
 pub use flags::Flags;
 pub use gate::{FailoverStatus, Gate};
 pub use queue::{Flushed, Queue};
 pub use reconnect::FailureCodes;
-pub use refusal::{Refusal, is_exec_abort, refusal};
 pub use request::{Batch, CompletedRequests, Expected, Note, ProbeReply, Request};
 pub use settings::Settings;
 
 use crate::connection::{Connection, Replication};
 use crate::outbox::Notice;
 use crate::outbox::failure::{CLOSED, OFFLINE, QUEUE_FULL};
-use crate::replication::Tracker;
+use crate::replication::OffsetTracker;
 use crate::resp::Tape;
 use crate::time::Millis;
 use crate::trace::Trace;
@@ -76,10 +76,10 @@ use link::Link;
 use node_status::NodeStatus;
 use order::HeldRequests;
 use oversized_reply::OversizedReplySearch;
-use refused::Refusals;
+use refused::RefusedRequests;
 use replay::ReplayLog;
 use restore::Restore;
-use silence::Silence;
+use silence::SilenceHold;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use watched_keys::WatchedKeys;
@@ -126,7 +126,7 @@ pub struct Dispatcher {
     deadlines: Deadlines,
     watched: WatchedKeys,
     restore: Restore,
-    tracker: Tracker,
+    tracker: OffsetTracker,
     replay: ReplayLog,
     first_replicas: FirstReplicas,
     /// Set after the server closed a connection, possibly because of the reply to a command in flight.
@@ -143,7 +143,7 @@ pub struct Dispatcher {
 impl Dispatcher {
     /// Creates an empty dispatcher without a connection.
     pub fn new(settings: Settings, database: u32, trace: Option<Trace>) -> Self {
-        let tracker = Tracker::default();
+        let tracker = OffsetTracker::default();
         Self {
             settings,
             queue: Queue::new(tracker.lost_writes()),
@@ -177,22 +177,28 @@ impl Dispatcher {
 
     /// Adds the requests of a batch, or rejects them on `tape`.
     pub fn submit(&mut self, batch: impl IntoIterator<Item = Request>, tape: &mut Tape) {
-        let (before, was_empty, mut admission) =
-            (self.queue.sequence(), self.queue.is_empty(), None);
+        let before = self.queue.sequence();
+        let was_empty = self.queue.is_empty();
+        let mut admission = None;
+
         for request in batch {
             self.accept(request, &mut admission, tape);
         }
+
         self.add_probes(before);
-        // The replicas may have arrived while the client had no reason to ask.
+
+        // While the queue is empty, nobody asks a new master for its replicas. So the first request asks at once.
         if was_empty && let Some(first) = self.queue.waiting().front() {
             self.poll_replicas(first.submitted);
         }
     }
 
-    /// `admission` is computed when the first request of the batch needs it.
+    /// Queues or rejects one request. The requests of a batch share `admission`, which the first that needs it
+    /// computes.
     fn accept(&mut self, mut request: Request, admission: &mut Option<Admission>, tape: &mut Tape) {
         self.counters.submitted += 1;
         self.counters.submitted_bytes += request.len() as u64;
+
         if self.closed {
             return self.queue.fail(
                 request,
@@ -200,20 +206,26 @@ impl Dispatcher {
                 tape,
             );
         }
+
         if self.settings.replica_wait.is_some() && request.changes_data() {
             request.flags.insert(Flags::AWAITS_REPLICAS);
         }
         request.sequence = self.queue.sequence() + 1;
+
         if let Some(failure) = self.overflow(&mut request, admission) {
             self.counters.overflowed += 1;
             return self.queue.fail(request, &failure, tape);
         }
+
         if request.flags.intersects(Flags::AFFECTS_WATCH) && !self.watched.admit(&mut request.flags)
         {
             return self.queue.fail(request, &Failure::Conflict, tape);
         }
+
         self.deadlines.add(&request);
         self.schedule_trial(request.submitted);
+
+        // No heartbeat is answered behind a blocking command, so the offset of earlier writes is requested first.
         if request.flags.contains(Flags::BLOCKING)
             && self.offline_hold(&mut request, admission).is_none()
             && let Some(link) = self.link.as_ref().filter(|_| self.settings.follows_master)
@@ -225,6 +237,7 @@ impl Dispatcher {
                 request.submitted,
             );
         }
+
         self.queue.submit(request);
     }
 
@@ -241,8 +254,9 @@ impl Dispatcher {
             );
             return Some(Failure::Error(OFFLINE, message.into()));
         }
+
         let (option, limit) = self.settings.exceeded_limit(&self.queue, request)?;
-        // JavaScript closes the client when `QUIT` settles, which would reject the requests before it.
+        // A rejected `QUIT` would make JavaScript close the client and reject the waiting requests, so it is exempt.
         let hold = self.offline_hold(request, admission).filter(|_| !request.is("quit"))?;
         let cause = self.node.cause_or(hold.describe());
         let message = format!("the offline queue is full (`{option}` is {limit}) ({cause})");
@@ -259,6 +273,7 @@ impl Dispatcher {
             self.move_independent_first();
             request.flags.set(Flags::PASSES, self.held.would_pass(request));
         }
+
         let admission = admission.get_or_insert_with(|| self.admission());
         let first = self.queue.waiting().front().and_then(|first| admission.hold(first));
         let hold = admission.why_waiting(request, first);
@@ -303,7 +318,7 @@ impl Dispatcher {
         }
     }
 
-    /// Lets the writes be sent that were held for that reason. Returns true if there may be any.
+    /// Ends the hold of [`Dispatcher::hold_writes_if_silent`]. Returns true if writes may have been held.
     pub fn end_hold_for_silence(&mut self) -> bool {
         self.link.as_mut().is_some_and(Link::end_silence)
     }
@@ -314,6 +329,7 @@ impl Dispatcher {
         let (Some(wait), Some(link)) = (self.settings.replica_wait, &mut self.link) else {
             return flushed;
         };
+
         let connection = Arc::clone(link.connection());
         let has_probe = probes::add_after_blocking(&mut self.queue, &mut self.tracker, &connection);
         let has_wait =
@@ -339,11 +355,13 @@ impl Dispatcher {
         } else {
             self.held.forget();
         }
+
         let admission = self.admission();
         let max_in_flight =
             self.reply_search.as_ref().map_or(usize::MAX, |it| it.max_in_flight(&self.queue));
         let send = |link: &mut Link| link.send(&mut self.queue, &admission, max_in_flight);
         let flushed = self.link.as_mut().map_or(Flushed::Everything, send);
+
         self.watched.check_interruption(&self.queue);
         if let Some(tracer) = &mut self.tracer {
             tracer.hold(self.queue.waiting().front().and_then(|first| admission.hold(first)));
@@ -357,7 +375,7 @@ impl Dispatcher {
             Some(Hold::FirstReplicas) => {
                 self.queue.let_one_write_pass(|write| self.first_replicas.lets_try(write));
             }
-            Some(Hold::Refused) if self.refusals().is_some_and(Refusals::is_trial_due) => {
+            Some(Hold::Refused) if self.refusals().is_some_and(RefusedRequests::is_trial_due) => {
                 self.queue.let_one_write_pass(|_| true);
             }
             _ => {}
@@ -365,9 +383,9 @@ impl Dispatcher {
     }
 
     fn move_independent_first(&mut self) {
-        let (writes, refusals) =
-            (self.hold_of_writes(), self.link.as_ref().map(|link| &link.refusals));
-        self.held.move_independent_first(&mut self.queue, writes, refusals);
+        let writes = self.hold_of_writes();
+        let last_retry = self.refusals().and_then(RefusedRequests::last_retry);
+        self.held.move_independent_first(&mut self.queue, writes, last_retry);
     }
 
     fn admission(&self) -> Admission {
@@ -396,7 +414,7 @@ impl Dispatcher {
         if self.first_replicas.holds_writes() {
             Some(Hold::FirstReplicas)
         } else {
-            self.refusals().is_some_and(Refusals::holds_writes).then_some(Hold::Refused)
+            self.refusals().is_some_and(RefusedRequests::holds_writes).then_some(Hold::Refused)
         }
     }
 
@@ -405,7 +423,7 @@ impl Dispatcher {
         self.hold_of_writes().is_some() || self.queue.has_undecided()
     }
 
-    fn refusals(&self) -> Option<&Refusals> {
+    fn refusals(&self) -> Option<&RefusedRequests> {
         self.link.as_ref().map(|link| &link.refusals)
     }
 
@@ -436,12 +454,16 @@ impl Dispatcher {
             tape.clear(0);
             return ReplyOutcome::InSync;
         };
+
         let now = connection.last_received();
+        // The age of the last completed request is an upper limit for the round trip.
         if let Some(last) = self.queue.sent().get(completed.count.wrapping_sub(1))
             && (last.replies == 0 || !last.flags.contains(Flags::INTERNAL))
         {
             connection.limit_round_trip(now.saturating_sub(last.submitted));
         }
+
+        // Without Sentinels, only the reply to a probe shows that the master has become a replica.
         let follows_master = self.settings.follows_master;
         if self
             .link
@@ -450,10 +472,12 @@ impl Dispatcher {
         {
             self.node.on_demoted();
         }
+
         let was_silent = self.end_hold_for_silence();
         let is_direct = self.delivers_directly(completed);
         let is_plain = is_direct && self.complete_plain(completed, now);
         let released = !is_plain && self.complete_each(completed, is_direct, now, tape);
+
         if self.queue.take_premature_reply() {
             ReplyOutcome::Premature
         } else if released || was_silent || self.reply_search.is_some() {
@@ -470,7 +494,7 @@ impl Dispatcher {
             && self.queue.withheld().is_empty()
             && !self.node.is_provisional()
             && self.settings.replica_wait.is_none()
-            && !self.refusals().is_some_and(Refusals::has_outstanding_replies)
+            && !self.refusals().is_some_and(RefusedRequests::has_outstanding_replies)
             && !completed.notes.iter().any(|(_, note)| matches!(note, Note::Refused(..)))
             && !self.queue.sent().iter().take(completed.count).any(is_replay)
     }
@@ -483,11 +507,13 @@ impl Dispatcher {
         {
             return false;
         }
+
         let mut writes = 0;
         for request in self.queue.drain_completed(completed.count) {
             self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
             writes += u64::from(request.changes_data() && !request.flags.has_no_caller());
         }
+
         if self.settings.follows_master && writes > 0 {
             self.tracker.acknowledge(self.tracker.position(), writes, now);
         }
@@ -502,29 +528,31 @@ impl Dispatcher {
         now: Millis,
         tape: &mut Tape,
     ) -> bool {
+        // Replies that may have to be withheld leave the tape, so that each can stay with its request.
         let mut replies =
             if is_direct { Vec::new() } else { tape.split_at(&completed.starts) }.into_iter();
-        let mut released = !is_direct || self.hold_of_writes().is_some();
         let mut notes = completed.notes.drain(..).peekable();
         let mut probes = completed.probes.drain(..).peekable();
+        let mut released = !is_direct || self.hold_of_writes().is_some();
+
         for index in 0..completed.count {
             let Some(request) = self.queue.pop_completed() else { break };
             let reply = replies.next();
             let note = notes.next_if(|(noted, _)| *noted == index).map(|(_, note)| note);
             let probe_reply = probes.next_if(|probe| probe.index == index);
-            let is_denied = probe_reply.as_ref().is_some_and(|reply| reply.replication.is_denied);
-            if let Some((probe, connection)) =
-                request.probe.filter(|_| is_denied).zip(self.connection())
-            {
-                connection.deny(probe);
-            }
+
+            self.note_denied_probe(&request, probe_reply.as_ref());
             self.counters.answered += u64::from(!request.flags.contains(Flags::INTERNAL));
+
             if let Some(Note::Refused(kind, text)) = note {
                 self.on_refused(request, (kind, text), now, tape);
                 continue;
             }
-            let (sequence, has_failed) = (request.sequence, matches!(note, Some(Note::Failed)));
+
+            let has_failed = matches!(note, Some(Note::Failed));
             released |= note.is_some_and(|note| self.apply_note(&request, &note, tape));
+
+            let sequence = request.sequence;
             let execution = reply.map(|reply| {
                 Execution::new(self.tracker.position(), self.restore.database())
                     .with_reply(&request, reply, has_failed)
@@ -532,12 +560,10 @@ impl Dispatcher {
             if self.on_executed(request, execution, now, tape)
                 && let Some(reply) = probe_reply
             {
-                let newest_first =
-                    self.queue.withheld_mut().rev().chain(self.replay.writes_mut().rev());
-                probes::apply_reply(&reply, sequence, &mut self.tracker, newest_first);
-                released |= self.first_replicas.on_probe(&reply.replication);
+                released |= self.apply_probe_reply(&reply, sequence);
             }
         }
+
         if let Some(link) = &mut self.link {
             link.refusals.queue_retries(&mut self.queue, tape);
         }
@@ -545,6 +571,22 @@ impl Dispatcher {
             self.release(now, tape);
         }
         released
+    }
+
+    /// If the server has denied the probe after `request`, that probe is not sent again on this connection.
+    fn note_denied_probe(&self, request: &Request, reply: Option<&ProbeReply>) {
+        if reply.is_some_and(|reply| reply.replication.is_denied)
+            && let Some((probe, connection)) = request.probe.zip(self.connection())
+        {
+            connection.deny(probe);
+        }
+    }
+
+    /// Applies the reply to the probe after request `sequence`. Returns true if held requests may now be sent.
+    fn apply_probe_reply(&mut self, reply: &ProbeReply, sequence: u64) -> bool {
+        let newest_first = self.queue.withheld_mut().rev().chain(self.replay.writes_mut().rev());
+        probes::apply_reply(reply, sequence, &mut self.tracker, newest_first);
+        self.first_replicas.on_probe(&reply.replication)
     }
 
     fn on_refused(
@@ -560,13 +602,14 @@ impl Dispatcher {
         if refusal.0.is_of_writes() {
             request.mark_as_write(self.settings.replica_wait.is_some());
         }
+
         if let Some(link) = &mut self.link {
             link.refusals.on_refused(request, refusal, &self.queue, now, tape);
         }
     }
 
-    /// Withholds the reply to an executed request, unless there is no `execution` because JavaScript gets the reply
-    /// directly. Returns false if the request is a read that must be sent again.
+    /// Handles a request that the server has executed. With an `execution`, its reply is withheld; without one,
+    /// JavaScript gets the reply directly. Returns false if the request is a read that must be sent again.
     fn on_executed(
         &mut self,
         request: Request,
@@ -578,6 +621,7 @@ impl Dispatcher {
             link.refusals.on_executed(request, &mut execution, &mut self.queue, now, tape)
         };
         let Some(mut request) = self.link.as_mut().and_then(check) else { return false };
+
         if !request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
             if let Some(execution) = execution {
                 request.add_execution(execution);
@@ -601,7 +645,8 @@ impl Dispatcher {
                 if *is_marker_denied {
                     self.warning = link.group_commit.use_next_marker();
                 }
-                let (queue, first_replicas) = (&mut self.queue, &mut self.first_replicas);
+                let queue = &mut self.queue;
+                let first_replicas = &mut self.first_replicas;
                 link.group_commit.on_wait_reply(
                     (reply, !is_marker_denied),
                     &self.settings,
@@ -624,6 +669,7 @@ impl Dispatcher {
         if self.node.may_be_stale() {
             return;
         }
+
         let withholds = self.withholds_replies();
         withhold::release(&mut self.queue, withholds, tape, |write, reply| {
             if self.settings.follows_master {
@@ -636,7 +682,8 @@ impl Dispatcher {
                 );
             }
         });
-        // The first replicas of a new master may take seconds.
+
+        // A write may wait seconds for the first replicas of a new master. The reads that have passed it do not wait.
         if !withholds && self.first_replicas.holds_writes() {
             withhold::release_reads(&mut self.queue, tape);
         }
@@ -687,12 +734,15 @@ impl Dispatcher {
     pub fn tick(&mut self, now: Millis, tape: &mut Tape) -> Tick {
         let awaits_master = self.node.gate().hold().is_some_and(Hold::awaits_connection);
         self.deadlines.note_connected(self.link.is_some() && !awaits_master, now);
+
         if let Some(link) = &mut self.link {
             link.refusals.expire(&mut self.queue, now, tape);
         }
         let has_expired = now >= self.deadlines.next() && self.reject_overdue(now, tape);
         self.release(now, tape);
-        let (is_polling, is_trial_due) = (self.poll_replicas(now), self.schedule_trial(now));
+        let is_polling = self.poll_replicas(now);
+        let is_trial_due = self.schedule_trial(now);
+
         Tick {
             has_expired,
             needs_flush: has_expired || is_polling || is_trial_due || !tape.is_empty(),

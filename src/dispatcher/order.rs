@@ -5,7 +5,6 @@
 //! or it touches no data. [`Earlier::lets_pass`] is that rule. It applies to waiting requests here, and in `refused.rs`
 //! to those that were already in flight behind a refused one.
 
-use super::refused::Refusals;
 use super::{Flags, Hold, Queue, Request};
 use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -37,6 +36,7 @@ fn key_hashes(request: &Request) -> Option<impl Iterator<Item = u64>> {
         flags if flags.contains(Flags::KEYLESS) => 0,
         _ => return None,
     };
+
     let keys = request.words().filter(move |(position, _)| (1..=last_key).contains(position));
     Some(keys.map(|(_, key)| {
         let mut hasher = DefaultHasher::new();
@@ -122,12 +122,12 @@ impl HeldRequests {
     }
 
     /// Marks the waiting requests that may pass the held ones, and moves them to the front. `writes` is the reason why
-    /// writes are held.
+    /// writes are held. The requests up to sequence `last_retry` wait for the replies in flight after a refusal.
     pub fn move_independent_first(
         &mut self,
         queue: &mut Queue,
         writes: Option<Hold>,
-        refusals: Option<&Refusals>,
+        last_retry: Option<u64>,
     ) {
         let examined_for = Some((queue.revision(), writes));
         if self.examined_for != examined_for {
@@ -136,11 +136,13 @@ impl HeldRequests {
             let in_flight = queue.sent().iter().filter(|it| writes.is_some() && it.changes_data());
             in_flight.for_each(|write| self.earlier.add(write));
         }
+
         let examined = std::mem::replace(&mut self.examined, queue.sequence());
         queue.move_passing_first(examined, |request| {
             let must_wait = (writes.is_some() && request.changes_data())
                 || request.flags.contains(Flags::UNDECIDED)
-                || refusals.is_some_and(|refusals| refusals.awaits_replies(request));
+                || last_retry.is_some_and(|last| request.sequence <= last);
+
             let passes = !must_wait && self.earlier.lets_pass(request);
             if !passes {
                 self.earlier.add(request);

@@ -2,7 +2,7 @@
 
 use super::{Execution, Flags, ProbeReply, Queue, Request};
 use crate::connection::Connection;
-use crate::replication::{ProbeNeed, Tracker, UNKNOWN_OFFSET};
+use crate::replication::{OffsetTracker, ProbeNeed, UNKNOWN_OFFSET};
 use crate::time::Millis;
 
 /// A Redis server reads this many bytes of a client at a time.
@@ -14,7 +14,7 @@ const DISTANT_ROUND_TRIP_MS: Millis = 50;
 pub fn add_to_writes(
     queue: &mut Queue,
     sequence: u64,
-    tracker: &mut Tracker,
+    tracker: &mut OffsetTracker,
     connection: &Connection,
     is_failing_over: bool,
 ) {
@@ -22,15 +22,18 @@ pub fn add_to_writes(
     let is_probed =
         |request: &&mut Request| request.changes_data() && !request.flags.contains(Flags::BLOCKING);
     let mut writes = queue.waiting_after(sequence).filter(is_probed).peekable();
+
     let mut has_non_idempotent = false;
     while let Some(write) = writes.next() {
         let is_idempotent = write.flags.contains(Flags::IDEMPOTENT);
         let is_last = writes.peek().is_none();
+
         // At high rates, the first non-idempotent write and the last write mark the range of the batch.
         let starts_range = !is_idempotent && !has_non_idempotent;
         has_non_idempotent |= !is_idempotent;
         let ends_range =
             is_last && (has_non_idempotent || write.flags.contains(Flags::AWAITS_REPLICAS));
+
         let need = if needs_all || starts_range || ends_range {
             ProbeNeed::Required
         } else if !is_idempotent {
@@ -41,6 +44,7 @@ pub fn add_to_writes(
             write.probe = None;
             continue;
         };
+
         write.probe = tracker.probe_for(connection, need, write.submitted);
     }
 }
@@ -49,7 +53,7 @@ pub fn add_to_writes(
 /// Without it, a failover would count these writes as possibly lost.
 pub fn add_before_blocking(
     queue: &mut Queue,
-    tracker: &mut Tracker,
+    tracker: &mut OffsetTracker,
     connection: &Connection,
     now: Millis,
 ) {
@@ -66,7 +70,7 @@ pub fn add_before_blocking(
 /// master has the pop. Returns whether it did.
 pub fn add_after_blocking(
     queue: &mut Queue,
-    tracker: &mut Tracker,
+    tracker: &mut OffsetTracker,
     connection: &Connection,
 ) -> bool {
     let is_pop = |last: &&Request| last.flags.contains(Flags::BLOCKING | Flags::AWAITS_REPLICAS);
@@ -82,7 +86,7 @@ pub fn add_after_blocking(
 pub fn apply_reply<'a>(
     reply: &ProbeReply,
     sequence: u64,
-    tracker: &mut Tracker,
+    tracker: &mut OffsetTracker,
     newest_first: impl Iterator<Item = &'a mut Request>,
 ) {
     let branch = tracker.position().branch;
@@ -92,10 +96,12 @@ pub fn apply_reply<'a>(
         // the offset. The server reads a large write by itself, and the probe at most one read later.
         let is_large = request.len() > SERVER_READ_BYTES && !request.flags.contains(Flags::SCRIPT);
         let is_own_probe = request.sequence == sequence && request.is_executed_whole();
+
         let Some(Execution { position, .. }) = request.last_execution_mut() else { continue };
         if position.end != UNKNOWN_OFFSET || position.branch != branch {
             break;
         }
+
         position.end = offset;
         if is_own_probe && (is_large || !reply.arrived_separately) {
             let margin = if is_large { SERVER_READ_BYTES as u64 } else { 1 };

@@ -205,6 +205,7 @@ impl Queue {
                     Err(_) => return Flushed::Broken,
                 }
             };
+
             self.advance(written);
             if written == 0 {
                 return Flushed::Blocked;

@@ -4,7 +4,7 @@
 use super::decision::{AfterLoss, EarlierReply, Executed, Interrupted, MAX_ATTEMPTS, OnNextNode};
 use super::first_replicas::NodeChange;
 use super::{
-    Directive, Dispatcher, Execution, Failure, Flags, Link, OversizedReplySearch, Refusals,
+    Directive, Dispatcher, Execution, Failure, Flags, Link, OversizedReplySearch, RefusedRequests,
     Request, Retired,
 };
 use crate::connection::{Connection, Replication};
@@ -36,27 +36,36 @@ impl Dispatcher {
         tape: &mut Tape,
     ) {
         let now = connection.last_received();
+
         let before = self.tracker.has_node().then(|| self.tracker.position().branch);
         self.tracker.change_node(&connection, replication, self.last_reply);
         let change = NodeChange::between(before, self.tracker.position().branch, replication);
         self.first_replicas.on_connection(change, replication, self.settings.replica_wait, now);
+
+        // The data of the new node decides about withheld replies, and about the writes of an abandoned promotion.
         self.resolve_executed(&connection, tape);
         let replays = self.replay.take_replays(&self.tracker, self.restore.database(), now);
         for write in &replays {
             self.deadlines.add(write);
         }
         self.queue.put_back(replays);
+
         self.drop_login_renewals(tape);
         self.node.apply(Directive::Cause(String::new()));
         self.reply_search.take_if(|search| !search.is_at(&connection));
+
         let needs_select = self.restore.queue_requests(&mut self.queue, &connection, now);
-        let refusals = Refusals::new(replication.refuses_writes, self.first_replicas.until(), now);
+        let refusals =
+            RefusedRequests::new(replication.refuses_writes, self.first_replicas.until(), now);
         self.link = Some(Link::new(connection, replication.role, needs_select, refusals));
+
         self.add_probes(0);
         self.release(now, tape);
     }
 
-    /// The token of such a request may have been withdrawn, or would replace the newer one of the handshake.
+    /// Rejects the waiting renewals of the login. The new connection has logged in with the newest token, and theirs
+    /// may
+    /// be older or withdrawn.
     fn drop_login_renewals(&mut self, tape: &mut Tape) {
         let failure = Failure::Error(failure::CLOSED, "the connection was replaced".into());
         self.queue.fail_waiting(tape, |request| {
@@ -70,57 +79,70 @@ impl Dispatcher {
         let Some(link) = self.link.take() else { return };
         let connection = link.connection();
         self.last_reply = connection.last_received();
+
         let (sent, mut fully_written) = self.queue.take_sent();
         if link.retired() == Some(Retired::NothingRan) {
             fully_written = 0;
         }
-        let message = format!("{LOST_BEFORE_REPLY} ({cause})");
-        // Without an identity, the next connection may lead to another server.
-        let by_server =
-            connection.identity().filter(|_| connection.stream().was_closed_by_server());
+
+        // The server may have closed the connection because a reply was too large (`oversized_reply.rs`). The search
+        // for
+        // that reply needs the server's identity, because the next connection may lead to another server.
+        let stream = connection.stream();
+        let closed_by = connection.identity().filter(|_| stream.was_closed_by_server());
         let in_flight = sent.len();
-        let is_alone = in_flight == 1
-            && connection.stream().has_ended()
-            && connection.stream().is_acknowledged();
+        let is_alone = in_flight == 1 && stream.has_ended() && stream.is_acknowledged();
+        let mut last_candidate = None;
+
+        let message = format!("{LOST_BEFORE_REPLY} ({cause})");
         let is_failover = self.settings.follows_master
             && (self.node.is_failing_over() || link.retired().is_some());
-        let (mut retries, mut last_candidate) = (Vec::new(), None);
+        let mut retries = Vec::new();
         for (index, mut request) in sent.into_iter().enumerate() {
             if request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
                 continue;
             }
-            let popped_nothing =
-                request.flags.contains(Flags::BLOCKING_POP) && connection.stream().has_ended();
+
+            let popped_nothing = request.flags.contains(Flags::BLOCKING_POP) && stream.has_ended();
             let was_sent_in_part = index >= fully_written && request.is_executed_whole();
             let may_have_run = !popped_nothing && !was_sent_in_part;
-            if by_server.is_some() && may_have_run && OversizedReplySearch::is_candidate(&request) {
+
+            if closed_by.is_some() && may_have_run && OversizedReplySearch::is_candidate(&request) {
                 let reply_search = self.reply_search.as_ref().filter(|_| is_alone);
                 if reply_search.is_some_and(|it| it.is_cause(&request, MAX_ATTEMPTS)) {
-                    let message = "the server closed the connection instead of replying";
-                    self.queue.fail(
-                        request,
-                        &Failure::Error(failure::NO_REPLY, message.into()),
-                        tape,
-                    );
+                    self.reject_oversized(request, tape);
                     continue;
                 }
                 last_candidate = Some(request.sequence);
             }
+
             request.attempts += 1;
             let Request { flags, attempts, .. } = request;
             let facts = Interrupted { flags, attempts, may_have_run, is_failover };
             retries.extend(self.resolve_interrupted(request, facts, connection, &message, tape));
         }
+
+        // Watches and internal requests end with their connection.
         self.watched.lose(&mut self.queue, tape);
         self.queue.drop_internal();
-        if let Some((last, identity)) = last_candidate.zip(by_server)
+
+        // A retry could make the server close the next connection too, so the search starts or narrows.
+        if let Some((last, identity)) = last_candidate.zip(closed_by)
             && retries.iter().any(|request| request.flags.contains(Flags::IDEMPOTENT))
         {
-            let (before, server) = (self.reply_search.take(), identity.server.clone());
+            let before = self.reply_search.take();
+            let server = identity.server.clone();
             self.reply_search = Some(OversizedReplySearch::new(before, server, in_flight, last));
         }
+
         self.queue.put_back(retries);
         self.node.apply(Directive::Cause(cause.to_owned()));
+    }
+
+    /// Rejects the request whose reply makes the server close the connection.
+    fn reject_oversized(&self, request: Request, tape: &mut Tape) {
+        let message = "the server closed the connection instead of replying";
+        self.queue.fail(request, &Failure::Error(failure::NO_REPLY, message.into()), tape);
     }
 
     /// Rejects all requests that are not in flight, because the client cannot connect.
@@ -142,6 +164,7 @@ impl Dispatcher {
             self.tracker.close();
         }
         self.link = None;
+
         let message = "Connection is closed.";
         for request in self.queue.take_sent().0 {
             self.queue.fail(
@@ -150,6 +173,7 @@ impl Dispatcher {
                 tape,
             );
         }
+
         let codes = FailureCodes { unsent: failure::CLOSED, sent: failure::CLOSED_IN_FLIGHT };
         self.fail_waiting(codes, message, tape);
     }
@@ -165,6 +189,7 @@ impl Dispatcher {
     ) -> Option<Request> {
         let decision = facts.decide();
         self.trace_decision(&request, &facts, &decision);
+
         match decision {
             AfterLoss::Retry => {
                 self.counters.retried += 1;
@@ -198,9 +223,12 @@ impl Dispatcher {
     /// Decides about each unsettled request that an earlier connection has executed, or may have, now that the data of
     /// the next node is known.
     fn resolve_executed(&mut self, connection: &Connection, tape: &mut Tape) {
-        let mut is_before_kept_write = false;
-        let (mut withheld, mut retries) = (Vec::new(), Vec::new());
         let executed = self.queue.take_executed();
+        let mut withheld = Vec::new();
+        let mut retries = Vec::new();
+
+        // Each decision depends on what becomes of the later writes, so the newest request is decided first.
+        let mut is_before_kept_write = false;
         let mut is_before_possible_write =
             self.queue.waiting().iter().any(|it| it.attempts > 0 && it.changes_data());
         for mut request in executed.into_iter().rev() {
@@ -211,7 +239,9 @@ impl Dispatcher {
                 Some(server) if !server.serves(connection) => EarlierReply::LostOnOtherServer,
                 _ => EarlierReply::LostOnSameServer,
             };
-            let (flags, database) = (request.flags, execution.database);
+
+            let flags = request.flags;
+            let database = execution.database;
             let facts = Executed {
                 flags,
                 replicated,
@@ -220,6 +250,7 @@ impl Dispatcher {
                 is_before_possible_write,
             };
             is_before_possible_write |= flags.changes_data() && replicated != Replicated::No;
+
             let decision = facts.decide();
             self.trace_decision(&request, &facts, &decision);
             match decision {
@@ -235,7 +266,7 @@ impl Dispatcher {
                     withheld.push(request);
                 }
                 OnNextNode::Retry => {
-                    // The first retry decides the database.
+                    // The retries must start in the database of the oldest one, which is decided last.
                     if !flags.contains(Flags::REPLAY) {
                         self.restore.on_retry(database);
                     }
@@ -251,6 +282,7 @@ impl Dispatcher {
                 }
             }
         }
+
         for request in withheld.into_iter().rev() {
             self.queue.push_withheld(request);
         }

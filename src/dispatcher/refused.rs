@@ -48,7 +48,7 @@ struct Outstanding {
 
 /// The refusals of the current connection.
 #[derive(Debug, Default)]
-pub struct Refusals {
+pub struct RefusedRequests {
     writes: Option<WritesRefused>,
     outstanding: Option<Outstanding>,
     /// The retries that one read of the socket has produced. They return to the queue together.
@@ -57,7 +57,7 @@ pub struct Refusals {
     new_until: Millis,
 }
 
-impl Refusals {
+impl RefusedRequests {
     /// `refuses_writes`: the handshake has shown that the node refuses writes.
     pub fn new(refuses_writes: bool, new_until: Millis, now: Millis) -> Self {
         let lasting_from = (now < new_until).then_some(new_until);
@@ -74,9 +74,9 @@ impl Refusals {
         self.outstanding.is_some()
     }
 
-    /// True if this waiting request must not be sent before the replies in flight have arrived.
-    pub fn awaits_replies(&self, request: &Request) -> bool {
-        self.outstanding.as_ref().is_some_and(|it| request.sequence <= it.last_retry)
+    /// While replies are outstanding after a refusal, the waiting requests up to this sequence must not be sent.
+    pub fn last_retry(&self) -> Option<u64> {
+        self.outstanding.as_ref().map(|it| it.last_retry)
     }
 
     /// The error with which the server refuses writes.
@@ -131,19 +131,23 @@ impl Refusals {
         now: Millis,
         tape: &mut Tape,
     ) {
-        // A caller repeats a watched transaction without a deadline, so each kind of its refusals must be timed.
+        // After a conflict, the caller repeats a watched transaction, and no deadline ends that loop. So any refusal of
+        // one counts as a refusal of writes, whose duration is measured.
         let is_watched = request.flags.contains(Flags::WATCHED);
         if is_watched || kind.is_of_writes() {
             self.refuse_writes(kind, error.clone(), now);
         }
+
         let last = queue.sent().iter().rfind(|it| !it.flags.contains(Flags::INTERNAL));
         let outstanding = self
             .outstanding
             .get_or_insert_with(|| Outstanding { since: now, ..Outstanding::default() });
         outstanding.last_in_flight = last.map(|request| request.sequence);
+
         if request.flags.contains(Flags::EXPIRED) {
             return;
         }
+
         // The server has dropped the WATCH together with the transaction, so only the caller can retry that.
         if !is_watched {
             request.refusal = Some(error);
@@ -173,10 +177,14 @@ impl Refusals {
             }
             return Some(request);
         };
+
         outstanding.last_in_flight.take_if(|last| *last == request.sequence);
         if flags.contains(Flags::INTERNAL) || outstanding.retries.lets_pass(&request) {
             return Some(request);
         }
+
+        // The request depends on a refused one, but ran before it. A read is repeated afterwards. Anything else may
+        // have taken effect, so the refused requests can no longer be retried in order.
         if flags.is_read() {
             if let Some(execution) = execution.take_if(|_| !flags.contains(Flags::EXPIRED)) {
                 outstanding.reads.insert(request.sequence, execution);
@@ -194,7 +202,7 @@ impl Refusals {
     /// Ends the refusal of writes, unless the trial was a script that may have written nothing.
     fn on_trial_accepted(&mut self, trial: &Request, now: Millis) {
         let may_only_read = trial.flags.contains(Flags::SCRIPT) && trial.refusal.is_none();
-        // Without the time limit, a client that only runs scripts would send them one by one forever.
+        // A client may run only scripts, whose success proves nothing. So the refusal also ends after a time limit.
         self.writes.take_if(|it| !may_only_read || now >= it.confirmed + MAX_WAIT_MS);
     }
 
@@ -223,6 +231,7 @@ impl Refusals {
         };
         let mut reads = std::mem::take(&mut outstanding.reads);
         (outstanding.retries, outstanding.last_retry) = (Earlier::default(), 0);
+
         queue.put_back(std::mem::take(&mut self.unqueued));
         for mut request in queue.take_waiting() {
             if let Some(execution) = reads.remove(&request.sequence) {
@@ -237,10 +246,13 @@ impl Refusals {
         }
     }
 
-    /// After a long refusal, rejects the writes that keep other commands than writes waiting.
+    /// If the server has refused writes for long, rejects those that later reads and other commands are waiting for.
     fn reject_awaited_writes(&self, queue: &mut Queue, tape: &mut Tape) {
         let Some(error) = self.long_refusal() else { return };
-        let (mut awaited, mut is_rejected) = (Keys::default(), Vec::new());
+        let mut awaited = Keys::default();
+        let mut is_rejected = Vec::new();
+
+        // From the last request to the first, so that each write is compared with the requests behind it.
         for request in queue.waiting().iter().rev() {
             if !request.changes_data() && !request.flags.contains(Flags::INTERNAL) {
                 awaited.add_dependencies(request);
@@ -248,6 +260,7 @@ impl Refusals {
             let has_caller = !request.flags.has_no_caller();
             is_rejected.push(request.changes_data() && has_caller && awaited.overlap(request));
         }
+
         queue.fail_waiting(tape, |request| {
             (is_rejected.pop() == Some(true)).then(|| failure_after(request, error))
         });
@@ -257,7 +270,7 @@ impl Refusals {
 /// What a request gets that is not sent again, because of this refusal.
 fn failure_after<'a>(request: &Request, error: &'a str) -> Failure<'a> {
     if request.attempts > 0 && request.changes_data() {
-        // The refusal would tell the caller that no earlier attempt was executed either.
+        // An earlier attempt may have been executed, but the refusal would tell the caller that the write never ran.
         Failure::Error(failure::DEADLINE_SENT, error.into())
     } else {
         Failure::Refusal(error.into())

@@ -7,7 +7,7 @@
 
 use super::{Execution, Flags, Request};
 use crate::outbox::ReplayCounts;
-use crate::replication::{Replicated, Tracker};
+use crate::replication::{OffsetTracker, Replicated};
 use crate::resp::Tape;
 use crate::time::Millis;
 
@@ -40,7 +40,7 @@ impl ReplayLog {
     }
 
     /// The totals, with the possibly lost writes of all connections of the client.
-    pub fn counts(&self, tracker: &Tracker) -> ReplayCounts {
+    pub fn counts(&self, tracker: &OffsetTracker) -> ReplayCounts {
         ReplayCounts { lost: tracker.lost(), ..self.counts }
     }
 
@@ -50,7 +50,7 @@ impl ReplayLog {
     }
 
     /// Treats the kept writes like any others, because their master is not provisional any more.
-    pub fn confirm(&mut self, tracker: &Tracker, now: Millis) {
+    pub fn confirm(&mut self, tracker: &OffsetTracker, now: Millis) {
         if !self.is_abandoned {
             for execution in self.take().iter().filter_map(Request::last_execution) {
                 tracker.acknowledge(execution.position, 1, now);
@@ -69,7 +69,7 @@ impl ReplayLog {
         mut write: Request,
         reply: &Tape,
         is_provisional: bool,
-        tracker: &Tracker,
+        tracker: &OffsetTracker,
         now: Millis,
     ) {
         let Some(&Execution { position, is_error, is_counted_as_lost, .. }) =
@@ -77,6 +77,7 @@ impl ReplayLog {
         else {
             return;
         };
+
         let is_replay = write.flags.contains(Flags::REPLAY);
         if is_replay && is_error {
             tracker.count_lost(1);
@@ -85,18 +86,22 @@ impl ReplayLog {
             self.counts.differing +=
                 u64::from(reply.digest() != write.history_mut().acknowledged_digest);
         }
+
         if is_counted_as_lost {
             return;
         }
-        // A full log holds further writes, but those that were in flight still have to be kept.
+
+        // The size limit is not checked here: a full log holds new writes, but must keep those that were in flight.
         if !is_provisional || is_error || !write.suits_provisional_master() {
             return tracker.acknowledge(position, 1, now);
         }
+
         if !is_replay {
             write.flags.insert(Flags::REPLAY | Flags::USER_TIMEOUT);
             write.deadline = now + MAX_REPLAY_AGE_MS;
             write.history_mut().acknowledged_digest = reply.digest();
         }
+
         self.bytes += size_of::<Request>() + write.len();
         self.writes.push(write);
     }
@@ -104,19 +109,20 @@ impl ReplayLog {
     /// After a change of connection, returns the writes of an abandoned promotion that the new node lacks.
     pub fn take_replays(
         &mut self,
-        tracker: &Tracker,
+        tracker: &OffsetTracker,
         current_database: u32,
         now: Millis,
     ) -> Vec<Request> {
         let mut replays = Vec::new();
         if !self.is_abandoned {
-            // The unconfirmed master may have restarted without its data.
+            // The promotion still stands, but the master may have restarted and lost some of the kept writes.
             let before = self.writes.len();
             self.writes
                 .retain_mut(|write| write.select_execution(tracker) == Some(Replicated::Yes));
             tracker.count_lost((before - self.writes.len()) as u64);
             return replays;
         }
+
         for mut write in self.take() {
             let Some(&Execution { position, database, .. }) = write.last_execution() else {
                 continue;
@@ -126,6 +132,7 @@ impl ReplayLog {
                 write.last_execution().inspect(|it| tracker.acknowledge(it.position, 1, now));
                 continue;
             }
+
             // If the node was a replica of the abandoned master, the promotion did succeed, and this is a later failover.
             let was_abandoned = !tracker.descends_from(&position);
             let is_safe = replicated == Replicated::No || write.flags.contains(Flags::IDEMPOTENT);

@@ -49,6 +49,7 @@ impl GroupCommit {
         let is_sendable =
             |it: &&Request| !only_passing || it.flags.intersects(Flags::PASSES | Flags::INTERNAL);
         let waiting = queue.waiting().iter().take_while(is_sendable);
+
         for request in queue.withheld().iter().chain(queue.sent()).chain(waiting) {
             if has_write
                 && request.flags.intersects(Flags::BLOCKING | Flags::SUBSCRIPTION | Flags::ADMIN)
@@ -85,6 +86,7 @@ impl GroupCommit {
             return false;
         }
         let Some(submitted) = Self::last_to_confirm(queue, first_replicas) else { return false };
+
         let mut commands = redis::pipe();
         let marker_replies = match self.marker {
             Marker::Message => {
@@ -97,8 +99,10 @@ impl GroupCommit {
             }
             Marker::None => 0,
         };
+
         commands.cmd("wait").arg(replicas).arg(timeout);
-        // The connection counts as silent only after the timeout.
+
+        // The server may take the whole timeout to reply, so the connection counts as silent only after that.
         let silent_from = submitted.max(connection.last_received()) + timeout;
         let mut wait = Request::internal(commands.get_packed_pipeline().into(), silent_from);
         wait.flags.insert(Flags::AWAITS_REPLICAS);
@@ -120,6 +124,7 @@ impl GroupCommit {
     ) {
         let Some(ReplicaWait { replicas, timeout }) = settings.replica_wait else { return };
         self.is_waiting = false;
+
         let cause = match reply {
             Reply::Integer(count) if *count >= i64::from(replicas) => {
                 // Without its marker, the `WAIT` may not cover the writes, so another one follows.
@@ -145,6 +150,7 @@ impl GroupCommit {
             Reply::Error(text) => format!("WAIT failed: {text}"),
             _ => "the reply to WAIT is not a number".to_owned(),
         };
+
         first_replicas.end_hold();
         let failure = Failure::ErrorWithReply(failure::NOT_REPLICATED, cause.as_str().into());
         queue.fail_withheld(tape, |request| request.awaits_replicas().then(|| failure.clone()));

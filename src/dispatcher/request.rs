@@ -76,11 +76,14 @@ impl Request {
             let end = bytes.iter().position(|&byte| byte == b'\r')?;
             Some((&bytes[..end], bytes.get(end + 2..)?))
         }
-        let (mut rest, mut position) = (self.bytes(), 0);
+
+        let mut rest = self.bytes();
+        let mut position = 0;
         std::iter::from_fn(move || {
             if !rest.starts_with(b"$") {
                 (rest, position) = (line(rest)?.1, 0);
             }
+
             let (head, body) = line(rest.strip_prefix(b"$")?)?;
             let (word, behind) = body.split_at_checked(str::from_utf8(head).ok()?.parse().ok()?)?;
             rest = behind.get(2..)?;

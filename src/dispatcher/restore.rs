@@ -51,6 +51,7 @@ impl Restore {
             let load = Request::internal(self.scripts.clone().into(), now);
             queue.push_first(Request { replies: self.script_count, ..load });
         }
+
         let needs_select = connection.database != self.database;
         if needs_select {
             let batch = redis::cmd("select").arg(self.database).get_packed_command();

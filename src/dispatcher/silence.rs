@@ -13,14 +13,14 @@ const SILENCE_MS: Millis = 10;
 
 /// Writes wait for the next reply.
 #[derive(Debug, Clone, Copy)]
-pub struct Silence {
+pub struct SilenceHold {
     /// The sequence of the first request that was submitted during the silence.
     first: u64,
     /// The silence has lasted a quarter of `suspectAfter`, so the limits of the offline queue apply.
     pub is_long: bool,
 }
 
-impl Silence {
+impl SilenceHold {
     pub fn holds(self, request: &Request) -> bool {
         request.sequence >= self.first
             && request.flags.contains(Flags::WRITE)

@@ -22,6 +22,7 @@ pub fn release(
         let Some(mut reply) = request.last_execution_mut().and_then(|it| it.reply.take()) else {
             continue;
         };
+
         let has_caller = !request.flags.has_no_caller();
         if request.changes_data() {
             on_write(request, &reply);

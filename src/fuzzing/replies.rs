@@ -23,11 +23,13 @@ pub fn decoder(data: &[u8]) {
     let Some((first, data)) = data.split_first() else { return };
     let as_bytes = first & 1 == 1;
     let whole = decode(data, data.len().max(1), as_bytes);
+
     let mut walk = Walk::of(&whole.tape);
     for &end in &whole.ends {
         assert_eq!(walk.value(&mut ()), end, "a reply ends where the decoder says");
     }
     assert!(walk.is_done(), "texts or tokens belong to no reply");
+
     // Cutting a long input after every byte is too slow, so its length determines the step.
     let step = if data.len() <= EVERY_BYTE { 1 } else { 1 + data.len() % 16 };
     assert_same(&whole, &decode(data, step, as_bytes));
@@ -48,8 +50,10 @@ fn assert_same(one: &Decoded, other: &Decoded) {
 
 /// Decodes `data` as it comes off a socket, `step` bytes at a time.
 fn decode(data: &[u8], step: usize, as_bytes: bool) -> Decoded {
-    let (mut decoder, mut all) = (Decoder::default(), Decoded::default());
+    let mut decoder = Decoder::default();
+    let mut all = Decoded::default();
     let mut complete = all.tape.mark();
+
     // The bytes between these two positions are read but not decoded yet.
     let (mut at, mut there) = (0, 0);
     'reads: while there < data.len() {
@@ -70,13 +74,17 @@ fn decode(data: &[u8], step: usize, as_bytes: bool) -> Decoded {
             }
         }
     }
+
     all.tape.rewind(complete);
     all
 }
 
 /// Checks for any bytes that the tokens and a tree of the same frame agree on whether it is a push message.
 pub fn frames(data: &[u8]) {
-    let (mut decoder, mut tape, mut at) = (Decoder::default(), Tape::default(), 0);
+    let mut decoder = Decoder::default();
+    let mut tape = Tape::default();
+    let mut at = 0;
+
     while at < data.len() {
         let start = tape.mark();
         tape.push_id(u32::MAX);
@@ -85,6 +93,7 @@ pub fn frames(data: &[u8]) {
             Ok(Progress::Complete(used)) => at += used,
             Ok(Progress::Partial(_)) | Err(_) => return,
         }
+
         let is_push_by_tokens = is_push(&tape, start);
         let mut frame = Tape::default();
         tape.split_off(first, &mut frame);
@@ -106,22 +115,28 @@ fn answers_nothing(frame: &Reply) -> bool {
 /// busy client. Some become objects, which omit known field names.
 pub fn tape(data: &[u8]) {
     let mut choices = Choices(data);
-    let (mut decoder, mut reading, mut joined) =
-        (Decoder::default(), Tape::default(), Tape::default());
-    let (mut shapes, table) = (Shapes::default(), ShapeTable::default());
+    let mut decoder = Decoder::default();
+    let mut reading = Tape::default();
+    let mut joined = Tape::default();
+    let mut shapes = Shapes::default();
+    let table = ShapeTable::default();
     let mut expected = Vec::new();
+
     for id in 0..32 {
         if choices.is_done() {
             break;
         }
+
         let mut bytes = Vec::new();
         choices.reply(3, &mut bytes);
         let as_object = choices.below(2) == 1;
+
         let start = reading.mark();
         reading.push_id(id);
         let mut reply = reading.mark();
         let cut = bytes.len() * usize::from(choices.below(5)) / 4;
         let used = feed(&mut decoder, &bytes[..cut], &mut reading);
+
         if cut < bytes.len() && choices.below(2) == 1 {
             // The complete replies are delivered in the middle of this one.
             let mut rest = Tape::default();
@@ -131,13 +146,16 @@ pub fn tape(data: &[u8]) {
             joined.append(&mut reading);
             reading = rest;
         }
+
         feed(&mut decoder, &bytes[used..], &mut reading);
         if as_object {
             shapes.make_object(&mut reading, reply, &table);
         }
+
         let reply = alone(&bytes);
         expected.push(if as_object { object(reply) } else { reply });
     }
+
     joined.append(&mut reading);
     check(&joined, &table, &expected);
 }
@@ -174,7 +192,8 @@ fn alone(bytes: &[u8]) -> Reply {
 /// Reads a tape as `lib/connection/replies/tape.js` does: id, value, id, value ...
 fn check(tape: &Tape, shapes: &ShapeTable, expected: &[Reply]) {
     let mut expected = expected.iter();
-    let (mut walk, mut copy) = (Walk::of(tape).with(shapes), Tape::default());
+    let mut walk = Walk::of(tape).with(shapes);
+    let mut copy = Tape::default();
     while walk.next_id().is_some() {
         walk.value(&mut copy);
         assert_eq!(Some(&read_reply(&copy)), expected.next());

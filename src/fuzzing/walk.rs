@@ -89,9 +89,11 @@ impl<'a> Walk<'a> {
             self.shaped(payload, copy);
             return 0;
         }
+
         let words = if kind == token::INTEGER64 { 3 } else { 1 };
         copy.words(&self.tape.words[self.at..self.at + words]);
         self.at += words;
+
         match kind {
             token::NARROW => copy.narrow(self.narrow.take(payload as usize)),
             token::WIDE => copy.wide(self.wide.take(payload as usize)),

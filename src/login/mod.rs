@@ -33,10 +33,12 @@ impl Secret {
             letter.is_whitespace()
                 || matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}')
         };
+
         // Env files and Kubernetes leave a placeholder unchanged if the variable does not exist.
         let is_placeholder = ["${", "$("].iter().any(|start| self.0.starts_with(start))
             && self.0.ends_with(['}', ')']);
         let (first, last) = (self.0.chars().next()?, self.0.chars().next_back()?);
+
         if matches!(last, '\n' | '\r') {
             Some("ends in a line break")
         } else if is_invisible(last) {
@@ -83,6 +85,7 @@ impl Credentials {
             (Some(user), password) => vec![user, password.unwrap_or_default()],
             (None, password) => vec![password?],
         };
+
         let name = format!("*{}\r\n$4\r\nauth\r\n", arguments.len() + 1);
         let lengths: Vec<_> = arguments.iter().map(|text| format!("${}\r\n", text.len())).collect();
         let mut parts = vec![name.as_bytes()];
@@ -258,8 +261,10 @@ mod tests {
             assert!(error.message().contains(expected), "{error}");
             assert!(!error.message().contains("hunter2"));
         }
+
         let plain = password("hunter2").rejected("WRONGPASS invalid");
         assert!(!plain.message().contains("the password "), "{plain}");
+
         let source = Some("VARIABLE".to_owned());
         let given = Credentials { source: source.clone(), ..password("hunter2") };
         assert!(given.rejected("WRONGPASS").message().ends_with("(see VARIABLE)"));

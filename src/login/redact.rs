@@ -18,13 +18,16 @@ pub fn redact(reply: &str, password: &str) -> String {
         .take(MAX_REPLY_CHARS)
         .map(|it| if it.is_control() { ' ' } else { it })
         .collect();
+
     let is_secret = secret_bytes(&reply, password);
+
     let mut start = 0;
     let words = reply.split(' ').map(|word| {
         let is_masked = is_secret[start..start + word.len()].contains(&true);
         start += word.len() + 1;
         if is_masked { "***" } else { word }
     });
+
     let mut words: Vec<_> = words.collect();
     words.dedup_by(|a, b| *a == "***" && *b == "***");
     words.join(" ")
@@ -36,6 +39,7 @@ fn secret_bytes(reply: &str, password: &str) -> Vec<bool> {
     let mut secret = Zeroizing::new(Vec::with_capacity(password.len()));
     secret.extend(comparable(password).map(|(_, byte)| byte));
     let prefix = &secret[..secret.len().min(MIN_PREFIX_BYTES)];
+
     let mut marks = vec![false; reply.len()];
     for fragment in secret.windows(MIN_FRAGMENT_BYTES).chain([prefix]).filter(|it| !it.is_empty()) {
         for (index, _) in

@@ -35,6 +35,7 @@ impl AcknowledgedWrites {
             last.count += count;
             return;
         }
+
         if self.0.len() >= MAX_BUCKETS {
             self.merge_old_buckets();
         }
@@ -78,6 +79,7 @@ impl AcknowledgedWrites {
     fn merge_old_buckets(&mut self) {
         let mut merged: VecDeque<Bucket> = VecDeque::new();
         let mut newer_writes = 0;
+
         for bucket in self.0.drain(..).rev() {
             let count = bucket.count;
             match merged.front_mut() {
@@ -92,6 +94,7 @@ impl AcknowledgedWrites {
             }
             newer_writes += count;
         }
+
         // Buckets of different branches are never merged, so those of masters long ago are dropped.
         let excess = merged.len().saturating_sub(MAX_BUCKETS * 3 / 4);
         merged.drain(..excess);

@@ -48,7 +48,7 @@ impl LostWrites {
 
 /// The replication state of one connection of a client.
 #[derive(Debug, Default)]
-pub struct Tracker {
+pub struct OffsetTracker {
     /// Shared with the other connections of the client.
     writes: Arc<Mutex<ClientWrites>>,
     /// The index of this connection in `writes`.
@@ -66,7 +66,7 @@ pub struct Tracker {
     next_shared_probe: Millis,
 }
 
-impl Tracker {
+impl OffsetTracker {
     /// Creates the tracker of an auxiliary connection of the same client.
     pub fn for_auxiliary(&self, clock_offset: Millis) -> Self {
         let index = self.writes.locked().open();
@@ -129,12 +129,14 @@ impl Tracker {
         now: Millis,
     ) -> Option<Probe> {
         self.offset?;
+
         let mut probes = [Probe::Role, Probe::Info];
         if now >= self.next_info {
             self.next_info = now + INFO_INTERVAL_MS;
             self.probes_since_info = 0;
             probes.reverse();
         }
+
         let is_due = match need {
             ProbeNeed::Occasional => now >= self.next_shared_probe,
             ProbeNeed::Preferred => self.probes_since_info < MAX_PROBES_PER_SECOND,
@@ -143,6 +145,7 @@ impl Tracker {
         if !is_due && self.probes_since_info > 0 {
             return None;
         }
+
         self.probes_since_info = self.probes_since_info.saturating_add(1);
         self.next_shared_probe = now + SHARED_PROBE_INTERVAL_MS;
         connection.allowed(&probes)
@@ -180,6 +183,7 @@ impl Tracker {
         let is_same_process =
             connection.identity().is_some() && before.is_some_and(|it| it.serves(connection));
         let was_never_promoted = replication.history.as_ref().is_some_and(|it| it.before.is_none());
+
         let mut writes = self.writes.locked();
         let lineage = &mut writes.lineage;
         self.branch = match (&replication.history, connection.identity()) {
@@ -192,6 +196,7 @@ impl Tracker {
             (None, Some(identity)) => lineage.branch(&identity.server),
             (None, None) => lineage.branch(&connection.node.to_string()),
         };
+
         self.offset = replication.offset.filter(|_| replication.history.is_some());
         // A node that has restarted, or was never a replica, may lack writes of any age.
         let may_lack_all = was_never_promoted || (is_same_node && !is_same_process);

@@ -70,6 +70,7 @@ impl Shapes {
         if hash.is_empty() || hash.len() > MAX_SHAPE_FIELDS {
             return None;
         }
+
         self.0.resize_with(SHAPE_CACHE_SLOTS, || None);
         let seen = &mut self.0[hash.digest() % SHAPE_CACHE_SLOTS];
         match seen {

@@ -53,6 +53,7 @@ impl Cursor<'_> {
         let word = self.word();
         let (kind, payload) = (word & token::KIND, word >> token::KIND_BITS);
         let payload = if payload == PAYLOAD_ESCAPE { self.word() } else { payload };
+
         match kind {
             token::OK => Reply::Text("OK".into()),
             token::INTEGER => Reply::Integer(i64::from(payload)),

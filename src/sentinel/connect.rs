@@ -37,6 +37,7 @@ impl Authenticated {
         let allowance = Allowance::new();
         let stream = Metered::new(transport, allowance.clone());
         let mut this = Self { stream, allowance, auth_error: None, run_id: None };
+
         let auth = credentials.auth_command().filter(|_| credentials.password.is_some());
         if let Some(auth) = &auth {
             this.write(auth).await;
@@ -44,6 +45,7 @@ impl Authenticated {
         if wants_run_id {
             this.write(&redis::cmd("sentinel").arg("myid").get_packed_command()).await;
         }
+
         if auth.is_some() {
             this.auth_error = this.read_line().await?.strip_prefix('-').map(str::to_owned);
         }
@@ -53,6 +55,7 @@ impl Authenticated {
         {
             return Err(credentials.rejected(reply));
         }
+
         if wants_run_id {
             let run_id = this.read_bulk_string().await;
             this.run_id = run_id
@@ -93,6 +96,7 @@ impl Authenticated {
         let failed =
             |error| blame_login(convert(&error, credentials), auth_error.as_deref(), credentials);
         let mut events = PubSub::new(&no_handshake(), stream).await.map_err(failed)?;
+
         let is_unavailable =
             |error: &RedisError| reply_text(error).is_some_and(|it| is_unavailable_command(&it));
         let mut result = events.psubscribe(&["+*", "-*"]).await;
@@ -104,6 +108,7 @@ impl Authenticated {
         {
             result = events.subscribe(CHANNELS).await;
         }
+
         match result {
             Ok(()) => {
                 Ok(Some(Box::pin(events.into_on_message().inspect(move |_| allowance.renew()))))

@@ -84,6 +84,7 @@ fn about_instance(channel: &str, words: &[&str], name: &str) -> Option<PeerRepor
         [kind, _, _, _, "@", group, ..] => (*kind, *group),
         _ => return None,
     };
+
     if group != name {
         return None;
     }
@@ -94,6 +95,7 @@ fn about_instance(channel: &str, words: &[&str], name: &str) -> Option<PeerRepor
             |address| PeerReport::Directory(vec![Listed { address, run_id, is_down: false }]);
         return (channel == "+sentinel").then(node)?.map(found);
     }
+
     let event = match channel {
         "+odown" if kind == "master" => SentinelEvent::Down,
         "-sdown" | "-odown" | "+reboot" if kind == "master" => SentinelEvent::Up,

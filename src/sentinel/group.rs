@@ -115,6 +115,7 @@ impl Group {
             if let Some(found) = running.find(|group| group.is_shareable_with(config)) {
                 return Some(found);
             }
+
             let view = View::new(&settings.seeds, settings.learn);
             let group = Arc::new(Self {
                 config: Arc::clone(config),
@@ -122,6 +123,7 @@ impl Group {
                 started: Instant::now(),
                 state: Mutex::new(State { view: Arc::new(view), ..State::default() }),
             });
+
             group.sync_peers(&mut group.state());
             tokio::spawn(Self::signal_liveness(Arc::downgrade(&group)));
             groups.push(Arc::downgrade(&group));
@@ -145,6 +147,7 @@ impl Group {
             (Some(own), Some(other)) => own.is_equivalent(other),
             (own, other) => own.is_none() && other.is_none(),
         };
+
         own.name == settings.name
             && own.seeds == settings.seeds
             && own.learn == settings.learn
@@ -156,7 +159,7 @@ impl Group {
             && self.config.keep_alive == config.keep_alive
             && self.config.no_delay == config.no_delay
             && self.config.nat.is_equivalent(&config.nat)
-            // The runtime may have ended.
+            // If the runtime of the group has ended, its tasks have finished, and it is of no use to another client.
             && self.state().peers.values().all(|peer| !peer.task.is_finished())
     }
 
@@ -185,7 +188,8 @@ impl Group {
             Box::new(move || group.upgrade().is_some_and(|group| group.state().view.has_answer()));
 
         let wake = Arc::new(Notify::new());
-        let (config, settings) = (Arc::clone(&self.config), self.settings.clone());
+        let config = Arc::clone(&self.config);
+        let settings = self.settings.clone();
         let peer =
             Peer::new(config, settings, address.clone(), reports, has_answer, Arc::clone(&wake));
         PeerTask { wake, task: tokio::spawn(peer.run()).abort_handle() }

@@ -152,6 +152,7 @@ impl Peer {
             if let Err(error) = contain_task(Box::pin(session)).await {
                 self.report_down(error);
             }
+
             // Any number of wake-ups cause one attempt.
             let _ = timeout(duration(delay), self.wake.notified()).await;
             delay = (delay * 2).clamp(MIN_RECONNECT_DELAY_MS, MAX_RECONNECT_DELAY_MS);
@@ -202,7 +203,9 @@ impl Peer {
         let configured = self.config.timings.sentinel;
         let wait =
             configured.unwrap_or_else(|| duration(timeout_with_rtt(work, self.round_trip())));
-        let (mut step, mut waited) = (pin!(step), Duration::ZERO);
+        let mut step = pin!(step);
+        let mut waited = Duration::ZERO;
+
         loop {
             if let Ok(outcome) = timeout(wait, &mut step).await {
                 return outcome;
@@ -227,6 +230,7 @@ impl Peer {
             // This has a longer timeout, because the application may have to fetch the password.
             None => self.group.login.credentials(self.config.timings.connect).await?,
         };
+
         let sent_at = Instant::now();
         // Several Sentinels may share an address. The run id is that of the one whose events are received.
         let logins = async {
@@ -238,14 +242,17 @@ impl Peer {
         let (for_queries, mut for_events) =
             self.with_timeout(SETUP_TIMEOUT_MS, logins, Error::unanswered).await?;
         self.measure(sent_at);
-        let (run_id, needless_password) =
-            (for_events.run_id.take(), for_events.auth_error.is_some());
+
+        let run_id = for_events.run_id.take();
+        let needless_password = for_events.auth_error.is_some();
         let subscribing = for_events.subscribe(&credentials);
         let messages = self.with_timeout(SETUP_TIMEOUT_MS, subscribing, Error::unanswered).await?;
+
         let (connection, allowance) = for_queries.into_multiplexed().await?;
         let subscribed = messages.is_some();
         self.state().access = Some(Access { subscribed, needless_password, run_id });
         self.report(PeerReport::RoundTrip(self.round_trip()));
+
         let queries = Queries::new(connection, self.group.clone(), allowance);
         Ok(Connections { queries, messages, credentials })
     }
@@ -278,12 +285,14 @@ impl Peer {
         let connecting = Box::pin(connect_resolved(&self.config, reachable, found.to_vec()));
         let late = |limit| Error::timed_out_after("connecting", limit, "");
         let tcp = self.with_timeout(GIVE_UP_TIMEOUT_MS, connecting, late).await?;
+
         let Some(tls) = &self.group.tls else { return Ok(Box::new(tcp)) };
         let host = &reachable.host;
         let handshake = TlsConnector::from(tls.config().await).connect(tls.name_for(host)?, tcp);
         let handshake = async { handshake.await.map_err(|error| handshake_error(host, &error)) };
         let stream =
             self.with_timeout(SETUP_TIMEOUT_MS, Box::pin(handshake), handshake_timed_out).await?;
+
         // The application may be busy, which says nothing about the Sentinel.
         let accepting = tls.accept(Server::Sentinel, reachable, stream.get_ref().1);
         let accepted = timeout(self.config.timings.connect, accepting).await;
@@ -300,6 +309,7 @@ impl Peer {
                 self.state().access.as_ref().map_or(POLL_INTERVAL_MS, Access::poll_interval),
             );
             let messages = messages.unwrap_or_else(|| Box::pin(futures_util::stream::pending()));
+
             // These run concurrently, so that a slow reply does not delay events.
             connections = tokio::select! {
                 biased;
@@ -314,7 +324,8 @@ impl Peer {
     /// no event is missed this way, because the old connections stay in use until then.
     async fn reauthenticate(&self, used: &Credentials) -> Connections {
         let login = &self.group.login;
-        let (mut delay, mut was_rejected) = (MIN_REAUTH_RETRY_DELAY, false);
+        let mut delay = MIN_REAUTH_RETRY_DELAY;
+        let mut was_rejected = false;
         loop {
             sleep(REAUTH_INTERVAL).await;
             let credentials = login.changed_from(used).await;
@@ -322,6 +333,7 @@ impl Peer {
                 Ok(connections) => return connections,
                 Err(error) => error,
             };
+
             if error.is_auth()
                 && !std::mem::replace(&mut was_rejected, true)
                 && login.mark_rejected()
@@ -332,6 +344,7 @@ impl Peer {
                 );
                 self.report(PeerReport::Warning(Notice::Warning("REDIS_REAUTH_FAILED", message)));
             }
+
             // The Sentinel may not know the new password yet. Another password is tried without this delay.
             let _ = timeout(delay, login.changed_from(&credentials)).await;
             delay = (delay * 2).min(MAX_REAUTH_RETRY_DELAY);
@@ -353,16 +366,19 @@ impl Peer {
         loop {
             // This poll serves all earlier wake-ups.
             self.wake.notified().now_or_never();
-            let (sent_at, late) = (Instant::now(), |_| Error::timed_out("the answer"));
+            let sent_at = Instant::now();
+            let late = |_| Error::timed_out("the answer");
             let reports = match self.with_timeout(REPLY_TIMEOUT_MS, queries.reports(), late).await {
                 Ok(reports) => reports,
                 Err(error) => return error,
             };
+
             self.measure(sent_at);
             self.report(PeerReport::RoundTrip(self.round_trip()));
             for report in reports {
                 self.report(report);
             }
+
             let _ = timeout(interval, self.wake.notified()).await;
         }
     }
@@ -383,17 +399,20 @@ mod tests {
         let address = Address::new("127.0.0.1", port);
         let group = group(&address);
         let config = Arc::new(Config::for_tests(Endpoint::Sentinel(group.clone())));
+
         let (failures, mut failed) = unbounded_channel();
         let reports = Box::new(move |report| {
             if matches!(report, PeerReport::Down(_)) {
                 failures.send(Instant::now()).expect("the test waits for it");
             }
         });
+
         let wake = Arc::new(Notify::new());
         for _ in 0..1000 {
             wake.notify_one();
         }
         let peer = Peer::new(config, group, address, reports, Box::new(|| false), wake);
+
         let three = async {
             failed.recv().await;
             (failed.recv().await, failed.recv().await)
@@ -402,6 +421,7 @@ mod tests {
             () = peer.run() => unreachable!("it never ends by itself"),
             (woken, next) = three => (woken.expect("a time"), next.expect("a time")),
         };
+
         assert!(
             next - woken >= duration(MIN_RECONNECT_DELAY_MS),
             "only the second attempt skips the delay"

@@ -108,6 +108,7 @@ impl Queries {
     pub async fn reports(&mut self) -> Result<Vec<PeerReport>, Error> {
         let mut replies = self.ask(self.next_queries()).await?;
         self.round += 1;
+
         let Some(master) = replies.get(ADDRESS).and_then(pair) else {
             self.round = 0;
             let masters =
@@ -115,6 +116,9 @@ impl Queries {
             let others = masters.into_iter().filter_map(|mut it| it.remove("name")).collect();
             return Ok(vec![PeerReport::Answer(Answer { others, ..Answer::default() })]);
         };
+
+        // Most polls do not list the replicas. The list is fetched now if their number has changed, or one is being
+        // promoted.
         let details = replies.get("master").map(fields).unwrap_or_default();
         let count = details.get("num-slaves").and_then(|count| count.parse().ok());
         let has_count_changed = count.is_some() && count != self.replicas.as_ref().map(Vec::len);
@@ -124,6 +128,7 @@ impl Queries {
         if let Some(replicas) = replies.get("replicas") {
             self.replicas = Some(list(replicas));
         }
+
         let directory =
             |value| PeerReport::Directory(list(value).iter().filter_map(listed).collect());
         let tilt = |info: String| PeerReport::Tilt(info.contains("sentinel_tilt:1"));
@@ -161,6 +166,7 @@ impl Queries {
                 node = healthy[self.round % healthy.len()].clone();
             }
         }
+
         let reachable =
             replicas.iter().filter(|it| !has_flag(it, "s_down")).filter_map(node_address);
         Answer {
@@ -181,15 +187,19 @@ impl Queries {
         self.allowance.renew();
         let available = queries.iter().filter(|query| !self.unavailable.contains(*query));
         let results = join_all(available.map(async |&query| (query, self.send(query).await))).await;
+
         let mut replies = HashMap::new();
         for (query, mut result) in results {
             let is_unknown =
                 |error: &RedisError| error.code() != Some("NOPERM") && is_unavailable(error);
+
+            // Older Sentinels know this query only under its former name.
             if query == "replicas" && !self.uses_old_name && result.as_ref().is_err_and(is_unknown)
             {
                 self.uses_old_name = true;
                 result = self.send(query).await;
             }
+
             let needs_replicas = self.group.role == WantedRole::Replica;
             let is_required = query == ADDRESS || (query == "replicas" && needs_replicas);
             let is_group_unknown = replies.get(ADDRESS) == Some(&Value::Nil);

@@ -59,7 +59,7 @@ struct Sentinel {
     access: Option<Access>,
     answer: Option<Answer>,
     outdated: Option<Outdated>,
-    outage: Option<Outage>,
+    downtime: Option<Downtime>,
 }
 
 /// A Sentinel's reply from before it announced another master. A delayed reply may repeat it for a while.
@@ -71,7 +71,7 @@ struct Outdated {
 
 /// A period in which a Sentinel is unreachable.
 #[derive(Debug, Clone)]
-struct Outage {
+struct Downtime {
     since: Millis,
     /// Whether it has lasted long enough for a warning.
     is_reportable: bool,
@@ -90,7 +90,7 @@ impl Sentinel {
     /// Returns false if the reply predates the last announcement, which arrived on the other connection.
     fn on_answer(&mut self, now: Millis, answer: &Answer) -> bool {
         self.access.get_or_insert_default();
-        self.outage = None;
+        self.downtime = None;
         let is_outdated =
             self.outdated.as_ref().is_some_and(|Outdated { answer: before, until }| {
                 now < *until && before.node == answer.node && before.epoch == answer.epoch
@@ -162,11 +162,12 @@ impl View {
     fn update(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
         let is_foreign = self.is_foreign(id);
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return false };
+
         match report {
             PeerReport::Up(access) => {
                 sentinel.access = Some(access.clone());
                 sentinel.run_id = access.run_id.clone().or_else(|| sentinel.run_id.take());
-                sentinel.outage = None;
+                sentinel.downtime = None;
             }
             PeerReport::Answer(answer) => {
                 let repeats = is_foreign && sentinel.answer.as_ref() == Some(answer);
@@ -203,14 +204,15 @@ impl View {
     /// Marks a Sentinel as unreachable, and eventually forgets a discovered one.
     fn on_down(&mut self, now: Millis, id: SentinelId, error: &Error) {
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return };
-        let since = sentinel.outage.as_ref().map_or(now, |outage| outage.since);
+        let since = sentinel.downtime.as_ref().map_or(now, |downtime| downtime.since);
         sentinel.access = None;
         if let Some(answer) = sentinel.answer.take() {
             sentinel.last_reported = answer.epoch.zip(answer.node);
         }
+
         let is_reportable =
             now >= since + timeout_with_rtt(UNREACHABLE_WARNING_DELAY_MS, sentinel.round_trip);
-        sentinel.outage = Some(Outage { since, is_reportable, error: error.clone() });
+        sentinel.downtime = Some(Downtime { since, is_reportable, error: error.clone() });
         if !sentinel.is_seed && now >= since + FORGET_DELAY_MS {
             self.sentinels.remove(&id);
         }
@@ -221,6 +223,7 @@ impl View {
         let Some(deployment) = self.sentinels.get(&by).map(|it| it.deployment) else {
             return false;
         };
+
         let is_same = |it: &&mut Sentinel| {
             let has_same_id = it.is_up() && run_id.is_some() && it.run_id == *run_id;
             it.address == *address || has_same_id
@@ -232,6 +235,7 @@ impl View {
             self.merge(deployment, other);
             return is_new || deployment != other;
         }
+
         let is_new = self.discovers
             && !is_down
             && !self.is_foreign(by)
@@ -269,14 +273,14 @@ impl View {
 
     /// The warning for a Sentinel that has been unreachable for some time.
     pub fn unreachable_warning(&self, id: SentinelId) -> Option<Notice> {
-        let outage = self
+        let downtime = self
             .sentinels
             .get(&id)?
-            .outage
+            .downtime
             .as_ref()
-            .filter(|outage| outage.is_reportable && !self.is_foreign(id))?;
+            .filter(|downtime| downtime.is_reportable && !self.is_foreign(id))?;
         let (up, all) = self.reachable_count();
-        let message = format!("{}; {up} of {all} Sentinels answer", outage.error);
+        let message = format!("{}; {up} of {all} Sentinels answer", downtime.error);
         Some(if up * 2 > all {
             Notice::Warning("REDIS_SENTINEL_AWAY", message)
         } else {
@@ -295,7 +299,7 @@ impl View {
 
     /// True if a Sentinel has neither replied nor failed yet. It may be leading a failover.
     pub fn awaits_first_answer(&self) -> bool {
-        self.sentinels.values().any(|it| it.answer.is_none() && it.outage.is_none())
+        self.sentinels.values().any(|it| it.answer.is_none() && it.downtime.is_none())
     }
 
     /// True if a trusted Sentinel has replied on its current connection.
@@ -418,8 +422,8 @@ impl View {
 
     /// The error when no Sentinel is reachable.
     pub fn why_unreachable(&self) -> Error {
-        let outage = self.sentinels.values().filter_map(|sentinel| sentinel.outage.as_ref());
-        let reasons: Vec<String> = outage.map(|outage| outage.error.to_string()).collect();
+        let downtime = self.sentinels.values().filter_map(|sentinel| sentinel.downtime.as_ref());
+        let reasons: Vec<String> = downtime.map(|downtime| downtime.error.to_string()).collect();
         if reasons.is_empty() {
             return Error::sentinels_unreachable("no Sentinel has answered yet");
         }

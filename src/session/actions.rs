@@ -30,9 +30,9 @@ pub enum Action {
     },
     /// Cancel a connection attempt.
     CancelDial(Generation),
-    /// Use a new connection, and detach the previous one for `reason`. The previous node has `drain_timeout` to send
+    /// Use a new connection, and detach the previous one for `reason`. The previous node has `reply_timeout` to send
     /// its last replies.
-    Attach { generation: Generation, reason: String, drain_timeout: Millis },
+    Attach { generation: Generation, reason: String, reply_timeout: Millis },
     /// The promotion of this node was abandoned after the node had acknowledged writes. Another connection follows.
     Abandon(Address),
     /// Pass a new failover status to the dispatcher.

@@ -44,6 +44,7 @@ pub(super) async fn connect(
         }
     };
     client.dispatcher().learn(&replication);
+
     let since = Instant::now();
     while purpose == Purpose::Promote && replication.role != Role::Master {
         sleep(duration(poll_delay(millis(since.elapsed())))).await;
@@ -51,15 +52,17 @@ pub(super) async fn connect(
             replication = SetupConnection::new(&connection).probe(probe).await?;
         }
     }
+
     if purpose == Purpose::CheckLiveness {
         wait_until_dead(client, &connection, |silent| {
             client.send_input(Input::ConnectionBusy(silent));
         })
         .await?;
     }
+
     let is_searching = client.dispatcher().is_searching_at(&connection);
     if is_searching {
-        // A proxy may close the connection at this question, so the next connection must not repeat it.
+        // A proxy may close the connection when it gets `CONFIG GET`. The search then ends, or each dial would fail.
         let end_search = |_: &Error| client.direct(Directive::ReplyLimit(false));
         if let Some(limits) = ask_reply_limit(&connection).await.inspect_err(end_search)? {
             client.direct(Directive::ReplyLimit(limits));

@@ -31,12 +31,15 @@ pub(super) async fn wait_until_dead(
     let mut reached: Option<Millis> = None;
     loop {
         let Some(connection) = client.dispatcher().connection().cloned() else { return Ok(()) };
+
         let late = |_| Error::timed_out("the check of a silent connection");
         let limit = duration(timeout_with_rtt(QUERY_TIMEOUT_MS, checker.round_trip()));
         let activity =
             timeout(limit, query_activity(checker, &connection)).await.map_err(late)??;
+
         let silence = client.silent_for();
         let lost = connection.stream().tcp_acks().is_some_and(|tcp_acks| tcp_acks.retransmits > 0);
+
         match activity {
             Activity::Busy => {
                 on_busy(connection.generation);
@@ -52,7 +55,7 @@ pub(super) async fn wait_until_dead(
                 return Ok(());
             }
             Activity::Idle | Activity::Unknown => {
-                // This approximates how long the interruption lasted.
+                // The silence until the server was first found idle approximates how long the interruption lasted.
                 let first = reached.map_or(silence, |first| first.min(silence));
                 reached = Some(first);
                 if silence
@@ -64,6 +67,7 @@ pub(super) async fn wait_until_dead(
                 pause = CHECK_INTERVAL_MS;
             }
         }
+
         sleep(duration(pause)).await;
     }
 }

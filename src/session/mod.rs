@@ -5,12 +5,12 @@
 
 mod actions;
 mod connect;
-mod drain;
 mod driver;
+mod execution_check;
 mod heartbeat;
 mod liveness;
 mod machine;
 mod reports;
 
-pub use drain::reconnect;
 pub use driver::{SessionHandle, run};
+pub use execution_check::reconnect;

@@ -70,7 +70,9 @@ impl Reports {
         if self.is_empty() || client.dispatcher().queue().is_replaying() {
             return;
         }
-        let (now, before) = (client.load().counters, self.before);
+        let now = client.load().counters;
+        let before = self.before;
+
         if let Some((node, before)) = self.abandoned.take() {
             let ReplayCounts { writes, differing, lost } = now.replays.since(before);
             client.outbox.notify(Notice::Warning(
@@ -78,6 +80,7 @@ impl Reports {
                 format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were replayed on the new master ({differing} of them with a different reply), and {lost} are possibly lost"),
             ));
         }
+
         let Some(mut report) = self.failover.take() else { return };
         report.commands = CommandCounts {
             held: self.held,
@@ -88,6 +91,7 @@ impl Reports {
             refused: now.refused - before.refused,
             replays: now.replays.since(before.replays),
         };
+
         let first = report.moments.first().map_or(0, |moment| moment.at);
         let wall_clock = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let age = duration(client.now().saturating_sub(first));
@@ -95,6 +99,7 @@ impl Reports {
         for moment in &mut report.moments {
             moment.at -= first;
         }
+
         self.lost_before = now.replays.lost;
         self.begin(client);
         client.outbox.notify(Notice::Failover(report));

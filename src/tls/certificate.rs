@@ -49,6 +49,7 @@ impl<'a> Certificate<'a> {
     pub fn parse(der: &'a [u8]) -> Option<Self> {
         let der = first_element(der)?;
         let signed_fields = elements(elements(der)?.first()?)?;
+
         // Version 1 has no version field.
         let has_version =
             AnyRef::from_der(signed_fields.first()?).ok()?.tag().is_context_specific();
@@ -57,6 +58,7 @@ impl<'a> Certificate<'a> {
         else {
             return None;
         };
+
         let &[not_before, not_after] = elements(validity)?.as_slice() else { return None };
         let (not_before, not_after) = (unix_time(not_before), unix_time(not_after));
         let extensions = optional.iter().copied().find(|it| it.starts_with(&[EXTENSIONS_TAG]));

@@ -37,27 +37,33 @@ pub fn load(
     let versions: Vec<_> = versions.into_iter().flatten().collect();
     let provider = Arc::new(provider(options, &versions)?);
     let algorithms = provider.signature_verification_algorithms;
+
     let trusted = match &options.ca {
         Some(texts) if options.reject_unauthorized => TrustedCas::from_pem(texts)?,
         // The CAs only complete the client's chain.
         Some(texts) => TrustedCas::from_pem(texts).unwrap_or_default(),
         None => default_cas.clone(),
     };
+
     let verifier: Arc<dyn ServerCertVerifier> = if options.reject_unauthorized {
-        let (security_level, checks_name) = (options.security_level, !options.asks_identity);
+        let security_level = options.security_level;
+        let checks_name = !options.asks_identity;
         let trusted = trusted.clone();
         Arc::new(Verifier { algorithms, trusted, openssl, security_level, checks_name })
     } else {
         Arc::new(AcceptAny(algorithms))
     };
+
     let builder = ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(&versions)
         .map_err(|error| Error::configuration(format!("tls: {error}")))?
         .dangerous()
         .with_custom_certificate_verifier(Arc::clone(&verifier));
+
     let (config, client_dates) = match (&options.cert, &options.key) {
         (Some(cert), Some(key)) => {
-            let (mut identity, cas) = (client_identity(cert, key, openssl)?, trusted.current());
+            let mut identity = client_identity(cert, key, openssl)?;
+            let cas = trusted.current();
             // As in OpenSSL, a certificate that is given without a chain gets one from the CAs.
             if identity.cert.len() == 1 {
                 identity.cert.extend(intermediates(&identity.cert, &cas, openssl));
@@ -69,6 +75,7 @@ pub fn load(
         (None, None) => (builder.with_no_client_auth(), Vec::new()),
         _ => return Err(Error::configuration("tls.cert and tls.key go together; one is missing")),
     };
+
     Ok(Loaded { config: Arc::new(config), verifier, trusted, client_dates })
 }
 
@@ -83,6 +90,7 @@ fn provider(
         versions.contains(&it.version()) && allows(&options.cipher_suites, it.suite().into())
     });
     provider.kx_groups.retain(|it| allows(&options.groups, it.name().into()));
+
     let why = if provider.cipher_suites.is_empty() {
         "--tls-cipher-list or tls.DEFAULT_CIPHERS allows no cipher suite of this client: \
         add one with ECDHE and AES-GCM or ChaCha20"
@@ -113,6 +121,7 @@ fn client_identity(
     let chain = pem::certificates(cert).map_err(|why| unusable("tls.cert", why))?;
     let der =
         Arc::new(Zeroizing::new(pem::private_key(key).map_err(|why| unusable("tls.key", why))?));
+
     let key: Arc<dyn SigningKey> = match (ring::sign::any_supported_type(&der), openssl) {
         (Ok(key), _) => key,
         (_, Some(openssl)) => Arc::new(OpenSslKey { openssl, der: Arc::clone(&der) }),
@@ -121,11 +130,13 @@ fn client_identity(
             return Err(unusable("tls.key", why));
         }
     };
+
     let matches_key = |certificate: &CertificateDer<'_>| {
         let keys = Certificate::parse(certificate).zip(key.public_key());
         keys.is_some_and(|(certificate, own)| certificate.public_key == own.as_ref())
             || openssl.is_some_and(|it| it.matches_key(certificate, der.secret_der()))
     };
+
     match chain.iter().position(matches_key) {
         Some(0) => Ok(CertifiedKey::new(chain, key)),
         Some(_) => Err(unusable(

@@ -59,15 +59,19 @@ impl TlsContext {
         let is_unusual = |name: &str| ServerName::try_from(name).is_err();
         options.asks_identity |=
             options.reject_unauthorized && options.server_name.as_deref().is_some_and(is_unusual);
+
         let state = Mutex::new(State {
             loaded: load(&options, &default_cas, openssl)?,
             contents_hash: hash(&options),
             reload_error: None,
             expiry: Expiry::default(),
         });
+
+        // Contents that come from files are read again for each connection, so they are neither kept nor compared.
         options.ca.take_if(|_| files.ca.is_some());
         options.cert.take_if(|_| files.cert.is_some());
         options.key.take_if(|_| files.key.is_some());
+
         let settings_hash = hash(&(&options, &files, default_cas.id()));
         let notify = OnceLock::new();
         Ok(Self { options, files, default_cas, openssl, state, notify, settings_hash })
@@ -188,15 +192,18 @@ impl TlsContext {
             let verdict = verifier.verify_server_cert(own, others, &name, &[], UnixTime::now());
             verdict.map_err(|error| failed(host, &explain(&error)))?;
         }
+
         if !self.options.asks_identity {
             return Ok(());
         }
+
         let (respond, mut response) = mpsc::unbounded_channel();
         let trusted = self.state().loaded.trusted.current();
         let chain = presented_chain(sent, &trusted, self.openssl);
         let chain = chain.iter().map(|it| it.der.to_vec()).collect();
         let check = IdentityCheck { server, name: self.expected_name(host).into(), chain, respond };
         self.notify(Notice::Identity(Box::new(check)));
+
         let rejection =
             response.recv().await.ok_or_else(|| failed(host, "the client is closed"))?;
         rejection.map_or(Ok(()), |reason| Err(failed(host, &reason)))
@@ -208,6 +215,7 @@ impl TlsContext {
         if connection.handshake_kind() == Some(HandshakeKind::Resumed) {
             return;
         }
+
         let mut state = self.state();
         let State { loaded, expiry, .. } = &mut *state;
         let mut dates = Vec::new();
@@ -219,6 +227,7 @@ impl TlsContext {
                 &lasting_chain(sent, &loaded.trusted.current(), self.openssl),
             );
         }
+
         expiry.servers.insert(server.clone(), dates);
         expiry.client.clone_from(&loaded.client_dates);
     }

@@ -42,6 +42,7 @@ pub fn chain_rejected(error: ChainError<'_>, server: Certificate<'_>, now: u64) 
         _ if error.ca.is_some() => "a CA certificate in the server's chain".to_owned(),
         _ => SERVER_CERTIFICATE.to_owned(),
     };
+
     let Certificate { not_before, not_after, .. } = ca.unwrap_or(server);
     rejected(match error.flaw {
         Flaw::UnknownIssuer => return CertificateError::UnknownIssuer.into(),

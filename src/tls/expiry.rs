@@ -86,8 +86,10 @@ fn warning(kind: CertificateKind, not_after: u64, server: Option<&Address>, now:
         (_, Some(server)) => format!("the server certificate of {server}"),
         (_, None) => "the client certificate (tls.cert)".to_owned(),
     };
+
     let date = der::DateTime::from_unix_duration(Duration::from_secs(not_after))
         .map_or_else(|_| not_after.to_string(), |date| date.to_string());
+
     match not_after.checked_sub(now) {
         Some(left) => format!(
             "{subject} expires in {} days ({date}): renew it before new connections fail",

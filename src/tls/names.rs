@@ -13,6 +13,7 @@ pub fn check_name(certificate: &Certificate<'_>, host: &ServerName<'_>) -> Resul
     if !names.iter().any(|name| matches!(name, Name::Dns(_))) {
         names.extend(certificate.common_names().into_iter().map(Name::Dns));
     }
+
     let covers_host = |name: &Name| match (name, host) {
         (Name::Dns(pattern), ServerName::DnsName(host)) => matches(pattern, host.as_ref()),
         (Name::Ip(own), ServerName::IpAddress(host)) => *own == IpAddr::from(*host),
@@ -30,6 +31,7 @@ fn matches(pattern: &str, host: &str) -> bool {
     else {
         return pattern == host;
     };
+
     let allows_wildcard = domain.contains('.') && !wanted.contains("xn--");
     domain == host_domain
         && match wanted.split_once('*').filter(|_| allows_wildcard) {

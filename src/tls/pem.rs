@@ -69,6 +69,7 @@ pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, &'static str> {
         if !key.label.ends_with("PRIVATE KEY") {
             continue;
         }
+
         if key.label.starts_with("ENCRYPTED") || key.body.iter().any(|it| it.contains("ENCRYPTED"))
         {
             return Err("the private key is encrypted, and a passphrase is needed");
@@ -88,6 +89,7 @@ fn repair(pem: &[u8]) -> Zeroizing<String> {
     let without_returns =
         Zeroizing::new(ascii.trim().trim_matches(['"', '\'']).replace("\\r", "\n"));
     let text = Zeroizing::new(without_returns.replace("\\n", "\n"));
+
     // The capacity suffices, so no partial copy of a key is freed.
     let mut repaired = Zeroizing::new(String::with_capacity(3 * text.len() + 1));
     for line in text.split(['\n', '\r']) {
@@ -136,6 +138,7 @@ fn blocks(text: &str) -> impl Iterator<Item = Result<Block<'_>, &'static str>> {
     let mut lines = text
         .lines()
         .map(|line| line.trim_start_matches('\u{feff}').trim_end_matches(|it| it <= ' '));
+
     std::iter::from_fn(move || {
         let label = lines.find_map(|line| label_after(BEGIN, line))?;
         let mut body = Vec::new();
@@ -184,6 +187,7 @@ mod tests {
             format!("{CERTIFICATE:?}").into_bytes(),
             format!("Bag Attributes: none\n{CERTIFICATE}").into_bytes(),
         ];
+
         for form in forms {
             let found = certificates(&form).expect("a certificate");
             assert_eq!(found, [CertificateDer::from(DER)], "{}", String::from_utf8_lossy(&form));

@@ -35,6 +35,7 @@ impl Verifier {
             trusted: self.trusted.current(),
             security_level: self.security_level,
         };
+
         if !was_accepted(&chain, now) {
             openssl.verify_chain(&chain).map_err(|error| chain_rejected(error, server, now))?;
             record_accepted(chain, now);
@@ -49,11 +50,13 @@ impl Verifier {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<(), rustls::Error> {
-        let (trusted, mut roots) = (self.trusted.current(), RootCertStore::empty());
+        let trusted = self.trusted.current();
+        let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(
             Certificate::parse_all(&trusted).iter().map(|ca| ca.der.into()),
         );
-        let (server, algorithms) = (server.try_into()?, self.algorithms.all);
+        let server = server.try_into()?;
+        let algorithms = self.algorithms.all;
         verify_server_cert_signed_by_trust_anchor(&server, &roots, intermediates, now, algorithms)
     }
 
@@ -85,12 +88,14 @@ impl ServerCertVerifier for Verifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
         let server = Certificate::parse(end_entity).ok_or(CertificateError::BadEncoding)?;
+
         match self.openssl {
             Some(openssl) => {
                 self.verify_with_openssl(openssl, server, intermediates, now.as_secs())?;
             }
             None => self.verify_with_rustls(end_entity, intermediates, now)?,
         }
+
         if self.checks_name {
             check_name(&server, name).map_err(|names| rejected(wrong_name(name, &names)))?;
         }

@@ -48,8 +48,10 @@ impl Library {
         };
         let mut candidates: Vec<_> =
             chain.trusted.iter().filter_map(|der| Some((&der[..], subject(der)?))).collect();
+
         let mut found: Vec<Decoded<'a>> = Vec::new();
         let mut issued: Vec<_> = sent.iter().map(|(_, certificate)| certificate.pointer).collect();
+
         while let Some(certificate) = issued.pop() {
             let is_issuer = |(_, subject): &mut (_, Owned)| {
                 // SAFETY: `sent` or `found` owns the certificate, which owns its name.
@@ -78,6 +80,7 @@ impl Library {
     ) -> Option<Result<(), ChainError<'a>>> {
         let api = &self.api;
         let ((_, server), intermediates) = sent.split_first()?;
+
         // SAFETY: no pointer is null. The store counts its own references. The stack and the context borrow objects
         // that are declared before them, and so are dropped after them. The error string is static.
         unsafe {
@@ -85,10 +88,12 @@ impl Library {
             for (_, ca) in trusted {
                 (api.X509_STORE_add_cert)(store.pointer, ca.pointer);
             }
+
             let stack = Owned::new((api.OPENSSL_sk_new_null)(), api.OPENSSL_sk_free)?;
             for (_, intermediate) in intermediates {
                 (api.OPENSSL_sk_push)(stack.pointer, intermediate.pointer);
             }
+
             let owner = Owned::new((api.X509_STORE_CTX_new)(), api.X509_STORE_CTX_free)?;
             let context = owner.pointer;
             check((api.X509_STORE_CTX_init)(
@@ -102,9 +107,11 @@ impl Library {
             (api.X509_VERIFY_PARAM_set_auth_level)(parameters, security_level);
             (api.X509_STORE_CTX_set_flags)(context, flags);
             (api.X509_STORE_CTX_set_verify_cb)(context, excuse_trusted_ca);
+
             if (api.X509_verify_cert)(context) == 1 {
                 return Some(Ok(()));
             }
+
             let flaw = match (api.X509_STORE_CTX_get_error)(context) {
                 X509_V_ERR_CERT_HAS_EXPIRED => Flaw::Expired,
                 X509_V_ERR_CERT_NOT_YET_VALID => Flaw::NotYetValid,
@@ -114,6 +121,7 @@ impl Library {
                     Flaw::Other(reason.to_string_lossy().into_owned())
                 }
             };
+
             let current = (api.X509_STORE_CTX_get_current_cert)(context);
             let is_ca = (api.X509_STORE_CTX_get_error_depth)(context) > 0;
             let ca =
@@ -138,6 +146,7 @@ unsafe extern "C" fn excuse_trusted_ca(is_valid: c_int, context: Pointer) -> c_i
         if ca.is_null() || (api.X509_STORE_CTX_get_error_depth)(context) < first_trusted {
             return 0;
         }
+
         c_int::from(match (api.X509_STORE_CTX_get_error)(context) {
             X509_V_ERR_CERT_HAS_EXPIRED | X509_V_ERR_CERT_NOT_YET_VALID => true,
             // The same errors result from `CA:FALSE`, and from an extended key usage that excludes servers.

@@ -89,7 +89,8 @@ impl Library {
     }
 
     fn decode(der: &[u8], decoder: Decoder, free: unsafe extern "C" fn(Pointer)) -> Option<Owned> {
-        let (mut cursor, length) = (der.as_ptr(), c_long::try_from(der.len()).ok()?);
+        let mut cursor = der.as_ptr();
+        let length = c_long::try_from(der.len()).ok()?;
         // SAFETY: the decoder reads at most `length` bytes, and copies what it keeps.
         Owned::new(unsafe { decoder(null_mut(), &raw mut cursor, length) }, free)
     }
@@ -122,15 +123,18 @@ impl Library {
             {
                 return None;
             }
+
             let digest = match scheme.digest_bits {
                 None => null_mut(),
                 Some(256) => (api.EVP_sha256)(),
                 Some(384) => (api.EVP_sha384)(),
                 Some(_) => (api.EVP_sha512)(),
             };
+
             let context = Owned::new((api.EVP_MD_CTX_new)(), api.EVP_MD_CTX_free)?;
             let mut key_context = null_mut();
             check(init(context.pointer, &raw mut key_context, digest, null_mut(), key))?;
+
             if scheme.uses_pss {
                 for (name, value) in
                     [(c"rsa_padding_mode", c"pss"), (c"rsa_pss_saltlen", c"digest")]
@@ -180,6 +184,7 @@ impl OpenSsl for Library {
                 if key.is_null() {
                     return None;
                 }
+
                 let context = self.digest_context(api.EVP_DigestVerifyInit, key, scheme)?;
                 check((api.EVP_DigestVerify)(
                     context.pointer,
@@ -218,6 +223,7 @@ impl OpenSsl for Library {
                         message.len(),
                     ))
                 };
+
                 let mut size = 0;
                 sign_into(null_mut(), &mut size)?;
                 let mut signature = vec![0; size];

@@ -97,6 +97,7 @@ impl Inbox {
         if self.generation != connection.generation {
             return Received::End(CLOSED_BY_CLIENT.to_owned());
         }
+
         let received = contain(|| self.receive_or_panic(client, connection))
             .unwrap_or_else(|panic| Received::End(client.report_error(connection, panic)));
         if let Received::End(reason) = &received {
@@ -133,6 +134,7 @@ impl Inbox {
             let kept = self.kept.len();
             buffer[..kept].copy_from_slice(&self.kept);
             let offered = buffer.len() - kept;
+
             let read = match connection.stream().read(&mut buffer[kept..]) {
                 Ok(0) => return Received::End(CLOSED_BY_SERVER.to_owned()),
                 Ok(read) => read,
@@ -140,11 +142,13 @@ impl Inbox {
                 Err(error) if error.kind() == ErrorKind::Interrupted => continue,
                 Err(error) => return Received::End(error.to_string()),
             };
+
             connection.received_at(client.now());
             client.received.fetch_add(read as u64, Ordering::Relaxed);
             if let Err(failure) = self.decode(client, &buffer[..kept + read]) {
                 return Received::End(failure.report(client, connection));
             }
+
             if self.tape.size() + self.messages.size() > MAX_UNDELIVERED_BYTES {
                 return Received::Part;
             }
@@ -171,6 +175,7 @@ impl Inbox {
             input = &input[step..];
             client.faults.at("decode");
         }
+
         let awaits_probe = self.current.as_ref().is_some_and(|current| current.missing == 0);
         self.is_probe_apart |= awaits_probe && input.is_empty() && !self.decoder.is_mid_reply();
         self.kept.clear();
@@ -184,11 +189,13 @@ impl Inbox {
             self.begin_request(client)?;
         }
         let Some(current) = &mut self.current else { return Ok(0) };
+
         let first = (!self.decoder.is_mid_reply()).then(|| input[0]);
         if first == Some(b'>') {
             // RESP2 has no push messages, and no request is waiting for this reply.
             return Err(ReadError::Unexpected);
         }
+
         let Current { expected, missing, status, .. } = current;
         let flags = if *missing > 0 { expected.flags } else { Flags::internal() };
         if first.is_some() {
@@ -197,6 +204,7 @@ impl Inbox {
                 status.is_conflict = input.starts_with(b"*-1") || input[0] == b'_';
             }
         }
+
         let progress = self.decoder.decode(input, flags.contains(Flags::BYTES), &mut self.tape)?;
         let (Progress::Partial(used) | Progress::Complete(used)) = progress;
         if let Progress::Complete(_) = progress {
@@ -238,7 +246,8 @@ impl Inbox {
         let expected = self.expected.pop_front().ok_or(ReadError::Unexpected)?;
         let start = self.tape.mark();
         self.tape.push_id(expected.id);
-        let (missing, reply) = (expected.replies, self.tape.mark());
+        let missing = expected.replies;
+        let reply = self.tape.mark();
         let status = ExecutionStatus::default();
         self.current = Some(Current { expected, missing, start, reply, status });
         Ok(())
@@ -249,7 +258,9 @@ impl Inbox {
         let Some(current) = &mut self.current else { return Ok(()) };
         let flags = current.expected.flags;
         let is_wait = flags.contains(Flags::INTERNAL) && flags.contains(Flags::AWAITS_REPLICAS);
+
         if current.missing == 0 {
+            // The request has all its own replies, so this one belongs to its probe.
             let start = current.reply;
             let replication = Replication::parse(&self.take_reply(start));
             if flags.contains(Flags::INTERNAL) {
@@ -272,9 +283,11 @@ impl Inbox {
                 return Ok(());
             }
         }
+
         let Some(Current { start, reply, status, .. }) = self.current.take() else {
             return Ok(());
         };
+
         self.used |= !flags.contains(Flags::INTERNAL);
         let has_failed = status.is_error || status.is_conflict;
         let note = if is_wait {
@@ -292,12 +305,15 @@ impl Inbox {
         } else {
             flags.contains(Flags::SELECT).then_some(Note::Selected)
         };
-        // A refused request gets its reply later. The id of an expired one may belong to another command by now.
+
+        // Some replies must not reach JavaScript: a refused request gets its reply later, and the id of an expired one
+        // may belong to another command by now.
         if flags.intersects(Flags::EXPIRED | Flags::INTERNAL)
             || matches!(note, Some(Note::Refused(..)))
         {
             self.tape.rewind(start);
         }
+
         self.completed.starts.push(start);
         self.completed.notes.extend(note.map(|note| (self.completed.count, note)));
         self.completed.count += 1;
@@ -323,12 +339,16 @@ impl Inbox {
     fn deliver(&mut self, client: &Client, connection: &Connection) -> Result<(), ReadError> {
         self.deliver_messages(client);
         connection.subscribe(self.messages.are_subscribed());
+
         if self.completed.count == 0 {
             return Ok(());
         }
         if self.used {
             connection.mark_used();
         }
+
+        // A reply may be incomplete. It leaves the tape while the complete ones are delivered, and then starts the next
+        // tape.
         let mut rest = Tape::default();
         if let Some(current) = &mut self.current {
             self.tape.split_off(current.start, &mut rest);
@@ -336,11 +356,13 @@ impl Inbox {
             current.reply = current.reply.since(current.start);
             current.start = Mark::default();
         }
+
         // After a process pause, replies are withheld until the Sentinels have been read.
         client.detect_process_pause(connection.last_received());
         let outcome = client.complete(connection.generation, &mut self.completed, &mut self.tape);
         self.completed.clear();
         self.tape.clear(RETAINED_TAPE_BYTES);
+
         if self.current.is_some() {
             std::mem::swap(&mut self.tape, &mut rest);
         }

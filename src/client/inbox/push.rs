@@ -45,11 +45,13 @@ impl Inbox {
             tape.push_id(PUSH_ID);
             start
         });
+
         let is_error = !self.decoder.is_mid_reply() && input[0] == b'-';
         let used = match self.decoder.decode(input, true, tape)? {
             Progress::Partial(used) => return Ok(used),
             Progress::Complete(used) => used,
         };
+
         self.messages.frame = None;
         let tape = &self.messages.tape;
         let is_reply = if self.messages.are_marked {
@@ -57,6 +59,7 @@ impl Inbox {
         } else {
             !is_push(tape, start)
         };
+
         if is_reply {
             let mut reply = Tape::default();
             self.messages.tape.split_off(start, &mut reply);
@@ -72,6 +75,7 @@ impl Inbox {
         if self.current.is_none() {
             self.begin_request(client)?;
         }
+
         if let Some(current) = &mut self.current
             && current.expected.flags.contains(Flags::SUBSCRIPTION)
         {
@@ -82,6 +86,7 @@ impl Inbox {
                 _ => current.missing = 1,
             }
         }
+
         if let Some(current) = &mut self.current {
             current.reply = self.tape.mark();
         }

@@ -110,6 +110,7 @@ impl<'a> World<'a> {
             14 => self.client.send_heartbeat(),
             _ => self.tick(),
         }
+
         self.settle();
     }
 
@@ -119,19 +120,22 @@ impl<'a> World<'a> {
     }
 
     fn submit(&mut self) {
-        let (mut batch, mut entries) = (Vec::new(), Vec::new());
+        let mut batch = Vec::new();
+        let mut entries = Vec::new();
         for _ in 0..=self.rng.below(3) {
             let start = batch.len();
             let is_select = self.rng.below(12) == 0;
             let flags = if is_select { SELECT } else { FLAG_SETS[self.rng.index(FLAG_SETS.len())] };
             let replies = if flags.contains(Flags::TRANSACTION) { 3 } else { 1 };
             let mut body = vec![b'x'; SIZES[self.rng.index(4)]];
+
             if is_select {
                 self.database = u32::try_from(self.rng.below(4)).unwrap();
                 body.extend(format!("\r\n$6\r\nselect\r\n$1\r\n{}\r\n", self.database).bytes());
             }
             batch.extend(format!("Q{:08}{:08}", self.promises.len(), body.len()).into_bytes());
             batch.extend(body);
+
             entries.push(Entry {
                 id: u32::try_from(self.promises.len()).unwrap(),
                 length: batch.len() - start,
@@ -142,6 +146,7 @@ impl<'a> World<'a> {
             let database = self.database;
             self.promises.push(Promise { flags, replies, database, ..Promise::default() });
         }
+
         self.client.submit(&batch.into(), entries.into_iter());
     }
 
@@ -254,6 +259,7 @@ impl<'a> World<'a> {
             }
         }
         assert!(walk.is_done());
+
         for (id, promise) in self.promises.iter().enumerate() {
             assert!(
                 promise.flags.contains(Flags::IDEMPOTENT) || promise.executed <= 1,
@@ -290,6 +296,7 @@ impl<'a> World<'a> {
                 break;
             }
         }
+
         for (id, promise) in self.promises.iter().enumerate() {
             assert!(promise.settled, "{id} is never settled");
         }

@@ -56,6 +56,7 @@ fn the_kind_of_an_outage_decides_how_long_only_the_helpers_wait() {
         (&[(0, NoSentinel), (3_600_000, Silent)], Some(4_200_000)),
         (&flapping, Some(600_000)),
     ];
+
     for (outages, expected) in cases {
         assert_eq!(rejected_at(HELPERS, outages), expected, "{outages:?}");
         let other = QueueLimits { waits_for_answer: false, ..HELPERS };

@@ -14,6 +14,7 @@ const CONFIG: Flags = Flags::WRITE.union(Flags::ADMIN);
 #[test]
 fn a_request_in_flight_on_a_lost_connection() {
     use AfterLoss::{AskNextNode, Conflict, MaybeExecuted, Retry, TooManyAttempts};
+
     // The columns: it cannot have run; it may have run; the same in a failover; the same for the tenth time.
     for (flags, expected) in [
         (READ, [Retry, Retry, Retry, TooManyAttempts]),
@@ -60,6 +61,7 @@ fn a_request_that_an_earlier_node_has_executed_or_may_have() {
         |flags| Executed { is_before_kept_write: true, ..usual(flags, Withheld) };
     let before_possible_write =
         |flags| Executed { is_before_possible_write: true, ..usual(flags, Withheld) };
+
     // The columns: the next node lacks the execution; it may have it; it has it.
     for (facts, [missing, maybe, present]) in [
         (usual(INCR, LostOnOtherServer), [Retry, MaybeExecuted, MaybeExecuted]),

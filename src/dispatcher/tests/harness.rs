@@ -189,11 +189,13 @@ impl Harness {
     /// The requests that were settled since the last call, such as `incr n = 1; get k = MAYBE_EXECUTED`.
     pub fn settled(&self) -> String {
         let (tape, _) = self.client.outbox.drain(Tape::default());
-        let (mut walk, mut results) = (Walk::of(&tape), Vec::new());
+        let mut walk = Walk::of(&tape);
+        let mut results = Vec::new();
         while let Some(id) = walk.next_id() {
             let command = &self.commands[id as usize];
             let mut value = Tape::default();
             walk.value(&mut value);
+
             let code = value.words[0] >> token::KIND_BITS;
             let result = match value.words[0] & token::KIND {
                 token::FAILURE => {

@@ -2,12 +2,12 @@
 
 mod deadline;
 mod decision;
+mod error_replies;
 mod first_replicas;
 mod harness;
 mod hold;
 mod order;
 mod reconnect;
-mod refusal;
 mod replica_wait;
 mod silence;
 mod watched_keys;

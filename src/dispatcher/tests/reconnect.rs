@@ -60,6 +60,7 @@ fn in_a_failover_a_write_without_a_reply_is_retried_if_the_offsets_show_it_missi
             assert_eq!(harness.sent().contains("incr n"), settled.is_empty());
         }
     }
+
     let mut harness = Harness::following();
     harness.submit(&[("incr n", INCR)]);
     harness.disconnect();

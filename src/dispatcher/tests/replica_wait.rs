@@ -157,6 +157,7 @@ fn an_error_from_wait_rejects_the_writes_unless_the_next_master_decides() {
         harness.submit(&[("incr n", INCR)]);
         harness.sent();
         harness.reply(&format!(":1\r\n:0\r\n-{error}\r\n"));
+
         let expected = if is_rejected { "incr n = NOT_REPLICATED with reply" } else { "" };
         assert_eq!(
             (harness.settled(), harness.sent()),

@@ -60,6 +60,7 @@ fn without_sentinels_no_reply_is_delivered_after_a_probe_has_shown_a_demotion() 
         harness.submit(&[("get k", READ)]);
         harness.reply(&format!("{probe}:1\r\n"));
         assert_eq!(harness.settled().is_empty(), is_withheld);
+
         if is_withheld {
             harness.client.direct(Directive::Gate(Gate::CheckingAddress));
             harness.client.direct(Directive::RoleHandled);
@@ -146,6 +147,7 @@ fn the_probe_shows_where_a_write_ends() {
     let append = |bytes: usize| format!("append k {}", "x".repeat(bytes - 33));
     let (largest_small, large) = (append(16 * 1024), append(16 * 1024 + 1));
     let script = Flags::WRITE | Flags::SCRIPT;
+
     for (write, is_probe_apart, offset, expected) in [
         (("incr n", INCR), false, 50_000, (false, 0)),
         (("incr n", INCR), false, 49_999, RETRIED),

@@ -74,6 +74,7 @@ impl Decoder {
         if !self.started {
             self.begin = tape.mark();
         }
+
         loop {
             let step = if self.text.is_some() {
                 self.continue_text(&input[at..], as_bytes, tape)?
@@ -83,14 +84,17 @@ impl Decoder {
             let Some((used, closed_element)) = step else {
                 return Ok(Progress::Partial(at));
             };
+
             at += used;
             self.started = true;
             self.size += used;
+
             let is_kept = self.size <= MAX_REPLY_BYTES && self.items <= MAX_ITEMS;
             if !is_kept {
                 // The rest of the reply is skipped. The connection and the following replies are not affected.
                 tape.rewind(self.begin);
             }
+
             if closed_element && self.close_element(tape) {
                 if !is_kept {
                     text_after(token::ERROR, TOO_LARGE, tape);
@@ -98,6 +102,7 @@ impl Decoder {
                 (self.started, self.items, self.size) = (false, 0, 0);
                 return Ok(Progress::Complete(at));
             }
+
             if self.text.is_some() && at == input.len() {
                 return Ok(Progress::Partial(at));
             }
@@ -136,10 +141,12 @@ impl Decoder {
         if !b"+-:$*%~>_#,(!=|".contains(&kind) {
             return Err(DecodeError::UnknownType(kind));
         }
+
         let Some(line) = line(rest, &mut self.searched)? else {
             return self.begin_line(kind, rest.len());
         };
         let used = 1 + line.len() + 2;
+
         let finished = match kind {
             b'+' => simple(line, as_bytes, tape),
             b'-' => text_after(token::ERROR, line, tape),
@@ -155,6 +162,7 @@ impl Decoder {
             b'%' => self.begin_aggregate(token::MAP, line, 2, tape)?,
             _ => self.begin_aggregate(token::ARRAY, line, 1, tape)?,
         };
+
         Ok(Some((used, finished)))
     }
 
@@ -194,10 +202,12 @@ impl Decoder {
         if self.items > MAX_ANNOUNCED_ITEMS {
             return Err(DecodeError::TooLong);
         }
+
         tape.push_token(kind, items);
         if items == 0 {
             return Ok(true);
         }
+
         if self.open.len() == MAX_DEPTH {
             return Err(DecodeError::TooDeep);
         }
@@ -217,6 +227,7 @@ impl Decoder {
         let Some(total) = length(&input[1..head - 2], MAX_ANNOUNCED_BYTES)? else {
             return Ok(Some((head, nil(tape))));
         };
+
         match input.get(head..head + total + 2) {
             Some(text) if kind.fits(total, as_bytes) => {
                 let text = text.strip_suffix(b"\r\n").ok_or(DecodeError::BadLineEnd)?;
@@ -260,6 +271,7 @@ pub(super) fn line<'a>(
         return Ok(None);
     };
     let end = from + end;
+
     match input.get(end + 1) {
         Some(b'\n') => Ok(Some(&input[..end])),
         Some(_) => Err(DecodeError::BadLineEnd),
@@ -279,6 +291,7 @@ pub(super) fn number(line: &[u8]) -> Result<i64, DecodeError> {
     if digits.is_empty() {
         return Err(DecodeError::BadNumber);
     }
+
     let mut value: i64 = 0;
     for &digit in digits {
         if !digit.is_ascii_digit() {

@@ -76,9 +76,11 @@ impl Open {
                 None => (input.len(), false, self.come + input.len()),
             },
         };
+
         if self.length.is_none() && all > MAX_LINE_BYTES {
             return Err(DecodeError::TooLong);
         }
+
         let fits = self.kind.fits(all, as_bytes);
         self.come += used;
         if fits {
@@ -88,6 +90,7 @@ impl Open {
         } else {
             self.held = Vec::new();
         }
+
         if whole {
             self.finish(fits, as_bytes, tape)?;
         }
@@ -100,11 +103,13 @@ impl Open {
             text_after(token::ERROR, TOO_LONG_FOR_TEXT, tape);
             return Ok(());
         }
+
         let mut held = std::mem::take(&mut self.held);
         if !held.ends_with(b"\r\n") {
             return Err(DecodeError::BadLineEnd);
         }
         held.truncate(held.len() - 2);
+
         let is_plain = matches!(self.kind, Kind::Text | Kind::Status);
         if is_plain && held.len() >= LARGE && (as_bytes || held.is_ascii()) {
             // The tape takes over the memory without a copy.

@@ -243,7 +243,10 @@ proptest! {
         let mut cuts: Vec<usize> = cuts.iter().map(|cut| cut.index(input.len() + 1)).collect();
         cuts.push(input.len());
         cuts.sort_unstable();
-        let (mut decoder, mut tape, mut at) = (Decoder::default(), Tape::default(), 0);
+
+        let mut decoder = Decoder::default();
+        let mut tape = Tape::default();
+        let mut at = 0;
         let mut complete = false;
         for cut in cuts {
             if complete || cut <= at { continue }
@@ -252,6 +255,7 @@ proptest! {
                 Progress::Complete(used) => { at += used; complete = true }
             }
         }
+
         prop_assert!(complete && at == input.len());
         prop_assert_eq!(&tape.words, &whole.words);
         prop_assert_eq!(read_reply(&tape), read_reply(&whole));

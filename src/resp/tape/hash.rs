@@ -68,7 +68,8 @@ impl<'a> PlainHash<'a> {
 
     /// The shape of this hash.
     pub fn shape(self) -> Shape {
-        let (mut tokens, mut text) = (Vec::with_capacity(self.len()), Vec::new());
+        let mut tokens = Vec::with_capacity(self.len());
+        let mut text = Vec::new();
         for (token, name) in self.reporting() {
             tokens.push(token);
             text.extend_from_slice(name);
@@ -113,9 +114,11 @@ impl Tape {
         let words = self.words.split_off(start.words);
         let texts = self.narrow.data[start.narrow..].to_vec();
         self.narrow.truncate(start.narrow);
+
         let fields = words[1..].chunks_exact(2);
         self.push_token(token::SHAPED, fields.len());
         self.words.push(number);
+
         let mut rest = texts.as_slice();
         for field in fields {
             let (value, after) = rest[length(field[0])..].split_at(narrow_length(field[1]));

@@ -87,19 +87,25 @@ impl View {
         if self.sentinels.values().all(|sentinel| self.trusted == Some(sentinel.deployment)) {
             return false;
         }
+
         while let Some((one, other)) = self.next_to_merge() {
             self.merge(one, other);
         }
+
         let candidates = self.seeds().filter(|seed| seed.has_reported_master());
         let Some(best) = candidates.max_by_key(|seed| self.rank(seed)) else { return false };
-        let (deployment, wait) = (best.deployment, self.minority_wait(best));
+        let deployment = best.deployment;
+        let wait = self.minority_wait(best);
         let has_majority = self.seeds_of(deployment).count() * 2 > self.seeds().count();
+
+        // Before the first choice, a minority of the configured Sentinels waits a moment for the replies of the others.
         if self.trusted.is_none() && !has_majority && self.awaits_first_answer() {
             let waiting_since = *self.undecided_since.get_or_insert(now);
             if now < waiting_since + wait {
                 return false;
             }
         }
+
         let has_changed = self.trusted != Some(deployment);
         self.trusted = Some(deployment);
         has_changed
@@ -147,7 +153,8 @@ impl View {
             if !sentinel.is_seed || !is_certain(self, id) || is_certain(before, id) {
                 return None;
             }
-            let (address, master) = (&sentinel.address, sentinel.nodes.first()?);
+            let address = &sentinel.address;
+            let master = sentinel.nodes.first()?;
             let message = format!(
                 "Sentinel {address} reports {master} as the master, but belongs to another deployment than the others \
                 and is ignored: remove it from JAMBONES_REDIS_SENTINELS"

@@ -11,7 +11,7 @@ use crate::error::Error;
 use crate::outbox::Notice;
 use crate::session::actions::Purpose;
 use crate::session::connect::connect;
-use crate::session::drain::Drain;
+use crate::session::execution_check::ExecutionCheck;
 use crate::session::heartbeat::Membership;
 use crate::time::Millis;
 use std::sync::Arc;
@@ -37,10 +37,12 @@ pub(super) struct Replacing {
 
 impl Driver {
     pub(super) fn dial(&mut self, generation: Generation, node: Address, purpose: Purpose) {
-        let (config, client) = (Arc::clone(&self.config), Arc::clone(&self.client));
-        if self.client.connection_to_drain().is_some_and(|connection| connection.node != node) {
-            self.prepare_drain();
+        let config = Arc::clone(&self.config);
+        let client = Arc::clone(&self.client);
+        if self.client.connection_to_check().is_some_and(|connection| connection.node != node) {
+            self.prepare_check();
         }
+
         let attempt = self.attempts.spawn(async move {
             let connecting = connect(&config, &client, node, generation, purpose);
             (generation, purpose, contain_task(Box::pin(connecting)).await)
@@ -56,11 +58,13 @@ impl Driver {
             Ok(reached) => reached,
             Err(error) => return Some(Input::DialFailed(generation, error)),
         };
+
         let current = self.client.dispatcher().connection().cloned();
         let is_same_server =
             current.is_some_and(|current| same_server(&connection, &current).is_some());
         let role = replication.role;
         self.dials.insert(generation, DialState::Ready(Arc::new(connection), replication, purpose));
+
         Some(match purpose {
             Purpose::Serve if is_same_server => Input::SameServer(generation, role),
             _ => Input::DialReady(generation, role),
@@ -75,45 +79,50 @@ impl Driver {
 
     /// Attaches the next connection. If non-idempotent commands are in flight, first asks the previous node whether it
     /// has executed them.
-    pub(super) fn drain_and_attach(
+    pub(super) fn check_and_attach(
         &mut self,
         next: Generation,
         reason: String,
-        drain_timeout: Millis,
+        reply_timeout: Millis,
     ) {
         self.stop_replacing();
-        // A liveness check on the same server has already asked about them.
+
+        // If the next connection is a liveness check of the same server, it has already asked about those commands.
         let has_asked = |old: &Connection| match self.dials.get(&next) {
             Some(DialState::Ready(connection, _, purpose)) => {
                 *purpose == Purpose::CheckLiveness && same_server(connection, old).is_some()
             }
             _ => true,
         };
-        if self.client.connection_to_drain().is_none_or(|old| has_asked(&old)) {
+        if self.client.connection_to_check().is_none_or(|old| has_asked(&old)) {
             return self.attach(next, &reason);
         }
+
         self.client.direct(Directive::Retire(Retired::Replaced));
-        self.prepare_drain();
-        let (client, drain) = (Arc::clone(&self.client), self.drain.take());
+        self.prepare_check();
+        let client = Arc::clone(&self.client);
+        let check = self.execution_check.take();
+
         let task = tokio::spawn(async move {
-            if let Some(drain) = drain
-                && drain.settle(&client, drain_timeout).await
+            if let Some(check) = check
+                && check.settle(&client, reply_timeout).await
             {
                 client.direct(Directive::Retire(Retired::NothingRan));
             }
-            client.send_input(Input::Drained);
+            client.send_input(Input::ExecutionChecked);
         });
+
         self.replacing = Some(Replacing { next, reason, task, ready: None });
     }
 
-    fn prepare_drain(&mut self) {
-        let Some(connection) = self.client.connection_to_drain() else { return };
-        if self.drain.as_ref().is_none_or(|drain| !drain.is_from(&connection)) {
-            self.drain = Some(Drain::prepare(&self.config, connection));
+    fn prepare_check(&mut self) {
+        let Some(connection) = self.client.connection_to_check() else { return };
+        if self.execution_check.as_ref().is_none_or(|check| !check.is_from(&connection)) {
+            self.execution_check = Some(ExecutionCheck::prepare(&self.config, connection));
         }
     }
 
-    pub(super) fn attach_after_drain(&mut self) {
+    pub(super) fn attach_after_check(&mut self) {
         if let Some(Replacing { next, reason, ready, .. }) = self.replacing.take() {
             self.attach(next, &reason);
             if let Some(ready) = ready {
@@ -154,23 +163,28 @@ impl Driver {
         else {
             return;
         };
+
         self.reports.resume(&self.client);
-        self.drain = None;
+        self.execution_check = None;
         self.leave_heartbeat_group();
+
         self.membership = self
             .config
             .timings
             .heartbeat
             .map(|interval| Membership::new(&connection, interval, self.heartbeat_kind()));
+
         self.client.attach(&connection, &replication, reason);
         self.reports.attached(&connection.node, &self.client);
         for warning in connection.take_warnings() {
             self.client.outbox.notify(warning);
         }
+
         let client = Arc::clone(&self.client);
         let reader = tokio::spawn(read_replies(Arc::clone(&client), Arc::clone(&connection)));
         tokio::spawn(async move {
-            // After a panic, nobody would read from the connection.
+            // The session must also learn of a reader that has panicked, because nobody reads the connection after
+            // that.
             let reason = reader.await.unwrap_or_else(|error| format!("internal error: {error}"));
             if connection.was_used() {
                 client.send_input(Input::ConnectionUsed(generation));

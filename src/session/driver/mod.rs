@@ -4,7 +4,7 @@ mod connections;
 mod ticks;
 
 use super::actions::Action;
-use super::drain::Drain;
+use super::execution_check::ExecutionCheck;
 use super::heartbeat::Membership;
 use super::machine::{Health, Machine, Policy};
 use super::reports::Reports;
@@ -41,7 +41,8 @@ impl SessionHandle {
 /// Creates a client and its session. The future runs the session until the client is closed.
 pub fn run(config: Config) -> (SessionHandle, impl Future<Output = ()> + Send) {
     let (mut driver, inputs) = prepare(config);
-    let (client, health) = (Arc::clone(&driver.client), Arc::clone(&driver.health));
+    let client = Arc::clone(&driver.client);
+    let health = Arc::clone(&driver.health);
     (SessionHandle { client, health }, async move { driver.drive(inputs).await })
 }
 
@@ -50,6 +51,7 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
     let machine = Machine::new(Policy::new(&config));
     let client = Arc::new(Client::new(&config, sender));
     let trace = client.trace;
+
     let driver = Driver {
         client,
         trace,
@@ -61,7 +63,7 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
         attempts: JoinSet::new(),
         dials: HashMap::new(),
         reports: Reports::default(),
-        drain: None,
+        execution_check: None,
         replacing: None,
         membership: None,
         ended: false,
@@ -81,8 +83,8 @@ struct Driver {
     attempts: JoinSet<Attempt>,
     dials: HashMap<Generation, DialState>,
     reports: Reports,
-    /// The drain of the current connection, which is prepared as soon as its successor is being connected.
-    drain: Option<Drain>,
+    /// The check of the current connection. It is prepared as soon as its successor is being connected.
+    execution_check: Option<ExecutionCheck>,
     replacing: Option<Replacing>,
     /// Set if the client sends heartbeats while it is idle.
     membership: Option<Membership>,
@@ -96,6 +98,7 @@ impl Driver {
         while !self.ended {
             let idle = self.client.idle();
             let (at, asleep) = self.next_tick(last, idle);
+
             let input = tokio::select! {
                 biased;
                 Some(attempt) = self.attempts.join_next() => {
@@ -114,6 +117,7 @@ impl Driver {
                 }
                 Some(input) = inputs.recv() => input,
             };
+
             self.client.faults.at("driver");
             self.handle(input);
         }
@@ -123,24 +127,28 @@ impl Driver {
         self.client.detect_process_pause(self.client.now());
         let is_resume = matches!(input, Input::ProcessResumed);
         let is_role = matches!(input, Input::ConnectionRole(..));
+
         match &input {
             Input::Connect if self.sentinels.is_none() => self.subscribe(),
-            Input::Drained => self.attach_after_drain(),
+            Input::ExecutionChecked => self.attach_after_check(),
             Input::SentinelUpdate(update) if is_auth_failure(&update.report) => {
                 self.resubscribe();
             }
             _ => {}
         }
+
         let traced = self.trace.map(|trace| (trace, input.clone()));
         let actions = self.machine.handle(self.client.now(), input);
         if let Some((trace, input)) = traced {
             trace_step(trace, &input, &actions);
         }
+
         // The health is updated before the actions, so that an event listener sees the new state.
         *self.health.locked() = self.machine.health();
         for action in actions {
             self.execute(action);
         }
+
         if is_resume {
             self.client.direct(Directive::PauseHandled);
         }
@@ -154,8 +162,8 @@ impl Driver {
             Action::AskSentinels => self.sentinels.iter().for_each(Subscription::ask),
             Action::Dial { generation, node, purpose } => self.dial(generation, node, purpose),
             Action::CancelDial(generation) => self.cancel(generation),
-            Action::Attach { generation, reason, drain_timeout } => {
-                self.drain_and_attach(generation, reason, drain_timeout);
+            Action::Attach { generation, reason, reply_timeout } => {
+                self.check_and_attach(generation, reason, reply_timeout);
             }
             Action::Abandon(node) => {
                 self.client.direct(Directive::Abandon);
@@ -167,7 +175,7 @@ impl Driver {
             Action::BeginReport => self.reports.begin(&self.client),
             Action::Detach { generation, reason } => self.detach(generation, &reason),
             Action::Gate(gate) => {
-                self.drain.take_if(|_| gate == Gate::Open);
+                self.execution_check.take_if(|_| gate == Gate::Open);
                 self.client.direct(Directive::Gate(gate));
             }
             Action::Heartbeat => self.client.send_heartbeat(),
@@ -195,13 +203,14 @@ impl Driver {
 
     /// Subscribes to the Sentinels. Clients with the same settings share the connections.
     fn subscribe(&mut self) {
-        let (client, ignores_repeats) =
-            (Arc::clone(&self.client), Arc::clone(&self.ignores_repeats));
+        let client = Arc::clone(&self.client);
+        let ignores_repeats = Arc::clone(&self.ignores_repeats);
         let listener = Box::new(move |update: Option<&Arc<SentinelUpdate>>| match update {
             Some(update) if update.repeats && ignores_repeats.load(Ordering::Relaxed) => {}
             Some(update) => client.send_input(Input::SentinelUpdate(Arc::clone(update))),
             None => client.mark_alive(),
         });
+
         let Some(sentinels) = Subscription::new(&self.config, listener) else { return };
         self.client.mark_alive();
         self.machine.view = sentinels.view();

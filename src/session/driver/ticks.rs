@@ -32,12 +32,14 @@ impl Driver {
         let now = self.client.now();
         let after = |millis: Millis| Instant::now() + duration(millis.min(u32::MAX.into()));
         let wanted = after(self.machine.next_tick(now));
+
         let is_steady = self.reports.is_empty() && self.machine.is_steady(now);
         self.ignores_repeats.store(is_steady && self.machine.is_agreed(), Ordering::Relaxed);
         if let Some(membership) = self.membership.as_mut().filter(|_| !is_steady) {
             membership.wake_all();
             membership.resign();
         }
+
         let overdue = match idle {
             // Frequent inputs must not postpone the tick forever.
             Idle::No => return (wanted.min(last + duration(TICK_INTERVAL_MS)), false),
@@ -46,16 +48,20 @@ impl Driver {
             }
             Idle::Full => after(u64::MAX),
         };
+
         if is_steady {
             let kind = self.heartbeat_kind();
             let Some(membership) = &mut self.membership else { return (overdue, false) };
             membership.set_kind(kind);
-            // The next heartbeat reports the offset of the last writes.
+
+            // Until the offset of its last writes is known, a client stays awake and sends its own heartbeat.
             let awaits_offset = self.client.dispatcher().awaits_offset();
             if membership.may_sleep(idle == Idle::Full) && !awaits_offset {
-                // Proxies close idle connections, and one address may lead to different servers.
+                // A sleeping client still sends a rare heartbeat: proxies close idle connections, and one address may
+                // lead to different servers.
                 return (overdue.min(last + duration(SLEEPER_HEARTBEAT_MS)), true);
             }
+
             if idle != Idle::Full {
                 // A blocking command would delay this client's heartbeats.
                 membership.resign();

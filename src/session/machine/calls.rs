@@ -32,6 +32,7 @@ impl Machine {
             // There is no connection, and none is wanted.
             return;
         }
+
         self.cancel_liveness_check();
         if let Some(connection) = self.connection.take() {
             let reason = "disconnect() was called";
@@ -44,6 +45,7 @@ impl Machine {
             }
             self.actions.push(Action::Notify(Notice::Reconnecting(0)));
         }
+
         self.seek(now);
     }
 
@@ -62,6 +64,7 @@ impl Machine {
             Phase::Waiting { until } if now >= until => self.seek(now),
             _ => {}
         }
+
         self.check_connection(now, silent);
         self.check_failover(now);
         self.check_provisional(now);
@@ -72,11 +75,13 @@ impl Machine {
         if connection.resume_at.is_some_and(|at| now >= at) {
             connection.resume_at = None;
         }
+
         if now >= connection.next_heartbeat {
             // Heartbeats are also sent while replies arrive, because a demoted master still serves reads.
             connection.next_heartbeat = now + self.policy.heartbeat;
             self.actions.push(Action::Heartbeat);
         }
+
         self.check_silence(now, silent);
         self.check_address(now);
     }

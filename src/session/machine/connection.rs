@@ -48,6 +48,7 @@ impl Machine {
         let Some(node) = self.policy.fixed.clone() else { return };
         let poll = self.connection.as_mut().and_then(|connection| connection.address_poll.as_mut());
         let Some(poll) = poll.filter(|poll| now >= poll.at) else { return };
+
         let is_last = poll.pause > MAX_ADDRESS_POLL_DELAY_MS;
         poll.at = if is_last { Millis::MAX } else { now + poll.pause };
         poll.pause = poll.pause.saturating_mul(2);
@@ -85,6 +86,7 @@ impl Machine {
         }
         let Some(connection) = self.connection.take() else { return };
         self.note_lost(now, &connection.node, "connection");
+
         let delay = self.reconnect_delay(now.saturating_sub(connection.since));
         self.actions.push(Action::Detach { generation, reason: reason.to_owned() });
         let lost = format!("{}: {reason}", connection.node);
@@ -92,10 +94,13 @@ impl Machine {
         if !self.policy.retry.is_custom {
             self.actions.push(Action::Notify(Notice::Reconnecting(delay)));
         }
+
         self.count_failure();
         self.cancel_liveness_check();
         self.follow_again(now);
-        // During a promotion, its candidate is the most likely master, but not the only possible one.
+
+        // A search may be running already, for the candidate of a promotion. Otherwise one starts, even during a
+        // promotion, because another node may become the master.
         if delay > 0 || !matches!(self.phase, Phase::Seeking { .. }) {
             self.seek_after(now, delay);
         }
@@ -107,6 +112,7 @@ impl Machine {
         }
         let Some(connection) = &mut self.connection else { return };
         let before = std::mem::replace(&mut connection.role, role);
+
         if self.policy.fixed.is_some() {
             if role == Role::Master {
                 connection.address_poll = None;
@@ -122,6 +128,7 @@ impl Machine {
             }
             return;
         }
+
         match (self.policy.wanted, role) {
             (WantedRole::Master, role) if role.is_replica() => self.on_demoted(now, "heartbeat"),
             // The replica's data is about to be replaced, or differs from that of the other replicas.
@@ -161,13 +168,15 @@ impl Machine {
         }
         let node = connection.node.clone();
         let age = now.saturating_sub(connection.since);
+
         if self.policy.wanted == WantedRole::Master {
             self.actions.push(Action::Cause("the server is a replica now".into()));
             self.note_lost(now, &node, by);
         } else {
             self.actions.push(Action::Cause("the replica is not in sync with its master".into()));
         }
-        // The delay prevents a loop with a replica that hides its role, and would be taken for the master each time.
+
+        // A replica that hides its role is taken for the master on each new connection. The delay slows that loop down.
         match self.reconnect_delay(age) {
             0 => self.seek(now),
             delay => self.phase = Phase::Waiting { until: now + delay },
@@ -207,7 +216,8 @@ impl Machine {
 
 impl ConnectionState {
     fn start_address_poll(&mut self, now: Millis) {
-        // If the role is hidden, each poll replaces the connection, and with it this schedule.
+        // If the ACL hides the role, each poll replaces the connection and restarts this schedule. So the first poll
+        // waits.
         let at = match self.role {
             Role::Unknown => now.max(self.since + REFUSED_ADDRESS_POLL_MS),
             _ => now,

@@ -46,16 +46,19 @@ impl Machine {
             self.end_wait_for(&to);
             return self.confirm(now, id, None);
         }
+
         let before = self.provisional.as_ref().and_then(|it| it.instead_of.as_ref());
         let is_current_failover = current.is_none_or(|node| node == from) || before == Some(from);
         if self.policy.wanted == WantedRole::Replica || !is_current_failover {
             // This announcement may belong to the previous failover.
             return;
         }
+
         self.note(now, Step::Announced, id);
         self.cancel_dials(|dial| dial.node != to);
         self.provisional.take_if(|provisional| provisional.node == to);
         self.announce(now, id, &to);
+
         if matches!(self.phase, Phase::Waiting { .. }) {
             self.extend_search(now);
         }

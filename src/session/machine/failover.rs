@@ -37,7 +37,7 @@ impl Machine {
     pub(super) fn step(&mut self, now: Millis, leader: SentinelId) -> &mut Failover {
         self.actions.push(Action::Cause("a failover is under way".into()));
         if self.failover.is_none() && self.connection.is_some() {
-            // The reply has the replication offset of all writes so far, which the next master is compared with.
+            // The next master will be compared with the offset of all writes so far, which a heartbeat returns.
             self.actions.push(Action::Heartbeat);
         }
         let failover = self.failover.get_or_insert_default();
@@ -75,11 +75,15 @@ impl Machine {
 
     pub(super) fn check_failover(&mut self, now: Millis) {
         let Some(failover) = &mut self.failover else { return };
-        let (age, is_announced) = (now - failover.step_at, failover.is_announced);
+        let age = now - failover.step_at;
+        let is_announced = failover.is_announced;
         let is_due = failover.redial_at.take_if(|at| now >= *at).is_some();
+
+        // The last attempt to reach the candidate has failed, and the next one may be due.
         if let Some(candidate) = failover.candidate.clone().filter(|_| is_due) {
             self.dial(candidate, Purpose::Promote, None);
         }
+
         let is_over = match self.serving() {
             None => age >= self.policy.hold,
             Some(node) if is_announced => {
@@ -87,6 +91,7 @@ impl Machine {
             }
             Some(_) => age >= FAILOVER_TIMEOUT_MS,
         };
+
         if is_over {
             self.end_failover(now);
         } else if self.gate == Gate::Replaced
@@ -112,6 +117,7 @@ impl Machine {
             self.let_majority_decide();
             self.actions.push(Action::Cause(self.search_error().brief()));
         }
+
         self.cancel_dials(|dial| dial.purpose == Purpose::Promote);
         if self.serving().is_some() {
             self.actions.extend([Action::Heartbeat, Action::AskSentinels]);

@@ -25,6 +25,7 @@ impl Machine {
             (Phase::Seeking { .. }, _) => "seeking",
             (Phase::Waiting { .. }, _) => "waiting",
         };
+
         Health {
             state,
             node: self.connection.as_ref().map(|connection| connection.node.clone()),

@@ -148,7 +148,7 @@ impl Machine {
             Input::ConnectionUsed(generation) => self.on_connection_used(generation),
             Input::ConnectionBusy(generation) => self.on_connection_busy(generation),
             // The driver handles this input.
-            Input::Drained => {}
+            Input::ExecutionChecked => {}
             Input::HealthCheck => self.actions.push(Action::Heartbeat),
             Input::ProcessResumed => self.on_process_resumed(now),
             Input::ConnectionClosed(generation, reason) => {
@@ -159,6 +159,7 @@ impl Machine {
             }
             Input::Refused(generation, refusal) => self.on_refused(now, generation, refusal),
         }
+
         let status = self.failover_status();
         if std::mem::replace(&mut self.status, status) != status {
             self.actions.push(Action::FailoverStatus(status));
@@ -180,12 +181,14 @@ impl Machine {
             };
             now < failover.step_at + limit.min(self.policy.hold)
         });
+
         let awaits_sentinels =
             !self.pending_sentinels.is_empty() || self.view.awaits_first_answer();
         let checks_address =
             connection.address_check.is_some_and(|AddressCheck { generation, until }| {
                 now < until && self.dials.iter().any(|dial| dial.generation == generation)
             });
+
         let table = [
             (checks_address, Gate::CheckingAddress),
             (connection.is_demoted, Gate::Closed),
@@ -264,6 +267,7 @@ impl Machine {
             Phase::Seeking { until } | Phase::Waiting { until } => Some(until),
             Phase::Idle | Phase::Serving => None,
         };
+
         let connection = self.connection.as_ref();
         [
             phase,

@@ -35,6 +35,7 @@ impl Policy {
             Endpoint::Unix(path) => (Some(Address::new(path, 0)), None),
             Endpoint::Sentinel(group) => (None, Some(group)),
         };
+
         Self {
             fixed,
             name: group.map(|group| group.name.clone()).unwrap_or_default(),

@@ -77,6 +77,7 @@ impl Machine {
             }));
             return;
         }
+
         let (first, max) = (self.policy.first_delay, self.policy.max_delay);
         self.retries.attempts += 1;
         let delay = extra_delay + (first * self.retries.attempts).min(max);

@@ -61,10 +61,12 @@ impl Machine {
         let extra_delay = if error.is_wrong_role() { WRONG_ROLE_DELAY_MS } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
         self.actions.push(Action::Outage(Outage::of(&error)));
+
         if error.is_auth() {
             let codes = FailureCodes { unsent: failure::AUTH, sent: failure::AUTH_SENT };
             self.actions.push(Action::FailWaiting { codes, message: error.brief() });
         }
+
         self.count_failure();
         self.actions.push(Action::Notify(Notice::Error(error.clone())));
         self.wait_to_retry(now, extra_delay, Some(&error));
@@ -78,6 +80,7 @@ impl Machine {
         if self.policy.fixed.is_some() {
             return Error::timed_out("the connection attempt");
         }
+
         let name = &self.policy.name;
         if let Some(others) = self.view.unknown_group() {
             let others: Vec<_> = others.iter().map(|other| format!("'{other}'")).collect();
@@ -90,6 +93,7 @@ impl Machine {
                 "no Sentinel knows a master named '{name}'; {instead}"
             ));
         }
+
         let mut serving = self.dials.iter().filter(|dial| dial.purpose == Purpose::Serve);
         let dialled = serving.next().map(|dial| &dial.node);
         if let Some(node) = dialled.or_else(|| self.view.named()) {
@@ -111,6 +115,7 @@ impl Machine {
             same.epoch = same.epoch.max(epoch);
             return None;
         }
+
         self.generation += 1;
         let generation = self.generation;
         self.dials.push(Dial { generation, node: node.clone(), purpose, epoch, voted: false });
@@ -134,20 +139,17 @@ impl Machine {
         Some(self.dials.remove(index))
     }
 
+    /// Uses the connection of a successful dial, unless one of five reasons speaks against it.
     pub(super) fn on_dial_ready(&mut self, now: Millis, generation: Generation, role: Role) {
         let Some(dial) = self.take_dial(generation) else { return };
+
         if !self.is_wanted(role) {
             self.actions.push(Action::CancelDial(generation));
-            self.trust.on_unusable(&dial.node);
-            let problem = match self.policy.wanted {
-                WantedRole::Master => {
-                    "is a replica, although the Sentinels report it as the master"
-                }
-                WantedRole::Replica => "is a replica that is not in sync with its master",
-            };
-            self.last_error = Some(Error::wrong_role(format!("{} {problem}", dial.node)));
+            self.note_wrong_role(&dial.node);
             return self.retry_if_exhausted(now);
         }
+
+        // Without Sentinels, the current node has become a replica. Only a master at its address replaces it.
         if dial.purpose == Purpose::Serve && self.is_polling_address() && role != Role::Unknown {
             if role.is_replica() {
                 self.actions.push(Action::CancelDial(generation));
@@ -159,8 +161,9 @@ impl Machine {
             );
             self.actions.push(Action::Notify(Notice::Warning("REDIS_MASTER_MOVED", what)));
         }
+
+        // A majority of Sentinels had chosen this node, but an announcement has changed some of their replies since.
         if dial.voted && self.connection.is_some() && !self.view.majority_reports(&dial.node) {
-            // Some of the votes were from before an announcement.
             self.actions.push(Action::CancelDial(generation));
             return self.end_wait_for(&dial.node);
         }
@@ -175,6 +178,8 @@ impl Machine {
         }
         self.trust.raise_epoch(dial.epoch);
 
+        // The selected replica is still a master from the previous failover. Its promotion will close this connection,
+        // so the client connects again afterwards.
         if dial.purpose == Purpose::Promote
             && let Some(failover) = self.failover.as_mut().filter(|it| now < it.promoted_by)
         {
@@ -182,12 +187,14 @@ impl Machine {
             failover.redial_at = Some(failover.promoted_by);
             return self.actions.push(Action::CancelDial(generation));
         }
+
         if let Some(report) = &mut self.report {
             report.note(Step::Verified, now, dial.node.to_string());
         }
         if dial.purpose == Purpose::Promote {
             self.follow_early(now, &dial.node);
         }
+
         let what = if role.is_replica() { "replica" } else { "master" };
         let reason = match dial.purpose {
             Purpose::CheckLiveness => {
@@ -196,6 +203,15 @@ impl Machine {
             _ => format!("another server is the {what} now"),
         };
         self.attach(now, generation, dial.node, role, &reason);
+    }
+
+    fn note_wrong_role(&mut self, node: &Address) {
+        self.trust.on_unusable(node);
+        let problem = match self.policy.wanted {
+            WantedRole::Master => "is a replica, although the Sentinels report it as the master",
+            WantedRole::Replica => "is a replica that is not in sync with its master",
+        };
+        self.last_error = Some(Error::wrong_role(format!("{node} {problem}")));
     }
 
     pub(super) fn is_wanted(&self, role: Role) -> bool {
@@ -221,18 +237,23 @@ impl Machine {
         role: Role,
         reason: &str,
     ) {
+        // A failover may be promoting another node than this one. Then it continues, and so does the dial to that node.
         let awaits_other = self
             .failover
             .as_ref()
             .is_some_and(|failover| failover.candidate.as_ref() != Some(&node));
         self.cancel_dials(|dial| !(awaits_other && dial.purpose == Purpose::Promote));
-        // In a planned failover, a silent master is only busy.
+
+        // In a planned failover, the old master has not failed. If it is silent, it is only busy, and gets time to
+        // reply.
         let is_planned =
             self.failover.is_some() && self.report.as_ref().is_some_and(|it| !it.has(Step::Down));
-        let drain_timeout = if is_planned { self.policy.hold } else { 0 };
+        let reply_timeout = if is_planned { self.policy.hold } else { 0 };
+
         let awaits_sentinels = self.policy.follows_early && self.view.awaits_first_answer();
         self.pending_sentinels.clear();
         self.abandon_unless(&node);
+
         let before = self.connection.take().map(|connection| connection.node);
         self.connection = Some(ConnectionState {
             generation,
@@ -251,16 +272,19 @@ impl Machine {
             address_poll: None,
             address_check: None,
         });
+
         self.phase = Phase::Serving;
         self.trust.on_connected(&node);
         self.retries.connected();
         self.last_error = None;
         self.failover.take_if(|_| !awaits_other);
+
         // The more restrictive gate applies during the change, so that neither connection gets a request that only the
         // other may get.
         self.set_gate(self.gate.max(self.gate_at(now)));
-        self.actions.push(Action::Attach { generation, reason: reason.to_owned(), drain_timeout });
+        self.actions.push(Action::Attach { generation, reason: reason.to_owned(), reply_timeout });
         self.actions.push(Action::Notify(Notice::Ready(node.clone())));
+
         if let Some(report) = &mut self.report {
             report.note(Step::Resumed, now, node.to_string());
             // The report stays early if the connection was lost and restored before the announcement.
@@ -280,7 +304,9 @@ impl Machine {
         self.note_node_error(error);
     }
 
-    /// Records why a node cannot be used. While the old master stays connected, no search fails that would report it.
+    /// Records why a node cannot be used. The old master may still be connected, and then no search fails and reports
+    /// the
+    /// outage. So it is reported here.
     fn note_node_error(&mut self, error: Error) {
         self.actions.push(Action::Outage(Outage::of(&error)));
         self.last_error = Some(error);

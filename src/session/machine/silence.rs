@@ -56,12 +56,14 @@ impl Silence {
 impl Machine {
     /// Warns once about a node that does not reply, and again when it replies.
     pub(super) fn warn_of_silence(&mut self, silent: Millis) {
-        // By this time, a healthy server would have reported that it is working for the connection.
+        // A server that is only busy says so in the liveness check. The warning waits until that reply is overdue.
         let busy_known_by = self.policy.suspect + self.timeout_with_rtt(self.policy.suspect / 2);
         let Some(ConnectionState { node, silence, .. }) = &mut self.connection else { return };
+
         let is_due = (silence.is_suspect() && silent >= busy_known_by)
             || (silence.stage != Stage::Busy && silent >= SILENCE_WARNING_MS);
         let span = |ms| if ms < 5_000 { format!("{ms} ms") } else { format!("{} s", ms / 1000) };
+
         let what = match silence.warned_at.take() {
             Some(warned_at) if silent >= warned_at => {
                 silence.warned_at = Some(silent);
@@ -86,6 +88,7 @@ impl Machine {
             self.reset_silence(silent >= suspect / 4);
             return;
         }
+
         let Some(connection) = &mut self.connection else { return };
         let node = connection.node.clone();
         let silence = &mut connection.silence;
@@ -94,6 +97,7 @@ impl Machine {
             self.actions.push(Action::Cause("the server does not reply".into()));
             self.actions.push(Action::AskSentinels);
         }
+
         if now >= silence.next_check && !self.dials.iter().any(|dial| dial.node == node) {
             self.dial(node, Purpose::CheckLiveness, None);
         }

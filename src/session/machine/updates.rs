@@ -16,6 +16,7 @@ impl Machine {
         let before = std::mem::replace(&mut self.view, Arc::clone(&update.view));
         self.actions.extend(update.view.foreign_warnings(&before).map(Action::Notify));
         self.pending_sentinels.retain(|&id| !update.view.is_foreign(id));
+
         for (id, _) in update.view.addresses() {
             let Some(answer) = update.view.answer_of(id) else { continue };
             let is_first = before.answer_of(id).is_none();
@@ -28,6 +29,7 @@ impl Machine {
                 self.on_sentinel_reply(now, id, answer);
             }
         }
+
         self.on_report(now, update.by, &update.report);
     }
 
@@ -71,6 +73,7 @@ impl Machine {
         if error.is_refused() {
             self.on_leader_gone(now, id);
         }
+
         // Without a connection, the connection errors already mention the Sentinel.
         if self.connection.is_some()
             && let Some(absence) = self.view.unreachable_warning(id)
@@ -78,6 +81,7 @@ impl Machine {
         {
             self.actions.push(Action::Notify(absence));
         }
+
         self.pending_sentinels.remove(&id);
         if self.failover.is_none() {
             self.retry_if_exhausted(now);
@@ -91,6 +95,7 @@ impl Machine {
         if let Some(provisional) = &self.provisional {
             self.trust.learn_epoch_before(&self.view, &provisional.node);
         }
+
         self.on_leader_reply(now, id, answer);
         let Some(node) = answer.node.clone() else {
             return self.retry_if_exhausted(now);

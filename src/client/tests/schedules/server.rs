@@ -37,7 +37,10 @@ impl Server {
         for end in [&socket, &other] {
             end.set_nonblocking(true).unwrap();
         }
-        let (unread, owed, refused) = (Vec::new(), VecDeque::new(), HashSet::new());
+
+        let unread = Vec::new();
+        let owed = VecDeque::new();
+        let refused = HashSet::new();
         (
             Self {
                 socket,
@@ -78,11 +81,13 @@ impl Server {
         if self.unread.first() == Some(&b'*') {
             return self.execute_internal(refusal.is_some());
         }
+
         let Some((id, length)) = self.header() else { return false };
         if self.unread.len() < length {
             return false;
         }
         let request: Vec<u8> = self.unread.drain(..length).collect();
+
         let promise = &mut promises[id];
         let is_select = promise.flags.contains(Flags::SELECT);
         let refused = self.refused.contains(&id);
@@ -93,6 +98,7 @@ impl Server {
         if is_write {
             self.last_write = self.last_write.max(id);
         }
+
         let refusal = refusal.filter(|text| is_write || !text.contains("NOREPLICAS"));
         if is_select {
             self.database = promise.database;
@@ -116,10 +122,12 @@ impl Server {
             self.owed.push_back("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n".into());
             return true;
         }
+
         let length = SELECT.len() + 3;
         if self.unread.len() < length || !self.unread.starts_with(SELECT) {
             return false;
         }
+
         let database = u32::from(self.unread[SELECT.len()] - b'0');
         self.unread.drain(..length);
         if refuse {

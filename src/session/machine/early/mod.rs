@@ -43,6 +43,7 @@ impl Machine {
     /// Starts using the selected replica, which has reported the master role.
     pub fn follow_early(&mut self, now: Millis, node: &Address) {
         self.abandon_unless(node);
+
         let lost = self.report.as_ref().and_then(|report| report.from.clone());
         let before = self.connection.as_ref().map(|connection| connection.node.clone()).or(lost);
         self.provisional = Some(Provisional {
@@ -53,6 +54,7 @@ impl Machine {
             since: now,
             ask_at: now + MIN_QUERY_INTERVAL_MS,
         });
+
         self.trust.learn_epoch_before(&self.view, node);
         self.actions.push(Action::AskSentinels);
     }
@@ -113,6 +115,7 @@ impl Machine {
             // Cancels connections to a node that other Sentinels reported before.
             self.cancel_dials(|dial| dial.voted);
         }
+
         if early || self.report.as_ref().is_some_and(resumed) {
             if let Some(report) = &mut self.report {
                 report.epoch = epoch.or(report.epoch);
@@ -127,6 +130,7 @@ impl Machine {
         let silent =
             self.connection.as_ref().is_some_and(|connection| connection.silence.is_suspect());
         let Some(provisional) = &mut self.provisional else { return };
+
         if now >= provisional.ask_at {
             provisional.ask_at =
                 now + poll_delay(now - provisional.since).max(MIN_QUERY_INTERVAL_MS);

@@ -16,8 +16,8 @@ const PROMOTION_MS: Millis = 50;
 const COORDINATED_CLOSE_MS: Millis = 100;
 
 impl Machine {
-    /// A leader is about to select a replica. With low latency, writes still arrive in time if the failover has only
-    /// started.
+    /// A leader has started a failover, or is about to select a replica. Writes are held from the selection on. With a
+    /// long round trip, they are held from the start, because later ones would not reach the master in time.
     pub fn on_selecting(&mut self, now: Millis, id: SentinelId, step: Step) {
         self.note(now, step, id);
         let is_distant = self.view.round_trip() > DISTANT_ROUND_TRIP_MS;
@@ -32,10 +32,12 @@ impl Machine {
         if self.serving() == Some(&node) {
             return self.on_selected_again(now, id, &node, step);
         }
+
         self.note(now, step, id);
         if !self.policy.follows_early {
             return;
         }
+
         let failover = self.step(now, id);
         failover.candidate = Some(node.clone());
         failover.promoted_by = match step {
@@ -43,6 +45,7 @@ impl Machine {
             Step::Promoting if failover.was_master => now + PROMOTION_MS,
             _ => 0,
         };
+
         self.cancel_dials(|dial| dial.purpose == Purpose::Promote && dial.node != node);
         self.dial(node, Purpose::Promote, None);
         // The leader's reply shows when it will close connections.
@@ -63,6 +66,7 @@ impl Machine {
             }
             return self.end_wait_for(node);
         }
+
         let provisional = self.provisional.as_mut();
         if let Some(it) = provisional.filter(|it| !self.view.is_same_sentinel(it.leader, id)) {
             (it.leader, it.since, it.is_expected) = (id, now, true);
@@ -81,12 +85,14 @@ impl Machine {
 
     pub fn on_aborted(&mut self, now: Millis, id: SentinelId) {
         self.note_aborted(now, id);
+
         let leads = self.failover.as_ref().map(|failover| failover.leader);
         let led = self.provisional.as_ref().map(|provisional| provisional.leader);
         if leads.or(led).is_some_and(|leader| !self.view.is_same_sentinel(leader, id)) {
             // Another failover has begun meanwhile.
             return;
         }
+
         if let Some(report) = &mut self.report {
             report.aborted = true;
         }
@@ -118,7 +124,7 @@ impl Machine {
 
     /// Ends the failover if its leader reports that it leads none, because it will not complete a promotion any more.
     pub fn on_leader_reply(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
-        // A reply may be older than the last event.
+        // A reply that arrives soon after an event may have been sent before it, so it is ignored.
         let is_newer = self
             .failover
             .as_ref()

@@ -13,6 +13,7 @@ impl World<'_> {
                 // Skips the message.
                 walk.value(&mut reply);
             }
+
             let is_success = kind == token::INTEGER;
             assert!(
                 !is_success || reply.words[0] >> token::KIND_BITS == id,
@@ -23,6 +24,7 @@ impl World<'_> {
                 None,
                 "{id} is settled twice"
             );
+
             if is_success {
                 self.overwrite(id);
             }
@@ -62,12 +64,14 @@ impl World<'_> {
         if used != Some(master) {
             return Err(format!("uses {used:?}, the master is {master}"));
         }
+
         let mut order = BTreeMap::new();
         for (index, &(id, _)) in self.nodes[master].executed.iter().enumerate() {
             if order.insert(id, index).is_some() {
                 return Err(format!("{id} ran twice"));
             }
         }
+
         let mut lost = 0;
         for (id, promise) in (0..).zip(&self.promises) {
             match (promise, order.get(&id)) {
@@ -83,6 +87,7 @@ impl World<'_> {
                 _ => {}
             }
         }
+
         let counted = self.client.load().counters.replays.lost;
         if counted < lost {
             return Err(format!("{lost} writes are lost, but {counted} are counted"));

@@ -58,15 +58,16 @@ impl World<'_> {
             self.dials.remove(&generation).expect("only what was dialled is attached");
         let replication = Replication::parse(&Reply::Text(self.info(index)));
         self.next = Some(Next { generation, index, replication, reason, is_lost: false });
-        if self.client.connection_to_drain().is_some() {
+        if self.client.connection_to_check().is_some() {
             self.client.direct(Directive::Retire(Retired::Replaced));
         }
-        self.attach_if_drained();
+        self.attach_if_checked();
     }
 
-    pub(super) fn attach_if_drained(&mut self) {
-        let waits = self.peer.is_some() && self.client.connection_to_drain().is_some();
+    pub(super) fn attach_if_checked(&mut self) {
+        let waits = self.peer.is_some() && self.client.connection_to_check().is_some();
         let Some(next) = self.next.take_if(|_| !waits) else { return };
+
         let (socket, other) = UnixStream::pair().unwrap();
         for end in [&socket, &other] {
             end.set_nonblocking(true).unwrap();
@@ -75,7 +76,10 @@ impl World<'_> {
         let connection = Arc::new(Connection::new(next.generation, node(next.index), 0, stream));
         self.runtime.block_on(connection.stream().writable()).unwrap();
         self.client.attach(&connection, &next.replication, &next.reason);
-        let (index, unread, pending_replies) = (next.index, Vec::new(), Vec::new());
+
+        let index = next.index;
+        let unread = Vec::new();
+        let pending_replies = Vec::new();
         let peer = ServerSide {
             connection,
             index,
@@ -84,6 +88,7 @@ impl World<'_> {
             unread,
             pending_replies,
         };
+
         if next.is_lost {
             return self.send_input(Input::ConnectionClosed(next.generation, "reset".into()));
         }

@@ -117,7 +117,7 @@ struct ServerSide {
     pending_replies: Vec<(Millis, String)>,
 }
 
-/// A connection that is ready while the previous one is drained.
+/// A connection that is ready while the previous one is checked.
 struct Next {
     generation: Generation,
     index: usize,
@@ -177,6 +177,7 @@ fn outcomes(rng: &mut Rng, promotion: Millis) -> (Outcome, Option<(usize, Millis
         4 => Outcome::Unseen,
         _ => Outcome::NodeDies(schedule),
     };
+
     let second = match outcome {
         // An operator starts another failover at once. The old master is not a replica yet, and the other replica may
         // lack data.
@@ -198,6 +199,7 @@ impl<'a> World<'a> {
         let mut machine = Machine::new(Policy::for_tests());
         let view = three_sentinels();
         machine.view = Arc::new(view.clone());
+
         let delay = if rng.below(3) == 0 { rng.below(DELAY) } else { 0 };
         let promotion = PROMOTION + delay;
         let lag = rng.below(promotion - 3) * rng.below(2);
@@ -207,6 +209,7 @@ impl<'a> World<'a> {
         let kinds = [Disturbance::BusyMaster, Disturbance::ProcessPause, Disturbance::DialsHang];
         let since = rng.below(promotion);
         let disturbance = kinds.get(rng.index(5)).map(|&it| (it, since..since + rng.below(5_000)));
+
         let (inputs, session) = unbounded_channel();
         let config = Config::for_tests(Endpoint::Unix("handover".into()));
         let mut world = Self {
@@ -242,6 +245,7 @@ impl<'a> World<'a> {
             promises: Vec::new(),
             provisional: BTreeSet::new(),
         };
+
         for id in 0..3 {
             world.view.apply(0, id, &PeerReport::RoundTrip(2 * world.latency));
         }
@@ -263,6 +267,7 @@ impl<'a> World<'a> {
         self.now += 1;
         self.advance_deployment();
         let now = self.now;
+
         if self.is_disturbed_by(Disturbance::ProcessPause) {
             if let Some(mut peer) = self.peer.take() {
                 self.serve(&mut peer);
@@ -270,9 +275,11 @@ impl<'a> World<'a> {
             }
             return;
         }
+
         if now < END - 2_000 && self.rng.below(16) == 0 {
             self.write();
         }
+
         let due: Vec<_> = self.scheduled.extract_if(.., |(at, _)| *at <= now).collect();
         for (_, input) in due {
             match &input {
@@ -285,18 +292,21 @@ impl<'a> World<'a> {
             self.send_input(input);
         }
         self.end_dials();
+
         if now.is_multiple_of(100) {
             self.client.tick(now);
         }
         if self.machine.next_tick(now) == 0 || now.is_multiple_of(100) {
             self.send_input(tick(0));
         }
+
         if let Some(mut peer) = self.peer.take_if(|_| now.is_multiple_of(4)) {
             self.serve(&mut peer);
             self.receive(&peer);
             self.peer = Some(peer);
         }
-        self.attach_if_drained();
+
+        self.attach_if_checked();
         let (tape, _) = self.client.outbox.drain(Tape::default());
         self.settle(&tape);
         while let Ok(input) = self.session.try_recv() {

@@ -94,6 +94,7 @@ impl World<'_> {
             let arrived = peer.in_transit.partition_point(|(at, _)| *at <= self.now);
             peer.unread.extend(peer.in_transit.drain(..arrived).flat_map(|it| it.1));
         }
+
         let last = peer.pending_replies.last().map_or(0, |(at, _)| *at);
         let at = last.max(self.now + self.latency + self.rng.below(3));
         while !peer.unread.is_empty() {
@@ -106,6 +107,7 @@ impl World<'_> {
                 peer.pending_replies.push((at, format!("${}\r\n{info}\r\n", info.len())));
                 continue;
             }
+
             let id: u32 = std::str::from_utf8(&command).unwrap().trim_end().parse().unwrap();
             let refusal = self.refusal(peer.index);
             let node = &mut self.nodes[peer.index];
@@ -115,6 +117,7 @@ impl World<'_> {
             let reply = refusal.map_or_else(|| format!(":{id}\r\n"), Into::into);
             peer.pending_replies.push((at, reply));
         }
+
         let due = peer.pending_replies.partition_point(|(at, _)| *at <= self.now);
         let replies: String = peer.pending_replies.drain(..due).map(|(_, reply)| reply).collect();
         // The client may have gone.

@@ -22,6 +22,7 @@ impl World<'_> {
         if self.is_dead(id) {
             return self.schedule(3, reports(id, refused()));
         }
+
         let until = match self.outcome {
             Outcome::Confirmed(at) => at + 1_000,
             _ => START + 10_000,
@@ -35,6 +36,7 @@ impl World<'_> {
             step: if leads { self.step(id) } else { None },
             ..reporting(node(master), epoch)
         };
+
         // The replies of one Sentinel arrive in order.
         let at = self.answered[id].max(self.now + self.latency + 1 + self.rng.below(20));
         self.answered[id] = at;
@@ -55,6 +57,7 @@ impl World<'_> {
         for node in &mut self.nodes {
             node.loads.take_if(|_| self.now >= node.copied);
         }
+
         let chosen = || node(NEW);
         match self.now {
             // The events arrive before the promotion, because no client could react to later ones.
@@ -72,6 +75,7 @@ impl World<'_> {
             }
             _ => {}
         }
+
         match self.outcome {
             Outcome::Confirmed(at) if self.now == at => {
                 self.publish(LEADER, 100, SentinelEvent::Promoted(chosen()));
@@ -92,9 +96,11 @@ impl World<'_> {
             _ => {}
         }
         self.fail_over_again();
+
         if self.rng.below(3000) == 0 && self.now < END - 2_000 {
             self.close(self.peer.as_ref().map_or(OLD, |peer| peer.index));
         }
+
         let died = matches!(self.outcome, Outcome::LeaderDies(at) if self.now == at);
         if self.now >= self.listens && (self.now.is_multiple_of(1000) || died) {
             (0..3).for_each(|id| self.answer(id));

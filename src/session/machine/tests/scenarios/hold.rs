@@ -14,6 +14,7 @@ fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
     let mut harness = Harness::serving();
     harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
     harness.all_answer(&reporting(2, 6));
+
     for id in 0..3 {
         harness.wait(100_000);
         harness.input(reports(id, refused()));
@@ -27,6 +28,7 @@ fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
         harness
             .did(|it| matches!(it, Action::Notify(Notice::Warning("REDIS_MASTER_UNREACHABLE", _))))
     );
+
     harness.finds(2, Role::Master);
     assert!(!harness.holds());
 }

@@ -82,16 +82,19 @@ fn an_unreachable_sentinel_causes_one_warning_with_the_remaining_count() {
         warnings.collect::<Vec<_>>().join("\n")
     };
     let down = |id| [reports(id, refused()), reports(id, refused())];
+
     let first = notified(&mut harness, down(2));
     assert!(
         first.starts_with("REDIS_SENTINEL_AWAY ") && first.ends_with("2 of 3 Sentinels answer")
     );
     assert_eq!(notified(&mut harness, down(2)), "");
+
     let second = notified(&mut harness, down(1));
     assert!(
         second.starts_with("REDIS_SENTINELS_TOO_FEW ") && second.contains("1 of 3"),
         "{second}"
     );
+
     let up = [reports(1, UP), reports(2, UP)];
     assert!(notified(&mut harness, up).ends_with("answers again; 3 of 3 Sentinels answer"));
 }
@@ -119,10 +122,12 @@ fn a_discovered_sentinel_is_added_once_and_removed_when_it_is_gone() {
     let number = |harness: &Harness, at: usize| {
         harness.view.addresses().find(|(_, address)| **address == sentinel(at)).map(|(id, _)| id)
     };
+
     let mut harness = Harness::serving();
     harness.input(reports(0, known_as("a")));
     harness.input(listed(3, "a"));
     assert!(number(&harness, 3).is_none(), "its name was configured");
+
     harness.input(listed(4, "b"));
     let other = number(&harness, 4).expect("it is new");
     harness.input(reports(other, UP));
@@ -130,6 +135,7 @@ fn a_discovered_sentinel_is_added_once_and_removed_when_it_is_gone() {
     assert_eq!(harness.machine.health().sentinels.len(), 4);
     harness.input(reports(1, known_as("b")));
     assert_eq!(harness.machine.health().sentinels.len(), 3, "its name was configured");
+
     harness.input(listed(5, "c"));
     let gone = number(&harness, 5).expect("it is new");
     for id in [2, gone] {
@@ -219,6 +225,7 @@ fn an_error_of_an_earlier_attempt_is_not_reported_again() {
     }
     harness.input(Input::DialFailed(refusing, Error::auth("WRONGPASS")));
     harness.wait(5000);
+
     harness.done.clear();
     for id in 0..3 {
         harness.input(reports(id, refused()));

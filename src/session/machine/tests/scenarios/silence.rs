@@ -56,11 +56,13 @@ fn a_busy_server_is_never_suspected() {
     harness.input(tick(1001));
     harness.input(Input::ConnectionBusy(1));
     assert!(!harness.holds());
+
     for silent in [1500, 60_000, 600_000] {
         harness.input(tick(silent));
     }
     assert_eq!((harness.holds(), harness.machine.health().state), (false, "ready"));
     assert!(warnings(&harness).is_empty());
+
     let witness = harness.dialled(1).unwrap();
     harness.input(Input::DialFailed(witness, Error::timed_out("the answer")));
     for silent in [600_010, 600_020] {

@@ -173,6 +173,7 @@ impl World {
                 self.pending.push_back(Input::DialReady(generation, role));
             }
         }
+
         while let Some(input) = self.pending.pop_front() {
             // A dial that was cancelled meanwhile reports nothing.
             if let Input::DialReady(generation, _) = input
@@ -189,14 +190,17 @@ impl World {
         self.has_faults = false;
         self.reachable = [true; 3];
         self.beliefs = [(self.master, self.epoch); 3];
+
         self.send_input(reports(DISCOVERED, refused()));
         self.now += 60_000;
         self.send_input(reports(DISCOVERED, refused()));
+
         for id in 0..3 {
             self.send_input(reports(id, UP));
             self.send_input(reports(id, known_as(format!("run-{id}"))));
             self.answer(id);
         }
+
         let until = self.now + SETTLE_MS;
         while self.now < until {
             // The Sentinels are also polled once a second.

@@ -1,4 +1,4 @@
-//! Drains a connection before another node replaces it: finds out whether the commands in flight were executed.
+//! Before another node replaces a connection, finds out whether the commands in flight were executed.
 //!
 //! Most of them get their reply at once. But before a planned failover, the server may hold writes (`CLIENT PAUSE ...
 //! WRITE`). These were not executed, and never will be after their connection is closed. A second connection checks
@@ -25,17 +25,18 @@ const POLL_INTERVAL_MS: Millis = 5;
 /// `disconnect(true)` waits this long for replies, as in ioredis.
 const RECONNECT_REPLY_TIMEOUT_MS: Millis = 2_000;
 
-/// The drain of the connection `from`.
-pub(super) struct Drain {
+/// The check of the connection `from`.
+pub(super) struct ExecutionCheck {
     from: Arc<Connection>,
     since: Instant,
     second: JoinHandle<Option<Connection>>,
 }
 
-impl Drain {
+impl ExecutionCheck {
     /// Connects to the node a second time, while the client connects to its successor.
     pub fn prepare(config: &Arc<Config>, from: Arc<Connection>) -> Self {
-        let (config, old) = (Arc::clone(config), Arc::clone(&from));
+        let config = Arc::clone(config);
+        let old = Arc::clone(&from);
         let second = tokio::spawn(async move {
             let connecting = dial(&config, old.node.clone(), old.database, old.generation);
             Some(Box::pin(connecting).await.ok()?.0)
@@ -47,19 +48,21 @@ impl Drain {
         self.from.generation == connection.generation
     }
 
-    /// Waits for the last replies. The node may be silent for `drain_timeout`. Returns true if it has confirmed that
+    /// Waits for the last replies. The node may be silent for `reply_timeout`. Returns true if it has confirmed that
     /// the remaining commands were not executed.
-    pub async fn settle(mut self, client: &Client, drain_timeout: Millis) -> bool {
+    pub async fn settle(mut self, client: &Client, reply_timeout: Millis) -> bool {
         let round_trip = self.from.round_trip();
         let connect_wait = timeout_with_rtt(CONNECT_TIMEOUT_MS, round_trip)
             .saturating_sub(millis(self.since.elapsed()));
-        let wait = connect_wait.max(drain_timeout.saturating_sub(client.without_reply_for()));
+        let wait = connect_wait.max(reply_timeout.saturating_sub(client.without_reply_for()));
+
         let work = async {
             tokio::select! {
                 () = wait_while(client, Queue::has_non_idempotent) => false,
                 nothing_ran = self.close(client, wait) => nothing_ran,
             }
         };
+
         timeout(duration(wait + timeout_with_rtt(CLOSE_TIMEOUT_MS, round_trip)), Box::pin(work))
             .await
             .unwrap_or(false)
@@ -89,7 +92,7 @@ impl Drain {
     }
 }
 
-impl Drop for Drain {
+impl Drop for ExecutionCheck {
     fn drop(&mut self) {
         self.second.abort();
     }
