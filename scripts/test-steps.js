@@ -102,11 +102,11 @@ function lintSteps() {
 /**
  * Prints the output of each file when it has ended, and the details of all failures at the end.
  * @param {string[]} files
- * @param {{pattern?: string, version?: string, timeout?: number}} how pattern: of test names; version: of another
- *   Node.js; timeout: seconds
+ * @param {{pattern?: string, version?: string, timeout?: number, records?: boolean}} how pattern: of test names;
+ *   version: of another Node.js; timeout: seconds; records: whether the times are kept for the next run
  * @returns {Step}
  */
-function nodeStep(files, { pattern, version, timeout }) {
+function nodeStep(files, { pattern, version, timeout, records }) {
   async function execute() {
     const program = version ? await nodeProgram(version) : process.execPath;
     const isOnlyFile = files.length === 1;
@@ -121,14 +121,14 @@ function nodeStep(files, { pattern, version, timeout }) {
       const how = { program, pattern, isOnlyFile, timeout: timeout ?? timeoutOf(file) };
       const { counts, output } = await runFile(file, how);
       results.push(counts);
-      if (file.startsWith('__test__/')) times[file] = Math.round(performance.now() - start) / 1000;
+      times[file] = Math.round(performance.now() - start) / 1000;
 
       const [tests, failures = ''] = output.replace(FILE_SUMMARY, '').split(FAILURE_DETAILS);
       details += failures;
       say(`${tests}# ${file}: ${since(start)} (${results.length} of ${files.length})`);
     });
     if (details) say(`\n${FAILURE_DETAILS}${details}`);
-    if (pattern === undefined) recordTimes(times);
+    if (records) recordTimes(times);
 
     const counts = total(results);
     if (counts.passed + counts.failed + counts.skips.length === 0) throw new Error('no test has run');

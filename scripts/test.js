@@ -107,7 +107,8 @@ function preparations({ parts, files, isSubset, needsPackages }) {
 
 /** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} */
 function checks({ parts, files, pattern, timeout, isSubset, other }) {
-  const js = [nodeStep(files, { pattern, timeout })];
+  // Only times that were measured under the same load can be compared.
+  const js = [nodeStep(files, { pattern, timeout, records: !isSubset })];
   const repeated = isSubset ? files : files.filter(dependsOnNodeVersion);
   if (other && repeated.length > 0) js.push(nodeStep(repeated, { pattern, timeout, version: other }));
 
