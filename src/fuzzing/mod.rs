@@ -15,7 +15,7 @@ pub use walk::Walk;
 
 #[cfg(test)]
 mod tests {
-    use crate::tests::support::Rng;
+    use crate::tests::support::{Rng, rounds};
     use std::path::Path;
 
     const EXECUTIONS: u64 = 1_000;
@@ -32,7 +32,7 @@ mod tests {
             target(seed);
         }
         let mut random = Rng::new(7);
-        for _ in 0..EXECUTIONS {
+        for _ in 0..rounds(EXECUTIONS) {
             target(&random.bytes(120));
             target(&random.damaged(&seeds));
         }

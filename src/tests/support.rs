@@ -116,9 +116,15 @@ impl From<Access> for PeerReport {
     }
 }
 
-/// Returns `count` seeds, or those in the variable `SEED`: `7`, or `1000..2000`.
+/// Returns `count` if the variable `LONG_TESTS` is set, and otherwise a fifth of it.
+pub fn rounds(count: u64) -> u64 {
+    let is_long = std::env::var_os("LONG_TESTS").is_some_and(|value| !value.is_empty());
+    if is_long { count } else { count.div_ceil(5) }
+}
+
+/// Returns `rounds(count)` seeds, or those in the variable `SEED`: `7`, or `1000..2000`.
 pub fn seeds(count: u64) -> std::ops::Range<u64> {
-    let Ok(named) = std::env::var("SEED") else { return 0..count };
+    let Ok(named) = std::env::var("SEED") else { return 0..rounds(count) };
     let number =
         |text: &str| text.parse::<u64>().expect("SEED is a number, or two with dots between");
     match named.split_once("..") {
