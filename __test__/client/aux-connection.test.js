@@ -109,6 +109,21 @@ it('a blocking command that falls back to the main connection has its whole time
   assert.equal(await worker.withOptions({ deadline: 1000 }).blpop('jobs', 1), null);
 });
 
+it('the queue limit applies to commands that wait for an auxiliary connection once Redis is down', async (t) => {
+  const worker = client.duplicate({ queueMaxCommands: 2, connectTimeout: 60_000 }).on('error', () => {});
+  t.after(() => worker.disconnect());
+  await worker.ping();
+  admin.disconnect();
+  client.disconnect();
+  worker.options.port = mute.address().port;
+  worker.xread('BLOCK', 0, 'STREAMS', 'stream', 0);
+  for (const key of ['a', 'b']) worker.get(key);
+  const third = worker.withOptions({ deadline: 10_000 }).get('c');
+
+  server.kill();
+  await assert.rejects(third, { code: 'ERR_REDIS_QUEUE_FULL' });
+});
+
 describe('blockingTimeout is one timeout', () => {
   const LIMIT = 1000;
   const COMMANDS = [

@@ -44,6 +44,28 @@ describe('beside a blocking command', () => {
     assert.deepEqual(await Promise.all([written, read]), ['OK', 'v']);
   });
 
+  it('commands return to the main connection although one was pending when the blocking command ended', async () => {
+    const client = await connected();
+    const id = await client.client('ID');
+    const popped = client.blpop('none', 0);
+    await pollUntil(async () => /cmd=blpop/.test(await server.cli('CLIENT', 'LIST', 'ID', id)));
+    assert.notEqual(await client.client('ID'), id);
+
+    await server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
+    const written = client.set('k', 'v');
+    await Promise.all([popped, server.cli('CLIENT', 'UNBLOCK', id)]);
+    await Promise.all([written, server.cli('CLIENT', 'UNPAUSE')]);
+    assert.equal(await client.client('ID'), id);
+  });
+
+  it('commands keep their database after a SELECT that has failed', async () => {
+    const client = await connected({ db: 1 });
+    await client.set('k', 'v');
+    await assert.rejects(client.select(9999), /out of range/);
+    block(client);
+    assert.equal(await client.withOptions({ deadline: 10_000 }).get('k'), 'v');
+  });
+
   it("a helper's transaction uses no second connection that has been closed", async (t) => {
     const { client, createSet } = createHelpers(address);
     t.after(() => client.disconnect());

@@ -52,3 +52,17 @@ it('no feature leaves async hooks or promise hooks enabled', async () => {
   const { code, stdout, stderr } = await runChild(script, options);
   assert.deepEqual([code, stdout], [0, 'a hook is detected\n'], stderr);
 });
+
+it('a plain command creates only the promise that it returns', async () => {
+  const script = `
+    const client = new Redis(options).once('ready', () => {
+      let promises = 0;
+      const stop = require('node:v8').promiseHooks.onInit(() => promises++);
+      client.get('k');
+      stop();
+      console.log(String(promises));
+      client.quit();
+    });`;
+  const { code, stdout, stderr } = await runChild(script, options);
+  assert.deepEqual([code, stdout], [0, '1\n'], stderr);
+});

@@ -92,6 +92,14 @@ describe('scripts', () => {
     });
   }
 
+  it('are loaded only once on a connection', async (t) => {
+    const own = clientFor(t, { host: server.host, port: server.port, scripts }).client;
+    await own.config('RESETSTAT');
+    await Promise.all([own.count('n', 1), own.count('n', 1)]);
+    assert.equal(await own.count('n', 1), 3);
+    assert.match(await own.info('commandstats'), /^cmdstat_script(\|load)?:calls=1,/m);
+  });
+
   it('are retried only if they are read-only', async () => {
     const cut = client.duplicate({ retry: 'idempotent' });
     cut.on('error', () => undefined);

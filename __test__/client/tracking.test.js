@@ -104,6 +104,45 @@ describe('client tracking', () => {
     });
   }
 
+  it('is not turned off and on again while it is in effect, which would lose invalidations', async () => {
+    const client = direct({ protocol: 3 });
+    await client.config('RESETSTAT');
+    await client.client('TRACKING', 'ON');
+    assert.match(await client.info('commandstats'), /^cmdstat_client(\|tracking)?:calls=1,/m);
+  });
+
+  it('is restored if the listener loses a new connection before it has subscribed again', async () => {
+    const clients = [direct(), place.viaProxy({ maxRetriesPerRequest: 0 })];
+    const { listener, load, isDropped } = await cacheOf(() => clients.shift());
+
+    const failed = new Promise((resolve) => listener.on('error', (error) => error.command && resolve()));
+    listener.once('connect', () => place.proxy.setMode('refuse'));
+    place.proxy.dropConnections();
+    await failed;
+
+    await load('k');
+    await change('k');
+    await place.proxy.setMode('pass');
+    await isDropped('k');
+
+    await load('k');
+    await change('k');
+    await isDropped('k');
+  });
+
+  it('waits for the listener if the tracked client reconnects first', async () => {
+    const clients = [direct(), place.viaProxy()];
+    const { reader, listener, load, isDropped, errors } = await cacheOf(() => clients.shift());
+    await Promise.all([nextEvent(listener, 'close'), place.proxy.setMode('refuse')]);
+    await Promise.all([nextEvent(reader, 'ready'), reader.disconnect(true)]);
+
+    await load('k');
+    await change('k');
+    assert.deepEqual(errors, []);
+    await place.proxy.setMode('pass');
+    await isDropped('k');
+  });
+
   it('accepts CLIENT CACHING before tracking is restored', async () => {
     const { reader, load, isDropped } = await cacheOf(() => place.viaProxy({ protocol: 3 }), ['OPTIN']);
     await assert.rejects(reader.client('CACHING', 'NO'), /OPTOUT/);

@@ -75,6 +75,17 @@ it('sends no AUTH while the password stays the same, and stops polling when the 
   assert.equal(tokens.calls, calls);
 });
 
+it('sends no AUTH for a plain password that replaces the function, which is for the next connection', async (t) => {
+  const { admin, client, logins } = await setUp(t);
+  await admin.call('ACL', 'SETUSER', 'app', '>plain');
+  const before = await logins();
+  client.options.password = 'plain';
+  // This lasts ten poll intervals.
+  await admin.blpop('wait', 0.2);
+  await client.ping();
+  assert.equal(await logins(), before);
+});
+
 for (const protocol of [2, 3]) {
   it(`authenticates a RESP${protocol} subscriber again without losing a message`, async (t) => {
     const { client, address, problems, rotate } = await setUp(t, { protocol });
