@@ -202,7 +202,7 @@ function readChoices(options) {
   };
 
   const roles = ['master', 'slave', 'replica', 'slave-master'];
-  // Without Sentinels, `role` has no effect, so an invalid one causes only a warning.
+  // With Sentinels, the role chooses the server, so an invalid one is an error. Otherwise it is ignored.
   if (options.sentinels) oneOf('role', options.role, roles);
   else choose('role', roles);
 

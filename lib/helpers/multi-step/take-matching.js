@@ -34,7 +34,7 @@ async function takeMatching(client, sortedSet, pattern) {
         members.push(...slice.filter((_, i) => outcomes[i].isTaken));
         error ??= outcomes.find((outcome) => outcome.error)?.error;
 
-        // If an error has left a member in the set, the others are not tried.
+        // After an error that may have left a member in the set, no further pipeline is sent.
         if (outcomes.some((outcome) => outcome.error && !outcome.isTaken)) return { members, error };
       }
     }
