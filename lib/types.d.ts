@@ -64,8 +64,8 @@ export interface Native {
   identity(): [server: string, connection: string, product?: 'redis' | 'valkey'] | null;
   /** Returns false if the server rejects PING or closes the connection in response to it. */
   supportsPing(): boolean;
-  /** Returns true if the server is known to accept a timeout such as `0.5` for blocking commands. */
-  acceptsFractionalTimeouts(): boolean;
+  /** Returns true if the server is known to reject a timeout such as `0.5` for blocking commands. */
+  needsWholeSeconds(): boolean;
   /** Returns true if there is a connection, and it uses RESP2. */
   usesResp2(): boolean;
   /** Returns the earliest expiry of each kind of certificate in use, as a Unix timestamp in seconds. */

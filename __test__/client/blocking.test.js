@@ -147,7 +147,8 @@ describe('a blocking command', () => {
 
   for (const [version, accepted] of [
     ['5.0.14', /^\d+$/],
-    ['6.0.0', /^\d+\.\d+$/]
+    ['6.0.0', /^\d+\.\d+$/],
+    ['of an unknown version', /^\d+\.\d+$/]
   ])
     it(`that has waited asks Redis ${version} for a shorter timeout in a form that it accepts`, async (t) => {
       const info = `redis_version:${version}\r\n`;

@@ -3,6 +3,7 @@
 // Callers share a client and arrive steadily. Some of them never send their transaction.
 
 const assert = require('node:assert/strict');
+const { once } = require('node:events');
 const { after, before, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
@@ -145,6 +146,41 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
     const plain = () => client.multi().incr('left').exec();
     await plain();
     assert.notEqual(await plain(), null);
+  });
+
+  /** Returns a WATCH that is held, because an abandoned watch has kept other callers from updating its key. */
+  async function heldWatch(client, key) {
+    await client.watch(key);
+    await increment(client, key);
+    for (;;) {
+      const watched = client.watch(key);
+      const isHeld = await Promise.race([
+        watched.then(() => false),
+        client.ping().then(() => sleep(20, true))
+      ]);
+      if (isHeld) return { watched };
+
+      client
+        .multi()
+        .incr(key)
+        .exec()
+        .catch(() => {});
+      await sleep(50);
+    }
+  }
+
+  it('does not abort a transaction on other keys when a held WATCH goes on', async (t) => {
+    const client = await connect(t);
+    await (await heldWatch(client, 'held')).watched;
+    assert.notEqual(await client.multi().incr('not held').exec(), null);
+  });
+
+  it('ends a held WATCH when the client closes', async (t) => {
+    const client = await connect(t);
+    const { watched } = await heldWatch(client, 'closed');
+    client.disconnect();
+    await once(client, 'end');
+    assert.equal(await Promise.race([watched, sleep(0, 'still held')]), 'OK');
   });
 
   it('makes progress for a single caller whose deadline is short', async (t) => {

@@ -53,6 +53,16 @@ describe('WATCH as in ioredis', () => {
       ]);
       return client.lrange('l', 0, -1);
     },
+    'forgets a change at UNWATCH although the key was watched before': async (c, context) => {
+      await c.watch('a');
+      await c.watch('b');
+      await c.unwatch();
+      await c.watch('b');
+      await context.server.cli('SET', 'b', 'theirs');
+      await c.unwatch();
+      await c.watch('a', 'b');
+      return c.multi().set('a', 'mine').exec();
+    },
     'is cleared by a transaction on other keys': async (_, context) => {
       const client = context.create();
       await client.watch('version');

@@ -243,7 +243,10 @@ class Core {
         onReconnectRequested: () => {
           if (!options.enableOfflineQueue) this.#sink = rejectingSink(this, 'offline');
         },
-        onEnded: () => interruptTracking(this),
+        onEnded: () => {
+          interruptTracking(this);
+          this.#watches.end();
+        },
         onReset: () => {
           this.#watches = this.#createWatches();
           this.subscriber.closedByApplication();

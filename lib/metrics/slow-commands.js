@@ -79,17 +79,18 @@ class SlowCommands {
   }
 
   /**
-   * A warning names only the slowest commands, so the fastest one is dropped if there are too many.
+   * A warning names only the slowest commands, so the faster half is dropped if there are too many.
    * @param {string} id
    * @param {number} elapsedMs
    */
   #keepForWarning(id, elapsedMs) {
     const unreported = this.#unreported;
     unreported.set(id, Math.max(elapsedMs, unreported.get(id) ?? 0));
-    if (unreported.size <= MAX_TRACKED_NAMES) return;
+    if (unreported.size >= 2 * MAX_TRACKED_NAMES) this.#unreported = new Map(this.#slowestUnreported());
+  }
 
-    const [fastest] = [...unreported].reduce((a, b) => (b[1] < a[1] ? b : a));
-    unreported.delete(fastest);
+  #slowestUnreported() {
+    return [...this.#unreported].sort(([, a], [, b]) => b - a).slice(0, MAX_TRACKED_NAMES);
   }
 
   /** The first slow command is reported at once. Later ones are reported together after each interval. */
@@ -98,7 +99,7 @@ class SlowCommands {
     if (this.#unreported.size === 0) return;
     this.#warningTimer = setTimeout(() => this.warn(), WARNING_INTERVAL_MS).unref();
 
-    const longest = [...this.#unreported].sort(([, a], [, b]) => b - a);
+    const longest = this.#slowestUnreported();
     this.#unreported.clear();
 
     const listed = longest

@@ -252,11 +252,11 @@ impl NativeClient {
             .is_none_or(|connection| connection.allowed(&[Probe::Ping]).is_some())
     }
 
-    /// True if there is a connection, and its server is known to accept a timeout such as `0.5` for blocking commands.
+    /// True if there is a connection, and its server is known to reject a timeout such as `0.5` for blocking commands.
     #[napi(catch_unwind)]
-    pub fn accepts_fractional_timeouts(&self) -> bool {
+    pub fn needs_whole_seconds(&self) -> bool {
         let dispatcher = self.session.client.dispatcher();
-        dispatcher.connection().is_some_and(|connection| connection.accepts_fractional_timeouts())
+        dispatcher.connection().is_some_and(|connection| connection.needs_whole_seconds())
     }
 
     /// True if there is a connection, and it uses RESP2.

@@ -125,7 +125,7 @@ impl<'a> Handshake<'a> {
         };
         connection.set_identity(identity(reply_to(Step::ServerInfo), reply_to(Step::ClientId)));
         connection
-            .set_fractional_timeouts(reply_to(Step::ServerInfo).is_some_and(is_redis_6_or_later));
+            .set_needs_whole_seconds(reply_to(Step::ServerInfo).is_some_and(is_before_redis_6));
         let is_accepted_hello = |(command, reply): (&Command, &Reply)| {
             command.name == "HELLO" && !matches!(reply, Reply::Error(_))
         };
@@ -358,15 +358,11 @@ fn identity(info: Option<&Reply>, client_id: Option<&Reply>) -> Option<Identity>
     Some(Identity { server: run_id(info)?.to_owned(), client_id, product })
 }
 
-/// Judges by the reply to `INFO server`. ACLs, which may deny that command, came with Redis 6.
-fn is_redis_6_or_later(info: &Reply) -> bool {
-    match info {
-        Reply::Error(error) => error.starts_with("NOPERM"),
-        _ => info
-            .as_text()
-            .and_then(|text| text.split_once("redis_version:")?.1.split_once('.'))
-            .is_some_and(|(major, _)| major.parse::<u32>().is_ok_and(|major| major >= 6)),
-    }
+/// True if the reply to `INFO server` shows a version before 6.
+fn is_before_redis_6(info: &Reply) -> bool {
+    info.as_text()
+        .and_then(|text| text.split_once("redis_version:")?.1.split_once('.'))
+        .is_some_and(|(major, _)| major.parse::<u32>().is_ok_and(|major| major < 6))
 }
 
 /// True if this error reply to `PING` does not apply to all commands: `PING` is unavailable, the server rejects writes

@@ -67,8 +67,8 @@ pub struct Connection {
     subscribed: AtomicBool,
     /// The server has not accepted `HELLO 3`, or the client has not sent it.
     resp2: AtomicBool,
-    /// Blocking commands accept a timeout with a fraction of a second.
-    fractional_timeouts: AtomicBool,
+    /// The server is known to reject a timeout such as `0.5` for blocking commands.
+    needs_whole_seconds: AtomicBool,
     identity: OnceLock<Identity>,
     /// Has one bit for each [`Probe`] that the server has denied.
     denied: AtomicU8,
@@ -94,7 +94,7 @@ impl Connection {
             used: AtomicBool::new(false),
             subscribed: AtomicBool::new(false),
             resp2: AtomicBool::new(true),
-            fractional_timeouts: AtomicBool::new(false),
+            needs_whole_seconds: AtomicBool::new(false),
             identity: OnceLock::new(),
             denied: AtomicU8::new(0),
             round_trip: AtomicU64::new(0),
@@ -124,12 +124,12 @@ impl Connection {
         self.resp2.load(Ordering::Relaxed)
     }
 
-    pub fn set_fractional_timeouts(&self, are_accepted: bool) {
-        self.fractional_timeouts.store(are_accepted, Ordering::Relaxed);
+    pub fn set_needs_whole_seconds(&self, is_needed: bool) {
+        self.needs_whole_seconds.store(is_needed, Ordering::Relaxed);
     }
 
-    pub fn accepts_fractional_timeouts(&self) -> bool {
-        self.fractional_timeouts.load(Ordering::Relaxed)
+    pub fn needs_whole_seconds(&self) -> bool {
+        self.needs_whole_seconds.load(Ordering::Relaxed)
     }
 
     pub fn set_identity(&self, identity: Option<Identity>) {

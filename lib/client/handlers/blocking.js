@@ -49,8 +49,8 @@ const MIN_SERVER_TIMEOUT_MS = 10;
  * @returns {number} the timeout in seconds, which is never 0
  */
 function secondsForServer({ router }, ms) {
-  const acceptsFraction = router.all.some(({ native }) => native.acceptsFractionalTimeouts());
-  return acceptsFraction ? ms / 1000 : Math.max(1, Math.floor(ms / 1000));
+  const needsWholeSeconds = router.all.some(({ native }) => native.needsWholeSeconds());
+  return needsWholeSeconds ? Math.max(1, Math.floor(ms / 1000)) : ms / 1000;
 }
 
 /**
@@ -72,10 +72,7 @@ function startTimeLimit(core, name, args, timeout, ms) {
     const left = Math.max(Math.ceil(Math.min(timeout || ms, ms) - waited), MIN_SERVER_TIMEOUT_MS);
     const at = name.startsWith('xread') ? streamOption(args, 'block') : undefined;
     if (at) return args.with(at, `${left}`);
-
-    // If the caller has passed a fraction itself, its server must accept one.
-    const seconds = timeout % 1000 === 0 ? secondsForServer(core, left) : left / 1000;
-    return args.with(TIMEOUT_POSITION[name] ?? -1, `${seconds}`);
+    return args.with(TIMEOUT_POSITION[name] ?? -1, `${secondsForServer(core, left)}`);
   };
   return { start, ms, args: currentArgs };
 }

@@ -42,7 +42,7 @@ class WatchedKey {
   keyGroup = '';
   /** A transaction followed the last WATCH, and may have come from the same caller. */
   maybeConsumed = false;
-  /** Several callers have watched the key at the same time. */
+  /** Several callers have watched the key at the same time. A single caller can leave several watches, too. */
   isShared = false;
   /**
    * Is set while the key is invalidated. It resolves to true if the time was up, and to false if all callers have
@@ -87,13 +87,14 @@ class WatchedKey {
   /**
    * @param {string} keyGroup
    * @param {number} keyCount the number of keys in the WATCH
+   * @param {boolean} isConcurrent another WATCH has not resolved yet
    */
-  addWatch(keyGroup, keyCount) {
+  addWatch(keyGroup, keyCount, isConcurrent) {
     this.#fewestKeys = Math.min(this.#fewestKeys, keyCount);
     this.#times.push(this.#owner.clock.now());
     this.keyGroup = keyGroup;
     this.maybeConsumed = false;
-    this.isShared ||= this.#times.length > 1;
+    this.isShared ||= isConcurrent && this.#times.length > 1;
   }
 
   /** Removes one watch, because its caller has sent a transaction or has given up. The others may be outdated now. */

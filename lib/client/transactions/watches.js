@@ -69,12 +69,19 @@ const emptyTransaction = (flags, timeout) => ({
 /**
  * @param {number} end a time of `performance.now()`
  * @param {Promise<unknown>} promise
- * @returns {Promise<unknown>} resolves when `promise` has settled, or at that time
+ * @param {Set<() => void>} [waits] has a function that ends this wait, for as long as it lasts
+ * @returns {Promise<void>} resolves when `promise` has settled, or at that time
  */
-const waitUntil = (end, promise) =>
+const waitUntil = (end, promise, waits) =>
   new Promise((resolve) => {
-    const timer = setTimeout(resolve, Math.min(Math.max(0, end - performance.now()), MAX_TIMER_MS));
-    promise.then(resolve, resolve).then(() => clearTimeout(timer));
+    const endWait = () => {
+      clearTimeout(timer);
+      waits?.delete(endWait);
+      resolve();
+    };
+    const timer = setTimeout(endWait, Math.min(Math.max(0, end - performance.now()), MAX_TIMER_MS));
+    waits?.add(endWait);
+    promise.then(endWait, endWait);
   });
 
 /**
@@ -111,6 +118,13 @@ class Watches {
   #openSince;
   /** Until this time, a caller whose WATCH was held may send its transaction. */
   #heldUntil = 0;
+  /**
+   * Each of these functions ends the wait of a held WATCH.
+   * @type {Set<() => void>}
+   */
+  #held = new Set();
+  /** The number of WATCH commands that have not resolved yet. */
+  #unresolved = 0;
   #uncounted = new UncountedWatches();
   #unwatches = new UnattributedUnwatches();
   #results = new ExecResults();
@@ -143,6 +157,11 @@ class Watches {
     this.#markChanged([...this.#keys.values()]);
   }
 
+  /** Lets the held callers go on, because the client has closed. */
+  end() {
+    for (const endWait of this.#held) endWait();
+  }
+
   /** @param {WatchedKey[]} entries */
   #markChanged(entries) {
     if (entries.length > 0 && this.#openSince !== undefined) this.#openSince = -1;
@@ -164,22 +183,25 @@ class Watches {
     const holds = keys.flatMap((key) => this.#keys.get(bytesOf(key))?.hold ?? []);
     this.#openSince ??= this.#results.count;
     this.#serverWatch = {};
+    this.#unresolved++;
 
     const watched = holds.length === 0 ? this.#addWatch(keys) : undefined;
     const reply = this.#sink().request('watch', ['watch', ...keys], WATCH | flags, deadline);
     this.#clock.observe(reply);
     const added = watched ?? this.#addWatchAfter(Promise.all([reply, ...holds]), keys, start + deadline);
+
     try {
       await reply;
+      const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
+      this.timeout = Math.max(MIN_WATCH_TIMEOUT_MS, ROUND_TRIPS_BEFORE_EXEC * roundTrip);
+      await added;
+      return reply;
     } catch (error) {
       for (const entry of await added) entry.releaseWatch();
       throw error;
+    } finally {
+      this.#unresolved--;
     }
-
-    const roundTrip = Math.min(performance.now() - start, MAX_WATCH_ROUND_TRIP_MS);
-    this.timeout = Math.max(MIN_WATCH_TIMEOUT_MS, ROUND_TRIPS_BEFORE_EXEC * roundTrip);
-    await added;
-    return reply;
   }
 
   /**
@@ -191,7 +213,7 @@ class Watches {
     const keyGroup = names.join();
     return names.map((name, i) => {
       const entry = this.#keys.get(name) ?? this.#createEntry(name, keys[i]);
-      entry.addWatch(keyGroup, names.length);
+      entry.addWatch(keyGroup, names.length, this.#unresolved > 1);
       return entry;
     });
   }
@@ -207,12 +229,16 @@ class Watches {
     // A caller that does not await its WATCH sends its transaction during the hold.
     const names = keys.map(bytesOf);
     for (const name of names) this.#uncounted.add(name, 1, this.#heldUntil);
-    await waitUntil(end, hold);
+    await waitUntil(end, hold, this.#held);
     for (const name of names) this.#uncounted.take(name);
 
+    // As any WATCH, it also protects a next transaction that uses other keys. An EXEC may have ended the first one.
+    this.#openSince ??= this.#results.count;
+    this.#serverWatch = {};
+    this.#send(['watch', ...keys], WATCH);
+
     const entries = this.#addWatch(keys);
-    this.#openSince = -1;
-    this.#markChanged(entries);
+    for (const entry of entries) entry.invalidate();
     return entries;
   }
 
