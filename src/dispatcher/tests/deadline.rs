@@ -119,3 +119,13 @@ fn a_command_that_is_refused_again_and_again_gets_the_refusal_at_its_deadline() 
         assert_eq!(harness.settled(), settled);
     }
 }
+
+#[test]
+fn a_command_that_expires_while_it_waits_for_its_retry_is_reported_as_sent() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get k", READ)]);
+    harness.disconnect();
+
+    harness.tick(2_000_000);
+    assert_eq!(harness.settled(), "get k = DEADLINE_SENT");
+}

@@ -2,6 +2,7 @@
 
 use super::harness::{BLPOP, Harness, INCR, READ, SET, bulk, master, promoted};
 use crate::dispatcher::{Directive, FailoverStatus, Flags, Gate, Retired};
+use std::collections::VecDeque;
 
 const HELPER_INCR: Flags = INCR.union(Flags::HELPER);
 const TRANSACTION: Flags = SET.union(Flags::TRANSACTION);
@@ -248,4 +249,46 @@ fn a_renewal_of_the_login_is_not_sent_on_the_next_connection() {
     harness.connect(0, "process", "role:master");
     assert_eq!(harness.sent(), "get k");
     assert_eq!(harness.settled(), "auth token = CLOSED");
+}
+
+#[test]
+fn no_reply_is_expected_on_a_replaced_connection() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get k", READ)]);
+    let replaced = harness.connection().generation;
+    harness.connect(0, "process", "role:master");
+
+    for (generation, count) in [(replaced, 0), (harness.connection().generation, 1)] {
+        let mut expected = VecDeque::new();
+        harness.client.dispatcher().expected(generation, 0, &mut expected);
+        assert_eq!(expected.len(), count);
+    }
+}
+
+#[test]
+fn a_read_that_completes_together_with_a_probe_is_not_counted_as_a_lost_write() {
+    let mut harness = Harness::following();
+    harness.submit(&[("set k v", SET), ("get k", READ)]);
+    harness.reply(&format!("+OK\r\n{}:1\r\n", bulk(&master(200))));
+    assert_eq!(harness.settled(), "set k v = OK; get k = 1");
+
+    harness.connect(1, "other", &promoted(100));
+    assert_eq!(harness.lost(), 1);
+}
+
+#[test]
+fn a_non_idempotent_write_is_replayed_only_on_a_master_that_is_known_to_lack_it() {
+    for (next, is_replayed) in [(master(100), true), ("role:master".into(), false)] {
+        let mut harness = Harness::following();
+        harness.connect(1, "other", &promoted(100));
+        harness.client.direct(Directive::Failover(FailoverStatus::Provisional));
+        harness.submit(&[("incr n", INCR)]);
+        harness.reply(&format!(":1\r\n{}", bulk(&promoted(100))));
+        assert_eq!(harness.settled(), "incr n = 1");
+
+        harness.client.direct(Directive::Abandon);
+        harness.connect(0, "process", &next);
+        assert_eq!(harness.sent().contains("incr n"), is_replayed);
+        assert_eq!(harness.lost(), u64::from(!is_replayed));
+    }
 }

@@ -242,3 +242,16 @@ fn a_blocking_pop_that_the_next_master_has_is_delivered() {
         }
     }
 }
+
+#[test]
+fn a_blocking_pop_gets_only_one_probe_while_the_socket_is_full() {
+    let configure = |settings: &mut Settings| {
+        settings.follows_master = true;
+        settings.replica_wait = ReplicaWait::new(1, 700);
+    };
+    let mut harness = Harness::with(configure, &master(100));
+    harness.submit(&[(&format!("blpop {} 0", "k".repeat(4 << 20)), BLPOP)]);
+
+    harness.client.dispatcher().flush();
+    assert_eq!(harness.client.load().waiting, 1);
+}
