@@ -54,6 +54,14 @@ const deniedTo = (id) => ({ denied: [{ user: 'watcher', sentinels: [id], command
 const CASES = {
   'a quorum of 3 of 3': [[quorum(3)], false, /^quorum-too-large: .*host 10\.0\.0\.1 fails, 2 of 3 /],
   'a quorum of 3 of 3 on one host': [[quorum(3), onOneHost], true, /^quorum-too-large: quorum 3 with 3/],
+  'one host, and a Sentinel that hides its id and is reached at a second address': [
+    [onOneHost, sentinel(1, { id: undefined, address: '192.0.2.1:26380' })],
+    true
+  ],
+  'a full cache that may evict any key': [
+    [1, 2].map((i) => node(i, { maxmemory: 1e8, usedMemory: 1.01e8, policy: 'allkeys-lru' })),
+    true
+  ],
   "a quorum of 3 of 3, and no Sentinel on the master's host": [
     [quorum(3), moved('10.0.0.1:26379', '10.0.0.4:26379')],
     true

@@ -37,9 +37,9 @@ function install(home, folder) {
 }
 
 /** Starts an app outside its folder, as systemd does by default. */
-async function startApp(t, library, env) {
+async function startApp(t, library, env, code = APP) {
   const home = temporaryFolder('unswapped-');
-  write(home, 'app.js', APP);
+  write(home, 'app.js', code);
   install(home, library);
 
   const child = spawn(process.execPath, [path.join(home, 'app.js')], { cwd: '/', env });
@@ -79,6 +79,11 @@ describe('doctor --pid for an app with realtimedb-helpers', { skip }, () => {
     assert.equal(swapped.finding, undefined);
     assert.deepEqual([works, exitCode], [true, swapped.exitCode]);
     assert.match(finding.text, /runs @jambonz\/realtimedb-helpers, not this package/);
+  });
+
+  it('keeps the verdict of an app whose workers have the connections', async (t) => {
+    const inCluster = `const cluster = require('node:cluster'); if (cluster.isPrimary) cluster.fork(); else { ${APP} }`;
+    assert.equal((await doctor(await startApp(t, ORIGINAL, withPassword, inCluster))).works, true);
   });
 
   it('reports that it does not work with a password file', async (t) => {

@@ -164,6 +164,25 @@ describe('prestop.sh', { concurrency: 2 }, () => {
     assert.match(await prestop(deployment), /Handed over/);
   });
 
+  it('hands over if TILT mode ends within a few seconds', { skip }, async (t) => {
+    const deployment = await sentinelsFor(t, OPTIONS);
+    const setPeriod = (ms) =>
+      Promise.all(deployment.sentinels.map((one) => one.cli('SENTINEL', 'DEBUG', 'tilt-period', ms)));
+    if (
+      await setPeriod(30_000).then(
+        () => false,
+        () => true
+      )
+    )
+      return t.skip('not applicable before Redis 7');
+    await Promise.all(deployment.sentinels.map(enterTilt));
+
+    const output = prestop(deployment);
+    await sleep(2500);
+    await setPeriod(1);
+    assert.match(await output, /Handed over/);
+  });
+
   it('starts no failover while all Sentinels are in TILT mode', { skip }, async (t) => {
     const deployment = await sentinelsFor(t, OPTIONS);
     await Promise.all(deployment.sentinels.map(enterTilt));

@@ -195,7 +195,10 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
       const site = await oneRedis(t, server);
       const { apps, stopProxyClient } = await migrate(site, server === 'redis-8.8' ? '--compose' : '');
       let [ours, original] = await turnOnTls(site, apps);
-      await play(site, 'Back from step 8');
+      // `install` starts the Sentinels too, although their files still have the other ports.
+      if (server === 'valkey-9.1')
+        await site.sh(step('Back from step 8')[0].replace('start-sentinel', 'install'));
+      else await play(site, 'Back from step 8');
       ours = await replace(site, ours, OURS, NEW);
       original = await replace(site, original, ORIGINAL, NEW);
       await play(site, 'Back from step 7');

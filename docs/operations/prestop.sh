@@ -84,10 +84,17 @@ start_failover() {
   refusal='no Sentinel replies.'
   # A Sentinel that hangs is left out, because it would execute the command in TILT mode.
   leaders="$(echo "$flags" | cut -d ' ' -f 1 | grep -xF "${LOCAL_SENTINEL:-none}") $live_sentinels"
-  for _ in 1 2 3; do
+  deadline=$(($(date +%s) + FAILOVER_TIMEOUT_SECONDS))
+  rounds=0
+  is_tilted=false
+  # TILT mode ends by itself, so it is worth more than three rounds.
+  while [ $rounds -lt 3 ] || { $is_tilted && [ "$(date +%s)" -lt "$deadline" ]; }; do
+    rounds=$((rounds + 1))
+    is_tilted=false
     pause_writes
     for leader in $leaders; do
       if is_in_tilt "$leader"; then
+        is_tilted=true
         refusal="$leader is in TILT mode."
         continue
       fi

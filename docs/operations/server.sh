@@ -398,13 +398,21 @@ install_server() {
 
 # --- the whole deployment ----------------------------------------------------------------------------------
 
+# Prints HOST PORT of the last master that this server's Sentinel knows, also while it is stopped. After `move tls`, its
+# file has the previous ports until it starts again.
+known_master() {
+  shift_by=0
+  [ "$(setting redis/redis.conf tls-replication)" != yes ] || shift_by=$TLS_ABOVE
+  [ "$(setting sentinel/sentinel.conf tls-replication)" != yes ] || shift_by=$((shift_by - TLS_ABOVE))
+  sentinel_setting 'monitor mymaster' | awk -v by=$shift_by '{ print $1, $2 + by }'
+}
+
 # Prints facts for servers.sh, one on each line.
 print_status() {
   is_installed || { echo not-installed && return; }
   cd $FOLDER
-  # The Sentinel's file has the last master that it knows, also while it is stopped.
   epoch=$(sentinel_setting 'config-epoch mymaster')
-  echo "master ${epoch:-0} $(sentinel_setting 'monitor mymaster')"
+  echo "master ${epoch:-0} $(known_master)"
   if control is-running sentinel; then echo "sentinel $(sentinel_address)"; fi
   if ! control is-running redis; then
     echo node-stopped
@@ -419,7 +427,7 @@ master_replies() {
   cd $FOLDER
   load_settings
   # shellcheck disable=SC2046 # the host and the port
-  query_master $(sentinel_setting 'monitor mymaster' | cut -d ' ' -f 1,2) PING | grep -q .
+  query_master $(known_master) PING | grep -q .
 }
 
 check_replies() { # SECONDS HOST:PORT...

@@ -8,7 +8,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { fromText, toText, translated } = require('../../shared/address');
 const { readEnvFile } = require('../../shared/env-files');
 const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../../shared/local-sockets');
-const { ifReadable, sharesNamespace } = require('../../shared/processes');
+const { ifReadable, parentOf, processIds, sharesNamespace } = require('../../shared/processes');
 const { locate } = require('./file-system');
 const { hasAddon } = require('./find-app');
 const { findOtherLibrary } = require('./library');
@@ -32,12 +32,27 @@ const RUN_WITH_SETTINGS =
 
 /**
  * @param {string} pid
- * @returns {Promise<Address[]>} the servers to which the process keeps a connection open
+ * @returns {string[]} that process and its descendants
+ */
+function processTree(pid) {
+  const parents = processIds().map((id) => [id, parentOf(id)]);
+  const tree = [pid];
+  for (const member of tree) tree.push(...parents.flatMap(([id, parent]) => (parent === member ? id : [])));
+  return tree;
+}
+
+/**
+ * @param {string} pid
+ * @returns {Promise<Address[]>} the servers to which the app keeps a connection open
  */
 async function stablePeers(pid) {
-  const before = new Set(connectionsOfProcess(pid).map(({ socket }) => socket));
+  // Without the addon, nothing shows which process has the client. It may be a worker of node:cluster.
+  const pids = hasAddon(pid) ? [pid] : processTree(pid).filter((id) => id !== String(process.pid));
+  const connections = () => pids.flatMap((id) => connectionsOfProcess(id));
+
+  const before = new Set(connections().map(({ socket }) => socket));
   if (before.size > 0) await sleep(STABLE_CONNECTION_MS);
-  return connectionsOfProcess(pid).flatMap(({ socket, remote }) => (before.has(socket) ? remote : []));
+  return connections().flatMap(({ socket, remote }) => (before.has(socket) ? remote : []));
 }
 
 /**

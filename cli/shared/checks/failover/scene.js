@@ -25,7 +25,11 @@ class Scene {
 
     // A configured address that no Sentinel knows may be misspelt, so it counts only if their lists are hidden.
     const members = this.monitoring.some(({ peers }) => peers) ? this.monitoring : facts.sentinels;
-    const places = [...members.map((one) => this.placeOf(one)), ...this.peers.map(({ address }) => address)];
+    // A configured address may also be a second one of the host, so the other Sentinels' lists come first.
+    const unlisted = members.filter(
+      (one) => !this.monitoring.some((other) => other !== one && other.peers?.length)
+    );
+    const places = [...unlisted, ...this.peers].map(({ address }) => address);
     this.isOnOneHost = places.every((place) => this.#shareHost(place, places[0]));
   }
 

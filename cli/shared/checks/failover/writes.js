@@ -98,7 +98,7 @@ function checkDisk(node) {
  */
 function checkMemory(node) {
   const { maxmemory = 0, usedMemory = 0, policy } = node;
-  if (maxmemory === 0 || usedMemory <= maxmemory) return [];
+  if (maxmemory === 0 || usedMemory <= maxmemory || policy?.startsWith('allkeys-')) return [];
   const [reason, advice] = ['it uses more than its maxmemory', 'Raise maxmemory on that node.'];
   if (policy === 'noeviction') return [rejects(node, `reject writes: ${reason}`, advice)];
   return [mayReject(node, `${reason}, and doctor cannot see whether it can evict enough keys`, advice)];
