@@ -10,7 +10,8 @@ const { readConfiguration } = require('../shared/configuration');
 const { dial, nodeAccess } = require('../shared/dial');
 
 /** These names come from the templates in docs/operations. */
-const [OPERATOR, APP] = ['operator', 'app'];
+const OPERATOR = 'operator';
+const APP = 'app';
 
 /**
  * @param {import('../shared/types').NodeFacts} master receives the permissions of the apps' user

@@ -24,10 +24,12 @@ function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed 
       warning(
         'writes-lost',
         `${lost} of ${acknowledged} acknowledged writes are missing on the new master`,
-        'Redis acknowledges writes before it replicates them. min-replicas-to-write limits the loss, and the option waitReplicas prevents it.'
+        'Redis acknowledges writes before it replicates them. ' +
+          'min-replicas-to-write limits the loss, and the option waitReplicas prevents it.'
       )
     );
   }
+
   if (repeated > 0) {
     findings.push(
       appFailure(
@@ -37,16 +39,19 @@ function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed 
       )
     );
   }
+
   const others = Object.entries(failed).map(([code, count]) => `${count} ${code}`);
   if (others.length > 0) {
     findings.push(
       warning(
         'writes-failed',
-        `some of the ${written} writes were rejected: ${others.join(', ')} (${uncertain} of them were executed anyway)`,
+        `some of the ${written} writes were rejected: ${others.join(', ')} ` +
+          `(${uncertain} of them were executed anyway)`,
         `See ${DOCS}/troubleshooting.md for these codes.`
       )
     );
   }
+
   if (findings.length === 0)
     findings.push(ok('writes-kept', `none of ${written} writes was lost, duplicated or rejected`));
   return findings;
@@ -64,6 +69,7 @@ function checkMode({ way, waited, loss, lost }) {
       'Run this command as a user who may run CLIENT PAUSE, CLIENT KILL and REPLICAOF on the nodes.'
     );
   }
+
   if (loss) {
     return warning(
       'writes-not-held',
@@ -71,18 +77,23 @@ function checkMode({ way, waited, loss, lost }) {
       `Check the call counters: ${DOCS}/operations.md#failover-without-a-lost-write`
     );
   }
+
   const lasted = waited === undefined ? '' : ` for ${(waited / 1000).toFixed(1)} s`;
   const result = lost > 0 ? '' : ', so no client lost one';
   return ok(
     'writes-held',
-    `writes were paused on the old master${lasted}${result}. With SENTINEL FAILOVER alone, ${UNPAUSED_FAILOVER_COST}`
+    `writes were paused on the old master${lasted}${result}. ` +
+      `With SENTINEL FAILOVER alone, ${UNPAUSED_FAILOVER_COST}`
   );
 }
 
 /** @param {FailoverFacts} facts */
 function outageAdvice({ early, minReplicas }) {
   if (!early)
-    return 'The client switched to the new master only after it was announced. Allow the client to subscribe to all Sentinels.';
+    return (
+      'The client switched to the new master only after it was announced. ' +
+      'Allow the client to subscribe to all Sentinels.'
+    );
   if (minReplicas)
     return `With min-replicas-to-write ${minReplicas}, the new master rejects writes until a replica has connected to it.`;
   return 'Check the load of the machines.';
@@ -102,9 +113,13 @@ function checkPlannedFailover(facts) {
         'Check the logs of the Sentinels.'
       )
     ];
-  const text = `the master changed from ${from} to ${to}; the longest pause between two acknowledged writes was ${rounded(outage)} ms`;
+
+  const text =
+    `the master changed from ${from} to ${to}; ` +
+    `the longest pause between two acknowledged writes was ${rounded(outage)} ms`;
   const pause =
     outage > NOTICEABLE_PAUSE_MS ? warning('outage', text, outageAdvice(facts)) : ok('outage', text);
+
   const unfinished = notes.map((note) => warning('failover-unfinished', 'a manual step remains', note));
   return [pause, ...checkWrites(facts), checkMode(facts), ...unfinished];
 }

@@ -51,6 +51,7 @@ async function measure(facts, options, change) {
   const client = new Redis({ ...options, lazyConnect: true });
   client.on('error', () => {});
   client.on('warning', () => {});
+
   try {
     await client.connect();
     const { minReplicas } = facts.nodes.find(({ role }) => role === 'master') ?? {};
@@ -83,14 +84,18 @@ async function run({ facts, options, findings: before }, { yes, json }) {
     show(reported, { json });
     throw new CommandLineError('No failover was started. Fix the problems above first.');
   }
+
   const { problems, prepared } = await prepare({ facts, findings: before, options }, { allowPlain: true });
   if (!prepared) throw new CommandLineError(describeRefusal(problems));
+
   try {
     if (!json) for (const line of [describePlan(prepared), ...prepared.denied]) say(line);
     if (!(await confirmed('Continue?', { yes }))) return 1;
+
     const signal = deferSignals();
     const change = () => execute(prepared, { ...createStepLog(json ? undefined : say), signal });
     const measured = await measure(facts, options, change);
+
     const failover = { way: prepared.mode, ...measured };
     const findings = checkPlannedFailover(failover);
     show(findings, { json, failover });

@@ -51,6 +51,7 @@ function configuredAddresses(pid) {
   const env = environmentOf(pid);
   const args = commandLineOf(pid);
   const settings = [[env.JAMBONES_REDIS_HOST, env.JAMBONES_REDIS_PORT]];
+
   if (commandNameOf(pid) === 'drachtio') {
     const file = optionValue(args, '-f') ?? optionValue(args, '--file') ?? DRACHTIO_CONFIG;
     const xml = readText(locate(pid, file)).replace(/<!--.*?-->/gs, '');
@@ -62,6 +63,7 @@ function configuredAddresses(pid) {
     if (setting('sentinels') && !env.JAMBONES_REDIS_HOST) return [];
     settings.push([setting('address'), setting('port')]);
   }
+
   const isCli = commandNameOf(pid).endsWith('-cli');
   const configured = isCli
     ? []
@@ -83,17 +85,20 @@ const resolved = async ({ host, port }) => (await addressesOf(host)).map((ip) =>
 function proxyAddresses(pids, { sentinels, nodes }) {
   const running = pids.filter((pid) => commandNameOf(pid) === 'haproxy');
   const files = running.map((pid) => locate(pid, optionValue(commandLineOf(pid), '-f') ?? PROXY_CONFIG));
+
   // The proxy uses the TLS ports, while the apps may still use plain text.
   const examined = [...sentinels, ...nodes].flatMap(({ address }) => {
     const { host, port } = fromText(address);
     return [`${host.replace('localhost', '127.0.0.1')}:${port}`, `${host}:${port + TLS_ABOVE}`];
   });
+
   return [...new Set([PROXY_CONFIG, ...files])].map(readText).flatMap((config) => {
     const servers = [...config.matchAll(/^\s*server \S+ (\S+)/gm)].map(([, address]) =>
       address.replace(/[[\]]/g, '')
     );
     const bound = [...config.matchAll(/^\s*bind (\S+)/gm)].map(([, address]) => address);
     const isRelevant = [...servers, ...bound].some((address) => examined.includes(address));
+
     if (!isRelevant || !/get-master-addr-by-name/i.test(config)) return [];
     return bound.map(fromText).filter(({ host }) => isLoopback(host));
   });
@@ -161,15 +166,17 @@ async function findFixedAddressClients(facts, options) {
   const hasProxyProcess = pids.some((pid) => commandNameOf(pid) === 'haproxy');
   /** @type {FixedAddressClient[]} */
   const clients = [];
+
   for (const pid of candidates) {
     const client = { program: commandNameOf(pid), pid: Number(pid) };
     const keys = (await Promise.all(configuredAddresses(pid).map(resolved))).flat();
     const used = keys.flatMap((key) => routes.get(key) ?? []);
     const route = used.find((one) => one.route === 'direct') ?? used[0];
+
     if (route?.route === 'proxy')
       clients.push({ ...client, ...route, problem: await proxyProblem(fromText(String(route.address))) });
     else if (route) clients.push({ ...client, ...route });
-    // A process that has just exited has no command line.
+    // A process that has just exited cannot be inspected either. It has no command line, and is left out.
     else if (!isInspectable(pid) && !client.program.endsWith('-cli') && commandLineOf(pid).length > 0)
       clients.push({
         ...client,

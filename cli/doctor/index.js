@@ -85,11 +85,14 @@ async function run(flags, positionals) {
   if (watch && (failover || json)) {
     throw new CommandLineError('--watch cannot be combined with --failover or --json');
   }
+
   const app = pid === undefined ? undefined : inspectApp(pid);
   const childExitCode = app && (await adoptProcessEnv(app));
   if (childExitCode !== undefined) return childExitCode;
+
   const { tell, end } = startProgress();
   const report = await examine(flags, app, tell).finally(end);
+
   if (failover) return require('./failover').run(report, flags);
   show(report, flags);
   if (watch && report.options) return require('./watch').run(report, () => examine(flags, app));

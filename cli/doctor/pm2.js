@@ -38,10 +38,12 @@ function readSavedApp(pid) {
   const { name, pm_id: id, PM2_HOME: home = path.join(env.HOME ?? '/', '.pm2') } = env;
   // A process that the app itself has started inherits these variables, and may have more.
   if (id === undefined || startupSettings(parentOf(pid)).env.pm_id === id) return undefined;
+
   const file = env.PM2_DUMP_FILE_PATH ?? path.join(home, 'dump.pm2');
   const list = ifReadable(() => JSON.parse(fs.readFileSync(locate(pid, file), 'utf8')));
   const entry = Array.isArray(list) ? list.find((app) => app?.name === name) : undefined;
   if (!entry) return undefined;
+
   // pm2 applies `env` on top of the entry when it starts the app.
   const saved = comparable({ ...entry, ...entry.env }, [entry.node_args ?? []].flat().map(String));
   return { name, file, running: comparable(env, env.node_args?.split(',') ?? []), saved };
@@ -66,10 +68,12 @@ function usesDeployment(variables, { sentinels, nodes }) {
 function findOutdatedPm2Apps(facts, pid) {
   /** @type {Map<string, OutdatedPm2App>} */
   const outdated = new Map();
+
   // The examined process may be a child of the one that pm2 started, as with `npm start`.
   const pidFile = pid && startupSettings(pid).env.pm_pid_path;
   const isExaminedApp = (/** @type {string} */ id) =>
     pidFile && startupSettings(id).env.pm_pid_path === pidFile;
+
   for (const id of processIds()) {
     const app = readSavedApp(id);
     if (!app) continue;

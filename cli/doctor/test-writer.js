@@ -29,11 +29,15 @@ async function whileWriting(client, action) {
       )
     );
   };
+
+  // The first write creates the list, so that it can get its expiry.
   write();
   await writes[0];
   await client.expire(key, EXPIRY_SECONDS);
+
   const timer = setInterval(write, INTERVAL_MS);
   const result = await action().finally(() => clearInterval(timer));
+
   const entries = await Promise.all(writes);
   const items = await client.lrange(key, 0, -1);
   await client.del(key);
@@ -48,6 +52,7 @@ function summarize(entries, items) {
   /** @type {Record<string, number>} */
   const failed = {};
   for (const { code } of entries) if (code) failed[code] = (failed[code] ?? 0) + 1;
+
   const stored = new Set(items);
   const acknowledged = entries.filter(({ code }) => !code);
   const times = acknowledged.map(({ settled }) => settled).sort((a, b) => a - b);

@@ -46,6 +46,7 @@ function differenceOf(atMaster, atReplica) {
     !atMaster.acceptsAnyPassword &&
     atMaster.passwordHashes.every((hash) => atReplica.passwordHashes.includes(hash));
   if (!hasAllPasswords && !atReplica.acceptsAnyPassword) return 'has a different password';
+
   // During an upgrade, only one of the two nodes may be able to report permissions.
   const deniedAtMaster = atMaster.denied;
   if (!deniedAtMaster || !atReplica.denied) return undefined;
@@ -63,6 +64,7 @@ function differenceOf(atMaster, atReplica) {
 async function aclProblems(master, candidates, options) {
   const connections = await connectionsOf(master.client).catch(() => []);
   const names = new Set([APP_USER, ...connections.map(({ user }) => user)]);
+
   const problems = [...names].map(async (name) => {
     const [atMaster, ...atReplicas] = await Promise.all(
       [master, ...candidates].map((node) => examineUser(node, name, options).catch(() => undefined))
@@ -71,7 +73,10 @@ async function aclProblems(master, candidates, options) {
     return atReplicas.flatMap((atReplica, i) => {
       const difference = atReplica && differenceOf(atMaster, atReplica);
       if (!difference) return [];
-      return `Clients would fail at ${candidates[i].address}: the user "${name}" ${difference} there. Copy its rule from ACL LIST on ${master.address}, or choose another replica with --to.`;
+      return (
+        `Clients would fail at ${candidates[i].address}: the user "${name}" ${difference} there. ` +
+        `Copy its rule from ACL LIST on ${master.address}, or choose another replica with --to.`
+      );
     });
   });
   return (await Promise.all(problems)).flat();
@@ -86,6 +91,7 @@ async function loginProblems(candidates) {
   const env = withAppCredentials(process.env);
   const options = env && readConfiguration(env).options;
   if (!options) return [];
+
   const problems = candidates.map(async ({ address }) => {
     const { client, reach } = await dial({ ...fromText(address), ...nodeAccess(options) });
     client?.disconnect();

@@ -85,12 +85,14 @@ function refuse(problems, { json }) {
 async function run(typed, positionals) {
   if (typed['put-back']) return restorePriorities();
   if (positionals.length > 0) throw new CommandLineError(`unexpected argument: ${positionals[0]}`, USAGE);
+
   const requested = addressOf(typed.to);
   const progress = startProgress();
   const { facts, options } = await collect(process.env, progress.tell).finally(progress.end);
   const flags = { ...typed, to: requested && nodeAt(requested, facts.nodes) };
   const findings = runChecks(facts, { to: flags.to });
   const { problems, prepared } = await prepare({ facts, findings, options }, flags);
+
   if (!prepared) return refuse(problems, flags);
   try {
     const text = describePlan(prepared, flags.to);
@@ -100,6 +102,7 @@ async function run(typed, positionals) {
       else say(text);
       return 0;
     }
+
     if (!flags.json) say(text);
     return (await confirmed('Go on?', flags)) ? await change(prepared, flags) : 2;
   } finally {

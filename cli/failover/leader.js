@@ -33,7 +33,9 @@ async function possibleLeaders(sentinels) {
 
   const addresses = sentinels.map(({ address }) => address).join(', ');
   throw new Error(
-    `a Sentinel in TILT mode cannot lead a failover: ${addresses}. That mode ends 30 seconds after a stall or a clock change. Try again then.`
+    `a Sentinel in TILT mode cannot lead a failover: ${addresses}. ` +
+      'That mode ends 30 seconds after a stall or a clock change. ' +
+      'Try again then.'
   );
 }
 
@@ -58,7 +60,8 @@ async function cancelIfInTilt(topology, leader) {
   const { name, master } = topology;
   if (!(await isInTilt(leader)) || (await isIdle(topology, leader))) return false;
 
-  // A leader that has announced the new master would report the old one again, with the new epoch.
+  // If the leader has already announced the new master, a reset would make it report the old one with the new
+  // epoch. So reset it only while it reports the old master.
   const [host, port] = (await tryCall(leader, 'sentinel', 'get-master-addr-by-name', name)) ?? [];
   if (host === undefined || toText({ host, port }) !== master.address) return false;
   // If the old master is down, the failover is needed.
@@ -76,7 +79,9 @@ async function cancelIfInTilt(topology, leader) {
 async function unfinishedFailover(topology, leader) {
   if (await isIdle(topology, leader)) return [];
   return [
-    `The failover may still happen, without a write pause, so acknowledged writes may be lost: Sentinel ${leader.address} has not confirmed its end. Restart that Sentinel to cancel it, and check the master with doctor.`
+    'The failover may still happen, without a write pause, so acknowledged writes may be lost: ' +
+      `Sentinel ${leader.address} has not confirmed its end. ` +
+      'Restart that Sentinel to cancel it, and check the master with doctor.'
   ];
 }
 

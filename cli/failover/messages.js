@@ -6,7 +6,8 @@ const INTERRUPTED = 'Interrupted before the failover started.';
 
 /** What SENTINEL FAILOVER without a write pause means for clients other than this package. */
 const UNPAUSED_FAILOVER_COST =
-  'ioredis, node-redis and others lose what they write to the old master until they learn of the failover, which takes ioredis eight seconds or more';
+  'ioredis, node-redis and others lose what they write to the old master until they learn of the failover, ' +
+  'which takes ioredis eight seconds or more';
 
 /** @type {Record<import('./run').Mode, string>} */
 const CONSEQUENCES = {
@@ -39,12 +40,14 @@ function describeRefusal(problems) {
   const lines = ['No failover was started:', ...problems];
   if (problems.some((problem) => problem.includes('NOPERM'))) {
     lines.push(
-      `This user may not change the master. Set the same variables to the credentials of an operator: ${DOCS}/operations.md#users`
+      'This user may not change the master. ' +
+        `Set the same variables to the credentials of an operator: ${DOCS}/operations.md#users`
     );
   }
   if (problems.some((problem) => problem.includes('unknown command'))) {
     lines.push(
-      'Writes cannot be protected without these commands. Remove their rename-command lines, and restrict them with an ACL instead.'
+      'Writes cannot be protected without these commands. ' +
+        'Remove their rename-command lines, and restrict them with an ACL instead.'
     );
   }
   return lines;

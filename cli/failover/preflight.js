@@ -46,9 +46,11 @@ function planOf(facts) {
   const { configuration, sentinels, nodes } = facts;
   const informed = sentinels.filter(({ names }) => names);
   const [{ names, master }] = informed;
+
   const versions = [...informed, ...nodes].map(({ version }) => Number.parseFloat(version ?? ''));
   const isValkey = nodes.every(({ flavour }) => flavour === 'Valkey');
   const roundTrip = Math.max(...[...informed, ...nodes].map(({ rtt = 0 }) => rtt));
+
   return {
     distantRttMs: roundTrip > MAX_NEAR_RTT_MS ? roundTrip : 0,
     name: String(configuration.masterName),
@@ -72,9 +74,11 @@ function planOf(facts) {
 function blockingFindings({ configuration, sentinels }, findings) {
   if (configuration.mode === 'standalone') {
     return [
-      'JAMBONES_REDIS_SENTINELS is not set, and without Sentinels there is no failover. Run this with the environment of the apps.'
+      'JAMBONES_REDIS_SENTINELS is not set, and without Sentinels there is no failover. ' +
+        'Run this with the environment of the apps.'
     ];
   }
+
   const isMasterKnown = sentinels.some(({ names }) => names);
   const failures = findings.filter(
     ({ level, topic }) =>
@@ -83,6 +87,7 @@ function blockingFindings({ configuration, sentinels }, findings) {
   const roots = failures.filter(({ consequence }) => !consequence);
   const causes = roots.length > 0 ? roots : failures;
   if (causes.length > 0) return causes.map(({ text, advice }) => `${text.replace(/\.$/, '')}. ${advice}`);
+
   const busy = sentinels.filter(({ master }) => master && master.flags.join() !== 'master');
   return busy.map(
     ({ address, master }) => `${FAILOVER_NEAR} ${address} reports: ${master?.flags.join(', ')}`
@@ -106,6 +111,7 @@ async function unavailableAt({ address, client }, currentMaster) {
     ['replicaof', ...currentMaster],
     ['replicaof']
   ];
+
   /** @type {Error[]} */
   const errors = await client
     .multi(commands)
@@ -114,6 +120,7 @@ async function unavailableAt({ address, client }, currentMaster) {
       () => [],
       (/** @type {any} */ error) => [...(error.previousErrors ?? []), error]
     );
+
   const messages = errors
     .map(({ message }) => message.replace(/, with args beginning with.*/s, ''))
     .filter((message) => !/wrong number of arguments|because of previous errors/.test(message));
@@ -161,6 +168,7 @@ async function lagOf(master, replica, extraMs) {
     }, CATCH_UP_TIMEOUT_MS + extraMs);
     if (hasCaughtUp) return [];
   }
+
   if (Number.isNaN(behind)) return [`${replica.address} or ${master.address} does not reply to ROLE`];
   return [`replica ${replica.address} is ${behind} bytes behind ${master.address}, and does not catch up`];
 }

@@ -109,6 +109,7 @@ async function restorePriority(address, priority, options) {
 async function restorePriorities() {
   const priorities = /** @type {Array<[string, number]>} */ (await json(process.stdin));
   const { options } = readConfiguration(process.env);
+
   const done = await Promise.all(
     priorities.map(([address, priority]) =>
       until(
@@ -139,10 +140,13 @@ async function withPreferredReplica(topology, { to, signal, log, notes }, action
   const changes = changesFor(current, to, Boolean(await sentinelPreferring(topology, to)));
   const before = [...current].filter(([address]) => changes.has(address));
   const restore = before.length > 0 ? spawnRestorer(before) : async () => true;
+
   try {
     const changed = topology.replicas.filter(({ address }) => changes.has(address));
     await Promise.all(changed.map((node) => setPriority(node, Number(changes.get(node.address)))));
     if (changed.length > 0) log(`the Sentinels read the replica-priority of ${to} within ten seconds`);
+
+    // Wait until a Sentinel has read the new priorities.
     /** @type {Instance | undefined} */
     let leader;
     await until(
@@ -155,6 +159,7 @@ async function withPreferredReplica(topology, { to, signal, log, notes }, action
     );
     if (signal.aborted) throw new Error(INTERRUPTED);
     if (!leader) throw new Error(`no Sentinel would select ${to}`);
+
     return await action(leader);
   } finally {
     if (!(await restore())) {

@@ -54,11 +54,13 @@ const BY_SENTINEL_TIMEOUT_MS = 60_000;
 async function prepare({ facts, findings, options }, { to, allowPlain } = {}) {
   const problems = blockingFindings(facts, findings);
   if (problems.length > 0) return { problems };
+
   const plan = planOf(facts);
   if (to !== undefined && !plan.replicas.includes(to)) {
     const what = to === plan.master ? 'already the master' : 'not a replica that can be promoted';
     return { problems: [`${to} is ${what}. Choose from: ${plan.replicas.join(', ')}`] };
   }
+
   const topology = new Topology(plan.name, options);
   try {
     await topology.connect(plan);
@@ -71,6 +73,7 @@ async function prepare({ facts, findings, options }, { to, allowPlain } = {}) {
   } catch (error) {
     problems.push(/** @type {Error} */ (error).message);
   }
+
   topology.close();
   return { problems };
 }
@@ -98,6 +101,7 @@ async function bySentinel(topology, flags, { leader, log }) {
   const { address } = topology.master;
   await leader.client.call('sentinel', 'failover', topology.name, ...flags);
   log(`${leader.address} has started the failover`);
+
   const to = await until(async () => {
     if (topology.events.aborted)
       throw new Error(`the Sentinels aborted the failover: ${topology.events.aborted}`);
@@ -106,6 +110,7 @@ async function bySentinel(topology, flags, { leader, log }) {
     return haveAgreed ? first : undefined;
   }, BY_SENTINEL_TIMEOUT_MS);
   if (!to) throw new Error(`the Sentinels report no new master after ${BY_SENTINEL_TIMEOUT_MS / 1000} s`);
+
   log(`all Sentinels report ${to}`);
   return { to };
 }
@@ -155,6 +160,8 @@ async function execute(prepared, context) {
     throw new Error([error.message, ...notes].join('\n'));
   });
   if (outcome.loss) notes.push(`Acknowledged writes may be lost: ${outcome.loss}.`);
+
+  // Wait until the old master replicates from the new one, unless it is down.
   const { address: from, client } = topology.master;
   let isStable = false;
   await until(async () => {
@@ -162,6 +169,7 @@ async function execute(prepared, context) {
     const isOldMasterDown = client.status !== 'ready';
     return isStable || isOldMasterDown;
   }, STABLE_TIMEOUT_MS);
+
   if (!isStable) {
     notes.push(`${from} does not replicate from ${outcome.to} yet. Stop no other node until it does.`);
   }

@@ -70,17 +70,21 @@ async function waitForPromotion(selected, pausedOffset, extraMs) {
     return state.role === 'master' ? state : undefined;
   }, PROMOTION_TIMEOUT_MS + extraMs);
   if (!promoted) throw new Error(`${address} was selected, but has not become the master`);
-  // The current offset includes writes since the promotion. This field is the first byte after the old master's.
+
+  // The promoted node's current offset includes its own writes. So compare second_repl_offset, the first byte
+  // after the data of the old master.
   const firstOwnOffset = await until(
     async () => (await replicationOf(selected)).second_repl_offset,
     PROMOTION_TIMEOUT_MS
   );
   const missingBytes = pausedOffset - (Number(firstOwnOffset) - 1);
   if (missingBytes <= 0) return undefined;
+
   const loss = Number.isNaN(missingBytes)
     ? `it is not known whether ${address} has all writes`
     : `${address} was promoted without the last ${missingBytes} bytes of the master`;
-  // If the node has accepted more new writes than it lacks, a rollback would lose more.
+  // The node may already have accepted more new writes than it lacks. A rollback would then lose more, so the
+  // promotion stays.
   if (promoted.offset >= pausedOffset) return loss;
   throw new MissingWritesError(loss);
 }
@@ -101,7 +105,9 @@ async function waitForAgreement(topology, selected, minReplicas, extraMs) {
     AGREEMENT_TIMEOUT_MS + extraMs
   );
   if (!agreed) throw new Error(`the Sentinels do not confirm that ${selected.address} is the master`);
-  // A timeout here loses no write: the old master rejects writes from clients that return to it.
+
+  // Wait until the new master has enough replicas and SENTINEL MASTER lists it. A timeout here loses no write:
+  // the old master rejects writes from clients that return to it.
   await until(async () => {
     // INFO lacks the field if this node has no min-replicas-to-write.
     const { role, min_slaves_good_slaves: goodReplicas = role ? minReplicas : 0 } =
@@ -164,6 +170,7 @@ async function switchOver(topology, plan, { leader, to, log, signal }) {
   let isRequested = false;
 
   try {
+    // With long round trips, a later pause could come after the promotion. So pause before the request.
     if (isDistant) {
       if (!(await pause.begin()))
         throw new Error(pause.failure ?? `${master.address} did not confirm CLIENT PAUSE`);

@@ -60,6 +60,7 @@ async function waitForBestStart({ name, sentinels }, { log, signal }) {
   let isLogged = false;
   for (;;) {
     const leaders = await possibleLeaders(sentinels);
+
     const waits = await Promise.all(
       leaders.map(async (sentinel) => ({
         sentinel,
@@ -67,8 +68,10 @@ async function waitForBestStart({ name, sentinels }, { log, signal }) {
       }))
     );
     const [{ sentinel, ms }] = waits.sort((a, b) => a.ms - b.ms);
+
     if (signal.aborted) throw new Error(INTERRUPTED);
     if (ms === 0 || performance.now() + ms > deadline) return sentinel;
+
     if (!isLogged)
       log(`the failover starts in ${(ms / 1000).toFixed(1)} s, when the write pause is shortest`);
     isLogged = true;

@@ -51,10 +51,13 @@ const portsOf = ({ port, sentinelPort }, old) =>
 function check(servers, old) {
   const all = servers.flatMap((server) => portsOf(server, old).map((port) => ({ host: server.host, port })));
   if (old) all.push(old);
+
   const high = all.find(({ port }) => port > 65_535);
   if (high) throw new CommandLineError(`A Sentinel would listen on ${toText(high)}: choose a lower port.`);
+
   const twice = all.map(toText).find((text, i, texts) => texts.indexOf(text) !== i);
   if (twice) throw new CommandLineError(`${twice} would be used twice: name another server or port.`);
+
   const local = all.find(({ host }) => isLoopback(host));
   if (local && !all.every(({ host }) => isLoopback(host))) {
     throw new CommandLineError(

@@ -23,15 +23,20 @@ const SERVER_DAYS = 800;
 function issue(name, extensions, ca) {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const key = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
-  const config = `[req]\nprompt=no\ndistinguished_name=name\n[name]\nCN=${name}\n[v3]\nsubjectKeyIdentifier=hash\n${extensions}\n`;
+
+  const config =
+    `[req]\nprompt=no\ndistinguished_name=name\n[name]\nCN=${name}\n` +
+    `[v3]\nsubjectKeyIdentifier=hash\n${extensions}\n`;
   const inputs = { key, config, ...(ca && { 'ca.key': ca.key, 'ca.crt': ca.crt }) };
   const signing = ca ? `-CA ca.crt -CAkey ca.key -days ${SERVER_DAYS}` : `-signkey key -days ${CA_DAYS}`;
+
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'redis-native-'));
   try {
     for (const [file, text] of Object.entries(inputs)) fs.writeFileSync(path.join(folder, file), text);
     for (const command of [
       'req -new -config config -key key -out request',
-      `x509 -req -in request -sha256 ${signing} -set_serial 0x${randomBytes(16).toString('hex')} -extfile config -extensions v3 -out crt`
+      `x509 -req -in request -sha256 ${signing} -set_serial 0x${randomBytes(16).toString('hex')} ` +
+        '-extfile config -extensions v3 -out crt'
     ]) {
       const { status, error, stderr } = spawnSync('openssl', command.split(' '), { cwd: folder });
       if (error)

@@ -42,6 +42,7 @@ function redisConf(request, server) {
     ...old?.settings,
     ...(memory && { maxmemory: memory })
   });
+
   const modules = old?.modules.map((file) => `loadmodule ${file}\n`) ?? [];
   return text.replace(/^# replicaof .*\n/m, '') + modules.join('');
 }
@@ -84,6 +85,7 @@ function configurationFiles(request, server, flavour) {
       [confPath(folder, 'sentinel')]: withInstalledPaths(sentinel, 'sentinel')
     };
   }
+
   const repository = flavour === 'valkey' ? 'valkey/valkey' : 'redis';
   const values = {
     // The old Redis may be a Compose project that is called redis.
@@ -113,6 +115,7 @@ function environmentFiles({ servers, old }) {
   };
   const app = setLines(template('app.env'), values, '=');
   if (!old) return { 'app.env': app };
+
   const tlsLines = /^\w*_TLS.*\n/gm;
   // The Sentinels report the plain-text ports until every app uses TLS, so the apps translate them.
   const natMap = [...servers, ...sentinels].map((address) => `${toText(address)}=${tlsAddressOf(address)}`);
@@ -120,6 +123,7 @@ function environmentFiles({ servers, old }) {
     JAMBONES_REDIS_SENTINELS: sentinels.map(tlsAddressOf).join(),
     JAMBONES_REDIS_NAT_MAP: natMap.join()
   };
+
   return {
     'app.env': app.replace(tlsLines, ''),
     'tls.env': setLines(
@@ -138,6 +142,7 @@ function filesOf(request) {
   const { servers, old, compose } = request;
   const flavour = old?.flavour ?? 'redis';
   const ca = createCa();
+
   /** @type {Files} */
   const files = {
     '.gitignore': '*\n',
@@ -148,6 +153,7 @@ function filesOf(request) {
     ...generatedFiles({ servers, old, compose, flavour, version: old?.version }, ca.crt),
     ...(old && { 'move.json': `${JSON.stringify({ old }, null, 2)}\n` })
   };
+
   for (const server of servers) {
     Object.assign(files, configurationFiles(request, server, flavour), certificateFiles(server, ca));
   }

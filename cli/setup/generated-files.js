@@ -52,9 +52,12 @@ function haproxyConf(layout) {
   const { servers, old } = layout;
   const text = template('haproxy.cfg');
   const firstBackend = text.indexOf('backend node_');
+
   const sentinelLines = servers.map(
     (server, i) => `  server sentinel${i + 1} ${sentinelTlsAddress(layout, server)}\n`
   );
+
+  // The template has one example backend. Each node gets a copy with its own address.
   const backends = [...servers, ...(old ? [old] : [])].map((node) => {
     const { host, port } = node;
     const isOld = node === old;
@@ -90,6 +93,7 @@ function serverFiles(layout, server, ca) {
       .map((other) => sentinelTlsAddress(layout, other))
       .join()
   };
+
   const unit = (/** @type {string} */ name, /** @type {'redis' | 'sentinel'} */ kind) => {
     const text = setLines(template(name), { User: flavour, Group: flavour }, '=');
     return { [name]: withInstalledPaths(text.replace('redis-server', `${flavour}-server`), kind) };
@@ -97,6 +101,7 @@ function serverFiles(layout, server, ca) {
   const units = compose
     ? {}
     : { ...unit('redis-node.service', 'redis'), ...unit('redis-watch.service', 'sentinel') };
+
   return {
     'server.env': setLines(template('server.env'), settings, '='),
     'server.sh': template('server.sh'),
@@ -121,6 +126,7 @@ function generatedFiles(layout, ca) {
     'proxy/haproxy.cfg': haproxyConf(layout),
     'proxy/ca.crt': ca
   };
+
   for (const name of ['haproxy.lua', 'proxy.sh', 'redis-proxy.service'])
     files[`proxy/${name}`] = template(name);
   for (const server of layout.servers) {

@@ -64,23 +64,27 @@ async function create({ from, compose, memory, out = 'redis-deployment' }, posit
   const typed = positionals.flatMap((word) => word.split(',')).filter(Boolean);
   if (typed.length < 3 || typed.length % 2 === 0) {
     throw new CommandLineError(
-      `Name three servers, or a larger odd number, not ${typed.length}: a failover needs a majority. The server of the old Redis may be one of them.`,
+      `Name three servers, or a larger odd number, not ${typed.length}: a failover needs a majority. ` +
+        'The server of the old Redis may be one of them.',
       USAGE
     );
   }
   if (memory !== undefined && !/^[1-9]\d{0,6}[mg]b$/i.test(memory)) {
     throw new CommandLineError(`--memory must be a size such as 512mb or 4gb, not "${memory}"`);
   }
+
   const folder = path.resolve(out);
   if (fs.existsSync(folder) && (!fs.statSync(folder).isDirectory() || fs.readdirSync(folder).length > 0)) {
     throw new CommandLineError(
       `${folder} exists, and nothing is overwritten. Name another folder with --out.`
     );
   }
+
   const oldRedis = from ?? (setVariables(process.env).JAMBONES_REDIS_HOST ? toText(oldOptions()) : undefined);
   const address = oldRedis === undefined ? undefined : oldAddressOf(oldRedis);
   const servers = serversOf(typed, address);
   const request = { servers, compose, memory, old: address && (await describeOld(address, memory)) };
+
   writeFiles(filesOf(request), folder);
   printNextSteps(request, out);
 }
@@ -97,12 +101,14 @@ async function run(flags, positionals) {
     await create(flags, positionals);
     return 0;
   }
+
   const { hostCount, apply } = CHANGES[change];
   if (options.length > 1)
     throw new CommandLineError(`--${change} cannot be combined with other options`, USAGE);
   if (positionals.length !== hostCount) {
     throw new CommandLineError(`--${change} takes ${hostCount} arguments, not ${positionals.length}`, USAGE);
   }
+
   say(await apply(positionals));
   return 0;
 }

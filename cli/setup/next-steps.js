@@ -14,10 +14,13 @@ const DOCTOR = '(set -a; . ./app.env; redis-native doctor)';
 const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env; redis-native';
 
 const NO_MEMORY_LIMIT =
-  "maxmemory 0 lets the new nodes grow until the kernel kills them. To set a limit, delete the folder, and run setup again with --memory and at most half of a server's memory.";
+  'maxmemory 0 lets the new nodes grow until the kernel kills them. ' +
+  'To set a limit, delete the folder, ' +
+  "and run setup again with --memory and at most half of a server's memory.";
 
 const PROXY_TEXT =
-  'Install the proxy on each host with drachtio, mediajam or scripts that use redis-cli. Point those clients to 127.0.0.1:6390, without a password';
+  'Install the proxy on each host with drachtio, mediajam or scripts that use redis-cli. ' +
+  'Point those clients to 127.0.0.1:6390, without a password';
 const PROXY_COMMAND = './servers.sh proxy HOST...';
 
 /**
@@ -50,7 +53,9 @@ const migrationSteps = (ports) => [
   ['Add the new users to the old Redis:', 'redis-native move users'],
   ['Start its replicas and the Sentinels, over ssh:', './servers.sh install'],
   [
-    `${PROXY_TEXT}. Give each app the variables of app.env. doctor lists the clients that are left, and reports a FAILURE until step 5:`,
+    `${PROXY_TEXT}. ` +
+      'Give each app the variables of app.env. ' +
+      'doctor lists the clients that are left, and reports a FAILURE until step 5:',
     PROXY_COMMAND,
     DOCTOR
   ],
@@ -81,26 +86,34 @@ function printNextSteps({ servers, old, memory }, folder) {
     say(`The new nodes replace ${toText(old)}, with ${kept.join(', ')}.`);
     if (!memory && old.settings.maxmemory === '0') say(NO_MEMORY_LIMIT, 'WARNING  ');
   }
+
   if (servers.some((server) => server.folder !== server.host)) {
     say(
-      'Some servers share a host, so they would fail together. servers.sh cannot install them; start them manually.'
+      'Some servers share a host, so they would fail together. ' +
+        'servers.sh cannot install them; start them manually.'
     );
   }
+
   const ports = servers.map((server) => `${server.host}: ${portsOf(server, old).join(', ')}`);
   if (old) ports.push(`${old.host}: ${old.port} (the old Redis)`);
+
+  // The steps call `redis-native` by name, which needs an alias unless the shell finds it.
   const bin = path.dirname(process.argv[1]);
   const isOnPath = process.env.PATH?.split(path.delimiter).includes(bin) && !process.env.npm_command;
   const alias = isOnPath ? [] : [`alias redis-native=${quoted(quoted(process.argv[1]))}`];
   const steps = old ? migrationSteps(ports) : newDeploymentSteps(ports);
+
   sayAsIs([
     '',
     'Continue in that folder:',
     ...[...alias, `cd ${quoted(folder)}`].map((line) => `     ${line}`)
   ]);
+
   for (const [i, [text, ...commands]] of steps.entries()) {
     say(text, `${i + 1}. `);
     for (const command of commands) write(`     ${command}`);
   }
+
   write('');
   say(old ? `Details, TLS, and how to undo each step: ${PAGE}` : `More: ${DOCS}/operations.md`);
 }

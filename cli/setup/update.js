@@ -57,6 +57,7 @@ function regenerateFiles(folder) {
   const settings = readFile(
     fs.existsSync(`${first}/server.env`) ? `${first}/server.env` : `${first}/server.sh`
   );
+
   const layout = {
     servers,
     old,
@@ -64,6 +65,7 @@ function regenerateFiles(folder) {
     flavour: lineValue(settings, 'ACCOUNT=') ?? 'redis',
     version: lineValue(settings, 'VERSION=')
   };
+
   const passwords = {
     'CHANGE-ME-app': folder.passwords('redis').app,
     'CHANGE-ME-operator': folder.passwords('redis').operator,
@@ -73,7 +75,8 @@ function regenerateFiles(folder) {
 }
 
 /**
- * Sets the delay in a folder that has none, or 0; redis.conf says why. Any other value is kept.
+ * A folder may have no repl-diskless-sync-delay, or 0. It then gets the value of the template redis.conf, which
+ * explains it. Any other value is kept.
  * @param {DeploymentFolder} folder
  */
 function addSyncDelay({ servers }) {
@@ -107,7 +110,8 @@ async function refresh() {
 
 /** @returns {Promise<string>} the message for the operator */
 async function update() {
-  // Even an outdated copy gets the scripts, because those of an earlier build would install it without a check.
+  // The scripts of an earlier build would install an outdated copy of the folder without a check. So replace
+  // them before such a copy is refused.
   await withDeployment(async ({ folder }) => regenerateFiles(folder));
   await currentFolder();
   await refresh();
@@ -118,7 +122,8 @@ function readCa() {
   const ca = { key: readFile('ca.key'), crt: readFile('ca.crt') };
   if (new X509Certificate(ca.crt).checkPrivateKey(createPrivateKey(ca.key))) return ca;
   throw new Refusal(
-    'ca.key is not the key of the current CA. Copy the right one here, or delete it and run redis-native setup --renew to create a new CA.'
+    'ca.key is not the key of the current CA. ' +
+      'Copy the right one here, or delete it and run redis-native setup --renew to create a new CA.'
   );
 }
 
@@ -129,6 +134,7 @@ function checkCaIsDistributed() {
       './servers.sh install'
     ]);
   }
+
   const [currentCa, ...earlierCas] = readFile('ca.crt').split(/(?=-----BEGIN)/);
   const isRollover = earlierCas.length > 0;
   if (isRollover && fs.existsSync(CA_FILE) && !readFile(CA_FILE).includes(currentCa)) {
@@ -147,8 +153,14 @@ async function renew() {
     writeFiles({ 'ca.crt': ca.crt + readFile('ca.crt'), 'ca.key': ca.key, [INSTALL_PENDING_FILE]: NEW_CA });
     folder.addRevision('new CA');
     await refresh();
-    return `ca.key was missing, so a new CA was created. ca.crt now has the new and the old CA certificate. Next: ./servers.sh install, and copy ca.crt to ${CA_FILE} on every host with apps. Only then run redis-native setup --renew again.`;
+    return (
+      'ca.key was missing, so a new CA was created. ' +
+      'ca.crt now has the new and the old CA certificate. ' +
+      `Next: ./servers.sh install, and copy ca.crt to ${CA_FILE} on every host with apps. ` +
+      'Only then run redis-native setup --renew again.'
+    );
   }
+
   checkCaIsDistributed();
   writeFiles(Object.assign({}, ...folder.servers.map((server) => certificateFiles(server, readCa()))));
   folder.addRevision('new certificates');
@@ -165,6 +177,7 @@ async function changeHost(deployment, oldHost, newHost) {
   const { servers } = deployment.folder;
   const server = servers.find(({ folder }) => folder === oldHost);
   const isTaken = servers.some(({ folder }) => folder === newHost);
+  // An earlier run has already renamed the folder.
   if (!server && isTaken) return;
   if (!server)
     throw new Refusal(
@@ -173,25 +186,31 @@ async function changeHost(deployment, oldHost, newHost) {
     );
   if (isTaken)
     throw new Refusal(
-      `${newHost} is already a server of this deployment. To reinstall it, run ./servers.sh install ${newHost}.`
+      `${newHost} is already a server of this deployment. ` +
+        `To reinstall it, run ./servers.sh install ${newHost}.`
     );
   if (isIP(oldHost) !== isIP(newHost)) {
     throw new Refusal('The new address must be of the same kind as the old one: a name, IPv4 or IPv6.');
   }
+
   if (!fs.existsSync('ca.key')) throw new Refusal('ca.key is missing. Run redis-native setup --renew first.');
   checkCaIsDistributed();
   if ((await deployment.tryConnect({ host: oldHost, port: server.port })).instance) {
     throw new Refusal(`${oldHost} is still running. Stop it first:`, [`./servers.sh stop ${oldHost}`]);
   }
+
+  // Write the new address into the server's files and the apps' variables.
   writeFiles(certificateFiles({ ...server, host: newHost }, readCa()));
   editFile(confPath(oldHost, 'redis'), (text) => setLines(text, { 'replica-announce-ip': newHost }));
   editFile(confPath(oldHost, 'sentinel'), (text) => setLines(text, { 'sentinel announce-ip': newHost }));
+
   const [oldPrefix, newPrefix] = [oldHost, newHost].map((host) => toText({ host, port: '' }));
   const replaceAddress = (/** @type {string} */ address) =>
     address.startsWith(oldPrefix) ? address.replace(oldPrefix, newPrefix) : address;
   for (const name of ['app.env', 'tls.env', 'plain.env']) {
     editFile(name, (text) => text.replace(/(?<=[=,])[^=,\s]+/g, replaceAddress));
   }
+
   deployment.folder.addRevision(`${newHost} replaces ${oldHost}`);
   // The rename comes last, so an interrupted run can be repeated.
   fs.renameSync(oldHost, newHost);
@@ -206,11 +225,17 @@ async function replace(hosts) {
   if (addresses.some(({ port }) => port !== undefined)) {
     throw new Refusal('--replace takes hosts without ports. The new server uses the ports of the old one.');
   }
+
   const [oldHost, newHost] = addresses.map(({ host }) => host);
   await currentFolder();
   await withDeployment((deployment) => changeHost(deployment, oldHost, newHost));
   await refresh();
-  return `${newHost} replaces ${oldHost} in this folder. Next: ./servers.sh install, then redis-native move forget. Give each app the new app.env at its next restart.`;
+
+  return (
+    `${newHost} replaces ${oldHost} in this folder. ` +
+    'Next: ./servers.sh install, then redis-native move forget. ' +
+    'Give each app the new app.env at its next restart.'
+  );
 }
 
 module.exports = { renew, replace, update };

@@ -69,6 +69,7 @@ function linesOf(findings, colours) {
     const remedy = finding.advice ?? finding;
     groups.set(remedy, [...(groups.get(remedy) ?? []), finding]);
   }
+
   return [...groups.values()].flatMap((group) => {
     const [{ advice, advisory }] = group;
     const lines = mergeSimilar(group).map(({ text, level }) =>
@@ -157,13 +158,16 @@ function toText({ findings, variables, verdict, pid }, colours, { verbose } = {}
   const problems = findings.filter(isProblem).sort((a, b) => rank(a) - rank(b));
   const colour = verdict.works !== false && verdict.survives !== false ? colours.bold : colours.red;
   const lines = paragraph(verdictText(verdict, findings)).split('\n').map(colour);
+
   const examined = findings.find(({ id }) => id === 'configuration');
   if (examined)
     lines.push(paragraph(`Examined: ${examined.text}${pid ? `, as used by process ${pid}` : ''}.`));
   const assumptions = findings.filter(({ id }) => id === 'failover-one-host' || id === 'failover-unchecked');
   if (verdict.survives) lines.push(...assumptions.map(({ text }) => paragraph(text)));
+
   if (problems.length > 0) lines.push('', ...linesOf(problems, colours));
   lines.push(...migrationHint(verdict, findings).map((text) => paragraph(text)));
+
   const rest = findings.filter((finding) => !isProblem(finding));
   if (verbose) return [...lines, ...details(rest, variables, colours)].join('\n');
   const passed = rest.filter((finding) => finding.level === 'ok' && !assumptions.includes(finding)).length;

@@ -34,6 +34,7 @@ function mergeSimilar(findings) {
       statements.push({ words, level, others: [] });
     }
   }
+
   return statements.map(({ words, level, others }) => {
     const text = words.join(' ');
     return { level, text: others.length > 0 ? `${text}. Also affected: ${others.join(', ')}` : text };

@@ -22,7 +22,9 @@ function failoverLines({ from, to, early, aborted, moments, commands }) {
     ? `aborted, ${from} is still the master`
     : `${from} -> ${to}${early ? ', used before it was announced' : ''}`;
   const steps = moments.map((/** @type {any} */ { step, at, by }) => `${step} +${Math.round(at)} ms (${by})`);
-  const counts = `${commands.held} waited, ${commands.retried} retried, ${commands.maybeExecuted} maybe executed, ${commands.expired} expired`;
+  const counts =
+    `${commands.held} waited, ${commands.retried} retried, ` +
+    `${commands.maybeExecuted} maybe executed, ${commands.expired} expired`;
   return [`failover: ${outcome}`, `  ${steps.join(', ')}`, `  commands of this client: ${counts}`];
 }
 
@@ -63,6 +65,7 @@ function showStatus(client, screen) {
       ping = 'no reply';
     }
   };
+
   return setInterval(() => {
     const { state, node = 'no node', epoch, sentinels } = client.health();
     const subscribed = sentinels.filter((/** @type {any} */ sentinel) => sentinel.subscribed).length;
@@ -117,15 +120,19 @@ async function run(first, examine) {
   const screen = new Screen();
   const end = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => end.abort());
+
+  // Show the events and the state of a client with the app's options.
   const client = new Redis({ ...first.options });
   showEvents(client, screen);
   // The state has no event of its own, so it is polled.
   const showState = () => screen.change('state', client.health().state);
   const timers = [setInterval(showState, STATE_INTERVAL_MS), showStatus(client, screen)];
+
   // Skip invalid addresses that a Sentinel has reported.
   const stops = first.facts.sentinels
     .filter(({ reach }) => reach.code !== 'ERR_REDIS_CONFIGURATION')
     .map(({ address }) => watchSentinel(address, first.options, screen));
+
   try {
     return (await keepExamining(first, examine, screen, end.signal)).exitCode;
   } finally {

@@ -34,20 +34,25 @@ function checkSentinelAccess({ address, denied, subscribed }) {
       appFailure(
         'sentinel-denies',
         `Sentinel ${address} denies ${REQUIRED_COMMAND}`,
-        `Add +sentinel|get-master-addr-by-name to the rule of its ACL user. For a complete rule, see ${DOCS}/operations.md`
+        'Add +sentinel|get-master-addr-by-name to the rule of its ACL user. ' +
+          `For a complete rule, see ${DOCS}/operations.md`
       )
     ];
   }
+
   const findings = [];
   if (subscribed === false) {
     findings.push(
       warning(
         'sentinel-polled',
         `Sentinel ${address} denies subscriptions, so the client notices each failover up to a second late`,
-        `Add +psubscribe and &* to the rule of its ACL user. Until then, use redis-native failover to change the master: ${DOCS}/operations.md#failover-without-a-lost-write`
+        'Add +psubscribe and &* to the rule of its ACL user. ' +
+          'Until then, use redis-native failover to change the master: ' +
+          `${DOCS}/operations.md#failover-without-a-lost-write`
       )
     );
   }
+
   if (denied.length > 0)
     findings.push(ok('sentinel-denied', diagnosticsDeniedText(`Sentinel ${address}`, denied)));
   return findings;
@@ -68,6 +73,7 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, fail
       )
     );
   }
+
   if (denied.length > 0) {
     findings.push(
       appFailure(
@@ -77,6 +83,7 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, fail
       )
     );
   }
+
   if (keysDenied) {
     findings.push(
       warning(
@@ -86,16 +93,19 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, fail
       )
     );
   }
+
   // A failed write has its own finding, `write-refused`.
   if (failed && write === 'OK') {
     findings.push(
       appFailure(
         'commands-failed',
         `${address} fails commands that the apps need: ${failed.names.join(', ')} (${failed.message})`,
-        'The apps need these commands under their standard names, and transactions on several keys. Check for rename-command in redis.conf, or for a proxy or sharded service that does not support them.'
+        'The apps need these commands under their standard names, and transactions on several keys. ' +
+          'Check for rename-command in redis.conf, or for a proxy or sharded service that does not support them.'
       )
     );
   }
+
   return findings;
 }
 
@@ -108,8 +118,10 @@ function checkClientCommands({ address, user, deniedAtParting = [] }) {
   return [
     warning(
       'parting-denied',
-      `${address} denies ${userText(user)} ${deniedAtParting.join(' and ')}: commands that are in flight when the master changes may fail with ERR_REDIS_MAYBE_EXECUTED`,
-      "Add +client|list +client|kill to the user's ACL rule. The client uses them to confirm that such commands were not executed."
+      `${address} denies ${userText(user)} ${deniedAtParting.join(' and ')}: ` +
+        'commands that are in flight when the master changes may fail with ERR_REDIS_MAYBE_EXECUTED',
+      "Add +client|list +client|kill to the user's ACL rule. " +
+        'The client uses them to confirm that such commands were not executed.'
     )
   ];
 }
@@ -146,7 +158,9 @@ function checkDiagnosticAccess({ nodes, configuration }) {
         return ok('node-denied', diagnosticsDeniedText(address, unseen));
       return advisory(
         'node-denied',
-        `${address} denies ${unseen.join(', ')}: the apps can only estimate lost writes after a failover and do not notice a restart of the master, and this report is less complete`,
+        `${address} denies ${unseen.join(', ')}: ` +
+          'the apps can only estimate lost writes after a failover and do not notice a restart of the master, ' +
+          'and this report is less complete',
         "Add +info to the user's ACL rule."
       );
     });
@@ -171,16 +185,20 @@ function checkPasswords({ configuration, nodes, sentinels }) {
       )
     );
   }
+
   const sentinel = sentinels.find(isExposed);
   if (sentinel && !configuration.sentinelPassword) {
     findings.push(
       warning(
         'sentinel-no-password',
         `Sentinel ${sentinel.address} does not require a password`,
-        `Anyone who can reach the port can change the master. First give every app JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD, and only then require that password on the Sentinels: ${DOCS}/production.md#a-password-for-the-sentinels`
+        'Anyone who can reach the port can change the master. ' +
+          'First give every app JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD, ' +
+          `and only then require that password on the Sentinels: ${DOCS}/production.md#a-password-for-the-sentinels`
       )
     );
   }
+
   return findings;
 }
 

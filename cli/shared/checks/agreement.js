@@ -51,6 +51,7 @@ function checkMaster(monitoring) {
   const named = (/** @type {SentinelFacts} */ { names }) => names;
   if (agree(monitoring, named))
     return ok('sentinels-agree', `all Sentinels report ${monitoring[0].names} as the master`);
+
   const text = `the Sentinels report different masters: ${valuesText(monitoring, named)}`;
   if (isFailoverNear(monitoring)) {
     return warning('sentinels-disagree', text, FAILOVER_NEAR);
@@ -58,7 +59,10 @@ function checkMaster(monitoring) {
   return appFailure(
     'sentinels-disagree',
     text,
-    'If these are the IP address and the host name of the same server, use the same "sentinel announce-hostnames" setting on all Sentinels. Otherwise one Sentinel is partitioned or monitors the wrong server: check its network and its "sentinel monitor" line.'
+    'If these are the IP address and the host name of the same server, ' +
+      'use the same "sentinel announce-hostnames" setting on all Sentinels. ' +
+      'Otherwise one Sentinel is partitioned or monitors the wrong server: ' +
+      'check its network and its "sentinel monitor" line.'
   );
 }
 
@@ -75,7 +79,8 @@ function checkSettings(monitoring) {
       warning(
         'sentinel-settings-differ',
         `the Sentinels differ in ${name}: ${valuesText(detailed, value)}`,
-        'Any Sentinel may lead a failover, so give them all the same settings with SENTINEL SET. If only the numbers of servers differ, run this command again in a minute.'
+        'Any Sentinel may lead a failover, so give them all the same settings with SENTINEL SET. ' +
+          'If only the numbers of servers differ, run this command again in a minute.'
       )
     ];
   });

@@ -25,6 +25,7 @@ const MAX_CLOCK_OFFSET_MS = 2000;
 function checkClient({ client, sentinels, configuration }, others) {
   if (!client) return [];
   const { error } = client;
+
   if (error) {
     // The finding `no-sentinel` reports whether running apps still work.
     const hasNoSentinel = areAllUnreachable(sentinels);
@@ -39,6 +40,7 @@ function checkClient({ client, sentinels, configuration }, others) {
       )
     ];
   }
+
   return [
     ok(
       'client',
@@ -64,7 +66,8 @@ function checkWaitReplicas({ nodes, configuration: { waitReplicas = 0 } }) {
   return [
     appFailure(
       'wait-replicas-not-met',
-      `JAMBONES_REDIS_WAIT_REPLICAS is ${waitReplicas}, and ${master.address} has ${counted(online, 'replica')} online: the apps' writes fail`,
+      `JAMBONES_REDIS_WAIT_REPLICAS is ${waitReplicas}, ` +
+        `and ${master.address} has ${counted(online, 'replica')} online: the apps' writes fail`,
       'Restore the replicas, or lower JAMBONES_REDIS_WAIT_REPLICAS.'
     )
   ];
@@ -103,11 +106,13 @@ function checkClocks({ nodes, sentinels }) {
     clockOffset === undefined ? [] : [{ address, clockOffset }]
   );
   if (clocks.length === 0) return [];
+
   const wrong = clocks.filter(({ clockOffset }) => Math.abs(clockOffset) > MAX_CLOCK_OFFSET_MS);
   if (wrong.length === 0) {
     const worst = Math.max(...clocks.map(({ clockOffset }) => Math.abs(clockOffset)));
     return [ok('clock', `the servers' clocks differ from this machine's by at most ${rounded(worst)} ms`)];
   }
+
   const list = wrong
     .map(
       ({ address, clockOffset }) => `${address} by ${clockOffset < 0 ? '-' : ''}${durationText(clockOffset)}`

@@ -20,12 +20,14 @@ const LOGINS = {
 function summary({ mode, sentinels, masterName, node, tls, sentinelTls, variables, appsUser, isProxy }) {
   let encrypted = tls ? 'TLS on' : 'TLS off';
   if (tls && mode === 'sentinel' && !sentinelTls) encrypted = 'TLS on for the data nodes only';
+
   if (mode === 'sentinel') {
     return ok(
       'configuration',
       `${counted(sentinels.length, 'Sentinel')}, master "${masterName}", ${encrypted}${LOGINS[appsUser ?? ''] ?? ''}`
     );
   }
+
   const where = `${isProxy ? 'the proxy' : 'standalone Redis'} at ${toText(/** @type {import('../types').Address} */ (node))}, ${encrypted}`;
   if (Object.keys(variables).length > 0) return ok('configuration', where);
   return warning(
@@ -91,7 +93,9 @@ function checkUnused({ unused, mode }) {
     mode === 'sentinel' ? 'JAMBONES_REDIS_SENTINELS is set' : 'JAMBONES_REDIS_SENTINELS is not set';
   const advice =
     mode === 'sentinel'
-      ? 'Remove these variables. With Sentinels, the password of the data nodes is in JAMBONES_REDIS_SENTINEL_PASSWORD or JAMBONES_REDIS_SENTINEL_PASSWORD_FILE.'
+      ? 'Remove these variables. ' +
+        'With Sentinels, the password of the data nodes is in ' +
+        'JAMBONES_REDIS_SENTINEL_PASSWORD or JAMBONES_REDIS_SENTINEL_PASSWORD_FILE.'
       : 'Remove these variables, or set JAMBONES_REDIS_SENTINELS.';
   return [warning('unused-variables', `${unused.join(', ')}: ignored, because ${because}`, advice)];
 }
@@ -123,8 +127,10 @@ function checkConfiguration({ configuration: facts, client }) {
       `Correct ${variable}: an app with this environment does not start.`
     )
   );
+
   const understood = facts.node || facts.masterName ? [summary(facts)] : [];
   const names = checkNames(facts, client?.readyAfter === undefined);
+
   return [
     ...names,
     ...problems,

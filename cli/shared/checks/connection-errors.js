@@ -27,7 +27,8 @@ const UNREACHABLE_CODE = /^(?:ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|EN
 const FAILOVER_NEAR = 'A failover is in progress or about to start. Run this command again in 30 seconds.';
 
 const PROXY_ADVICE =
-  'If a proxy, load balancer or service mesh sidecar listens on this address, check that it can reach Redis: it closes connections while its backend is down.';
+  'If a proxy, load balancer or service mesh sidecar listens on this address, check that it can reach Redis: ' +
+  'it closes connections while its backend is down.';
 
 /** @type {Record<string, string>} */
 const ADVICE_BY_CODE = {
@@ -37,9 +38,12 @@ const ADVICE_BY_CODE = {
   ENOTFOUND: 'The host name cannot be resolved. Correct the name, or the DNS settings of this machine.',
   EAI_AGAIN: 'No DNS server replies. Check /etc/resolv.conf, or use an IP address.',
   EHOSTUNREACH: 'This machine has no route to the host. Check the address and the network.',
-  ECONNRESET: `The connection was accepted and then closed. ${PROXY_ADVICE} Otherwise, check the port and the log of Redis.`,
+  ECONNRESET:
+    'The connection was accepted and then closed. ' +
+    `${PROXY_ADVICE} Otherwise, check the port and the log of Redis.`,
   ERR_REDIS_CONFIGURATION:
-    'A Sentinel reports this invalid address. Correct replica-announce-ip on the node, or sentinel announce-ip.',
+    'A Sentinel reports this invalid address. ' +
+    'Correct replica-announce-ip on the node, or sentinel announce-ip.',
   ERR_REDIS_PROTOCOL: 'The server on this port is not Redis. Correct the port.'
 };
 
@@ -63,6 +67,7 @@ function tlsAdvice(message, { configuration, isTlsFailure }) {
 function credentialAdvice(message, { configuration, isSentinel }) {
   if (/NOPERM/.test(message))
     return `Extend the rule of that ACL user. For a complete rule, see ${DOCS}/operations.md`;
+
   const { username, password } = credentialVariables(configuration, isSentinel);
   const isConfigured = isSentinel ? configuration.sentinelPassword : configuration.password;
   const source = password.endsWith('_FILE') ? `the password in the file that ${password} names` : password;
@@ -72,12 +77,18 @@ function credentialAdvice(message, { configuration, isSentinel }) {
   else if (/no password|without any password/.test(message))
     advice = `The server may have no password set: unset ${password}, or set requirepass on the server.`;
   else if (!/WRONGPASS|NOAUTH|invalid password/.test(message))
-    advice = `The message above gives the server's reason. If it concerns the credentials, check ${source} and ${username}.`;
+    advice =
+      "The message above gives the server's reason. " +
+      `If it concerns the credentials, check ${source} and ${username}.`;
+
   if (configuration.mode === 'standalone') return advice;
   const [ofNodes, ofSentinels] = [false, true].map(
     (flag) => credentialVariables(configuration, flag).password
   );
-  return `${advice} Check that the passwords are not swapped: ${ofNodes} is for the data nodes, and ${ofSentinels} is for the Sentinels.`;
+  return (
+    `${advice} Check that the passwords are not swapped: ` +
+    `${ofNodes} is for the data nodes, and ${ofSentinels} is for the Sentinels.`
+  );
 }
 
 /** @param {Context} context */
@@ -92,7 +103,10 @@ function announceAdvice({ announcedBy, configuration }) {
   const mapping = configuration.variables.JAMBONES_REDIS_NAT_MAP
     ? 'correct its entry in JAMBONES_REDIS_NAT_MAP'
     : 'map the address with JAMBONES_REDIS_NAT_MAP or the option natMap';
-  return `Set ${announcedBy} to an address that the apps can reach (on a Docker bridge network, the host's address and published port), or ${mapping}.`;
+  return (
+    `Set ${announcedBy} to an address that the apps can reach ` +
+    `(on a Docker bridge network, the host's address and published port), or ${mapping}.`
+  );
 }
 
 /**
@@ -102,28 +116,45 @@ function announceAdvice({ announcedBy, configuration }) {
 function connectionAdvice({ code = '', message = '', dropped, holders }, context) {
   const { address, speaksTls, announcedBy, isHostReached } = context;
   if (holders) {
-    const advice = `Stop the app with the most connections first, because the server accepts no new ones. On the server, "ss -tn src :${fromText(address).port}" lists all connections. Then raise maxclients and the open file limit.`;
+    const advice =
+      'Stop the app with the most connections first, because the server accepts no new ones. ' +
+      `On the server, "ss -tn src :${fromText(address).port}" lists all connections. ` +
+      'Then raise maxclients and the open file limit.';
     return /TLS/.test(message)
       ? `${PROXY_ADVICE} Otherwise maxclients is the likely cause. ${advice}`
       : advice;
   }
+
   if (dropped && (announcedBy || isHostReached)) {
     const open = `Open TCP port ${fromText(dropped.to).port} for ${dropped.from} in the server's firewall, security group or network policy.`;
     if (isHostReached) return open;
     return `${open} The address may also belong to the servers' private network. ${announceAdvice(context)}`;
   }
+
   if (code === 'ETIMEDOUT' && /\b(?:connected|hang|hung)\b/.test(message)) {
-    return 'The host accepts connections, but the process does not reply. Check its load, log and disk, and restart it if this persists. If the address belongs to a proxy or load balancer, check that it can reach Redis.';
+    return (
+      'The host accepts connections, but the process does not reply. ' +
+      'Check its load, log and disk, and restart it if this persists. ' +
+      'If the address belongs to a proxy or load balancer, check that it can reach Redis.'
+    );
   }
+
   if (announcedBy && UNREACHABLE_CODE.test(code) && !/TLS handshake/.test(message)) {
     const firewall = isHostReached ? 'a firewall rejects this machine, or ' : '';
-    return `The Sentinels can reach the server, so ${firewall}its announced address is not reachable from here. ${announceAdvice(context)} If the server has just stopped, run this command again.`;
+    return (
+      `The Sentinels can reach the server, so ${firewall}its announced address is not reachable from here. ` +
+      `${announceAdvice(context)} If the server has just stopped, run this command again.`
+    );
   }
+
   if (speaksTls) return enableTlsAdvice(context);
   if (code === 'ERR_REDIS_AUTH') return credentialAdvice(message, context);
   if (code === 'ERR_REDIS_TLS' || /TLS handshake/.test(message)) return tlsAdvice(message, context);
   if (/\bBUSY\b/.test(message))
-    return 'SCRIPT KILL stops the script. If the script has already written data, only SHUTDOWN NOSAVE and a restart stop it.';
+    return (
+      'SCRIPT KILL stops the script. ' +
+      'If the script has already written data, only SHUTDOWN NOSAVE and a restart stop it.'
+    );
   if (/protected mode/.test(message))
     return 'In protected mode, Redis accepts other hosts only with a password: set requirepass, and give the apps that password.';
   return ADVICE_BY_CODE[code === 'EPIPE' ? 'ECONNRESET' : code] ?? `See ${errorCodeUrl(code)}`;
@@ -147,16 +178,19 @@ const connectionCountsText = (counts) =>
 function connectionErrorText(address, { message = '', code, dropped, holders }, speaksTls) {
   if (holders) {
     const cause = /TLS/.test(message)
-      ? 'it closes new connections before the TLS handshake, which happens behind a proxy without a backend or when maxclients is reached'
+      ? 'it closes new connections before the TLS handshake, ' +
+        'which happens behind a proxy without a backend or when maxclients is reached'
       : 'maxclients is reached';
     const seen = holders.length > 0 ? connectionCountsText(holders) : 'none';
     return `${cause}. Connections visible from this machine: ${seen}`;
   }
+
   if (dropped) return `packets from ${dropped.from} are dropped, or the host is down (${code})`;
   if (speaksTls.includes(address)) return 'it expects TLS';
   // The client's message suggests TLS, which doctor has already tried.
   if (code === 'ECONNRESET' && !/handshake/.test(message))
     return `it closes the connection without a reply (${code})`;
+
   const reason = message
     .replace(`${address}: `, '')
     .replace(` ${address}`, '')

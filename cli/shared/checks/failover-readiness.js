@@ -34,6 +34,7 @@ function checkSentinelCount(monitoring, all) {
       )
     ];
   }
+
   if (all % 2 === 0) {
     return [
       warning(
@@ -43,6 +44,7 @@ function checkSentinelCount(monitoring, all) {
       )
     ];
   }
+
   return monitoring.some(({ master }) => master?.quorum === 1)
     ? [
         warning(
@@ -66,7 +68,8 @@ function checkSentinelHosts(sentinels) {
     warning(
       'sentinels-share-a-host',
       `several Sentinels run on ${[...new Set(shared)].join(', ')}`,
-      'These Sentinels would fail together. Run each on its own machine (in Kubernetes, use an anti-affinity rule).'
+      'These Sentinels would fail together. ' +
+        'Run each on its own machine (in Kubernetes, use an anti-affinity rule).'
     )
   ];
 }
@@ -78,6 +81,7 @@ function checkSentinelHosts(sentinels) {
 function checkDownAfter(monitoring) {
   const [downAfter] = monitoring.flatMap(({ master }) => (master ? [master.downAfter] : []));
   if (downAfter === undefined) return [];
+
   if (downAfter > LONG_DOWN_AFTER_MS) {
     return [
       warning(
@@ -87,12 +91,15 @@ function checkDownAfter(monitoring) {
       )
     ];
   }
+
   if (downAfter < SHORT_DOWN_AFTER_MS) {
     return [
       warning(
         'down-after-short',
-        `down-after-milliseconds ${downAfter}: a short stall of the master causes a failover, and can make a planned failover lose writes`,
-        'Run SENTINEL SET <name> down-after-milliseconds 3000 on each Sentinel, and set the same value in sentinel.conf. Do not go below 1000.'
+        `down-after-milliseconds ${downAfter}: a short stall of the master causes a failover, ` +
+          'and can make a planned failover lose writes',
+        'Run SENTINEL SET <name> down-after-milliseconds 3000 on each Sentinel, and set the same value in sentinel.conf. ' +
+          'Do not go below 1000.'
       )
     ];
   }
@@ -110,7 +117,9 @@ function checkSyncDelay({ nodes }) {
   return [
     advisory(
       'sync-delay',
-      `repl-diskless-sync-delay ${seconds} on ${delayed.map(({ address }) => address).join(', ')}: after a failover, the master may have no replica for ${seconds} s, which stops writes under waitReplicas or min-replicas-to-write`,
+      `repl-diskless-sync-delay ${seconds} on ${delayed.map(({ address }) => address).join(', ')}: ` +
+        `after a failover, the master may have no replica for ${seconds} s, ` +
+        'which stops writes under waitReplicas or min-replicas-to-write',
       `Run CONFIG SET repl-diskless-sync-delay ${SYNC_DELAY_SECONDS} and CONFIG REWRITE on every node.`
     )
   ];
@@ -127,6 +136,7 @@ function checkFailoverReadiness(facts) {
     if (configuration.isProxy) return [ok('proxy', 'this address is the proxy, which follows the Sentinels')];
     return [ok('standalone', 'no Sentinels and no failover: this Redis is a single point of failure')];
   }
+
   const monitoring = sentinels.filter(({ names }) => names);
   if (monitoring.length === 0) return [];
   return [

@@ -10,7 +10,10 @@ const { ok, warning, appFailure, failoverFailure } = findingsAbout('failover');
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
 
-const USE_PROXY = `Install the proxy on this host with ./servers.sh proxy HOST, and point the client to 127.0.0.1:6390 without a password. See ${PAGE}`;
+const USE_PROXY =
+  'Install the proxy on this host with ./servers.sh proxy HOST, ' +
+  'and point the client to 127.0.0.1:6390 without a password. ' +
+  `See ${PAGE}`;
 
 /**
  * @param {import('../types').FixedAddressClient} client
@@ -22,6 +25,7 @@ function checkClient({ program, pid, route, address, problem }, { configuration,
   const needsProxy = configuration.mode === 'sentinel' || nodes.some(({ move }) => move);
   // Phone calls do not depend on a redis-cli, which may be an operator's session.
   const isService = !program.endsWith('-cli');
+
   if (route === 'unknown') {
     const text = `doctor needs root to see how ${name} connects to Redis`;
     if (!needsProxy || !problem) return ok('client-not-inspected', text);
@@ -31,6 +35,7 @@ function checkClient({ program, pid, route, address, problem }, { configuration,
       `Run doctor with sudo. If the client uses this Redis, it needs the proxy. See ${PAGE}`
     );
   }
+
   if (route === 'proxy') {
     if (!problem) return ok('client-via-proxy', `${name} reaches the master through the proxy at ${address}`);
     return (isService ? appFailure : warning)(
@@ -39,6 +44,7 @@ function checkClient({ program, pid, route, address, problem }, { configuration,
       'Check systemctl status redis-proxy and journalctl -u redis-proxy on this host.'
     );
   }
+
   const text = `${name} connects directly to ${address} and does not use Sentinel`;
   if (!needsProxy) return ok('client-direct', `${text}, so it needs the proxy before a migration`);
   const isFailure = isService && configuration.mode === 'sentinel';

@@ -43,6 +43,8 @@ function runChecks(facts, planned) {
     ...checkMemory(facts),
     ...checkQuickRestart(facts)
   ];
+
+  // The finding about the client depends on whether those above explain its failure.
   findings.push(
     ...checkClient(facts, findings),
     ...checkWaitReplicas(facts),

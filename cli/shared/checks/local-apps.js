@@ -17,8 +17,11 @@ const checkPm2 = ({ outdatedPm2Apps = [] }) =>
   outdatedPm2Apps.map(({ name, file, variables }) =>
     warning(
       'pm2-list-outdated',
-      `after a reboot, pm2 would start ${name} with other Redis settings than it has now: its saved process list ${file} differs in ${variables.join(', ')}`,
-      'If the running app has the correct settings, run pm2 save as the user who runs pm2. If the warning remains, the app inherits the variable from the pm2 daemon: restart the daemon with pm2 update from a shell without it.'
+      `after a reboot, pm2 would start ${name} with other Redis settings than it has now: ` +
+        `its saved process list ${file} differs in ${variables.join(', ')}`,
+      'If the running app has the correct settings, run pm2 save as the user who runs pm2. ' +
+        'If the warning remains, the app inherits the variable from the pm2 daemon: ' +
+        'restart the daemon with pm2 update from a shell without it.'
     )
   );
 

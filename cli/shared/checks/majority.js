@@ -23,8 +23,10 @@ function majorityOf(sentinels) {
   const monitoring = sentinels.filter(({ names }) => names);
   const voters = monitoring.map(({ master, peers }) => (master?.otherSentinels ?? peers?.length ?? 0) + 1);
   const possible = sentinels.filter((sentinel) => canVote(sentinel) || !sentinel.reach.ok);
+
   // Prefer the Sentinels' own count, because an unreachable entry in the configured list may be a typo.
   const all = voters.some((count) => count > 1) ? Math.max(monitoring.length, ...voters) : possible.length;
+
   const quorum = Math.max(0, ...monitoring.map(({ master }) => master?.quorum ?? 0));
   const majority = Math.floor(all / 2) + 1;
   const reachable = sentinels.filter(canVote).length;

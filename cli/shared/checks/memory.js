@@ -13,7 +13,9 @@ const NEARLY_FULL_RATIO = 0.8;
 const MEGABYTE = 1024 * 1024;
 
 const EVICTION_ADVICE =
-  'Calls, registrations and cached text-to-speech audio share this Redis. Use maxmemory-policy noeviction with enough free memory, and lower JAMBONES_TTS_CACHE_DURATION_MINS if the audio cache is too large.';
+  'Calls, registrations and cached text-to-speech audio share this Redis. ' +
+  'Use maxmemory-policy noeviction with enough free memory, ' +
+  'and lower JAMBONES_TTS_CACHE_DURATION_MINS if the audio cache is too large.';
 
 /** @param {number} bytes */
 const megabytes = (bytes) => `${Math.round(bytes / MEGABYTE)} MB`;
@@ -25,6 +27,7 @@ const megabytes = (bytes) => `${Math.round(bytes / MEGABYTE)} MB`;
 function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0, write }) {
   if (policy === undefined || maxmemory === undefined) return [];
   const limit = maxmemory > 0 ? `maxmemory ${megabytes(maxmemory)}, ${policy}` : `no maxmemory, ${policy}`;
+
   if (evicted > 0) {
     return [
       warning(
@@ -34,6 +37,7 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       )
     ];
   }
+
   const keepsKeys = ok(
     'eviction',
     `${address} does not evict keys (${limit}, ${megabytes(usedMemory)} in use)`
@@ -44,10 +48,12 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       advisory(
         'no-maxmemory',
         `${address} has maxmemory 0: it grows until the kernel kills it (${megabytes(usedMemory)} in use)`,
-        "Set maxmemory to at most half of the machine's memory, with maxmemory-policy noeviction: CONFIG SET, then CONFIG REWRITE, on every node."
+        "Set maxmemory to at most half of the machine's memory, with maxmemory-policy noeviction: " +
+          'CONFIG SET, then CONFIG REWRITE, on every node.'
       )
     ];
   }
+
   if (policy !== 'noeviction') {
     return [
       warning(
@@ -57,6 +63,7 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       )
     ];
   }
+
   if (usedMemory > maxmemory * NEARLY_FULL_RATIO) {
     return [
       consequenceIf(
@@ -69,6 +76,7 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       )
     ];
   }
+
   return [keepsKeys];
 }
 
@@ -86,14 +94,17 @@ function checkPersistence({ address, snapshots, appendOnly }, { configuration })
       ok('persistence', `${address} persists its data (${appendOnly ? 'append-only file' : 'snapshots'})`)
     ];
   }
+
   if (configuration.mode === 'standalone') {
     return [ok('persistence', `${address} has no persistence: a restart loses all call data`)];
   }
   return [
     warning(
       'no-persistence',
-      `${address} has no persistence: if it restarts before the Sentinels fail over, it comes back as an empty master, and the replicas delete their data too`,
-      `Set "save 300 1" on every node, and delay automatic restarts for longer than down-after-milliseconds: ${DOCS}/production.md#if-the-master-crashes`
+      `${address} has no persistence: if it restarts before the Sentinels fail over, ` +
+        'it comes back as an empty master, and the replicas delete their data too',
+      'Set "save 300 1" on every node, and delay automatic restarts for longer than down-after-milliseconds: ' +
+        `${DOCS}/production.md#if-the-master-crashes`
     )
   ];
 }

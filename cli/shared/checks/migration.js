@@ -43,6 +43,7 @@ function beforeFailover({ sentinels, nodes }, { from, left, mayBeRejected }) {
       next: 'redis-native failover, with operator.env'
     };
   }
+
   const explains = [
     'no-candidate',
     'replica-lost',
@@ -55,6 +56,7 @@ function beforeFailover({ sentinels, nodes }, { from, left, mayBeRejected }) {
    * @param {string} next
    */
   const locked = (state, next) => ({ state, next, blocks: true, explains });
+
   const copies = nodes.filter(({ link }) => link === 'up').length;
   if (copies < sentinels.length) {
     return locked(
@@ -62,6 +64,7 @@ function beforeFailover({ sentinels, nodes }, { from, left, mayBeRejected }) {
       'wait and run doctor again. If nothing changes, read the log of a new node'
     );
   }
+
   if (left.length === 0)
     return locked('all apps have the new variables, but failovers are still off', 'redis-native move lock');
   return locked(
@@ -133,18 +136,24 @@ function withMigration(facts, findings) {
     return [
       appFailure(
         'old-redis-down',
-        `the old Redis ${stopped} is down, but it is still the master, and failovers are off until redis-native move lock`,
-        `Start it again, for example with sudo systemctl enable --now redis-server on its host. Then run doctor for the next step. See ${PAGE}`
+        `the old Redis ${stopped} is down, but it is still the master, ` +
+          'and failovers are off until redis-native move lock',
+        'Start it again, for example with sudo systemctl enable --now redis-server on its host. ' +
+          'Then run doctor for the next step. ' +
+          `See ${PAGE}`
       ),
       ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
     ];
   }
+
   const master = facts.nodes.find(({ move }) => move);
   if (!master?.move) return findings;
   const { state, next, blocks, explains = [] } = stageOf(facts, master, master.move);
   // The operator's shell has the old variables, which `setup` and `move` need.
   const expected = master.move.from && !facts.app ? [...explains, 'unused-variables'] : explains;
-  const [text, advice] = [`migration in progress: ${state}`, `Next: ${next}. See ${PAGE}`];
+  const text = `migration in progress: ${state}`;
+  const advice = `Next: ${next}. See ${PAGE}`;
+
   return [
     blocks ? failoverFailure('move-unfinished', text, advice) : warning('move-unfinished', text, advice),
     ...findings.map((finding) => consequenceIf(expected.includes(finding.id), finding))

@@ -43,6 +43,7 @@ function unreachable(node, facts, isSuccessor) {
   const { configuration, sentinels, speaksTls } = facts;
   const isTlsFailure = hasTlsFailure(facts, address);
   const isUp = isReachedBySentinels(sentinels, address);
+
   const { host, port } = fromText(reach.dropped?.to ?? address);
   const advice = connectionAdvice(reach, {
     address,
@@ -53,14 +54,18 @@ function unreachable(node, facts, isSuccessor) {
     isTlsFailure,
     announcedBy: isUp ? 'replica-announce-ip' : undefined
   });
+
   let cause = connectionErrorText(address, reach, speaksTls);
   if (isUp && reach.dropped)
-    cause = `a firewall seems to drop packets from ${reach.dropped.from} to its port ${port}: connections time out, although the Sentinels can reach it`;
+    cause =
+      `a firewall seems to drop packets from ${reach.dropped.from} to its port ${port}: ` +
+      'connections time out, although the Sentinels can reach it';
   else if (isUp && UNREACHABLE_CODE.test(reach.code ?? ''))
     cause += '; the Sentinels report this address and can reach it';
   else if (expected === 'master' && sentinels.some(({ master }) => master && isLost(master)))
     cause += '; the Sentinels cannot reach it either';
   const text = `${expected === 'any' ? '' : `${expected} `}${address} cannot be used: ${cause}`;
+
   if (expected === 'replica')
     return consequenceIf(isTlsFailure, unreachableReplica(node, facts, { text, advice, isSuccessor }));
   const isReplaced =
@@ -88,6 +93,7 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, { text, ad
       )
     );
   }
+
   if (isSuccessor) {
     return failoverFailure(
       'replica-unreachable',
@@ -95,6 +101,7 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, { text, ad
       advice
     );
   }
+
   // A replica that is down is already reported as `replica-lost`.
   const isDown = sentinels.some(({ replicas }) =>
     replicas?.some((one) => one.address === address && isLost(one))
@@ -117,6 +124,7 @@ function checkRole(node, configuration) {
       'Set JAMBONES_REDIS_HOST and JAMBONES_REDIS_PORT to the address of the master, or use Sentinels.'
     );
   }
+
   if (role === undefined) {
     return warning(
       'role-unknown',
@@ -124,6 +132,7 @@ function checkRole(node, configuration) {
       'Allow both commands for the ACL user, and check that this server is Redis.'
     );
   }
+
   const described = `${address} is a ${role}, ${flavour} ${version}, round trip ${rounded(rtt ?? 0)} ms`;
   if (role === 'sentinel') {
     return appFailure(
@@ -132,6 +141,7 @@ function checkRole(node, configuration) {
       `List it in JAMBONES_REDIS_SENTINELS, or correct the port in ${portVariable(configuration)} (6379 by default).`
     );
   }
+
   if (expected !== 'any' && role !== expected) {
     return warning(
       'unexpected-role',
@@ -165,7 +175,9 @@ function checkVersion({ address, version }) {
 const WRITE_ERROR_ADVICE = {
   OOM: 'Raise maxmemory (CONFIG SET takes effect immediately), or delete keys that are not needed.',
   MISCONF:
-    "Free space on the server's disk. To accept writes until then, use CONFIG SET stop-writes-on-bgsave-error no (for snapshots) or CONFIG SET appendonly no (for the AOF).",
+    "Free space on the server's disk. " +
+    'To accept writes until then, use CONFIG SET stop-writes-on-bgsave-error no (for snapshots) ' +
+    'or CONFIG SET appendonly no (for the AOF).',
   TIMEOUT:
     'Use CLIENT UNPAUSE to end a pause, SCRIPT KILL to stop a long script, or SLOWLOG GET to find slow commands.',
   NOREPLICAS: 'Restore the replicas, or lower min-replicas-to-write.'
@@ -186,7 +198,8 @@ function checkLoading({ address, expected, loading, loadingLeft, loadedPercent }
   return warning(
     'loading',
     `replica ${text}`,
-    "Wait, and do not restart another server until this has finished. If it keeps starting over, check the replica's log and the free space on its disk."
+    'Wait, and do not restart another server until this has finished. ' +
+      "If it keeps starting over, check the replica's log and the free space on its disk."
   );
 }
 
@@ -197,12 +210,14 @@ function checkLoading({ address, expected, loading, loadingLeft, loadedPercent }
 function inClusterMode({ address, cluster, failed }) {
   const isShardedEndpoint = !cluster && /CROSSSLOT/.test(failed?.message ?? '');
   const text = isShardedEndpoint
-    ? `${address} is sharded or runs in cluster mode: it rejects transactions on several keys (CROSSSLOT), so the apps cannot store calls`
+    ? `${address} is sharded or runs in cluster mode: ` +
+      'it rejects transactions on several keys (CROSSSLOT), so the apps cannot store calls'
     : `${address} runs in cluster mode, which jambonz and this package do not support`;
   return appFailure(
     'cluster-mode',
     text,
-    'Use a Redis with a single shard: cluster-enabled no, or "cluster mode disabled" in a managed service. For high availability, add Sentinels.'
+    'Use a Redis with a single shard: cluster-enabled no, or "cluster mode disabled" in a managed service. ' +
+      'For high availability, add Sentinels.'
   );
 }
 
@@ -224,6 +239,7 @@ function checkWrites(node) {
       )
     );
   }
+
   if (lastSave === 'err' || lastAppend === 'err') {
     findings.push(
       consequenceIf(
@@ -231,11 +247,13 @@ function checkWrites(node) {
         warning(
           'persistence-fails',
           `${address} could not write to its disk`,
-          'Check the free space and the permissions of its data directory. By default, Redis rejects writes after such an error.'
+          'Check the free space and the permissions of its data directory. ' +
+            'By default, Redis rejects writes after such an error.'
         )
       )
     );
   }
+
   if (isNearMaxClients(node)) {
     findings.push(
       warning(
@@ -245,6 +263,7 @@ function checkWrites(node) {
       )
     );
   }
+
   return findings;
 }
 
@@ -266,6 +285,7 @@ function checkReplication({ address, replicas = [], offset = 0, minReplicas, wri
       )
     );
   }
+
   if (minReplicas !== undefined) {
     const finding = checkMinReplicas(minReplicas, online.length);
     findings.push(consequenceIf(Boolean(write?.startsWith('NOREPLICAS')), finding));
@@ -287,6 +307,7 @@ function checkMinReplicas(required, online) {
       'Restore the replicas, or lower min-replicas-to-write.'
     );
   }
+
   if (required > 0 && required === online) {
     return warning(
       'min-replicas-tight',
@@ -294,6 +315,7 @@ function checkMinReplicas(required, online) {
       'Add a replica, or lower min-replicas-to-write.'
     );
   }
+
   if (required === 0 && online > 1) {
     // This is not a warning, because a value of 1 has a cost too: a promoted node rejects writes for about a
     // second, until a replica has connected.
@@ -317,7 +339,8 @@ function checkVersions(nodes) {
     warning(
       'versions-differ',
       `the nodes have different versions: ${known.map(({ address, flavour, version }) => `${address} ${flavour} ${version}`).join(', ')}`,
-      'Use the same version on all nodes. An older node cannot always load the data of a newer master, so replication may stop after a failover.'
+      'Use the same version on all nodes. ' +
+        'An older node cannot always load the data of a newer master, so replication may stop after a failover.'
     )
   ];
 }
@@ -335,6 +358,7 @@ function checkNodes(facts, successors) {
     if (isCluster(node)) return [inClusterMode(node)];
     return [checkRole(node, facts.configuration), ...checkVersion(node), ...checkWrites(node)];
   });
+
   // If INFO is denied, the master's replicas are unknown.
   const replication =
     master?.replicas && facts.configuration.mode === 'sentinel' ? checkReplication(master) : [];

@@ -33,7 +33,7 @@ function isFromSetup({ configFile, supervisor, user = '', backlogSize }) {
  */
 function checkQuickRestart({ sentinels, nodes }) {
   const downAfter = Math.max(0, ...sentinels.map(({ master }) => master?.downAfter ?? 0));
-  // During a migration, the old Redis is among the nodes from `setup`.
+  // During a migration, the old Redis runs beside nodes from `setup`. So one such node is enough to skip the check.
   if (!sentinels.some(({ names }) => names) || nodes.some(isFromSetup)) return [];
 
   // A node that saves nothing is reported as `no-persistence`.
@@ -46,8 +46,12 @@ function checkQuickRestart({ sentinels, nodes }) {
   return [
     advisory(
       'quick-restart',
-      `doctor cannot see how soon a crashed node restarts: a master that is back before the failover erases all writes since its last snapshot, on the replicas too (${exposed.map(({ address }) => address).join(', ')})`,
-      `Delay restarts for some seconds more than ${delay}, for example with RestartSec in systemd. Debian's packages, Docker and Kubernetes restart at once. See ${DOCS}/production.md#if-the-master-crashes`
+      'doctor cannot see how soon a crashed node restarts: ' +
+        'a master that is back before the failover erases all writes since its last snapshot, ' +
+        `on the replicas too (${exposed.map(({ address }) => address).join(', ')})`,
+      `Delay restarts for some seconds more than ${delay}, for example with RestartSec in systemd. ` +
+        "Debian's packages, Docker and Kubernetes restart at once. " +
+        `See ${DOCS}/production.md#if-the-master-crashes`
     )
   ];
 }

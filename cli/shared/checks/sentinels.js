@@ -55,12 +55,14 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts, has
     const missing = sentinels.filter((one) => !one.configured).map((one) => one.address);
     return warning(
       'sentinel-unreachable',
-      `${address} in JAMBONES_REDIS_SENTINELS is misspelt or out of date: ${connectionErrorText(address, reach, speaksTls)}, and no other Sentinel knows it`,
+      `${address} in JAMBONES_REDIS_SENTINELS is misspelt or out of date: ` +
+        `${connectionErrorText(address, reach, speaksTls)}, and no other Sentinel knows it`,
       missing.length > 0
         ? `Correct the entry. The list lacks ${missing.join(', ')}.`
         : 'Remove the entry, or start the Sentinel if it is new.'
     );
   }
+
   const isUp = isReachedBySentinels(sentinels, address);
   const by = configured ? '' : ' (discovered through other Sentinels)';
   const isTlsFailure = hasTlsFailure(facts, address);
@@ -73,12 +75,15 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts, has
     isTlsFailure,
     announcedBy: !configured && isUp ? 'sentinel announce-ip' : undefined
   });
+
   const { outcome, severity } = impactOfUnreachable(sentinels, hasLeader);
   const text = `Sentinel ${address}${by} cannot be used: ${connectionErrorText(address, reach, speaksTls)}${outcome}`;
+
   // A Sentinel that is down may return, but wrong credentials stay wrong.
   if (reach.code === 'ERR_REDIS_AUTH') {
     return { ...failoverFailure('sentinel-refuses-credentials', text, advice), ...severity };
   }
+
   const isGone = sentinels.some(({ peers = [] }) => peers.some((peer) => isLostHere(peer, sentinels)));
   const forgotten = isGone ? ` ${resetAdvice('it', isFailoverNear(sentinels))}` : '';
   const finding = { ...warning('sentinel-unreachable', text, advice + forgotten), ...severity };
@@ -95,7 +100,8 @@ const isLostHere = (peer, sentinels) => isLost(peer) && !sentinels.some(({ id })
 /** @param {SentinelFacts} sentinel */
 function summary({ address, reach, names, master }) {
   const state = master
-    ? `, epoch ${master.epoch}, quorum ${master.quorum}, down-after ${master.downAfter} ms, flags ${master.flags.join(',')}, ${counted(master.replicas, 'replica')}, ${counted(master.otherSentinels, 'other Sentinel')}`
+    ? `, epoch ${master.epoch}, quorum ${master.quorum}, down-after ${master.downAfter} ms, ` +
+      `flags ${master.flags.join(',')}, ${counted(master.replicas, 'replica')}, ${counted(master.otherSentinels, 'other Sentinel')}`
     : '';
   return ok(
     'sentinel',
@@ -140,19 +146,24 @@ function checkHealth(
       warning(
         'sentinel-repeated',
         `${address} and ${repeated.join(', ')} have the same run id, so they are one Sentinel`,
-        'List each Sentinel once. If these are separate processes, one has a copy of the other\'s sentinel.conf: remove its "sentinel myid" line and restart it.'
+        'List each Sentinel once. ' +
+          "If these are separate processes, one has a copy of the other's sentinel.conf: " +
+          'remove its "sentinel myid" line and restart it.'
       )
     );
   }
+
   if (tilt) {
     findings.push(
       warning(
         'sentinel-tilt',
         `Sentinel ${address} is in TILT mode and does not take part in failovers`,
-        'Its clock jumped or its process was stalled. If this lasts longer than 30 seconds, check NTP and the load of that machine.'
+        'Its clock jumped or its process was stalled. ' +
+          'If this lasts longer than 30 seconds, check NTP and the load of that machine.'
       )
     );
   }
+
   if (reach.ms > MAX_CONNECT_OVERHEAD_MS + CONNECT_ROUND_TRIPS * rtt) {
     findings.push(
       warning(
@@ -162,6 +173,7 @@ function checkHealth(
       )
     );
   }
+
   const lost = peers.filter(isLost);
   if (lost.length > 0) {
     findings.push(
@@ -175,6 +187,7 @@ function checkHealth(
       )
     );
   }
+
   const flags = master ? signsOfFailover(master) : [];
   if (flags.length > 0) {
     const isHere = nodes.some((node) => node.address === names && node.reach.ok);
@@ -185,12 +198,15 @@ function checkHealth(
           'master-flags',
           `Sentinel ${address} ${master && isLost(master) ? 'cannot reach the master' : 'reports a failover'} (${flags.join(', ')})`,
           isHere && flags.includes('s_down')
-            ? 'The master is reachable from this machine. If this persists, that Sentinel cannot authenticate to it: check "sentinel auth-pass", "sentinel auth-user" and the TLS settings in its sentinel.conf.'
+            ? 'The master is reachable from this machine. ' +
+                'If this persists, that Sentinel cannot authenticate to it: ' +
+                'check "sentinel auth-pass", "sentinel auth-user" and the TLS settings in its sentinel.conf.'
             : FAILOVER_NEAR
         )
       )
     );
   }
+
   return findings;
 }
 
@@ -223,7 +239,9 @@ function checkSentinel(sentinel, facts) {
 function checkGroup({ sentinels, configuration, nodes: [master] }) {
   if (areAllUnreachable(sentinels)) {
     const [{ address, reach }] = sentinels;
-    const text = `no Sentinel is reachable, so no failover is possible and no app can start (${address}: ${connectionErrorText(address, reach, [])})`;
+    const text =
+      'no Sentinel is reachable, so no failover is possible and no app can start ' +
+      `(${address}: ${connectionErrorText(address, reach, [])})`;
     const advice =
       'Start the Sentinels, or correct their addresses or the firewall. Do not restart an app until then.';
     return [
@@ -240,12 +258,14 @@ function checkGroup({ sentinels, configuration, nodes: [master] }) {
           )
     ];
   }
+
   if (sentinels.length === 0 || sentinels.some(({ names }) => names)) return [];
   const answering = sentinels.filter(isSentinel);
   if (answering.length === 0) {
     const text = 'no Sentinel can be used, so the master cannot be found';
     return [consequenceIf(true, appFailure('no-sentinel', text, 'See the finding for each Sentinel.'))];
   }
+
   // The Sentinels may monitor the master, but deny the command that asks for it.
   if (answering.every(({ denied }) => denied.includes('SENTINEL GET-MASTER-ADDR-BY-NAME'))) return [];
   return [
@@ -265,8 +285,11 @@ function checkGroup({ sentinels, configuration, nodes: [master] }) {
 const foreignSentinel = ({ address, names }, { nodes }) =>
   failoverFailure(
     'sentinel-stranger',
-    `Sentinel ${address} belongs to another deployment: it monitors ${names}, while the others monitor ${nodes[0]?.address} and do not list it as a peer`,
-    'Remove it from JAMBONES_REDIS_SENTINELS, or correct its "sentinel monitor" line. This package ignores it while the other Sentinels are reachable, but other clients may write to its master after a reconnect.'
+    `Sentinel ${address} belongs to another deployment: ` +
+      `it monitors ${names}, while the others monitor ${nodes[0]?.address} and do not list it as a peer`,
+    'Remove it from JAMBONES_REDIS_SENTINELS, or correct its "sentinel monitor" line. ' +
+      'This package ignores it while the other Sentinels are reachable, ' +
+      'but other clients may write to its master after a reconnect.'
   );
 
 /**

@@ -37,14 +37,18 @@ function untrustedCaAdvice({ variables, extraCaCerts }) {
 /** @param {ConfigurationFacts} configuration */
 const clientCertificateAdvice = ({ variables }) =>
   variables.JAMBONES_REDIS_TLS_CERT_FILE
-    ? 'The server does not accept the client certificate in JAMBONES_REDIS_TLS_CERT_FILE. Use one that was issued by the CA in its tls-ca-cert-file.'
+    ? 'The server does not accept the client certificate in JAMBONES_REDIS_TLS_CERT_FILE. ' +
+      'Use one that was issued by the CA in its tls-ca-cert-file.'
     : 'The server requires a client certificate: set JAMBONES_REDIS_TLS_CERT_FILE and JAMBONES_REDIS_TLS_KEY_FILE.';
 
 /** @param {ConfigurationFacts} configuration */
 const certificateNameAdvice = ({ variables }) =>
   variables.JAMBONES_REDIS_TLS_SERVERNAME
-    ? `JAMBONES_REDIS_TLS_SERVERNAME is ${variables.JAMBONES_REDIS_TLS_SERVERNAME}. Change it to a name in the certificate, or unset it.`
-    : 'Reissue the certificate with a subjectAltName for every host name and IP address that the apps connect to, or set JAMBONES_REDIS_TLS_SERVERNAME to a name in the certificate. The CN is used only for host names, and only if the certificate has no DNS name.';
+    ? `JAMBONES_REDIS_TLS_SERVERNAME is ${variables.JAMBONES_REDIS_TLS_SERVERNAME}. ` +
+      'Change it to a name in the certificate, or unset it.'
+    : 'Reissue the certificate with a subjectAltName for every host name and IP address that the apps connect to, ' +
+      'or set JAMBONES_REDIS_TLS_SERVERNAME to a name in the certificate. ' +
+      'The CN is used only for host names, and only if the certificate has no DNS name.';
 
 module.exports = {
   certificateNameAdvice,

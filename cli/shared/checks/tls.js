@@ -23,7 +23,9 @@ const MAX_PLAUSIBLE_EXPIRED_DAYS = 30;
 const UNKNOWN_ISSUER = /ISSUER_CERT|SELF_SIGNED|LEAF_SIGNATURE|UNTRUSTED|SIGNATURE_FAILURE/;
 
 const RENEWAL_ADVICE =
-  'Renew the certificate. In a folder that setup wrote, run redis-native setup --renew && ./servers.sh install. Otherwise replace the file: a data node loads it on CONFIG SET tls-cert-file, and a Sentinel when it restarts.';
+  'Renew the certificate. ' +
+  'In a folder that setup wrote, run redis-native setup --renew && ./servers.sh install. ' +
+  'Otherwise replace the file: a data node loads it on CONFIG SET tls-cert-file, and a Sentinel when it restarts.';
 
 /**
  * @param {TlsFacts} facts
@@ -35,6 +37,7 @@ const RENEWAL_ADVICE =
 function withoutHandshake({ address, failure = '' }, clientError, isSentinel, configuration) {
   // Other findings report servers that cannot be reached.
   if (UNREACHABLE_CODE.test(failure)) return [];
+
   const disableTls = isSentinel ? 'set JAMBONES_REDIS_SENTINEL_TLS=0' : 'unset ENABLE_JAMBONES_REDIS_TLS';
   const portAdvice = `connect to its tls-port or ${disableTls}.`;
   if (/plain[ -]?text/.test(clientError))
@@ -63,18 +66,24 @@ function namesIn({ names, subject }) {
 function explainRejection(facts, configuration) {
   const { address, daysLeft = 0, validTo, code, issuer, nameProblem, authorized } = facts;
   const { checkedAt, validFrom, validAtInstallation } = facts;
-  // Reading the server's clock would mean sending the password to an untrusted server.
+
+  // The dates may suggest that this machine's clock is wrong. It is not compared with the server's, because that
+  // would mean sending the password to an untrusted server.
   if (code === 'CERT_NOT_YET_VALID' || (daysLeft < -MAX_PLAUSIBLE_EXPIRED_DAYS && validAtInstallation)) {
     return appFailure(
       'clock',
-      `this machine's clock seems wrong: its date is ${checkedAt}, and the certificate of ${address} is valid from ${validFrom} to ${validTo}`,
-      'Set the clock and enable NTP (timedatectl set-ntp true). If the date is correct, the server needs a new certificate.'
+      `this machine's clock seems wrong: its date is ${checkedAt}, ` +
+        `and the certificate of ${address} is valid from ${validFrom} to ${validTo}`,
+      'Set the clock and enable NTP (timedatectl set-ntp true). ' +
+        'If the date is correct, the server needs a new certificate.'
     );
   }
+
   if (daysLeft < 0) {
     const text = `${address}: the certificate expired on ${validTo}; this machine's date is ${checkedAt}`;
     return appFailure('tls-expired', text, RENEWAL_ADVICE);
   }
+
   if (nameProblem) {
     return appFailure(
       'tls-name',
@@ -82,6 +91,7 @@ function explainRejection(facts, configuration) {
       certificateNameAdvice(configuration)
     );
   }
+
   // For any other defect, the client's own error names the property and the remedy.
   if (authorized || !UNKNOWN_ISSUER.test(code ?? '')) return undefined;
   return appFailure(
@@ -100,7 +110,7 @@ function explainRejection(facts, configuration) {
  * @returns {Finding[]}
  */
 function checkCertificate(facts, reach, isSentinel, configuration) {
-  // If the password was refused, the certificate was accepted before.
+  // A refused password is no TLS failure: the client sends it only after it has accepted the certificate.
   if (!reach?.ok && reach?.code !== 'ERR_REDIS_AUTH') {
     // The handshake failed for a reason that is unrelated to TLS.
     if (reach?.dropped || reach?.holders) return [];
@@ -108,6 +118,7 @@ function checkCertificate(facts, reach, isSentinel, configuration) {
     const problem = reach?.code === 'ERR_REDIS_TLS' ? explainRejection(facts, configuration) : undefined;
     return problem ? [problem] : [];
   }
+
   const { address, protocol, subject, chain = [], names, validTo, daysLeft = 0 } = facts;
   if (!facts.ok) return [ok('tls', `${address}: the client trusts the certificate`)];
   if (daysLeft < EXPIRY_WARNING_DAYS) {
@@ -119,6 +130,7 @@ function checkCertificate(facts, reach, isSentinel, configuration) {
       )
     ];
   }
+
   return [
     ok(
       'tls',
@@ -148,7 +160,8 @@ const OTHER_CERTIFICATES = /** @type {const} */ ([
   [
     'ca',
     'a CA certificate',
-    `Replace it before new connections fail. For a folder that setup wrote, see ${DOCS}/operations.md#renew-certificates`
+    'Replace it before new connections fail. ' +
+      `For a folder that setup wrote, see ${DOCS}/operations.md#renew-certificates`
   ],
   [
     'client',

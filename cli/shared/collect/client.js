@@ -13,6 +13,7 @@ const { connectNow } = require('../dial');
 async function collectClient(options, timeoutMs) {
   const client = new Redis({ ...options, lazyConnect: true });
   client.on('error', () => {});
+
   /** @type {string[]} */
   const needless = [];
   client.on('warning', (/** @type {any} */ { code, message }) => {
@@ -23,6 +24,7 @@ async function collectClient(options, timeoutMs) {
   client.on('node', (/** @type {string} */ address) => {
     node = address;
   });
+
   const start = performance.now();
   const timeoutError = { code: 'ETIMEDOUT', message: `the client was not ready within ${timeoutMs} ms` };
   try {

@@ -114,6 +114,7 @@ async function tryTransaction(client, prefix) {
     ['set', key, WRITTEN, 'EX', String(EXPIRY_SECONDS)],
     ['del', key]
   ]);
+
   try {
     const replies = await client.multi(commands).exec();
     if (!replies) throw new Error('EXEC returned null');
@@ -141,6 +142,7 @@ async function tryCommands(client, options) {
   const outcomes = await Promise.all(
     commands.map(([name, ...args]) => outcomeOf(name, client.call(name, ...args)))
   );
+
   // If a command is denied on its own, it would also abort the transaction and hide whether MULTI is allowed.
   const transaction = outcomes.some(({ error }) => isDenied(error))
     ? client.multi().exec()
@@ -163,6 +165,7 @@ async function queueCommands(client) {
       () => [],
       (/** @type {any} */ error) => [...(error.previousErrors ?? []), error]
     );
+
   /** @type {Outcome[]} */
   const outcomes = errors
     .filter((/** @type {Error} */ { message }) => /^(?:NOPERM|ERR unknown command)/.test(message))
@@ -193,6 +196,7 @@ function factsOf(outcomes) {
   const denied = refused.filter(
     ({ error }) => !KEY_DENIED.test(error.message) && !DATABASE_DENIED.test(error.message)
   );
+
   const failed = outcomes.filter(({ error }) => error && !isDenied(error));
   const [firstFailure] = failed;
   return {

@@ -105,9 +105,11 @@ async function findTlsServers({ sentinels, nodes }, options) {
   const suspects = plain.filter(({ reach }) =>
     /^(?:ECONNRESET|EIO|ERR_REDIS_PROTOCOL)$/.test(reach.code ?? '')
   );
+
   const found = await Promise.all(
     suspects.map(({ address }) => collectTls(address, { natMap: options.natMap }))
   );
+
   // A server that requires a client certificate fails the handshake with a TLS error. WRONG_VERSION_NUMBER
   // means that the reply was plain text.
   const isTls = /SSL(?!_WRONG_VERSION_NUMBER)|TLS/;
@@ -128,10 +130,12 @@ async function collect(env, onProgress = () => {}, pid = undefined, operator = u
   /** @type {import('../types').Facts} */
   const facts = { configuration, sentinels: [], nodes: [], tls: [], speaksTls: [] };
   if (!options) return { facts, options };
+
   if (configuration.mode === 'sentinel') {
     onProgress(`querying ${counted(options.sentinels.length, 'Sentinel')}`);
     Object.assign(facts, await collectGroup(options));
   }
+
   const { node } = configuration;
   /** @type {ExpectedNode[]} */
   const nodes = node ? [{ address: toText(node), expected: 'any' }] : reportedNodes(facts.sentinels);
@@ -141,16 +145,19 @@ async function collect(env, onProgress = () => {}, pid = undefined, operator = u
     Promise.all(nodes.map(({ address, expected }) => collectNode(address, options, expected))),
     Promise.all(withTls.map(({ address }) => collectTls(address, options)))
   ]);
+
   if (areAllUnreachable(facts.sentinels))
     facts.nodes = await masterWithoutSentinels(
       nodesInUse(String(env.JAMBONES_REDIS_SENTINELS), pid),
       options
     );
+
   refreshLinkStatus(facts);
   facts.unannounced = await collectUnannounced(facts, options);
   if (facts.sentinels.some(({ names }) => names)) facts.hosts = await resolveHosts(facts);
   await collectPromotion(facts, operator ?? options);
   facts.speaksTls = await findTlsServers(facts, options);
+
   onProgress('connecting as an app does');
   const longest = Math.max(...[...facts.sentinels, ...facts.nodes].map(({ rtt = 0 }) => rtt));
   facts.client = await collectClient(options, TIMEOUT_MS + STARTUP_ROUND_TRIPS * Math.round(longest));

@@ -27,6 +27,7 @@ const {
 async function collectMigration(client, address, { tls, natMap }) {
   const { host, port } = fromText(address);
   const mapped = translated({ host, port }, natMap);
+
   try {
     const from = await client.get(KEY);
     if (from) {
@@ -35,6 +36,7 @@ async function collectMigration(client, address, { tls, natMap }) {
         old.every(({ user }) => user === 'default') && (await isDefaultUserOff(client)) === undefined;
       return { from: String(from), left: whoIs(old), mayBeRejected };
     }
+
     if (!tls || mapped.host !== host || mapped.port !== port + TLS_ABOVE) return undefined;
     return { left: whoIs((await acceptedConnectionsOf(client)).filter(isPlainApp(port))) };
   } catch {

@@ -170,9 +170,11 @@ async function examine(client, options, canWrite) {
   ]);
   const info = parseInfo(text);
   const role = roleIn(roleReply) ?? info.role;
+
   // If the ACL denies both ROLE and INFO, a write shows whether the node is a master.
   const isTried = canWrite && (role === 'master' || role === undefined);
   const tried = isTried ? await tryCommands(client, options) : { denied: [] };
+
   return {
     ...factsOfInfo(info),
     rtt,
@@ -203,11 +205,13 @@ async function examine(client, options, canWrite) {
 async function collectNode(address, options, expected) {
   const { client, reach } = await dial({ ...fromText(address), ...nodeAccess(options) });
   const known = { address, expected, reach };
+
   if (/\bLOADING\b/.test(reach.message ?? '')) {
     const { loadingLeft, loadedPercent } = factsOfInfo(await infoWhileLoading(address, options));
     return { ...known, loading: true, loadingLeft, loadedPercent, denied: [], unseen: [] };
   }
   if (!client) return { ...known, denied: [], unseen: [] };
+
   try {
     const facts = await examine(client, options, expected !== 'replica');
     const move = facts.write === 'OK' ? await collectMigration(client, address, options) : undefined;

@@ -64,15 +64,18 @@ async function missingCommands(client) {
   const unknown = await Promise.all(RENAMEABLE.map(isUnknown));
   const missing = RENAMEABLE.filter((_, i) => unknown[i]);
   if (missing.length === 0) return { renamed: [], removed: [] };
+
   const [table, stats] = await Promise.all([
     ask(client, [], 'command'),
     ask(client, [], 'info', 'commandstats')
   ]);
+
   // COMMAND lists a renamed command under its original name.
   const exists = (/** @type {string} */ name) =>
     !Array.isArray(table) || table.some((entry) => entry?.[0] === name);
   // The Sentinels can be told to send REPLICAOF instead of SLAVEOF.
   const removed = missing.filter((name) => !exists(name) && !(name === 'slaveof' && exists('replicaof')));
+
   return {
     renamed: missing.filter((name) => !removed.includes(name)).map((name) => name.toUpperCase()),
     removed: removed.map((name) => name.toUpperCase()),
@@ -123,6 +126,7 @@ async function refusalOf(client, { user, password }) {
   if (!account.isEnabled) return `its masteruser "${name}" is missing or disabled there`;
   if (password && !user && isOpen) return 'it has a masterauth, but no password is required there';
   if (!isOpen && !hasPassword(account, password)) return 'its masterauth is not accepted there';
+
   const maySync =
     (await mayRun(client, name, ['psync', '?', '-1'])) || (await mayRun(client, name, ['sync']));
   return maySync ? undefined : `its masteruser "${name}" may not run PSYNC there`;
@@ -173,6 +177,7 @@ async function examineNodes(nodes, transaction) {
   const examined = nodes.map(async ({ server, client }, i) => {
     const others = new Map(nodes.map((node, k) => [node.server.address, settings[k]]));
     others.delete(server.address);
+
     // If MULTI is denied, the other commands run one by one.
     const needs = async (/** @type {string} */ user) =>
       (await mayRun(client, user, ['multi'])) ? { ...ESSENTIAL, ...transaction } : ESSENTIAL;
@@ -182,6 +187,7 @@ async function examineNodes(nodes, transaction) {
       ifKnown(refusedReplicas(client, others)),
       ifKnown(isLoginCurrent(client))
     ]);
+
     const { 'tls-replication': tls, 'min-replicas-to-write': minReplicas } = settings[i];
     const { save, 'stop-writes-on-bgsave-error': stops } = settings[i];
     server.promotion = {
@@ -205,9 +211,11 @@ async function examineNodes(nodes, transaction) {
 async function collectPromotion({ nodes, unannounced = [], sentinels }, options) {
   const monitoring = sentinels.filter(({ names }) => names);
   if (monitoring.length === 0) return;
+
   const sendsAbort =
     nodes.some(({ flavour }) => flavour === 'Valkey') &&
     monitoring.some(({ version }) => version === '9.0.0');
+
   await Promise.all([
     withConnections([...nodes, ...unannounced], nodeAccess(options), (connected) =>
       examineNodes(connected, { ...IN_TRANSACTION, ...(sendsAbort && VALKEY_9_0_0) })

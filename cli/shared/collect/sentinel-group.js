@@ -59,19 +59,26 @@ async function collectGroup(options) {
   const ask = (/** @type {boolean} */ configured) => (/** @type {import('../types').Address} */ address) =>
     collectSentinel(address, options, configured);
   const listed = distinct(await Promise.all(options.sentinels.map(ask(true))));
+
+  // Set aside the listed Sentinels that belong to another deployment.
   const matchers = await Promise.all(listed.map(peerMatcher));
   const matcherOf = (/** @type {SentinelFacts} */ one) => matchers[listed.indexOf(one)];
   const strangers = foreignSentinels(listed, ({ peers = [] }, other) => peers.some(matcherOf(other)));
   const members = listed.filter((one) => !strangers.includes(one));
+
+  // Ask the Sentinels that the members know, but that the list lacks.
   const peers = members.flatMap(({ peers = [] }) => peers);
   const unlisted = peers
     .filter((peer) => !matchers.some((matches) => matches(peer)))
     .map(({ address }) => address);
   const others = await Promise.all([...new Set(unlisted)].map(fromText).map(ask(false)));
-  // If a peer is unreachable too, it may be the same Sentinel under another name.
+
+  // An unreachable entry may be an unreachable peer under another name. So it counts as unknown to the others
+  // only if all unlisted peers reply.
   const areAllPeersReachable = peers.length > 0 && others.every(({ reach }) => reach.ok);
   if (areAllPeersReachable)
     for (const one of members) if (!one.reach.ok && !peers.some(matcherOf(one))) one.unknownToOthers = true;
+
   return { sentinels: [...members, ...others], strangers };
 }
 

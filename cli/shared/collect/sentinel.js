@@ -41,6 +41,7 @@ function masterFacts(reply) {
     replicas: Number(master['num-slaves']),
     otherSentinels: Number(master['num-other-sentinels'])
   };
+
   if (Object.values(numbers).some(Number.isNaN)) return undefined;
   return { flags: flagsOf(master), ...numbers };
 }
@@ -107,6 +108,7 @@ async function groupFacts(client, name, denied) {
   const [names, master, peers, replicas] = await Promise.all(
     ['get-master-addr-by-name', 'master', 'sentinels', 'replicas'].map(about)
   );
+
   return {
     names: names === null ? null : namedAddress(names),
     master: masterFacts(master),
@@ -168,6 +170,7 @@ async function examine(client, name) {
   const rtt = await roundTrip(client).catch(() => undefined);
   // A data node does not have the SENTINEL command.
   if (role !== undefined && role !== 'sentinel') return { role, rtt, denied };
+
   await waitForConnections(client, name);
   const [group, info, check, id] = await Promise.all([
     groupFacts(client, name, denied),
@@ -175,9 +178,11 @@ async function examine(client, name) {
     quorumCheck(client, name, denied),
     ask(client, denied, 'sentinel', 'myid')
   ]);
+
   const masters =
     group.names === null ? instancesIn(await ask(client, denied, 'sentinel', 'masters')) : undefined;
   const otherNames = masters?.map((master) => master.name);
+
   // This comes last, because a subscribed connection accepts no other commands.
   const subscribed = await maySubscribe(client);
   return { role, rtt, id, subscribed, ...group, ...info, quorumCheck: check, otherNames, denied };

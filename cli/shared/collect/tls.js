@@ -66,6 +66,7 @@ function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, na
   const { host, port } = translated(fromText(address), natMap);
   const servername = net.isIP(name ?? host) ? undefined : (name ?? host);
   const options = { host, port, ca, cert, key, servername, rejectUnauthorized: false };
+
   return new Promise((resolve) => {
     /** @type {tls.TLSSocket | undefined} */
     let socket;
@@ -73,6 +74,7 @@ function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, na
       socket?.destroy();
       resolve({ address, ok: false, ...facts });
     };
+
     try {
       socket = tls.connect(options);
     } catch (error) {
@@ -81,6 +83,7 @@ function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, na
       settle({ failure: /** @type {Error} */ (error).message });
       return;
     }
+
     socket.setTimeout(TIMEOUT_MS, () =>
       settle({ failure: socket?.connecting ? 'ETIMEDOUT' : `no handshake within ${TIMEOUT_MS} ms` })
     );

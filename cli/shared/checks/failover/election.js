@@ -39,7 +39,8 @@ function peersOf(sentinel, scene) {
   return sentinel.peers.flatMap((peer) => {
     const other = scene.sentinelOf(peer);
     if (!other || other.names === null) return [];
-    // If doctor cannot reach it either, a short silence suffices.
+    // A Sentinel flags a peer as down only after a delay. If doctor cannot reach the peer either, a short
+    // silence is enough to count it as lost.
     return (isSentinel(other) ? isAvailable(peer) : isResponding(peer)) ? other : [];
   });
 }
@@ -96,7 +97,8 @@ const deniedVotes = ({ monitoring }, isFatal) =>
       votesDenied.map((denial) =>
         (isFatal ? failoverFailure : advisory)(
           'votes-denied',
-          `Sentinel ${address} denies the other Sentinels' user "${denial.user}" ${denial.commands.join(', ')}, so they cannot get its vote for a failover`,
+          `Sentinel ${address} denies the other Sentinels' user "${denial.user}" ${denial.commands.join(', ')}, ` +
+            'so they cannot get its vote for a failover',
           `Add ${rulesFor(denial)} to that user's ACL rule on each Sentinel.`
         )
       )
@@ -139,6 +141,7 @@ function explainDefeat(ballots, scene) {
   const { sentinels } = scene.facts;
   const { reachable, all, quorum, majority, needed } = majorityOf(sentinels);
   const restore = `Restore the missing Sentinels. ${resetAdvice('one', isFailoverNear(sentinels))}`;
+
   if (quorum > all) {
     const text = `${countText(sentinels)}: the quorum is larger than the number of Sentinels`;
     return [failoverFailure('quorum-too-large', text, lowerQuorum(majority))];
@@ -149,7 +152,9 @@ function explainDefeat(ballots, scene) {
   }
 
   if (ballots.length < needed) {
-    const text = `if the master's host ${fromText(scene.master).host} fails, ${ballots.length} of ${counted(all, 'Sentinel')} can vote, and a failover needs ${needed} (quorum ${quorum}, majority ${majority})`;
+    const text =
+      `if the master's host ${fromText(scene.master).host} fails, ${ballots.length} of ${counted(all, 'Sentinel')} can vote, ` +
+      `and a failover needs ${needed} (quorum ${quorum}, majority ${majority})`;
     if (ballots.length >= majority) return [failoverFailure('quorum-too-large', text, lowerQuorum(majority))];
     const spread = 'Run at least three Sentinels, each on its own host.';
     return [failoverFailure('no-majority', text, reachable < all ? restore : spread)];

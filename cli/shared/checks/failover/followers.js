@@ -48,7 +48,7 @@ function whyNotRedirected(replica, leader, scene) {
   const node = scene.nodeAt(replica.address);
   if (!isAvailable(replica)) return "is down, or out of the leader's reach";
   if (node && roleChangeFailures(node, leader).length > 0) return "rejects the Sentinels' commands";
-  // Whatever keeps it from a running master may keep it from the next one too.
+  // The master is running, but this replica is not linked to it. The same cause may keep it from the next master.
   if (replica.link !== 'ok' && scene.masterNode?.reach.ok) return 'does not replicate now';
   return undefined;
 }

@@ -60,7 +60,8 @@ function assumptionsOf({ isOnOneHost, isPlanned, unchecked }) {
     findings.push(
       ok(
         'failover-unchecked',
-        `Not checked, because doctor cannot read them: ${[...unchecked].join(', ')}. To test a failover, run doctor --failover with an operator's credentials.`
+        `Not checked, because doctor cannot read them: ${[...unchecked].join(', ')}. ` +
+          "To test a failover, run doctor --failover with an operator's credentials."
       )
     );
   }
@@ -100,7 +101,8 @@ function playFailover(facts, planned) {
     ...checkOtherRoleChanges(scene),
     ...assumptionsOf(scene)
   ]);
-  // The check of the nodes explains why the apps cannot connect to one.
+
+  // If the apps cannot connect to a possible new master, the failover fails. `checkNodes` reports the reason.
   const isOutOfReach = successors.some((address) => scene.nodeAt(address)?.reach.ok === false);
   const fails = isOutOfReach || findings.some(breaksFailover);
   const survives = !fails && findings.some(isDoubt) ? null : !fails;

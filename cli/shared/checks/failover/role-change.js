@@ -29,6 +29,7 @@ function roleChangeFailures({ address, expected, promotion }, sentinel) {
       `Add ${rulesFor(denial)} to that user's ACL rule on every node.`
     )
   );
+
   if (removed.length > 0) {
     failures.push(
       failoverFailure(
@@ -55,7 +56,8 @@ function checkPromotion(node, leader, { unchecked }) {
 }
 
 /**
- * The old master has to become a replica. A fault of a replica that no leader selects does not change the exit code.
+ * Reports each node whose role the Sentinels cannot change. For the master that is a failure, because it has to
+ * become a replica. For a replica it is advice here; `checkPromotion` reports one that a leader selects.
  * @param {Scene} scene
  * @returns {Finding[]}
  */
@@ -67,7 +69,8 @@ const checkOtherRoleChanges = ({ facts, masterNode }) =>
   );
 
 /**
- * A Sentinel uses the same names for all nodes, and does not report them. Only an earlier promotion shows that they
+ * A Sentinel can be given the new names of renamed commands, but does not report them, and uses the same names
+ * for all nodes. So a renamed command is doubtful unless an earlier promotion has shown that the names match.
  * match.
  * @param {Scene} scene
  * @returns {Finding[]}
@@ -83,8 +86,11 @@ function checkRenamed({ facts, masterNode, monitoring }) {
     if (doubtful.length === 0) return [];
     return advisory(
       'commands-renamed',
-      `${address} has renamed or disabled ${doubtful.join(', ')}: a failover works only if the Sentinels use the new names, which doctor cannot see`,
-      'Each sentinel.conf needs "sentinel rename-command <name> COMMAND NEW-NAME" for each of them, and all nodes need the same names. Test it with doctor --failover.'
+      `${address} has renamed or disabled ${doubtful.join(', ')}: ` +
+        'a failover works only if the Sentinels use the new names, which doctor cannot see',
+      'Each sentinel.conf needs "sentinel rename-command <name> COMMAND NEW-NAME" for each of them, ' +
+        'and all nodes need the same names. ' +
+        'Test it with doctor --failover.'
     );
   });
 }

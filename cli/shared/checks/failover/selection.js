@@ -98,7 +98,8 @@ function obstacleOf(replica, { master }, scene) {
       return because("cannot write to its disk, and rejects the Sentinels' PING", 'Repair its disk.');
     return because(
       'is running, but the Sentinels cannot reach it or authenticate to it',
-      'If this persists, check "sentinel auth-pass", "sentinel auth-user" and the TLS settings in each sentinel.conf, and the firewall between the servers.'
+      'If this persists, check "sentinel auth-pass", "sentinel auth-user" and the TLS settings in each sentinel.conf, ' +
+        'and the firewall between the servers.'
     );
   }
   if (!isAvailable(replica))
@@ -119,7 +120,8 @@ function obstacleOf(replica, { master }, scene) {
   if (replica.link === 'ok') return undefined;
   const unlinked = because(
     'is not connected to its master',
-    'The replica is running but not replicating. Check its log, the free space on its disk, masteruser, masterauth and the TLS settings.'
+    'The replica is running but not replicating. ' +
+      'Check its log, the free space on its disk, masteruser, masterauth and the TLS settings.'
   );
   return { ...unlinked, isIgnored: true };
 }
@@ -175,10 +177,12 @@ function noCandidate({ leader, obstacles }, isGeneral, { facts: { unannounced = 
       'Run CONFIG SET replica-announced yes on that replica.'
     );
   }
+
   if (obstacles.length > 0 && obstacles.every(({ isLoading }) => isLoading)) {
     const text = 'no replica can be promoted until one has loaded its data';
     return consequenceIf(true, failoverFailure('no-candidate', text, remediesText(obstacles)));
   }
+
   const condition = isGeneral ? '' : `if Sentinel ${leader.address} leads the failover, `;
   const none = isGeneral ? 'there is none' : 'it knows none';
   return failoverFailure(
@@ -193,7 +197,8 @@ function noCandidate({ leader, obstacles }, isGeneral, { facts: { unannounced = 
 const outdatedChoice = ({ address, reason, remedy }) =>
   failoverFailure(
     'promoted-lacks-data',
-    `the Sentinels would promote ${address} because of its replica-priority, but it ${reason}, so data would be lost`,
+    `the Sentinels would promote ${address} because of its replica-priority, ` +
+      `but it ${reason}, so data would be lost`,
     remedy
   );
 

@@ -58,7 +58,8 @@ function checkReplicaCount(address, { following, missing }, scene) {
     findings.push(
       rejects(
         node,
-        `reject writes until the old master is back: min-replicas-to-write is ${minReplicasOf(node) ?? 'set'}, and it would have ${count}`,
+        'reject writes until the old master is back: ' +
+          `min-replicas-to-write is ${minReplicasOf(node) ?? 'set'}, and it would have ${count}`,
         `${add}, or lower the setting on all nodes (CONFIG SET min-replicas-to-write).`
       )
     );
@@ -71,7 +72,8 @@ function checkReplicaCount(address, { following, missing }, scene) {
     findings.push(
       failoverFailure(
         'wait-replicas-tight',
-        `JAMBONES_REDIS_WAIT_REPLICAS is ${waitReplicas}, and a new master would have ${count}: the apps' writes would fail until the old master is back`,
+        `JAMBONES_REDIS_WAIT_REPLICAS is ${waitReplicas}, and a new master would have ${count}: ` +
+          "the apps' writes would fail until the old master is back",
         `${add}, or lower JAMBONES_REDIS_WAIT_REPLICAS.`
       )
     );
@@ -99,7 +101,8 @@ function checkDisk(node) {
 function checkMemory(node) {
   const { maxmemory = 0, usedMemory = 0, policy } = node;
   if (maxmemory === 0 || usedMemory <= maxmemory || policy?.startsWith('allkeys-')) return [];
-  const [reason, advice] = ['it uses more than its maxmemory', 'Raise maxmemory on that node.'];
+  const reason = 'it uses more than its maxmemory';
+  const advice = 'Raise maxmemory on that node.';
   if (policy === 'noeviction') return [rejects(node, `reject writes: ${reason}`, advice)];
   return [mayReject(node, `${reason}, and doctor cannot see whether it can evict enough keys`, advice)];
 }
@@ -133,10 +136,11 @@ function checkClients(node, { address, clients = 0, denied, failed, keysDenied }
  * @returns {Finding[]}
  */
 function checkWrites(address, followers, scene) {
-  const [node, master] = [scene.nodeAt(address), scene.masterNode];
+  const node = scene.nodeAt(address);
+  const master = scene.masterNode;
   const findings = checkReplicaCount(address, followers, scene);
   if (node?.lastSave === undefined) scene.unchecked.add("the replicas' memory and disk");
-  // A fault that the master has too is reported for the master.
+  // If the current master rejects writes too, that fault is reported for the master, and not again here.
   if (!node || (master?.write !== 'OK' && !master?.keysDenied)) return findings;
   return [...findings, ...checkDisk(node), ...checkMemory(node), ...checkClients(node, master)];
 }
