@@ -31,7 +31,8 @@ const { PROGRAMS } = require('./programs');
  * @property {ReturnType<typeof networkOf>} network
  * @property {(name: string) => string} key the name of a key on the server
  * @property {(actual: unknown, expected: unknown) => void} expect `stringNumbers` makes numbers equal to their text
- * @property {() => Promise<void>} untilBlocked resolves when the server has a blocked client
+ * @property {() => Promise<number>} countBlocked the number of clients that BLPOP has blocked
+ * @property {(others?: number) => Promise<void>} untilBlocked resolves when there is one besides these
  * @property {(file: string) => any} load requires a file of the package
  * @property {(cleanUp: () => unknown) => void} onEnd
  */
@@ -101,17 +102,18 @@ async function createContext(job, onEnd) {
     network: networkOf(proxy, () => context.client),
     key: (name) => `${options.keyPrefix ?? ''}${name}`,
     expect: (actual, expected) => assert.deepEqual(comparable(actual), comparable(expected)),
-    untilBlocked: () =>
-      until('a client is blocked', async () => /cmd=blpop/.test(await blockedClients(server))),
+    countBlocked: () => countBlocked(server),
+    untilBlocked: (others = 0) =>
+      until('a client is blocked', async () => (await countBlocked(server)) > others),
     load,
     onEnd
   };
   return { context, options };
 }
 
-/** @param {Server} server @returns {Promise<string>} their lines of CLIENT LIST */
-const blockedClients = async (server) =>
-  (await server('CLIENT', 'LIST')).match(/flags=\w*b.*/g)?.join() ?? '';
+/** @param {Server} server @returns {Promise<number>} */
+const countBlocked = async (server) =>
+  (await server('CLIENT', 'LIST')).match(/flags=\w*b.*cmd=blpop/g)?.length ?? 0;
 
 /**
  * @param {Context} context

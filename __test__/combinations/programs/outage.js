@@ -111,10 +111,11 @@ module.exports = {
   'pop-through-outage': {
     rule: 'a blocking pop continues after an orderly close',
     except: { ...QUEUES, ...RETRIES },
-    async run({ client, network, server, key, untilBlocked, expect }) {
+    async run({ client, network, server, key, countBlocked, untilBlocked, expect }) {
       await client.ping();
+      const others = await countBlocked();
       const popped = outcome(client.blpop('jobs', 0));
-      await untilBlocked();
+      await untilBlocked(others);
       await network.interrupt();
       await until('a push is taken', async () => {
         // The server may give an element to the old connection before it notices the close.
