@@ -65,11 +65,14 @@ const quickFiles = () =>
 
 /** These files measure time or memory under load, or use all processors. */
 const ALONE = /\/(?:combinations|demo|fleet|outage-memory)\.test\.js$/;
-/** The longest file. With LONG_TESTS, it runs six deployments at the same time, which would disturb other tests. */
+/** With LONG_TESTS, each of these files runs several deployments of five hosts at the same time. */
+const DEPLOYMENTS =
+  /^__test__\/setup\/(?:docs-high-availability|docs-operations|earlier-builds|final-check|install|stop-and-start)\./;
+/** The longest file without LONG_TESTS. */
 const MIGRATION = '__test__/setup/docs-high-availability.test.js';
 
 /** @param {string} file */
-const runsAlone = (file) => ALONE.test(file) || (Boolean(process.env.LONG_TESTS) && file === MIGRATION);
+const runsAlone = (file) => ALONE.test(file) || (Boolean(process.env.LONG_TESTS) && DEPLOYMENTS.test(file));
 
 /** @param {string} file */
 const isSensitiveToDelays = (file) =>
