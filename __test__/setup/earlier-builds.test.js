@@ -15,7 +15,8 @@ const COMMITS = [
   '938bfc32900950871fe815c94301f7abaf96b92f',
   'a6968264d7b8f502f7b8813d0755c64da53f0b37',
   'cb5b646d3c482142d3757cde3c901c19051892d2',
-  '7388108ee617f3bf143aea10b7d6c0941a03af4e'
+  '7388108ee617f3bf143aea10b7d6c0941a03af4e',
+  '65c416e52a8f7b42eb23863c89aedbbee6ce2496'
 ];
 const APP = '. ./app.env';
 const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
