@@ -203,3 +203,12 @@ it('with CLIENT TRACKING, a transaction that returns null has not been executed'
   await Promise.all(Array.from({ length: 8 }, increment));
   assert.equal(await client.get('n'), '8');
 });
+
+// In a burst, the server serves other clients between an EXEC and the WATCH that restores the other callers' keys.
+it('conflicting transactions are sent a round trip apart while another key is watched', async (t) => {
+  const { client } = await setUp(t, { roundTrip: 50 });
+  await Promise.all(['other', ...Array(6).fill('k')].map((key) => client.watch(key)));
+  const start = performance.now();
+  await Promise.all(Array.from({ length: 6 }, () => client.multi().incr('k').exec()));
+  assert.ok(performance.now() - start > 5 * 50);
+});

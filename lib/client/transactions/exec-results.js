@@ -19,7 +19,7 @@ class ExecResults {
   #pending;
   /**
    * Each of these transactions needs the results after `since`, up to `last`.
-   * @type {{since: number, last: number, condition: Condition}[]}
+   * @type {{since: number, last: number, isPaced: boolean, condition: Condition}[]}
    */
   #waiting = [];
 
@@ -56,30 +56,32 @@ class ExecResults {
 
   /**
    * @param {number} since
+   * @param {boolean} isPaced the transaction waits for all earlier results, even if it is known to conflict
    * @returns {boolean | Condition} whether the watched keys were unchanged at each later EXEC so far
    */
-  areUnchanged(since) {
-    const known = this.#check(since, this.#count);
+  areUnchanged(since, isPaced) {
+    const known = this.#check(since, this.#count, isPaced);
     if (known !== undefined) return known;
     const condition = new Condition();
-    this.#waiting.push({ since, last: this.#count, condition });
+    this.#waiting.push({ since, last: this.#count, isPaced, condition });
     return condition;
   }
 
   /**
    * @param {number} since
    * @param {number} last
+   * @param {boolean} isPaced
    * @returns {boolean | undefined} undefined if a result in this range is missing, and the others are good
    */
-  #check(since, last) {
-    if (this.#lastFailed > since) return false;
+  #check(since, last, isPaced) {
+    if (this.#lastFailed > since) return isPaced && this.#known < last ? undefined : false;
     return since === last || this.#known >= last ? true : undefined;
   }
 
   #decideWaiting() {
     while (this.isAwaited) {
-      const [{ since, last, condition }] = this.#waiting;
-      const isMet = this.#check(since, last);
+      const [{ since, last, isPaced, condition }] = this.#waiting;
+      const isMet = this.#check(since, last, isPaced);
       if (isMet === undefined) return;
       this.#waiting.shift();
       condition.decide(isMet);

@@ -376,7 +376,11 @@ class Watches {
   async #sendConditional({ commands, flags, deadline }, used) {
     const end = performance.now() + deadline;
     const since = used.reduce((first, entry) => Math.min(first, entry.since), this.#openSince ?? Infinity);
-    const isUnchanged = used.every(({ invalidated }) => !invalidated) && this.#results.areUnchanged(since);
+    const isValid = used.every(({ invalidated }) => !invalidated);
+    // The server reads a burst of transactions in parts, and serves other clients between an EXEC and the next WATCH.
+    // So while other keys are watched, even transactions that must conflict are sent a round trip apart.
+    const isPaced = [...this.#keys.values()].some((entry) => !entry.invalidated && !used.includes(entry));
+    const isUnchanged = this.#results.areUnchanged(isValid ? since : -1, isPaced);
     const condition = typeof isUnchanged === 'boolean' ? undefined : isUnchanged;
     this.#openSince = undefined;
 
