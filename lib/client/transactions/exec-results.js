@@ -56,14 +56,14 @@ class ExecResults {
 
   /**
    * @param {number} since
-   * @param {boolean} isPaced the transaction waits for all earlier results, even if it is known to conflict
+   * @param {boolean} isPaced if the transaction is already known to conflict, it still waits for the earlier results
    * @returns {boolean | Condition} whether the watched keys were unchanged at each later EXEC so far
    */
   areUnchanged(since, isPaced) {
     const known = this.#check(since, this.#count, isPaced);
     if (known !== undefined) return known;
     const condition = new Condition();
-    this.#waiting.push({ since, last: this.#count, isPaced, condition });
+    this.#waiting.push({ since, last: this.#count, isPaced: isPaced && this.#lastFailed > since, condition });
     return condition;
   }
 
