@@ -66,6 +66,16 @@ const statOf = (pid) =>
 /** @param {string} pid */
 const parentOf = (pid) => statOf(pid)[1];
 
+/**
+ * Reads the parent of each process once.
+ * @param {string[]} pids
+ * @returns {(pid: string) => string[]} returns the children of a process among `pids`
+ */
+function childrenAmong(pids) {
+  const parents = new Map(pids.map((pid) => [pid, parentOf(pid)]));
+  return (parent) => pids.filter((pid) => parents.get(pid) === parent);
+}
+
 /** Linux reports start times in hundredths of a second since boot. */
 const MS_PER_TICK = 10;
 
@@ -86,6 +96,7 @@ function startTimeOf(pid) {
 const sharesNamespace = (pid, kind) => readProcLink(`${pid}/ns/${kind}`) === readProcLink(`self/ns/${kind}`);
 
 module.exports = {
+  childrenAmong,
   commandLineOf,
   commandNameOf,
   environmentOf,

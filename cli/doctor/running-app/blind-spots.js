@@ -8,7 +8,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { fromText, toText, translated } = require('../../shared/address');
 const { readEnvFile } = require('../../shared/env-files');
 const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../../shared/local-sockets');
-const { ifReadable, parentOf, processIds, sharesNamespace } = require('../../shared/processes');
+const { childrenAmong, ifReadable, processIds, sharesNamespace } = require('../../shared/processes');
 const { locate } = require('./file-system');
 const { hasAddon } = require('./find-app');
 const { findOtherLibrary } = require('./library');
@@ -35,9 +35,9 @@ const RUN_WITH_SETTINGS =
  * @returns {string[]} that process and its descendants
  */
 function processTree(pid) {
-  const parents = processIds().map((id) => [id, parentOf(id)]);
+  const childrenOf = childrenAmong(processIds());
   const tree = [pid];
-  for (const member of tree) tree.push(...parents.flatMap(([id, parent]) => (parent === member ? id : [])));
+  for (const member of tree) tree.push(...childrenOf(member));
   return tree;
 }
 

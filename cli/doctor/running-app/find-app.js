@@ -7,9 +7,9 @@ const path = require('node:path');
 const { CommandLineError } = require('../../shared/command-line-error');
 const { describeProcess } = require('../../shared/local-sockets');
 const {
+  childrenAmong,
   commandLineOf,
   environmentOf,
-  parentOf,
   processIds,
   readProc,
   readProcLink
@@ -57,11 +57,10 @@ const isNodeApp = (pid) => RUNTIME.test(path.basename(readProcLink(`${pid}/exe`)
  */
 function appsUnder(pid) {
   // An examination of the shell that runs doctor must not find doctor itself.
-  const others = processIds().filter((id) => !commandLineOf(id).includes('doctor'));
-  const parents = new Map(others.map((id) => [id, parentOf(id)]));
+  const childrenOf = childrenAmong(processIds().filter((id) => !commandLineOf(id).includes('doctor')));
   /** @type {(root: string, isApp: (pid: string) => boolean) => string[]} */
   const search = (root, isApp) =>
-    isApp(root) ? [root] : others.filter((id) => parents.get(id) === root).flatMap((id) => search(id, isApp));
+    isApp(root) ? [root] : childrenOf(root).flatMap((id) => search(id, isApp));
 
   const withAddon = search(pid, hasAddon);
   // pm2 modules, such as pm2-logrotate, are Node.js processes too.

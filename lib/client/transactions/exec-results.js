@@ -18,7 +18,8 @@ class ExecResults {
    */
   #pending;
   /**
-   * Each of these transactions needs the results after `since`, up to `last`.
+   * Each of these transactions needs the results after `since`, up to `last`. A paced one is known to conflict, and
+   * waits for all of them nevertheless.
    * @type {{since: number, last: number, isPaced: boolean, condition: Condition}[]}
    */
   #waiting = [];
@@ -56,14 +57,16 @@ class ExecResults {
 
   /**
    * @param {number} since
-   * @param {boolean} isPaced if the transaction is already known to conflict, it still waits for the earlier results
+   * @param {boolean} pacesConflict if the transaction is already known to conflict, it still waits for the results
    * @returns {boolean | Condition} whether the watched keys were unchanged at each later EXEC so far
    */
-  areUnchanged(since, isPaced) {
+  areUnchanged(since, pacesConflict) {
+    const isPaced = pacesConflict && this.#lastFailed > since;
     const known = this.#check(since, this.#count, isPaced);
     if (known !== undefined) return known;
+
     const condition = new Condition();
-    this.#waiting.push({ since, last: this.#count, isPaced: isPaced && this.#lastFailed > since, condition });
+    this.#waiting.push({ since, last: this.#count, isPaced, condition });
     return condition;
   }
 

@@ -379,8 +379,10 @@ class Watches {
     const isValid = used.every(({ invalidated }) => !invalidated);
     // The server reads a burst of transactions in parts, and serves other clients between an EXEC and the next WATCH.
     // So while other keys are watched, even transactions that must conflict are sent a round trip apart.
-    const isPaced = [...this.#keys.values()].some((entry) => !entry.invalidated && !used.includes(entry));
-    const isUnchanged = this.#results.areUnchanged(isValid ? since : -1, isPaced);
+    const watchesOtherKeys = [...this.#keys.values()].some(
+      (entry) => !entry.invalidated && !used.includes(entry)
+    );
+    const isUnchanged = this.#results.areUnchanged(isValid ? since : -1, watchesOtherKeys);
     const condition = typeof isUnchanged === 'boolean' ? undefined : isUnchanged;
     this.#openSince = undefined;
 
