@@ -89,10 +89,7 @@ const isSlow = (file) => SLOW.test(file);
  * @param {string} file
  * @returns {number} the seconds for which the file may run without a test that begins or ends
  */
-function timeoutOf(file) {
-  const hasLongTests = process.env.LONG_TESTS && /LONG_TESTS|long-tests/.test(testCodeOf([file]));
-  return isSlow(file) || hasLongTests ? 600 : 120;
-}
+const timeoutOf = (file) => (isSlow(file) ? 600 : 120);
 
 /** These files test what differs between versions of Node.js: Node-API, V8, the event loop, TLS and modules. */
 const RUNTIME = [
