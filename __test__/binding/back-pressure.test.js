@@ -10,6 +10,7 @@ const { clientFor } = require('../support/fixtures');
 const { STREAM_BOUND, streamAll } = require('../leaks/streams');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
+const { LONG } = require('../support/long-tests');
 
 const SIZE = 200_000;
 /** This many values far exceed the read-ahead limit and the socket buffers. */
@@ -39,13 +40,17 @@ function askAndBlock(client, ms) {
 
 describe('a process that consumes replies too slowly', () => {
   for (const kind of ['subscription', 'replies to a blocked loop']) {
-    it(`keeps its memory bounded and receives everything: ${kind}`, async () => {
-      const megabytes = 200;
-      const [{ before, peak, bytes, pauses }] = await streamAll({ megabytes, kinds: [kind] });
-      assert.ok(bytes >= megabytes * 2 ** 20, `${bytes} bytes`);
-      assert.ok(peak - before < STREAM_BOUND, `grew from ${before} to ${peak} MB`);
-      assert.ok(pauses.count > 0 && pauses.seconds > 0);
-    });
+    it(
+      `keeps its memory bounded and receives everything: ${kind}`,
+      kind === 'subscription' ? {} : LONG,
+      async () => {
+        const megabytes = 200;
+        const [{ before, peak, bytes, pauses }] = await streamAll({ megabytes, kinds: [kind] });
+        assert.ok(bytes >= megabytes * 2 ** 20, `${bytes} bytes`);
+        assert.ok(peak - before < STREAM_BOUND, `grew from ${before} to ${peak} MB`);
+        assert.ok(pauses.count > 0 && pauses.seconds > 0);
+      }
+    );
   }
 
   it('is warned about paused reading, and does not report the server as silent', async (t) => {

@@ -1,16 +1,18 @@
 'use strict';
 
-// `npm run combinations` tries more seeds and larger sets.
+// `npm run combinations` tries more seeds and sizes of sets.
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { ACCEPTED, IGNORED } = require('../../lib/options/table');
+const { isLongRun } = require('../support/long-tests');
 const { FEATURES, IRRELEVANT } = require('./features');
 const { startPool } = require('./pool');
 const { PROGRAMS } = require('./programs');
 const { areCompatible, featuresFor, findFailure, reduce, setsFor } = require('./sets');
 
-const CHOICE = { seed: 1, size: 16 };
+/** Larger sets cover all pairs in fewer runs. In smaller ones, a feature is less likely to hide the fault of a pair. */
+const CHOICE = { seed: 1, size: isLongRun ? 16 : 32 };
 
 describe('the sets of features', () => {
   it('have every option that is not listed as irrelevant', () => {

@@ -7,13 +7,10 @@ const { CASES, prepare } = require('.');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { LONG } = require('../support/long-tests');
 
-const OFFLINE = [
-  'npm install, then npm ci --ignore-scripts',
-  'two copies in one process',
-  'twenty worker threads'
-];
-/** docs.test.js also replaces the helpers, and undoes that. */
+const OFFLINE = ['npm install, then npm ci --ignore-scripts', 'two copies in one process'];
+/** lifecycle.test.js also starts workers. docs.test.js also replaces the helpers, and undoes that. */
 const VARIANTS = [
+  'twenty worker threads',
   'npm, in the place of @jambonz/realtimedb-helpers',
   'npm, and back to @jambonz/realtimedb-helpers'
 ];

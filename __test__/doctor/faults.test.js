@@ -12,15 +12,14 @@ const os = require('node:os');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { faketime } = require('../../scripts/test-downloads');
-const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { findRedis } = require('../../scripts/servers/redis-binary');
-const { startRedis } = require('../../scripts/servers/redis-server');
 const { connectResp } = require('../../scripts/servers/resp-client');
-const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
+const { proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { startApp } = require('../support/logging-app');
+const { LONG, unlessLongRun } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
 
@@ -29,18 +28,13 @@ const certificates = makeCertificates(temporaryFolder('faults-'));
 const at = ({ host, port }) => `${host}:${port}`;
 const trusting = (ca) => ({ ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: ca });
 
-const during = (start) => async (t, options) => {
-  const started = await start(options);
-  t.after(() => started.stop());
-  return started;
-};
-const group = during((options) => startSentinelDeployment({ replicas: 1, downAfter: 30_000, ...options }));
-const one = during(async (options) => {
-  const server = await startRedis(options);
+const group = (t, options) => sentinelsFor(t, { replicas: 1, downAfter: 30_000, ...options });
+async function one(t, options) {
+  const server = await redisFor(t, options);
   return Object.assign(server, {
     env: { JAMBONES_REDIS_HOST: at(server), ...(server.tls && trusting(server.tls.ca)) }
   });
-});
+}
 const tlsWith = async (name) => ({ ca: (await certificates).ca, ...(await certificates)[name] });
 
 /** @returns {Promise<string>} the whole report; `cause` must match its first problem, including the advice */
@@ -110,7 +104,9 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
     );
   });
 
-  it('a replica is loading its dataset, which does not affect the apps', slowly, async (t) => {
+  it('a replica is loading its dataset, which does not affect the apps', {
+    skip: slowly.skip || unlessLongRun
+  }, async (t) => {
     const { env, master, replicas } = await group(t);
     await reload(replicas[0], master);
     const report = await assertBothReport(
@@ -181,7 +177,9 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
   });
 
   for (const isSecure of [false, true]) {
-    it(`maxclients is reached${isSecure ? ', with TLS' : ''}`, onLinux, async (t) => {
+    it(`maxclients is reached${isSecure ? ', with TLS' : ''}`, {
+      skip: onLinux.skip || (isSecure && unlessLongRun)
+    }, async (t) => {
       const server = await one(t, { tls: isSecure ? await tlsWith('server') : undefined });
       const held = await Promise.all([1, 2, 3, 4].map(() => connectResp(server.connection)));
       await held[0].command('CONFIG', 'SET', 'maxclients', 6);
@@ -323,16 +321,15 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
       /JAMBONES_REDIS_PORT is .*Kubernetes/
     ));
 
-  it('high latency with TLS and a restricted user is not reported as a failure', async (t) => {
+  it('high latency with TLS and a restricted user is not reported as a failure', LONG, async (t) => {
     const tls = await tlsWith('server');
     const users = ['default on >secret ~* +@all -@dangerous +keys'];
     const { env, nodes, sentinels } = await group(t, { tls, users, sentinelPassword: 'secret' });
-    const far = async (target) => {
-      const proxy = await during(startProxy)(t, { target });
-      await proxy.setMode('delay', 150);
-      return `${at(target)}=${at(proxy)}`;
-    };
-    const JAMBONES_REDIS_NAT_MAP = (await Promise.all([...nodes, ...sentinels].map(far))).join();
+    const { natMap, setMode } = await proxiesFor(t, [...nodes, ...sentinels]);
+    await setMode('delay', 150);
+    const JAMBONES_REDIS_NAT_MAP = Object.entries(natMap)
+      .map(([from, to]) => `${from}=${at(to)}`)
+      .join();
     const more = {
       ...trusting(tls.ca),
       JAMBONES_REDIS_NAT_MAP,

@@ -9,11 +9,11 @@ const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { documentedLogin } = require('../../scripts/servers/documented-config');
-const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { complaints, examine } = require('../support/examine');
+const { sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
-const { unlessLongRun } = require('../support/long-tests');
+const { LONG, unlessLongRun } = require('../support/long-tests');
 
 /** A deployment that has not recovered after this time, or after three attempts to fail over, never will. */
 const NEVER_MS = 6000;
@@ -38,11 +38,8 @@ const uncheckedIn = (report) =>
 const isConnected = (server, user, count) => async () =>
   (await server.cli('CLIENT', 'LIST')).split(` user=${user} `).length > count;
 
-async function start(t, options) {
-  const deployment = await startSentinelDeployment({ replicas: 1, failoverTimeout: 2000, ...options });
-  t.after(() => deployment.stop());
-  return deployment;
-}
+const start = (t, options) =>
+  sentinelsFor(t, { replicas: 1, downAfter: 1000, failoverTimeout: 2000, ...options });
 
 /** Makes the Sentinels log in to the nodes as the user `watcher`. */
 const watchAs = (rule) => async (deployment) => {
@@ -233,7 +230,7 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
     assert.deepEqual([after.survives, findingOf(after, 'commands-renamed')], [true, undefined]);
   });
 
-  it("finds a renamed CONFIG in a category of the Sentinels' user", async (t) => {
+  it("finds a renamed CONFIG in a category of the Sentinels' user", LONG, async (t) => {
     const deployment = await start(t, {
       ...renamed('CONFIG my-config'),
       users: ['watcher on >secret &* +@admin +@connection +@transaction +@pubsub +info']
@@ -262,7 +259,7 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
     assert.deepEqual([after.survives, after.exitCode], [true, before.exitCode]);
   });
 
-  it('fails only for a replica that the Sentinels would choose', async (t) => {
+  it('fails only for a replica that the Sentinels would choose', LONG, async (t) => {
     const { env, replicas, sentinels } = await start(t, { replicas: 2, downAfter: 10_000 });
     const [broken, sound] = replicas;
     const at = ({ host, port }) => `${host}:${port}`;

@@ -11,6 +11,7 @@ const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { npmTool, run } = require('../consumers/project');
+const { LONG, longOnly } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { BIN, inOneLine, runCommand } = require('../support/run-command');
 
@@ -93,7 +94,8 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
       'app.env': 'JAMBONES_REDIS_PORT=ignored\nJAMBONES_REDIS_PASSWORD_FILE=secret\n',
       secret: PASSWORD
     };
-    for (const flags of [['--env-file=app.env'], ['--env-file', 'app.env']]) {
+    // Other tests use the form with an equals sign.
+    for (const flags of [['--env-file', 'app.env'], ...longOnly(['--env-file=app.env'])]) {
       const { pid } = await startApp(t, ['node', ...flags, 'app.js'], address, files);
       assert.match(await doctor(pid), WORKS);
     }
@@ -120,8 +122,7 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
     const env = { JAMBONES_REDIS_HOST: `${secure.host}:${secure.port}`, ENABLE_JAMBONES_REDIS_TLS: '1' };
     for (const [flags, trust] of [
       [[], { NODE_EXTRA_CA_CERTS: 'ca.pem' }],
-      [['--use-openssl-ca'], { SSL_CERT_FILE: ca }],
-      [[], { NODE_TLS_REJECT_UNAUTHORIZED: '0' }]
+      ...longOnly([['--use-openssl-ca'], { SSL_CERT_FILE: ca }], [[], { NODE_TLS_REJECT_UNAUTHORIZED: '0' }])
     ]) {
       const files = { 'ca.pem': fs.readFileSync(ca) };
       const { pid } = await startApp(t, ['node', ...flags, 'app.js'], { ...env, ...trust }, files);
@@ -129,7 +130,7 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
     }
   });
 
-  it('finds the app under npm start and a shell', async (t) => {
+  it('finds the app under npm start and a shell', LONG, async (t) => {
     const files = {
       'package.json': JSON.stringify({ scripts: { start: 'node --env-file=app.env app.js' } }),
       '.npmrc': 'update-notifier=false',
@@ -157,14 +158,14 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
     assert.match(await doctor(pid), /\.env file sets JAMBONES_REDIS_PASSWORD,/);
   });
 
-  it('gives no verdict if doctor can connect but the app cannot', async (t) => {
+  it('gives no verdict if doctor can connect but the app cannot', LONG, async (t) => {
     const script = `require(${ROOT})({ port: ${server.port}, host: '${server.host}', password: 'wrong' })
       .client.once('error', () => require('fs').writeFileSync('app.pid', ''))`;
     const { launcher } = await startApp(t, ['node', '-e', script], complete);
     assert.match(await doctor(launcher), /^doctor cannot tell.*the app has no connection/);
   });
 
-  it('gives no verdict if the --env-file has disappeared', async (t) => {
+  it('gives no verdict if the --env-file has disappeared', LONG, async (t) => {
     const { pid, cwd } = await startApp(t, ['node', '--env-file=app.env', 'app.js'], address, {
       'app.env': passwordLine
     });
@@ -208,7 +209,7 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
       assert.match(await doctor(pid), WORKS, 'outside the namespace, this address requires a password');
     });
 
-    it('gives no verdict if the app resolves the host name differently', async (t) => {
+    it('gives no verdict if the app resolves the host name differently', LONG, async (t) => {
       const env = { ...complete, JAMBONES_REDIS_HOST: 'redis.test' };
       const files = { hosts: `${server.host} redis.test\n`, 'outside-hosts': '127.0.0.2 redis.test\n' };
       const { pid, cwd } = await startApp(
@@ -257,7 +258,7 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
       for (const mode of modes) assert.match(await doctor(await pidOf(cwd, mode)), WORKS);
     });
 
-    it('finds the app under pm2-runtime, and lists the apps if their settings differ', async (t) => {
+    it('finds the app under pm2-runtime, and lists the apps if their settings differ', LONG, async (t) => {
       const other = { ...complete, JAMBONES_REDIS_USERNAME: 'default' };
       const cwd = folderWith({
         'ecosystem.config.js': ecosystem({ name: 'inbound', env: complete }),

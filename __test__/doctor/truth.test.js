@@ -1,12 +1,13 @@
 'use strict';
 
-// A few deployments of `npm run verdicts`. Two survive, and two do not.
+// A few deployments of `npm run verdicts`. Half of them survive.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { planOf, runRound } = require('../verdicts/round');
+const { longOnly } = require('../support/long-tests');
 
-const SEEDS = [14, 15, 16, 19];
+const SEEDS = [14, 15, ...longOnly(16, 19)];
 const skip = process.platform !== 'linux' && 'needs the loopback addresses of Linux';
 
 describe("doctor's verdict on a random deployment is what an app gets", { concurrency: 4, skip }, () => {

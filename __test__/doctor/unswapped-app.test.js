@@ -15,6 +15,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { write } = require('../consumers/project');
+const { LONG } = require('../support/long-tests');
 const { runCommand } = require('../support/run-command');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
@@ -81,7 +82,7 @@ describe('doctor --pid for an app with realtimedb-helpers', { skip }, () => {
     assert.match(finding.text, /runs @jambonz\/realtimedb-helpers, not this package/);
   });
 
-  it('keeps the verdict of an app whose workers have the connections', async (t) => {
+  it('keeps the verdict of an app whose workers have the connections', LONG, async (t) => {
     const inCluster = `const cluster = require('node:cluster'); if (cluster.isPrimary) cluster.fork(); else { ${APP} }`;
     assert.equal((await doctor(await startApp(t, ORIGINAL, withPassword, inCluster))).works, true);
   });
@@ -94,7 +95,7 @@ describe('doctor --pid for an app with realtimedb-helpers', { skip }, () => {
     assert.match(finding.text, /ignores JAMBONES_REDIS_PASSWORD_FILE/);
   });
 
-  it('reports that it does not work with Sentinels that accept only TLS', async (t) => {
+  it('reports that it does not work with Sentinels that accept only TLS', LONG, async (t) => {
     const { ca, server } = await makeCertificates(secrets);
     const deployment = await startSentinelDeployment({ tls: { ca, ...server }, downAfter: 10_000 });
     t.after(() => deployment.stop());

@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { sentinelsFor } = require('../support/fixtures');
+const { LONG } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { startCommand } = require('../support/start-command');
@@ -37,17 +38,21 @@ describe('redis-native failover, with a fault during the failover', () => {
   /** The Sentinel has sent REPLICAOF NO ONE, and detects the promotion 100 ms later. */
   const PROMOTING = '+failover-state-wait-promotion';
 
-  it('ends with one master if the leading Sentinel hangs after the promotion and recovers', async (t) => {
-    const { deployment, text } = await interrupted(t, PROMOTING, (_, leader) => {
-      leader?.pause();
-      setTimeout(() => leader?.resume(), 6000);
-    });
-    assert.match(inOneLine(text), /do not confirm/);
-    await deployment.waitUntilReady();
-    await writableMaster(deployment);
-  });
+  it(
+    'ends with one master if the leading Sentinel hangs after the promotion and recovers',
+    LONG,
+    async (t) => {
+      const { deployment, text } = await interrupted(t, PROMOTING, (_, leader) => {
+        leader?.pause();
+        setTimeout(() => leader?.resume(), 6000);
+      });
+      assert.match(inOneLine(text), /do not confirm/);
+      await deployment.waitUntilReady();
+      await writableMaster(deployment);
+    }
+  );
 
-  it('keeps the old master if the replicas hang', async (t) => {
+  it('keeps the old master if the replicas hang', LONG, async (t) => {
     const { deployment, code, text } = await interrupted(t, /writes are paused/, ({ replicas }) => {
       for (const replica of replicas) replica.pause();
     });
@@ -73,7 +78,7 @@ describe('redis-native failover, with a fault during the failover', () => {
     assert.notEqual(await writableMaster(deployment), deployment.master);
   });
 
-  it('promotes the replica of --to while the other replica is down', async (t) => {
+  it('promotes the replica of --to while the other replica is down', LONG, async (t) => {
     const deployment = await sentinelsFor(t, { downAfter: 1000, ...SOON });
     const [down, wanted] = deployment.replicas;
     down.kill();

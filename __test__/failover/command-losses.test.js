@@ -5,13 +5,14 @@ const { describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { sentinelsFor } = require('../support/fixtures');
+const { LONG } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { startCommand } = require('../support/start-command');
 const { SOON, at } = require('./command-checks');
 
 describe('redis-native failover, with a delay or a lost pause', () => {
-  it('loses and fails no write with round trips of 300 ms', async (t) => {
+  it('loses and fails no write with round trips of 300 ms', LONG, async (t) => {
     const deployment = await sentinelsFor(t, { downAfter: 3000, ...SOON });
     const map = [];
     for (const target of [...deployment.nodes, ...deployment.sentinels]) {
@@ -38,30 +39,34 @@ describe('redis-native failover, with a delay or a lost pause', () => {
   });
 
   for (const isDemoted of [false, true])
-    it(`reports lost writes if it stalls until after the ${isDemoted ? 'demotion' : 'promotion'}`, async (t) => {
-      const deployment = await sentinelsFor(t, { downAfter: 3000, ...SOON });
-      const proxy = await startProxy({ target: deployment.master });
-      t.after(() => proxy.stop());
-      const env = { ...deployment.env, JAMBONES_REDIS_NAT_MAP: `${at(deployment.master)}=${at(proxy)}` };
-      const { child, shows, ended } = startCommand(['failover', '--yes'], env);
-      await shows(/will be/);
-      await proxy.setMode('swallow');
-      await shows(/has started/);
-      child.kill('SIGSTOP');
-      const promoted = await deployment.waitForMasterChange(deployment.master.port);
-      await deployment.master.cli('SET', 'lost', 'yes');
-      await promoted.cli('SET', 'kept', 'x'.repeat(10_000));
-      if (isDemoted) {
-        // The old master has no replication offset until its full resynchronization has ended.
-        await promoted.cli('CONFIG', 'SET', 'repl-diskless-sync-delay', 600);
-        await deployment.master.cli('REPLICAOF', promoted.host, promoted.port);
+    it(
+      `reports lost writes if it stalls until after the ${isDemoted ? 'demotion' : 'promotion'}`,
+      isDemoted ? LONG : {},
+      async (t) => {
+        const deployment = await sentinelsFor(t, { downAfter: 3000, ...SOON });
+        const proxy = await startProxy({ target: deployment.master });
+        t.after(() => proxy.stop());
+        const env = { ...deployment.env, JAMBONES_REDIS_NAT_MAP: `${at(deployment.master)}=${at(proxy)}` };
+        const { child, shows, ended } = startCommand(['failover', '--yes'], env);
+        await shows(/will be/);
+        await proxy.setMode('swallow');
+        await shows(/has started/);
+        child.kill('SIGSTOP');
+        const promoted = await deployment.waitForMasterChange(deployment.master.port);
+        await deployment.master.cli('SET', 'lost', 'yes');
+        await promoted.cli('SET', 'kept', 'x'.repeat(10_000));
+        if (isDemoted) {
+          // The old master has no replication offset until its full resynchronization has ended.
+          await promoted.cli('CONFIG', 'SET', 'repl-diskless-sync-delay', 600);
+          await deployment.master.cli('REPLICAOF', promoted.host, promoted.port);
+        }
+        await proxy.setMode('pass');
+        child.kill('SIGCONT');
+        const { code, text } = await ended;
+        assert.match(inOneLine(text), /Acknowledged writes may be lost/);
+        assert.equal(code, 1);
       }
-      await proxy.setMode('pass');
-      child.kill('SIGCONT');
-      const { code, text } = await ended;
-      assert.match(inOneLine(text), /Acknowledged writes may be lost/);
-      assert.equal(code, 1);
-    });
+    );
 
   it('reports possible loss if the master rejects the pause after the checks', async (t) => {
     const deployment = await sentinelsFor(t, { downAfter: 3000 });

@@ -3,6 +3,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { sentinelsFor } = require('../support/fixtures');
+const { LONG } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { startCommand } = require('../support/start-command');
@@ -35,7 +36,7 @@ describe('redis-native failover', { concurrency: true }, () => {
     await deployment.waitUntilReady();
   });
 
-  it('can be repeated before the Sentinels have refreshed their data', async (t) => {
+  it('can be repeated before the Sentinels have refreshed their data', LONG, async (t) => {
     const deployment = await deploymentFor(t);
     for (let i = 0; i < 3; i++) {
       const old = await deployment.masterNode();

@@ -4,8 +4,9 @@ const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFleet } = require('../chaos/fleet');
+const { LONG } = require('../support/long-tests');
 
-it('redis-native failover: no client library loses a write or sees an error', async () => {
+it('redis-native failover: no client library loses a write or sees an error', LONG, async () => {
   const outcomes = await runFleet(faultById('fleet'), {
     clients: ['ioredis', 'node-redis', 'native'],
     brief: true

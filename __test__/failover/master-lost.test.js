@@ -11,6 +11,7 @@ const {
   clientFor,
   sentinelsFor
 } = require('../support/fixtures');
+const { LONG } = require('../support/long-tests');
 const { withHeldAnnouncement } = require('./pause-leader');
 
 /**
@@ -35,7 +36,7 @@ async function survived(id) {
 describe('the master is lost', () => {
   for (const id of ['kill', 'stop']) it(faultById(id).title, () => survived(id));
 
-  it('the client does not read from an old master that recovers from a hang', async () => {
+  it('the client does not read from an old master that recovers from a hang', LONG, async () => {
     assert.equal((await survived('zombie')).stale, 0, 'reads from the old master');
   });
 

@@ -5,6 +5,7 @@ const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
 const { PATIENT_SENTINELS, QUICK_SENTINELS, SHORT_PERIODS } = require('../support/fixtures');
+const { LONG } = require('../support/long-tests');
 const { withHeldAnnouncement } = require('./pause-leader');
 
 /**
@@ -28,8 +29,9 @@ describe('a failover of a healthy master', () => {
     assert.ok(typeof firstWrite === 'number' && firstWrite < 0);
   });
 
-  it('sends writes that the old master had paused to the new master in a rolling update', () =>
-    runWithoutLoss('rolling-update', { ...SHORT, load: { writers: 10, transactions: 5, hashers: 2 } }));
+  it('sends writes that the old master had paused to the new master in a rolling update', LONG, () =>
+    runWithoutLoss('rolling-update', { ...SHORT, load: { writers: 10, transactions: 5, hashers: 2 } })
+  );
 
   it('causes no reconnection if it affects another master group', async () => {
     assert.equal((await runWithoutLoss('other-group', { deployment: QUICK_SENTINELS })).extras.reconnects, 0);
@@ -38,8 +40,9 @@ describe('a failover of a healthy master', () => {
   it('retries the commands and transactions that a demoted master rejects', () =>
     runWithoutLoss('in-place', { ...SHORT, load: { writers: 10, transactions: 10, hashers: 2 } }));
 
-  it('holds writes and loses none if the replica hangs before its promotion', () =>
-    runWithoutLoss('replica-stalls', { limit: 2_500 }));
+  it('holds writes and loses none if the replica hangs before its promotion', LONG, () =>
+    runWithoutLoss('replica-stalls', { limit: 2_500 })
+  );
 
   it('resumes on the old master if it is aborted because the selected replica hangs', async () => {
     const { firstWrite } = await runWithoutLoss('aborted-timeout', { deployment: { downAfter: 500 } });

@@ -13,6 +13,7 @@ const IORedis = require('ioredis');
 const { ROOT } = require('../../scripts/lib');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { sentinelsFor } = require('../support/fixtures');
+const { LONG, unlessLongRun } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
 
@@ -77,36 +78,44 @@ describe('redis-native failover', { concurrency: 3 }, () => {
   });
 
   for (const isChosen of [false, true]) {
-    it(`uses the one Sentinel that is not in TILT mode${isChosen ? ', with --to' : ''}`, async (t) => {
-      const deployment = await sentinelsFor(t, OPTIONS);
-      const [first, second, working] = deployment.sentinels;
-      await Promise.all([first, second].map(enterTilt));
+    it(
+      `uses the one Sentinel that is not in TILT mode${isChosen ? ', with --to' : ''}`,
+      isChosen ? LONG : {},
+      async (t) => {
+        const deployment = await sentinelsFor(t, OPTIONS);
+        const [first, second, working] = deployment.sentinels;
+        await Promise.all([first, second].map(enterTilt));
 
-      const to = isChosen ? ['--to', at(deployment.replicas[1])] : [];
-      const { code, text } = await failover(deployment.env, '--yes', ...to);
-      assert.ok(text.includes(`${at(working)} has started the failover`), text);
-      assert.equal(code, 0, text);
-    });
+        const to = isChosen ? ['--to', at(deployment.replicas[1])] : [];
+        const { code, text } = await failover(deployment.env, '--yes', ...to);
+        assert.ok(text.includes(`${at(working)} has started the failover`), text);
+        assert.equal(code, 0, text);
+      }
+    );
   }
 
   for (const [when, ms] of [
     ['after', STALL_MS],
     ['without', 4000]
   ]) {
-    it(`cancels the failover of a leader that enters TILT mode ${when} a timely reply`, async (t) => {
-      const deployment = await sentinelsFor(t, OPTIONS);
-      const env = await beforeRequest(t, deployment, (leader) => stall(leader, ms));
+    it(
+      `cancels the failover of a leader that enters TILT mode ${when} a timely reply`,
+      when === 'after' ? {} : LONG,
+      async (t) => {
+        const deployment = await sentinelsFor(t, OPTIONS);
+        const env = await beforeRequest(t, deployment, (leader) => stall(leader, ms));
 
-      const { code, text } = await failover(env, '--yes');
-      assert.deepEqual(await leaders(deployment), []);
-      assert.match(text, /failover was cancelled/);
-      assert.doesNotMatch(text, /may still happen/);
-      assert.equal(code, 2);
+        const { code, text } = await failover(env, '--yes');
+        assert.deepEqual(await leaders(deployment), []);
+        assert.match(text, /failover was cancelled/);
+        assert.doesNotMatch(text, /may still happen/);
+        assert.equal(code, 2);
 
-      await deployment.waitUntilReady();
-      assert.equal(await deployment.masterPort(), deployment.master.port);
-      assert.equal(await deployment.master.cli('SET', 'key', 'value'), 'OK');
-    });
+        await deployment.waitUntilReady();
+        assert.equal(await deployment.masterPort(), deployment.master.port);
+        assert.equal(await deployment.master.cli('SET', 'key', 'value'), 'OK');
+      }
+    );
   }
 
   it('leaves no failover behind, and loses no write, if the leader stalls after its selection', async (t) => {
@@ -130,7 +139,7 @@ describe('redis-native failover', { concurrency: 3 }, () => {
     assert.equal(await (await deployment.masterNode()).cli('GET', 'count'), String(count), outcome.text);
   });
 
-  it('says that the failover may still happen if the leader stays stalled', async (t) => {
+  it('says that the failover may still happen if the leader stays stalled', LONG, async (t) => {
     const deployment = await sentinelsFor(t, { ...OPTIONS, failoverTimeout: 2000 });
     const env = await beforeRequest(t, deployment, (leader) => leader.pause());
 
@@ -164,7 +173,7 @@ describe('prestop.sh', { concurrency: 2 }, () => {
     assert.match(await prestop(deployment), /Handed over/);
   });
 
-  it('hands over if TILT mode ends within a few seconds', { skip }, async (t) => {
+  it('hands over if TILT mode ends within a few seconds', { skip: skip || unlessLongRun }, async (t) => {
     const deployment = await sentinelsFor(t, OPTIONS);
     const setPeriod = (ms) =>
       Promise.all(deployment.sentinels.map((one) => one.cli('SENTINEL', 'DEBUG', 'tilt-period', ms)));
@@ -183,7 +192,9 @@ describe('prestop.sh', { concurrency: 2 }, () => {
     assert.match(await output, /Handed over/);
   });
 
-  it('starts no failover while all Sentinels are in TILT mode', { skip }, async (t) => {
+  it('starts no failover while all Sentinels are in TILT mode', {
+    skip: skip || unlessLongRun
+  }, async (t) => {
     const deployment = await sentinelsFor(t, OPTIONS);
     await Promise.all(deployment.sentinels.map(enterTilt));
     const output = await prestop(deployment);

@@ -4,6 +4,7 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
+const { LONG } = require('../support/long-tests');
 const { findLeaks, findSlowLeak } = require('./run');
 
 test('commands, errors and closed connections leak no memory', async () => {
@@ -15,7 +16,7 @@ test('commands, errors and closed connections leak no memory', async () => {
 });
 
 for (const [family, total] of Object.entries({ reconnects: 200, failovers: 2 })) {
-  test(`${total} ${family} leak no memory`, async () => {
+  test(`${total} ${family} leak no memory`, family === 'failovers' ? LONG : {}, async () => {
     const { leaks, ...grown } = await findSlowLeak(family, { rounds: 2, total });
     assert.equal(leaks, false, JSON.stringify(grown));
   });

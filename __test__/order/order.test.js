@@ -5,6 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
+const { isLongRun } = require('../support/long-tests');
 const { conditionsOf, helpersOnIoredis, runRound } = require('./round');
 
 const ALL_SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
@@ -25,7 +26,7 @@ function checkSeeds(seeds, create) {
 const keepsConnections = ({ failover, faults }) => failover === 'none' && !faults.includes('READONLY');
 
 describe('the commands that succeed look as if they had run in call order', { concurrency: 4 }, () => {
-  checkSeeds(seedsWith(12, keepsConnections), createHelpers);
+  checkSeeds(seedsWith(isLongRun ? 12 : 4, keepsConnections), createHelpers);
   for (const kind of ['planned', 'planned with min-replicas-to-write']) {
     const seeds = seedsWith(1, ({ failover }) => failover === kind);
     checkSeeds(seeds, createHelpers);

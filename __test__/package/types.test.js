@@ -9,6 +9,7 @@ const createHelpers = require('../..');
 const { apiPage } = require('../../scripts/generate-api');
 const { toolScript } = require('../../scripts/lib');
 const { withCommands } = require('../../scripts/generate-types');
+const { LONG } = require('../support/long-tests');
 
 const { Redis } = createHelpers;
 const ROOT = path.join(__dirname, '../..');
@@ -65,7 +66,9 @@ describe('the types', () => {
     ]
   };
   for (const [title, [files, flags]] of Object.entries(WAYS)) {
-    it(`compile in user code with ${title}`, async () => assert.equal(await compile(files, flags), ''));
+    it(`compile in user code with ${title}`, title === 'nodenext' ? {} : LONG, async () =>
+      assert.equal(await compile(files, flags), '')
+    );
   }
 
   it('declare all commands: run scripts/generate-types.js after a change', () => {

@@ -10,4 +10,7 @@ const unlessLongRun = !isLongRun && 'a slow variant: set LONG_TESTS=1';
 /** The options of a slow variant. */
 const LONG = { skip: unlessLongRun };
 
-module.exports = { LONG, isLongRun, unlessLongRun };
+/** Returns the slow variants of a list of inputs, or none of them. */
+const longOnly = (...variants) => (isLongRun ? variants : []);
+
+module.exports = { LONG, isLongRun, longOnly, unlessLongRun };

@@ -83,7 +83,7 @@ describe('redis-native swap --vendor', () => {
     }
   };
   for (const [what, files] of Object.entries(MANAGERS)) {
-    it(`--undo restores every byte of an app with ${what}`, async () => {
+    it(`--undo restores every byte of an app with ${what}`, 'package.json' in files ? LONG : {}, async () => {
       const dir = makeApp(`undo-${what.replaceAll(/\W+/g, '-')}`, files);
       const original = filesOf(dir);
       const git = (/** @type {string[]} */ ...args) => execFileSync('git', args, { cwd: dir, stdio: 'pipe' });
@@ -210,7 +210,7 @@ describe('redis-native swap --vendor', () => {
     assert.deepEqual([fromRegistry.includes(OLD), fromRegistry.includes(MUSL)], [true, false]);
   });
 
-  it('warns in the swap and in the verification that the tarball does not fit the image', async () => {
+  it('warns in the swap and in the verification that the tarball does not fit the image', LONG, async () => {
     const dir = makeApp('verified', { Dockerfile: DOCKERFILE.join('\n') });
     const file = await packVendor({ 'linux-x64-gnu': BINARY }, home);
     const swapped = await swap(dir, '--vendor', file);
