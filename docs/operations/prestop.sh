@@ -2,7 +2,7 @@
 # Prepares the local data node for its stop, so that no client loses a write. A master promotes a replica while writes
 # are paused. A replica closes its port to other hosts until it starts again, so that the Sentinels cannot promote it.
 # The node must stop afterwards: this runs from redis-node.service, or as a preStop hook in Kubernetes. It needs
-# redis-cli and about 25 s at most. Variables:
+# redis-cli and a few seconds, or up to about 32 s if Sentinels are in TILT mode and hang. Variables:
 #   SENTINELS      redis-0.redis:26379,redis-1.redis:26379,redis-2.redis:26379
 #   MASTER_NAME    mymaster
 #   CLI_OPTIONS    --user operator --tls --cacert /etc/redis/tls/ca.crt
