@@ -205,10 +205,15 @@ it('with CLIENT TRACKING, a transaction that returns null has not been executed'
 });
 
 // In a burst, the server serves other clients between an EXEC and the WATCH that restores the other callers' keys.
-it('conflicting transactions are sent a round trip apart while another key is watched', async (t) => {
-  const { client } = await setUp(t, { roundTrip: 50 });
-  await Promise.all(['other', ...Array(6).fill('k')].map((key) => client.watch(key)));
-  const start = performance.now();
-  await Promise.all(Array.from({ length: 6 }, () => client.multi().incr('k').exec()));
-  assert.ok(performance.now() - start > 5 * 50);
+it('conflicts neither interrupt the watch of another key, nor delay a later write', async (t) => {
+  const { client, server } = await setUp(t, { roundTrip: 100, commandTimeout: 3000 });
+  await Promise.all(['other', ...Array(50).fill('k')].map((key) => client.watch(key)));
+
+  const results = Array.from({ length: 50 }, () => client.multi().incr('k').exec());
+  const other = client.multi().set('other', 'mine').exec();
+  assert.equal(await client.set('later', 'value'), 'OK');
+
+  assert.deepEqual(await Promise.all(results), [[[null, 1]], ...Array(49).fill(null)]);
+  assert.deepEqual(await other, OK);
+  assert.match(await server.cli('INFO', 'commandstats'), /cmdstat_exec:calls=2,/);
 });

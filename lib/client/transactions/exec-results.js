@@ -18,9 +18,8 @@ class ExecResults {
    */
   #pending;
   /**
-   * Each of these transactions needs the results after `since`, up to `last`. A paced one is known to conflict, and
-   * waits for all of them nevertheless.
-   * @type {{since: number, last: number, isPaced: boolean, condition: Condition}[]}
+   * Each of these transactions needs the results after `since`, up to `last`.
+   * @type {{since: number, last: number, condition: Condition}[]}
    */
   #waiting = [];
 
@@ -32,6 +31,11 @@ class ExecResults {
   /** Whether the result of an EXEC is still unknown. */
   get isPending() {
     return this.#pending !== undefined;
+  }
+
+  /** Resolves when the results of all EXEC commands so far are known. */
+  async allKnown() {
+    await this.#pending;
   }
 
   /** The number of EXEC commands so far. */
@@ -57,34 +61,31 @@ class ExecResults {
 
   /**
    * @param {number} since
-   * @param {boolean} pacesConflict if the transaction is already known to conflict, it still waits for the results
    * @returns {boolean | Condition} whether the watched keys were unchanged at each later EXEC so far
    */
-  areUnchanged(since, pacesConflict) {
-    const isPaced = pacesConflict && this.#lastFailed > since;
-    const known = this.#check(since, this.#count, isPaced);
+  areUnchanged(since) {
+    const known = this.#check(since, this.#count);
     if (known !== undefined) return known;
 
     const condition = new Condition();
-    this.#waiting.push({ since, last: this.#count, isPaced, condition });
+    this.#waiting.push({ since, last: this.#count, condition });
     return condition;
   }
 
   /**
    * @param {number} since
    * @param {number} last
-   * @param {boolean} isPaced
    * @returns {boolean | undefined} undefined if a result in this range is missing, and the others are good
    */
-  #check(since, last, isPaced) {
-    if (this.#lastFailed > since) return isPaced && this.#known < last ? undefined : false;
+  #check(since, last) {
+    if (this.#lastFailed > since) return false;
     return since === last || this.#known >= last ? true : undefined;
   }
 
   #decideWaiting() {
     while (this.isAwaited) {
-      const [{ since, last, isPaced, condition }] = this.#waiting;
-      const isMet = this.#check(since, last, isPaced);
+      const [{ since, last, condition }] = this.#waiting;
+      const isMet = this.#check(since, last);
       if (isMet === undefined) return;
       this.#waiting.shift();
       condition.decide(isMet);

@@ -377,25 +377,23 @@ class Watches {
     const end = performance.now() + deadline;
     const since = used.reduce((first, entry) => Math.min(first, entry.since), this.#openSince ?? Infinity);
     const isValid = used.every(({ invalidated }) => !invalidated);
-    // The server reads a burst of transactions in parts, and serves other clients between an EXEC and the next WATCH.
-    // So while other keys are watched, even transactions that must conflict are sent a round trip apart.
-    const watchesOtherKeys = [...this.#keys.values()].some(
-      (entry) => !entry.invalidated && !used.includes(entry)
-    );
-    const isUnchanged = this.#results.areUnchanged(isValid ? since : -1, watchesOtherKeys);
+    const isUnchanged = this.#results.areUnchanged(isValid ? since : -1);
     const condition = typeof isUnchanged === 'boolean' ? undefined : isUnchanged;
     this.#openSince = undefined;
 
+    // The server reads a burst of transactions in parts, and serves other clients between an EXEC and the next WATCH.
+    // So while other keys are watched, a transaction that must conflict adds no EXEC to one that is under way.
+    const isSent = isUnchanged !== false || !this.#results.isPending || !this.#watchesOtherThan(used);
+    const group = isUnchanged
+      ? { name: 'exec', commands, flags, timeout: deadline, condition }
+      : emptyTransaction(flags, deadline);
+
     // The transaction is sent first, because the sink may change to another connection once nothing is
     // watched.
-    const reply = this.#sink().requestGroup(
-      isUnchanged
-        ? { name: 'exec', commands, flags, timeout: deadline, condition }
-        : emptyTransaction(flags, deadline)
-    );
+    const reply = isSent ? this.#sink().requestGroup(group) : this.#results.allKnown().then(() => [null]);
     for (const entry of used) entry.releaseWatch();
     this.#forgetAbandoned();
-    this.#restoreAfter(reply);
+    if (isSent) this.#restoreAfter(reply);
 
     try {
       const replies = await reply;
@@ -406,6 +404,11 @@ class Watches {
     } finally {
       this.#unwatches.onExecResult();
     }
+  }
+
+  /** @param {WatchedKey[]} used */
+  #watchesOtherThan(used) {
+    return [...this.#keys.values()].some((entry) => !entry.invalidated && !used.includes(entry));
   }
 
   /**
