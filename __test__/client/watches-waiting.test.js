@@ -217,3 +217,13 @@ it('conflicts neither interrupt the watch of another key, nor delay a later writ
   assert.deepEqual(await other, OK);
   assert.match(await server.cli('INFO', 'commandstats'), /cmdstat_exec:calls=2,/);
 });
+
+it('a conflict ends the watches of all keys of its caller', async (t) => {
+  const { client, server } = await setUp(t);
+  await Promise.all([client.watch('k'), client.watch('k', 'own'), client.watch('other')]);
+  const results = [client.multi().incr('k').exec(), client.multi().incr('k').incr('own').exec()];
+  assert.deepEqual(await Promise.all(results), [[[null, 1]], null]);
+
+  await server.cli('SET', 'own', 'theirs');
+  assert.deepEqual(await client.multi().set('other', 'mine').exec(), OK);
+});

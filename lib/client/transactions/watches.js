@@ -381,9 +381,7 @@ class Watches {
     const condition = typeof isUnchanged === 'boolean' ? undefined : isUnchanged;
     this.#openSince = undefined;
 
-    // The server reads a burst of transactions in parts, and serves other clients between an EXEC and the next WATCH.
-    // So while other keys are watched, a transaction that must conflict adds no EXEC to one that is under way.
-    const isSent = isUnchanged !== false || !this.#results.isPending || !this.#watchesOtherThan(used);
+    const isSent = isUnchanged !== false || !this.#canOmitConflict(used);
     const group = isUnchanged
       ? { name: 'exec', commands, flags, timeout: deadline, condition }
       : emptyTransaction(flags, deadline);
@@ -406,9 +404,15 @@ class Watches {
     }
   }
 
-  /** @param {WatchedKey[]} used */
-  #watchesOtherThan(used) {
-    return [...this.#keys.values()].some((entry) => !entry.invalidated && !used.includes(entry));
+  /**
+   * The server reads a burst of transactions in parts, and serves other clients between an EXEC and the next WATCH.
+   * So while other keys are watched, a transaction that must conflict adds no EXEC to one that is under way.
+   * It is needed if one of its keys is still valid, because the server must stop watching that key.
+   * @param {WatchedKey[]} used the watched keys that the transaction uses
+   */
+  #canOmitConflict(used) {
+    const isValid = (/** @type {WatchedKey} */ { invalidated }) => !invalidated;
+    return this.#results.isPending && !used.some(isValid) && [...this.#keys.values()].some(isValid);
   }
 
   /**
