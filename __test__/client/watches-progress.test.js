@@ -183,6 +183,18 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
     assert.equal(await Promise.race([watched, sleep(0, 'still held')]), 'OK');
   });
 
+  it('aborts the transaction of a held caller after disconnect() and connect()', async (t) => {
+    const client = await connect(t);
+    const { watched } = await heldWatch(client, 'reopened');
+    client.disconnect();
+    await once(client, 'end');
+    await client.connect();
+
+    await watched;
+    assert.equal(await client.multi().set('reopened', 'unprotected').exec(), null);
+    await increment(client, 'reopened');
+  });
+
   it('makes progress for a single caller whose deadline is short', async (t) => {
     const client = await connect(t);
     await client.watch('short');

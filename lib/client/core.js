@@ -248,7 +248,9 @@ class Core {
           this.#watches.end();
         },
         onReset: () => {
-          this.#watches = this.#createWatches();
+          // The closing has resolved the held WATCH calls, and their callers rely on them.
+          if (this.#watches.expectsHeldCaller) this.#watches.lose();
+          else this.#watches = this.#createWatches();
           this.subscriber.closedByApplication();
           this.#transaction = undefined;
           interruptTracking(this);

@@ -173,6 +173,11 @@ class Watches {
     return this.#keys.size > 0;
   }
 
+  /** Whether a caller whose WATCH was held may still send its transaction. */
+  get expectsHeldCaller() {
+    return this.#clock.now() < this.#heldUntil;
+  }
+
   /**
    * @param {Argument[]} keys
    * @param {number} flags the flags for the type of the reply
@@ -253,7 +258,7 @@ class Watches {
       onDropped: (count, callers) => {
         this.#unwatches.onDropped(callers);
         // A held caller may have watched this key first, and cannot go on.
-        if (this.#clock.now() < this.#heldUntil) this.#uncounted.add(name, count, this.#heldUntil);
+        if (this.expectsHeldCaller) this.#uncounted.add(name, count, this.#heldUntil);
       },
       onUnused: () => this.#keys.delete(name)
     });
