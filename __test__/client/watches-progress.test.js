@@ -183,6 +183,19 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
     assert.equal(await Promise.race([watched, sleep(0, 'still held')]), 'OK');
   });
 
+  for (const close of ['quit', 'disconnect'])
+    it(`reports a conflict that waits for another caller at ${close}()`, async (t) => {
+      const client = await connect(t);
+      const key = `conflict at ${close}`;
+      await Promise.all([client.watch(key), client.watch(key), client.watch(key)]);
+      await client.multi().incr(key).exec();
+      const conflict = client.multi().incr(key).exec();
+
+      client[close]();
+      await once(client, 'end');
+      assert.equal(await Promise.race([conflict, sleep(0, 'still waiting')]), null);
+    });
+
   it('aborts the transaction of a held caller after disconnect() and connect()', async (t) => {
     const client = await connect(t);
     const { watched } = await heldWatch(client, 'reopened');

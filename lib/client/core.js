@@ -191,11 +191,7 @@ class Core {
 
   /** @returns {Watches} */
   #createWatches() {
-    return new Watches({
-      sink: () => this.#sink,
-      deadline: this.deadline,
-      keepAliveUntil: (promise) => this.router.main.keepAliveUntil(promise)
-    });
+    return new Watches({ sink: () => this.#sink, deadline: this.deadline });
   }
 
   /** @returns {Router} */

@@ -69,18 +69,18 @@ const emptyTransaction = (flags, timeout) => ({
 /**
  * @param {number} end a time of `performance.now()`
  * @param {Promise<unknown>} promise
- * @param {Set<() => void>} [waits] has a function that ends this wait, for as long as it lasts
- * @returns {Promise<void>} resolves when `promise` has settled, or at that time
+ * @param {Set<() => void>} waits has a function that ends this wait, for as long as it lasts
+ * @returns {Promise<void>} resolves when `promise` has settled, or at that time. The process stays alive until then
  */
 const waitUntil = (end, promise, waits) =>
   new Promise((resolve) => {
     const endWait = () => {
       clearTimeout(timer);
-      waits?.delete(endWait);
+      waits.delete(endWait);
       resolve();
     };
     const timer = setTimeout(endWait, Math.min(Math.max(0, end - performance.now()), MAX_TIMER_MS));
-    waits?.add(endWait);
+    waits.add(endWait);
     promise.then(endWait, endWait);
   });
 
@@ -104,7 +104,6 @@ function keyNamesOf(commands) {
 class Watches {
   #sink;
   #deadline;
-  #keepAliveUntil;
   /**
    * The watched keys, indexed by their bytes.
    * @type {Map<string, WatchedKey>}
@@ -119,10 +118,10 @@ class Watches {
   /** Until this time, a caller whose WATCH was held may send its transaction. */
   #heldUntil = 0;
   /**
-   * Each of these functions ends the wait of a held WATCH.
+   * Each of these functions ends the wait of a held WATCH or of a delayed conflict.
    * @type {Set<() => void>}
    */
-  #held = new Set();
+  #waits = new Set();
   /** The number of WATCH commands that have not resolved yet. */
   #unresolved = 0;
   #uncounted = new UncountedWatches();
@@ -144,12 +143,10 @@ class Watches {
    * @param {object} client
    * @param {() => import('../routing/sinks').CommandSink} client.sink returns the current destination of commands
    * @param {number} client.deadline the default deadline of a command
-   * @param {(promise: Promise<unknown>) => void} client.keepAliveUntil keeps the process alive
    */
-  constructor({ sink, deadline, keepAliveUntil }) {
+  constructor({ sink, deadline }) {
     this.#sink = sink;
     this.#deadline = deadline;
-    this.#keepAliveUntil = keepAliveUntil;
   }
 
   /** Makes the waiting callers conflict, because their transactions will be sent on another connection. */
@@ -157,9 +154,9 @@ class Watches {
     this.#markChanged([...this.#keys.values()]);
   }
 
-  /** Lets the held callers go on, because the client has closed. */
+  /** Lets the waiting callers go on, because the client has closed. */
   end() {
-    for (const endWait of this.#held) endWait();
+    for (const endWait of this.#waits) endWait();
   }
 
   /** @param {WatchedKey[]} entries */
@@ -234,7 +231,7 @@ class Watches {
     // A caller that does not await its WATCH sends its transaction during the hold.
     const names = keys.map(bytesOf);
     for (const name of names) this.#uncounted.add(name, 1, this.#heldUntil);
-    await waitUntil(end, hold, this.#held);
+    await waitUntil(end, hold, this.#waits);
     for (const name of names) this.#uncounted.take(name);
 
     // As any WATCH, it also protects a next transaction that uses other keys. An EXEC may have ended the first one.
@@ -402,7 +399,7 @@ class Watches {
       const replies = await reply;
       if (replies.at(-1) !== null && (condition?.isMet ?? isUnchanged)) return replies;
 
-      await this.#waitForOthers(used, flags & USER_TIMEOUT ? end : undefined);
+      await this.#waitForOthers(used, flags & USER_TIMEOUT ? end : Infinity);
       return [null];
     } finally {
       this.#unwatches.onExecResult();
@@ -424,13 +421,11 @@ class Watches {
    * Delays a conflict until all callers that read the old value have sent their transactions. Otherwise the next
    * attempt of this caller could not be distinguished from theirs.
    * @param {WatchedKey[]} used
-   * @param {number} [end] the deadline that the application has set
+   * @param {number} end the deadline that the application has set, or Infinity
    */
   #waitForOthers(used, end) {
     const invalidations = Promise.all(used.map((entry) => entry.onConflict()));
-    const othersHaveSent = end === undefined ? invalidations : waitUntil(end, invalidations);
-    this.#keepAliveUntil(othersHaveSent);
-    return othersHaveSent;
+    return waitUntil(end, invalidations, this.#waits);
   }
 
   /**
