@@ -208,6 +208,38 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
     await increment(client, 'reopened');
   });
 
+  it('loses no update of a caller that retries after disconnect() and connect()', async (t) => {
+    const client = await connect(t);
+    const key = 'retried';
+    await Promise.all([client.watch(key), client.watch(key), client.watch(key)]);
+    await client.multi().incr(key).exec();
+    const conflict = client.multi().incr(key).exec();
+    client.disconnect();
+    await once(client, 'end');
+    await client.connect();
+
+    assert.equal(await conflict, null);
+    await client.watch(key);
+    const retry = client.multi().incr(key).exec();
+    assert.equal(await client.multi().set(key, 'outdated').exec(), null);
+    await retry;
+    await increment(client, key);
+  });
+
+  it('reports a waiting conflict when a client that was reconnecting is closed and opened at once', async (t) => {
+    const { client } = clientFor(t, { ...direct, retryStrategy: () => 60_000 });
+    const key = 'reopened at once';
+    await Promise.all([client.watch(key), client.watch(key), client.watch(key)]);
+    await client.multi().incr(key).exec();
+    const conflict = client.multi().incr(key).exec();
+    const id = await client.client('ID');
+    await Promise.all([once(client, 'reconnecting'), other.client('KILL', 'ID', id)]);
+
+    client.disconnect();
+    await client.connect();
+    assert.equal(await Promise.race([conflict, sleep(0, 'still waiting')]), null);
+  });
+
   it('makes progress for a single caller whose deadline is short', async (t) => {
     const client = await connect(t);
     await client.watch('short');

@@ -244,8 +244,9 @@ class Core {
           this.#watches.end();
         },
         onReset: () => {
-          // The closing has resolved the held WATCH calls, and their callers rely on them.
-          if (this.#watches.expectsHeldCaller) this.#watches.lose();
+          // Closing lets the waiting callers go on early. Without their watches, they would overwrite each other.
+          this.#watches.end();
+          if (this.#watches.expectsDelayedCaller) this.#watches.lose();
           else this.#watches = this.#createWatches();
           this.subscriber.closedByApplication();
           this.#transaction = undefined;

@@ -48,8 +48,8 @@ const { WatchedKey } = require('./watched-key');
 const ROUND_TRIPS_BEFORE_EXEC = 10;
 /** A watch that a transaction may have consumed is forgotten after this many timeouts. */
 const CONSUMED_WATCH_TIMEOUTS = 3;
-/** A held caller sends its transaction within this many timeouts of its WATCH. */
-const HELD_WATCH_TIMEOUTS = 3;
+/** A caller that has to wait sends its transaction within this many timeouts. */
+const DELAYED_CALLER_TIMEOUTS = 3;
 /** The server runs commands of other clients while it reads a larger transaction, and no key is watched then. */
 const MAX_UNWATCHED_LENGTH = 4096;
 
@@ -115,8 +115,8 @@ class Watches {
    * @type {number | undefined}
    */
   #openSince;
-  /** Until this time, a caller whose WATCH was held may send its transaction. */
-  #heldUntil = 0;
+  /** Until this time, a caller may send its transaction if its WATCH was held, or if closing has ended its wait. */
+  #delayedUntil = 0;
   /**
    * Each of these functions ends the wait of a held WATCH or of a delayed conflict.
    * @type {Set<() => void>}
@@ -156,6 +156,7 @@ class Watches {
 
   /** Lets the waiting callers go on, because the client has closed. */
   end() {
+    if (this.#waits.size > 0) this.#expectDelayedCaller();
     for (const endWait of this.#waits) endWait();
   }
 
@@ -170,9 +171,13 @@ class Watches {
     return this.#keys.size > 0;
   }
 
-  /** Whether a caller whose WATCH was held may still send its transaction. */
-  get expectsHeldCaller() {
-    return this.#clock.now() < this.#heldUntil;
+  /** Whether a caller that had to wait may still send its transaction. */
+  get expectsDelayedCaller() {
+    return this.#clock.now() < this.#delayedUntil;
+  }
+
+  #expectDelayedCaller() {
+    this.#delayedUntil = this.#clock.now() + DELAYED_CALLER_TIMEOUTS * this.timeout;
   }
 
   /**
@@ -227,10 +232,10 @@ class Watches {
    * @param {number} end the deadline of the WATCH, as a time of `performance.now()`
    */
   async #addWatchAfter(hold, keys, end) {
-    this.#heldUntil = this.#clock.now() + HELD_WATCH_TIMEOUTS * this.timeout;
+    this.#expectDelayedCaller();
     // A caller that does not await its WATCH sends its transaction during the hold.
     const names = keys.map(bytesOf);
-    for (const name of names) this.#uncounted.add(name, 1, this.#heldUntil);
+    for (const name of names) this.#uncounted.add(name, 1, this.#delayedUntil);
     await waitUntil(end, hold, this.#waits);
     for (const name of names) this.#uncounted.take(name);
 
@@ -254,8 +259,8 @@ class Watches {
       timeout: () => this.timeout,
       onDropped: (count, callers) => {
         this.#unwatches.onDropped(callers);
-        // A held caller may have watched this key first, and cannot go on.
-        if (this.expectsHeldCaller) this.#uncounted.add(name, count, this.#heldUntil);
+        // A delayed caller may have watched this key first, and cannot go on.
+        if (this.expectsDelayedCaller) this.#uncounted.add(name, count, this.#delayedUntil);
       },
       onUnused: () => this.#keys.delete(name)
     });
