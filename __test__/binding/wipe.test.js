@@ -73,7 +73,9 @@ it('the addon keeps one copy of the password while the client is open, and zeroe
   const redis = await startRedis({ password });
   t.after(() => redis.stop());
   const env = { ...process.env, MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: String(2 ** 25) };
-  const child = spawn(process.execPath, ['--expose-gc', '-e', SCRIPT, String(redis.port), String(SEED)], {
+  // V8 sometimes maps its compiled code directly after [heap], and malloc then has to use other mappings.
+  const flags = ['--expose-gc', '--jitless'];
+  const child = spawn(process.execPath, [...flags, '-e', SCRIPT, String(redis.port), String(SEED)], {
     env,
     stdio: ['pipe', 'pipe', 'inherit']
   });
