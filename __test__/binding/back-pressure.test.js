@@ -5,6 +5,7 @@
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../..');
 const { clientFor } = require('../support/fixtures');
 const { STREAM_BOUND, streamAll } = require('../leaks/streams');
@@ -15,6 +16,8 @@ const { LONG } = require('../support/long-tests');
 const SIZE = 200_000;
 /** This many values far exceed the read-ahead limit and the socket buffers. */
 const COUNT = 300;
+/** A pause in reading of this length causes a warning. */
+const LONG_PAUSE_MS = 1_200;
 
 let server;
 before(async () => {
@@ -115,6 +118,24 @@ describe('a slow subscriber', () => {
     await publisher.quit();
   };
 
+  /** Lets the server close a blocked subscriber at its buffer limit, but only after reading has paused. */
+  const overflowAfterPause = async (channel) => {
+    const limit = (size) => server.cli('CONFIG', 'SET', 'client-output-buffer-limit', `pubsub ${size} 0 0`);
+    const unread = async () =>
+      String((await server.cli('CLIENT', 'LIST', 'TYPE', 'pubsub')).match(/omem=\d+/g));
+    await limit('0');
+    await flood(channel);
+
+    let earlier;
+    do {
+      earlier = await unread();
+      await sleep(LONG_PAUSE_MS);
+    } while (earlier !== (await unread()));
+
+    await limit('40mb');
+    await flood(channel);
+  };
+
   it('does not starve timers and other commands', async (t) => {
     const { client } = clientFor(t, options());
     const other = clientFor(t, options()).client;
@@ -169,17 +190,16 @@ describe('a slow subscriber', () => {
         client.disconnect();
       });
       client.subscribe('flood').then(() => {
-        process.stdout.write('subscribed\\n', () => {
-          const until = performance.now() + 4000;
-          while (performance.now() < until);
-        });
+        // This blocks the event loop until stdin ends.
+        process.stdout.write('subscribed\\n', () => require('node:fs').readFileSync(0));
       });
     `;
     let flooded;
     const { code, stdout } = await runChild(script, options(), {
       limit: 60_000,
-      onOutput(text) {
-        if (text.includes('subscribed')) flooded = Promise.all([flood('flood'), flood('flood')]);
+      onOutput(text, child) {
+        if (text.includes('subscribed'))
+          flooded = overflowAfterPause('flood').finally(() => child.stdin.end());
       }
     });
     await flooded;
