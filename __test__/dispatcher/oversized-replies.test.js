@@ -98,9 +98,11 @@ it('no read is rejected if a server without a limit repeatedly closes connection
     while (closed < 20) assert.equal(await client.get('small'), 'value');
   };
   const readers = Promise.all([reader(), reader(), reader()]);
-  while (closed < 20) {
+  for (let kills = 1; closed < 20; kills++) {
     await place.cli('CLIENT', 'KILL', 'TYPE', 'normal');
     await Promise.race([readers, sleep(5 * (closed % 12))]);
+    // The client gives up a command that is lost ten times, so the readers must get their replies before that.
+    if (kills % 8 === 0) await Promise.race([readers, client.get('small')]);
   }
   await readers;
 });
