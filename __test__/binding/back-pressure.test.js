@@ -108,6 +108,9 @@ describe('a process that consumes replies too slowly', () => {
 });
 
 describe('a slow subscriber', () => {
+  const setBufferLimit = (size) =>
+    server.cli('CONFIG', 'SET', 'client-output-buffer-limit', `pubsub ${size} 0 0`);
+
   /** Publishes more data than the socket buffers and the read-ahead limit can hold. */
   const flood = async (channel) => {
     const publisher = new Redis(options());
@@ -120,10 +123,9 @@ describe('a slow subscriber', () => {
 
   /** Lets the server close a blocked subscriber at its buffer limit, but only after reading has paused. */
   const overflowAfterPause = async (channel) => {
-    const limit = (size) => server.cli('CONFIG', 'SET', 'client-output-buffer-limit', `pubsub ${size} 0 0`);
     const unread = async () =>
       String((await server.cli('CLIENT', 'LIST', 'TYPE', 'pubsub')).match(/omem=\d+/g));
-    await limit('0');
+    await setBufferLimit('0');
     await flood(channel);
 
     let earlier;
@@ -132,7 +134,7 @@ describe('a slow subscriber', () => {
       await sleep(LONG_PAUSE_MS);
     } while (earlier !== (await unread()));
 
-    await limit('40mb');
+    await setBufferLimit('40mb');
     await flood(channel);
   };
 
@@ -140,8 +142,8 @@ describe('a slow subscriber', () => {
     const { client } = clientFor(t, options());
     const other = clientFor(t, options()).client;
     // The server must not close the subscriber, however far it falls behind.
-    await server.cli('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 0 0 0');
-    t.after(() => server.cli('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 40mb 0 0'));
+    await setBufferLimit('0');
+    t.after(() => setBufferLimit('40mb'));
     let heard = 0;
     let turns = 0;
     const whole = new Promise((resolve) => {

@@ -169,6 +169,13 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
     }
   }
 
+  /** Returns a transaction whose conflict waits, because a third caller has not sent its transaction. */
+  async function waitingConflict(client, key) {
+    await Promise.all([client.watch(key), client.watch(key), client.watch(key)]);
+    await client.multi().incr(key).exec();
+    return { conflict: client.multi().incr(key).exec() };
+  }
+
   it('does not abort a transaction on other keys when a held WATCH goes on', async (t) => {
     const client = await connect(t);
     await (await heldWatch(client, 'held')).watched;
@@ -187,9 +194,7 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
     it(`reports a conflict that waits for another caller at ${close}()`, async (t) => {
       const client = await connect(t);
       const key = `conflict at ${close}`;
-      await Promise.all([client.watch(key), client.watch(key), client.watch(key)]);
-      await client.multi().incr(key).exec();
-      const conflict = client.multi().incr(key).exec();
+      const { conflict } = await waitingConflict(client, key);
 
       client[close]();
       await once(client, 'end');
@@ -211,9 +216,7 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
   it('loses no update of a caller that retries after disconnect() and connect()', async (t) => {
     const client = await connect(t);
     const key = 'retried';
-    await Promise.all([client.watch(key), client.watch(key), client.watch(key)]);
-    await client.multi().incr(key).exec();
-    const conflict = client.multi().incr(key).exec();
+    const { conflict } = await waitingConflict(client, key);
     client.disconnect();
     await once(client, 'end');
     await client.connect();
@@ -229,9 +232,7 @@ describe('a shared WATCH under steady traffic', { concurrency: true, timeout: 12
   it('reports a waiting conflict when a client that was reconnecting is closed and opened at once', async (t) => {
     const { client } = clientFor(t, { ...direct, retryStrategy: () => 60_000 });
     const key = 'reopened at once';
-    await Promise.all([client.watch(key), client.watch(key), client.watch(key)]);
-    await client.multi().incr(key).exec();
-    const conflict = client.multi().incr(key).exec();
+    const { conflict } = await waitingConflict(client, key);
     const id = await client.client('ID');
     await Promise.all([once(client, 'reconnecting'), other.client('KILL', 'ID', id)]);
 
