@@ -24,6 +24,14 @@ jobs:
           persist-credentials: false
       - run: node scripts/check-release.js "$GITHUB_REF_NAME"
 
+  test:
+    needs: check
+    permissions:
+      contents: read
+    uses: ./.github/workflows/test.yml
+    with:
+      node: 24
+
   artifacts:
     needs: check
     permissions:
@@ -32,7 +40,7 @@ jobs:
 
   github:
     name: GitHub release with the file for vendor/, SBOMs and debug symbols
-    needs: artifacts
+    needs: [test, artifacts]
     permissions:
       contents: write
     runs-on: ubuntu-24.04
@@ -72,7 +80,7 @@ jobs:
 
   # The registry's part. The release above does not wait for it, and "Re-run failed jobs" repeats it alone.
   publish:
-    needs: artifacts
+    needs: [test, artifacts]
     permissions:
       contents: read
       # npm takes this job's identity for a login, and signs where the packages were built.

@@ -38,8 +38,20 @@ it('the workflows name existing scripts, and the GitHub release does not wait fo
     for (const [file] of text.matchAll(/(?:scripts|__test__)\/[\w/.-]+\.js/g))
       assert.ok(fs.existsSync(path.join(ROOT, file)), `${name}: ${file}`);
   }
-  assert.match(textOf('.github/workflows/release.yml'), /^ {2}github:\n.*\n {4}needs: artifacts$/m);
+  assert.match(textOf('.github/workflows/release.yml'), /^ {2}github:\n.*\n {4}needs: \[test, artifacts\]$/m);
   assert.doesNotMatch(textOf('.github/workflows/artifacts.yml'), /publish\.js/);
+});
+
+it('nothing is published before the whole suite has passed', () => {
+  const release = textOf('.github/workflows/release.yml');
+  const jobs = release.split(/^ {2}(?=\w+:$)/m);
+  const publishing = jobs.filter((job) => /gh release|publish\.js/.test(job));
+  assert.equal(publishing.length, 2);
+  for (const job of publishing) assert.match(job, /^ {4}needs: \[test, /m);
+
+  const test = jobs.find((job) => job.startsWith('test:'));
+  assert.match(test, /uses: \.\/\.github\/workflows\/test\.yml/);
+  assert.doesNotMatch(test, /part:/);
 });
 
 it('every server that the README lists is tested nightly', () => {

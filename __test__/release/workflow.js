@@ -9,7 +9,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { npmTool, run } = require('../consumers/project');
 
 /** They compile, or need Docker or a Mac. The nightly workflow runs them on GitHub. */
-const JOBS_LEFT_OUT = ['build', 'container', 'images', 'macos'];
+const JOBS_LEFT_OUT = ['build', 'container', 'images', 'macos', 'test'];
 const STEPS_LEFT_OUT = /^(?:brew|cargo|docker) /;
 
 /** In the place of GitHub's command: the files of a release go into a folder. */
