@@ -352,6 +352,8 @@ declare namespace createHelpers {
     waitReplicas?: number | undefined;
     /** How long a write waits for `waitReplicas`. Range: 1 to 60000. Default: `1000`. */
     waitTimeout?: number | undefined;
+    /** If false, `WATCH` works as in ioredis (docs/compatibility.md). Default: `true`. */
+    sharedWatch?: boolean | undefined;
     /**
      * Interval between calls of a password function. With 0, only new connections call it. Range: 0 to 2^31 -
      * 1. Default: 10 s, or 1 s for a password file.
@@ -411,7 +413,7 @@ declare namespace createHelpers {
     keyPrefix?: Unchecked;
     /** Connects only at the first command or `connect()`. Default: `false`. */
     lazyConnect?: boolean | undefined;
-    /** If false, commands fail with `ERR_REDIS_OFFLINE` while there is no connection. Default: `true`. */
+    /** If false, commands fail with `ERR_REDIS_OFFLINE` while disconnected. Default: `true`. */
     enableOfflineQueue?: boolean | undefined;
     /**
      * If false, the client can send `SCRIPT KILL` to a `BUSY` server. This needs `db: 0`, because such a
@@ -432,13 +434,13 @@ declare namespace createHelpers {
     maxRetriesPerRequest?: number | null | undefined;
     /**
      * Function that receives an error reply. `true` or 1 reconnects; 2 also retries a command outside a
-     * transaction. It sees a refusal such as `READONLY` only after the client's retries. It is not called for
+     * transaction. It sees refusals such as `READONLY` only after the client's retries. It is not called for
      * subscriptions, `AUTH`, `SELECT`, or blocking commands outside a transaction.
      */
     reconnectOnError?: ((error: ReplyError) => boolean | 0 | 1 | 2) | null | undefined;
     /** `false` means `retry: 'never'`. Default: `true`. */
     autoResendUnfulfilledCommands?: boolean | undefined;
-    /** If false, subscriptions are not restored after a reconnection. Default: `true`. */
+    /** Restores subscriptions after a reconnection. Default: `true`. */
     autoResubscribe?: boolean | undefined;
     /**
      * A blocking pop or read with timeout 0 resolves to null at most this long after the call. So does one
@@ -492,12 +494,12 @@ declare namespace createHelpers {
     natMap?: Record<string, Address> | ((announced: string) => Address | null | undefined) | undefined;
     /**
      * 3 requests RESP3 (the default of ioredis 6) and falls back to RESP2 if the server rejects it. Push
-     * messages outside pub/sub are emitted as `push` events. Default: `2`.
+     * messages outside pub/sub become `push` events. Default: `2`.
      */
     protocol?: 2 | 3 | undefined;
     /**
      * `'resp3'` requires `protocol: 3`, and returns RESP3 maps as objects, doubles as numbers and big numbers
-     * as BigInt. `'legacy'` returns the same values as RESP2 for Redis' core commands. Default: `legacy`.
+     * as BigInt. `'legacy'` returns RESP2's values for Redis' core commands. Default: `legacy`.
      */
     replyMapping?: 'legacy' | 'resp3' | undefined;
     /** Ignored. `tls` also applies in Sentinel mode. */

@@ -22,13 +22,13 @@ async function withdrawWithScript(key, amount) {
 }
 
 /**
- * WATCH belongs to a connection, so each caller uses a client of its own. It retries if the balance changes
- * between the read and the write.
+ * With `sharedWatch: false`, WATCH belongs to the connection, so each caller uses a client of its own. It retries
+ * if the balance changes between the read and the write.
  * @param {string} key
  * @param {number} amount
  */
 async function withdrawWithWatch(key, amount) {
-  const own = client.duplicate();
+  const own = client.duplicate({ sharedWatch: false });
   try {
     for (;;) {
       await own.watch(key);

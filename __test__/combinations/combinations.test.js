@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { ACCEPTED, IGNORED } = require('../../lib/options/table');
-const { isLongRun } = require('../support/long-tests');
+const { isLongRun, unlessLongRun } = require('../support/long-tests');
 const { FEATURES, IRRELEVANT } = require('./features');
 const { startPool } = require('./pool');
 const { PROGRAMS } = require('./programs');
@@ -54,8 +54,8 @@ describe('no set of features changes the result of a program', { concurrency: tr
   });
   after(() => pool.stop());
 
-  for (const [program, { rule }] of Object.entries(PROGRAMS)) {
-    it(`${program}: ${rule}`, async () => {
+  for (const [program, { rule, isSlow }] of Object.entries(PROGRAMS)) {
+    it(`${program}: ${rule}`, { skip: isSlow && unlessLongRun }, async () => {
       const failure = await findFailure(program, setsFor(program, CHOICE), pool.run);
       if (failure !== undefined) assert.fail(failure);
     });

@@ -42,7 +42,8 @@ async function deploymentWith(tls) {
  * @param {TlsFiles | undefined} tls
  */
 async function openDeployment(tls) {
-  const { master, replicas, clientOptions } = await deploymentWith(tls);
+  const deployment = await deploymentWith(tls);
+  const { master, replicas, clientOptions } = deployment;
   const connect = (/** @type {typeof master} */ node) =>
     connectResp({ ...node.connection, timeout: PATIENCE_MS });
   const [admin, replicaAdmin] = await Promise.all([master, replicas[0]].map(connect));
@@ -54,6 +55,23 @@ async function openDeployment(tls) {
   const { host, port } = proxy;
   /** @type {Addresses} */
   const addresses = { ...clientOptions, host, port, natMap: { [`${host}:${master.port}`]: { host, port } } };
+
+  /** Ends with the proxy in front of the new master, for clients without Sentinels. The next run gets new servers. */
+  async function failOver() {
+    deployments.delete(Boolean(tls));
+    await deployment.failover();
+    const promoted = await deployment.waitForMasterChange(master.port);
+    // The Sentinel would take ten seconds for this.
+    await master.cli('REPLICAOF', promoted.host, promoted.port);
+    proxy.target = promoted;
+    proxy.dropConnections();
+  }
+
+  async function close() {
+    await Promise.all([admin.close(), replicaAdmin.close(), proxy.stop()]);
+    if (deployments.get(Boolean(tls)) !== deployment) await deployment.stop();
+  }
+
   return {
     addresses,
     proxy,
@@ -63,7 +81,8 @@ async function openDeployment(tls) {
     replica: (...args) => replicaAdmin.command(...args),
     replicaAddress: { host, port: replicas[0].port },
     connectToMaster: () => connect(master),
-    close: () => Promise.all([admin.close(), replicaAdmin.close(), proxy.stop()])
+    failOver,
+    close
   };
 }
 

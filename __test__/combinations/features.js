@@ -63,6 +63,9 @@ const FEATURES = {
   noOfflineQueue: option({ enableOfflineQueue: false }),
   retryAlways: { ...ownOption({ retry: 'always' }), conflicts: ['retryNever'] },
   retryNever: option({ autoResendUnfulfilledCommands: false }),
+  // These two exclude each other, so that each of them meets all other features.
+  sharedWatch: { ...ownOption({ sharedWatch: true }), conflicts: ['plainWatch'] },
+  plainWatch: ownOption({ sharedWatch: false }),
   deadlines: ownOption({ commandDeadline: LONG_MS, answerDeadline: 2 * LONG_MS }),
   noRetryLimit: option({ maxRetriesPerRequest: null }),
   queueLimits: ownOption({ queueMaxCommands: 5000, queueMaxBytes: 2 ** 20 }),
@@ -159,7 +162,7 @@ const IRRELEVANT = new Map([
     'sentinelCommandTimeout',
     'updateSentinels'
   ),
-  ...because('it only applies in a failover, which no program has', 'followPromotion', 'holdLimit'),
+  ...because('it only decides when a failover ends for the client', 'followPromotion', 'holdLimit'),
   ...because('such a client cannot write, and the programs do', 'role', 'monitor'),
   ...because('its purpose is to change the result of the one program that it affects', 'autoResubscribe')
 ]);

@@ -28,6 +28,7 @@ const { PROGRAMS } = require('./programs');
  * @property {Server} replica
  * @property {{host: string, port: number}} replicaAddress
  * @property {() => Promise<import('../../scripts/servers/resp-client').RespClient>} connectToMaster
+ * @property {() => Promise<void>} failOver lets the replica replace the master. `server` and `replica` end with that
  * @property {ReturnType<typeof networkOf>} network
  * @property {(name: string) => string} key the name of a key on the server
  * @property {(actual: unknown, expected: unknown) => void} expect `stringNumbers` makes numbers equal to their text
@@ -71,7 +72,7 @@ function networkOf(proxy, client) {
  */
 async function createContext(job, onEnd) {
   const tls = job.features.includes('tls') ? job.tls : undefined;
-  const { addresses, proxy, server, replica, replicaAddress, connectToMaster, close } =
+  const { addresses, proxy, server, replica, replicaAddress, connectToMaster, failOver, close } =
     await openDeployment(tls);
   onEnd(close);
   const options = Object.assign(
@@ -99,6 +100,7 @@ async function createContext(job, onEnd) {
     replica,
     replicaAddress,
     connectToMaster,
+    failOver,
     network: networkOf(proxy, () => context.client),
     key: (name) => `${options.keyPrefix ?? ''}${name}`,
     expect: (actual, expected) => assert.deepEqual(comparable(actual), comparable(expected)),

@@ -18,6 +18,7 @@ const { Scripts } = require('./handlers/scripts');
 const { lazyConnectSink, rejectingSink, subscriberSink } = require('./routing/sinks');
 const { Subscriber } = require('./subscriptions/subscriber');
 const { interruptTracking, restoreTracking, servesCache } = require('./subscriptions/tracking');
+const { PlainWatch } = require('./transactions/plain-watch');
 const { Watches } = require('./transactions/watches');
 
 /** @typedef {import('./routing/sinks').CommandSink} CommandSink */
@@ -104,7 +105,7 @@ class Core {
     this.scripts = new Scripts();
 
     this.#nativeCallbacks = new NativeCallbacks({ options, deadline, events, lifecycle, router, subscriber });
-    this.#watches = this.#createWatches();
+    this.#watches = options.sharedWatch ? this.#createWatches() : new PlainWatch(() => this.#sink);
     this.#sink = this.#chooseSink();
     applyOptionChanges(options, router, {
       onCredentialsChange: (names) => this.#nativeCallbacks.updateCredentials(names),
@@ -194,6 +195,15 @@ class Core {
     return new Watches({ sink: () => this.#sink, deadline: this.deadline });
   }
 
+  #resetWatches() {
+    this.#watches.end();
+    if (this.#watches instanceof PlainWatch) return;
+
+    // Closing lets the waiting callers go on early. Without their watches, they would overwrite each other.
+    if (this.#watches.expectsDelayedCaller) this.#watches.lose();
+    else this.#watches = this.#createWatches();
+  }
+
   /** @returns {Router} */
   #createRouter() {
     return new Router({
@@ -244,10 +254,7 @@ class Core {
           this.#watches.end();
         },
         onReset: () => {
-          // Closing lets the waiting callers go on early. Without their watches, they would overwrite each other.
-          this.#watches.end();
-          if (this.#watches.expectsDelayedCaller) this.#watches.lose();
-          else this.#watches = this.#createWatches();
+          this.#resetWatches();
           this.subscriber.closedByApplication();
           this.#transaction = undefined;
           interruptTracking(this);

@@ -23,7 +23,7 @@ const LISTENER_METHODS = /** @type {const} */ ([
  * @property {number} deadline the deadline of a command, in milliseconds
  * @property {number} commandFlags the flags for every command: `USER_TIMEOUT` if the application has set the
  *   deadline, and `HELPER` for the helpers
- * @property {boolean} isHelper true for the helper functions, whose transactions ignore the application's WATCH
+ * @property {boolean} isHelper true for the helper functions, whose transactions ignore a shared WATCH
  */
 
 /**

@@ -115,6 +115,10 @@ const OWN = {
     variable: 'JAMBONES_REDIS_WAIT_TIMEOUT',
     description: 'How long a write waits for `waitReplicas`.'
   },
+  sharedWatch: {
+    default: true,
+    description: 'If false, `WATCH` works [as in ioredis](compatibility.md#watch-on-a-shared-client).'
+  },
   passwordRefreshInterval: {
     implicit: '10 s, or 1 s for a password file',
     range: [0, 2 ** 31 - 1],
@@ -203,7 +207,7 @@ const SUPPORTED = {
   },
   enableOfflineQueue: {
     default: true,
-    description: 'If false, commands fail with `ERR_REDIS_OFFLINE` while there is no connection.'
+    description: 'If false, commands fail with `ERR_REDIS_OFFLINE` while disconnected.'
   },
   enableReadyCheck: {
     default: true,
@@ -225,7 +229,7 @@ const SUPPORTED = {
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
     description:
-      "Function that receives an error reply. `true` or 1 reconnects; 2 also retries a command outside a transaction. It sees a refusal such as `READONLY` only after the client's retries. It is not called for subscriptions, `AUTH`, `SELECT`, or blocking commands outside a transaction."
+      "Function that receives an error reply. `true` or 1 reconnects; 2 also retries a command outside a transaction. It sees refusals such as `READONLY` only after the client's retries. It is not called for subscriptions, `AUTH`, `SELECT`, or blocking commands outside a transaction."
   },
   autoResendUnfulfilledCommands: {
     default: true,
@@ -233,7 +237,7 @@ const SUPPORTED = {
   },
   autoResubscribe: {
     default: true,
-    description: 'If false, subscriptions are not restored after a reconnection.'
+    description: 'Restores subscriptions after a reconnection.'
   },
   blockingTimeout: {
     type: 'number',
@@ -312,13 +316,13 @@ const SUPPORTED = {
     type: '2 | 3',
     default: 2,
     description:
-      '3 requests RESP3 (the default of ioredis 6) and falls back to RESP2 if the server rejects it. Push messages outside pub/sub are emitted as `push` events.'
+      '3 requests RESP3 (the default of ioredis 6) and falls back to RESP2 if the server rejects it. Push messages outside pub/sub become `push` events.'
   },
   replyMapping: {
     type: "'legacy' | 'resp3'",
     default: 'legacy',
     description:
-      "`'resp3'` requires `protocol: 3`, and returns RESP3 maps as objects, doubles as numbers and big numbers as BigInt. `'legacy'` returns the same values as RESP2 for Redis' core commands."
+      "`'resp3'` requires `protocol: 3`, and returns RESP3 maps as objects, doubles as numbers and big numbers as BigInt. `'legacy'` returns RESP2's values for Redis' core commands."
   }
 };
 

@@ -8,12 +8,14 @@
  * @property {Record<string, any>} [options] take precedence over those of the features
  * @property {Record<string, string>} [except] the features that are meant to change the result, with the reason
  * @property {boolean} [isOwn] ioredis does not follow the rule
+ * @property {boolean} [isSlow] `npm test` runs it only with LONG_TESTS
  */
 
 /** @type {Record<string, Program>} */
 exports.PROGRAMS = {
   ...require('./healthy'),
   ...require('./shared-watch'),
+  ...require('./plain-watch'),
   ...require('./outage'),
   ...require('./refusal'),
   ...require('./limits'),

@@ -7,6 +7,8 @@ const { range, times } = require('../checks');
 
 /** @typedef {import('../run').Context} Context */
 
+const SHARES = { plainWatch: 'as in ioredis, the next transaction of any caller ends all watches' };
+
 const CALLERS = 30;
 /** In each direction. The transactions of all callers then take longer than the 0.9 s that a watch lasts. */
 const DELAY_MS = 20;
@@ -39,6 +41,7 @@ module.exports = {
   'watch-beside-helpers': {
     rule: "a helper's transaction neither fails by a watch nor ends it",
     isOwn: true,
+    except: SHARES,
     async run({ client, bindHelpers, server, key, expect }) {
       await client.watch('n');
       await server('SET', key('n'), 10);
@@ -50,6 +53,7 @@ module.exports = {
 
   'read-beside-watchers': {
     rule: 'a read of another key does not wait for watched transactions',
+    except: SHARES,
     async run(context) {
       const transactions = (await manyWatchers(context))();
       let finished = 0;
@@ -67,6 +71,7 @@ module.exports = {
   'watch-in-long-queue': {
     rule: "time in the client's own queue does not expire a watch",
     isOwn: true,
+    except: SHARES,
     async run(context) {
       const { client, server, key, expect } = context;
       const sendOthers = await manyWatchers(context);

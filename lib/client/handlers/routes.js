@@ -105,8 +105,8 @@ const ROUTES = {
   ...routeAll(reportingUnhandled(scan), 'scan hscan sscan zscan'),
   ...routeAll(reportingUnhandled(waitForReplicas), 'wait waitaof'),
   ...routeAll(endTransaction, 'exec discard'),
-  watch: reportingUnhandled((core, { deadline }, _, args, flags) =>
-    core.watches.watch(args.slice(1), flags & (BYTES | USER_TIMEOUT), deadline)
+  watch: reportingUnhandled((core, { deadline, retry }, _, args, flags) =>
+    core.watches.watch(args.slice(1), flags & (BYTES | USER_TIMEOUT), deadline, retry)
   ),
   unwatch: (core, { deadline }, _, __, flags) =>
     core.watches.unwatch(flags & (BYTES | USER_TIMEOUT), deadline),
