@@ -55,7 +55,8 @@ const ELSEWHERE = [
   'npm run pack:vendor -- --alpine\n',
   // swap/upgrade.test.js
   commandsWith('MIGRATION.md', 'git checkout'),
-  // project/production-servers.test.js runs this block.
+  // project/production-servers.test.js runs these two blocks.
+  commandsWith('docs/production.md', 'auth-pass'),
   commandsWith('docs/production.md', 'sentinel-pass'),
   // project/demo.test.js runs the demo. The second line runs tests.
   commandsWith('README.md', 'npm run demo')

@@ -293,7 +293,9 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
     const { env, nodes } = await start(t, { settings: 'documented', replicas: 2, downAfter: 10_000 });
     await onAll(nodes, 'ACL', 'SETUSER', 'sentinel', '-slaveof');
     const asApp = await examine(env);
-    assert.deepEqual([complaints(asApp), asApp.survives], [[], true]);
+    // Nothing delays the restart of these nodes.
+    const idsIn = (report) => complaints(report).map((text) => text.split(':')[0]);
+    assert.deepEqual([idsIn(asApp), asApp.survives], [['quick-restart'], true]);
     const { stdout } = await runCommand(['doctor'], { env });
     assert.match(
       inOneLine(stdout),
@@ -317,7 +319,7 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
     assert.match(findingOf(await asOperator(), 'promotion-impossible').text, /"sentinel" SLAVEOF/);
     await onAll(nodes, 'ACL', 'SETUSER', 'sentinel', '+slaveof');
     const repaired = await asOperator();
-    assert.deepEqual([complaints(repaired), uncheckedIn(repaired)], [[], []]);
+    assert.deepEqual([idsIn(repaired), uncheckedIn(repaired)], [['quick-restart'], []]);
   });
 
   it('sees min-replicas-to-write with one replica without CONFIG GET', async (t) => {

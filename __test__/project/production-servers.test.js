@@ -8,11 +8,13 @@ const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const { runChecks, exitCode } = require('../../cli/shared/checks');
+const { linesOf } = require('../../cli/doctor/report');
+const { coloursFor } = require('../../cli/terminal/colours');
 const { adopt } = require('../../scripts/servers/child-registry');
 const { commandsWith, textOf } = require('../consumers/docs');
 const { healthyFacts, standaloneFacts } = require('../support/doctor-facts');
 const { examine } = require('../support/examine');
-const { clientFor, sentinelsFor } = require('../support/fixtures');
+const { SHORT_PERIODS, clientFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 const WRITES = 100;
@@ -102,7 +104,7 @@ describe("doctor's advice about restarts", () => {
     ['a container', { ...usualPath, supervisor: 'no', backlogSize: 2 ** 20 }, true],
     ['hidden settings', { configFile: undefined, snapshots: undefined, appendOnly: undefined }, true],
     ['the unit of setup', { supervisor: 'systemd', user: 'added' }, false],
-    ['a container of setup', { ...settingsOfSetup, supervisor: 'no' }, false]
+    ['a container of setup, which may lack the delay', { ...settingsOfSetup, supervisor: 'no' }, true]
   ]) {
     it(`is ${isExpected ? '' : 'not '}given for ${name}, and leaves the exit code at 0`, () => {
       const facts = healthyFacts();
@@ -111,6 +113,19 @@ describe("doctor's advice about restarts", () => {
       assert.deepEqual([Boolean(adviceIn(findings)), exitCode(findings)], [isExpected, 0]);
     });
   }
+
+  it('is given for the unit of setup if the Sentinels wait for longer than its delay', () => {
+    const facts = healthyFacts();
+    for (const { master } of facts.sentinels) master.downAfter = 30_000;
+    assert.ok(adviceIn(runChecks(facts)));
+  });
+
+  it('is given in two lines if only one node may lack the delay', () => {
+    const facts = healthyFacts();
+    Object.assign(facts.nodes[0], usualPath);
+    const text = linesOf([adviceIn(runChecks(facts))], coloursFor({})).join('\n');
+    assert.match(text, /^ADVICE .*\n.*production\.md#if-the-master-crashes$/);
+  });
 
   it('is not given without Sentinels', () => {
     const facts = standaloneFacts();
@@ -154,4 +169,92 @@ it('the Sentinels get a password without locking out an app', async (t) => {
   deployment.master.kill();
   await deployment.waitForMasterChange(deployment.master.port, { timeout: 60_000 });
   await appsConnect();
+});
+
+describe('the nodes get a password', { concurrency: true }, () => {
+  const password = 'c0ffee$1';
+
+  /** Runs the commands of the page. With `last`, they end after this text. */
+  function runSteps({ nodes, sentinels, env }, last) {
+    const portsOf = (servers) => servers.map(({ port }) => port).join(' ');
+    const commands = commandsWith('docs/production.md', 'auth-pass')
+      .replace('10.0.0.11 10.0.0.12 10.0.0.13', '$ports')
+      .replace('redis-cli', nodes[0].binary.replace(/server$/, 'cli'))
+      .replace('-h $host', '-p $host')
+      .replace(/each -p 26379(.*)/, `ports='${portsOf(sentinels)}'; each$1; ports='${portsOf(nodes)}'`);
+    const script = last ? `${commands.split(last)[0]}${last})` : commands;
+    const variables = { PATH: process.env.PATH, ...env, JAMBONES_REDIS_SENTINEL_PASSWORD: password };
+    return promisify(execFile)('sh', ['-c', script], { env: variables });
+  }
+
+  /** @returns {() => Promise<number>} stops the writes, and returns their number; rejects if one has failed */
+  function keepWriting(client, key) {
+    let isStopped = false;
+    const writes = (async () => {
+      let count = 0;
+      for (; !isStopped; count++) await client.incr(key);
+      return count;
+    })();
+    return () => {
+      isStopped = true;
+      return writes;
+    };
+  }
+
+  it('under load, and a crash then leaves one master with every write', async (t) => {
+    const deployment = await sentinelsFor(t, {
+      downAfter: 3000,
+      periods: SHORT_PERIODS,
+      sentinelPassword: 'f00d'
+    });
+    const { master, nodes, sentinels } = deployment;
+    // The fixture's Sentinels have a user of their own, which needs no new password.
+    for (const sentinel of sentinels)
+      await sentinel.cli('SENTINEL', 'SET', deployment.name, 'auth-user', '', 'auth-pass', '');
+    const { findings } = await examine({ ...deployment.env, JAMBONES_REDIS_SENTINEL_PASSWORD: password });
+    const { advice } = findings.find(({ id }) => id === 'password-not-needed');
+    assert.match(advice, /sentinel auth-pass.*production\.md#a-password-for-the-nodes$/);
+
+    const writers = [require('../..').Redis, require('ioredis')].map((Client, index) => {
+      const client = new Client({ ...deployment.clientOptions, password });
+      t.after(() => client.disconnect());
+      return keepWriting(
+        client.on('error', () => {}),
+        `count${index}`
+      );
+    });
+    await pollUntil(async () => (await master.cli('EXISTS', 'count0', 'count1')) === 2);
+
+    // Replicas can log in between any two steps, and the commands can be repeated.
+    await runSteps(deployment, 'set masterauth');
+    assert.equal(await master.cli('CLIENT', 'KILL', 'TYPE', 'replica'), 2);
+    await deployment.waitUntilReady();
+    for (const _ of [1, 2]) assert.equal((await runSteps(deployment)).stderr, '');
+    const counts = await Promise.all(writers.map((stop) => stop()));
+
+    const clients = nodes.map(({ host, port }) => clientFor(t, { host, port, password }).client);
+    const [onMaster, ...onReplicas] = clients;
+    await onMaster.set('marker', 'set');
+    for (const client of onReplicas) await pollUntil(() => client.get('marker'));
+    master.kill();
+    await pollUntil(async () => (await deployment.masterPort()) !== master.port, { timeout: 60_000 });
+    await master.restart();
+
+    const states = async () =>
+      (await Promise.all(clients.map((client) => client.role()))).map((role) => role[3] ?? role[0]).sort();
+    await pollUntil(async () => (await states()).join() === 'connected,connected,master', {
+      timeout: 60_000
+    });
+    for (const client of clients)
+      assert.deepEqual((await client.mget('count0', 'count1')).map(Number), counts);
+    for (const { host, port } of nodes)
+      await assert.rejects(clientFor(t, { host, port }).client.get('marker'), /NOAUTH/);
+  });
+
+  it('only if every Sentinel has it', async (t) => {
+    const deployment = await sentinelsFor(t, { replicas: 1 });
+    await deployment.sentinels[1].stop();
+    await assert.rejects(runSteps(deployment), /Connection refused/);
+    for (const node of deployment.nodes) assert.equal(await node.cli('PING'), 'PONG');
+  });
 });

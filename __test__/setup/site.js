@@ -95,11 +95,17 @@ class Site {
     }
   }
 
-  /** Waits until doctor reports no problem, except those that only measure the speed of this machine. */
+  /**
+   * Waits until doctor reports no problem, except those that only measure the speed of this machine. It can see the
+   * restart delay only if every node has the unit of setup.
+   */
   async healthy() {
     for (const end = Date.now() + 60_000; ; await sleep(1000)) {
       const report = JSON.parse(await this.sh('(set -a; . ./app.env; redis-native doctor --json) || true'));
-      const problems = complaints(report);
+      const hasUnits = report.facts.nodes.every(({ configFile }) =>
+        configFile?.startsWith('/etc/jambonz-redis/')
+      );
+      const problems = complaints(report).filter((text) => hasUnits || !text.startsWith('quick-restart:'));
       if (problems.length === 0 || Date.now() > end)
         return assert.deepEqual([problems, report.survives], [[], true]);
     }

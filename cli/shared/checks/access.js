@@ -4,6 +4,7 @@ const { fromText, isLoopback } = require('../address');
 const { DOCS } = require('../docs');
 const { findingsAbout } = require('../finding');
 const { isCluster } = require('../server-state');
+const { requirePasswordAdvice } = require('./password-advice');
 
 const { ok, advisory, warning, appFailure } = findingsAbout('access');
 
@@ -181,7 +182,8 @@ function checkPasswords({ configuration, nodes, sentinels }) {
       warning(
         'no-password',
         `${node.address} does not require a password`,
-        'Set requirepass or use ACL users. Anyone who can reach the port can read and change all call data.'
+        'Anyone who can reach the port can read and change all call data. ' +
+          `Give the apps a password, and ${requirePasswordAdvice(configuration, false)}`
       )
     );
   }

@@ -4,6 +4,7 @@ const { errorCodeUrl } = require('../docs');
 const { consequenceIf, counted, findingsAbout } = require('../finding');
 const { messageWithCode } = require('../../../lib/errors');
 const { onlineReplicas } = require('../server-state');
+const { requirePasswordAdvice } = require('./password-advice');
 const { credentialVariables } = require('./settings');
 const { areAllUnreachable, rounded } = require('./connection-errors');
 
@@ -49,7 +50,8 @@ function checkClient({ client, sentinels, configuration }, others) {
     ...(client.needless ?? []).map((message) => {
       const isSentinel = sentinels.some(({ address }) => message.includes(address));
       const { password } = credentialVariables(configuration, isSentinel);
-      return warning('password-not-needed', message, `Set requirepass on that server, or unset ${password}.`);
+      const advice = `Either ${requirePasswordAdvice(configuration, isSentinel, password)}`;
+      return warning('password-not-needed', message, advice);
     })
   ];
 }

@@ -5,6 +5,7 @@
 const { fromText } = require('../address');
 const { DOCS, errorCodeUrl } = require('../docs');
 const { messageWithCode } = require('../../../lib/errors');
+const { requirePasswordAdvice } = require('./password-advice');
 const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = require('./settings');
 
 /** @typedef {import('../types').Reach} Reach */
@@ -75,7 +76,7 @@ function credentialAdvice(message, { configuration, isSentinel }) {
   if (!isConfigured)
     advice = `The server requires a password: set ${password}, and ${username} if it has ACL users.`;
   else if (/no password|without any password/.test(message))
-    advice = `The server may have no password set: unset ${password}, or set requirepass on the server.`;
+    advice = `The server may have no password set: ${requirePasswordAdvice(configuration, isSentinel, password)}`;
   else if (!/WRONGPASS|NOAUTH|invalid password/.test(message))
     advice =
       "The message above gives the server's reason. " +
@@ -156,7 +157,10 @@ function connectionAdvice({ code = '', message = '', dropped, holders }, context
       'If the script has already written data, only SHUTDOWN NOSAVE and a restart stop it.'
     );
   if (/protected mode/.test(message))
-    return 'In protected mode, Redis accepts other hosts only with a password: set requirepass, and give the apps that password.';
+    return (
+      'In protected mode, Redis accepts other hosts only with a password. ' +
+      `Give the apps one, and ${requirePasswordAdvice(context.configuration, context.isSentinel)}`
+    );
   return ADVICE_BY_CODE[code === 'EPIPE' ? 'ECONNRESET' : code] ?? `See ${errorCodeUrl(code)}`;
 }
 

@@ -8,52 +8,32 @@ const { findingsAbout } = require('../finding');
 
 const { advisory } = findingsAbout('memory');
 
-/** @typedef {import('../types').NodeFacts} NodeFacts */
-
-/** Every version of `redis-native setup` has used these values. */
-const SETUP = {
-  configFile: '/etc/jambonz-redis/redis/redis.conf',
-  users: ['app', 'operator'],
-  backlogSize: 64 * 1024 * 1024
-};
-
 /**
- * With systemd, only the unit from `setup` uses its path. In a container the path is the usual one, so the settings
- * identify the node.
- * @param {NodeFacts} node
+ * The only evidence of a delay: every unit from `setup` has had this path and this `RestartSec`. A container does not
+ * show whether its command waits.
  */
-function isFromSetup({ configFile, supervisor, user = '', backlogSize }) {
-  if (supervisor === 'systemd') return configFile === SETUP.configFile;
-  return configFile === SETUP.configFile || (SETUP.users.includes(user) && backlogSize === SETUP.backlogSize);
-}
+const UNIT = { configFile: '/etc/jambonz-redis/redis/redis.conf', restartDelayMs: 10_000 };
+/** The time from down-after-milliseconds to the promotion. */
+const ELECTION_MS = 2000;
 
 /**
  * @param {import('../types').Facts} facts
  * @returns {import('../types').Finding[]}
  */
 function checkQuickRestart({ sentinels, nodes }) {
-  const downAfter = Math.max(0, ...sentinels.map(({ master }) => master?.downAfter ?? 0));
-  // During a migration, the old Redis runs beside nodes from `setup`. So one such node is enough to skip the check.
-  if (!sentinels.some(({ names }) => names) || nodes.some(isFromSetup)) return [];
+  if (!sentinels.some(({ names }) => names)) return [];
+  const downAfter = Math.max(...sentinels.map(({ master }) => master?.downAfter ?? 0));
+  const isUnitDelayEnough = downAfter + ELECTION_MS <= UNIT.restartDelayMs;
 
   // A node that saves nothing is reported as `no-persistence`.
-  const exposed = nodes.filter(
-    ({ reach, appendOnly, snapshots }) => reach.ok && !appendOnly && snapshots !== false
-  );
-  if (exposed.length === 0) return [];
+  const isExposed = nodes
+    .filter(({ reach, appendOnly, snapshots }) => reach.ok && !appendOnly && snapshots !== false)
+    .some(({ configFile }) => configFile !== UNIT.configFile || !isUnitDelayEnough);
+  if (!isExposed) return [];
 
-  const delay = downAfter > 0 ? `down-after-milliseconds (${downAfter})` : 'down-after-milliseconds';
-  return [
-    advisory(
-      'quick-restart',
-      'doctor cannot see how soon a crashed node restarts: ' +
-        'a master that is back before the failover erases all writes since its last snapshot, ' +
-        `on the replicas too (${exposed.map(({ address }) => address).join(', ')})`,
-      `Delay restarts for some seconds more than ${delay}, for example with RestartSec in systemd. ` +
-        "Debian's packages, Docker and Kubernetes restart at once. " +
-        `See ${DOCS}/production.md#if-the-master-crashes`
-    )
-  ];
+  // Most healthy deployments see this in every report, so it takes only two lines.
+  const text = 'a crashed master erases recent writes unless its restart is delayed';
+  return [advisory('quick-restart', text, `${DOCS}/production.md#if-the-master-crashes`)];
 }
 
 module.exports = { checkQuickRestart };

@@ -91,7 +91,11 @@ function checkRejoining(successor, successors, scene) {
     const refusal = address === successor ? undefined : refusalOf(successor, address, scene);
     if (!refusal) return [];
     const text = `after a failover, ${address} could not replicate from ${successor}: ${refusal.reason}`;
-    const advice = `Give every node, including the master, the same ${refusal.settings} (CONFIG SET, then CONFIG REWRITE).`;
+    const advice =
+      `Give every node, including the master, the same ${refusal.settings} (CONFIG SET, then CONFIG REWRITE).` +
+      (refusal.settings.includes('masterauth')
+        ? ' After a change of passwords, also set sentinel auth-pass.'
+        : '');
     return address === scene.master || successors.includes(address)
       ? afterwards(failoverFailure('cannot-rejoin', text, advice))
       : advisory('cannot-rejoin', text, advice);
