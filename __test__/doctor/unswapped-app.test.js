@@ -15,6 +15,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { write } = require('../consumers/project');
+const { redisFor, sentinelsFor } = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
 const { runCommand } = require('../support/run-command');
 
@@ -53,8 +54,8 @@ async function startApp(t, library, env, code = APP) {
 async function doctor({ pid }) {
   const { stdout } = await runCommand(['doctor', '--json', '--pid', pid]);
   assert.ok(!stdout.includes(PASSWORD));
-  const { works, exitCode, findings } = JSON.parse(stdout);
-  return { works, exitCode, finding: findings.find(({ id }) => id === 'app-not-swapped') };
+  const { works, exitCode, findings, facts } = JSON.parse(stdout);
+  return { works, exitCode, facts, finding: findings.find(({ id }) => id === 'app-not-swapped') };
 }
 
 const skip = process.platform !== 'linux' && 'needs /proc';
@@ -108,9 +109,54 @@ describe('doctor --pid for an app with realtimedb-helpers', { skip }, () => {
     assert.match(finding.text, /ignores ENABLE_JAMBONES_REDIS_TLS/);
   });
 
+  for (const [variable, change, text, options] of [
+    ['ENABLE_JAMBONES_REDIS_TLS', () => 'false', /takes any value of ENABLE_JAMBONES_REDIS_TLS for yes/],
+    ['JAMBONES_REDIS_USERNAME', () => '"default"', /cannot use JAMBONES_REDIS_USERNAME as it is written/],
+    ['JAMBONES_REDIS_PORT', (port) => `'${port}'`, /cannot use JAMBONES_REDIS_PORT/, LONG],
+    ['ENABLE_JAMBONES_REDIS_TLS', () => '""', /takes any value/, LONG]
+  ]) {
+    it(`reports that it does not work with ${variable}=${change('N')}`, options ?? {}, async (t) => {
+      const env = { ...withPassword, [variable]: change(withPassword[variable]) };
+      // A TLS handshake with a plain-text server may hang, so the app does not wait for a result.
+      const code = `require('${HELPERS}')({}).client.on('error', () => {}); console.log(); setInterval(() => {}, 1000)`;
+      const { works, exitCode, finding } = await doctor(await startApp(t, ORIGINAL, env, code));
+
+      assert.deepEqual([works, exitCode], [false, 2]);
+      assert.match(finding.text, text);
+    });
+  }
+
+  it('reports that it works with variables that only this package rejects', async (t) => {
+    const ignored = { JAMBONES_REDIS_PASSWORD_FILE: passwordFile, JAMBONES_REDIS_WAIT_REPLICAS: 'many' };
+    const app = await startApp(t, ORIGINAL, { ...withPassword, ...ignored });
+
+    assert.deepEqual([app.works, (await doctor(app)).works], [true, true]);
+  });
+
+  it('reports that it works with ENABLE_JAMBONES_REDIS_TLS=0 if the server has TLS', LONG, async (t) => {
+    const { ca, server } = await makeCertificates(temporaryFolder('unswapped-tls-'));
+    const { host, port } = await redisFor(t, { tls: { ca, ...server } });
+    const env = { JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: port, JAMBONES_REDIS_TLS_CA_FILE: ca };
+    const app = await startApp(t, ORIGINAL, { ...env, ENABLE_JAMBONES_REDIS_TLS: '0' });
+
+    assert.deepEqual([app.works, (await doctor(app)).works], [true, true]);
+  });
+
+  it('examines only the Sentinels that it can use, without TLS', LONG, async (t) => {
+    const { env } = await sentinelsFor(t, { replicas: 1 });
+    const [first] = env.JAMBONES_REDIS_SENTINELS.split(',');
+    const list = env.JAMBONES_REDIS_SENTINELS.replaceAll(',', ', ');
+    const variables = { ...env, JAMBONES_REDIS_SENTINELS: list, ENABLE_JAMBONES_REDIS_TLS: '1' };
+    const app = await startApp(t, ORIGINAL, variables);
+    const { works, facts, finding } = await doctor(app);
+
+    assert.deepEqual([app.works, works], [true, true]);
+    assert.equal(facts.configuration.variables.JAMBONES_REDIS_SENTINELS, first);
+    assert.match(finding.text, /cannot use JAMBONES_REDIS_SENTINELS/);
+  });
+
   it('gives no verdict if it has no connection for another reason', async (t) => {
-    // realtimedb-helpers takes the quotation marks as a part of the name.
-    const app = await startApp(t, ORIGINAL, { ...withPassword, JAMBONES_REDIS_USERNAME: '"default"' });
+    const app = await startApp(t, ORIGINAL, withPassword, APP.replace('({})', `({ port: ${redis.port} })`));
 
     assert.deepEqual([app.works, (await doctor(app)).works], [false, null]);
   });

@@ -274,13 +274,21 @@ export interface BlindSpot {
 }
 
 /** The library of an app that does not run this package, or will not after a restart. */
-export interface AppLibrary {
+export interface AppLibrary extends ReadingDifferences {
   /** `original` is realtimedb-helpers. With `not-loaded`, this package is installed, and with `unknown` neither is. */
   state: 'original' | 'original-after-restart' | 'not-loaded' | 'unknown';
-  /** The app's variables that realtimedb-helpers ignores, and that a connection may need. */
-  ignored: string[];
-  /** The app ignores such variables and has no connection, although doctor can connect with them. */
+  /** The app reads its variables differently from this package, and has no connection. */
   cannotConnect?: boolean;
+}
+
+/** Where realtimedb-helpers reads an app's variables differently from this package. */
+export interface ReadingDifferences {
+  /** The variables that it ignores, and that a connection may need. */
+  ignored: string[];
+  /** Those that it cannot use as they are written, for example in quotation marks. */
+  unusable: string[];
+  /** It uses TLS, although ENABLE_JAMBONES_REDIS_TLS has a value such as `false`. */
+  enablesTls: boolean;
 }
 
 /** An app whose entry in pm2's saved process list differs from the running process. */

@@ -11,7 +11,6 @@ const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../.
 const { childrenAmong, ifReadable, processIds, sharesNamespace } = require('../../shared/processes');
 const { locate } = require('./file-system');
 const { hasAddon } = require('./find-app');
-const { findOtherLibrary } = require('./library');
 const { connectionVariables } = require('./settings');
 
 /** @typedef {import('../../shared/types').Address} Address */
@@ -115,7 +114,9 @@ function findHiddenSettings(app, facts, options, { peers, inUse }) {
   }
 
   const rejecting = inUse.find(({ reach }) => REJECTED.test(reach.code ?? '') && !reach.holders);
-  if (rejecting && facts.client?.error) {
+  // A TLS handshake with a plain-text server can hang, which looks like a connection.
+  const mayHang = app.library?.state === 'original' && app.library.enablesTls;
+  if (rejecting && facts.client?.error && !mayHang) {
     spots.push({
       text: `the app is connected to ${rejecting.address}, but a new connection with the settings that doctor can see fails`,
       advice:
@@ -147,7 +148,7 @@ async function compareWithApp(app, facts, options) {
   const inUse = servers.filter((_, i) => peers.some(matchers[i]));
   const nodesInUse = facts.nodes.filter((node) => node.reach.ok && inUse.includes(node));
 
-  const library = findOtherLibrary(app, facts.configuration);
+  const { library } = app;
   const runsThisPackage = hasAddon(app.pid);
   const known = { pid: Number(app.pid), library };
 
@@ -156,13 +157,15 @@ async function compareWithApp(app, facts, options) {
   if (isConnected) return { ...known, blindSpots: [] };
 
   const blindSpots = findHiddenSettings(app, facts, options, { peers, inUse });
-  const isApp = runsThisPackage || library !== undefined;
-  if (blindSpots.length > 0 || facts.client?.readyAfter === undefined || !isApp)
-    return { ...known, blindSpots };
+  if (blindSpots.length > 0) return { ...known, blindSpots };
 
-  // Doctor can connect with the same variables, but the app has not. Its library may explain that.
-  if (library?.state === 'original' && library.ignored.length > 0)
-    return { ...known, library: { ...library, cannotConnect: true }, blindSpots: [] };
+  const readsDifferently =
+    library?.state === 'original' &&
+    (library.enablesTls || library.ignored.length + library.unusable.length > 0);
+  if (readsDifferently) return { ...known, library: { ...library, cannotConnect: true }, blindSpots };
+
+  const isApp = runsThisPackage || library !== undefined;
+  if (facts.client?.readyAfter === undefined || !isApp) return { ...known, blindSpots };
   const text = `doctor can connect to ${facts.client.node}, but the app has no connection to it`;
   return { ...known, blindSpots: [{ text, advice: `Check the app's log. ${RUN_WITH_SETTINGS}` }] };
 }

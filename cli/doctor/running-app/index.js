@@ -11,6 +11,8 @@ const { cleanValue } = require('../../../lib/options/environment/read');
 const { sharesNamespace } = require('../../shared/processes');
 const { locate, sharesFileSystem } = require('./file-system');
 const { findApp } = require('./find-app');
+const { findOtherLibrary } = require('./library');
+const { readAsOriginal } = require('./original-reading');
 const { isRedisVariable, settingsOf } = require('./settings');
 
 /**
@@ -19,6 +21,7 @@ const { isRedisVariable, settingsOf } = require('./settings');
  * @property {import('./settings').Settings} settings
  * @property {Record<string, string>} variables those that doctor takes over, with paths that it can read
  * @property {string[]} nodeFlags the options of Node.js that affect a connection
+ * @property {import('../../shared/types').AppLibrary} [library] if the app does not run this package
  */
 
 /** Node.js reads these variables only when it starts. */
@@ -58,7 +61,16 @@ function inspectApp(givenPid) {
   const variables = Object.fromEntries(
     adopted.map(([name, value]) => [name, PATH_VARIABLE.test(name) ? readablePath(pid, value) : value])
   );
-  return { pid, settings, variables, nodeFlags: connectionFlagsIn(settings.nodeArgs) };
+
+  const state = findOtherLibrary({ pid, settings });
+  const original = readAsOriginal(variables);
+  return {
+    pid,
+    settings,
+    variables: state === 'original' ? original.variables : variables,
+    nodeFlags: connectionFlagsIn(settings.nodeArgs),
+    library: state && { state, ...original.differences }
+  };
 }
 
 /**

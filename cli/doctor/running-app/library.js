@@ -10,12 +10,13 @@ const { locate, workingDirectoryOf } = require('./file-system');
 const { hasAddon, isNodeApp } = require('./find-app');
 
 /** @typedef {import('../../shared/types').AppLibrary} AppLibrary */
+/** @typedef {{pid: string, settings: import('./settings').Settings}} Process */
 
 const HELPERS = '@jambonz/realtimedb-helpers';
 const OURS = require('../../../package.json').name;
 
 /**
- * @param {import('.').RunningApp} app
+ * @param {Process} app
  * @returns {string[]} the folders from which the app may load its packages, the most likely first
  */
 function foldersOf({ pid, settings }) {
@@ -40,38 +41,26 @@ function helpersFrom(pid, folder) {
 }
 
 /**
- * @param {import('../../shared/types').ConfigurationFacts} configuration
- * @returns {string[]} the variables that decide whether a connection succeeds, and that realtimedb-helpers ignores
+ * @param {Process} app
+ * @returns {AppLibrary['state'] | undefined} undefined if the app runs this package and keeps it after a restart, or
+ *   if the process is not an app, such as a shell
  */
-function ignoredByOriginal({ mode, tls, variables, unused }) {
-  const inUse = Object.keys(variables).filter((name) => !unused.includes(name));
-  const ignored = inUse.filter((name) => /_(?:PASSWORD_FILE|SERVER_USERNAME|TLS_SERVERNAME)$/.test(name));
-  return mode === 'sentinel' && tls ? ['ENABLE_JAMBONES_REDIS_TLS', ...ignored] : ignored;
-}
-
-/**
- * @param {import('.').RunningApp} app
- * @param {import('../../shared/types').ConfigurationFacts} configuration
- * @returns {AppLibrary | undefined} undefined if the app runs this package and keeps it after a restart, or if the
- *   process is not an app, such as a shell
- */
-function findOtherLibrary(app, configuration) {
+function findOtherLibrary(app) {
   const { pid } = app;
   const name = foldersOf(app)
     .map((folder) => helpersFrom(pid, folder))
     .find(Boolean);
-  const ignored = ignoredByOriginal(configuration);
 
   if (hasAddon(pid)) {
     // An app may have both packages under their own names. The addon is deleted only if one has replaced the other.
     const isReplaced =
       name === HELPERS && /redis-native[^/\n]*\.node \(deleted\)/.test(readProc(`${pid}/maps`));
-    return isReplaced ? { state: 'original-after-restart', ignored } : undefined;
+    return isReplaced ? 'original-after-restart' : undefined;
   }
 
   if (!isNodeApp(pid)) return undefined;
-  if (name === HELPERS) return { state: 'original', ignored };
-  return { state: name === OURS ? 'not-loaded' : 'unknown', ignored };
+  if (name === HELPERS) return 'original';
+  return name === OURS ? 'not-loaded' : 'unknown';
 }
 
 module.exports = { findOtherLibrary };

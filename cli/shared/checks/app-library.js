@@ -17,11 +17,16 @@ const SWAP = `Swap the app and restart it. An upgrade of jambonz undoes the swap
  */
 function checkAppLibrary({ app }) {
   if (!app?.library) return [];
-  const { state, ignored, cannotConnect } = app.library;
-  const ignores = ignored.length > 0 ? `; that library ignores ${ignored.join(', ')}` : '';
+  const { state, ignored, unusable = [], enablesTls, cannotConnect } = app.library;
+  const differences = [
+    ignored.length > 0 && `ignores ${ignored.join(', ')}`,
+    unusable.length > 0 && `cannot use ${unusable.join(', ')} as it is written`,
+    enablesTls && 'takes any value of ENABLE_JAMBONES_REDIS_TLS for yes'
+  ].filter(Boolean);
+  const reading = differences.length > 0 ? `; that library ${differences.join(', and ')}` : '';
 
   if (state === 'original-after-restart') {
-    const text = `after a restart, the app will run ${HELPERS}, which has replaced this package${ignores}`;
+    const text = `after a restart, the app will run ${HELPERS}, which has replaced this package${reading}`;
     return [warning('app-not-swapped', text, SWAP)];
   }
 
@@ -32,7 +37,7 @@ function checkAppLibrary({ app }) {
 
   if (state === 'unknown') return [advisory('app-not-swapped', 'the app has not loaded this package', SWAP)];
 
-  const text = `the app runs ${HELPERS}, not this package${ignores}`;
+  const text = `the app runs ${HELPERS}, not this package${reading}`;
   return cannotConnect
     ? [appFailure('app-not-swapped', `${text}, and has no connection to the master`, SWAP)]
     : [advisory('app-not-swapped', text, SWAP)];
