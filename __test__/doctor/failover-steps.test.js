@@ -49,6 +49,19 @@ const sentinelDown = (i) => (facts) => {
 const LOST = { flags: ['slave', 's_down'] };
 const UNLINKED = { link: 'err', linkDownFor: 5000 };
 const deniedTo = (id) => ({ denied: [{ user: 'watcher', sentinels: [id], commands: ['SLAVEOF'] }] });
+const FOREIGN = { link: 'up', follows: '10.9.9.9:6379', replicationId: 'theirs' };
+const promotedFrom = (id) => node(0, { previousHistory: { id, offset: 900 } });
+/** Lists node i under a second address too. */
+const listedTwice =
+  (i, fields = {}, sentinels = [0, 1, 2]) =>
+  (facts) => {
+    const address = `192.0.2.${i + 1}:6379`;
+    facts.nodes.push({ ...facts.nodes[i], address, expected: 'replica' });
+    for (const { master, replicas } of sentinels.map((k) => facts.sentinels[k])) {
+      replicas.push({ ...replicas[Math.max(0, i - 1)], address, ...fields });
+      master.replicas++;
+    }
+  };
 
 /** The changes to healthy facts, the verdict, and the finding that explains it. */
 const CASES = {
@@ -170,6 +183,59 @@ const CASES = {
   'the apps cannot reach a replica that no leader prefers': [
     [view(1, { priority: 1 }), node(2, { reach: DOWN })],
     true
+  ],
+  'a replica follows another master': [[node(1, FOREIGN)], false, /^replica-foreign/],
+  'a replica that no leader prefers follows another master': [
+    [node(1, FOREIGN), view(2, { priority: 1 })],
+    true,
+    /^replica-foreign/
+  ],
+  'a replica has lost its link to another master, with a higher offset': [
+    [node(1, { ...FOREIGN, link: 'down', offset: 2000 }), view(1, UNLINKED)],
+    false,
+    /^promoted-lacks-data/
+  ],
+  'a replica follows a copy that was split from the master': [
+    [node(1, { ...FOREIGN, previousHistory: { id: 'ours', offset: 900 } })],
+    false,
+    /^replica-foreign/
+  ],
+  'a replica follows the master from which this one was split': [
+    [node(1, FOREIGN), promotedFrom('theirs')],
+    false,
+    /^replica-foreign/
+  ],
+  'a replica has not noticed yet that the old master is dead': [
+    [node(1, { ...FOREIGN, offset: 900 }), promotedFrom('theirs')],
+    true
+  ],
+  'a replica still follows the old master': [
+    [node(1, FOREIGN), node(2, { role: 'master', replicationId: 'theirs' }), promotedFrom('theirs')],
+    true
+  ],
+  'the replication ids are hidden': [[node(1, { ...FOREIGN, replicationId: undefined })], true],
+  'a replica is listed twice': [[listedTwice(1)], false, /^node-listed-twice/],
+  'one remaining Sentinel lists a replica twice': [[listedTwice(1, {}, [2])], false, /^node-listed-twice/],
+  "only the Sentinel on the master's host lists a replica twice": [[listedTwice(1, {}, [0])], true],
+  'the Sentinels cannot reach the second address of a replica': [[listedTwice(1, LOST)], true],
+  'a replica that no leader prefers is listed twice': [
+    [listedTwice(1), view(2, { priority: 1 })],
+    true,
+    /^node-listed-twice/
+  ],
+  "a replica on the master's host is listed twice": [
+    [listedTwice(1), moved('10.0.0.2:6379', '10.0.0.1:6380')],
+    true
+  ],
+  'a replica that is listed twice counts once': [
+    [listedTwice(1), view(2, { priority: 1 }), node(2, { minReplicas: 2 })],
+    false,
+    /^promoted-rejects-writes: .* would have 1 replica/
+  ],
+  'the master is also listed as a replica': [
+    [listedTwice(0)],
+    false,
+    /^node-listed-twice: .* make the master/
   ]
 };
 
@@ -195,6 +261,32 @@ describe('the steps of a failover', () => {
     for (const change of [quorum(3), sentinelDown(2)])
       assert.equal(exitCode(runChecks(factsWith(change), {})), 1);
   });
+
+  it('a planned failover to a sound replica is possible despite the others', () => {
+    const to = '10.0.0.3:6379';
+    for (const change of [node(1, FOREIGN), listedTwice(1), listedTwice(0)])
+      assert.notEqual(exitCode(runChecks(factsWith(change), { to })), 2);
+  });
+});
+
+describe('a failover is announced only if one is possible', () => {
+  const flagged =
+    (...sentinels) =>
+    (facts) => {
+      for (const k of sentinels) facts.sentinels[k].master.flags.push('disconnected');
+    };
+  const masterDown = [node(0, { reach: DOWN, role: undefined }), flagged(0, 1, 2)];
+  for (const [title, changes, isAnnounced] of [
+    ['the master is down', masterDown, true],
+    ['the master and both replicas are down', [...masterDown, view(1, LOST), view(2, LOST)], false],
+    ['the master and two Sentinels are down', [...masterDown, sentinelDown(0), sentinelDown(1)], false],
+    ['one Sentinel has lost the master', [flagged(1)], false],
+    ['a replica was detached', [node(1, { role: 'master' })], false]
+  ]) {
+    it(`${title}: ${isAnnounced}`, () => {
+      assert.equal(/about to start/.test(JSON.stringify(runChecks(factsWith(...changes)))), isAnnounced);
+    });
+  }
 });
 
 describe('the headline', () => {
@@ -209,6 +301,12 @@ describe('the headline', () => {
   it('says if only the process of the master is assumed to fail', () => {
     assert.match(reportOn(onOneHost), /would survive a failover\. .* only the master's process fails/);
     assert.doesNotMatch(reportOn(), /process/);
+  });
+
+  it('says if it depends on DNS', () => {
+    for (const change of [moved('10.0.0.1:6379', 'one:6379'), sentinel(1, { resolvesNames: true })])
+      assert.match(reportOn(change), /would survive a failover\. .* assumes that DNS replies at once/);
+    assert.doesNotMatch(reportOn(), /DNS/);
   });
 
   it('says if the old master could not rejoin', () => {

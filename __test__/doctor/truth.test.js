@@ -7,7 +7,7 @@ const { describe, it } = require('node:test');
 const { planOf, runRound } = require('../verdicts/round');
 const { longOnly } = require('../support/long-tests');
 
-const SEEDS = [14, 15, ...longOnly(16, 19)];
+const SEEDS = [15, 119, ...longOnly(16, 116, 126, 164)];
 const skip = process.platform !== 'linux' && 'needs the loopback addresses of Linux';
 
 describe("doctor's verdict on a random deployment is what an app gets", { concurrency: 4, skip }, () => {

@@ -65,6 +65,8 @@ function node(address) {
     reach: { ...REACHED },
     rtt: 0.4,
     role: isMaster ? 'master' : 'replica',
+    runId: `process of ${address}`,
+    replicationId: 'ours',
     version: '7.0.15',
     flavour: 'Redis',
     user: 'app',

@@ -6,7 +6,8 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { pollUntilNo } = require('../../scripts/servers/poll');
-const { NAME, PASSWORD } = require('./deployment');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { DOWN_AFTER_MS, FAILOVER_TIMEOUT_MS, NAME, PASSWORD } = require('./deployment');
 
 /** @typedef {import('../../scripts/servers/redis-server').RedisServer} RedisServer */
 
@@ -22,10 +23,13 @@ const { NAME, PASSWORD } = require('./deployment');
  * @property {(target: Target) => Promise<unknown>} apply
  * @property {boolean} [leads] true if the kill is only conclusive with that Sentinel as the leader, and false if only
  *   with another one
+ * @property {boolean} [strikesLate] whether the new master accepts writes for a moment before the defect takes effect
  */
 
 /** A Sentinel enters TILT mode after a stall of two seconds. */
 const TILT_STALL_MS = 2500;
+/** A Sentinel reads the master's list of replicas every ten seconds. */
+const DISCOVERY_MS = 11_000;
 
 /** @param {RedisServer} server */
 async function kill(server) {
@@ -83,6 +87,38 @@ const renameConfig = (isKnown) => ({
     }
   }
 });
+
+/** @param {Target} target */
+async function followAnotherMaster({ deployment, replica }) {
+  const other = await startRedis();
+  deployment.strangers.push(other);
+  await replica.cli('REPLICAOF', other.host, other.port);
+  const whyNot = async () => ((await replica.cli('ROLE'))[3] === 'connected' ? undefined : 'it has no link');
+  await pollUntilNo(whyNot, { timeout: 20_000, what: 'REPLICAOF' });
+}
+
+/** @param {Target} target */
+async function announceSecondAddress({ replica }) {
+  const second = replica.host.replace('127.0.0.', '127.0.1.');
+  await configure(replica, { bind: `${replica.host} ${second}`, 'replica-announce-ip': second });
+  await replica.cli('CLIENT', 'KILL', 'TYPE', 'master');
+  await sleep(DISCOVERY_MS);
+}
+
+/** @param {Target} target */
+async function monitorLastReplica({ deployment }) {
+  const [{ host, port }] = deployment.nodes.slice(-1);
+  const running = deployment.sentinels.filter(({ alive }) => alive);
+  // This fails on a Sentinel that has forgotten the master.
+  for (const sentinel of running) await sentinel.cli('SENTINEL', 'REMOVE', NAME).catch(() => {});
+
+  const timeouts = ['down-after-milliseconds', DOWN_AFTER_MS, 'failover-timeout', FAILOVER_TIMEOUT_MS];
+  for (const sentinel of running) {
+    const login = ['auth-user', deployment.userOf(sentinel), 'auth-pass', PASSWORD];
+    await sentinel.cli('SENTINEL', 'MONITOR', NAME, host, port, deployment.shape.quorum);
+    await sentinel.cli('SENTINEL', 'SET', NAME, ...login, ...timeouts);
+  }
+}
 
 /** @type {Record<string, Defect>} */
 const DEFECTS = {
@@ -155,7 +191,10 @@ const DEFECTS = {
   'a replica has renamed CONFIG, and the Sentinels know': renameConfig(true),
   'the master has an outdated masterauth': {
     apply: ({ deployment }) => configure(deployment.nodes[0], { masterauth: 'old' })
-  }
+  },
+  "a replica follows another deployment's master": { apply: followAnotherMaster },
+  'a replica is listed under two addresses': { apply: announceSecondAddress, strikesLate: true },
+  'the Sentinels monitor a replica': { apply: monitorLastReplica }
 };
 
 module.exports = { DEFECTS, kill };

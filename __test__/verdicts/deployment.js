@@ -65,6 +65,8 @@ class Deployment {
   nodes = [];
   /** @type {RedisServer[]} */
   sentinels = [];
+  /** @type {RedisServer[]} the nodes of other deployments */
+  strangers = [];
 
   /** @param {Shape} shape */
   constructor(shape) {
@@ -96,7 +98,7 @@ class Deployment {
   }
 
   stop() {
-    return Promise.all([...this.nodes, ...this.sentinels].map((server) => server.stop()));
+    return Promise.all([...this.nodes, ...this.sentinels, ...this.strangers].map((server) => server.stop()));
   }
 
   /** @param {number} i */
@@ -158,6 +160,7 @@ class Deployment {
 
 exports.DOWN_AFTER_MS = DOWN_AFTER_MS;
 exports.Deployment = Deployment;
+exports.FAILOVER_TIMEOUT_MS = FAILOVER_TIMEOUT_MS;
 exports.NAME = NAME;
 exports.PASSWORD = PASSWORD;
 exports.pick = pick;

@@ -21,6 +21,8 @@ const NEVER_MS = 10_000;
 /** Only limits the wait for a deployment that is expected to recover. TILT mode lasts 30 s. */
 const AT_LAST_MS = 50_000;
 const REPLY_MS = 2000;
+/** The leader gives the other replicas their new master about a second after the promotion. */
+const RECONFIGURATION_MS = 4000;
 
 /**
  * @param {number} seed
@@ -84,10 +86,11 @@ const succeedsWithin = async (attempt, ms) =>
 
 /**
  * @param {Deployment} deployment
+ * @param {Plan} plan
  * @param {number} limitMs
  * @returns {Promise<boolean>} whether an app writes before and after the kill, and keeps its data
  */
-async function survivesKill(deployment, limitMs) {
+async function survivesKill(deployment, { defects }, limitMs) {
   const app = new Redis({
     name: NAME,
     sentinels: deployment.sentinels.map(({ host, port }) => ({ host, port })),
@@ -102,6 +105,10 @@ async function survivesKill(deployment, limitMs) {
 
     await Promise.all(victimsOf(deployment).map(kill));
     if (!(await succeedsWithin(() => app.set('after', 'written'), limitMs))) return false;
+    if (defects.some(({ name }) => DEFECTS[name].strikesLate)) {
+      await sleep(RECONFIGURATION_MS);
+      if (!(await succeedsWithin(() => app.set('later', 'written'), NEVER_MS))) return false;
+    }
     return await succeedsWithin(async () => (await app.get('before')) === 'kept', REPLY_MS);
   } finally {
     app.disconnect();
@@ -125,7 +132,7 @@ async function runRound(plan) {
 
     const report = await examine(env);
     await appointLeader(deployment, plan);
-    const truth = await survivesKill(deployment, report.survives ? AT_LAST_MS : NEVER_MS);
+    const truth = await survivesKill(deployment, plan, report.survives ? AT_LAST_MS : NEVER_MS);
     return { verdict: report.survives, truth, findings: complaints(report) };
   } finally {
     await deployment.stop();

@@ -5,8 +5,8 @@
 const { randomUUID } = require('node:crypto');
 const { fromText } = require('../shared/address');
 const { playFailover } = require('../shared/checks/failover');
-const { FAILOVER_NEAR } = require('../shared/checks/connection-errors');
-const { roleOf } = require('../shared/instance');
+const { failoverOutlook } = require('../shared/checks/failover-outlook');
+const { replicationOf, roleOf } = require('../shared/instance');
 const { until } = require('../shared/until');
 const { appAccessProblems } = require('./app-access');
 
@@ -29,7 +29,8 @@ const BLOCKING_TOPICS = ['configuration', 'sentinels', 'failover', 'tls', 'nodes
  * @typedef {object} Plan
  * @property {string} name the master's name
  * @property {string} master its address
- * @property {string[]} replicas the replicas that the Sentinels may select
+ * @property {string[]} replicas the replicas that can be promoted
+ * @property {string[]} unfit those that only the Sentinels take for such. None of them is their first choice
  * @property {string[]} sentinels the Sentinels that replied
  * @property {number} minReplicas the highest min-replicas-to-write
  * @property {number} failoverTimeout the Sentinels' failover-timeout, in ms
@@ -50,12 +51,14 @@ function planOf(facts) {
   const versions = [...informed, ...nodes].map(({ version }) => Number.parseFloat(version ?? ''));
   const isValkey = nodes.every(({ flavour }) => flavour === 'Valkey');
   const roundTrip = Math.max(...[...informed, ...nodes].map(({ rtt = 0 }) => rtt));
+  const { candidates, unfit } = playFailover(facts, {});
 
   return {
     distantRttMs: roundTrip > MAX_NEAR_RTT_MS ? roundTrip : 0,
     name: String(configuration.masterName),
     master: String(names),
-    replicas: playFailover(facts, {}).candidates,
+    replicas: candidates.filter((address) => !unfit.includes(address)),
+    unfit,
     sentinels: informed.map(({ address }) => address),
     minReplicas: Math.max(0, ...nodes.map(({ minReplicas }) => minReplicas ?? 0)),
     failoverTimeout: master?.failoverTimeout ?? 180_000,
@@ -71,7 +74,8 @@ function planOf(facts) {
  * @param {Finding[]} findings
  * @returns {string[]} the problems that prevent a failover
  */
-function blockingFindings({ configuration, sentinels }, findings) {
+function blockingFindings(facts, findings) {
+  const { configuration, sentinels } = facts;
   if (configuration.mode === 'standalone') {
     return [
       'JAMBONES_REDIS_SENTINELS is not set, and without Sentinels there is no failover. ' +
@@ -90,7 +94,7 @@ function blockingFindings({ configuration, sentinels }, findings) {
 
   const busy = sentinels.filter(({ master }) => master && master.flags.join() !== 'master');
   return busy.map(
-    ({ address, master }) => `${FAILOVER_NEAR} ${address} reports: ${master?.flags.join(', ')}`
+    ({ address, master }) => `${failoverOutlook(facts)} ${address} reports: ${master?.flags.join(', ')}`
   );
 }
 
@@ -159,6 +163,13 @@ async function deniedBySentinel({ address, client }) {
  * @returns {Promise<string[]>} a message if the replica does not catch up
  */
 async function lagOf(master, replica, extraMs) {
+  const [own, other] = (await Promise.all([master, replica].map(replicationOf))).map(
+    (info) => info.master_replid
+  );
+  // Offsets can be compared only within one replication history.
+  if (own && other && own !== other)
+    return [`replica ${replica.address} does not replicate from ${master.address}`];
+
   let behind = 0;
   for (let i = 0; i < CATCH_UP_ATTEMPTS; i++) {
     const { offset } = await roleOf(master);

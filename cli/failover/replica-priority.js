@@ -132,9 +132,10 @@ async function restorePriorities() {
  * @returns {Promise<T>}
  */
 async function withPreferredReplica(topology, { to, signal, log, notes }, action) {
+  const replicas = [...topology.replicas, ...topology.unfit];
   const current = new Map(
     await Promise.all(
-      topology.replicas.map(async (node) => /** @type {const} */ ([node.address, await priorityOf(node)]))
+      replicas.map(async (node) => /** @type {const} */ ([node.address, await priorityOf(node)]))
     )
   );
   const changes = changesFor(current, to, Boolean(await sentinelPreferring(topology, to)));
@@ -142,7 +143,7 @@ async function withPreferredReplica(topology, { to, signal, log, notes }, action
   const restore = before.length > 0 ? spawnRestorer(before) : async () => true;
 
   try {
-    const changed = topology.replicas.filter(({ address }) => changes.has(address));
+    const changed = replicas.filter(({ address }) => changes.has(address));
     await Promise.all(changed.map((node) => setPriority(node, Number(changes.get(node.address)))));
     if (changed.length > 0) log(`the Sentinels read the replica-priority of ${to} within ten seconds`);
 

@@ -49,21 +49,31 @@ async function waitForSelection(topology) {
 }
 
 /**
- * @param {Instance} master
- * @returns {Promise<number>} NaN if it does not reply, or if a Sentinel has already demoted it
+ * The end of a master's data.
+ * @typedef {object} Position
+ * @property {string} [id] its replication id
+ * @property {number} offset NaN if it does not reply, or if a Sentinel has already demoted it
  */
-async function offsetOfMaster(master) {
-  const { role, offset } = await roleOf(master);
-  return role === 'master' ? offset : Number.NaN;
+
+/**
+ * @param {Instance} master
+ * @returns {Promise<Position>}
+ */
+async function positionOf(master) {
+  const [{ role, offset }, { master_replid: id }] = await Promise.all([
+    roleOf(master),
+    replicationOf(master)
+  ]);
+  return role === 'master' ? { id, offset } : { offset: Number.NaN };
 }
 
 /**
  * @param {Instance} selected
- * @param {number} pausedOffset the old master's replication offset when its writes were paused
+ * @param {Position} paused of the old master when its writes were paused
  * @param {number} extraMs
  * @returns {Promise<string | undefined>} which writes are lost, if the pause came too late
  */
-async function waitForPromotion(selected, pausedOffset, extraMs) {
+async function waitForPromotion(selected, paused, extraMs) {
   const { address } = selected;
   const promoted = await until(async () => {
     const state = await roleOf(selected);
@@ -71,13 +81,16 @@ async function waitForPromotion(selected, pausedOffset, extraMs) {
   }, PROMOTION_TIMEOUT_MS + extraMs);
   if (!promoted) throw new Error(`${address} was selected, but has not become the master`);
 
+  const history = await until(async () => {
+    const replication = await replicationOf(selected);
+    return replication.second_repl_offset ? replication : undefined;
+  }, PROMOTION_TIMEOUT_MS);
+  if (history && paused.id && history.master_replid2 !== paused.id)
+    throw new MissingWritesError(`${address} was promoted with the data of another master`);
+
   // The promoted node's current offset includes its own writes. So compare second_repl_offset, the first byte
   // after the data of the old master.
-  const firstOwnOffset = await until(
-    async () => (await replicationOf(selected)).second_repl_offset,
-    PROMOTION_TIMEOUT_MS
-  );
-  const missingBytes = pausedOffset - (Number(firstOwnOffset) - 1);
+  const missingBytes = paused.offset - (Number(history?.second_repl_offset) - 1);
   if (missingBytes <= 0) return undefined;
 
   const loss = Number.isNaN(missingBytes)
@@ -85,7 +98,7 @@ async function waitForPromotion(selected, pausedOffset, extraMs) {
     : `${address} was promoted without the last ${missingBytes} bytes of the master`;
   // The node may already have accepted more new writes than it lacks. A rollback would then lose more, so the
   // promotion stays.
-  if (promoted.offset >= pausedOffset) return loss;
+  if (promoted.offset >= paused.offset) return loss;
   throw new MissingWritesError(loss);
 }
 
@@ -166,7 +179,8 @@ async function switchOver(topology, plan, { leader, to, log, signal }) {
   /** @type {Instance | undefined} */
   let selected;
   let loss;
-  let pausedOffset = Number.NaN;
+  /** @type {Position} */
+  let paused = { offset: Number.NaN };
   let isRequested = false;
 
   try {
@@ -175,7 +189,7 @@ async function switchOver(topology, plan, { leader, to, log, signal }) {
       if (!(await pause.begin()))
         throw new Error(pause.failure ?? `${master.address} did not confirm CLIENT PAUSE`);
       log(`writes are paused at ${master.address}`);
-      pausedOffset = await offsetOfMaster(master);
+      paused = await positionOf(master);
       const [lag] = await laggingReplicas(topology, plan, to);
       if (lag) throw new Error(lag);
     }
@@ -188,11 +202,11 @@ async function switchOver(topology, plan, { leader, to, log, signal }) {
       await sleep(PAUSE_DELAY_MS);
       await pause.begin();
       log(pause.failure ?? `writes are paused at ${master.address}`);
-      pausedOffset = await offsetOfMaster(master);
+      paused = await positionOf(master);
     }
 
     selected = await waitForSelection(topology);
-    loss = await waitForPromotion(selected, pausedOffset, extraMs);
+    loss = await waitForPromotion(selected, paused, extraMs);
     log(loss ?? `${selected.address} is master, and has all writes`);
     await waitForAgreement(topology, selected, minReplicas, extraMs);
     log(`all Sentinels report ${selected.address}`);

@@ -21,6 +21,8 @@ class Topology {
   events = {};
   /** @type {Instance[]} */
   replicas = [];
+  /** @type {Instance[]} the replicas that must not be promoted, although a Sentinel could select them */
+  unfit = [];
   /** @type {Instance[]} */
   sentinels = [];
 
@@ -44,10 +46,13 @@ class Topology {
     return this.#instances[0];
   }
 
-  /** @param {{master: string, replicas: string[], sentinels: string[]}} addresses */
-  async connect({ master, replicas, sentinels }) {
+  /** @param {{master: string, replicas: string[], unfit: string[], sentinels: string[]}} addresses */
+  async connect({ master, replicas, unfit, sentinels }) {
     await this.connectNode(master);
     this.replicas = await this.#connectAll(replicas, this.#nodeAccess);
+    // Only `--to` may need these connections, to change a priority.
+    const attempts = await Promise.allSettled(unfit.map((address) => this.connectNode(address)));
+    this.unfit = attempts.flatMap((attempt) => (attempt.status === 'fulfilled' ? attempt.value : []));
     this.sentinels = await this.#connectAll(sentinels, this.#sentinelAccess);
     const subscribers = await this.#connectAll(sentinels, this.#sentinelAccess);
     for (const { client } of subscribers) client.on('pmessage', this.#onEvent);

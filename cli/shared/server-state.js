@@ -49,6 +49,17 @@ const signsOfFailover = ({ flags }) =>
 const isFailoverNear = (sentinels) =>
   sentinels.some(({ master }) => master !== undefined && signsOfFailover(master).length > 0);
 
+/** @param {SentinelFacts[]} sentinels */
+const isFailoverInProgress = (sentinels) =>
+  sentinels.some(({ master }) => master?.flags.some((flag) => FAILOVER_FLAGS.has(flag)));
+
+/**
+ * @param {{address: string, runId?: string}} one
+ * @param {{address: string, runId?: string}} other
+ */
+const isSameProcess = (one, other) =>
+  one.address === other.address || (one.runId !== undefined && one.runId === other.runId);
+
 /** @param {ReplicaFacts} replica */
 const lacksInfo = ({ infoAge = 0, isUnidentified }) => isUnidentified || infoAge > MAX_INFO_AGE_MS;
 
@@ -106,10 +117,12 @@ module.exports = {
   isAvailable,
   isCluster,
   isNearMaxClients,
+  isFailoverInProgress,
   isFailoverNear,
   isLost,
   isReachedBySentinels,
   isResponding,
+  isSameProcess,
   lacksInfo,
   onlineReplicas,
   signsOfFailover

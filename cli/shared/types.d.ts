@@ -76,6 +76,8 @@ export interface SentinelFacts {
   version?: string;
   tilt?: boolean;
   clockOffset?: number;
+  /** `resolve-hostnames`, which only an operator may read. */
+  resolvesNames?: boolean;
   /** The address of the master, or null if the Sentinel does not monitor that name. */
   names?: string | null;
   otherNames?: string[];
@@ -114,6 +116,7 @@ export interface PeerFacts extends MonitoredInstance {
 /** A replica as a Sentinel sees it. */
 export interface ReplicaFacts extends MonitoredInstance {
   address: string;
+  runId?: string;
   priority: number;
   link: string;
   /** How long the link has been down. Negative if the replica has had none since it started. */
@@ -160,6 +163,11 @@ export interface NodeFacts {
   reach: Reach;
   rtt?: number;
   role?: string;
+  runId?: string;
+  /** Offsets can be compared only between nodes with the same replication id. */
+  replicationId?: string;
+  /** The replication id before the last promotion, and the offset up to which the node shares its data. */
+  previousHistory?: { id: string; offset: number };
   /** The master of a replica. */
   follows?: string;
   link?: string;
@@ -325,6 +333,8 @@ export interface Facts {
   nodes: NodeFacts[];
   /** Replicas that the Sentinels know, but do not list. */
   unannounced?: NodeFacts[];
+  /** If the Sentinels' master is a replica: its master, that node's master, and so on. */
+  upstream?: NodeFacts[];
   /** The IP addresses of the servers' host names. */
   hosts?: { name: string; addresses: string[] }[];
   tls: TlsFacts[];

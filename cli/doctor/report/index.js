@@ -162,7 +162,9 @@ function toText({ findings, variables, verdict, pid }, colours, { verbose } = {}
   const examined = findings.find(({ id }) => id === 'configuration');
   if (examined)
     lines.push(paragraph(`Examined: ${examined.text}${pid ? `, as used by process ${pid}` : ''}.`));
-  const assumptions = findings.filter(({ id }) => id === 'failover-one-host' || id === 'failover-unchecked');
+  const assumptions = findings.filter(({ id }) =>
+    ['failover-one-host', 'failover-host-names', 'failover-unchecked'].includes(id)
+  );
   if (verdict.survives) lines.push(...assumptions.map(({ text }) => paragraph(text)));
 
   if (problems.length > 0) lines.push('', ...linesOf(problems, colours));

@@ -2,7 +2,7 @@
 
 const { findingsAbout } = require('../finding');
 const { isFailoverNear } = require('../server-state');
-const { FAILOVER_NEAR } = require('./connection-errors');
+const { failoverOutlook } = require('./failover-outlook');
 
 const { ok, warning, appFailure } = findingsAbout('sentinels');
 
@@ -45,16 +45,17 @@ const agree = (sentinels, value) => new Set(sentinels.map(value)).size <= 1;
 
 /**
  * @param {SentinelFacts[]} monitoring
+ * @param {Facts} facts
  * @returns {Finding}
  */
-function checkMaster(monitoring) {
+function checkMaster(monitoring, facts) {
   const named = (/** @type {SentinelFacts} */ { names }) => names;
   if (agree(monitoring, named))
     return ok('sentinels-agree', `all Sentinels report ${monitoring[0].names} as the master`);
 
   const text = `the Sentinels report different masters: ${valuesText(monitoring, named)}`;
   if (isFailoverNear(monitoring)) {
-    return warning('sentinels-disagree', text, FAILOVER_NEAR);
+    return warning('sentinels-disagree', text, failoverOutlook(facts));
   }
   return appFailure(
     'sentinels-disagree',
@@ -90,10 +91,10 @@ function checkSettings(monitoring) {
  * @param {Facts} facts
  * @returns {Finding[]}
  */
-function checkAgreement({ sentinels }) {
-  const monitoring = sentinels.filter(({ names }) => names);
+function checkAgreement(facts) {
+  const monitoring = facts.sentinels.filter(({ names }) => names);
   if (monitoring.length < 2) return [];
-  return [checkMaster(monitoring), ...checkSettings(monitoring)];
+  return [checkMaster(monitoring, facts), ...checkSettings(monitoring)];
 }
 
 module.exports = { checkAgreement };

@@ -25,8 +25,6 @@ const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = 
 /** The codes of errors in which nothing replied, so the address itself may be wrong. */
 const UNREACHABLE_CODE = /^(?:ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)$/;
 
-const FAILOVER_NEAR = 'A failover is in progress or about to start. Run this command again in 30 seconds.';
-
 const PROXY_ADVICE =
   'If a proxy, load balancer or service mesh sidecar listens on this address, check that it can reach Redis: ' +
   'it closes connections while its backend is down.';
@@ -222,7 +220,6 @@ const resetAdvice = (subject, isFailoverNear) =>
 const rounded = (ms) => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
 
 module.exports = {
-  FAILOVER_NEAR,
   PROXY_ADVICE,
   UNREACHABLE_CODE,
   areAllUnreachable,

@@ -9,6 +9,7 @@ const { checkFixedAddressClients } = require('./fixed-address-clients');
 const { checkPm2, withBlindSpots } = require('./local-apps');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
+const { checkMonitoredReplica } = require('./monitored-replica');
 const { checkNodes } = require('./nodes');
 const { checkQuickRestart } = require('./quick-restart');
 const { playFailover } = require('./failover');
@@ -33,6 +34,7 @@ function runChecks(facts, planned) {
     ...checkPm2(facts),
     ...checkSentinels(facts, failover.hasLeader),
     ...checkAgreement(facts),
+    ...checkMonitoredReplica(facts),
     ...failover.findings,
     ...checkFailoverReadiness(facts),
     ...checkFixedAddressClients(facts),

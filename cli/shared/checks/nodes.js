@@ -4,7 +4,6 @@ const { fromText } = require('../address');
 const { DOCS } = require('../docs');
 const { consequenceIf, counted, findingsAbout } = require('../finding');
 const {
-  hasCandidate,
   isCluster,
   isNearMaxClients,
   isFailoverNear,
@@ -12,13 +11,14 @@ const {
   isReachedBySentinels
 } = require('../server-state');
 const {
-  FAILOVER_NEAR,
   UNREACHABLE_CODE,
   connectionCountsText,
   connectionAdvice,
   connectionErrorText,
   rounded
 } = require('./connection-errors');
+const { DEMOTION_ADVICE, FAILOVER_NEAR, failoverOutlook, whyNoFailover } = require('./failover-outlook');
+const { isMasterAReplica } = require('./monitored-replica');
 const { portVariable } = require('./settings');
 const { hasTlsFailure } = require('./tls');
 
@@ -69,7 +69,7 @@ function unreachable(node, facts, isSuccessor) {
   if (expected === 'replica')
     return consequenceIf(isTlsFailure, unreachableReplica(node, facts, { text, advice, isSuccessor }));
   const isReplaced =
-    UNREACHABLE_CODE.test(reach.code ?? '') && isFailoverNear(sentinels) && hasCandidate(sentinels);
+    UNREACHABLE_CODE.test(reach.code ?? '') && isFailoverNear(sentinels) && !whyNoFailover(facts);
   return consequenceIf(
     isTlsFailure,
     appFailure('node-unreachable', text, isReplaced ? `${FAILOVER_NEAR} ${advice}` : advice)
@@ -111,10 +111,10 @@ function unreachableReplica({ address, reach }, { nodes, sentinels }, { text, ad
 
 /**
  * @param {NodeFacts} node
- * @param {Facts['configuration']} configuration
+ * @param {Facts} facts
  * @returns {Finding}
  */
-function checkRole(node, configuration) {
+function checkRole(node, facts) {
   const { address, expected, role, rtt, version = 'of unknown version', flavour, follows, write } = node;
   // If ROLE and INFO are denied, a READONLY error still identifies a replica.
   if (expected === 'any' && (role === 'replica' || write?.startsWith('READONLY'))) {
@@ -138,16 +138,15 @@ function checkRole(node, configuration) {
     return appFailure(
       'node-is-sentinel',
       `${address} is a Sentinel, not a data node`,
-      `List it in JAMBONES_REDIS_SENTINELS, or correct the port in ${portVariable(configuration)} (6379 by default).`
+      `List it in JAMBONES_REDIS_SENTINELS, or correct the port in ${portVariable(facts.configuration)} (6379 by default).`
     );
   }
 
   if (expected !== 'any' && role !== expected) {
-    return warning(
-      'unexpected-role',
-      `${described}, but the Sentinels report it as a ${expected}`,
-      FAILOVER_NEAR
-    );
+    const isExplained = isMasterAReplica(facts);
+    const advice = expected === 'master' || isExplained ? failoverOutlook(facts) : DEMOTION_ADVICE;
+    const text = `${described}, but the Sentinels report it as a ${expected}`;
+    return consequenceIf(isExplained, warning('unexpected-role', text, advice));
   }
   return ok('node', described);
 }
@@ -356,7 +355,7 @@ function checkNodes(facts, successors) {
     if (!node.reach.ok && node.loading) return [checkLoading(node)];
     if (!node.reach.ok) return [unreachable(node, facts, successors.includes(node.address))];
     if (isCluster(node)) return [inClusterMode(node)];
-    return [checkRole(node, facts.configuration), ...checkVersion(node), ...checkWrites(node)];
+    return [checkRole(node, facts), ...checkVersion(node), ...checkWrites(node)];
   });
 
   // If INFO is denied, the master's replicas are unknown.

@@ -4,13 +4,14 @@ const { consequenceIf, counted, findingsAbout } = require('../finding');
 const { isSentinel, majorityOf, majorityText } = require('./majority');
 const { isFailoverNear, isLost, isReachedBySentinels, signsOfFailover } = require('../server-state');
 const {
-  FAILOVER_NEAR,
   areAllUnreachable,
   resetAdvice,
   connectionAdvice,
   connectionErrorText,
   rounded
 } = require('./connection-errors');
+const { failoverOutlook } = require('./failover-outlook');
+const { isMasterAReplica } = require('./monitored-replica');
 const { hasTlsFailure } = require('./tls');
 
 const { ok, warning, appFailure, failoverFailure } = findingsAbout('sentinels');
@@ -136,10 +137,8 @@ function unknownName({ address, otherNames = [] }, masterName) {
  * @param {Facts} facts
  * @returns {Finding[]}
  */
-function checkHealth(
-  { address, repeated, tilt, reach, rtt = 0, names, peers = [], master },
-  { sentinels, nodes }
-) {
+function checkHealth({ address, repeated, tilt, reach, rtt = 0, names, peers = [], master }, facts) {
+  const { sentinels, nodes } = facts;
   const findings = [];
   if (repeated) {
     findings.push(
@@ -190,7 +189,8 @@ function checkHealth(
 
   const flags = master ? signsOfFailover(master) : [];
   if (flags.length > 0) {
-    const isHere = nodes.some((node) => node.address === names && node.reach.ok);
+    // A Sentinel also flags a master as down that reports the replica role.
+    const isHere = !isMasterAReplica(facts) && nodes.some((node) => node.address === names && node.reach.ok);
     findings.push(
       consequenceIf(
         !isHere,
@@ -201,7 +201,7 @@ function checkHealth(
             ? 'The master is reachable from this machine. ' +
                 'If this persists, that Sentinel cannot authenticate to it: ' +
                 'check "sentinel auth-pass", "sentinel auth-user" and the TLS settings in its sentinel.conf.'
-            : FAILOVER_NEAR
+            : failoverOutlook(facts)
         )
       )
     );

@@ -10,6 +10,7 @@ const { readConfiguration } = require('../configuration');
 const { TIMEOUT_MS } = require('../dial');
 const { collectGroup } = require('./sentinel-group');
 const { addressesOf, nodesInUse } = require('../local-sockets');
+const { isSameProcess } = require('../server-state');
 const { collectNode } = require('./node');
 const { collectPromotion } = require('./promotion');
 const { collectTls } = require('./tls');
@@ -19,6 +20,8 @@ const { collectTls } = require('./tls');
 
 /** Twice the number of round trips that a client needs to connect to the Sentinels and the master with TLS. */
 const STARTUP_ROUND_TRIPS = 30;
+/** Limits the search for the real master in a chain of replicas. */
+const MAX_UPSTREAM_NODES = 5;
 
 /**
  * Finds the master when no Sentinel is reachable: among the connections of running apps, or else on port 6379 of
@@ -80,6 +83,26 @@ async function collectUnannounced({ sentinels, nodes }, options) {
     return undefined;
   const unlisted = nodes[0]?.followers?.filter((address) => !nodes.some((node) => node.address === address));
   return Promise.all((unlisted ?? []).map((address) => collectNode(address, options, 'replica')));
+}
+
+/**
+ * If the Sentinels' master is a replica, follows its replication to a master, an unreachable node or a cycle.
+ * @param {import('../types').Facts} facts
+ * @param {any} options of the app
+ * @returns {Promise<import('../types').NodeFacts[] | undefined>}
+ */
+async function collectUpstream({ nodes }, options) {
+  const chain = nodes.filter(({ expected, follows }) => expected === 'master' && follows);
+  if (chain.length === 0) return undefined;
+
+  for (let { follows } = chain[0]; follows && chain.length <= MAX_UPSTREAM_NODES; ) {
+    const isAt = (/** @type {ExpectedNode} */ { address }) => address === follows;
+    // The node may belong to another deployment, so it is examined like a replica, without a test write.
+    const next = nodes.find(isAt) ?? (await collectNode(follows, options, 'replica'));
+    follows = chain.some((node) => isSameProcess(node, next)) ? undefined : next.follows;
+    chain.push(next);
+  }
+  return chain.slice(1);
 }
 
 /**
@@ -154,6 +177,7 @@ async function collect(env, onProgress = () => {}, pid = undefined, operator = u
 
   refreshLinkStatus(facts);
   facts.unannounced = await collectUnannounced(facts, options);
+  facts.upstream = await collectUpstream(facts, options);
   if (facts.sentinels.some(({ names }) => names)) facts.hosts = await resolveHosts(facts);
   await collectPromotion(facts, operator ?? options);
   facts.speaksTls = await findTlsServers(facts, options);

@@ -43,13 +43,30 @@ function followersIn(info, roleReply) {
 
 /**
  * @param {Record<string, string>} info
+ * @param {any} roleReply in which a replica names its master
+ * @returns {NodeFacts['follows']}
+ */
+function masterIn(info, roleReply) {
+  if (info.master_host) return toText({ host: info.master_host, port: info.master_port });
+  return roleIn(roleReply) === 'slave'
+    ? toText({ host: String(roleReply[1]), port: roleReply[2] })
+    : undefined;
+}
+
+/**
+ * @param {Record<string, string>} info
  * @returns {Partial<NodeFacts>}
  */
 function factsOfInfo(info) {
   return {
     version: info.valkey_version ?? info.redis_version,
     flavour: info.valkey_version ? 'Valkey' : 'Redis',
-    follows: info.master_host && toText({ host: info.master_host, port: info.master_port }),
+    runId: info.run_id,
+    replicationId: info.master_replid,
+    previousHistory:
+      Number(info.second_repl_offset) > 0
+        ? { id: info.master_replid2, offset: Number(info.second_repl_offset) - 1 }
+        : undefined,
     link: info.master_link_status,
     priority: toNumber(info.slave_priority),
     offset: toNumber(info.slave_repl_offset ?? info.master_repl_offset),
@@ -182,6 +199,7 @@ async function examine(client, options, canWrite) {
     role: role === 'slave' ? 'replica' : role,
     user,
     replicasInRole: role === 'master' && Array.isArray(roleReply?.[2]) ? roleReply[2].length : undefined,
+    follows: masterIn(info, roleReply),
     followers: followersIn(info, roleReply),
     minReplicas: minReplicas(config, info),
     snapshots: config.save === undefined ? undefined : config.save !== '',

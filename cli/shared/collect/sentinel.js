@@ -120,6 +120,7 @@ async function groupFacts(client, name, denied) {
     })),
     replicas: toInstances(replicas)?.map((replica) => ({
       address: addressOf(replica),
+      runId: replica.runid || undefined,
       flags: flagsOf(replica),
       silence: lastPingAge(replica),
       priority: Number(replica['slave-priority']),
@@ -172,12 +173,14 @@ async function examine(client, name) {
   if (role !== undefined && role !== 'sentinel') return { role, rtt, denied };
 
   await waitForConnections(client, name);
-  const [group, info, check, id] = await Promise.all([
+  const [group, info, check, id, config] = await Promise.all([
     groupFacts(client, name, denied),
     infoFacts(client, denied),
     quorumCheck(client, name, denied),
-    ask(client, denied, 'sentinel', 'myid')
+    ask(client, denied, 'sentinel', 'myid'),
+    ask(client, [], 'sentinel', 'config', 'get', 'resolve-hostnames')
   ]);
+  const resolvesNames = config && toObject(config)['resolve-hostnames'] === 'yes';
 
   const masters =
     group.names === null ? instancesIn(await ask(client, denied, 'sentinel', 'masters')) : undefined;
@@ -185,7 +188,18 @@ async function examine(client, name) {
 
   // This comes last, because a subscribed connection accepts no other commands.
   const subscribed = await maySubscribe(client);
-  return { role, rtt, id, subscribed, ...group, ...info, quorumCheck: check, otherNames, denied };
+  return {
+    role,
+    rtt,
+    id,
+    resolvesNames,
+    subscribed,
+    ...group,
+    ...info,
+    quorumCheck: check,
+    otherNames,
+    denied
+  };
 }
 
 /**

@@ -222,7 +222,7 @@ function describeVictory(scene) {
  *   has all Sentinels, so that the faults of the later steps are reported too
  */
 function elect(scene) {
-  const remaining = scene.monitoring.filter((one) => !scene.fails(scene.placeOf(one)));
+  const { remaining } = scene;
   const ballots = remaining.map((sentinel) => ballotOf(sentinel, scene));
   const won = ballots.filter(wins);
   if (won.length === 0 || spoilerIn(ballots))

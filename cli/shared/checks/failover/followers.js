@@ -7,6 +7,7 @@ const { afterwards, findingsAbout } = require('../../finding');
 const { isAvailable } = require('../../server-state');
 const { roleChangeFailures } = require('./role-change');
 const { replicasSeenBy } = require('./selection');
+const { aliasesOf, failsWithMaster } = require('./topology');
 
 const { advisory, failoverFailure } = findingsAbout('failover');
 
@@ -67,12 +68,13 @@ function followersOf(successor, leader, scene) {
   const others = new Map(seen.map((one) => [one.address, whyNotRedirected(one, leader, scene)]));
   for (const address of chained) others.set(address, undefined);
   others.delete(successor);
+  for (const address of others.keys()) for (const alias of aliasesOf(address, scene)) others.delete(alias);
 
   /** @type {Followers} */
   const followers = { following: [], missing: [] };
   for (const [address, obstacle] of others) {
     const refusal = refusalOf(successor, address, scene) && 'could not log in to it';
-    const reason = scene.fails(address) ? "is on the master's host" : (obstacle ?? refusal);
+    const reason = failsWithMaster(address, scene) ? "is on the master's host" : (obstacle ?? refusal);
     if (reason) followers.missing.push(`${address} ${reason}`);
     else followers.following.push(address);
   }

@@ -2,16 +2,21 @@
 
 // Plays a failover on the collected facts, with the rules of sentinel.c:
 // 1. The master's host fails (scene.js).
-// 2. The remaining Sentinels elect a leader (election.js).
-// 3. Each possible leader selects a replica by its own view (selection.js).
-// 4. That replica accepts the promotion (role-change.js), gets its replicas (followers.js), and writes (writes.js).
+// 2. Run ids and replication ids show which processes exist, and whose data they have (topology.js).
+// 3. The remaining Sentinels elect a leader (election.js).
+// 4. Each possible leader selects a replica by its own view (selection.js).
+// 5. That replica accepts the promotion (role-change.js), gets its replicas (followers.js), and writes (writes.js).
 
+const { isIP } = require('node:net');
+const { fromText } = require('../../address');
 const { breaksFailover, findingsAbout } = require('../../finding');
+const { isMasterAReplica } = require('../monitored-replica');
 const { elect } = require('./election');
 const { checkRejoining, followersOf } = require('./followers');
 const { checkOtherRoleChanges, checkPromotion, checkRenamed } = require('./role-change');
 const { Scene } = require('./scene');
 const { describeReplicas, select } = require('./selection');
+const { checkTopology, isUnfit } = require('./topology');
 const { checkWrites } = require('./writes');
 
 const { ok } = findingsAbout('failover');
@@ -27,6 +32,7 @@ const { ok } = findingsAbout('failover');
  * @property {boolean} hasLeader whether a Sentinel can win the election
  * @property {string[]} candidates the replicas that a leader could promote
  * @property {string[]} successors those of them that a leader would prefer
+ * @property {string[]} unfit those of them that are listed twice, or follow another master
  */
 
 /**
@@ -46,15 +52,27 @@ const promote = (address, leader, scene) => [
   ...checkWrites(address, followersOf(address, leader, scene), scene)
 ];
 
+/** @param {SentinelFacts} sentinel */
+function usesNames({ resolvesNames, names, replicas = [], peers = [] }) {
+  const addresses = [String(names), ...[...replicas, ...peers].map(({ address }) => address)];
+  return resolvesNames || addresses.some((address) => !isIP(fromText(address).host));
+}
+
 /**
  * @param {Scene} scene
  * @returns {Finding[]} what the verdict assumes
  */
-function assumptionsOf({ isOnOneHost, isPlanned, unchecked }) {
+function assumptionsOf({ isOnOneHost, isPlanned, monitoring, unchecked }) {
   const findings = [];
   if (isOnOneHost && !isPlanned) {
     const text = "All Sentinels are on one host, so doctor assumes that only the master's process fails.";
     findings.push(ok('failover-one-host', text));
+  }
+  if (monitoring.some(usesNames) && !isPlanned) {
+    const text =
+      "The Sentinels resolve host names, so doctor assumes that DNS replies at once, also for a dead host's name. " +
+      'A lookup blocks a Sentinel, and one that takes a second can prevent the failover.';
+    findings.push(ok('failover-host-names', text));
   }
   if (unchecked.size > 0) {
     findings.push(
@@ -82,22 +100,28 @@ const distinct = (findings) =>
  * @returns {Prediction} which depends only on the arguments
  */
 function playFailover(facts, planned) {
-  if (!facts.sentinels.some(({ names }) => names))
-    return { survives: false, findings: [], hasLeader: false, candidates: [], successors: [] };
+  const none = { survives: false, findings: [], hasLeader: false, candidates: [], successors: [], unfit: [] };
+  if (!facts.sentinels.some(({ names }) => names)) return none;
   const scene = new Scene(facts, planned);
 
   const election = elect(scene);
+  const { hasLeader } = election;
+  // The Sentinels do not know the replicas of the real master.
+  if (isMasterAReplica(facts)) return { ...none, hasLeader, findings: election.findings };
+
   const selection = select(election.leaders, scene);
+  const { candidates } = selection;
   const successors = [...new Set(selection.choices.map(({ address }) => address))];
   const promotions = selection.choices.flatMap(({ address, leader }) => promote(address, leader, scene));
 
   const findings = distinct([
+    ...checkTopology(successors, scene),
     ...election.findings,
     ...selection.findings,
     ...promotions,
     ...checkRenamed(scene),
     ...successors.flatMap((address) => checkRejoining(address, successors, scene)),
-    ...describeReplicas(selection.candidates, scene),
+    ...describeReplicas(candidates, scene),
     ...checkOtherRoleChanges(scene),
     ...assumptionsOf(scene)
   ]);
@@ -106,7 +130,8 @@ function playFailover(facts, planned) {
   const isOutOfReach = successors.some((address) => scene.nodeAt(address)?.reach.ok === false);
   const fails = isOutOfReach || findings.some(breaksFailover);
   const survives = !fails && findings.some(isDoubt) ? null : !fails;
-  return { survives, findings, hasLeader: election.hasLeader, candidates: selection.candidates, successors };
+  const unfit = candidates.filter((address) => isUnfit(address, scene));
+  return { survives, findings, hasLeader, candidates, successors, unfit };
 }
 
 module.exports = { isDoubt, playFailover };

@@ -31,6 +31,7 @@ class Scene {
     );
     const places = [...unlisted, ...this.peers].map(({ address }) => address);
     this.isOnOneHost = places.every((place) => this.#shareHost(place, places[0]));
+    this.remaining = this.monitoring.filter((one) => !this.fails(this.placeOf(one)));
   }
 
   /**
@@ -60,12 +61,20 @@ class Scene {
    * @returns {SentinelFacts | undefined} what that Sentinel has told doctor
    */
   sentinelOf({ id, address }) {
-    const { port } = fromText(address);
     const { sentinels } = this.facts;
     return (
       sentinels.find((one) => one.id !== undefined && one.id === id) ??
-      sentinels.find((one) => fromText(one.address).port === port && this.#shareHost(one.address, address))
+      sentinels.find((one) => this.isSameEndpoint(one.address, address))
     );
+  }
+
+  /**
+   * @param {string} one an address
+   * @param {string} other
+   * @returns {boolean} whether they are equal once their host names are resolved
+   */
+  isSameEndpoint(one, other) {
+    return fromText(one).port === fromText(other).port && this.#shareHost(one, other);
   }
 
   /**

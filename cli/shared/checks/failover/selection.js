@@ -5,7 +5,9 @@
 
 const { consequenceIf, counted, findingsAbout } = require('../../finding');
 const { isAvailable, isFailoverNear, isLost, lacksInfo } = require('../../server-state');
-const { FAILOVER_NEAR, resetAdvice } = require('../connection-errors');
+const { resetAdvice } = require('../connection-errors');
+const { DEMOTION_ADVICE } = require('../failover-outlook');
+const { failsWithMaster, isForeign, isUnfit } = require('./topology');
 
 const { advisory, ok, warning, failoverFailure } = findingsAbout('failover');
 
@@ -116,7 +118,7 @@ function obstacleOf(replica, { master }, scene) {
   // If the master is down, the link of each replica is down too.
   if (master && isLost(master)) return undefined;
   if (node?.role === 'master')
-    return { ...because('still reports role master', FAILOVER_NEAR), isIgnored: true };
+    return { ...because('still reports role master', DEMOTION_ADVICE), isIgnored: true };
   if (replica.link === 'ok') return undefined;
   const unlinked = because(
     'is not connected to its master',
@@ -124,6 +126,16 @@ function obstacleOf(replica, { master }, scene) {
       'Check its log, the free space on its disk, masteruser, masterauth and the TLS settings.'
   );
   return { ...unlinked, isIgnored: true };
+}
+
+/**
+ * A replica without a link falls behind the others, unless its offset is from another master.
+ * @param {string} address
+ * @param {Scene} scene
+ */
+function hasHigherForeignOffset(address, scene) {
+  const node = scene.nodeAt(address);
+  return isForeign(node, scene) && Number(node?.offset) > Number(scene.masterNode?.offset);
 }
 
 /** @param {Obstacle[]} obstacles */
@@ -144,7 +156,7 @@ function viewOf(leader, scene) {
   const rated = (seen ?? []).map((replica) => {
     const { address } = replica;
     /** @type {Obstacle | undefined} */
-    const obstacle = scene.fails(address)
+    const obstacle = failsWithMaster(address, scene)
       ? { address, ...onMastersHost }
       : obstacleOf(replica, leader, scene);
     return { replica, obstacle };
@@ -153,8 +165,10 @@ function viewOf(leader, scene) {
   const candidates = rated.flatMap(({ replica, obstacle }) => (obstacle ? [] : replica));
   const best = Math.min(...candidates.map(({ priority }) => priority));
   const maxLinkDown = LINK_DOWN_FACTOR * (leader.master?.downAfter ?? Infinity);
-  const outdated = rated.flatMap(({ replica: { priority, linkDownFor = 0 }, obstacle }) =>
-    obstacle?.isIgnored && priority < best && linkDownFor <= maxLinkDown ? obstacle : []
+  const isPreferred = (/** @type {ReplicaFacts} */ { address, priority }) =>
+    priority < best || (priority === best && hasHigherForeignOffset(address, scene));
+  const outdated = rated.flatMap(({ replica, obstacle }) =>
+    obstacle?.isIgnored && isPreferred(replica) && (replica.linkDownFor ?? 0) <= maxLinkDown ? obstacle : []
   );
   const obstacles = rated.flatMap(({ obstacle }) => obstacle ?? []);
   return { leader, candidates, obstacles, outdated, isUnknown: !seen };
@@ -197,7 +211,7 @@ function noCandidate({ leader, obstacles }, isGeneral, { facts: { unannounced = 
 const outdatedChoice = ({ address, reason, remedy }) =>
   failoverFailure(
     'promoted-lacks-data',
-    `the Sentinels would promote ${address} because of its replica-priority, ` +
+    `the Sentinels would promote ${address} because of its replica-priority or offset, ` +
       `but it ${reason}, so data would be lost`,
     remedy
   );
@@ -242,7 +256,9 @@ function describeReplicas(candidates, scene) {
     (one) => !one.isLoading
   );
 
-  const findings = [ok('candidates', `${counted(candidates.length, 'replica')} can be promoted`)];
+  const fit = candidates.filter((address) => !isUnfit(address, scene));
+  const findings =
+    fit.length > 0 ? [ok('candidates', `${counted(fit.length, 'replica')} can be promoted`)] : [];
   if (lost.length > 0) {
     const text = `${counted(lost.length, 'replica')} cannot be promoted: ${reasonsText(lost)}`;
     findings.push(warning('replica-lost', text, remediesText(lost)));
