@@ -1,7 +1,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { spawn } = require('node:child_process');
+const { spawn, spawnSync } = require('node:child_process');
 const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
@@ -9,6 +9,7 @@ const { after, before, describe, it } = require('node:test');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { write } = require('../consumers/project');
 const { pollUntil } = require('../support/poll-until');
 
 const ROOT = path.join(__dirname, '../..');
@@ -80,5 +81,32 @@ describe('exporter.js', () => {
       stop();
       assert.match(said, /no metrics for Prometheus \(METRICS_HOST, METRICS_PORT\): /, JSON.stringify(wrong));
     }
+  });
+
+  it('adds INSTANCE_ID to the port only under pm2, and only if it is an instance number', async () => {
+    const pm2 = { instance_var: 'NODE_APP_INSTANCE' };
+    for (const [variables, offset] of [
+      [{ ...pm2, INSTANCE_ID: '1' }, 1],
+      [{ ...pm2, INSTANCE_ID: '1', NODE_APP_INSTANCE: '0' }, 0],
+      [{ ...pm2, INSTANCE_ID: 'i-0abc' }, 0],
+      [{ INSTANCE_ID: '1' }, 0]
+    ]) {
+      const port = await freePort();
+      const { stop } = await start({ METRICS_HOST: '127.0.0.1', METRICS_PORT: port - offset, ...variables });
+      assert.match(await metricsOf('127.0.0.1', port).finally(stop), /redis_native_ready/);
+    }
+  });
+
+  it('lets an app start that is not swapped, and says so in one line', () => {
+    const app = temporaryFolder('unswapped-');
+    write(app, 'node_modules/@jambonz/realtimedb-helpers/index.js', '');
+    write(app, 'app.js', "new (require('node:worker_threads').Worker)(__dirname + '/thread.js');");
+    write(app, 'thread.js', "console.log('works');");
+    fs.copyFileSync(path.join(home, 'exporter.js'), path.join(app, 'exporter.js'));
+
+    const args = ['--require', './exporter.js', 'app.js'];
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: app, encoding: 'utf8' });
+    assert.deepEqual([status, stdout], [0, 'works\n']);
+    assert.match(stderr, /^no metrics for Prometheus.* swapped.*realtimedb-helpers\/metrics'\n$/);
   });
 });

@@ -12,11 +12,18 @@ const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { textOf } = require('../consumers/docs');
 const { npmTool, run, write } = require('../consumers/project');
+const { LONG, longOnly } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { startStatsd } = require('../support/statsd-server');
 
 const [, DOCUMENTED] = /^```js\n(.*?)^```$/ms.exec(textOf('docs/monitoring/README.md'));
 const HOST = '127.0.0.1';
+/** These commands do not read the configuration, and reset `instance_var` to its default. */
+const BY_NAME = [
+  ['restart', 'sbc-inbound'],
+  ['restart', 'all'],
+  ['reload', 'sbc-inbound']
+];
 
 /** The name of its second client shows which process a port belongs to. A logger may start such a thread. */
 const APP = `
@@ -69,7 +76,8 @@ describe('two instances of an app under pm2', () => {
       ENABLE_METRICS: 1,
       STATS_PORT: statsd.port
     };
-    const config = `${DOCUMENTED.replace('10.0.0.5', HOST).replace('9464', port)}
+    const lines = DOCUMENTED.replace('10.0.0.5', HOST).replace('9464', port);
+    const config = `module.exports = { apps: [{ name: 'sbc-inbound', cwd: '${app}', ${lines} script: 'app.js' }] };
       Object.assign(module.exports.apps[0], ${JSON.stringify({ instances: 2, listen_timeout: 500, ...changes })});
       Object.assign(module.exports.apps[0].env, ${JSON.stringify(env)});`;
     write(home, 'ecosystem.config.js', config);
@@ -82,14 +90,24 @@ describe('two instances of an app under pm2', () => {
     return pm2;
   }
 
-  /** Waits until each instance serves its metrics on its own port, and has reported its own series. */
-  async function assertMonitored(pm2, port) {
+  /** @returns {Promise<number[]>} in the order of the instances */
+  async function pidsOf(pm2) {
     const pids = JSON.parse(await pm2('jlist')).map(({ pid }) => pid);
     assert.equal(pids.length, 2);
-    for (const [instance, pid] of pids.entries()) {
+    return pids;
+  }
+
+  /** Waits until each instance serves its metrics on its own port. */
+  async function assertServed(pm2, port) {
+    for (const [instance, pid] of (await pidsOf(pm2)).entries()) {
       await pollUntil(async () => (await processAt(port + instance)) === pid, { timeout: 60_000 });
       assert.equal(await processAt(port + instance, '127.0.0.2'), undefined);
     }
+  }
+
+  /** Also waits until each instance has reported its own series. */
+  async function assertMonitored(pm2, port) {
+    await assertServed(pm2, port);
 
     const ready = [];
     await pollUntil(async () => {
@@ -103,16 +121,58 @@ describe('two instances of an app under pm2', () => {
     );
   }
 
-  for (const [title, changes] of [
-    ['cluster mode, configured as in jambonz', { exec_mode: 'cluster', instance_var: 'INSTANCE_ID' }],
-    ['fork mode, as an ES module', { exec_mode: 'fork', script: 'app.mjs' }]
+  for (const [title, changes, commands] of [
+    [
+      'cluster mode, configured as in jambonz',
+      { exec_mode: 'cluster', instance_var: 'INSTANCE_ID' },
+      BY_NAME
+    ],
+    ['fork mode, as an ES module', { exec_mode: 'fork', script: 'app.mjs' }, longOnly(...BY_NAME)]
   ])
-    it(`keep their own port and StatsD series over a reload in ${title}`, async (t) => {
+    it(`keep their own port and StatsD series over reloads and restarts in ${title}`, async (t) => {
       const port = await freePortPair();
       const pm2 = await startApp(t, port, changes);
       await assertMonitored(pm2, port);
 
       await pm2('reload', 'ecosystem.config.js');
       await assertMonitored(pm2, port);
+
+      for (const command of commands) {
+        await pm2(...command);
+        await assertServed(pm2, port);
+      }
     });
+
+  it('share their ports if pm2 has forgotten which variable numbers them', LONG, async (t) => {
+    const port = await freePortPair();
+    const pm2 = await startApp(t, port, { exec_mode: 'cluster', instance_var: 'WORKER' });
+
+    for (const command of BY_NAME) {
+      await pm2(...command);
+      const pids = await pidsOf(pm2);
+      await pollUntil(
+        async () => {
+          const serving = [await processAt(port), await processAt(port + 1)];
+          return pids.every((pid) => serving.includes(pid));
+        },
+        { timeout: 60_000 }
+      );
+    }
+  });
+
+  it("start without the swap, and say in the app's log why they have no metrics", LONG, async (t) => {
+    const pm2 = await startApp(t, await freePortPair(), { exec_mode: 'cluster', script: 'thread.js' });
+    const [{ pm2_env: app }] = JSON.parse(await pm2('jlist'));
+    const helpers = path.join(app.pm_cwd, 'node_modules/@jambonz/realtimedb-helpers');
+    fs.unlinkSync(helpers);
+    write(helpers, 'index.js', '');
+
+    await pm2('restart', 'sbc-inbound');
+    await pollUntil(async () => /no metrics.* swapped/.test(fs.readFileSync(app.pm_err_log_path, 'utf8')));
+    const states = JSON.parse(await pm2('jlist')).map(({ pm2_env }) => [
+      pm2_env.status,
+      pm2_env.restart_time
+    ]);
+    assert.deepEqual(states, Array(2).fill(['online', 1]));
+  });
 });
