@@ -26,7 +26,7 @@ const GIT = {
   GIT_COMMITTER_EMAIL: 'test@example.com'
 };
 
-it('the commands of MIGRATION.md upgrade a swapped app to a new tag, and keep the swap', async (t) => {
+it('the commands of MIGRATION.md upgrade a swapped app to a new tag, keep the swap, and list the other commits', async (t) => {
   const home = temporaryFolder('upgrade-');
   const tarball = await packVendor({ [host().abi]: path.join(ROOT, binaryName()) }, home);
   const original = createProject(undefined, { name: HELPERS, version: '0.8.21', private: false });
@@ -52,11 +52,22 @@ it('the commands of MIGRATION.md upgrade a swapped app to a new tag, and keep th
   await sh(home, 'git clone --branch v0.9.0 upstream app');
   await run(app, [process.execPath, BIN, 'swap', '--yes', '--vendor', tarball]);
   await sh(app, 'npm install; git add --force vendor; git commit --all -m swap');
+  write(app, 'exporter.js', '// An addition of the operator.');
+  await sh(app, 'git add exporter.js; git commit -m "Serve metrics"');
   // The only copy of the tarball is now in the app's repository.
   fs.rmSync(tarball);
 
   await release(NEW_TAG, '^0.8.21');
-  await sh(app, UPGRADE);
+  const output = await sh(app, UPGRADE);
+
+  const listed = [...output.matchAll(/^([\da-f]{7,}) (.*)$/gm)];
+  assert.deepEqual(
+    listed.map(([, , subject]) => subject),
+    ['Serve metrics', 'swap']
+  );
+  assert.match(output, /^A\s+exporter\.js$/m);
+  await sh(app, `git cherry-pick ${listed[0][1]}`);
+  assert.match(read('exporter.js'), /operator/);
 
   assert.equal(await sh(app, 'git status --porcelain'), '');
   assert.equal(JSON.parse(read('package.json')).version, NEW_TAG.slice(1));
