@@ -5,6 +5,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { runChecks, verdict } = require('../../cli/shared/checks');
+const { FINDINGS } = require('../../cli/shared/finding-table');
 const { toText } = require('../../cli/doctor/report');
 const { coloursFor } = require('../../cli/terminal/colours');
 const { healthyFacts } = require('../support/doctor-facts');
@@ -27,14 +28,15 @@ describe('docs/doctor.md', () => {
     read('cli/doctor/failover-findings.js')
   ];
   const source = sources.join('\n');
-  const ids = all(source, /\b(?:ok|advisory|warning|appFailure|failoverFailure)\)?\(\s*'([a-z-]+)'/g);
+  const ids = all(source, /\b(?:ok|advisory|warning|appFailure|failoverFailure)\)?\(\s*'([a-z0-9-]+)'/g);
 
   it('documents exactly the findings that exist', () => {
     assert.ok(ids.length > 50);
     const [, findings] = read('docs', 'doctor.md').split('\n## Findings\n');
     const rows = findings.split('\n').filter((line) => line.startsWith('| `'));
-    const documented = all(rows.map((row) => row.split('|')[1]).join('\n'), /`([a-z-]+)`/g);
+    const documented = all(rows.map((row) => row.split('|')[1]).join('\n'), /`([a-z0-9-]+)`/g);
     assert.deepEqual(documented, ids);
+    assert.deepEqual(Object.keys(FINDINGS).sort(), ids);
   });
 
   it('shows a report as it is printed', () => {

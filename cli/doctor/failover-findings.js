@@ -2,10 +2,8 @@
 
 const { UNPAUSED_FAILOVER_COST } = require('../failover/messages');
 const { DOCS } = require('../shared/docs');
-const { findingsAbout } = require('../shared/finding');
+const { appFailure, failoverFailure, ok, warning } = require('../shared/finding');
 const { rounded } = require('../shared/checks/connection-errors');
-
-const { ok, warning, appFailure, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../shared/types').Finding} Finding */
 /** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */

@@ -1,57 +1,51 @@
 'use strict';
 
-/** @typedef {import('./types').Finding} Finding */
-/** @typedef {import('./types').Topic} Topic */
+const { FINDINGS } = require('./finding-table');
 
-/** @param {Topic} topic */
-function findingsAbout(topic) {
-  return {
-    /**
-     * @param {string} id
-     * @param {string} text
-     * @returns {Finding}
-     */
-    ok: (id, text) => ({ id, level: 'ok', topic, text }),
-    /**
-     * @param {string} id
-     * @param {string} text
-     * @param {string} advice
-     * @returns {Finding}
-     */
-    warning: (id, text, advice) => ({ id, level: 'warning', topic, text, advice }),
-    /**
-     * A warning about a default setting of Redis. It does not affect the exit code.
-     * @param {string} id
-     * @param {string} text
-     * @param {string} advice
-     * @returns {Finding}
-     */
-    advisory: (id, text, advice) => ({ id, level: 'warning', topic, text, advice, advisory: true }),
-    /**
-     * A failure with which jambonz does not work, or does not work reliably.
-     * @param {string} id
-     * @param {string} text
-     * @param {string} advice
-     * @returns {Finding}
-     */
-    appFailure: (id, text, advice) => ({ id, level: 'failure', topic, concerns: 'work', text, advice }),
-    /**
-     * A failure with which jambonz works now, but would not survive a failover.
-     * @param {string} id
-     * @param {string} text
-     * @param {string} advice
-     * @returns {Finding}
-     */
-    failoverFailure: (id, text, advice) => ({
-      id,
-      level: 'failure',
-      topic,
-      concerns: 'failover',
-      text,
-      advice
-    })
-  };
-}
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('./types').FindingId} FindingId */
+/** @typedef {(id: FindingId, text: string, advice: string) => Finding} CreateProblem */
+
+/**
+ * @param {FindingId} id
+ * @returns {import('./finding-table').FindingProperties}
+ */
+const propertiesOf = (id) => FINDINGS[id];
+
+/**
+ * @param {FindingId} id
+ * @param {import('./types').Level} level
+ * @param {Omit<Finding, 'id' | 'level' | 'topic'>} fields
+ * @returns {Finding}
+ */
+const create = (id, level, fields) => ({ id, level, topic: propertiesOf(id).topic, ...fields });
+
+/** @type {(id: FindingId, text: string) => Finding} */
+const ok = (id, text) => create(id, 'ok', { text });
+
+/** @type {CreateProblem} */
+const warning = (id, text, advice) => create(id, 'warning', { text, advice });
+
+/**
+ * A warning that does not affect the exit code, such as one about a default setting of Redis.
+ * @type {CreateProblem}
+ */
+const advisory = (id, text, advice) => create(id, 'warning', { text, advice, advisory: true });
+
+/**
+ * A failure with which jambonz does not work, or does not work reliably.
+ * @type {CreateProblem}
+ */
+const appFailure = (id, text, advice) => create(id, 'failure', { concerns: 'work', text, advice });
+
+/**
+ * A failure with which jambonz works now, but would not survive a failover.
+ * @type {CreateProblem}
+ */
+const failoverFailure = (id, text, advice) => create(id, 'failure', { concerns: 'failover', text, advice });
+
+/** @param {Finding} finding */
+const kindOf = ({ id }) => propertiesOf(id).kind;
 
 /**
  * @param {boolean} isConsequence whether another finding reports the cause
@@ -77,4 +71,15 @@ const breaksFailover = (finding) => finding.concerns === 'failover' && !finding.
  */
 const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-module.exports = { afterwards, breaksFailover, consequenceIf, counted, findingsAbout };
+module.exports = {
+  advisory,
+  afterwards,
+  appFailure,
+  breaksFailover,
+  consequenceIf,
+  counted,
+  failoverFailure,
+  kindOf,
+  ok,
+  warning
+};

@@ -342,6 +342,7 @@ export interface Facts {
   speaksTls: string[];
 }
 
+export type FindingId = import('./finding-table').FindingId;
 export type Level = 'ok' | 'warning' | 'failure';
 export type Topic =
   | 'configuration'
@@ -355,7 +356,7 @@ export type Topic =
 
 export interface Finding {
   /** A stable identifier for programs. */
-  id: string;
+  id: FindingId;
   level: Level;
   topic: Topic;
   /** Whether a failure affects normal operation or only a failover. */

@@ -2,7 +2,7 @@
 
 const { escapeControlChars } = require('../../../lib/escape-control-chars');
 const { paragraph } = require('../../terminal/text');
-const { counted } = require('../../shared/finding');
+const { counted, kindOf } = require('../../shared/finding');
 const { isDoubt } = require('../../shared/checks/failover');
 const { migrationHint } = require('../../shared/checks/migration');
 const { mergeSimilar } = require('./merge-similar');
@@ -85,24 +85,15 @@ function linesOf(findings, colours) {
  */
 const isProblem = ({ level, consequence }) => level !== 'ok' && !consequence;
 
-/** Warnings about the design of a deployment. They rarely explain a new problem, so they are listed last. */
-const DESIGN_WARNINGS = new Set(
-  (
-    'down-after-long down-after-short even-sentinels eviction min-replicas-tight no-password no-persistence ' +
-    'parting-denied password-not-needed quorum-of-one role-unknown round-trip sentinel-no-password sentinel-polled ' +
-    'sentinel-settings-differ sentinel-slow sentinels-share-a-host tls-expires-soon too-few-sentinels ' +
-    'unused-variables versions-differ'
-  ).split(' ')
-);
-
 /**
  * @param {Finding} problem
  * @returns {number} lower for findings that are more likely to be the cause of a problem
  */
-function rank({ id, level, concerns, advisory }) {
+function rank(problem) {
+  const { level, concerns, advisory } = problem;
   if (advisory) return 4;
   if (level === 'failure') return concerns === 'work' ? 0 : 1;
-  return DESIGN_WARNINGS.has(id) ? 3 : 2;
+  return kindOf(problem) === 'design' ? 3 : 2;
 }
 
 /**
@@ -162,9 +153,7 @@ function toText({ findings, variables, verdict, pid }, colours, { verbose } = {}
   const examined = findings.find(({ id }) => id === 'configuration');
   if (examined)
     lines.push(paragraph(`Examined: ${examined.text}${pid ? `, as used by process ${pid}` : ''}.`));
-  const assumptions = findings.filter(({ id }) =>
-    ['failover-one-host', 'failover-host-names', 'failover-unchecked'].includes(id)
-  );
+  const assumptions = findings.filter((finding) => kindOf(finding) === 'assumption');
   if (verdict.survives) lines.push(...assumptions.map(({ text }) => paragraph(text)));
 
   if (problems.length > 0) lines.push('', ...linesOf(problems, colours));

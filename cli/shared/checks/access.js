@@ -2,11 +2,9 @@
 
 const { fromText, isLoopback } = require('../address');
 const { DOCS } = require('../docs');
-const { findingsAbout } = require('../finding');
+const { advisory, appFailure, ok, warning } = require('../finding');
 const { isCluster } = require('../server-state');
 const { requirePasswordAdvice } = require('./password-advice');
-
-const { ok, advisory, warning, appFailure } = findingsAbout('access');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

@@ -1,10 +1,8 @@
 'use strict';
 
-const { findingsAbout } = require('../finding');
+const { appFailure, ok, warning } = require('../finding');
 const { isFailoverNear } = require('../server-state');
 const { failoverOutlook } = require('./failover-outlook');
-
-const { ok, warning, appFailure } = findingsAbout('sentinels');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

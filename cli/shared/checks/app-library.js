@@ -3,9 +3,7 @@
 // Findings about an app that does not run this package.
 
 const { DOCS } = require('../docs');
-const { findingsAbout } = require('../finding');
-
-const { advisory, appFailure, warning } = findingsAbout('configuration');
+const { advisory, appFailure, warning } = require('../finding');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
 const GUIDE = new URL('MIGRATION.md#upgrade-jambonz', DOCS);

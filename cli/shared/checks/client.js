@@ -1,14 +1,12 @@
 'use strict';
 
 const { errorCodeUrl } = require('../docs');
-const { consequenceIf, counted, findingsAbout } = require('../finding');
+const { appFailure, consequenceIf, counted, failoverFailure, ok, warning } = require('../finding');
 const { messageWithCode } = require('../../../lib/errors');
 const { onlineReplicas } = require('../server-state');
 const { requirePasswordAdvice } = require('./password-advice');
 const { credentialVariables } = require('./settings');
 const { areAllUnreachable, rounded } = require('./connection-errors');
-
-const { ok, warning, appFailure, failoverFailure } = findingsAbout('time');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

@@ -2,9 +2,7 @@
 
 const { describeUnknownVariable } = require('../../../lib/helpers/variables');
 const { toText } = require('../address');
-const { counted, findingsAbout } = require('../finding');
-
-const { ok, warning, appFailure } = findingsAbout('configuration');
+const { appFailure, counted, ok, warning } = require('../finding');
 
 /** @typedef {import('../types').ConfigurationFacts} ConfigurationFacts */
 /** @typedef {import('../types').Finding} Finding */

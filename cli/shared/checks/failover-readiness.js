@@ -3,10 +3,8 @@
 // Settings that make a failover slow or fragile. The folder failover/ decides whether one would work.
 
 const { fromText, isLoopback } = require('../address');
-const { counted, findingsAbout } = require('../finding');
+const { advisory, counted, ok, warning } = require('../finding');
 const { isSentinel, majorityOf } = require('./majority');
-
-const { advisory, ok, warning } = findingsAbout('failover');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

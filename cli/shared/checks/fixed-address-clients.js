@@ -2,10 +2,8 @@
 
 // Findings about clients without Sentinel support, such as drachtio, mediajam and redis-cli.
 
-const { counted, findingsAbout } = require('../finding');
+const { appFailure, counted, failoverFailure, ok, warning } = require('../finding');
 const { PAGE } = require('../migration');
-
-const { ok, warning, appFailure, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

@@ -2,9 +2,7 @@
 
 // Findings about the processes on this machine.
 
-const { findingsAbout } = require('../finding');
-
-const { warning } = findingsAbout('configuration');
+const { warning } = require('../finding');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

@@ -1,9 +1,7 @@
 'use strict';
 
 const { DOCS } = require('../docs');
-const { consequenceIf, findingsAbout } = require('../finding');
-
-const { advisory, ok, warning } = findingsAbout('memory');
+const { advisory, consequenceIf, ok, warning } = require('../finding');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

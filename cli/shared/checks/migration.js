@@ -1,16 +1,15 @@
 'use strict';
 
 const { PAGE } = require('../migration');
-const { consequenceIf, findingsAbout } = require('../finding');
+const { appFailure, consequenceIf, failoverFailure, warning } = require('../finding');
 const { hasCandidate, isLost } = require('../server-state');
-
-const { warning, appFailure, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../types').FindingId} FindingId */
 /** @typedef {import('../collect/migration').MigrationFacts} MigrationFacts */
 /**
- * @typedef {{state: string, next: string, blocks?: boolean, explains?: string[]}} Stage
+ * @typedef {{state: string, next: string, blocks?: boolean, explains?: FindingId[]}} Stage
  *   `blocks`: no failover is possible at this stage; `explains`: the ids of findings that the next step resolves
  */
 
@@ -20,7 +19,7 @@ const { warning, appFailure, failoverFailure } = findingsAbout('failover');
  * @returns {string[]} a link to the migration guide, if a standalone Redis works
  */
 function migrationHint({ works }, findings) {
-  const has = (/** @type {string} */ wanted) => findings.some(({ id }) => id === wanted);
+  const has = (/** @type {FindingId} */ wanted) => findings.some(({ id }) => id === wanted);
   if (!works || !has('standalone') || has('move-unfinished')) return [];
   const directClients = findings.filter(({ id }) => id === 'client-direct').map(({ text }) => `${text}.`);
   return ['', `To migrate from one Redis to three without downtime, see ${PAGE}`, ...directClients];
@@ -44,6 +43,7 @@ function beforeFailover({ sentinels, nodes }, { from, left, mayBeRejected }) {
     };
   }
 
+  /** @type {FindingId[]} */
   const explains = [
     'no-candidate',
     'replica-lost',
@@ -87,6 +87,7 @@ function afterFailover({ nodes }, from) {
   }
   const others = nodes.filter(({ address }) => address !== from);
   const isOnlyLoss = others.every(({ role, link }) => role === 'master' || link === 'up');
+  /** @type {FindingId[]} */
   const explains = isOnlyLoss ? ['replica-lost', 'replica-unreachable'] : [];
   return { state: `the old Redis ${from} is gone`, next: 'redis-native move forget', explains };
 }
@@ -100,6 +101,7 @@ function afterFailover({ nodes }, from) {
 function stageOf(facts, { address, replicas = [] }, move) {
   const { from, left } = move;
   if (facts.configuration.mode === 'standalone') {
+    /** @type {FindingId[]} */
     const explains = ['no-password'];
     return replicas.length === 0
       ? { state: 'no new node replicates this Redis yet', next: './servers.sh install', explains }
@@ -132,6 +134,7 @@ function stoppedOldMaster({ sentinels, nodes }) {
 function withMigration(facts, findings) {
   const stopped = stoppedOldMaster(facts);
   if (stopped) {
+    /** @type {FindingId[]} */
     const explains = ['node-unreachable', 'no-candidate', 'master-flags'];
     return [
       appFailure(
@@ -150,6 +153,7 @@ function withMigration(facts, findings) {
   if (!master?.move) return findings;
   const { state, next, blocks, explains = [] } = stageOf(facts, master, master.move);
   // The operator's shell has the old variables, which `setup` and `move` need.
+  /** @type {FindingId[]} */
   const expected = master.move.from && !facts.app ? [...explains, 'unused-variables'] : explains;
   const text = `migration in progress: ${state}`;
   const advice = `Next: ${next}. See ${PAGE}`;

@@ -4,10 +4,8 @@
 // failover, or if they have made the master its own replica.
 
 const { fromText } = require('../address');
-const { findingsAbout } = require('../finding');
+const { appFailure } = require('../finding');
 const { hasCandidate, isFailoverInProgress, isSameProcess } = require('../server-state');
-
-const { appFailure } = findingsAbout('sentinels');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').NodeFacts} NodeFacts */

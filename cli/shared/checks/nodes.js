@@ -2,7 +2,7 @@
 
 const { fromText } = require('../address');
 const { DOCS } = require('../docs');
-const { consequenceIf, counted, findingsAbout } = require('../finding');
+const { appFailure, consequenceIf, counted, failoverFailure, ok, warning } = require('../finding');
 const {
   isCluster,
   isNearMaxClients,
@@ -21,8 +21,6 @@ const { DEMOTION_ADVICE, FAILOVER_NEAR, failoverOutlook, whyNoFailover } = requi
 const { isMasterAReplica } = require('./monitored-replica');
 const { portVariable } = require('./settings');
 const { hasTlsFailure } = require('./tls');
-
-const { ok, warning, appFailure, failoverFailure } = findingsAbout('nodes');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

@@ -4,9 +4,7 @@
 // loaded. A server does not report its restart delay, so doctor can only recognise deployments that are safe.
 
 const { DOCS } = require('../docs');
-const { findingsAbout } = require('../finding');
-
-const { advisory } = findingsAbout('memory');
+const { advisory } = require('../finding');
 
 /**
  * The only evidence of a delay: every unit from `setup` has had this path and this `RestartSec`. A container does not

@@ -1,6 +1,6 @@
 'use strict';
 
-const { consequenceIf, counted, findingsAbout } = require('../finding');
+const { appFailure, consequenceIf, counted, failoverFailure, ok, warning } = require('../finding');
 const { isSentinel, majorityOf, majorityText } = require('./majority');
 const { isFailoverNear, isLost, isReachedBySentinels, signsOfFailover } = require('../server-state');
 const {
@@ -13,8 +13,6 @@ const {
 const { failoverOutlook } = require('./failover-outlook');
 const { isMasterAReplica } = require('./monitored-replica');
 const { hasTlsFailure } = require('./tls');
-
-const { ok, warning, appFailure, failoverFailure } = findingsAbout('sentinels');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */

@@ -1,11 +1,9 @@
 'use strict';
 
 const { DOCS } = require('../docs');
-const { findingsAbout } = require('../finding');
+const { advisory, appFailure, ok, warning } = require('../finding');
 const { PROXY_ADVICE, UNREACHABLE_CODE } = require('./connection-errors');
 const { certificateNameAdvice, clientCertificateAdvice, untrustedCaAdvice } = require('./settings');
-
-const { ok, advisory, warning, appFailure } = findingsAbout('tls');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').Finding} Finding */
@@ -70,13 +68,14 @@ function explainRejection(facts, configuration) {
   // The dates may suggest that this machine's clock is wrong. It is not compared with the server's, because that
   // would mean sending the password to an untrusted server.
   if (code === 'CERT_NOT_YET_VALID' || (daysLeft < -MAX_PLAUSIBLE_EXPIRED_DAYS && validAtInstallation)) {
-    return appFailure(
+    const failure = appFailure(
       'clock',
       `this machine's clock seems wrong: its date is ${checkedAt}, ` +
         `and the certificate of ${address} is valid from ${validFrom} to ${validTo}`,
       'Set the clock and enable NTP (timedatectl set-ntp true). ' +
         'If the date is correct, the server needs a new certificate.'
     );
+    return { ...failure, topic: 'tls' };
   }
 
   if (daysLeft < 0) {

@@ -4,13 +4,11 @@
 // if that quorum, and the majority of all Sentinels that it knows, vote for it (`sentinelGetLeader`).
 
 const { fromText } = require('../../address');
-const { consequenceIf, counted, findingsAbout } = require('../../finding');
+const { advisory, consequenceIf, counted, failoverFailure, ok, warning } = require('../../finding');
 const { isAvailable, isFailoverNear, isLost, isResponding } = require('../../server-state');
 const { resetAdvice } = require('../connection-errors');
 const { isSentinel, majorityOf, majorityText } = require('../majority');
 const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
-
-const { advisory, ok, warning, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../../types').Finding} Finding */
 /** @typedef {import('../../types').SentinelFacts} SentinelFacts */

@@ -3,13 +3,11 @@
 // The new master keeps the replicas that are chained to it. The leader sends it the others that it can reach
 // (`sentinelFailoverReconfNextSlave`). Each of them has to log in again.
 
-const { afterwards, findingsAbout } = require('../../finding');
+const { advisory, afterwards, failoverFailure } = require('../../finding');
 const { isAvailable } = require('../../server-state');
 const { roleChangeFailures } = require('./role-change');
 const { replicasSeenBy } = require('./selection');
 const { aliasesOf, failsWithMaster } = require('./topology');
-
-const { advisory, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../../types').Finding} Finding */
 /** @typedef {import('../../types').SentinelFacts} SentinelFacts */

@@ -9,7 +9,7 @@
 
 const { isIP } = require('node:net');
 const { fromText } = require('../../address');
-const { breaksFailover, findingsAbout } = require('../../finding');
+const { breaksFailover, kindOf, ok } = require('../../finding');
 const { isMasterAReplica } = require('../monitored-replica');
 const { elect } = require('./election');
 const { checkRejoining, followersOf } = require('./followers');
@@ -18,8 +18,6 @@ const { Scene } = require('./scene');
 const { describeReplicas, select } = require('./selection');
 const { checkTopology, isUnfit } = require('./topology');
 const { checkWrites } = require('./writes');
-
-const { ok } = findingsAbout('failover');
 
 /** @typedef {import('../../types').Finding} Finding */
 /** @typedef {import('../../types').SentinelFacts} SentinelFacts */
@@ -35,11 +33,8 @@ const { ok } = findingsAbout('failover');
  * @property {string[]} unfit those of them that are listed twice, or follow another master
  */
 
-/**
- * @param {Finding} finding
- * @returns {boolean} whether it names a fact without which there is no verdict
- */
-const isDoubt = ({ id }) => id === 'failover-unknown' || id === 'commands-renamed';
+/** @param {Finding} finding */
+const isDoubt = (finding) => kindOf(finding) === 'doubt';
 
 /**
  * @param {string} address of the replica that the leader has selected

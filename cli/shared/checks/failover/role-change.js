@@ -2,10 +2,8 @@
 
 // A Sentinel changes a node's role with one transaction (`sentinelSendSlaveOf`), which any of its commands can abort.
 
-const { afterwards, findingsAbout } = require('../../finding');
+const { advisory, afterwards, failoverFailure } = require('../../finding');
 const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
-
-const { advisory, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../../types').Finding} Finding */
 /** @typedef {import('../../types').NodeFacts} NodeFacts */

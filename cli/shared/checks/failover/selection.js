@@ -3,13 +3,11 @@
 // The leader selects a replica by its own view of them (`sentinelSelectSlave`): the one with the lowest priority
 // number, and then with the highest offset. Offsets change, so each linked replica with that priority may be selected.
 
-const { consequenceIf, counted, findingsAbout } = require('../../finding');
+const { advisory, consequenceIf, counted, failoverFailure, ok, warning } = require('../../finding');
 const { isAvailable, isFailoverNear, isLost, lacksInfo } = require('../../server-state');
 const { resetAdvice } = require('../connection-errors');
 const { DEMOTION_ADVICE } = require('../failover-outlook');
 const { failsWithMaster, isForeign, isUnfit } = require('./topology');
-
-const { advisory, ok, warning, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../../types').Finding} Finding */
 /** @typedef {import('../../types').ReplicaFacts} ReplicaFacts */

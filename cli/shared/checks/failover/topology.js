@@ -4,10 +4,8 @@
 // run ids nor replication ids, so this step does.
 
 const { fromText } = require('../../address');
-const { findingsAbout } = require('../../finding');
+const { advisory, failoverFailure, warning } = require('../../finding');
 const { isAvailable, isSameProcess } = require('../../server-state');
-
-const { advisory, warning, failoverFailure } = findingsAbout('failover');
 
 /** @typedef {import('../../types').Finding} Finding */
 /** @typedef {import('../../types').NodeFacts} NodeFacts */

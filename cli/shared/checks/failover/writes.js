@@ -2,9 +2,7 @@
 
 // A replica ignores several limits that make it reject writes as a master (`processCommand` in server.c).
 
-const { counted, findingsAbout } = require('../../finding');
-
-const { advisory, failoverFailure } = findingsAbout('failover');
+const { advisory, counted, failoverFailure } = require('../../finding');
 
 /** @typedef {import('../../types').Finding} Finding */
 /** @typedef {import('../../types').NodeFacts} NodeFacts */
