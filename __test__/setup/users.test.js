@@ -39,6 +39,9 @@ describe('the users of a deployment', { concurrency: true }, () => {
       sed -i 's/^user default off/user default on >${oldSentinelPassword} +ping/' */sentinel/sentinel.conf
       for file in */*/redis.conf */*/sentinel.conf; do echo 'user monitor on >own +ping' >> $file; done
       for file in */*/redis.conf; do echo 'user alias on >${oldPassword} +ping' >> $file; done
+      # As CONFIG REWRITE saves them.
+      hash=$(printf %s ${oldPassword} | sha256sum | cut -d ' ' -f 1)
+      sed -i "s/^user app on >[^ ]*/user app on #$hash/; s/^masterauth \\(.*\\)/masterauth \\"\\1\\"/" */redis/redis.conf
       ./servers.sh install`);
     const cli = (user, password) =>
       `redis-cli --tls --cacert ca.crt --no-auth-warning --user ${user} --pass ${password}`;
@@ -70,6 +73,7 @@ describe('the users of a deployment', { concurrency: true }, () => {
       assert.match(await ping('default', oldSentinelPassword, 26379), /WRONGPASS/);
       // A replacement server gets these files.
       assert.equal(await site.sh(`cat ${host}/*/*.conf | grep -c '^user monitor on >own '`), '2');
+      await site.sh(`grep '^user app on >${await appPassword()} ' ${host}/redis/redis.conf`);
     }
   });
 });

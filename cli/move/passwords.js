@@ -15,6 +15,7 @@ const {
   writeFiles
 } = require('../shared/deployment-folder');
 const { KEY, USERS, connectionsOf, whoIs } = require('../shared/migration');
+const { hashRuleOf } = require('../shared/redis-conf');
 const { refuseOldLogins } = require('./old-logins');
 const { configure, masterOf, passwordHashesOf, refuseIf } = require('./servers');
 
@@ -60,10 +61,17 @@ function startRotation(folder) {
  * @param {Rotation} rotation
  */
 function replaceInFolder({ servers }, { replacements }) {
-  const replace = (/** @type {string} */ text) =>
-    text.replace(/(?<=(?:>|=|masterauth |-pass (?:\S+ )?|_PASSWORD ))\S+/g, (word) =>
-      Object.hasOwn(replacements, word) ? replacements[word] : word
-    );
+  // Redis saves a user's password as a hash.
+  const words = new Map(
+    Object.entries(replacements).flatMap(([old, next]) => [
+      [old, next],
+      [hashRuleOf(old), `>${next}`]
+    ])
+  );
+  const oldWords = [...words.keys()].map((word) => word.replace(/\W/g, '\\$&')).join('|');
+  const before = '(?:>|=|masterauth |-pass (?:\\S+ )?|_PASSWORD | (?=#))';
+  const pattern = new RegExp(`(?<=${before}["']?)(?:${oldWords})(?=["']?(?:\\s|$))`, 'g');
+  const replace = (/** @type {string} */ text) => text.replace(pattern, (word) => words.get(word) ?? word);
   const ofServers = servers.flatMap(({ folder }) => [
     confPath(folder, 'redis'),
     confPath(folder, 'sentinel'),

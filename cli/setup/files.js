@@ -8,7 +8,7 @@ const { MASTER_NAME, confPath, setLines } = require('../shared/deployment-folder
 const { TLS_ABOVE } = require('../shared/migration');
 const { certificateFiles, createCa } = require('./certificates');
 const { INSTALL_FOLDER, generatedFiles, withInstalledPaths } = require('./generated-files');
-const { template, withPasswords } = require('./template');
+const { template, withNewPasswords } = require('./template');
 
 /** @typedef {import('../shared/deployment-folder').Files} Files */
 /** @typedef {import('../shared/deployment-folder').Server} Server */
@@ -157,7 +157,7 @@ function filesOf(request) {
   for (const server of servers) {
     Object.assign(files, configurationFiles(request, server, flavour), certificateFiles(server, ca));
   }
-  return withPasswords(files);
+  return withNewPasswords(files);
 }
 
 module.exports = { CA_FILE, filesOf };

@@ -16,20 +16,37 @@ const TEMPLATES = path.join(require.resolve('../../package.json'), '../docs/oper
 const template = (name) => fs.readFileSync(path.join(TEMPLATES, name), 'utf8').replace(/^# EACH: .*\n/gm, '');
 
 /**
- * Replaces each password placeholder with the same password in all files.
+ * @param {string} password
+ * @returns {string} as one word for the shell and for HAProxy, which have the same single quotes
+ */
+const quoted = (password) =>
+  /^[\w+/=.,:@%-]+$/.test(password) ? password : `'${password.replaceAll("'", "'\\''")}'`;
+
+/**
  * @param {Files} files
- * @param {Record<string, string>} [known] passwords by placeholder; the others are generated
+ * @param {(placeholder: string) => string} passwordFor
  * @returns {Files}
  */
-function withPasswords(files, known = {}) {
-  const passwords = { ...known };
-  const passwordFor = (/** @type {string} */ placeholder) => {
+const withPasswords = (files, passwordFor) =>
+  Object.fromEntries(
+    Object.entries(files).map(([name, text]) => [
+      name,
+      text.replace(/CHANGE-ME-[a-z-]+/g, (placeholder) => quoted(passwordFor(placeholder)))
+    ])
+  );
+
+/**
+ * Replaces each password placeholder with the same new password in all files.
+ * @param {Files} files
+ * @returns {Files}
+ */
+function withNewPasswords(files) {
+  /** @type {Record<string, string>} */
+  const passwords = {};
+  return withPasswords(files, (placeholder) => {
     passwords[placeholder] ??= randomBytes(24).toString('hex');
     return passwords[placeholder];
-  };
-  return Object.fromEntries(
-    Object.entries(files).map(([name, text]) => [name, text.replace(/CHANGE-ME-[a-z-]+/g, passwordFor)])
-  );
+  });
 }
 
-module.exports = { template, withPasswords };
+module.exports = { template, withNewPasswords, withPasswords };

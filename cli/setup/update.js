@@ -17,11 +17,12 @@ const {
   writeFiles
 } = require('../shared/deployment-folder');
 const { refuseOutdatedFolder } = require('../shared/outdated-folder');
-const { say } = require('../terminal/say');
+const { say, sayAsIs } = require('../terminal/say');
 const { addressOf } = require('./addresses');
 const { SERVER_DAYS, certificateFiles, createCa } = require('./certificates');
 const { CA_FILE } = require('./files');
 const { generatedFiles } = require('./generated-files');
+const { addRestartDelay } = require('./restart-delay');
 const { template, withPasswords } = require('./template');
 
 /** @typedef {import('../shared/deployment-folder').DeploymentFolder} DeploymentFolder */
@@ -42,9 +43,31 @@ async function withDeployment(action) {
   }
 }
 
-/** @returns {Promise<DeploymentFolder>} rejects if the servers show that the folder is out of date */
+/**
+ * @param {DeploymentFolder} folder
+ * @returns {Record<string, string>} the passwords of the generated files, by placeholder. Throws if one is unknown
+ */
+function readPasswords(folder) {
+  const read = (/** @type {'redis' | 'sentinel'} */ kind, /** @type {string} */ user) => {
+    const password = folder.passwords(kind)[user];
+    if (password !== undefined) return password;
+    throw new Refusal(
+      `Cannot read the password of the user ${user} in ${confPath(folder.servers[0].folder, kind)}. ` +
+        `Give that file a line "user ${user}" with >PASSWORD, or with the hash of the password in ` +
+        `${user}.env. It must be the password that the servers have.`
+    );
+  };
+  return {
+    'CHANGE-ME-app': read('redis', 'app'),
+    'CHANGE-ME-operator': read('redis', 'operator'),
+    'CHANGE-ME-sentinel-app': read('sentinel', 'app')
+  };
+}
+
+/** @returns {Promise<DeploymentFolder>} rejects if the folder lacks a password, or is out of date */
 const currentFolder = () =>
   withDeployment(async (deployment) => {
+    readPasswords(deployment.folder);
     await refuseOutdatedFolder(deployment);
     return deployment.folder;
   });
@@ -66,12 +89,10 @@ function regenerateFiles(folder) {
     version: lineValue(settings, 'VERSION=')
   };
 
-  const passwords = {
-    'CHANGE-ME-app': folder.passwords('redis').app,
-    'CHANGE-ME-operator': folder.passwords('redis').operator,
-    'CHANGE-ME-sentinel-app': folder.passwords('sentinel').app
-  };
-  writeFiles(withPasswords(generatedFiles(layout, readFile('ca.crt')), passwords));
+  const passwords = readPasswords(folder);
+  writeFiles(
+    withPasswords(generatedFiles(layout, readFile('ca.crt')), (placeholder) => passwords[placeholder])
+  );
 }
 
 /**
@@ -89,24 +110,46 @@ function addSyncDelay({ servers }) {
   }
 }
 
-/** A folder that was copied through Windows may have CRLF line ends, which the shell takes as part of a value. */
-function convertLineEnds() {
+/** The scripts and Redis do not accept all that `readFile` does, such as the CRLF line ends of Windows. */
+function normalizeFiles() {
   for (const name of fs.readdirSync('.', { recursive: true, encoding: 'utf8' })) {
     const isOwn = /(?:\.(?:conf|crt|env|key|yaml)|\b(?:proxies|revisions))$/.test(name);
-    if (isOwn && fs.readFileSync(name).includes('\r\n')) editFile(name, (text) => text);
+    if (isOwn && fs.readFileSync(name, 'utf8') !== readFile(name)) editFile(name, (text) => text);
   }
 }
 
-/** Regenerates the scripts, and records the state of the running servers. */
-async function refresh() {
-  await withDeployment(async (deployment) => {
-    convertLineEnds();
+/** @param {ReturnType<typeof addRestartDelay>} undelayed */
+function reportRestartDelay(undelayed) {
+  const edited = undelayed.filter(({ missingLines }) => missingLines);
+  if (edited.length < undelayed.length)
+    say('compose.yaml now delays the restart of a crashed node. That takes effect at ./servers.sh restart.');
+  if (edited.length === 0) return;
+
+  say(
+    'Without a restart delay, a crash of the master erases its recent writes. ' +
+      `These files have none, and were kept because they are edited: ${edited.map(({ file }) => file).join(', ')}. ` +
+      'In them and in /etc/jambonz-redis/compose.yaml on their servers, give the service redis these lines:',
+    'WARNING  '
+  );
+  sayAsIs(String(edited[0].missingLines).split('\n'));
+}
+
+/**
+ * Regenerates the scripts, and records the state of the running servers.
+ * @returns {Promise<ReturnType<typeof addRestartDelay>>}
+ */
+const refresh = () =>
+  withDeployment(async (deployment) => {
+    normalizeFiles();
     regenerateFiles(deployment.folder);
     addSyncDelay(deployment.folder);
+    const undelayed = addRestartDelay(deployment.folder.servers);
+
     const problem = await deployment.updateFolder();
     if (problem) say(`The state of the running servers was not recorded: ${problem}`);
+    reportRestartDelay(undelayed);
+    return undelayed;
   });
-}
 
 /** @returns {Promise<string>} the message for the operator */
 async function update() {
@@ -114,8 +157,12 @@ async function update() {
   // them before such a copy is refused.
   await withDeployment(async ({ folder }) => regenerateFiles(folder));
   await currentFolder();
-  await refresh();
-  return 'This folder has the current scripts and settings. Next: ./servers.sh install';
+
+  const undelayed = await refresh();
+  if (undelayed.length === 0)
+    return 'This folder has the current scripts and settings. Next: ./servers.sh install';
+  const addLines = undelayed.some(({ missingLines }) => missingLines) ? 'add those lines, then ' : '';
+  return `This folder has the current scripts. Next: ${addLines}./servers.sh install && ./servers.sh restart`;
 }
 
 function readCa() {

@@ -9,6 +9,7 @@ const path = require('node:path');
 const { toText } = require('./address');
 const { CommandLineError } = require('./command-line-error');
 const { TLS_ABOVE } = require('./migration');
+const { acceptedPassword, normalizeConf, wordsOf } = require('./redis-conf');
 
 /** @typedef {import('./types').Address} Address */
 /** @typedef {Record<string, string>} Files file contents by path */
@@ -41,6 +42,8 @@ const MASTER_NAME = 'mymaster';
 const INSTALL_PENDING_FILE = 'install-pending';
 /** Holds the rotation between the two steps of `move passwords`, so that a repeated step uses the same passwords. */
 const ROTATION_FILE = 'passwords.json';
+/** The directives with which one server logs in to another. */
+const USES_PASSWORD = /^(?:masterauth|sentinel \w+-pass) /;
 
 /**
  * Sets lines of a configuration file. A line that is commented out is reused, and a missing one is appended.
@@ -86,9 +89,15 @@ function writeFiles(files, folder = '.') {
 
 /**
  * @param {string} name
- * @returns {string} with LF line ends
+ * @returns {string} as `setup` would write it, for example without a byte-order mark and with LF line ends
  */
-const readFile = (name) => fs.readFileSync(name, 'utf8').replaceAll('\r\n', '\n');
+function readFile(name) {
+  const text = fs
+    .readFileSync(name, 'utf8')
+    .replace(/^\uFEFF/, '')
+    .replaceAll('\r\n', '\n');
+  return name.endsWith('.conf') ? normalizeConf(text) : text;
+}
 
 /**
  * Rewrites a file of the current folder, if it exists.
@@ -150,11 +159,28 @@ class DeploymentFolder {
 
   /**
    * @param {'redis' | 'sentinel'} kind
-   * @returns {Record<string, string>} the password of each user that has one
+   * @returns {Record<string, string>} the password of each user that has one. For a hash, that is the matching
+   *   password from another line or file, if there is one
    */
   passwords(kind) {
-    const lines = readFile(confPath(this.servers[0].folder, kind)).matchAll(/^user (\S+) .*?>(\S+)/gm);
-    return Object.fromEntries([...lines].map(([, user, password]) => [user, password]));
+    const { folder } = this.servers[0];
+    const linesOf = (/** @type {string} */ name) => (fs.existsSync(name) ? readFile(name).split('\n') : []);
+    const candidates = [
+      ...['app.env', 'operator.env', `${folder}/server.env`]
+        .flatMap(linesOf)
+        .map((line) => line.replace('=', ' ')),
+      ...[confPath(folder, 'redis'), confPath(folder, 'sentinel')]
+        .flatMap(linesOf)
+        .filter((line) => USES_PASSWORD.test(line))
+    ].flatMap(wordsOf);
+
+    const users = linesOf(confPath(folder, kind)).filter((line) => line.startsWith('user '));
+    return Object.fromEntries(
+      users.map(wordsOf).flatMap(([, user, ...rules]) => {
+        const password = acceptedPassword(rules, candidates);
+        return password === undefined ? [] : [[user, password]];
+      })
+    );
   }
 
   /**

@@ -1,0 +1,45 @@
+'use strict';
+
+const { execSync } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
+const { ROOT } = require('../../scripts/lib');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+
+/** The builds whose Compose folders have no restart delay. */
+const WITHOUT_DELAY = [
+  '938bfc32900950871fe815c94301f7abaf96b92f',
+  'a6968264d7b8f502f7b8813d0755c64da53f0b37',
+  'cb5b646d3c482142d3757cde3c901c19051892d2',
+  '7388108ee617f3bf143aea10b7d6c0941a03af4e',
+  '65c416e52a8f7b42eb23863c89aedbbee6ce2496'
+];
+const COMMITS = [...WITHOUT_DELAY, '1061be884ca8aaf708245cb3aec0da6e1c0c8fbe'];
+
+/** @type {Map<string, string>} the folder of each commit that has been unpacked */
+const builds = new Map();
+
+function buildOf(commit) {
+  if (builds.has(commit)) return builds.get(commit);
+  const build = temporaryFolder('earlier-build-');
+  const script = `git cat-file -e ${commit} || git fetch --depth 1 origin ${commit}
+    git archive ${commit} package.json cli lib docs/operations | tar -xf - -C "$BUILD"`;
+  execSync(script, { cwd: ROOT, env: { ...process.env, BUILD: build } });
+  builds.set(commit, build);
+  return build;
+}
+
+/**
+ * Writes a deployment folder with the code and the templates of that commit.
+ * @param {{hosts: string[], compose?: boolean}} options
+ */
+function writeFolder(commit, folder, { hosts, compose }) {
+  const { serversOf } = require(path.join(buildOf(commit), 'cli/setup/addresses'));
+  const { filesOf } = require(path.join(buildOf(commit), 'cli/setup/files'));
+  for (const [name, text] of Object.entries(filesOf({ servers: serversOf(hosts), compose }))) {
+    fs.mkdirSync(path.join(folder, name, '..'), { recursive: true });
+    fs.writeFileSync(path.join(folder, name), text, { mode: 0o700 });
+  }
+}
+
+module.exports = { COMMITS, WITHOUT_DELAY, writeFolder };
