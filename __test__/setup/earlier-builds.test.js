@@ -3,43 +3,19 @@
 // Installs servers with the files that an earlier build wrote, and continues with this build.
 
 const assert = require('node:assert/strict');
-const { execSync } = require('node:child_process');
-const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { ROOT } = require('../../scripts/lib');
-const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { COMMITS, WITHOUT_DELAY, writeFolder } = require('./earlier-builds');
 const { OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
 
-const COMMITS = [
-  '938bfc32900950871fe815c94301f7abaf96b92f',
-  'a6968264d7b8f502f7b8813d0755c64da53f0b37',
-  'cb5b646d3c482142d3757cde3c901c19051892d2',
-  '7388108ee617f3bf143aea10b7d6c0941a03af4e',
-  '65c416e52a8f7b42eb23863c89aedbbee6ce2496'
-];
 const APP = '. ./app.env';
 const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
-
-/** Writes a deployment folder with the code and the templates of that commit. */
-function writeFolder(commit, folder) {
-  const build = temporaryFolder('earlier-build-');
-  const script = `git cat-file -e ${commit} || git fetch --depth 1 origin ${commit}
-    git archive ${commit} package.json cli lib docs/operations | tar -xf - -C "$BUILD"`;
-  execSync(script, { cwd: ROOT, env: { ...process.env, BUILD: build } });
-  const { serversOf } = require(path.join(build, 'cli/setup/addresses'));
-  const { filesOf } = require(path.join(build, 'cli/setup/files'));
-  for (const [name, text] of Object.entries(filesOf({ servers: serversOf(SERVERS) }))) {
-    fs.mkdirSync(path.join(folder, name, '..'), { recursive: true });
-    fs.writeFileSync(path.join(folder, name), text, { mode: 0o700 });
-  }
-}
 
 describe('a deployment of an earlier build', { concurrency: true }, () => {
   for (const commit of COMMITS) {
     it(`is updated without a restart: ${commit.slice(0, 7)}`, { skip: noSite }, async (t) => {
       const site = await Site.start(t, 'redis-7.0');
-      writeFolder(commit, path.join(site.folder, 'deployment'));
+      writeFolder(commit, path.join(site.folder, 'deployment'), { hosts: SERVERS });
       await site.sh(`PATH="$PWD/node_modules/.bin:$PATH"
 cd deployment
         ./servers.sh install; install -D ca.crt /etc/jambonz-redis/ca.crt; cp -R . ~/backup; cp -R . ~/untouched`);
@@ -73,4 +49,46 @@ cd deployment
       await site.audit(APP);
     });
   }
+
+  it('gets the restart delay with Docker Compose, and then survives a crash', { skip: noSite }, async (t) => {
+    const site = await Site.start(t, 'redis-7.0');
+    writeFolder(WITHOUT_DELAY.at(-1), path.join(site.folder, 'deployment'), {
+      hosts: SERVERS,
+      compose: true
+    });
+    await site.sh(`PATH="$PWD/node_modules/.bin:$PATH"
+cd deployment
+      ./servers.sh install; install -D ca.crt /etc/jambonz-redis/ca.crt`);
+    await site.sh(block('Log in with'));
+    await site.app(OURS, APP);
+    const installed = '/etc/jambonz-redis/compose.yaml';
+    await site.sh(`ssh 10.0.0.12 sed -i s/redis:8.8/redis:7.0/ ${installed}
+      ssh 10.0.0.13 "sed -i 's,--dir /data,& --loglevel verbose,' ${installed}"`);
+    const processIds = () =>
+      site.sh(`for host in ${SERVERS.join(' ')}; do ssh $host cat /run/redis.pid; done`);
+
+    const before = await processIds();
+    assert.match(
+      await site.sh(block('Update the scripts')),
+      /11: install .*servers\.sh restart.*12: install .*servers\.sh restart.*13: install .*has no restart delay/
+    );
+    assert.equal(await processIds(), before);
+    await site.sh(`ssh 10.0.0.12 grep redis:7.0 ${installed}; ssh 10.0.0.13 grep verbose ${installed}`);
+
+    await site.sh('./servers.sh restart 10.0.0.12 10.0.0.11');
+    assert.doesNotMatch(await site.sh('./servers.sh install 10.0.0.11 10.0.0.12'), /WARNING/);
+    await site.until(
+      `set -a; ${APP}; . ./operator.env; redis-native failover --yes --to 10.0.0.12`,
+      /10\.0\.0\.12:6379 is (?:already )?the master/
+    );
+    await site.healthy();
+    await site.audit(APP);
+
+    // Docker restarts a crashed container at once.
+    await site.sh(`printf 'set confirmed write\\nwait 2 0\\n' | cli -h 10.0.0.12
+      ssh 10.0.0.12 'kill -9 $(cat /run/redis.pid); rm /run/redis.pid
+        cd /etc/jambonz-redis; docker compose up --detach redis'`);
+    await site.until('cli -h 10.0.0.12 role', /^slave .* connected/);
+    assert.equal(await site.sh('cli -h 10.0.0.12 get confirmed'), 'write');
+  });
 });

@@ -8,6 +8,7 @@ if [ "$1" = --machine ]; then
   mount -t tmpfs -o mode=755 tmpfs "$root"
   cd "$root"
   mkdir -p etc/systemd/system var/lib run tmp home/operator opt/bin host-root
+  chmod 1777 tmp
   for name in bin sbin lib lib64; do [ ! -e /$name ] || ln -s usr/$name $name; done
   for folder in /usr /dev /proc /etc/alternatives /etc/ssl "${@:3}"; do mount --mkdir --rbind "$folder" ".$folder"; done
   mount --mkdir --bind "$SITE" ".$SITE"

@@ -61,7 +61,9 @@ dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)
 'systemctl reload'*) kill -USR2 "$(cat "/run/$name.pid")" ;;
 'systemctl is-active'*) is_running "$name" ;;
 'docker compose up --detach'*)
-  [ "$4" != --force-recreate ] || stop "$name"
+  # Compose also recreates a container whose definition has changed.
+  if [ "$4" = --force-recreate ] || ! block | cmp -s - "/run/$name.definition"; then stop "$name"; fi
+  block >"/run/$name.definition"
   start "$name" unshare --mount docker container "$name"
   ;;
 'docker compose run --rm -T --env REDISCLI_AUTH --entrypoint env redis '*) exec unshare --mount docker container redis "${@:10}" ;;

@@ -1,9 +1,10 @@
 'use strict';
 
-// servers.sh starts no server while the last master is stopped, because a replica that lacks writes could be promoted.
+// While the last master is stopped, servers.sh must not let the Sentinels promote a replica that lacks writes.
 
 const assert = require('node:assert/strict');
-const { it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { describe, it } = require('node:test');
 const { SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const [MASTER, SECOND, LAST] = SERVERS;
@@ -36,4 +37,74 @@ it('servers.sh waits for a stopped master, unless it is gone for good', { skip: 
   await site.sh(wayOn);
   assert.match(await site.sh(`cli -h ${SECOND} role; cli -h ${LAST} role`), /master/);
   assert.equal(await site.sh(`cli -h ${SECOND} get last`), 'write');
+});
+
+describe('a server is stopped for maintenance, and the master dies', { concurrency: 2 }, () => {
+  /** The master and one replica have the key `last`, and the stopped server lacks it. */
+  async function setUp(t, server = 'redis-7.0', option = '') {
+    const site = await Site.start(t, server);
+    await site.sh(blocksOf('operations.md', 'Set it up')[0].replace('--out', `${option} --out`));
+    await site.sh(blocksOf('operations.md', 'Log in with')[0]);
+    await site.sh(`./servers.sh stop ${SECOND}; printf 'set last write\\nwait 1 0\\n' | cli -h ${MASTER}`);
+    return site;
+  }
+
+  const KILL = `ssh ${MASTER} 'kill -9 $(cat /run/redis-node.pid /run/redis-watch.pid)'`;
+  const UNPLUG = `ssh ${MASTER} ip link set eth0 down; rm $SITE/${MASTER}.pid`;
+
+  async function assertKept(site) {
+    await site.until(`cli -h ${SECOND} role`, /^slave 10\.0\.0\.13 6379 connected/);
+    assert.equal(await site.sh(`cli -h ${SECOND} get last; cli -h ${LAST} get last`), 'write write');
+  }
+
+  it('the replica that kept running becomes the master, also much later', { skip: noSite }, async (t) => {
+    const site = await setUp(t);
+    await site.sh(`${KILL}; ${UNPLUG}`);
+    // A Sentinel that starts after ten times down-after-milliseconds regards that replica as outdated.
+    await sleep(35_000);
+    assert.match(await site.sh('./servers.sh install', 1), /^(?!.*loss).* install failed on 10\.0\.0\.11\.$/);
+    await assertKept(site);
+  });
+
+  it('also if it has not noticed the loss, and its Sentinel is stopped', { skip: noSite }, async (t) => {
+    const site = await setUp(t);
+    await site.sh(`./servers.sh stop-sentinel ${LAST}; ${UNPLUG}; ./servers.sh install ${SECOND}`);
+    await assertKept(site);
+  });
+
+  it("also if the master's host still runs", { skip: noSite }, async (t) => {
+    const site = await setUp(t, 'valkey-9.1', '--compose');
+    await site.sh(`cli -h ${MASTER} save; ssh ${MASTER} 'kill -9 $(cat /run/redis.pid /run/sentinel.pid)'`);
+    assert.match(await site.sh(`ssh ${MASTER} sh /etc/jambonz-redis/server.sh status`), /node-stopped \d+/);
+    await site.sh(`./servers.sh install ${SECOND}`);
+    await assertKept(site);
+  });
+
+  for (const [name, fault, server] of [
+    ['has restarted since', `${KILL}; ssh ${LAST} systemctl restart redis-node`, 'redis-6.2'],
+    [
+      'had lost its link before',
+      `cli -h ${LAST} config set masterauth wrong; cli -h ${LAST} client kill type master; sleep 6; ${KILL}`
+    ],
+    [
+      'was cut off while the master saved a later write',
+      `ssh ${LAST} ip route add blackhole ${MASTER}; ssh ${MASTER} ip route add blackhole ${LAST}
+        cli -h ${MASTER} set later write; cli -h ${MASTER} save; ${KILL}`
+    ]
+  ]) {
+    it(`but not a replica that ${name}`, { skip: noSite }, async (t) => {
+      const site = await setUp(t, server);
+      await site.sh(fault);
+      assert.match(await site.sh(`./servers.sh install ${SECOND}`, 1), REFUSAL);
+      assert.match(await site.sh(`ssh ${SECOND} ss -Hltn; cli -h ${LAST} role`), /^slave /);
+    });
+  }
+
+  it('no replica is promoted if the stopped server reaches the master', { skip: noSite }, async (t) => {
+    const site = await setUp(t);
+    await site.sh(`rm $SITE/${MASTER}.pid; ssh ${LAST} ip route add blackhole ${MASTER}`);
+    await site.sh(`./servers.sh install ${SECOND} || true`);
+    await site.until(`cli -h ${SECOND} role`, /^slave 10\.0\.0\.11 6379 connected/);
+    assert.match(await site.sh(`cli -h ${LAST} role`), /^slave /);
+  });
 });

@@ -4,22 +4,25 @@
 #   check            checks that this server can be installed; installs nothing
 #   install          copies this folder to /etc/jambonz-redis and starts both, and waits until the server has joined the
 #                    deployment. On an installed server it updates scripts, units and certificates. It keeps the settings
-#                    in redis.conf, sentinel.conf and compose.yaml, except those that keep the server from joining
+#                    in redis.conf, sentinel.conf and compose.yaml, except those that keep the server from joining, and
+#                    adds missing delays
 #   stop             stops both and keeps them from starting at boot; deletes nothing
 #   restart          restarts both with the installed version, or with the image in compose.yaml
 #   backup           saves both configuration files, because an older version cannot read those of a newer one
 #   restore          restarts a replica with the saved files and without data, which it then copies from the master
 #   stop-sentinel
 #   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
-# redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, master-replies, send-data,
-# receive-data and load-data, and install --checked-later, which leaves it to check-replies whether the Sentinels reach
-# this server.
+# redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, master-replies, take-over,
+# send-data, receive-data and load-data, and install --checked-later, which leaves it to check-replies whether the
+# Sentinels reach this server.
 set -eu
 FOLDER=/etc/jambonz-redis
 MIN_VERSION=6.2
 # During a migration, each TLS port is this far above its plain-text port.
 TLS_ABOVE=100
 SYNC_TIMEOUT_SECONDS=300
+# A Sentinel in TILT mode waits for 30 s.
+TAKE_OVER_SECONDS=45
 # servers.sh recognises these exit codes.
 OUTDATED=3
 OTHER_DEPLOYMENT=4
@@ -48,7 +51,8 @@ unit_of() { if [ "$1" = redis ]; then echo redis-node; else echo redis-watch; fi
 control() { # start|stop|restart|disable|is-running redis|sentinel
   if uses_compose; then
     case $1 in
-    start) docker compose up --detach "$2" ;;
+    # After a change of compose.yaml, `up` would restart a running master without a hand-over.
+    start) control is-running "$2" || docker compose up --detach "$2" ;;
     stop | disable) docker compose stop "$2" ;;
     restart) docker compose up --detach --force-recreate "$2" ;;
     is-running) [ -n "$(docker compose ps --quiet --status running "$2")" ] ;;
@@ -318,6 +322,30 @@ update_sync_delay() {
   take_lines redis $name
 }
 
+has_restart_delay() { sed '/^  sentinel:/,/^ \{0,2\}[a-z]/d' compose.yaml | grep -q '^[^#]*sleep [0-9]'; }
+
+# Replaces the command that earlier builds gave the data node, if it is unedited, with that of the folder.
+update_restart_delay() {
+  earlier='    command: /etc/redis/redis.conf --dir /data'
+  lines=$(grep -E "^    (entrypoint: \[sh, -c]|command: \['.*sleep [0-9].*'])\$" "$SOURCE/compose.yaml" || true)
+  entrypoints=$(sed -n 's/^ *entrypoint: //p' compose.yaml)
+  if [ "$(echo "$lines" | wc -l) $entrypoints" = "2 $PACKAGE" ] && grep -qxF "$earlier" compose.yaml; then
+    cp -p compose.yaml compose.yaml.new
+    LINES_OF_FOLDER=$lines awk -v earlier="$earlier" '{ print $0 == earlier ? ENVIRON["LINES_OF_FOLDER"] : $0 }' \
+      compose.yaml >compose.yaml.new
+    mv compose.yaml.new compose.yaml
+  fi
+}
+
+# Only the delayed command gives the node a pid file.
+check_restart_delay() {
+  if ! has_restart_delay; then
+    echo "WARNING: $FOLDER/compose.yaml has no restart delay, so a crash of the master erases its recent writes. Copy the entrypoint and command of the service redis from an updated folder, and run ./servers.sh restart." >&2
+  elif grep -q -e --pidfile compose.yaml && [ "$(query_node CONFIG GET pidfile | paste -s -d : -)" = pidfile: ]; then
+    echo "WARNING: The data node runs without its restart delay until you run ./servers.sh restart." >&2
+  fi
+}
+
 # Replaces lines of an installed configuration file with those of the folder.
 take_lines() { # redis|sentinel PATTERN
   file=$1/$1.conf
@@ -391,8 +419,10 @@ install_server() {
   cd $FOLDER
   load_settings
   update_sync_delay
+  if uses_compose; then update_restart_delay; fi
   start_both
   [ ! -f reload-pending ] || reload_certificates
+  if uses_compose; then check_restart_delay; fi
   verify_or_repair
 }
 
@@ -407,6 +437,12 @@ known_master() {
   sentinel_setting 'monitor mymaster' | awk -v by=$shift_by '{ print $1, $2 + by }'
 }
 
+# Prints the replication offset of the node's snapshot. Only its header is checked, because the file may be large.
+saved_offset() {
+  tool sh -c "f=\$(mktemp) && head -c 4096 $DATA/dump.rdb >\$f && ${PACKAGE%-server}-check-rdb \$f; rm \$f" </dev/null 2>/dev/null |
+    sed -n "s/.* repl-offset = '\([0-9]*\)'.*/\1/p"
+}
+
 # Prints facts for servers.sh, one on each line.
 print_status() {
   is_installed || { echo not-installed && return; }
@@ -415,19 +451,66 @@ print_status() {
   echo "master ${epoch:-0} $(known_master)"
   if control is-running sentinel; then echo "sentinel $(sentinel_address)"; fi
   if ! control is-running redis; then
-    echo node-stopped
+    echo "node-stopped $(saved_offset)"
   # The Sentinels discover a node only after it has loaded its data, and do not list one that is not announced.
   elif [ "$(setting redis/redis.conf replica-announced)" != no ] && ! query_node PING | grep -q ^LOADING; then
     echo "node $(node_address)"
   fi
 }
 
-# Succeeds if the last master that this server's Sentinel knows is running.
-master_replies() {
+master_replies() { # HOST PORT
   cd $FOLDER
   load_settings
-  # shellcheck disable=SC2046 # the host and the port
-  query_master $(known_master) PING | grep -q .
+  query_master "$1" "$2" PING | grep -q .
+}
+
+# Prints for how many seconds the link to that master has been down. Prints nothing if the node is behind that offset,
+# or has not replicated since its start: Redis then reports -1, or in 6.2 more than its uptime.
+link_down_seconds() { # HOST PORT MIN_OFFSET
+  query_node INFO | awk -v master="$1 $2" -v offset="$3" '
+    { at = index($0, ":"); info[substr($0, 1, at - 1)] = substr($0, at + 1) }
+    END {
+      seconds = info["master_link_down_since_seconds"] + 0
+      if (info["master_host"] " " info["master_port"] != master || info["slave_repl_offset"] + 0 < offset + 0) exit
+      if (seconds >= 0 && seconds <= info["uptime_in_seconds"] + 1) print seconds
+    }'
+}
+
+query_own_sentinel() { query_sentinel "127.0.0.1:$(setting sentinel/sentinel.conf tls-port)" "$1"; } # SUBCOMMAND
+
+# Prints "outdated" if the Sentinel has had a reply from the master after the link broke. A Sentinel that started later
+# cannot know, and applies its limit of ten times down-after-milliseconds. Otherwise prints "down" once the master is.
+judge_link() { # LINK_DOWN_SECONDS
+  query_own_sentinel MASTER | paste - - | awk -v seconds="$1" '
+    { field[$1] = $2 }
+    END {
+      margin = field["runid"] ? 2000 : 9 * field["down-after-milliseconds"]
+      if (field["flags"] && seconds * 1000 > field["last-ok-ping-reply"] + margin) print "outdated"
+      else if (field["flags"] ~ /s_down/) print "down"
+    }'
+}
+
+# Has this server's Sentinel replace a lost master, if this node has replicated from it until then. This cannot be left to
+# an election: a Sentinel that starts late regards this node as outdated, and promotes one that has just started.
+take_over() { # HOST PORT MIN_OFFSET
+  cd $FOLDER
+  load_settings
+  deadline=$(($(date +%s) + TAKE_OVER_SECONDS))
+  is_requested=false
+  while [ "$(known_master)" = "$1 $2" ]; do
+    [ "$(date +%s)" -lt $deadline ] || return 1
+    if ! $is_requested; then
+      seconds=$(link_down_seconds "$@")
+      [ -n "$seconds" ] || return 1
+      control is-running sentinel || start_sentinel
+      case $(judge_link "$seconds") in
+      outdated) return 1 ;;
+      down) if query_own_sentinel FAILOVER | grep -q '^OK\|INPROG'; then is_requested=true; fi ;;
+      esac
+    fi
+    sleep 0.5
+  done
+  if $is_requested; then echo "$(known_master | tr ' ' :) replaces the master $1:$2."; fi
 }
 
 check_replies() { # SECONDS HOST:PORT...
@@ -509,7 +592,7 @@ load_settings() {
 
 [ "$(id -u)" = 0 ] || fail "Run this as root."
 case $action in
-check | status | check-replies | master-replies | install)
+check | status | check-replies | master-replies | take-over | install)
   cd "$(dirname "$0")"
   SOURCE=$PWD
   # A folder that was copied through Windows may have CRLF line ends.
@@ -519,7 +602,7 @@ check | status | check-replies | master-replies | install)
 esac
 load_settings
 case $action in
-check | status | check-replies | master-replies | hand-over | is-master | send-data | receive-data) ;;
+check | status | check-replies | master-replies | take-over | hand-over | is-master | send-data | receive-data) ;;
 *) trap 'report_failure $?' EXIT ;;
 esac
 case $action in
@@ -532,7 +615,8 @@ check-replies)
   shift
   check_replies "$@"
   ;;
-master-replies) master_replies ;;
+master-replies) master_replies "$2" "$3" ;;
+take-over) take_over "$2" "$3" "${4:-0}" ;;
 install) install_server ;;
 stop)
   hand_over_container

@@ -109,20 +109,34 @@ perform() { # ACTION HOST
 # Prints SERVER HOST PORT: the master with the highest epoch in the Sentinels' files, after a server that has this entry.
 last_master() { awk '$2 == "master" { print $3, $1, $4, $5 }' "$temporary/status" | sort -n | tail -n 1 | cut -d ' ' -f 2-; }
 
+# Lets a replica that has kept running replace the last master, unless that has saved later writes.
+replace_master() { # HOST PORT
+  offset=$(awk -v host="$1" '$1 == host && $2 == "node-stopped" { print $3; exit }' "$temporary/status")
+  for replica in $(servers_with node); do
+    upload_server "$replica" "take-over $1 $2 $offset" || true
+    read_status "$replica" || continue
+    [ "$(last_master | cut -d ' ' -f 2-)" = "$1 $2" ] || return 0
+  done
+  return 1
+}
+
 # If replicas and their Sentinels start while the master is stopped, one is promoted although it may lack writes. The
 # master then loses those too.
 require_master() { # SERVER
   read -r witness last_host last_port <<END
 $(last_master)
 END
-  if $without_master || [ -z "$last_host" ] || [ "$1" = "$last_host" ]; then return; fi
+  if [ -z "$last_host" ] || [ "$1" = "$last_host" ] || contains "$installed" "$last_host"; then return; fi
   # Nothing starts on a server that is running.
   if contains "$(servers_with sentinel)" "$1" && ! contains "$(servers_with node-stopped)" "$1"; then return; fi
-  # A master that has lost its disk has no writes to keep.
-  if contains "$(servers_with not-installed) $installed" "$last_host"; then return; fi
   if grep -qxF "$last_host node $last_host:$last_port" "$temporary/status"; then return; fi
   # The master may be the old Redis of a migration, or run on a server that ssh does not reach.
-  if upload_server "$witness" master-replies; then return; fi
+  for asker in $(servers_with master | grep -xF -e "$witness" -e "$1"); do
+    if upload_server "$asker" "master-replies $last_host $last_port"; then return; fi
+  done
+  if replace_master "$last_host" "$last_port"; then return; fi
+  # A master that has lost its disk has no writes to keep.
+  if $without_master || contains "$(servers_with not-installed)" "$last_host"; then return; fi
 
   fail "$failures
 $1 was not started, because the last known master $last_host:$last_port is stopped or unreachable. A replica that
