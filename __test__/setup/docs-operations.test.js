@@ -281,6 +281,12 @@ describe('the snippets for Kubernetes', () => {
     await checkResource(podOf(await readYaml(snippets[0])));
   });
 
+  it('give prestop.sh more time than it can take', async () => {
+    const [, seconds] = /up to about (\d+) s/.exec(fs.readFileSync(`${FOLDER}/prestop.sh`, 'utf8'));
+    const [pod, { sentinel }] = await Promise.all(snippets.map(readYaml));
+    for (const spec of [pod, sentinel]) assert.ok(spec.terminationGracePeriodSeconds > Number(seconds));
+  });
+
   it('match it where a chart inserts its values', async () => {
     const { replica, sentinel } = await readYaml(snippets[1]);
     const containers = [
