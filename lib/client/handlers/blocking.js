@@ -1,6 +1,7 @@
 'use strict';
 
 const { performance } = require('../../clock');
+const table = require('../../commands/command-table');
 const { BLOCKING, MAX_DEADLINE_MS, USER_TIMEOUT, BLOCKING_POP } = require('../../commands/delivery');
 const { streamOption } = require('../../commands/key-positions');
 const { DEFAULT_BLOCKING_GRACE_MS } = require('../../connection/durations');
@@ -10,6 +11,11 @@ const { flagsForRole } = require('../routing/middleware');
 /** @typedef {import('../core').Core} Core */
 /** @typedef {import('../handle').HandleState} HandleState */
 /** @typedef {import('../../connection/connection').Connection} Connection */
+
+/** The commands that wait for a key. WAIT and WAITAOF have their own handler. */
+const BLOCKING_COMMANDS = Object.keys(table).filter(
+  (name) => table[name][0] === 'b' && !name.startsWith('wait')
+);
 
 /**
  * The position of the timeout, for commands that do not have it as their last argument.
@@ -114,4 +120,4 @@ function runBlocking(core, handle, name, args, flags) {
   return core.reportUnhandled(core.router.runBlocking(send, timeLimit));
 }
 
-module.exports = { blockingDeadline, runBlocking };
+module.exports = { BLOCKING_COMMANDS, blockingDeadline, blockingTimeoutOf, runBlocking };

@@ -12,7 +12,7 @@ const {
   replyFlags,
   withRetry
 } = require('../../commands/delivery');
-const { runBlocking } = require('./blocking');
+const { BLOCKING_COMMANDS, runBlocking } = require('./blocking');
 const {
   CLIENT_REPLY_ADVICE,
   authenticate,
@@ -97,10 +97,7 @@ const reportingUnhandled =
 
 /** @type {Record<string, Handler>} */
 const ROUTES = {
-  ...routeAll(
-    runBlocking,
-    'blpop brpop brpoplpush blmove bzpopmin bzpopmax blmpop bzmpop blmovem bzmove xread xreadgroup'
-  ),
+  ...routeAll(runBlocking, BLOCKING_COMMANDS.join(' ')),
   ...routeAll(subscription, 'subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe'),
   ...routeAll(reportingUnhandled(scan), 'scan hscan sscan zscan'),
   ...routeAll(reportingUnhandled(waitForReplicas), 'wait waitaof'),
