@@ -11,7 +11,6 @@ const { say } = require('./lib');
 const { latestOf, nodeProgram } = require('./other-node');
 const { cached } = require('./servers/cache');
 const { SERVERS, condaServer } = require('./servers/conda-forge');
-const { testCodeOf } = require('./test-files');
 
 const DEBIAN_CPU = process.arch === 'x64' ? 'amd64' : process.arch;
 /** Includes the Kubernetes schemas and a YAML parser. */
@@ -35,31 +34,34 @@ const kubernetesValidate = () =>
   );
 
 /**
- * How test code asks for a download, and the download, which gets the pattern's group.
- * @type {Array<[RegExp, (argument: string) => Promise<unknown>]>}
+ * The names that a test file may declare after `download:`.
+ * @type {Record<string, () => Promise<unknown>>}
  */
-const DOWNLOADS = [
-  [/\bnpmTool\('([^']+)'/g, (spec) => npmTool(spec, '')],
-  [/\bnodeProgram\(latestOf\('(\d+)'/g, (line) => nodeProgram(String(latestOf(line)))],
-  [/\bOLD_NODES\b/g, () => Promise.all(OLD_NODES.map(nodeProgram))],
-  [/\bcondaServer\(/g, () => Promise.all(SERVERS.map((name) => condaServer(name, say)))],
-  [/\bfaketime\(/g, faketime],
-  [/\bmonitoringPrograms\b/g, monitoringPrograms],
-  [/\bkubernetesValidate\(/g, kubernetesValidate]
-];
+const DOWNLOADS = {
+  faketime,
+  kubernetes: kubernetesValidate,
+  monitoring: monitoringPrograms,
+  'node-24': () => nodeProgram(String(latestOf('24'))),
+  'old-nodes': () => Promise.all(OLD_NODES.map(nodeProgram)),
+  servers: () => Promise.all(SERVERS.map((name) => condaServer(name, say)))
+};
+
+/**
+ * @param {string} name of DOWNLOADS, or an npm package with its version, as the test passes it to `npmTool`
+ * @returns {(() => Promise<unknown>) | undefined}
+ */
+function downloadNamed(name) {
+  if (Object.hasOwn(DOWNLOADS, name)) return DOWNLOADS[name];
+  return /.@\d/.test(name) ? () => npmTool(name, '') : undefined;
+}
 
 /**
  * A failed download is only reported here. The tests that need it fail or are skipped.
- * @param {string[]} files
+ * @param {string[]} names
  */
-async function downloadFor(files) {
-  const code = testCodeOf(files);
-  const downloads = DOWNLOADS.flatMap(([pattern, download]) => {
-    const wanted = new Set(Array.from(code.matchAll(pattern), ([, argument]) => argument));
-    return Array.from(wanted, (argument) => download(argument));
-  });
-  for (const result of await Promise.allSettled(downloads))
+async function download(names) {
+  for (const result of await Promise.allSettled(names.map((name) => downloadNamed(name)?.())))
     if (result.status === 'rejected') say(`a download has failed: ${result.reason.message}`);
 }
 
-module.exports = { OLD_NODES, downloadFor, faketime, kubernetesValidate, monitoringPrograms };
+module.exports = { OLD_NODES, download, downloadNamed, faketime, kubernetesValidate, monitoringPrograms };

@@ -1,11 +1,12 @@
 'use strict';
 
-// Which test files there are, and how they can run.
+// Which test files there are, and what they need. A file declares that by its folder, and by a first line such as
+// `// test: slow download:servers`.
 
 const fs = require('node:fs');
-const { createRequire } = require('node:module');
 const path = require('node:path');
 const { ROOT } = require('./lib');
+const { downloadNamed } = require('./test-downloads');
 
 /**
  * @param {string} place a file or a folder, relative to the repository
@@ -23,67 +24,107 @@ function testFilesIn(place) {
     .sort();
 }
 
-/** The folders of `__test__` that test the client itself. */
-const QUICK_FOLDERS = [
+/** What a file may declare. Without a word, it is part of `--only client`, and not of `--quick`. */
+const WORDS = [
+  // It runs while no other file does, because it measures time or memory, or uses all processors.
+  'alone',
+  // The same, but only with LONG_TESTS.
+  'alone-if-long',
+  // It is part of `--only cli`: the command-line tool, the release scripts, packages, pages and third-party programs.
+  'cli',
+  // It is part of `--only client`, although its folder declares `cli`.
   'client',
-  'commands',
-  'dispatcher',
-  'helpers',
-  'options',
-  'resp',
-  'sentinel',
-  'session'
+  // It is part of `--quick`, so it must not load an npm package or download a program.
+  'quick',
+  // It tests what differs between versions of Node.js, such as Node-API, V8, TLS or modules. So `--also` repeats it.
+  'runtime',
+  // It is sensitive to delays, so it gets the CPU first.
+  'sensitive',
+  // A single test may install servers, make a release build or run a whole program. So it gets a longer timeout.
+  'slow'
 ];
-/** Code that loads an npm package, as `lib/telemetry` does, or that downloads a program. */
-const DOWNLOAD =
-  /\brequire(?:\.resolve)?\('(?!node:|\.)|lib\/telemetry|test-downloads|\b(?:cached|condaServer|nodeProgram)\(/;
-/** `npm run consumers` has many cases with downloads. The test files choose those that have none. */
-const CONSUMER_CASES = path.join(ROOT, '__test__/consumers/cases');
+/** Followed by a name that scripts/test-downloads.js knows, this word makes `npm test` download a program first. */
+const DOWNLOAD = 'download:';
 
 /**
- * @param {string[]} files
- * @returns {string} their text, and that of the other test code that they require
+ * What every file in a folder of `__test__` declares.
+ * @type {Map<string, string[]>}
  */
-function testCodeOf(files) {
-  const found = new Set(files.map((file) => path.resolve(ROOT, file)));
-  let code = '';
-  for (const file of found) {
-    if (!file.startsWith(path.join(ROOT, '__test__')) || file.startsWith(CONSUMER_CASES)) continue;
-    const text = fs.readFileSync(file, 'utf8');
-    code += text;
-    for (const [, name] of text.matchAll(/^const [^=]+= require\('(\.[^']*)'\)/gm))
-      found.add(createRequire(file).resolve(name));
-  }
-  return code;
+const FOLDERS = new Map([
+  ['binding', ['runtime']],
+  ['chaos', ['sensitive', 'slow']],
+  ['client', ['runtime']],
+  ['combinations', ['slow']],
+  ['connection', ['runtime']],
+  ['consumers', ['cli', 'slow']],
+  ['doctor', ['cli']],
+  ['failover', ['sensitive']],
+  ['leaks', ['runtime', 'slow']],
+  ['project', ['cli']],
+  ['release', ['cli', 'slow']],
+  ['resp', ['runtime']],
+  ['setup', ['cli', 'slow']],
+  ['swap', ['cli', 'slow']],
+  ['verdicts', ['cli']]
+]);
+
+/** @param {string[]} words @returns {string[]} the names of the downloads among them */
+const downloadsIn = (words) =>
+  words.filter((word) => word.startsWith(DOWNLOAD)).map((word) => word.slice(DOWNLOAD.length));
+
+/**
+ * @param {string} file
+ * @returns {string[]} the words after `// test:`
+ * @throws {Error} if the declaration is misplaced or has an unknown word
+ */
+function wordsOfFirstLine(file) {
+  const text = fs.readFileSync(path.resolve(ROOT, file), 'utf8');
+  const lines = [...text.matchAll(/^\/\/ *tests?:(.*)/gim)];
+  if (lines.some(({ index }) => index !== 0)) throw new Error(`${file}: "// test:" must be the first line`);
+
+  const words = (lines[0]?.[1] ?? '').split(/\s+/).filter(Boolean);
+  const unknown = words.find((word) => !WORDS.includes(word) && !word.startsWith(DOWNLOAD));
+  if (unknown)
+    throw new Error(`${file} declares "${unknown}", which is none of ${WORDS.join(', ')}, ${DOWNLOAD}NAME`);
+
+  const downloads = downloadsIn(words);
+  const missing = downloads.find((name) => !downloadNamed(name));
+  if (missing !== undefined)
+    throw new Error(`${file} declares the download "${missing}", which scripts/test-downloads.js lacks`);
+  if (words.includes('quick') && downloads.length > 0)
+    throw new Error(`${file} declares a download, so it cannot be "quick"`);
+  return words;
 }
 
+/** @type {Map<string, string[]>} */
+const declarations = new Map();
+
+/** @param {string} file @returns {string[]} the words of its folder and of its first line */
+function declarationOf(file) {
+  let words = declarations.get(file);
+  if (words === undefined) {
+    const [top, folder] = file.split(path.sep);
+    words = [...((top === '__test__' && FOLDERS.get(folder)) || []), ...wordsOfFirstLine(file)];
+    declarations.set(file, words);
+  }
+  return words;
+}
+
+/** @param {string} word @returns {(file: string) => boolean} */
+const declares = (word) => (file) => declarationOf(file).includes(word);
+
+const dependsOnNodeVersion = declares('runtime');
+const isSlow = declares('slow');
+
 /** @returns {string[]} the files of `npm test -- --quick` */
-const quickFiles = () =>
-  QUICK_FOLDERS.flatMap((folder) => testFilesIn(`__test__/${folder}`)).filter(
-    (file) => !runsAlone(file) && !DOWNLOAD.test(testCodeOf([file]))
-  );
-
-/** These files measure time or memory under load, or use all processors. */
-const ALONE = /\/(?:combinations|demo|fleet|outage-memory)\.test\.js$/;
-/** With LONG_TESTS, each of these files runs several deployments of five hosts at the same time. */
-const DEPLOYMENTS =
-  /^__test__\/setup\/(?:docs-high-availability|docs-operations|earlier-builds|final-check|install|stop-and-start)\./;
-/** The longest file without LONG_TESTS. */
-const MIGRATION = '__test__/setup/docs-high-availability.test.js';
+const quickFiles = () => testFilesIn('__test__').filter(declares('quick'));
 
 /** @param {string} file */
-const runsAlone = (file) => ALONE.test(file) || (Boolean(process.env.LONG_TESTS) && DEPLOYMENTS.test(file));
+const runsAlone = (file) =>
+  declares('alone')(file) || (Boolean(process.env.LONG_TESTS) && declares('alone-if-long')(file));
 
 /** @param {string} file */
-const isSensitiveToDelays = (file) =>
-  file === MIGRATION || runsAlone(file) || /^__test__\/(?:chaos|failover)\//.test(file);
-
-/** A single test of these files may install servers, make a release build or run a whole program. */
-const SLOW =
-  /^__test__\/(?:chaos|combinations|consumers|leaks|release|setup|swap)\/|\/(?:bench|demo)\.test\.js$/;
-
-/** @param {string} file */
-const isSlow = (file) => SLOW.test(file);
+const isSensitiveToDelays = (file) => declares('sensitive')(file) || runsAlone(file);
 
 /**
  * @param {string} file
@@ -91,37 +132,24 @@ const isSlow = (file) => SLOW.test(file);
  */
 const timeoutOf = (file) => (isSlow(file) ? 600 : 120);
 
-/** These files test what differs between versions of Node.js: Node-API, V8, the event loop, TLS and modules. */
-const RUNTIME = [
-  /^__test__\/(?:binding|client|connection|leaks|resp)\//,
-  /\/(?:arguments|bad-arguments|busy-process|environment-tls|imports|late-loading|observation|telemetry|test-driver)\.test\.js$/
-];
-
-/** @param {string} file */
-const dependsOnNodeVersion = (file) => RUNTIME.some((pattern) => pattern.test(file));
-
-/** These files test the command-line tool, the release scripts, packages, pages or third-party programs. */
-const TOOLS = [
-  /^__test__\/(?:consumers|doctor|release|setup|swap|verdicts)\//,
-  /^__test__\/project\/(?!examples|test-driver)/,
-  /\/(?:alerts|command|command-[\w-]+|delivery-derived|docs-[\w-]+|monitoring|packages|pipeline-safety|points|statsd|types)\.test\.js$/
-];
-
 /**
  * Divides the JavaScript tests in two.
  * @param {string} file
  * @returns {'client' | 'cli'}
  */
-const partOf = (file) => (TOOLS.some((pattern) => pattern.test(file)) ? 'cli' : 'client');
+const partOf = (file) => (declares('cli')(file) && !declares('client')(file) ? 'cli' : 'client');
+
+/** @param {string[]} files @returns {string[]} the names of their downloads */
+const downloadsOf = (files) => [...new Set(downloadsIn(files.flatMap(declarationOf)))];
 
 module.exports = {
   dependsOnNodeVersion,
+  downloadsOf,
   isSensitiveToDelays,
   isSlow,
   partOf,
   quickFiles,
   runsAlone,
-  testCodeOf,
   testFilesIn,
   timeoutOf
 };

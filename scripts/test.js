@@ -4,8 +4,8 @@ const { findRedis } = require('./servers/redis-binary');
 const { ensureBuilt } = require('./build');
 const { ensureDependencies, fail, readArguments, readPattern, refuse, say, since } = require('./lib');
 const { VERSIONS, latestOf } = require('./other-node');
-const { downloadFor } = require('./test-downloads');
-const { dependsOnNodeVersion, partOf, quickFiles, testFilesIn } = require('./test-files');
+const { download } = require('./test-downloads');
+const { dependsOnNodeVersion, downloadsOf, partOf, quickFiles, testFilesIn } = require('./test-files');
 const { describeCounts, failSkipsInCi, oneCheck, total } = require('./test-results');
 const { lintSteps, nodeStep, rustSteps } = require('./test-steps');
 
@@ -50,11 +50,14 @@ function readFlags() {
   if (timeout !== undefined && !(timeout > 0 && timeout < MAX_TIMEOUT))
     return refuse(USAGE, `--timeout must be between 0 and ${MAX_TIMEOUT} seconds, not "${values.timeout}"`);
 
-  const files = [...new Set((places.length > 0 ? places : ['__test__']).flatMap(testFilesIn))];
+  const found = [...new Set((places.length > 0 ? places : ['__test__']).flatMap(testFilesIn))];
   const isHalf = only === 'client' || only === 'cli';
+  const files = isHalf ? found.filter((file) => partOf(file) === only) : found;
   return {
     parts: only ? [isHalf ? 'js' : only] : ['rust', 'lint', 'js'],
-    files: isHalf ? files.filter((file) => partOf(file) === only) : files,
+    files,
+    // Reading the declarations here reports a wrong one before anything is built.
+    downloads: downloadsOf(files),
     pattern,
     timeout,
     isSubset,
@@ -93,14 +96,14 @@ async function redisServer() {
 }
 
 /** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} they count only if they fail */
-function preparations({ parts, files, isSubset, needsPackages }) {
+function preparations({ parts, downloads, isSubset, needsPackages }) {
   /** @type {Array<[string, () => Promise<void>]>} */
   const all = needsPackages ? [['npm packages', ensureDependencies]] : [];
   if (parts.includes('js'))
     all.push(
       ['native addon', () => ensureBuilt({ quick: isSubset })],
       ['redis server', redisServer],
-      ['downloads', () => downloadFor(files)]
+      ['downloads', () => download(downloads)]
     );
   return all.map(([name, prepare]) => ({ name, execute: () => prepare().then(() => total([])) }));
 }

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 const { test } = require('node:test');

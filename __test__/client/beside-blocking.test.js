@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // While a command blocks, other commands use a second connection. The app must not notice that.

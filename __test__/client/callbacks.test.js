@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // The async context in which the client calls application code.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // The client keeps using the real timers when the tests of an application install fake ones.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Auxiliary connections follow their client when it selects a database, closes or reopens.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // A cursor is valid only in one server process. If the server changes during a scan, the scan still finds

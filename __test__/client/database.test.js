@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // A write after `select()` goes to the selected database, or it fails.

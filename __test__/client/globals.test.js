@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Checks what a client adds to the global state of its process.

@@ -1,3 +1,4 @@
+// test: alone
 'use strict';
 
 // Memory use in an outage depends on the queued commands and does not grow with time. This file also runs as

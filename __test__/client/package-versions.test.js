@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Several versions of this package in one process share one `exit` listener, which they find by a global symbol.

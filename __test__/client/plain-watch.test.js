@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // `sharedWatch: false` in the situations that a comparison with ioredis cannot cover.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Consecutive reads of the same kind in a pipeline share one request. This must be invisible to the caller.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // A child process provokes many errors and prints everything it can reach. The output must contain no secret.

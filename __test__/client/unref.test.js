@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Each script must print all its results, and then exit by itself without closing its client.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Applications often call WATCH in one function and EXEC in another.

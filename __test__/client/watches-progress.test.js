@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Callers share a client and arrive steadily. Some of them never send their transaction.

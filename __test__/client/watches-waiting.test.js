@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // When several callers watch keys, each transaction waits for the result of the one before it.

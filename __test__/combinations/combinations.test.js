@@ -1,3 +1,4 @@
+// test: alone
 'use strict';
 
 // `npm run combinations` tries more seeds and sizes of sets.

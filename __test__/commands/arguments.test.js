@@ -1,3 +1,4 @@
+// test: runtime
 'use strict';
 
 const { describe } = require('node:test');

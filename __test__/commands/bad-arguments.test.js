@@ -1,3 +1,4 @@
+// test: quick runtime
 'use strict';
 
 // An invalid argument must fail only its own call. Earlier, concurrent and later commands still get their own

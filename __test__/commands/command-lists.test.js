@@ -1,3 +1,4 @@
+// test: cli download:servers
 'use strict';
 
 // Compares the lists that are written by hand with what real servers say about their commands.

@@ -1,3 +1,4 @@
+// test: quick cli
 'use strict';
 
 // Verifies the retry classification against a real server. Each command, with each of its options, runs once

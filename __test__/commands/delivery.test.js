@@ -1,3 +1,4 @@
+// test: download:servers
 'use strict';
 
 const { before, test } = require('node:test');

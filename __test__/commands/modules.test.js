@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // The test servers have no modules, so built-in commands run under the names of module commands.

@@ -1,3 +1,4 @@
+// test: download:servers
 'use strict';
 
 // Features that the default server of the tests, Redis 7.0, does not have.

@@ -1,3 +1,4 @@
+// test: quick cli
 'use strict';
 
 // Commands that are safe to retry alone may be unsafe to retry together.

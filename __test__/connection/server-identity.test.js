@@ -1,3 +1,4 @@
+// test: download:node-24
 'use strict';
 
 // `checkServerIdentity`, and the checks of a server that a client has already been connected to.

@@ -1,3 +1,4 @@
+// test: download:node-24
 'use strict';
 
 // Compares the client with Node's own `tls` on how options, flags, variables and changed defaults are read.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // A server may reject a command after its first lines, before the client has sent the rest.

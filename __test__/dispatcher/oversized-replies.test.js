@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // If a reply exceeds `client-output-buffer-limit normal`, Redis closes the connection and sends neither

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Errors such as READONLY mean that the server executed nothing, so the command is retried. The same error

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Apps repeat a watched transaction while it returns null, so a lasting refusal must end that loop with an error.

@@ -1,3 +1,4 @@
+// test: download:servers
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: download:faketime
 'use strict';
 
 // Each test causes a fault on real servers. An app's log must name it, and it must be the first problem that

@@ -1,3 +1,4 @@
+// test: download:pm2@6
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: cli
 'use strict';
 
 // What `redis-native failover` refuses. No test of this file changes a master.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // The client of the helpers keeps its commands through the outages in which realtimedb-helpers keeps them.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Some client options change the types of replies. No helper may behave differently because of them.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Long lists: duplicates and errors in scans, round trips and batch sizes. The client is a stub, so that a

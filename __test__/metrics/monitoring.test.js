@@ -1,3 +1,4 @@
+// test: cli download:monitoring download:statsd@0.9.0
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: runtime
 'use strict';
 
 // Metrics and traces change nothing for the application.

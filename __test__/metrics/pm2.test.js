@@ -1,3 +1,4 @@
+// test: download:pm2@6 download:statsd@0.9.0
 'use strict';
 
 // Runs the pm2 configuration of docs/monitoring/README.md with several instances of an app.

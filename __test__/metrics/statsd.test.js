@@ -1,3 +1,4 @@
+// test: cli download:@jambonz/stats-collector@0.1.10 download:statsd@0.9.0
 'use strict';
 
 const assert = require('node:assert/strict');

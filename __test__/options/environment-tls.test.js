@@ -1,3 +1,4 @@
+// test: quick runtime
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // A key or a password in the wrong variable must not appear in an error, in any encoding.

@@ -1,3 +1,4 @@
+// test: runtime
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: download:old-nodes
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: cli
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: cli
 'use strict';
 
 // Checks that the normal binary has no panic points. `npm run panics` tests the panics in a separate build.

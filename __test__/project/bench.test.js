@@ -1,3 +1,4 @@
+// test: slow
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: slow alone
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: client
 'use strict';
 
 // Runs the examples as a reader would, with the package as it is published.

@@ -1,3 +1,4 @@
+// test: client runtime
 'use strict';
 
 // What `npm test` reports for small test files.
@@ -9,8 +10,17 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { ROOT } = require('../../scripts/lib');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { partOf, testFilesIn } = require('../../scripts/test-files');
+const testFiles = require('../../scripts/test-files');
 const { longestFirst } = require('../../scripts/test-schedule');
+
+const { downloadsOf, partOf, testFilesIn } = testFiles;
+
+/** @returns {string} a new test file with this text */
+function fileWith(text, name = 'some') {
+  const file = path.join(temporaryFolder('driver-'), `${name}.test.js`);
+  fs.writeFileSync(file, text);
+  return file;
+}
 
 /** Runs the driver on a folder with one test file, or one for each element. */
 function runDriver(code, { flags = [], CI = '' } = {}) {
@@ -42,7 +52,42 @@ it('the jobs of the workflow ci run every part of npm test, and the client on ea
   for (const file of testFilesIn('__test__/client')) assert.equal(partOf(file), 'client', file);
 });
 
+describe('the class of a test file', () => {
+  const QUESTIONS = ['dependsOnNodeVersion', 'isSensitiveToDelays', 'runsAlone', 'partOf', 'timeoutOf'];
+  const classOf = (file) => [...QUESTIONS.map((name) => testFiles[name](file)), downloadsOf([file])];
+
+  it('does not depend on its name or its code', () => {
+    for (const name of ['some', 'demo', 'telemetry', 'docs-some']) {
+      const file = fileWith("condaServer('redis-8.8');", name);
+      assert.deepEqual(classOf(file), [false, false, false, 'client', 120, []]);
+    }
+  });
+
+  it('is declared by its first line', () => {
+    const file = fileWith('// test: alone cli runtime slow download:servers download:pm2@6\n');
+    assert.deepEqual(classOf(file), [true, true, true, 'cli', 600, ['servers', 'pm2@6']]);
+  });
+
+  it('cannot be unknown, misplaced or contradictory', () => {
+    for (const [text, error] of [
+      ['// test: slwo', /some\.test\.js declares "slwo", which is none of alone, /],
+      ['//Tests: slow, cli', /declares "slow,"/],
+      ['// test: download:server', /declares the download "server"/],
+      ['// test: download:', /declares the download ""/],
+      ['// test: quick download:servers', /cannot be "quick"/],
+      ["'use strict';\n// test: slow", /must be the first line/]
+    ])
+      assert.throws(() => partOf(fileWith(text)), error);
+  });
+});
+
 describe('npm test', () => {
+  it('runs nothing if a file has an unknown declaration', () => {
+    const { status, stdout, stderr } = runDriver('', { flags: [fileWith('// test: slwo')] });
+    assert.deepEqual([status, stdout], [1, '']);
+    assert.match(stderr, /some\.test\.js declares "slwo"/);
+  });
+
   const SKIPS = `
     it('runs', () => {});
     it('is skipped', (t) => t.skip('not applicable to Redis 6'));
@@ -98,9 +143,7 @@ describe('npm test', () => {
   });
 
   it('starts the longest files first, and estimates the time of a new one', () => {
-    const files = ['client/short', 'client/new', 'failover/new', 'client/long'].map(
-      (name) => `__test__/${name}.test.js`
-    );
+    const files = ['', '', '// test: sensitive', ''].map((text) => fileWith(text));
     assert.deepEqual(longestFirst(files, { [files[0]]: 1, [files[3]]: 100 }), [...files].reverse());
   });
 

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // A malformed reply closes the connection of its client, and affects nothing else.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Values that travel in memory of their own, see `src/resp/tape/mod.rs`: around the length from which they do, as

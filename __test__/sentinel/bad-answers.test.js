@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Sentinels that send wrong, malformed or endless replies. The client must find its master through the healthy one.

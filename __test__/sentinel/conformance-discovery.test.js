@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Rules S1 to S7, S15 and S16 of the Sentinel client specification: from a list of addresses to a master.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Which Sentinel reports the client trusts. A real Sentinel cannot be made to reply wrongly or late, so the Sentinel

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Rules S12, S14, S17, S23 and S24 of the Sentinel client specification: what happens after the first connection.

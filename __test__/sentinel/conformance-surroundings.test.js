@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Rules S19 to S22 of the Sentinel client specification: names, TLS, NAT, credentials and access lists.

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 const { spawn, spawnSync } = require('node:child_process');

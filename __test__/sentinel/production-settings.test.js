@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // The main job on production settings: the files of docs/operations/ with TLS and ACL users, and a realistic chain.

@@ -1,3 +1,4 @@
+// test: quick runtime
 'use strict';
 
 // Commands after the process was frozen (Lambda, `docker pause`) or busy.

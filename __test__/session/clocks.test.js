@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Deadlines and health checks must survive a paused process and changes of the system clock.

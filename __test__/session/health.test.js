@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 const { it } = require('node:test');

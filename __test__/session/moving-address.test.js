@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Without Sentinels, the address of a Service, a load balancer or a DNS name may lead to another master

@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // Without Sentinels, the server at the configured address is a replica at first and is then promoted.

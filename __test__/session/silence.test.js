@@ -1,3 +1,4 @@
+// test: quick
 'use strict';
 
 // A healthy server may keep one client waiting while it serves others, and the network may be slow.

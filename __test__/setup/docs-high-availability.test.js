@@ -1,3 +1,4 @@
+// test: sensitive alone-if-long download:servers
 'use strict';
 
 const assert = require('node:assert/strict');

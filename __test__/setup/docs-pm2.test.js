@@ -1,3 +1,4 @@
+// test: download:pm2@6.0.14 download:servers
 'use strict';
 
 const assert = require('node:assert/strict');

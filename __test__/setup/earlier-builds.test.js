@@ -1,3 +1,4 @@
+// test: alone-if-long download:servers
 'use strict';
 
 // Installs servers with the files that an earlier build wrote, and continues with this build.

@@ -1,3 +1,4 @@
+// test: alone-if-long download:servers
 'use strict';
 
 // `servers.sh install` succeeds only if every running Sentinel has had a reply from every running node and Sentinel.

@@ -1,3 +1,4 @@
+// test: alone-if-long download:servers
 'use strict';
 
 // `servers.sh install` checks that each server has joined the deployment, and repairs one that has not.

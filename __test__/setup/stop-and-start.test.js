@@ -1,3 +1,4 @@
+// test: alone-if-long download:servers
 'use strict';
 
 // `servers.sh stop` and `install` keep every acknowledged write, wherever the master is in the list.

@@ -1,3 +1,4 @@
+// test: download:servers
 'use strict';
 
 // While the last master is stopped, servers.sh must not let the Sentinels promote a replica that lacks writes.

@@ -1,3 +1,4 @@
+// test: download:servers
 'use strict';
 
 // The ACL users of a deployment: those that `setup` creates, and those that an operator adds.
