@@ -10,7 +10,7 @@ const { ROOT } = require('./lib');
 /** @typedef {{flags?: string[], env?: NodeJS.ProcessEnv}} How `flags`: of `cargo rustc` */
 
 /**
- * The cargo arguments for the cdylib alone. If the rlib for benchmarks and fuzzing is built too, cargo ignores `lto`.
+ * The cargo arguments for the cdylib alone. If the rlib for fuzzing is built too, cargo ignores `lto`.
  */
 const LIBRARY = ['rustc', '--lib', '--crate-type', 'cdylib', '--locked'];
 

@@ -10,7 +10,7 @@ const USAGE = `usage: node scripts/set-version.js VERSION
 
 /** In JSON and TOML: what stands before a version of ours, and the version. */
 const OWN_VERSION = /("(?:@jambonz\/redis-native[\w-]*|redis-native)",?\s+"?version"? ?[:=] ")[^"]+/g;
-const FILES = ['package.json', 'package-lock.json', 'npm/*/package.json', 'Cargo.toml', '*Cargo.lock'];
+const FILES = ['package.json', 'package-lock.json', 'npm/*/package.json', 'Cargo.toml', 'Cargo.lock'];
 
 /** @param {string} name @param {RegExp} old @param {string} text */
 function replaceIn(name, old, text) {

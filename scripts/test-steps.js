@@ -34,7 +34,9 @@ function sum(text, pattern) {
 }
 
 async function cargoTest() {
-  const { code, output } = await run('cargo', ['test', '--no-default-features'], { capture: true });
+  const { code, output } = await run('cargo', ['test', '--locked', '--no-default-features'], {
+    capture: true
+  });
   const counts = {
     passed: sum(output, /^test result:.* (\d+) passed/gm),
     failed: sum(output, /^test result:.* (\d+) failed/gm),
@@ -45,7 +47,7 @@ async function cargoTest() {
 
 /** @returns {Step[]} */
 function rustSteps() {
-  const clippy = ['clippy', '--all-targets'];
+  const clippy = ['clippy', '--locked', '--all-targets'];
   const deny = ['--', '-D', 'warnings'];
   return [
     { name: 'cargo fmt', execute: () => check('cargo', ['fmt', '--check']) },

@@ -76,7 +76,7 @@ pub struct QueueLimits {
     pub waits_for_answer: bool,
 }
 
-#[cfg(any(test, feature = "bench"))]
+#[cfg(test)]
 impl QueueLimits {
     /// Commands may wait in any number, each until its deadline.
     pub const NONE: Self = Self {
@@ -205,7 +205,7 @@ impl Config {
     }
 
     /// A configuration with defaults for everything but the endpoint.
-    #[cfg(any(test, feature = "bench"))]
+    #[cfg(test)]
     pub(crate) fn for_tests(endpoint: Endpoint) -> Self {
         Self {
             endpoint,

@@ -8,9 +8,6 @@
 )]
 
 mod address;
-#[cfg(feature = "bench")]
-#[doc(hidden)]
-pub mod benching;
 #[cfg(feature = "binding")]
 mod binding;
 mod client;

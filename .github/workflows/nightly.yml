@@ -221,7 +221,6 @@ jobs:
           - npm run verdicts
           - npm run soak -- --minutes 10
           - npm run leaks
-          - cargo check --locked --benches --manifest-path bench/core/Cargo.toml
           - npm run panics
           - npm run fuzz -- --executions 2000000
           - npm run deep-checks -- loom

@@ -10,12 +10,12 @@ const FOLDER = '__test__/fuzz';
 /**
  * Settings of libFuzzer. These lengths reach every limit of the core, because the fuzzing build has smaller
  * ones. The bytes of `tape` are random decisions, so recording comparisons would only cost time there.
- * @type {Record<string, { length: number, dictionary?: string, flags?: string[] }>}
+ * @type {Record<string, { length: number, dictionary?: string, flags?: string[], build?: string }>}
  */
 const RUST = {
   decoder: { length: 256, dictionary: 'resp' },
   // This target has its own build folder, because different flags would trigger a full rebuild.
-  tape: { length: 96, flags: ['--no-trace-compares', '--target-dir', `${FOLDER}/target/tape`] },
+  tape: { length: 96, flags: ['--no-trace-compares'], build: 'target/tape' },
   frames: { length: 256, dictionary: 'resp' },
   sentinel_reply: { length: 256, dictionary: 'sentinel' },
   sentinel_event: { length: 256, dictionary: 'sentinel' }
@@ -24,6 +24,15 @@ const TARGETS = [...Object.keys(RUST), ...configuration.TARGETS];
 const CARGO_FUZZ = '0.13.2';
 /** Tools are installed inside the checkout, so that deleting the checkout removes them. */
 const TOOLS = path.join(ROOT, 'target', 'tools');
+
+/** A workspace has one release profile, and that of Cargo.toml is for the addon. */
+const PROFILE = {
+  CARGO_PROFILE_RELEASE_DEBUG: '1',
+  CARGO_PROFILE_RELEASE_DEBUG_ASSERTIONS: 'true',
+  CARGO_PROFILE_RELEASE_LTO: 'false',
+  CARGO_PROFILE_RELEASE_OVERFLOW_CHECKS: 'true',
+  CARGO_PROFILE_RELEASE_STRIP: 'none'
+};
 
 const USAGE = `usage: npm run fuzz -- [options]
   --executions N   executions per target (default 1,000,000)
@@ -86,12 +95,15 @@ async function fuzzRust(target, { executions, seconds, seed }) {
   const grown = path.join(FOLDER, 'grown', target);
   fs.mkdirSync(path.join(ROOT, grown), { recursive: true });
   // The sanitizer is disabled, because it is slow and the core has no unsafe code.
-  const { length, dictionary, flags: own = [] } = RUST[target];
+  const { length, dictionary, flags: own = [], build = 'target' } = RUST[target];
   const cargo = ['fuzz', 'run', '--fuzz-dir', FOLDER, '--sanitizer', 'none', '--release', ...own];
+  cargo.push('--target-dir', path.join(FOLDER, build));
   const flags = [`-runs=${executions}`, `-seed=${seed}`, `-max_total_time=${seconds}`, `-max_len=${length}`];
   if (dictionary) flags.push(`-dict=${FOLDER}/dictionaries/${dictionary}`);
   const inputs = [target, grown, `${FOLDER}/corpus/${target}`];
-  const { code } = await run('cargo', [...cargo, ...inputs, '--', ...flags, '-print_final_stats=1'], { env });
+  const { code } = await run('cargo', [...cargo, ...inputs, '--', ...flags, '-print_final_stats=1'], {
+    env: { ...env, ...PROFILE }
+  });
   return code === 0;
 }
 

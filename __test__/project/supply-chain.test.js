@@ -10,30 +10,37 @@ const { describe, it } = require('node:test');
 
 const ROOT = path.join(__dirname, '../..');
 const read = (/** @type {string} */ file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
+const output = (program, ...args) =>
+  execFileSync(program, args, { cwd: ROOT, encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 26 });
+const trackedFiles = (...patterns) =>
+  output('git', 'ls-files', ...patterns)
+    .trim()
+    .split('\n');
 
 describe('the supply chain', () => {
+  it('has one Cargo.lock, which is up to date for every crate of the repository', () => {
+    const metadata = output('cargo', 'metadata', '--locked', '--format-version', '1');
+    const members = JSON.parse(metadata)
+      .packages.filter(({ source }) => source === null)
+      .map(({ manifest_path: manifest }) => path.relative(ROOT, manifest));
+    assert.deepEqual(trackedFiles('*Cargo.toml'), members.sort());
+    assert.deepEqual(trackedFiles('*Cargo.lock'), ['Cargo.lock']);
+  });
+
   it('takes crates from crates.io only, each with its checksum', () => {
-    for (const file of ['Cargo.lock', '__test__/fuzz/Cargo.lock']) {
-      const crates = read(file).split('[[package]]').slice(1);
-      const foreign = crates.filter((crate) => {
-        const [, source] = /^source = "(.*)"/m.exec(crate) ?? [];
-        if (source === undefined) return !/^name = "redis-native(?:-fuzz)?"/m.test(crate);
-        return (
-          source !== 'registry+https://github.com/rust-lang/crates.io-index' || !/^checksum = /m.test(crate)
-        );
-      });
-      assert.deepEqual(foreign, []);
-    }
+    const crates = read('Cargo.lock').split('[[package]]').slice(1);
+    const foreign = crates.filter((crate) => {
+      const [, source] = /^source = "(.*)"/m.exec(crate) ?? [];
+      if (source === undefined) return !/^name = "redis-native(?:-fuzz)?"/m.test(crate);
+      return (
+        source !== 'registry+https://github.com/rust-lang/crates.io-index' || !/^checksum = /m.test(crate)
+      );
+    });
+    assert.deepEqual(foreign, []);
   });
 
   it('has no page or message that passes an unowned package name to npx', () => {
-    const files = execFileSync('git', ['ls-files', '*.md', 'cli', 'lib', '*.d.ts'], {
-      cwd: ROOT,
-      encoding: 'utf8'
-    });
-    const named = files
-      .trim()
-      .split('\n')
+    const named = trackedFiles('*.md', 'cli', 'lib', '*.d.ts')
       .filter((file) => fs.existsSync(path.join(ROOT, file)))
       .flatMap((file) => [...read(file).matchAll(/\bnpx (?:--yes )?"?([^\s`:]+)/g)].map(([, name]) => name));
     const known = /^(?:file|@jambonz\/redis-native|@vercel\/ncc|esbuild)$/;
