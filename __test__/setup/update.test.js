@@ -79,6 +79,14 @@ describe('setup --update and the restart delay', () => {
   });
 });
 
+it("setup --update keeps the operator's own configuration files", async () => {
+  const { cwd, read, setup } = folderOf(COMMITS.at(-1));
+  const dropIn = '[Service]\nLimitNOFILE=100000\n';
+  fs.writeFileSync(path.join(cwd, HOSTS[0], 'override.conf'), dropIn);
+
+  assert.deepEqual([(await setup('--update')).code, read(`${HOSTS[0]}/override.conf`)], [0, dropIn]);
+});
+
 describe('setup --update and the passwords', () => {
   const withPasswords = ({ read }) => ['proxy/haproxy.cfg', `${HOSTS[2]}/server.env`].map(read).join('');
   const passwordsIn = (text) => text.match(/(?<=PASSWORD |REDISCLI_AUTH=)\S+/g);
@@ -90,6 +98,7 @@ describe('setup --update and the passwords', () => {
     ],
     ['indented, with tabs and from Windows', (text) => fromWindows(text.replace(/^(\w+) /gm, '  $1\t'))],
     ['in quotation marks', (text) => text.replace(/ (>\w+)/g, ' "$1"'), LONG],
+    ['in quotation marks after >', (text) => text.replace(/ >(\w+)/g, ' >"$1"')],
     ['after USER', (text) => text.replace(/^user /gm, 'USER '), LONG],
     ['after a removed one', (text) => text.replace(/ >/g, ' >earlier resetpass >'), LONG],
     ['after a deleted one', (text) => text.replace(/ >\w+/g, ' >earlier$& <earlier'), LONG]

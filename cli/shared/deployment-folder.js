@@ -96,7 +96,7 @@ function readFile(name) {
     .readFileSync(name, 'utf8')
     .replace(/^\uFEFF/, '')
     .replaceAll('\r\n', '\n');
-  return name.endsWith('.conf') ? normalizeConf(text) : text;
+  return ['redis.conf', 'sentinel.conf'].includes(path.basename(name)) ? normalizeConf(text) : text;
 }
 
 /**

@@ -4,12 +4,14 @@
 
 const { createHash } = require('node:crypto');
 
-const WORD = /"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*'|\S+/g;
+/** A quotation may begin inside a word, as in >"password". */
+const WORD = /[^\s"']*(?:"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*')(?!\S)|\S+/g;
 
 /** @param {string} word */
 function unquoted(word) {
-  if (/^'.*'$/.test(word)) return word.slice(1, -1).replaceAll("\\'", "'");
-  return /^".*"$/.test(word) ? word.slice(1, -1).replace(/\\(["\\])/g, '$1') : word;
+  const [, start, mark, quotation] = /^([^"']*)(["'])(.*)\2$/.exec(word) ?? [];
+  if (!mark) return word;
+  return start + quotation.replace(mark === "'" ? /\\(')/g : /\\(["\\])/g, '$1');
 }
 
 /**
@@ -26,7 +28,7 @@ const wordsOf = (line) => (line.match(WORD) ?? []).map(unquoted);
 const normalizeConf = (text) =>
   text.replace(/^[ \t]*[a-z].*/gim, (line) => {
     const [name, ...values] = line.match(WORD) ?? [''];
-    const plain = values.map((word) => word.replace(/^(["'])([^\s"'\\]+)\1$/, '$2'));
+    const plain = values.map((word) => word.replace(/^([^"']*)(["'])([^\s"'\\]+)\2$/, '$1$3'));
     return [name.toLowerCase(), ...plain].join(' ');
   });
 
