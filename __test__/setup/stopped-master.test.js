@@ -91,6 +91,12 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
       'was cut off while the master saved a later write',
       `ssh ${LAST} ip route add blackhole ${MASTER}; ssh ${MASTER} ip route add blackhole ${LAST}
         cli -h ${MASTER} set later write; cli -h ${MASTER} save; ${KILL}`
+    ],
+    [
+      'was cut off while the master appended a later write to its file',
+      `cli -h ${MASTER} config set appendonly yes; cli -h ${MASTER} config rewrite
+        ssh ${LAST} ip route add blackhole ${MASTER}; ssh ${MASTER} ip route add blackhole ${LAST}
+        cli -h ${MASTER} set later write; ${KILL}`
     ]
   ]) {
     it(`but not a replica that ${name}`, { skip: noSite }, async (t) => {
@@ -100,6 +106,16 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
       assert.match(await site.sh(`ssh ${SECOND} ss -Hltn; cli -h ${LAST} role`), /^slave /);
     });
   }
+
+  it('nor a restarted replica that the Sentinel would prefer', { skip: noSite }, async (t) => {
+    const site = await setUp(t);
+    await site.sh(`${KILL}; ssh ${SECOND} 'echo replica-priority 10 >> /etc/jambonz-redis/redis/redis.conf
+      systemctl enable --now redis-node'`);
+    await site.until(`cli -h ${LAST} -p 26379 sentinel replicas mymaster`, /slave-priority 10 /);
+
+    assert.match(await site.sh(`./servers.sh install ${SECOND}`, 1), REFUSAL);
+    assert.match(await site.sh(`cli -h ${SECOND} role; cli -h ${LAST} role`), /^slave .* slave /);
+  });
 
   it('no replica is promoted if the stopped server reaches the master', { skip: noSite }, async (t) => {
     const site = await setUp(t);

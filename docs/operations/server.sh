@@ -452,6 +452,7 @@ print_status() {
   if control is-running sentinel; then echo "sentinel $(sentinel_address)"; fi
   if ! control is-running redis; then
     echo "node-stopped $(saved_offset)"
+    [ "$(setting redis/redis.conf appendonly)" != yes ] || echo append-only
   # The Sentinels discover a node only after it has loaded its data, and do not list one that is not announced.
   elif [ "$(setting redis/redis.conf replica-announced)" != no ] && ! query_node PING | grep -q ^LOADING; then
     echo "node $(node_address)"
@@ -490,6 +491,14 @@ judge_link() { # LINK_DOWN_SECONDS
     }'
 }
 
+# SENTINEL FAILOVER selects by replica-priority before it compares offsets, so it might promote another, outdated replica.
+has_best_priority() {
+  query_own_sentinel REPLICAS | paste - - | awk -v own="$(query_node CONFIG GET replica-priority | tail -n 1)" '
+    $1 == "flags" { is_up = $2 !~ /s_down/ }
+    $1 == "slave-priority" && is_up && $2 > 0 && $2 < own + 0 { is_outranked = 1 }
+    END { exit is_outranked || own == 0 }'
+}
+
 # Has this server's Sentinel replace a lost master, if this node has replicated from it until then. This cannot be left to
 # an election: a Sentinel that starts late regards this node as outdated, and promotes one that has just started.
 take_over() { # HOST PORT MIN_OFFSET
@@ -505,7 +514,10 @@ take_over() { # HOST PORT MIN_OFFSET
       control is-running sentinel || start_sentinel
       case $(judge_link "$seconds") in
       outdated) return 1 ;;
-      down) if query_own_sentinel FAILOVER | grep -q '^OK\|INPROG'; then is_requested=true; fi ;;
+      down)
+        has_best_priority || return 1
+        if query_own_sentinel FAILOVER | grep -q '^OK\|INPROG'; then is_requested=true; fi
+        ;;
       esac
     fi
     sleep 0.5

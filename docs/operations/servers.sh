@@ -111,6 +111,8 @@ last_master() { awk '$2 == "master" { print $3, $1, $4, $5 }' "$temporary/status
 
 # Lets a replica that has kept running replace the last master, unless that has saved later writes.
 replace_master() { # HOST PORT
+  # An append-only file has no offset to compare.
+  $without_master || ! contains "$(servers_with append-only)" "$1" || return 1
   offset=$(awk -v host="$1" '$1 == host && $2 == "node-stopped" { print $3; exit }' "$temporary/status")
   for replica in $(servers_with node); do
     upload_server "$replica" "take-over $1 $2 $offset" || true
