@@ -69,6 +69,7 @@ describe('setup --update and the restart delay', () => {
     const { edit, read, setup } = folderOf(WITHOUT_DELAY.at(-1));
     edit(/42.*compose/, (text) => text.replace('--dir /data', '$& --loglevel verbose # sleep 10'));
     edit(/42.*compose/, (text) => text.replace('/etc/redis/sentinel.conf', 'sleep 5; $&'));
+    edit(/42.*compose/, (text) => text.replace(/^volumes:/m, '  backup:\n    command: sleep 3600\n\n$&'));
     const edited = read('127.0.0.42/compose.yaml');
 
     const { code, stdout, text } = await setup('--update');

@@ -26,8 +26,10 @@ const definitionOf = (text) =>
  */
 function addToFile(file) {
   const text = readFile(file);
-  const withoutSentinel = definitionOf(text).replace(/^ {2}sentinel:(?:\n {3}.*)*/m, '');
-  if (/\bsleep \d/.test(withoutSentinel)) return undefined;
+  const withoutOtherServices = definitionOf(text).replace(/^services:(?:\n .*)*/m, (services) =>
+    services.replace(/^ {2}(?!redis:)\S.*(?:\n {3}.*)*/gm, '')
+  );
+  if (/\bsleep \d/.test(withoutOtherServices)) return undefined;
 
   const [program] = /valkey-server/.exec(definitionOf(text)) ?? ['redis-server'];
   const current = template('compose.yaml').replaceAll('redis-server', program);

@@ -322,7 +322,12 @@ update_sync_delay() {
   take_lines redis $name
 }
 
-has_restart_delay() { sed '/^  sentinel:/,/^ \{0,2\}[a-z]/d' compose.yaml | grep -q '^[^#]*sleep [0-9]'; }
+# The sleep of another service does not count.
+has_restart_delay() {
+  awk '/^[a-z]/ { section = $1; is_other = 0 }
+    section == "services:" && /^  [a-z]/ { is_other = $1 != "redis:" }
+    !is_other' compose.yaml | grep -q '^[^#]*sleep [0-9]'
+}
 
 # Replaces the command that earlier builds gave the data node, if it is unedited, with that of the folder.
 update_restart_delay() {
