@@ -68,12 +68,40 @@ pub struct QueueLimits {
     pub bytes: usize,
     /// False to reject commands without a connection (`enableOfflineQueue: false`).
     pub offline: bool,
-    /// How much longer than their deadline commands wait for a server that is connected.
-    pub extra_reply_wait: Millis,
-    /// How much longer they wait for a connection, or for the next master.
-    pub extra_connection_wait: Millis,
-    /// True if that limit applies only while attempts to connect are rejected, and not while nothing answers.
-    pub waits_for_answer: bool,
+    pub deadlines: DeadlineTable,
+}
+
+/// How long a command waits in each state. `lib/options/deadlines.js` has the values.
+#[derive(Debug, Clone, Copy)]
+pub struct DeadlineTable {
+    /// The server refuses the command temporarily. JavaScript gives each request this timeout, plus the time for which
+    /// it may block.
+    pub refused: Millis,
+    /// The server has not replied yet.
+    pub connected: Millis,
+    /// These apply without a connection, or while the client waits for the next master.
+    pub rejected: Millis,
+    pub silent: Millis,
+    pub no_sentinel: Millis,
+}
+
+#[cfg(test)]
+impl DeadlineTable {
+    /// The defaults of `new Redis()`. `__test__/options/deadlines.test.js` compares these constants with JavaScript's.
+    pub const CLIENT: Self = Self {
+        refused: 15_000,
+        connected: 600_000,
+        rejected: 60_000,
+        silent: 60_000,
+        no_sentinel: 60_000,
+    };
+    pub const HELPERS: Self = Self {
+        refused: 15_000,
+        connected: 1_200_000,
+        rejected: 60_000,
+        silent: 1_200_000,
+        no_sentinel: 2_147_483_648,
+    };
 }
 
 #[cfg(test)]
@@ -83,9 +111,13 @@ impl QueueLimits {
         commands: usize::MAX,
         bytes: usize::MAX,
         offline: true,
-        extra_reply_wait: 0,
-        extra_connection_wait: 0,
-        waits_for_answer: false,
+        deadlines: DeadlineTable {
+            refused: 0,
+            connected: 0,
+            rejected: 0,
+            silent: 0,
+            no_sentinel: 0,
+        },
     };
 }
 

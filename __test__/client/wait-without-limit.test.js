@@ -4,7 +4,7 @@
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const createHelpers = require('../..');
-const { DEFAULT_DEADLINES_MS } = require('../../lib/options');
+const { DEFAULT_DEADLINES_MS } = require('../../lib/options/deadlines');
 const { withProxy } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 

@@ -7,7 +7,7 @@
 const assert = require('node:assert/strict');
 const { after, afterEach, before, describe, it } = require('node:test');
 const createHelpers = require('../..');
-const { DEFAULT_DEADLINES_MS } = require('../../lib/options');
+const { DEFAULT_DEADLINES_MS } = require('../../lib/options/deadlines');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { clientGroup, proxiesFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');

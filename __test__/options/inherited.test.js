@@ -118,7 +118,11 @@ describe('client.options', () => {
     assert.deepEqual(valuesOf(client), [600_000, 400, 5000, 100_000]);
     const native = nativeOptions(client.options);
     assert.deepEqual(valuesOf({ options: native }), Array(4).fill(undefined));
-    assert.equal(native.extraConnectionWait, 45_000, 'a command waits 15 s + 45 s for a connection');
+    assert.equal(
+      native.deadlines.rejected,
+      60_000,
+      'the placeholder does not extend the wait for a connection'
+    );
   });
 
   it('has the shorter heartbeat interval with Sentinels', () => {

@@ -5,7 +5,7 @@ const { toText } = require('../connection/replies/to-text');
 const { reportUnhandled } = require('../connection/unhandled');
 const { ClientMetrics } = require('../metrics/client-metrics');
 const { register } = require('../metrics/registry');
-const { DEFAULT_DEADLINES_MS } = require('../options');
+const { deadlinesOf } = require('../options/deadlines');
 const { Cursors } = require('./handlers/cursors');
 const { ClientEvents } = require('./events');
 const { Lifecycle } = require('./lifecycle/lifecycle');
@@ -61,7 +61,7 @@ class Core {
      * The default deadline of a command, in milliseconds.
      * @readonly
      */
-    this.deadline = options.commandDeadline ?? DEFAULT_DEADLINES_MS.refused;
+    this.deadline = deadlinesOf(options).refused;
     /**
      * The client speaks RESP3 and converts replies to their RESP2 shapes.
      * @readonly

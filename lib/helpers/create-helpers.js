@@ -9,7 +9,7 @@ const {
   environmentNotes,
   optionsFromEnvironment
 } = require('../options/environment');
-const { WAITS_FOR_ANSWER } = require('../options/implicit-defaults');
+const { WAITS_FOR_ANSWER } = require('../options/deadlines');
 const { deleteCall, retrieveCall, updateCallStatus } = require('./calls');
 const { withHints, logEvents } = require('./log-events');
 const { describeUnknownVariable, unknownVariables } = require('./variables');

@@ -2,13 +2,9 @@
 
 const { checkOptions, isUnset } = require('./check-options');
 const { parseArguments } = require('./connection-string');
+const { WAITS_FOR_ANSWER } = require('./deadlines');
 const { withoutEmptyValues } = require('./empty-values');
-const {
-  IMPLICIT_DEFAULTS,
-  UNSET_RETRIES,
-  WAITS_FOR_ANSWER,
-  addImplicitDefaults
-} = require('./implicit-defaults');
+const { UNSET_RETRIES, addImplicitDefaults } = require('./implicit-defaults');
 const { readOrIgnore, warnOnce } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
 const { ACCEPTED, IGNORED } = require('./table');
@@ -30,22 +26,6 @@ const DEFAULTS = /** @type {import('../types').Defaults} */ (
     ACCEPTED.filter(([, option]) => 'default' in option).map(([name, option]) => [name, option.default])
   )
 );
-
-/** A command waits this many milliseconds if the application sets no deadline. */
-const DEFAULT_DEADLINES_MS = {
-  /**
-   * Applies while the server rejects the command temporarily. A replaced master becomes a replica within ten
-   * seconds.
-   */
-  refused: 15_000,
-  /**
-   * Applies while there is no connection. It covers a failover with Sentinel's default
-   * `down-after-milliseconds` of 30 s. The client of the helpers waits longer while nothing answers.
-   */
-  connection: 60_000,
-  /** Applies while a connected server is paused or busy, because no other server could reply. */
-  reply: IMPLICIT_DEFAULTS.answerDeadline
-};
 
 /**
  * Sentinels check a node once a second, and the client twice. Without Sentinels, an idle client sends no
@@ -243,4 +223,4 @@ function readSentinels({ sentinels, name }) {
   });
 }
 
-module.exports = { readOptions, DEFAULTS, DEFAULT_DEADLINES_MS };
+module.exports = { readOptions, DEFAULTS };

@@ -1,6 +1,6 @@
 'use strict';
 
-const { WAITS_FOR_ANSWER } = require('./implicit-defaults');
+const { WAITS_FOR_ANSWER } = require('./deadlines');
 const { CLIENT } = require('./table');
 const { hiddenSecretsOf } = require('./secrets');
 

@@ -4,8 +4,8 @@ use super::default_cas::default_cas;
 use super::openssl;
 use crate::address::Address;
 use crate::config::{
-    Config, Endpoint, ProtocolMode, QueueLimits, ReplicaWait, RetryRules, SentinelGroup, Timings,
-    WantedRole,
+    Config, DeadlineTable, Endpoint, ProtocolMode, QueueLimits, ReplicaWait, RetryRules,
+    SentinelGroup, Timings, WantedRole,
 };
 use crate::error::Error;
 use crate::login::{Credentials, Login, Secret};
@@ -76,6 +76,16 @@ pub struct NativeTls {
     pub key_file: Option<String>,
 }
 
+/// See [`DeadlineTable`].
+#[napi(object)]
+pub struct NativeDeadlines {
+    pub refused: u32,
+    pub connected: u32,
+    pub rejected: u32,
+    pub silent: u32,
+    pub no_sentinel: u32,
+}
+
 /// All options of a client. Durations are in milliseconds.
 #[napi(object)]
 #[allow(
@@ -139,12 +149,7 @@ pub struct NativeOptions {
     pub queue_max_bytes: i64,
     /// False rejects commands while there is no connection.
     pub enable_offline_queue: bool,
-    /// How much longer than its deadline a command waits for a connected server.
-    pub extra_reply_wait: u32,
-    /// How much longer than its deadline a command waits for a connection.
-    pub extra_connection_wait: u32,
-    /// True if that limit applies only while attempts to connect are rejected.
-    pub waits_for_answer: bool,
+    pub deadlines: NativeDeadlines,
     pub wait_replicas: u32,
     pub wait_timeout: u32,
     pub resp3: bool,
@@ -164,9 +169,13 @@ impl NativeOptions {
             commands: self.queue_max_commands.map_or(usize::MAX, |max| max as usize),
             bytes: usize::try_from(self.queue_max_bytes).unwrap_or(usize::MAX),
             offline: self.enable_offline_queue,
-            extra_reply_wait: self.extra_reply_wait.into(),
-            extra_connection_wait: self.extra_connection_wait.into(),
-            waits_for_answer: self.waits_for_answer,
+            deadlines: DeadlineTable {
+                refused: self.deadlines.refused.into(),
+                connected: self.deadlines.connected.into(),
+                rejected: self.deadlines.rejected.into(),
+                silent: self.deadlines.silent.into(),
+                no_sentinel: self.deadlines.no_sentinel.into(),
+            },
         }
     }
 }

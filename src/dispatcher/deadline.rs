@@ -1,17 +1,14 @@
 //! Rejects requests at their deadline.
 //!
-//! A request's own deadline applies while the server rejects the command temporarily. Unless the application has set
-//! that deadline, a command waits longer for a connection, and longer still for a connected server, which may be paused
-//! or busy. The time starts again when the connection is lost or restored.
-//!
-//! The client of the helpers keeps a command wherever realtimedb-helpers keeps it, so its wait for a connection depends
-//! on the kind of [`Outage`].
+//! The [`DeadlineTable`] has a limit for each state. A request's time starts again when the connection is lost or
+//! restored, and when the outage changes to a kind with another limit. The limit for a connected server also bounds the
+//! whole wait, however often that happens.
 
 use super::hold::Admission;
 use super::node_status::NodeStatus;
 use super::refused::RefusedRequests;
 use super::{Failure, Flags, Hold, Queue, Request};
-use crate::config::QueueLimits;
+use crate::config::DeadlineTable;
 use crate::error::Error;
 use crate::outbox::failure;
 use crate::resp::Tape;
@@ -20,12 +17,12 @@ use crate::time::Millis;
 /// Why the last attempt to connect has failed.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Outage {
-    /// The server has not answered yet. Commands wait as long as for a connected server that hangs.
+    /// The server has not answered yet.
     #[default]
     Silent,
-    /// The attempt was rejected, as at a wrong port or host name. The deadline for a connection applies.
+    /// The attempt was rejected, as at a wrong port or host name.
     Rejected,
-    /// No Sentinel reports a master. Commands have no deadline, and their time starts again afterwards.
+    /// No Sentinel reports a master.
     NoSentinel,
 }
 
@@ -44,7 +41,6 @@ impl Outage {
 /// What decides when a request expires, and with which error.
 #[derive(Debug, Clone, Copy)]
 pub struct Conditions<'a> {
-    pub limits: &'a QueueLimits,
     pub admission: &'a Admission,
     pub node: &'a NodeStatus,
     pub refusals: Option<&'a RefusedRequests>,
@@ -60,34 +56,34 @@ pub struct Expired {
 
 #[derive(Debug)]
 pub struct Deadlines {
+    table: DeadlineTable,
     /// No request expires before this time.
     next: Millis,
     /// Whether commands waited for a connected server at the last check.
     is_connected: bool,
-    /// The kind of the current outage, or of the next one. It changes only with [`QueueLimits::waits_for_answer`].
+    /// The kind of the current outage, or of the next one.
     outage: Outage,
-    /// When the connection was last lost or restored, or the outage changed its kind.
+    /// When the time of all requests has last started again.
     changed_at: Millis,
-    /// When the last [`Outage::NoSentinel`] ended.
-    sentinel_found_at: Millis,
+    /// The whole wait counts from this time: the end of the last outage whose own limit is longer.
+    counted_from: Millis,
     /// The total of the application's requests that have expired.
     expired: u64,
 }
 
-impl Default for Deadlines {
-    fn default() -> Self {
+impl Deadlines {
+    pub fn new(table: DeadlineTable) -> Self {
         Self {
+            table,
             next: Millis::MAX,
             is_connected: false,
             outage: Outage::default(),
             changed_at: 0,
-            sentinel_found_at: 0,
+            counted_from: 0,
             expired: 0,
         }
     }
-}
 
-impl Deadlines {
     /// Notes the deadline of a request that enters the queue.
     pub fn add(&mut self, request: &Request) {
         self.next = self.next.min(request.deadline);
@@ -108,29 +104,33 @@ impl Deadlines {
     }
 
     /// Records why an attempt to connect has failed.
-    pub fn note_outage(&mut self, outage: Outage, limits: &QueueLimits, now: Millis) {
-        if limits.waits_for_answer {
-            self.change(self.is_connected, outage, now);
-        }
+    pub fn note_outage(&mut self, outage: Outage, now: Millis) {
+        self.change(self.is_connected, outage, now);
     }
 
     fn change(&mut self, is_connected: bool, outage: Outage, now: Millis) {
-        let before = self.current_outage();
+        let (was_connected, limit_before) = (self.is_connected, self.limit());
         self.is_connected = is_connected;
         self.outage = outage;
-        if self.current_outage() == before {
+        if is_connected == was_connected && self.limit() == limit_before {
             return;
         }
 
         self.changed_at = now;
         self.next = self.next.min(now);
-        if before == Some(Outage::NoSentinel) {
-            self.sentinel_found_at = now;
+        if limit_before > self.table.connected {
+            self.counted_from = now;
         }
     }
 
-    fn current_outage(&self) -> Option<Outage> {
-        (!self.is_connected).then_some(self.outage)
+    /// The limit in the current state, for a request that is not refused.
+    fn limit(&self) -> Millis {
+        match self.outage {
+            _ if self.is_connected => self.table.connected,
+            Outage::Silent => self.table.silent,
+            Outage::Rejected => self.table.rejected,
+            Outage::NoSentinel => self.table.no_sentinel,
+        }
     }
 
     /// Rejects everything that is past its deadline.
@@ -191,20 +191,18 @@ impl Deadlines {
             return request.deadline;
         }
 
-        let limits = conditions.limits;
-        let deadline_from = |start: Millis, extra: Millis| {
-            request.deadline.saturating_add(start.saturating_sub(request.submitted) + extra)
+        // The request's own timeout is the limit for refusals, plus the time for which it may block.
+        let end = |start: Millis, limit: Millis| {
+            let later =
+                start.saturating_sub(request.submitted) + limit.saturating_sub(self.table.refused);
+            request.deadline.saturating_add(later)
         };
-        // Each change of the outage starts the time again. This overall limit applies however often that happens.
-        let last = deadline_from(self.sentinel_found_at, limits.extra_reply_wait);
-        let extra = match self.current_outage() {
-            Some(Outage::NoSentinel) => return Millis::MAX,
-            Some(Outage::Silent) if limits.waits_for_answer => return last,
-            Some(Outage::Silent | Outage::Rejected) => limits.extra_connection_wait,
-            None if conditions.refusal_of(request).is_some() => 0,
-            None => return last,
-        };
-        last.min(deadline_from(self.changed_at, extra))
+
+        let is_refused = self.is_connected && conditions.refusal_of(request).is_some();
+        let limit = if is_refused { self.table.refused } else { self.limit() };
+        let whole_wait = end(self.counted_from, self.table.connected);
+        let in_state = end(self.changed_at, limit);
+        if limit > self.table.connected { in_state } else { in_state.min(whole_wait) }
     }
 }
 

@@ -150,7 +150,7 @@ impl Dispatcher {
             link: None,
             node: NodeStatus::default(),
             held: HeldRequests::default(),
-            deadlines: Deadlines::default(),
+            deadlines: Deadlines::new(settings.limits.deadlines),
             watched: WatchedKeys::default(),
             restore: Restore::new(database),
             tracker,
@@ -709,9 +709,7 @@ impl Dispatcher {
                 self.replay.confirm(&self.tracker, now);
             }
             Directive::Abandon => self.replay.abandon(),
-            Directive::Outage(outage) => {
-                self.deadlines.note_outage(outage, &self.settings.limits, now);
-            }
+            Directive::Outage(outage) => self.deadlines.note_outage(outage, now),
             Directive::Retire(retired) => {
                 self.link.iter_mut().for_each(|link| link.retire(retired));
             }
@@ -751,7 +749,6 @@ impl Dispatcher {
 
     fn reject_overdue(&mut self, now: Millis, tape: &mut Tape) -> bool {
         let conditions = Conditions {
-            limits: &self.settings.limits,
             admission: &self.admission(),
             node: &self.node,
             refusals: self.link.as_ref().map(|link| &link.refusals),

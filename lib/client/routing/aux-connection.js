@@ -15,7 +15,7 @@ const { MAX_TIMER_MS } = require('../../connection/durations');
 const { FAILURES } = require('../../connection/native/shared');
 const { commandError } = require('../../connection/replies/failures');
 const { updateReference } = require('../../connection/sweeper');
-const { DEFAULT_DEADLINES_MS } = require('../../options');
+const { deadlinesOf } = require('../../options/deadlines');
 
 /**
  * A request holds everything that is needed to send it later, or on another connection.
@@ -230,7 +230,7 @@ class AuxConnection extends Connection {
     const limit =
       flags & USER_TIMEOUT
         ? Math.max(1, timeout - (this.#now - request.since))
-        : Math.max(timeout, this.#owner.options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply);
+        : Math.max(timeout, deadlinesOf(this.#owner.options).connected);
     request.timer = setTimeout(() => this.#expire(request), Math.min(limit, MAX_TIMER_MS)).unref();
   }
 

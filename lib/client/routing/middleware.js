@@ -5,7 +5,7 @@
 const { performance, setTimeout } = require('../../clock');
 const { NO_RETRY, USER_TIMEOUT, WRITE } = require('../../commands/delivery');
 const { ReplyError } = require('../../errors');
-const { NO_DEADLINE_MS, waitsWithoutLimit } = require('../../options/implicit-defaults');
+const { NO_DEADLINE_MS, deadlinesOf } = require('../../options/deadlines');
 
 /** @typedef {Pick<import('../core').Core, 'lifecycle' | 'options' | 'reportUnhandled' | 'router'>} CoreParts */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
@@ -72,7 +72,7 @@ function withReconnectOnError(core, sink) {
   /** @type {CommandSink['request']} */
   const request = async (name, args, flags, timeout) => {
     const { database, main } = core.router;
-    const hasDeadline = flags & USER_TIMEOUT || !waitsWithoutLimit(core.options);
+    const hasDeadline = flags & USER_TIMEOUT || deadlinesOf(core.options).rejected < NO_DEADLINE_MS;
     const end = performance.now() + (hasDeadline ? timeout : NO_DEADLINE_MS);
 
     let send = () => sink.request(name, args, flags, timeout);

@@ -3,9 +3,8 @@
 const { debuglog } = require('node:util');
 const { arena, entries } = require('../batch');
 const { TCP_KEEP_ALIVE_MS } = require('../durations');
-const { DEFAULT_DEADLINES_MS } = require('../../options');
 const { ConfigurationError } = require('../../options/configuration-error');
-const { NO_DEADLINE_MS, WAITS_FOR_ANSWER, waitsWithoutLimit } = require('../../options/implicit-defaults');
+const { deadlinesOf } = require('../../options/deadlines');
 const { entriesWithInherited } = require('../../options/inherited');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
 const { passDefaultCas } = require('./default-cas');
@@ -62,12 +61,6 @@ function nativeOptions(options, hasOwnTls = true) {
   const same = {};
   for (const name in options) same[name] = /** @type {any} */ (options)[name];
 
-  const deadline = options.commandDeadline ?? DEFAULT_DEADLINES_MS.refused;
-  // `options` also has the implicit default of `answerDeadline`, while `same` has only a value that was set.
-  const ownDeadline = options.commandDeadline ?? same.answerDeadline;
-  const connectionDeadline = waitsWithoutLimit(options) ? NO_DEADLINE_MS : DEFAULT_DEADLINES_MS.connection;
-  const beyondDeadline = (/** @type {number} */ ms) => Math.max(0, ms - deadline);
-
   return {
     ...same,
     ...addressOf(options),
@@ -90,9 +83,7 @@ function nativeOptions(options, hasOwnTls = true) {
     natFunction: typeof options.natMap === 'function',
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
-    extraReplyWait: beyondDeadline(options.answerDeadline ?? DEFAULT_DEADLINES_MS.reply),
-    extraConnectionWait: beyondDeadline(ownDeadline ?? connectionDeadline),
-    waitsForAnswer: WAITS_FOR_ANSWER in options && ownDeadline === undefined,
+    deadlines: deadlinesOf(options),
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
     maxRetries: typeof options.maxRetriesPerRequest === 'number' ? options.maxRetriesPerRequest : undefined,
     resp3: options.protocol === 3,

@@ -1,18 +1,14 @@
 //! Tests of deadlines.
 
 use super::harness::{Harness, READ};
-use crate::config::{Config, Endpoint, QueueLimits};
+use crate::config::{Config, DeadlineTable, Endpoint, QueueLimits};
 use crate::dispatcher::{Batch, Directive, Dispatcher, Flags, Gate, Outage, Request, Settings};
 use crate::resp::Tape;
 
 const DEADLINE: u64 = 15_000;
 
-const HELPERS: QueueLimits = QueueLimits {
-    extra_reply_wait: 585_000,
-    extra_connection_wait: 45_000,
-    waits_for_answer: true,
-    ..QueueLimits::NONE
-};
+const CLIENT: QueueLimits = QueueLimits { deadlines: DeadlineTable::CLIENT, ..QueueLimits::NONE };
+const HELPERS: QueueLimits = QueueLimits { deadlines: DeadlineTable::HELPERS, ..QueueLimits::NONE };
 
 /// Returns when a command without a connection is rejected, if that happens within two hours. `outages` has the times
 /// from which attempts to connect fail in each way. Attempts are made, and deadlines are checked, every 100 ms.
@@ -34,9 +30,10 @@ fn rejected_at(limits: QueueLimits, outages: &[(u64, Outage)]) -> Option<u64> {
     })
 }
 
-fn waits(extra_reply_wait: u64, extra_connection_wait: u64) -> u64 {
-    let limits = QueueLimits { extra_reply_wait, extra_connection_wait, ..QueueLimits::NONE };
-    rejected_at(limits, &[]).expect("an end")
+fn waits(connected: u64, other: u64) -> u64 {
+    let (refused, rejected, silent, no_sentinel) = (DEADLINE, other, other, other);
+    let deadlines = DeadlineTable { refused, connected, rejected, silent, no_sentinel };
+    rejected_at(QueueLimits { deadlines, ..QueueLimits::NONE }, &[]).expect("an end")
 }
 
 #[test]
@@ -45,22 +42,21 @@ fn the_kind_of_an_outage_decides_how_long_only_the_helpers_wait() {
     let flapping: Vec<_> =
         (0..720).map(|n| (n * 10_000, if n % 2 == 0 { Rejected } else { Silent })).collect();
     let cases = [
-        (&[][..], Some(600_000)),
-        (&[(10_000, Silent)], Some(600_000)),
+        (&[][..], Some(1_200_000)),
+        (&[(10_000, Silent)], Some(1_200_000)),
         (&[(0, Rejected)], Some(60_000)),
         (&[(0, NoSentinel)], None),
         (&[(10_000, Silent), (200_000, Rejected)], Some(260_000)),
-        (&[(0, Rejected), (50_000, Silent)], Some(600_000)),
+        (&[(0, Rejected), (50_000, Silent)], Some(1_200_000)),
         (&[(0, Rejected), (50_000, NoSentinel)], None),
         (&[(0, NoSentinel), (3_600_000, Rejected)], Some(3_660_000)),
-        (&[(0, NoSentinel), (3_600_000, Silent)], Some(4_200_000)),
-        (&flapping, Some(600_000)),
+        (&[(0, NoSentinel), (3_600_000, Silent)], Some(4_800_000)),
+        (&flapping, Some(1_200_000)),
     ];
 
     for (outages, expected) in cases {
         assert_eq!(rejected_at(HELPERS, outages), expected, "{outages:?}");
-        let other = QueueLimits { waits_for_answer: false, ..HELPERS };
-        assert_eq!(rejected_at(other, outages), Some(60_000), "{outages:?}");
+        assert_eq!(rejected_at(CLIENT, outages), Some(60_000), "{outages:?}");
     }
 }
 
@@ -97,19 +93,14 @@ fn failed_attempts_beside_a_connection_do_not_extend_the_wait_of_a_refused_comma
 
 #[test]
 fn commands_wait_longer_for_a_connection_unless_the_application_sets_a_deadline() {
-    assert_eq!(waits(585_000, 45_000), 60_000);
-    assert_eq!(waits(0, 0), DEADLINE, "a deadline for everything");
-    assert_eq!(waits(585_000, 0), DEADLINE, "another one for answers");
+    assert_eq!(waits(600_000, 60_000), 60_000);
+    assert_eq!(waits(DEADLINE, DEADLINE), DEADLINE, "a deadline for everything");
+    assert_eq!(waits(600_000, DEADLINE), DEADLINE, "another one for answers");
 }
 
 #[test]
 fn a_command_that_is_refused_again_and_again_gets_the_refusal_at_its_deadline() {
-    let limits = QueueLimits {
-        extra_reply_wait: 585_000,
-        extra_connection_wait: 45_000,
-        ..QueueLimits::NONE
-    };
-    let mut harness = Harness::with(|settings| settings.limits = limits, "role:slave");
+    let mut harness = Harness::with(|settings| settings.limits = CLIENT, "role:slave");
     harness.submit(&[("get k", READ)]);
     for (later, settled) in [(0, ""), (500_000, ""), (1_000_000, "get k = MASTERDOWN")] {
         harness.client.direct(Directive::Gate(Gate::Open));

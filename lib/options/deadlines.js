@@ -1,0 +1,84 @@
+'use strict';
+
+// How long a command waits in each state of its connection. The addon and the timers in JavaScript read this one
+// table, and docs/production.md shows it.
+
+/** The largest deadline, 24 days, stands for no deadline. */
+const NO_DEADLINE_MS = 2 ** 31;
+
+/**
+ * Marks the options of the helpers' client, whose commands wait longer while nothing answers, as those of
+ * realtimedb-helpers do. Object spread copies a symbol, and ioredis ignores it.
+ */
+const WAITS_FOR_ANSWER = Symbol.for('@jambonz/redis-native/waits-for-answer');
+
+const DEFAULT_DEADLINES_MS = {
+  /** A replaced master becomes a replica within ten seconds. */
+  refused: 15_000,
+  /** This covers a failover with Sentinel's default `down-after-milliseconds` of 30 s. */
+  connection: 60_000,
+  /** A connected server may be paused or busy, and no other server could reply. */
+  reply: 10 * 60_000,
+  /**
+   * If packets are dropped, ioredis keeps a command for about 19 minutes: Linux retransmits for 15, and then 20
+   * attempts to connect time out.
+   */
+  helpersReply: 20 * 60_000
+};
+
+/**
+ * @typedef {object} Deadlines in milliseconds
+ * @property {number} refused the server refuses the command temporarily, as with `NOREPLICAS`
+ * @property {number} connected the server has not replied yet
+ * @property {number} rejected attempts to connect fail at once, as at a wrong port
+ * @property {number} silent nothing answers the attempts to connect
+ * @property {number} noSentinel no Sentinel reports a master
+ */
+
+/**
+ * @typedef {object} DeadlineOptions
+ * @property {number} [commandDeadline]
+ * @property {number} [answerDeadline]
+ * @property {unknown} [maxRetriesPerRequest]
+ */
+
+/**
+ * @param {DeadlineOptions} options may inherit from the options of a client
+ * @returns {number | undefined} the value that the application has set; the implicit default is not enumerable
+ */
+function explicitAnswerDeadline(options) {
+  let owner = options;
+  while (owner && !Object.hasOwn(owner, 'answerDeadline')) owner = Object.getPrototypeOf(owner);
+  const isSet = owner && Object.prototype.propertyIsEnumerable.call(owner, 'answerDeadline');
+  return isSet ? options.answerDeadline : undefined;
+}
+
+/**
+ * @param {DeadlineOptions} options
+ * @returns {Deadlines}
+ */
+function deadlinesOf(options) {
+  const { commandDeadline, maxRetriesPerRequest } = options;
+  const answerDeadline = explicitAnswerDeadline(options);
+  const refused = commandDeadline ?? DEFAULT_DEADLINES_MS.refused;
+  const table = (/** @type {number} */ connected, /** @type {number} */ unconnected) => ({
+    refused,
+    connected,
+    rejected: unconnected,
+    silent: unconnected,
+    noSentinel: unconnected
+  });
+
+  if (commandDeadline !== undefined) return table(Math.max(refused, answerDeadline ?? 0), commandDeadline);
+  if (answerDeadline !== undefined)
+    return table(Math.max(refused, answerDeadline), Math.max(refused, answerDeadline));
+
+  // With ioredis, `maxRetriesPerRequest: null` is the way to wait for Redis for as long as it takes.
+  if (maxRetriesPerRequest === null) return table(NO_DEADLINE_MS, NO_DEADLINE_MS);
+
+  const { connection, reply, helpersReply } = DEFAULT_DEADLINES_MS;
+  if (!(WAITS_FOR_ANSWER in options)) return table(reply, connection);
+  return { ...table(helpersReply, connection), silent: helpersReply, noSentinel: NO_DEADLINE_MS };
+}
+
+module.exports = { DEFAULT_DEADLINES_MS, NO_DEADLINE_MS, WAITS_FOR_ANSWER, deadlinesOf };
