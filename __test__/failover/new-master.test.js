@@ -8,6 +8,8 @@ const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { QUICK_SENTINELS, clientFor, sentinelsFor } = require('../support/fixtures');
 const { runChild } = require('../support/child');
+const { LONG } = require('../support/long-tests');
+const { pollUntil } = require('../support/poll-until');
 
 describe('a new master', { concurrency: true }, () => {
   it('that lacks replicas for more than two seconds fails no command, and serves reads', async (t) => {
@@ -45,6 +47,17 @@ describe('a new master', { concurrency: true }, () => {
     assert.equal(isWritten, false);
     other.resume();
     assert.deepEqual(await calls, [1, 0, '1']);
+  });
+
+  it('that lacks replicas gets the writes that have waited over 15 s for the old one', LONG, async (t) => {
+    const settings = { args: ['min-replicas-to-write 1'], downAfter: 17_000, priorities: [100, 0] };
+    const deployment = await sentinelsFor(t, settings);
+    const { client } = clientFor(t, deployment);
+    await client.ping();
+
+    deployment.master.pause();
+    await pollUntil(() => client.health().state === 'suspect');
+    assert.deepEqual(await Promise.all([1, 2, 3].map(() => client.incr('n'))), [1, 2, 3]);
   });
 
   it('is announced with ready only after the errors of the lost connection', async (t) => {

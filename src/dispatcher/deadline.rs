@@ -3,6 +3,8 @@
 //! The [`DeadlineTable`] has a limit for each state. A request's time starts again when the connection is lost or
 //! restored, and when the outage changes to a kind with another limit. The limit for a connected server also bounds the
 //! whole wait, however often that happens.
+//!
+//! The time of a refused request begins when it is first refused, or first waits behind a refusal.
 
 use super::hold::Admission;
 use super::node_status::NodeStatus;
@@ -67,6 +69,9 @@ pub struct Deadlines {
     changed_at: Millis,
     /// The whole wait counts from this time: the end of the last outage whose own limit is longer.
     counted_from: Millis,
+    /// When the present series of refusals began, and the sequence of the last request that has waited behind one.
+    refused_since: Millis,
+    last_behind_refusal: u64,
     /// The total of the application's requests that have expired.
     expired: u64,
 }
@@ -80,6 +85,8 @@ impl Deadlines {
             outage: Outage::default(),
             changed_at: 0,
             counted_from: 0,
+            refused_since: 0,
+            last_behind_refusal: 0,
             expired: 0,
         }
     }
@@ -106,6 +113,14 @@ impl Deadlines {
     /// Records why an attempt to connect has failed.
     pub fn note_outage(&mut self, outage: Outage, now: Millis) {
         self.change(self.is_connected, outage, now);
+    }
+
+    /// Records a refusal. It begins a new series, unless the request has already waited behind one.
+    pub fn note_refusal(&mut self, request: &Request, queue: &Queue, now: Millis) {
+        if request.sequence > self.last_behind_refusal {
+            self.refused_since = now;
+        }
+        self.last_behind_refusal = queue.sequence();
     }
 
     fn change(&mut self, is_connected: bool, outage: Outage, now: Millis) {
@@ -198,9 +213,13 @@ impl Deadlines {
             request.deadline.saturating_add(later)
         };
 
-        let is_refused = self.is_connected && conditions.refusal_of(request).is_some();
-        let limit = if is_refused { self.table.refused } else { self.limit() };
         let whole_wait = end(self.counted_from, self.table.connected);
+        if self.is_connected && conditions.refusal_of(request).is_some() {
+            let since = self.changed_at.max(self.refused_since);
+            return end(since, self.table.refused).min(whole_wait);
+        }
+
+        let limit = self.limit();
         let in_state = end(self.changed_at, limit);
         if limit > self.table.connected { in_state } else { in_state.min(whole_wait) }
     }

@@ -599,6 +599,7 @@ impl Dispatcher {
         // The callers of earlier requests get their replies first.
         self.release(now, tape);
         self.counters.refused += 1;
+        self.deadlines.note_refusal(&request, &self.queue, now);
         if refusal.0.is_of_writes() {
             request.mark_as_write(self.settings.replica_wait.is_some());
         }

@@ -1,6 +1,6 @@
 //! Tests of deadlines.
 
-use super::harness::{Harness, READ};
+use super::harness::{Harness, INCR, READ};
 use crate::config::{Config, DeadlineTable, Endpoint, QueueLimits};
 use crate::dispatcher::{Batch, Directive, Dispatcher, Flags, Gate, Outage, Request, Settings};
 use crate::resp::Tape;
@@ -119,4 +119,25 @@ fn a_command_that_expires_while_it_waits_for_its_retry_is_reported_as_sent() {
 
     harness.tick(2_000_000);
     assert_eq!(harness.settled(), "get k = DEADLINE_SENT");
+}
+
+#[test]
+fn the_time_of_a_refused_write_begins_with_the_first_refusal() {
+    // The harness gives each request a timeout of 1,000 s.
+    let deadlines = DeadlineTable { refused: 1_000_000, connected: 9_000_000, ..CLIENT.deadlines };
+    let limits = QueueLimits { deadlines, ..CLIENT };
+    let mut harness = Harness::with(|settings| settings.limits = limits, "role:master");
+    harness.tick(0);
+    harness.client.direct(Directive::Gate(Gate::Reads));
+    harness.submit(&[("incr a", INCR)]);
+    harness.advance(2_000_000);
+    harness.client.direct(Directive::Gate(Gate::Open));
+
+    for wait in [10_000; 99].into_iter().chain([20_000]) {
+        assert_eq!((harness.settled().as_str(), harness.sent().as_str()), ("", "incr a"));
+        harness.reply("-NOREPLICAS Not enough good replicas to write.\r\n");
+        harness.advance(wait);
+        harness.tick(0);
+    }
+    assert_eq!(harness.settled(), "incr a = NOREPLICAS");
 }
