@@ -101,10 +101,19 @@ async function listening(t, master, options) {
 
 /** Such a client in a failover that goes no further, until `abort()`. */
 async function inFailover(t, master, options) {
-  const { fake, client } = await listening(t, master, { ...options, commandDeadline: 2_000 });
+  const { fake, client } = await listening(t, master, {
+    ...options,
+    commandDeadline: 2_000,
+    holdLimit: 30_000
+  });
   const about = `master ${NAME} ${addressOf(master).join(' ')}`;
-  fake.publish('+failover-state-select-slave', about);
+  // Nothing listens at the selected address, so writes are held until the abort.
+  fake.publish('+selected-slave', `slave 127.0.0.1:1 127.0.0.1 1 @ ${NAME} ${addressOf(master).join(' ')}`);
   await pollUntil(async () => client.health().state === 'failover');
+
+  // `health()` changes a moment before writes are held. The same thread handles the next event afterwards.
+  fake.publish('+tilt', '#tilt mode entered');
+  await eventually(client, 'warning', ({ code }) => code === 'REDIS_SENTINEL_TILT');
   return { client, abort: () => fake.publish('-failover-abort-no-good-slave', about) };
 }
 
@@ -147,6 +156,15 @@ test('S9: where the ACL denies ROLE, an aborted failover releases the held write
   const held = client.set('key', 'value');
   abort();
   assert.equal(await held, 'OK');
+});
+
+test('the report of an aborted failover tells how long writes have waited', async (t) => {
+  const { client, abort } = await inFailover(t, await redisFor(t));
+  const held = client.set('key', 'value');
+  await pollUntil(() => client.health().oldest >= 20);
+  abort();
+  const [{ aborted, commands }] = await Promise.all([nextEvent(client, 'failover'), held]);
+  assert.ok(aborted && commands.longestWait >= 20, JSON.stringify(commands));
 });
 
 test('during a promotion, a read-only transaction is answered, and one that writes is held', async (t) => {

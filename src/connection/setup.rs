@@ -32,6 +32,18 @@ impl<'a> SetupConnection<'a> {
         Ok(replication)
     }
 
+    /// Asks with `HELLO`, which no ACL denies. Returns false if the server does not tell, as before Redis 6.2.
+    pub async fn is_replica(&mut self) -> Result<bool, Error> {
+        let is_replica = |name: &Reply, value: &Reply| {
+            (name.as_text(), value.as_text()) == (Some("role"), Some("replica"))
+        };
+        Ok(match self.ask(&[redis::cmd("hello")]).await?.first() {
+            Some(Reply::Array(items)) => items.chunks_exact(2).any(|it| is_replica(&it[0], &it[1])),
+            Some(Reply::Map(pairs)) => pairs.iter().any(|(name, value)| is_replica(name, value)),
+            _ => false,
+        })
+    }
+
     /// Sends all commands at once and waits for their replies.
     pub async fn ask(&mut self, commands: &[Cmd]) -> Result<Vec<Reply>, Error> {
         let bytes: Vec<u8> = commands.iter().flat_map(Cmd::get_packed_command).collect();

@@ -781,6 +781,11 @@ impl Dispatcher {
         self.link.as_ref().map(Link::connection)
     }
 
+    /// True once the client has had a connection.
+    pub fn has_had_node(&self) -> bool {
+        self.tracker.has_node()
+    }
+
     /// Whether the connection with this generation is the current one.
     pub fn uses(&self, generation: u64) -> bool {
         self.connection().is_some_and(|connection| connection.generation == generation)

@@ -4,6 +4,7 @@
 //! counts once.
 
 mod deployment;
+mod replacement;
 #[cfg(test)]
 mod tests;
 
@@ -13,6 +14,7 @@ use crate::address::Address;
 use crate::error::Error;
 use crate::outbox::Notice;
 use crate::time::{Millis, timeout_with_rtt};
+use replacement::Replacement;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// Beyond this number, discovered Sentinels would only add connections. Configured ones are always used.
@@ -32,6 +34,10 @@ pub struct View {
     trusted: Option<usize>,
     /// Whether a client has connected to a node of that deployment.
     is_in_use: bool,
+    /// A deployment of replacements that is trusted too, for now.
+    substitute: Option<usize>,
+    /// When a client has last failed to reach a node, unless one has succeeded since.
+    failed_at: Option<Millis>,
     /// Since when the choice of a deployment has waited for more replies.
     undecided_since: Option<Millis>,
 }
@@ -45,6 +51,8 @@ struct Sentinel {
     run_id: Option<String>,
     /// Sentinels of one deployment have the same number.
     deployment: usize,
+    /// Set if it has taken the address of a trusted Sentinel, until it joins the trusted deployment.
+    replacement: Option<Replacement>,
     /// The last [`Answer::nodes`], which is kept while the Sentinel is unreachable.
     nodes: Vec<Address>,
     /// The epoch and the node that it reported before it became unreachable.
@@ -123,6 +131,8 @@ impl Sentinel {
                 self.outdated = Some(Outdated { answer: answer.clone(), until });
                 answer.step = None;
                 answer.node = Some(to.clone());
+                // The event does not tell the epoch.
+                answer.epoch = None;
             }
             _ => {}
         }
@@ -160,13 +170,15 @@ impl View {
     }
 
     fn update(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
+        if let PeerReport::Up(Access { run_id: Some(run_id), .. }) = report {
+            self.note_run_id(now, id, run_id);
+        }
         let is_foreign = self.is_foreign(id);
         let Some(sentinel) = self.sentinels.get_mut(&id) else { return false };
 
         match report {
             PeerReport::Up(access) => {
                 sentinel.access = Some(access.clone());
-                sentinel.run_id = access.run_id.clone().or_else(|| sentinel.run_id.take());
                 sentinel.downtime = None;
             }
             PeerReport::Answer(answer) => {
@@ -177,13 +189,13 @@ impl View {
             PeerReport::Event(_) if !sentinel.is_up() => return false,
             PeerReport::Event(event) => {
                 sentinel.on_event(now, event);
-                return self.trusted == Some(sentinel.deployment);
+                return [self.trusted, self.substitute].contains(&Some(sentinel.deployment));
             }
             PeerReport::RoundTrip(took) => {
                 sentinel.round_trip = *took;
                 return false;
             }
-            PeerReport::Reached(is_reached) => return self.on_reached(*is_reached),
+            PeerReport::Reached(is_reached) => return self.on_reached(now, *is_reached),
             PeerReport::Tick => return false,
             PeerReport::Warning(_) => return !is_foreign,
             PeerReport::Directory(listed) => {
@@ -229,6 +241,10 @@ impl View {
             it.address == *address || has_same_id
         };
         if let Some(known) = self.sentinels.values_mut().find(is_same) {
+            if run_id.is_some() && known.run_id.is_some() && known.run_id != *run_id {
+                // The list still has the previous Sentinel at this address, or already the next one.
+                return false;
+            }
             let is_new = known.run_id.is_none() && run_id.is_some();
             known.run_id = known.run_id.take().or_else(|| run_id.clone());
             let other = known.deployment;
@@ -390,15 +406,23 @@ impl View {
         others.filter_map(|answer| answer.epoch).max().unwrap_or(0)
     }
 
-    /// True if another node is being promoted, or a majority report another master.
-    pub fn contests(&self, node: &Address) -> bool {
+    /// The highest epoch that a Sentinel reports.
+    pub fn highest_epoch(&self) -> u64 {
+        self.answers().filter_map(|answer| answer.epoch).max().unwrap_or(0)
+    }
+
+    /// The other nodes that Sentinels report with a higher epoch than this one, or with an unknown epoch.
+    pub fn successors_of(&self, node: &Address, epoch: u64) -> impl Iterator<Item = &Address> {
+        let answers = self.answers().filter(move |it| it.epoch.is_none_or(|other| other > epoch));
+        answers.filter_map(|answer| answer.node.as_ref()).filter(move |other| *other != node)
+    }
+
+    /// True if another node is being promoted, or a majority report a successor.
+    pub fn contests(&self, node: &Address, epoch: u64) -> bool {
         self.answers().any(|answer| match &answer.step {
             Some(SentinelEvent::Selected(other) | SentinelEvent::Promoting(other)) => other != node,
             _ => false,
-        }) || self
-            .answers()
-            .filter_map(|it| it.node.as_ref())
-            .any(|other| other != node && self.majority_reports(other))
+        }) || self.successors_of(node, epoch).any(|other| self.majority_reports(other))
     }
 
     /// The longest round trip to a reachable Sentinel.

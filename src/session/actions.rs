@@ -11,6 +11,8 @@ use crate::time::Millis;
 pub enum Purpose {
     /// The connection will carry the application's commands.
     Serve,
+    /// The same, for the last master while the Sentinels report another node. A failure is not reported.
+    Fallback,
     /// The node is being promoted. The attempt succeeds when the node reports the master role.
     Promote,
     /// The connection checks a silent connection to the same server, and replaces it if it is dead.

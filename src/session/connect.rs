@@ -12,7 +12,7 @@ use crate::error::Error;
 use crate::session::actions::Purpose;
 use crate::time::{Millis, duration, millis, poll_delay};
 use std::time::Instant;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// The shortest delay between attempts to connect to a node that loads its dataset.
 const MIN_LOADING_RETRY_MS: Millis = 100;
@@ -27,7 +27,7 @@ pub(super) async fn connect(
     purpose: Purpose,
 ) -> Result<(Connection, Replication), Error> {
     let mut loading_since = None;
-    let (connection, mut replication) = loop {
+    let (mut connection, mut replication) = loop {
         let database = client.dispatcher().database();
         match dial(config, node.clone(), database, generation).await {
             // Loading does not count as a failed attempt, because `retryStrategy` and `maxRetriesPerRequest` would give
@@ -43,6 +43,13 @@ pub(super) async fn connect(
             dialled => break dialled?,
         }
     };
+
+    // If the ACL hides the role, the client would leave its master for a replica that outdated Sentinels report.
+    let may_leave_master = config.follows_master() && client.dispatcher().has_had_node();
+    let is_serving = matches!(purpose, Purpose::Serve | Purpose::Fallback);
+    if replication.role == Role::Unknown && is_serving && may_leave_master {
+        (connection, replication) = detect_replica(config, connection, replication).await?;
+    }
     client.dispatcher().learn(&replication);
 
     let since = Instant::now();
@@ -69,4 +76,22 @@ pub(super) async fn connect(
         }
     }
     Ok((connection, replication))
+}
+
+/// Sets the role of a replica whose ACL denies `ROLE` and `INFO`.
+async fn detect_replica(
+    config: &Config,
+    connection: Connection,
+    replication: Replication,
+) -> Result<(Connection, Replication), Error> {
+    let reply =
+        timeout(config.timings.connect, SetupConnection::new(&connection).is_replica()).await;
+    match reply {
+        Ok(Ok(true)) => Ok((connection, Replication { role: Role::Replica, ..replication })),
+        Ok(Ok(false)) => Ok((connection, replication)),
+        // A proxy may close the connection instead of replying.
+        _ => {
+            dial(config, connection.node.clone(), connection.database, connection.generation).await
+        }
+    }
 }

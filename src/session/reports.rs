@@ -31,7 +31,7 @@ impl Reports {
         }
     }
 
-    /// Records the waiting commands just before a connection is attached.
+    /// Records the waiting commands just before a connection is attached, or the same one is used again.
     pub fn resume(&mut self, client: &Client) {
         let load = client.load();
         self.held = self.held.max(load.waiting);

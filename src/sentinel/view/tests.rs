@@ -89,9 +89,9 @@ fn a_new_client_learns_the_current_step_of_a_failover() {
         }
         let snapshot = format!("{:?}", view.snapshot());
         assert!(snapshot.contains("(1, Tilt(true)), (1, Event(Selected("), "{snapshot}");
-        assert!(view.contests(&node(1)) && !view.apply(0, 1, &PeerReport::Tilt(true)));
+        assert!(view.contests(&node(1), 5) && !view.apply(0, 1, &PeerReport::Tilt(true)));
         view.apply(0, 1, &end.clone().into());
-        assert!(!view.contests(&node(1)));
+        assert!(!view.contests(&node(1), 5));
         let has_ended = view.answer_of(1).unwrap().leading == Some(Leading::Nothing);
         assert_eq!(has_ended, end == SentinelEvent::Aborted);
     }
@@ -198,10 +198,11 @@ fn majorities_count_reachable_or_all_sentinels() {
     let mut view = reporting_each([(2, 6), (2, 6), (1, 5)]);
     assert_eq!((verdicts(&view, 2), verdicts(&view, 1)), ([false, true, true], [false; 3]));
     assert_eq!([1, 2].map(|index| view.epoch_of_others(&node(index))), [6, 5]);
-    assert_eq!([1, 2].map(|index| view.contests(&node(index))), [true, false]);
+    assert_eq!([1, 2].map(|index| view.contests(&node(index), 5)), [true, false]);
+    assert!(!view.contests(&node(1), 6), "the epoch is not higher");
     view.apply(0, 0, &refused().into());
     assert_eq!(verdicts(&view, 1), [false; 3]);
-    assert!(!view.contests(&node(1)) && view.newer_than_reachable().is_none());
+    assert!(!view.contests(&node(1), 5) && view.newer_than_reachable().is_none());
     view.apply(0, 1, &refused().into());
     assert_eq!(verdicts(&view, 1), [true, true, false]);
     assert_eq!(view.newer_than_reachable(), Some(&(6, node(2))));

@@ -10,7 +10,7 @@ use super::machine::{Health, Machine, Policy};
 use super::reports::Reports;
 use crate::client::{Client, Generation, Input};
 use crate::config::Config;
-use crate::dispatcher::{Directive, Gate, Idle};
+use crate::dispatcher::{Directive, Gate, Idle, Outage};
 use crate::outbox::Notice;
 use crate::sentinel::{PeerReport, SentinelUpdate, Subscription};
 use crate::sync::Lock;
@@ -175,7 +175,10 @@ impl Driver {
             Action::BeginReport => self.reports.begin(&self.client),
             Action::Detach { generation, reason } => self.detach(generation, &reason),
             Action::Gate(gate) => {
-                self.execution_check.take_if(|_| gate == Gate::Open);
+                if gate == Gate::Open {
+                    self.execution_check = None;
+                    self.reports.resume(&self.client);
+                }
                 self.client.direct(Directive::Gate(gate));
             }
             Action::Heartbeat => self.client.send_heartbeat(),
@@ -183,7 +186,12 @@ impl Driver {
             Action::Cause(cause) => {
                 self.client.direct(Directive::Cause(cause));
             }
-            Action::Outage(outage) => self.client.direct(Directive::Outage(outage)),
+            Action::Outage(outage) => {
+                if outage == Outage::NoSentinel {
+                    self.sentinels.iter().for_each(|sentinels| sentinels.reached(false));
+                }
+                self.client.direct(Directive::Outage(outage));
+            }
             Action::Notify(Notice::Failover(report)) => {
                 self.reports.failover = Some(report);
                 self.report();

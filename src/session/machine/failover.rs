@@ -87,7 +87,8 @@ impl Machine {
         let is_over = match self.serving() {
             None => age >= self.policy.hold,
             Some(node) if is_announced => {
-                age >= self.timeout_with_rtt(LEADER_STEP_MS) && self.view.all_report(node)
+                age >= self.timeout_with_rtt(LEADER_STEP_MS)
+                    && self.trust.is_unchallenged(&self.view, node)
             }
             Some(_) => age >= FAILOVER_TIMEOUT_MS,
         };

@@ -90,8 +90,8 @@ struct Dial {
     purpose: Purpose,
     /// The epoch under which a Sentinel reported the node.
     epoch: Option<u64>,
-    /// The node was chosen by a majority of Sentinels, without an epoch.
-    voted: bool,
+    /// Set if a majority of Sentinels chose the node without a higher epoch: the one whose reply completed it.
+    voted_by: Option<SentinelId>,
 }
 
 /// The driver calls [`Machine::handle`] for each input and executes the returned actions in order. It sends an
@@ -216,7 +216,7 @@ impl Machine {
             || self
                 .connection
                 .as_ref()
-                .is_some_and(|connection| self.view.contests(&connection.node));
+                .is_some_and(|connection| self.view.contests(&connection.node, self.trust.epoch()));
         if self.provisional.is_some() {
             FailoverStatus::Provisional
         } else if is_promoting {

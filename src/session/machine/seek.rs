@@ -53,6 +53,9 @@ impl Machine {
         }
         self.actions.push(Action::Cause(self.search_error().brief()));
         self.extend_search(now);
+        if self.dials.iter().any(|dial| dial.purpose == Purpose::Serve) {
+            self.fall_back_to_last_node();
+        }
     }
 
     pub(super) fn fail_attempt(&mut self, now: Millis) {
@@ -118,7 +121,7 @@ impl Machine {
 
         self.generation += 1;
         let generation = self.generation;
-        self.dials.push(Dial { generation, node: node.clone(), purpose, epoch, voted: false });
+        self.dials.push(Dial { generation, node: node.clone(), purpose, epoch, voted_by: None });
         self.actions.push(Action::Dial { generation, node, purpose });
         self.dials.last_mut()
     }
@@ -145,7 +148,10 @@ impl Machine {
 
         if !self.is_wanted(role) {
             self.actions.push(Action::CancelDial(generation));
-            self.note_wrong_role(&dial.node);
+            if dial.purpose != Purpose::Fallback {
+                self.note_wrong_role(&dial.node);
+                self.fall_back_to_last_node();
+            }
             return self.retry_if_exhausted(now);
         }
 
@@ -163,7 +169,8 @@ impl Machine {
         }
 
         // A majority of Sentinels had chosen this node, but an announcement has changed some of their replies since.
-        if dial.voted && self.connection.is_some() && !self.view.majority_reports(&dial.node) {
+        let is_voted = dial.voted_by.is_some() && self.connection.is_some();
+        if is_voted && !self.view.majority_reports(&dial.node) {
             self.actions.push(Action::CancelDial(generation));
             return self.end_wait_for(&dial.node);
         }
@@ -177,6 +184,9 @@ impl Machine {
             return self.retry_if_exhausted(now);
         }
         self.trust.raise_epoch(dial.epoch);
+        if dial.purpose == Purpose::Serve && dial.epoch.is_none() {
+            self.trust.restart_with(&self.view, &dial.node);
+        }
 
         // The selected replica is still a master from the previous failover. Its promotion will close this connection,
         // so the client connects again afterwards.
@@ -188,6 +198,10 @@ impl Machine {
             return self.actions.push(Action::CancelDial(generation));
         }
 
+        if let Some(by) = dial.voted_by.filter(|_| self.provisional.is_none()) {
+            self.note(now, Step::Announced, by);
+            self.announce(now, by, &dial.node);
+        }
         if let Some(report) = &mut self.report {
             report.note(Step::Verified, now, dial.node.to_string());
         }
@@ -305,8 +319,7 @@ impl Machine {
     }
 
     /// Records why a node cannot be used. The old master may still be connected, and then no search fails and reports
-    /// the
-    /// outage. So it is reported here.
+    /// the outage. So it is reported here.
     fn note_node_error(&mut self, error: Error) {
         self.actions.push(Action::Outage(Outage::of(&error)));
         self.last_error = Some(error);
@@ -317,9 +330,11 @@ impl Machine {
         match dial.purpose {
             Purpose::Promote => self.on_candidate_failed(now, &dial.node, &error),
             Purpose::CheckLiveness => self.on_liveness_check_failed(now),
+            Purpose::Fallback => {}
             Purpose::Serve => {
                 self.trust.on_unusable(&dial.node);
                 self.note_node_error(error);
+                self.fall_back_to_last_node();
             }
         }
         self.retry_if_exhausted(now);

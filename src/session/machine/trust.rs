@@ -8,8 +8,9 @@ use crate::sentinel::View;
 pub(super) struct Trust {
     /// The highest epoch of a confirmed master.
     epoch: u64,
-    /// The node of the latest connection, until an attempt to connect to it again fails.
+    /// The node of the latest connection, and whether an attempt to connect to it again has failed.
     last_node: Option<Address>,
+    has_last_node_failed: bool,
 }
 
 /// Updates.
@@ -36,18 +37,21 @@ impl Trust {
         self.epoch = self.epoch.max(epoch.unwrap_or(0));
     }
 
-    /// Accepts a lower epoch from Sentinels that were set up again.
-    pub fn restart_at(&mut self, epoch: u64) {
-        self.epoch = epoch;
+    /// Takes the lower epoch of Sentinels that were set up again, once the client uses the `node` that they report.
+    pub fn restart_with(&mut self, view: &View, node: &Address) {
+        if self.may_have_restarted(view, node) {
+            self.epoch = view.highest_epoch();
+        }
     }
 
     pub fn on_connected(&mut self, node: &Address) {
         self.last_node = Some(node.clone());
+        self.has_last_node_failed = false;
     }
 
     /// Records that `node` cannot be reached, or has the wrong role.
     pub fn on_unusable(&mut self, node: &Address) {
-        self.last_node.take_if(|last| last == node);
+        self.has_last_node_failed |= self.last_node.as_ref() == Some(node);
     }
 }
 
@@ -74,6 +78,11 @@ impl Trust {
         view.epoch_of_others(node) > self.epoch
     }
 
+    /// Whether the Sentinels answer, and none gives a reason to believe that `node` was replaced.
+    pub fn is_unchallenged(&self, view: &View, node: &Address) -> bool {
+        view.named().is_some() && view.successors_of(node, self.epoch).next().is_none()
+    }
+
     /// Epochs restart at zero when the Sentinels are set up again. That may have happened if all reachable ones have a
     /// lower epoch, and most of them report `node`.
     pub fn may_have_restarted(&self, view: &View, node: &Address) -> bool {
@@ -90,7 +99,7 @@ impl Trust {
     ) -> bool {
         let is_master_gone = match connection {
             Some(connection) => connection.is_demoted || connection.silence.has_failed_check(),
-            None => self.last_node.is_none(),
+            None => self.last_node.is_none() || self.has_last_node_failed,
         };
         is_master_gone || view.majority_of_all_reports(node)
     }

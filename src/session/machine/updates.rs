@@ -102,16 +102,17 @@ impl Machine {
         };
 
         // A lower epoch is outdated, unless the Sentinels were set up again.
-        if let Some(epoch) = answer.epoch
-            && self.trust.is_older(answer.epoch)
-        {
-            if self.provisional.is_some() || !self.trust.may_have_restarted(&self.view, &node) {
+        let is_older = self.trust.is_older(answer.epoch);
+        if is_older {
+            if self.expected().is_some() || !self.view.all_epochs_below(self.trust.epoch()) {
                 return;
             }
-            if !self.is_credible(&node) {
+            if !self.view.majority_reports(&node) || !self.is_credible(&node) {
                 return self.return_to_last_node(Some(self.trust.epoch()));
             }
-            self.trust.restart_at(epoch);
+            if self.serving() == Some(&node) || self.policy.wanted == WantedRole::Replica {
+                self.trust.restart_with(&self.view, &node);
+            }
         }
 
         match self.serving() {
@@ -126,22 +127,30 @@ impl Machine {
                     self.dial(node, Purpose::Serve, None);
                 }
             }
-            Some(_) => {
-                if self.outvotes_current(&node, answer.epoch) {
-                    self.note(now, Step::Announced, id);
-                    let epoch = answer.epoch.filter(|_| self.trust.is_newer(answer.epoch));
-                    if epoch.is_some() || self.provisional.is_none() {
-                        self.announce(now, id, &node);
-                    }
-                    if let Some(dial) = self.dial(node, Purpose::Serve, epoch) {
-                        dial.voted = epoch.is_none();
-                    }
-                }
+            Some(_) if self.outvotes_current(&node, answer.epoch) => {
+                self.change_master(now, id, node, answer.epoch);
             }
+            Some(_) => {}
             None if self.needs_majority(answer.epoch) && !self.is_credible(&node) => {
                 self.return_to_last_node(answer.epoch);
             }
-            None => self.dial_when_seeking(node, answer.epoch),
+            None => self.dial_when_seeking(node, answer.epoch.filter(|_| !is_older)),
+        }
+    }
+
+    /// Connects to the node that is to replace the current one. If the epoch is known and not higher, the Sentinels may
+    /// have restarted with an old file, so writes continue until the node has shown that it is a master.
+    fn change_master(&mut self, now: Millis, id: SentinelId, node: Address, epoch: Option<u64>) {
+        let is_newer = self.trust.is_newer(epoch);
+        if is_newer || (epoch.is_none() && self.provisional.is_none()) {
+            self.note(now, Step::Announced, id);
+            self.announce(now, id, &node);
+        } else if self.provisional.is_some() {
+            self.note(now, Step::Announced, id);
+        }
+
+        if let Some(dial) = self.dial(node, Purpose::Serve, epoch.filter(|_| is_newer)) {
+            dial.voted_by = (!is_newer).then_some(id);
         }
     }
 
@@ -159,6 +168,23 @@ impl Machine {
     fn return_to_last_node(&mut self, epoch: Option<u64>) {
         if let Some(node) = self.trust.last_node().cloned().filter(|_| self.connection.is_none()) {
             self.dial_when_seeking(node, epoch);
+        }
+    }
+
+    /// Tries the last master too, because the node that the Sentinels report instead has failed or is slow, and they
+    /// know of no failover.
+    pub(super) fn fall_back_to_last_node(&mut self) {
+        let Some(node) = self.trust.last_node().cloned() else { return };
+        let is_seeking = self.connection.is_none() && matches!(self.phase, Phase::Seeking { .. });
+        if is_seeking
+            && self.failover.is_none()
+            && self.provisional.is_none()
+            && self.policy.wanted == WantedRole::Master
+            && self.trust.is_unchallenged(&self.view, &node)
+            && !self.view.majority_reports(&node)
+            && self.dials.iter().all(|dial| dial.node != node)
+        {
+            self.dial(node, Purpose::Fallback, None);
         }
     }
 

@@ -113,7 +113,7 @@ impl Machine {
         let early = self.provisional.take().is_some();
         if early {
             // Cancels connections to a node that other Sentinels reported before.
-            self.cancel_dials(|dial| dial.voted);
+            self.cancel_dials(|dial| dial.voted_by.is_some());
         }
 
         if early || self.report.as_ref().is_some_and(resumed) {

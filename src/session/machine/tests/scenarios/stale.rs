@@ -1,9 +1,10 @@
-//! A Sentinel with an outdated configuration is the only one that the client reaches.
+//! The client reaches only Sentinels with an outdated configuration.
 
-use super::{Harness, refused, reporting};
+use super::{Harness, node, refused, reporting};
 use crate::client::Input;
 use crate::connection::Role;
-use crate::sentinel::Answer;
+use crate::sentinel::{Answer, SentinelEvent};
+use crate::session::actions::Action;
 use crate::session::machine::{Machine, Policy};
 use crate::tests::support::{reports, tick};
 use std::sync::Arc;
@@ -92,4 +93,64 @@ fn a_minority_is_followed_if_the_master_hangs_but_not_if_it_is_slow() {
     harness.input(Input::DialFailed(check, refused()));
     harness.answer(0, reporting(2, 0));
     assert!(harness.dialled(2).is_some());
+}
+
+#[test]
+fn only_a_higher_or_hidden_epoch_holds_writes_before_the_node_is_seen_as_a_master() {
+    for (epoch, holds) in [(Some(0), false), (Some(5), false), (Some(6), true), (None, true)] {
+        let mut harness = Harness::serving();
+        harness.all_answer(&Answer { epoch, ..reporting(2, 0) });
+        assert_eq!(harness.holds(), holds, "epoch {epoch:?}");
+        harness.finds(2, Role::Replica);
+        assert_eq!((harness.holds(), harness.uses(1)), (holds, true), "epoch {epoch:?}");
+    }
+}
+
+#[test]
+fn a_lower_epoch_is_taken_only_with_the_master_that_it_belongs_to() {
+    let mut harness = Harness::serving();
+    harness.all_answer(&reporting(2, 0));
+    harness.finds(2, Role::Replica);
+    harness.answer(0, reporting(3, 4));
+    assert!(!harness.holds() && harness.machine.health().epoch == 5);
+
+    harness.all_answer(&reporting(2, 0));
+    harness.finds(2, Role::Master);
+    assert!(harness.uses(2) && harness.machine.health().epoch == 0);
+}
+
+#[test]
+fn an_announcement_holds_writes_only_until_its_epoch_turns_out_to_be_outdated() {
+    let mut harness = Harness::serving();
+    (0..3).for_each(|id| harness.event(id, SentinelEvent::Switched { from: node(1), to: node(2) }));
+    harness.wait(5_000);
+    assert!(harness.holds());
+    harness.all_answer(&reporting(2, 4));
+    harness.wait(100);
+    assert!(!harness.holds());
+}
+
+#[test]
+fn the_last_master_is_tried_after_the_reported_node_unless_it_may_have_been_replaced() {
+    for (epoch, is_tried) in [(Some(0), true), (Some(5), true), (Some(6), false), (None, false)] {
+        for hangs in [false, true] {
+            let mut harness = Harness::serving();
+            lose_connection(&mut harness);
+            harness.all_answer(&Answer { epoch, ..reporting(2, 0) });
+            if let Some(dial) = harness.dialled(1) {
+                // The first reply was no majority yet.
+                harness.input(Input::DialFailed(dial, refused()));
+                harness.done.retain(
+                    |it| !matches!(it, Action::Dial { generation, .. } if *generation == dial),
+                );
+            }
+
+            if hangs {
+                harness.wait(1_000);
+            } else {
+                harness.finds(2, Role::Replica);
+            }
+            assert_eq!(harness.dialled(1).is_some(), is_tried, "epoch {epoch:?}, hangs: {hangs}");
+        }
+    }
 }
