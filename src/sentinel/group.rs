@@ -100,6 +100,11 @@ impl Subscription {
         self.group.apply(0, PeerReport::Reached(is_reached));
     }
 
+    /// Records that the client has found no node, or that its node refuses writes.
+    pub fn unserved(&self) {
+        self.group.apply(0, PeerReport::Unserved);
+    }
+
     /// False if the credentials of the client have changed, so that it needs another subscription.
     pub fn suits(&self, config: &Config) -> bool {
         self.group.is_shareable_with(config)

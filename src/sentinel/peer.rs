@@ -82,6 +82,8 @@ pub enum PeerReport {
     RoundTrip(Millis),
     /// Whether a client could connect to the reported node.
     Reached(bool),
+    /// A client has found no node, or its node refuses writes.
+    Unserved,
     /// A warning about commands that the Sentinel does not offer, or a password that it rejects.
     Warning(Notice),
     /// Time has passed.

@@ -36,8 +36,6 @@ pub struct View {
     is_in_use: bool,
     /// A deployment of replacements that is trusted too, for now.
     substitute: Option<usize>,
-    /// When a client has last failed to reach a node, unless one has succeeded since.
-    failed_at: Option<Millis>,
     /// Since when the choice of a deployment has waited for more replies.
     undecided_since: Option<Millis>,
 }
@@ -55,6 +53,8 @@ struct Sentinel {
     replacement: Option<Replacement>,
     /// The last [`Answer::nodes`], which is kept while the Sentinel is unreachable.
     nodes: Vec<Address>,
+    /// Those of the trusted Sentinel that had this address before.
+    former_nodes: Vec<Address>,
     /// The epoch and the node that it reported before it became unreachable.
     last_reported: Option<(u64, Address)>,
     /// Whether it reaches other Sentinels; `None` if it does not list them.
@@ -165,7 +165,8 @@ impl View {
     /// Applies a report. Returns false if clients need not be notified.
     pub fn apply(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
         let is_relevant = self.update(now, id, report);
-        let has_changed = self.choose_deployment(now);
+        let has_client_failed = matches!(report, PeerReport::Reached(false) | PeerReport::Unserved);
+        let has_changed = self.choose_deployment(now, has_client_failed);
         is_relevant || has_changed
     }
 
@@ -195,8 +196,8 @@ impl View {
                 sentinel.round_trip = *took;
                 return false;
             }
-            PeerReport::Reached(is_reached) => return self.on_reached(now, *is_reached),
-            PeerReport::Tick => return false,
+            PeerReport::Reached(is_reached) => return self.on_reached(*is_reached),
+            PeerReport::Unserved | PeerReport::Tick => return false,
             PeerReport::Warning(_) => return !is_foreign,
             PeerReport::Directory(listed) => {
                 sentinel.knows_others = Some(listed.iter().any(|other| !other.is_down));

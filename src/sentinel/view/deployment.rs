@@ -29,7 +29,7 @@ struct Rank {
 }
 
 impl Sentinel {
-    fn has_reported_master(&self) -> bool {
+    pub(super) fn has_reported_master(&self) -> bool {
         !self.nodes.is_empty()
     }
 
@@ -48,7 +48,7 @@ impl View {
     pub(super) fn merge(&mut self, one: usize, other: usize) {
         let (kept, replaced) = (one.min(other), one.max(other));
         let numbers = self.sentinels.values_mut().map(|sentinel| &mut sentinel.deployment);
-        for number in numbers.chain(&mut self.trusted) {
+        for number in numbers.chain(&mut self.trusted).chain(&mut self.substitute) {
             if *number == replaced {
                 *number = kept;
             }
@@ -62,7 +62,7 @@ impl View {
         Some((a.deployment, b.deployment))
     }
 
-    fn seeds(&self) -> impl Iterator<Item = &Sentinel> {
+    pub(super) fn seeds(&self) -> impl Iterator<Item = &Sentinel> {
         self.sentinels.values().filter(|sentinel| sentinel.is_seed)
     }
 
@@ -83,13 +83,18 @@ impl View {
     }
 
     /// Chooses the trusted deployment. Returns true if the choice has changed.
-    pub(super) fn choose_deployment(&mut self, now: Millis) -> bool {
-        if self.sentinels.values().all(|sentinel| self.trusted == Some(sentinel.deployment)) {
+    pub(super) fn choose_deployment(&mut self, now: Millis, has_client_failed: bool) -> bool {
+        let is_member = |sentinel: &Sentinel| self.trusted == Some(sentinel.deployment);
+        if self.sentinels.values().all(is_member) && !self.has_replacements() {
             return false;
         }
 
         while let Some((one, other)) = self.next_to_merge() {
             self.merge(one, other);
+        }
+
+        if self.has_replacements() || self.substitute.is_some() {
+            return self.review_replacements(now, has_client_failed);
         }
 
         let candidates = self.seeds().filter(|seed| seed.has_reported_master());
@@ -137,7 +142,8 @@ impl View {
 
     /// A Sentinel that reports no master cannot mislead the client, so it is trusted, too.
     pub(super) fn trusts(&self, sentinel: &Sentinel) -> bool {
-        !sentinel.has_reported_master() || self.trusted == Some(sentinel.deployment)
+        !sentinel.has_reported_master()
+            || [self.trusted, self.substitute].contains(&Some(sentinel.deployment))
     }
 
     /// True if the Sentinel belongs to another deployment than the trusted one.
@@ -147,8 +153,11 @@ impl View {
 
     /// A warning for each configured Sentinel that has turned out to be foreign since the view `before`.
     pub fn foreign_warnings(&self, before: &Self) -> impl Iterator<Item = Notice> {
-        // The choice may still change until a client has connected.
-        let is_certain = |view: &Self, id| view.is_in_use && view.is_foreign(id);
+        // The choice may still change until a client has connected, and a replacement may still join.
+        let is_certain = |view: &Self, id| {
+            let replacement = view.sentinels.get(&id).and_then(|it| it.replacement);
+            view.is_in_use && view.is_foreign(id) && replacement.is_none_or(|it| it.is_settled)
+        };
         self.sentinels.iter().filter_map(move |(&id, sentinel)| {
             if !sentinel.is_seed || !is_certain(self, id) || is_certain(before, id) {
                 return None;

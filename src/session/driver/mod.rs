@@ -10,7 +10,7 @@ use super::machine::{Health, Machine, Policy};
 use super::reports::Reports;
 use crate::client::{Client, Generation, Input};
 use crate::config::Config;
-use crate::dispatcher::{Directive, Gate, Idle, Outage};
+use crate::dispatcher::{Directive, Gate, Idle, Refusal};
 use crate::outbox::Notice;
 use crate::sentinel::{PeerReport, SentinelUpdate, Subscription};
 use crate::sync::Lock;
@@ -130,6 +130,9 @@ impl Driver {
 
         match &input {
             Input::Connect if self.sentinels.is_none() => self.subscribe(),
+            Input::Refused(_, Refusal::NoReplicas) => {
+                self.sentinels.iter().for_each(Subscription::unserved);
+            }
             Input::ExecutionChecked => self.attach_after_check(),
             Input::SentinelUpdate(update) if is_auth_failure(&update.report) => {
                 self.resubscribe();
@@ -187,9 +190,7 @@ impl Driver {
                 self.client.direct(Directive::Cause(cause));
             }
             Action::Outage(outage) => {
-                if outage == Outage::NoSentinel {
-                    self.sentinels.iter().for_each(|sentinels| sentinels.reached(false));
-                }
+                self.sentinels.iter().for_each(Subscription::unserved);
                 self.client.direct(Directive::Outage(outage));
             }
             Action::Notify(Notice::Failover(report)) => {
