@@ -282,7 +282,7 @@ impl Client {
 
             {
                 let mut dispatcher = self.dispatcher();
-                if dispatcher.connection().is_none() {
+                if !dispatcher.is_connected() {
                     return false;
                 }
                 dispatcher.end_hold_for_silence();

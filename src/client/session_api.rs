@@ -109,11 +109,11 @@ impl Client {
         self.outbox.push(&mut tape);
     }
 
-    /// Closes the connection if it is still the one with this `generation`.
+    /// Closes the connection if it is still the one with this `generation`, unless its socket is kept.
     pub fn detach(&self, generation: u64, cause: &str) {
         let mut tape = Tape::default();
         let mut dispatcher = self.dispatcher();
-        match dispatcher.connection() {
+        match dispatcher.connection().filter(|_| dispatcher.is_connected()) {
             Some(connection) if connection.generation == generation => connection.close(true),
             _ => return,
         }
@@ -238,7 +238,7 @@ impl Client {
             dispatcher.flush_if_open();
         }
 
-        if let Some(connection) = dispatcher.connection() {
+        if let Some(connection) = dispatcher.connection().filter(|_| dispatcher.is_connected()) {
             connection.close(false);
         }
         dispatcher.close(&mut tape);
@@ -290,23 +290,56 @@ impl Client {
         }
     }
 
-    /// Closes the connection if sent data is not acknowledged. A busy server does acknowledge it, even if it accepts no
+    /// Ends the connection if sent data is not acknowledged. A busy server does acknowledge it, even if it accepts no
     /// more.
     pub fn check_acknowledgements(&self) {
-        let connection = self.dispatcher().connection().cloned();
+        let connection = {
+            let dispatcher = self.dispatcher();
+            dispatcher.connection().filter(|_| dispatcher.is_connected()).cloned()
+        };
         if let Some(connection) = connection
             && let Some(reason) = connection.check_acknowledgements(self.now(), || {
                 self.dispatcher().queue().bytes_after_oldest()
             })
         {
-            connection.give_up(reason);
+            self.lose_unacknowledged(&connection, reason);
         }
     }
 
-    /// Returns the current connection if a non-idempotent command is in flight.
+    /// Reports the connection as lost. Its socket is kept if the server may later prove that a write has not run.
+    pub fn lose_unacknowledged(&self, connection: &Connection, reason: String) {
+        let mut tape = Tape::default();
+        let mut dispatcher = self.dispatcher();
+        let may_prove = connection.identity().is_some() && !self.is_subscribed(&dispatcher);
+        if !may_prove || !dispatcher.keep_socket(&reason, &mut tape) {
+            return connection.give_up(reason);
+        }
+
+        self.outbox.push(&mut tape);
+        self.report_end(connection, reason);
+    }
+
+    /// Tells the session that a connection has ended.
+    pub fn report_end(&self, connection: &Connection, reason: String) {
+        if connection.was_used() {
+            self.send_input(Input::ConnectionUsed(connection.generation));
+        }
+        self.send_input(Input::ConnectionClosed(connection.generation, reason));
+    }
+
+    /// Returns the current connection if a non-idempotent command is in flight, unless it counts as lost.
     pub fn connection_to_check(&self) -> Option<Arc<Connection>> {
         let dispatcher = self.dispatcher();
-        dispatcher.connection().filter(|_| dispatcher.queue().has_non_idempotent()).cloned()
+        let needs_check = dispatcher.is_connected() && dispatcher.queue().has_non_idempotent();
+        dispatcher.connection().filter(|_| needs_check).cloned()
+    }
+
+    /// Resets a kept socket. Its requests are handled as after any lost connection.
+    pub fn drop_kept_socket(&self) {
+        let mut tape = Tape::default();
+        let mut dispatcher = self.dispatcher();
+        dispatcher.drop_kept_socket(&mut tape);
+        self.outbox.push(&mut tape);
     }
 
     /// True if replacing the connection would lose a subscription, a `WATCH`, or the result of a non-idempotent

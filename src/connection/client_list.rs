@@ -75,6 +75,14 @@ pub async fn close_postponed(
     })
 }
 
+/// Closes `other`. Returns false if `checker` leads to another server, or if the server has not closed it.
+pub async fn close_other(checker: &Connection, other: &Connection) -> Result<bool, Error> {
+    let Some(id) = same_server(checker, other) else { return Ok(false) };
+    let mut kill = redis::cmd("client");
+    kill.arg("KILL").arg("ID").arg(id);
+    Ok(SetupConnection::new(checker).ask(&[kill]).await? == [Reply::Integer(1)])
+}
+
 /// Returns the client id of `other` if both connections lead to the same server.
 pub fn same_server(checker: &Connection, other: &Connection) -> Option<i64> {
     let (asked, known) = (checker.identity()?, other.identity()?);

@@ -198,7 +198,7 @@ impl Deadlines {
     }
 
     /// When a request expires if the state of the connection stays as it is.
-    fn expires_at(&self, request: &Request, conditions: Conditions<'_>) -> Millis {
+    pub fn expires_at(&self, request: &Request, conditions: Conditions<'_>) -> Millis {
         if request.flags.contains(Flags::EXPIRED) {
             return u64::MAX;
         }

@@ -12,6 +12,8 @@ use std::sync::Arc;
 #[derive(Debug)]
 pub struct Link {
     connection: Arc<Connection>,
+    /// The bytes that the socket had accepted when no request was in flight for the last time.
+    written_when_idle: u64,
     /// The socket's send buffer is full.
     is_full: bool,
     /// The connection uses another database than the application. Nothing is sent until `SELECT` has succeeded.
@@ -22,6 +24,8 @@ pub struct Link {
     role: Role,
     /// Set when another connection is about to replace this one. Nothing more is sent then.
     retired: Option<Retired>,
+    /// Why the connection counts as lost. Its socket is kept only to find out whether the writes in flight have run.
+    lost_because: Option<String>,
     pub refusals: RefusedRequests,
     pub group_commit: GroupCommit,
 }
@@ -36,11 +40,13 @@ impl Link {
         let group_commit = GroupCommit::default();
         Self {
             connection,
+            written_when_idle: 0,
             is_full: false,
             needs_select,
             silence: None,
             role,
             retired: None,
+            lost_because: None,
             refusals,
             group_commit,
         }
@@ -60,10 +66,26 @@ impl Link {
         if admission.is_ending {
             return Flushed::Everything;
         }
+        if queue.sent().is_empty() {
+            self.written_when_idle = self.connection.stream().written();
+        }
+
         let may_send = |request: &Request| admission.hold(request).is_none();
         let flushed = queue.send(self.connection.stream(), max_in_flight, may_send);
         self.is_full = flushed != Flushed::Everything;
         flushed
+    }
+
+    /// True if the kernel reports that not even the application's oldest request in flight has arrived completely.
+    pub fn has_delivered_nothing(&self, queue: &Queue) -> bool {
+        let stream = self.connection.stream();
+        let Some(queued) = stream.tcp_acks().map(|it| u64::from(it.queued)) else { return false };
+        if stream.is_encrypted() {
+            // TLS adds bytes, so a request's position on the wire is known only after an idle moment.
+            stream.written().saturating_sub(queued) <= self.written_when_idle
+        } else {
+            queued > queue.bytes_after_oldest_command()
+        }
     }
 
     pub fn is_full(&self) -> bool {
@@ -76,6 +98,19 @@ impl Link {
             Retired::Replaced => Some(next),
             Retired::NothingRan => self.retired.and(Some(next)),
         };
+    }
+
+    pub fn keep(&mut self, cause: &str) {
+        self.lost_because = Some(cause.to_owned());
+        self.retire(Retired::Replaced);
+    }
+
+    pub fn is_kept(&self) -> bool {
+        self.lost_because.is_some()
+    }
+
+    pub fn lost_because(&self) -> Option<&str> {
+        self.lost_because.as_deref()
     }
 
     pub fn retired(&self) -> Option<Retired> {

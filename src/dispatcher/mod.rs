@@ -247,7 +247,7 @@ impl Dispatcher {
         request: &mut Request,
         admission: &mut Option<Admission>,
     ) -> Option<Failure<'static>> {
-        if !self.settings.limits.offline && self.link.is_none() {
+        if !self.settings.limits.offline && !self.is_connected() {
             let message = format!(
                 "no connection and enableOfflineQueue is false ({})",
                 self.node.cause_or("")
@@ -393,7 +393,7 @@ impl Dispatcher {
         let grouping = link.filter(|_| self.settings.replica_wait.is_some());
         Admission {
             gate: self.node.gate(),
-            is_connected: link.is_some(),
+            is_connected: self.is_connected(),
             is_ending: link.is_some_and(Link::is_ending),
             needs_select: link.is_some_and(Link::needs_select),
             is_replay_log_full: self.replay.is_full(),
@@ -732,8 +732,11 @@ impl Dispatcher {
     /// Rejects the requests that are past their deadline, and ends or checks the holds that depend on time.
     pub fn tick(&mut self, now: Millis, tape: &mut Tape) -> Tick {
         let awaits_master = self.node.gate().hold().is_some_and(Hold::awaits_connection);
-        self.deadlines.note_connected(self.link.is_some() && !awaits_master, now);
+        self.deadlines.note_connected(self.is_connected() && !awaits_master, now);
 
+        if self.kept_connection().is_some() && !self.queue.has_non_idempotent() {
+            self.drop_kept_socket(tape);
+        }
         if let Some(link) = &mut self.link {
             link.refusals.expire(&mut self.queue, now, tape);
         }
@@ -749,16 +752,27 @@ impl Dispatcher {
     }
 
     fn reject_overdue(&mut self, now: Millis, tape: &mut Tape) -> bool {
+        if self.kept_connection().is_some() && self.has_overdue_write(now) {
+            self.drop_kept_socket(tape);
+        }
+
         let conditions = Conditions {
             admission: &self.admission(),
             node: &self.node,
-            refusals: self.link.as_ref().map(|link| &link.refusals),
+            refusals: self.link.as_ref().filter(|link| !link.is_kept()).map(|link| &link.refusals),
         };
         let expired = self.deadlines.expire(&mut self.queue, conditions, now, tape);
         if expired.has_watch {
             self.watched.lose(&mut self.queue, tape);
         }
         expired.has_any
+    }
+
+    fn has_overdue_write(&self, now: Millis) -> bool {
+        let conditions =
+            Conditions { admission: &self.admission(), node: &self.node, refusals: None };
+        let mut writes = self.queue.sent().iter().filter(|it| it.flags.contains(Flags::WRITE));
+        writes.any(|write| self.deadlines.expires_at(write, conditions) <= now)
     }
 
     fn poll_replicas(&mut self, now: Millis) -> bool {
@@ -779,6 +793,15 @@ impl Dispatcher {
 
     pub fn connection(&self) -> Option<&Arc<Connection>> {
         self.link.as_ref().map(Link::connection)
+    }
+
+    /// The connection that counts as lost, but whose socket is kept.
+    pub fn kept_connection(&self) -> Option<&Arc<Connection>> {
+        self.link.as_ref().filter(|link| link.is_kept()).map(Link::connection)
+    }
+
+    pub fn is_connected(&self) -> bool {
+        self.link.as_ref().is_some_and(|link| !link.is_kept())
     }
 
     /// True once the client has had a connection.

@@ -375,6 +375,14 @@ impl Queue {
         later.sum::<usize>().saturating_sub(self.unsent_tail) as u64
     }
 
+    /// The same, after the oldest request of the application, without its probe.
+    pub fn bytes_after_oldest_command(&self) -> u64 {
+        let mut sent = self.sent.iter().skip_while(|it| it.flags.contains(Flags::INTERNAL));
+        let probe = sent.next().map_or(0, |oldest| oldest.probe_bytes().len());
+        let later: usize = sent.map(|it| it.len() + it.probe_bytes().len()).sum();
+        (probe + later).saturating_sub(self.unsent_tail) as u64
+    }
+
     pub fn waiting_bytes(&self) -> usize {
         self.waiting_bytes
     }

@@ -64,13 +64,44 @@ impl Dispatcher {
     }
 
     /// Rejects the waiting renewals of the login. The new connection has logged in with the newest token, and theirs
-    /// may
-    /// be older or withdrawn.
+    /// may be older or withdrawn.
     fn drop_login_renewals(&mut self, tape: &mut Tape) {
         let failure = Failure::Error(failure::CLOSED, "the connection was replaced".into());
         self.queue.fail_waiting(tape, |request| {
             request.flags.contains(Flags::RENEWS_LOGIN).then(|| failure.clone())
         });
+    }
+
+    /// Treats the current connection as lost, but keeps its socket and the requests in flight until the next connection
+    /// is attached (`src/session/kept_socket.rs`). Returns false if that could not save a request.
+    pub fn keep_socket(&mut self, cause: &str, tape: &mut Tape) -> bool {
+        let has_failed_write =
+            |it: &Request| it.flags.contains(Flags::EXPIRED) && it.changes_data();
+        let is_useful =
+            self.queue.has_non_idempotent() && !self.queue.sent().iter().any(has_failed_write);
+        let Some(link) = self.link.as_mut().filter(|link| is_useful && !link.is_ending()) else {
+            return false;
+        };
+
+        link.keep(cause);
+        self.watched.lose(&mut self.queue, tape);
+        self.node.apply(Directive::Cause(cause.to_owned()));
+        true
+    }
+
+    /// True if the kernel reports that no request in flight on the kept socket has arrived completely.
+    pub fn has_kept_socket_delivered_nothing(&self) -> bool {
+        let link = self.link.as_ref().filter(|link| link.is_kept());
+        link.is_some_and(|link| link.has_delivered_nothing(&self.queue))
+    }
+
+    /// Resets a kept socket, so that TCP delivers no write after its caller has got an error.
+    pub fn drop_kept_socket(&mut self, tape: &mut Tape) {
+        if let Some(connection) = self.kept_connection() {
+            connection.close(true);
+            let cause = self.node.cause_or("").to_owned();
+            self.detach(&cause, tape);
+        }
     }
 
     /// Detaches the current connection. Requests in flight are requeued if they are idempotent, or if the next
@@ -86,15 +117,14 @@ impl Dispatcher {
         }
 
         // The server may have closed the connection because a reply was too large (`oversized_reply.rs`). The search
-        // for
-        // that reply needs the server's identity, because the next connection may lead to another server.
+        // for that reply needs the server's identity, because the next connection may lead to another server.
         let stream = connection.stream();
         let closed_by = connection.identity().filter(|_| stream.was_closed_by_server());
         let in_flight = sent.len();
         let is_alone = in_flight == 1 && stream.has_ended() && stream.is_acknowledged();
         let mut last_candidate = None;
 
-        let message = format!("{LOST_BEFORE_REPLY} ({cause})");
+        let message = format!("{LOST_BEFORE_REPLY} ({})", link.lost_because().unwrap_or(cause));
         let is_failover = self.settings.follows_master
             && (self.node.is_failing_over() || link.retired().is_some());
         let mut retries = Vec::new();
@@ -122,8 +152,10 @@ impl Dispatcher {
             retries.extend(self.resolve_interrupted(request, facts, connection, &message, tape));
         }
 
-        // Watches and internal requests end with their connection.
-        self.watched.lose(&mut self.queue, tape);
+        // Watches and internal requests end with their connection. The watches of a kept one have ended already.
+        if !link.is_kept() {
+            self.watched.lose(&mut self.queue, tape);
+        }
         self.queue.drop_internal();
 
         // A retry could make the server close the next connection too, so the search starts or narrows.
@@ -147,6 +179,7 @@ impl Dispatcher {
 
     /// Rejects all requests that are not in flight, because the client cannot connect.
     pub fn fail_waiting(&mut self, codes: FailureCodes, message: &str, tape: &mut Tape) {
+        self.drop_kept_socket(tape);
         let failure_of = |request: &Request| {
             let was_sent = request.attempts > 0 || request.history.is_some();
             Some(Failure::ErrorWithReply(
@@ -160,6 +193,7 @@ impl Dispatcher {
 
     /// Rejects the remaining requests and all later ones.
     pub fn close(&mut self, tape: &mut Tape) {
+        self.drop_kept_socket(tape);
         if !std::mem::replace(&mut self.closed, true) {
             self.tracker.close();
         }

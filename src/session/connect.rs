@@ -1,5 +1,6 @@
 //! Executes a connection attempt of the state machine.
 
+use super::kept_socket::check_kept_socket;
 use super::liveness::wait_until_dead;
 use crate::address::Address;
 use crate::client::{Client, Generation, Input};
@@ -66,6 +67,8 @@ pub(super) async fn connect(
         })
         .await?;
     }
+
+    check_kept_socket(client, &connection, config.timings.connect).await?;
 
     let is_searching = client.dispatcher().is_searching_at(&connection);
     if is_searching {

@@ -8,6 +8,7 @@ mod connect;
 mod driver;
 mod execution_check;
 mod heartbeat;
+mod kept_socket;
 mod liveness;
 mod machine;
 mod reports;

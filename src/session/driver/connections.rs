@@ -186,10 +186,7 @@ impl Driver {
             // The session must also learn of a reader that has panicked, because nobody reads the connection after
             // that.
             let reason = reader.await.unwrap_or_else(|error| format!("internal error: {error}"));
-            if connection.was_used() {
-                client.send_input(Input::ConnectionUsed(generation));
-            }
-            client.send_input(Input::ConnectionClosed(generation, reason));
+            client.report_end(&connection, reason);
         });
     }
 

@@ -1,0 +1,50 @@
+//! After a partition, finds out whether the writes in flight on the lost connection have run.
+//!
+//! The client keeps that socket until the next connection is ready. If it leads to the same server, the client has the
+//! server close the old one. The FIN acknowledges every byte that has arrived, so a request that is still
+//! unacknowledged then has not run, and never will. This also holds if a proxy sends the FIN.
+
+use crate::client::Client;
+use crate::connection::{Connection, close_other};
+use crate::dispatcher::{Directive, Retired};
+use crate::error::Error;
+use crate::time::{Millis, duration, timeout_with_rtt};
+use std::time::Duration;
+use tokio::time::{sleep, timeout};
+
+/// The FIN leaves the server before the reply to `CLIENT KILL`. It is late only if earlier replies were lost.
+const FIN_TIMEOUT_MS: Millis = 100;
+const POLL_INTERVAL_MS: Millis = 1;
+
+/// Lets the dispatcher retry the requests on a kept socket, if the server of `next` proves that none has run. Fails if
+/// `next` cannot be used afterwards.
+pub(super) async fn check_kept_socket(
+    client: &Client,
+    next: &Connection,
+    limit: Duration,
+) -> Result<(), Error> {
+    let Some(kept) = client.dispatcher().kept_connection().cloned() else { return Ok(()) };
+
+    // A proxy may close the connection when it gets `CLIENT KILL`. The check then ends, or each dial would fail.
+    let closing = timeout(limit, close_other(next, &kept)).await;
+    let closing = closing.unwrap_or_else(|_| Err(Error::unanswered(limit)));
+    if !closing.inspect_err(|_| client.drop_kept_socket())? {
+        return Ok(());
+    }
+
+    let fin_timeout = duration(timeout_with_rtt(FIN_TIMEOUT_MS, next.round_trip()));
+    let _ = timeout(fin_timeout, read_to_end(client, &kept)).await;
+
+    if kept.stream().has_ended() && client.dispatcher().has_kept_socket_delivered_nothing() {
+        client.direct(Directive::Retire(Retired::NothingRan));
+    }
+    Ok(())
+}
+
+async fn read_to_end(client: &Client, kept: &Connection) {
+    client.catch_up();
+    while kept.why_ended().is_none() {
+        sleep(duration(POLL_INTERVAL_MS)).await;
+        client.catch_up();
+    }
+}
